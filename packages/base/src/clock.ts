@@ -36,10 +36,10 @@ function machineClock({ keepsProcess }: { readonly keepsProcess: boolean }): Clo
         })
         return () => cancel()
       }
-      if (delayMs <= 0) {
+      // An immediate that keeps no process does not wake one either: it would wait for whatever happens next.
+      if (delayMs <= 0 && keepsProcess) {
         // setTimeout waits a millisecond at least: long, for work in slices between which others have their turn.
         const turn = setImmediate(callback)
-        if (!keepsProcess) turn.unref()
         return () => clearImmediate(turn)
       }
       const timer = setTimeout(callback, delayMs)

@@ -93,3 +93,18 @@ t.test('a timer for what nobody waits for does not keep the process from ending'
     })
   })
 })
+
+t.test(
+  'a timer of the background clock without a delay does not wait for something else to happen',
+  async (t) => {
+    let cancel = (): void => undefined
+    const first = await new Promise((resolve) => {
+      cancel = systemClock.setTimer(5_000, () => resolve('something else'))
+      systemClock.setTimer(200, () =>
+        backgroundClock.setTimer(0, () => systemClock.setTimer(1, () => resolve('the timer'))),
+      )
+    })
+    cancel()
+    t.equal(first, 'the timer')
+  },
+)
