@@ -33,7 +33,7 @@ export async function askLeader(
 ): Promise<unknown> {
   const dueMs = clock.now() + timeoutMs
   for (;;) {
-    const reply = await ask(request)
+    const reply = unlessOtherLeads(request, await ask(request))
     if ('answer' in reply) return reply.answer
     if ('refused' in reply && !(reply.isUnknown && mayRepeat(request) && clock.now() < dueMs)) {
       throw new StoreError(reply.isUnknown ? 'STORE_OUTCOME_UNKNOWN' : 'STORE_MEMBERS_REFUSED', reply.refused)
@@ -43,6 +43,18 @@ export async function askLeader(
     if (clock.now() >= dueMs) throw new StoreError('STORE_NO_LEADER', 'no node was found that leads')
     await sleep(clock, retryMs, signal)
   }
+}
+
+/** A transfer ends with an election, which another voter may win if the chosen one is slow: that one is asked in its turn. */
+function unlessOtherLeads(request: MembersRequest, reply: MembersReply): MembersReply {
+  if (
+    request.do !== 'transfer' ||
+    request.to === undefined ||
+    !('answer' in reply) ||
+    reply.answer === request.to
+  )
+    return reply
+  return { waitsFor: `node ${String(reply.answer)} was elected, not node ${request.to}` }
 }
 
 /** Takes a request to another node, and says what is known of it if no answer comes. @throws STORE_NOT_AUTHORIZED */
