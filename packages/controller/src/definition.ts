@@ -36,7 +36,7 @@ export function defineController(given: ControllerSettings = {}) {
     heartbeat: heartbeat(settings),
     fenceSilentBrokers: fenceSilentBrokers(settings),
     unregisterBroker: unregisterBroker(settings),
-    ...configOperations,
+    ...configOperations(settings),
     ...featureOperations,
     registerController,
     ...aclParts,

@@ -36,3 +36,6 @@ export { describeDelegationTokens } from './tokens/describe-delegation-tokens.ts
 export { findTopicIds, findTopicNames } from './topics/find-topics.ts'
 export { TopicChanges } from './topics/topic-changes.ts'
 export type { TopicsSince } from './topics/topic-changes.ts'
+export { fromKRaft, toKRaft } from './kraft/kraft-record.ts'
+export type { KRaftRecord } from './kraft/kraft-record.ts'
+export type { AlterConfigPolicy, CreateTopicPolicy } from './policies.ts'

@@ -1,5 +1,6 @@
 import type { Place } from './placement/placement.ts'
 import { placePartitions } from './placement/striped-placer.ts'
+import type { AlterConfigPolicy, CreateTopicPolicy } from './policies.ts'
 
 /** What `defineController` can be told. Only the node that decides uses it, so nodes may differ for a while. */
 export interface ControllerSettings {
@@ -10,6 +11,12 @@ export interface ControllerSettings {
    * no more than this. @default 1
    */
   readonly defaultReplicationFactor?: number
+  /** Refuses topics by rules of your own. @default none is refused */
+  readonly createTopicPolicy?: CreateTopicPolicy
+  /** Refuses changes of configs by rules of your own. @default none is refused */
+  readonly alterConfigPolicy?: AlterConfigPolicy
+  /** Whether topics can be deleted: Kafka's `delete.topic.enable`. @default true */
+  readonly deleteTopicEnable?: boolean
   /** Milliseconds without a heartbeat after which a broker is fenced. @default 9_000 */
   readonly sessionTimeoutMs?: number
   /** Milliseconds between two looks for partitions that others than their preferred replicas lead. @default 300_000 */
@@ -33,6 +40,9 @@ export type Settings = Required<ControllerSettings>
 export const defaultSettings: Settings = {
   place: placePartitions,
   defaultReplicationFactor: 1,
+  createTopicPolicy: () => undefined,
+  alterConfigPolicy: () => undefined,
+  deleteTopicEnable: true,
   sessionTimeoutMs: 9_000,
   balanceIntervalMs: 300_000,
   uncleanElectionIntervalMs: 300_000,

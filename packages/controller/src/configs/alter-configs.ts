@@ -1,5 +1,6 @@
 import type { Cluster } from '../cluster/cluster.ts'
 import { type Failure, failure } from '../failure.ts'
+import type { Settings } from '../settings.ts'
 import { configsFault, type Resource, resourceFault } from './check-configs.ts'
 import { ConfigResource, type ConfigsImage } from './configs.ts'
 
@@ -43,6 +44,17 @@ export function changesFault(
     configsFault(tx, resource, next) ??
     (isNew ? undefined : missingFault(tx, resource))
   )
+}
+
+/** Says why the cluster's own policy refuses changes that nothing else is wrong with. */
+export function policyFault(
+  { alterConfigPolicy }: Settings,
+  { resourceType, resourceName }: Resource,
+  configs: ConfigChanges,
+): Failure | undefined {
+  const violation =
+    configs.size === 0 ? undefined : alterConfigPolicy({ resourceType, resourceName, configs })
+  return violation === undefined ? undefined : failure('POLICY_VIOLATION', violation)
 }
 
 /** Writes changes that nothing is wrong with. */

@@ -1,7 +1,8 @@
 import { refuse } from '@quorate/store'
 import type { Cluster } from '../cluster/cluster.ts'
 import { type Failure, failure, repeated } from '../failure.ts'
-import { changesFault, type ConfigChanges, writeChanges } from './alter-configs.ts'
+import type { Settings } from '../settings.ts'
+import { changesFault, type ConfigChanges, policyFault, writeChanges } from './alter-configs.ts'
 import type { Resource } from './check-configs.ts'
 
 /** Configs that one request may name: Kafka's records in a batch. */
@@ -19,6 +20,7 @@ interface Request<R extends Altered> {
 /** Changes each resource as a whole, or answers why not. `changesOf` says what is asked for. */
 export function alterEach<R extends Altered>(
   tx: Cluster,
+  settings: Settings,
   { resources, validateOnly }: Request<R>,
   changesOf: (resource: R) => ConfigChanges | Failure,
 ) {
@@ -32,7 +34,7 @@ export function alterEach<R extends Altered>(
       return failure('INVALID_REQUEST', 'a config is named more than once')
     const changes = changesOf(resource)
     if ('error' in changes) return changes
-    const wrong = changesFault(tx, resource, changes)
+    const wrong = changesFault(tx, resource, changes) ?? policyFault(settings, resource, changes)
     if (wrong === undefined && !validateOnly) writeChanges(tx, resource, changes)
     return wrong
   }

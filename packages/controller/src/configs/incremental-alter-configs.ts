@@ -2,6 +2,7 @@ import { command } from '@quorate/store'
 import { z } from 'zod'
 import { cluster } from '../cluster/cluster.ts'
 import { type Failure, failure } from '../failure.ts'
+import type { Settings } from '../settings.ts'
 import { type ConfigChanges, ownConfigs } from './alter-configs.ts'
 import { alterEach } from './alter-each.ts'
 import { ConfigResource, type ConfigsImage } from './configs.ts'
@@ -23,17 +24,19 @@ type Asked = z.output<typeof asked>
  * Changes some configs of each resource, and leaves its others. Every resource changes as a whole, or is answered with a
  * failure.
  */
-export const incrementalAlterConfigs = command(
-  cluster,
-  {
-    resources: z.array(
-      z.object({ resourceType: z.int(), resourceName: z.string(), configs: z.array(asked) }),
-    ),
-    /** Nothing changes; the answer is the same. */
-    validateOnly: z.boolean().default(false),
-  },
-  (tx, request) => alterEach(tx, request, (resource) => changesOf(tx, resource, resource.configs)),
-)
+export const incrementalAlterConfigs = (settings: Settings) =>
+  command(
+    cluster,
+    {
+      resources: z.array(
+        z.object({ resourceType: z.int(), resourceName: z.string(), configs: z.array(asked) }),
+      ),
+      /** Nothing changes; the answer is the same. */
+      validateOnly: z.boolean().default(false),
+    },
+    (tx, request) =>
+      alterEach(tx, settings, request, (resource) => changesOf(tx, resource, resource.configs)),
+  )
 
 /** What `configs` come to where they are done to what a resource has. */
 function changesOf(tx: ConfigsImage, resource: Resource, configs: readonly Asked[]): ConfigChanges | Failure {

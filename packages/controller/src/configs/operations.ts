@@ -1,5 +1,9 @@
+import type { Settings } from '../settings.ts'
 import { incrementalAlterConfigs } from './incremental-alter-configs.ts'
 import { legacyAlterConfigs } from './legacy-alter-configs.ts'
 
 /** What changes configs. */
-export const configOperations = { incrementalAlterConfigs, legacyAlterConfigs }
+export const configOperations = (settings: Settings) => ({
+  incrementalAlterConfigs: incrementalAlterConfigs(settings),
+  legacyAlterConfigs: legacyAlterConfigs(settings),
+})

@@ -34,14 +34,14 @@ export const alterUserScramCredentials = command(
   (tx, { deletions, upsertions }) => {
     if (deletions.length + upsertions.length > mostUsers)
       return refuse('POLICY_VIOLATION', { message: `a request may name ${mostUsers} users` })
-    if ((tx.features.get('metadata.version')?.featureLevel ?? 0) < knownSince)
-      return refuse('UNSUPPORTED_VERSION', {
-        message: `credentials come with metadata.version ${knownSince}`,
-      })
+    const tooEarly =
+      (tx.features.get('metadata.version')?.featureLevel ?? 0) < knownSince
+        ? failure('UNSUPPORTED_VERSION', `credentials come with metadata.version ${knownSince}`)
+        : undefined
     const users = new Map<string, Failure | (() => void)>()
     const plan = (name: string, wrong: Failure | undefined, write: () => void): void => {
       const known = users.get(name)
-      if (known === undefined) users.set(name, wrong ?? write)
+      if (known === undefined) users.set(name, tooEarly ?? wrong ?? write)
       else if (typeof known === 'function')
         users.set(name, failure('DUPLICATE_RESOURCE', 'the user is named more than once'))
     }

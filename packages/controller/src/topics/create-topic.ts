@@ -1,7 +1,7 @@
 import type { CommandAt, Row } from '@quorate/store'
 import { z } from 'zod'
 import type { Cluster } from '../cluster/cluster.ts'
-import { changesFault, writeChanges } from '../configs/alter-configs.ts'
+import { changesFault, policyFault, writeChanges } from '../configs/alter-configs.ts'
 import { ConfigResource } from '../configs/configs.ts'
 import { clusterConfig } from '../configs/effective.ts'
 import { type Failure, failure } from '../failure.ts'
@@ -68,7 +68,7 @@ export function createTopic(
   const resource = { resourceType: ConfigResource.topic, resourceName: name }
   const unset = configs.find(({ value }) => value === null)
   if (unset !== undefined) return failure('INVALID_CONFIG', `${unset.name} must have a value`)
-  const configFault = changesFault(tx, resource, own, true)
+  const configFault = changesFault(tx, resource, own, true) ?? policyFault(settings, resource, own)
   if (configFault !== undefined) return configFault
 
   const isChosen = assignments.length > 0
@@ -80,6 +80,8 @@ export function createTopic(
     isChosen ? 'INVALID_REPLICA_ASSIGNMENT' : 'INVALID_REPLICATION_FACTOR',
   )
   if ('error' in added) return added
+  const violation = settings.createTopicPolicy({ name, assignments: chosen, configs: own })
+  if (violation !== undefined) return failure('POLICY_VIOLATION', violation)
   const topicId = randomUuid(at)
   tx.topics.set({ topicId, name })
   writeChanges(tx, resource, own)

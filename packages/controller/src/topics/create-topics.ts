@@ -16,7 +16,7 @@ const metadataTopic = '__cluster_metadata'
  *
  * @returns for each topic its `topicId` and size, or INVALID_REQUEST (named twice, or two ways to say one thing),
  * TOPIC_ALREADY_EXISTS, INVALID_TOPIC_EXCEPTION, INVALID_CONFIG, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR,
- * INVALID_REPLICA_ASSIGNMENT, POLICY_VIOLATION (more than 10,000 partitions in one request)
+ * INVALID_REPLICA_ASSIGNMENT, POLICY_VIOLATION (more than 10,000 partitions in one request, or a policy refuses)
  */
 export const createTopics = (settings: Settings) => {
   const topics = z.array(z.object(newTopic)).max(1_000)

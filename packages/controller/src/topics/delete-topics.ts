@@ -20,15 +20,21 @@ const isOneOf = ({ name, topicId }: Named): boolean => (name === null) !== (topi
  * Deletes topics with their partitions and configs: those that are there, whatever the others are, each whole.
  *
  * @returns for each topic its name and id, or INVALID_REQUEST (named twice, or by both, or by neither), UNKNOWN_TOPIC_ID,
- * UNKNOWN_TOPIC_OR_PARTITION
+ * UNKNOWN_TOPIC_OR_PARTITION, TOPIC_DELETION_DISABLED
  */
-export const deleteTopics = ({ partitionsInTurn }: Settings) =>
+export const deleteTopics = ({ deleteTopicEnable, partitionsInTurn }: Settings) =>
   command(cluster, { topics: z.array(z.object(named)).max(1_000) }, (tx, { topics }, at) => {
     const single = topics.filter(isOneOf)
     const twice = repeated(single.map(({ name, topicId }) => name ?? topicId))
     const names = new Set(single.map(({ name }) => (twice.has(name) ? null : name)))
     const topicIds = new Set(single.map(({ topicId }) => topicId))
     const deleted = inTurns(tx, at, partitionsInTurn, topics, (asked) => {
+      if (!deleteTopicEnable)
+        return refused(
+          asked,
+          'TOPIC_DELETION_DISABLED',
+          'topics are not deleted here: deleteTopicEnable is false',
+        )
       if (twice.has(asked.name ?? asked.topicId))
         return refused(asked, 'INVALID_REQUEST', 'the topic is named twice')
       const found = find(tx, asked)

@@ -66,5 +66,7 @@ t.test('a credential that is weak or means nothing is refused', async (t) => {
     })
     t.match(answer, [{ error: code }])
   }
-  t.match(given(controller, []).when.alterUserScramCredentials({}).answer, { code: 'UNSUPPORTED_VERSION' })
+  t.match(given(controller, []).when.alterUserScramCredentials({ upsertions: [alice] }).answer, [
+    { error: 'UNSUPPORTED_VERSION' },
+  ])
 })

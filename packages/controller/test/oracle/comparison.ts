@@ -10,7 +10,8 @@ import { operations } from './operations/index.ts'
 import { OurController } from './our-controller.ts'
 import { periodic } from './periodic.ts'
 import { plain, sameAnswer } from './answers.ts'
-import { translated } from './records.ts'
+import { assertLossless, translated } from './records.ts'
+import { settingsOf } from './setups.ts'
 
 /** Asks ours what Kafka's controller was asked, and sees that all comes to the same. */
 export class Comparison {
@@ -21,9 +22,13 @@ export class Comparison {
   #answer: unknown
 
   /** @param bootstrap - what Kafka's controller began with */
-  constructor(bootstrap: KafkaAnswer, partitionsInTurn: number) {
+  constructor(first: Line, bootstrap: KafkaAnswer, partitionsInTurn: number) {
     const records = translated(bootstrap.records, 0)
-    this.#ours = new OurController([{ type: 'clusterId', set: 'oracle' }, ...records], partitionsInTurn)
+    this.#ours = new OurController(
+      [{ type: 'clusterId', set: 'oracle' }, ...records],
+      partitionsInTurn,
+      settingsOf(first.arguments ?? []),
+    )
     this.#theirs = this.#ours.state
     this.#end = bootstrap.records.length
   }
@@ -89,6 +94,7 @@ export class Comparison {
     const theirsBefore = this.#theirs
     const oursBefore = this.#ours.state
     const written = engine.encodeRecords(translated(records, offset))
+    assertLossless(records, engine.recordsOf(written))
     this.#theirs = engine.fold(this.#theirs, written, { now: 0 })
     for (const { after } of engine.changes(theirsBefore, this.#theirs).partitions)
       if (after !== undefined) assertEligible(after)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import type { Image } from '@quorate/store'
+import type { Image, RowChange } from '@quorate/store'
 import type { Controller } from '../../src/definition.ts'
-import type { Partition } from '../../src/partitions/partition.ts'
+import type { Partition, PartitionKey } from '../../src/partitions/partition.ts'
 
 /** What holds of every partition after every operation. */
 export function assertInvariants({ brokers }: Image<Controller>, partition: Partition): void {
@@ -19,4 +19,32 @@ export function assertInvariants({ brokers }: Image<Controller>, partition: Part
   )
   assert(!eligibleLeaderReplicas.some((id) => isr.includes(id)), 'who is in sync is not eligible besides')
   assert(partition.directories.length === replicas.length, 'every replica has its directory')
+}
+
+/** What holds of every change of a partition; `image` is the one after it. */
+export function assertStep(
+  image: Image<Controller>,
+  { before, after }: RowChange<PartitionKey, Partition>,
+): void {
+  if (after === undefined) return
+  // As in Kafka: a reassignment that is cancelled uncleanly falls back to the first old replica, there or not.
+  const fellBack =
+    before?.isr.every((id) => before.addingReplicas.includes(id)) === true &&
+    after.replicas.length < before.replicas.length
+  for (const id of after.isr.filter((one) => !before?.isr.includes(one)))
+    assert(
+      isActive(image, id) || (fellBack && id === after.replicas[0]),
+      'who comes into an in-sync set is there to stay',
+    )
+  if (before === undefined) return
+  assert(after.partitionEpoch > before.partitionEpoch, 'each change has its partition epoch')
+  assert(
+    after.leaderEpoch >= before.leaderEpoch + Number(after.leader !== before.leader),
+    'each leader has its epoch',
+  )
+}
+
+function isActive({ brokers }: Image<Controller>, id: number): boolean {
+  const broker = brokers.get(id)
+  return broker !== undefined && !broker.fenced && !broker.inControlledShutdown
 }

@@ -38,7 +38,7 @@ console.log(`${asked} operations from ${values.seeds} seeds: no difference`)
 async function compare(seed: number): Promise<readonly Exchange[]> {
   const first = firstLine(seed)
   const exchanges: Exchange[] = [{ line: first, answers: await kafka.ask(first) }]
-  const comparison = new Comparison(exchanges[0]!.answers[0]!, seed % 2 === 0 ? 2 : 1_000)
+  const comparison = new Comparison(first, exchanges[0]!.answers[0]!, seed % 2 === 0 ? 2 : 1_000)
   for (const line of randomLines(seed, Number(values.operations), comparison)) {
     const answers = await kafka.ask(line)
     exchanges.push({ line, answers })

@@ -4,6 +4,9 @@ import { seededRandom } from '@quorate/base/testing'
 import { type Controller, defineController } from '../../src/definition.ts'
 import type { Placement } from '../../src/placement/placement.ts'
 import { placePartitions } from '../../src/placement/striped-placer.ts'
+import type { ControllerSettings } from '../../src/settings.ts'
+
+type State = ReturnType<typeof engineOf>['empty']
 
 /** Our controller without a store: it decides at once, and its clock stands still. */
 export class OurController {
@@ -11,22 +14,33 @@ export class OurController {
   placed: (topic: string, partitionId: number) => readonly number[] | undefined = () => undefined
   /** Milliseconds it has led. */
   upMs = 0
+  /** Is told of what each turn wrote, once `state` has it. */
+  onBatch: (records: Uint8Array, before: State) => void = () => undefined
+  state: State
   readonly engine
   readonly #random = seededRandom(1)
   readonly #memories = new Map()
   /** One for all turns of a command. */
   #call = 0
-  #state
 
   /** @param partitionsInTurn - small, that everything goes on in many turns */
-  constructor(records: readonly RecordOf<Controller>[], partitionsInTurn: number) {
+  constructor(
+    records: readonly RecordOf<Controller>[],
+    partitionsInTurn: number,
+    settings: ControllerSettings = {},
+  ) {
     const place = (request: Placement) => this.#place(request)
-    this.engine = engineOf(defineController({ place, partitionsInTurn, tokenSecret: 'secret' }))
-    this.#state = this.engine.fold(this.engine.empty, this.engine.encodeRecords(records), { now: 0 })
+    this.engine = engineOf(defineController({ place, partitionsInTurn, tokenSecret: 'secret', ...settings }))
+    this.state = this.engine.fold(this.engine.empty, this.engine.encodeRecords(records), { now: 0 })
   }
 
-  get state() {
-    return this.#state
+  get image() {
+    return this.engine.imageOf(this.state)
+  }
+
+  /** Where its log ends. */
+  get end(): number {
+    return this.state.offset
   }
 
   /** What a command answers, a refusal too. */
@@ -48,8 +62,10 @@ export class OurController {
       memories: this.#memories,
       call: { session: { id: 1 }, sequence: this.#call },
     }
-    const decision = this.engine.decide(this.#state, { command, input }, leading, new ByteWriter())
-    this.#state = decision.state
+    const [before, out] = [this.state, new ByteWriter()]
+    const decision = this.engine.decide(before, { command, input }, leading, out)
+    this.state = decision.state
+    if (decision.count > 0) this.onBatch(out.written(), before)
     if (!decision.again) this.#call += 1
     return { again: decision.again, answer: this.engine.decodeAnswer(decision.answer) }
   }

@@ -15,6 +15,7 @@ const tasks: Readonly<Record<string, (ours: OurController, answer: KafkaAnswer) 
     ours.run('fenceSilentBrokers')
     ours.upMs = upMs
   },
+  generatePeriodicPerformanceMessage: () => undefined,
   expireDelegationTokens: (ours) => void ours.run('sweepExpiredTokens'),
   electPreferred: (ours) => void ours.run('balanceLeaders'),
   electUnclean: (ours) => void ours.run('electUncleanLeaders'),

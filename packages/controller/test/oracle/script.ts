@@ -3,14 +3,8 @@ import type { Comparison } from './comparison.ts'
 import type { Line } from './kafka.ts'
 import type { World } from './operation.ts'
 import { operations } from './operations/index.ts'
+import { setupOf } from './setups.ts'
 
-/** Configurations that Kafka's controller is tried with, one after the other. */
-const settings = [
-  [],
-  ['min.insync.replicas=2'],
-  ['eligible.leader.replicas.version=0'],
-  ['eligible.leader.replicas.version=0', 'min.insync.replicas=2'],
-]
 /** Often enough that sequences of minutes see what runs by itself. */
 const intervals = [
   'leader.imbalance.check.interval.seconds=3',
@@ -23,21 +17,21 @@ const tickWeight = 3
 
 /** How a sequence begins. */
 export function firstLine(seed: number): Line {
-  return { op: 'reset', arguments: [...intervals, ...settings[seed % settings.length]!] }
+  return { op: 'reset', arguments: [...intervals, ...setupOf(seed).arguments] }
 }
 
 /** Lines for Kafka, each made for the cluster that the ones before have led to. */
 export function* randomLines(
   seed: number,
   count: number,
-  comparison: Comparison,
+  cluster: Pick<Comparison, 'image' | 'end'>,
 ): Generator<Line, void, undefined> {
   const random = seededRandom(seed)
   const offsets = [0]
-  const all = Object.entries(operations)
+  const all = Object.entries(operations).filter(([name]) => setupOf(seed).only?.test(name) ?? true)
   const total = all.reduce((sum, [, { weight = 1 }]) => sum + weight, 0)
   for (let made = 0; made < count;) {
-    const world: World = { image: comparison.image, random, offsets }
+    const world: World = { image: cluster.image, random, offsets }
     let at = random() * (total + tickWeight)
     const chosen = all.find(([, { weight = 1 }]) => (at -= weight) < 0)
     const request = chosen?.[1].request(world)
@@ -48,6 +42,6 @@ export function* randomLines(
       const { principal, ...rest } = request as { readonly principal?: string }
       yield { op: chosen[0], request: rest, ...(principal === undefined ? {} : { principal }) }
     }
-    offsets.push(comparison.end - 1)
+    offsets.push(cluster.end - 1)
   }
 }

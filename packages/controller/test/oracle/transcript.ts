@@ -37,6 +37,6 @@ export function replay(file: string, partitionsInTurn: number): readonly string[
     .toString()
     .split('\n')
     .map((line) => JSON.parse(line) as Exchange)
-  const comparison = new Comparison(first!.answers[0]!, partitionsInTurn)
+  const comparison = new Comparison(first!.line, first!.answers[0]!, partitionsInTurn)
   return rest.flatMap(({ line, answers }) => comparison.step(line, answers))
 }

@@ -24,10 +24,6 @@ export class TestCluster extends OurController {
     }
   }
 
-  get image() {
-    return this.engine.imageOf(this.state)
-  }
-
   register(brokerId: number, more: object = {}): unknown {
     const known = [
       ...features,

@@ -17,7 +17,7 @@ export const findTopicIds: Operation = {
 export const findTopicNames: Operation = {
   request(world) {
     const topics = some(world).flatMap((name) => Array.from(world.image.topics.where({ name })))
-    return { topicIds: [uuid(99), ...topics.map(({ topicId }) => topicId)] }
+    return { topicIds: [uuid(0), uuid(99), ...topics.map(({ topicId }) => topicId)] }
   },
   ours({ engine, state }, request) {
     const { topicIds } = request as { readonly topicIds: readonly string[] }

@@ -1,0 +1,38 @@
+import type { ControllerSettings } from '../../src/settings.ts'
+
+/** How Kafka's controller is configured for a sequence. */
+export interface Setup {
+  readonly arguments: readonly string[]
+  /** The operations that it is asked. @default all */
+  readonly only?: RegExp
+}
+
+const usual: readonly Setup[] = [
+  { arguments: [] },
+  { arguments: ['min.insync.replicas=2'] },
+  { arguments: ['eligible.leader.replicas.version=0'] },
+  { arguments: ['eligible.leader.replicas.version=0', 'min.insync.replicas=2'] },
+]
+
+/** What forbids something, with the same in our settings. The policies are those of ControllerOracle.java. */
+const restrictions: Readonly<Record<string, ControllerSettings>> = {
+  'delete.topic.enable=false': { deleteTopicEnable: false },
+  'delegation.token.secret.key=': { tokenSecret: '' },
+  'policies=true': {
+    createTopicPolicy: ({ name }) => (name === 'b' ? 'not this name' : undefined),
+    alterConfigPolicy: ({ configs }) => (configs.get('retention.ms') ? 'not this config' : undefined),
+  },
+}
+
+/** Of twenty sequences one has all restrictions, and one a metadata.version that is too old for what it is asked. */
+export function setupOf(seed: number): Setup {
+  if (seed % 20 === 18) return { arguments: Object.keys(restrictions) }
+  if (seed % 20 === 19)
+    return { arguments: ['metadata.version=3.3-IV3'], only: /Controller|Scram|Token|Acls|Quotas/ }
+  return usual[seed % usual.length]!
+}
+
+/** What our controller has to be told where Kafka's has these arguments; the rest it reads in Kafka's first records. */
+export function settingsOf(given: readonly string[]): ControllerSettings {
+  return Object.assign({}, ...given.map((argument) => restrictions[argument])) as ControllerSettings
+}
