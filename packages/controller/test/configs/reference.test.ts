@@ -28,7 +28,7 @@ function tableOf(definitions: ConfigDefinitions): string {
 
 const reference = `# Configs in the metadata
 
-What \`incrementalAlterConfigs\` takes, as Apache Kafka 4.1 has it. This page is made from the sources: \`REWRITE=1 tap packages/controller/test/configs/reference.test.ts\`.
+What \`incrementalAlterConfigs\` takes, as Apache Kafka 4.1 has it; all of it since 0.1.0. This page is made from the sources: \`REWRITE=1 tap packages/controller/test/configs/reference.test.ts\`.
 
 ## Topics
 

@@ -3,8 +3,9 @@ import { type Check, checked } from '@quorate/base'
 import { rpcTransport } from '@quorate/raft-rpc'
 import { type Api, apiVersions, authenticateApi, type BodyFormat } from '@quorate/transport'
 import t from 'tap'
-import { z } from 'zod'
+import type { z } from 'zod'
 import { assertPage } from '../../../../test/support/documented-page.ts'
+import { type Field, schemaFields } from '../../../../test/support/schema-fields.ts'
 import { executeApi } from '../../src/opening/command-api.ts'
 
 const quorum = rpcTransport({ peers: new Map(), connect: () => undefined as never })
@@ -21,43 +22,11 @@ const descriptions: Readonly<Record<string, string>> = {
   Execute: '[messages.ts](../../packages/store/src/calling/messages.ts)',
 }
 
-/** One field of a body. */
-interface Field {
-  readonly name: string
-  readonly type: string
-  readonly isOptional: boolean
-}
-
-type Schema = z.core.JSONSchema.BaseSchema
-
 /** The fields of a body; nothing for one that is written by hand. */
 function fieldsOf(format: BodyFormat<unknown>): readonly Field[] | undefined {
   if (typeof format === 'function') return checkedFields(format)
   if ('byteLength' in format) return undefined
-  return schemaFields(z.toJSONSchema(format as z.ZodType, { unrepresentable: 'any', io: 'input' }), '')
-}
-
-function schemaFields({ properties = {}, required = [] }: Schema, prefix: string): readonly Field[] {
-  return Object.entries(properties).flatMap(([key, value]) => {
-    const schema = value as Schema
-    const name = `${prefix}${key}`
-    const field = { name, type: typeOf(schema), isOptional: !required.includes(key) }
-    return [field].concat(schemaFields(schema, `${name}.`))
-  })
-}
-
-function typeOf(schema: Schema): string {
-  if (schema.const !== undefined) return JSON.stringify(schema.const)
-  if (schema.enum !== undefined) return schema.enum.map((value) => JSON.stringify(value)).join(', ')
-  const { type = 'binary', minimum, exclusiveMinimum, maximum, minLength, maxLength, maxItems } = schema
-  const least =
-    minimum ?? (exclusiveMinimum === undefined ? undefined : Number(exclusiveMinimum) + 1) ?? minLength
-  const most = maximum === Number.MAX_SAFE_INTEGER ? undefined : (maximum ?? maxLength ?? maxItems)
-  const limits = [least === undefined ? '' : ` from ${least}`, most === undefined ? '' : ` to ${most}`]
-  if (type === 'array') return `array of ${typeOf(schema.items as Schema)}, at most ${most}`
-  if (type === 'string') return `text of ${least ?? 0} to ${most} characters`
-  if (type === 'object' && schema.properties === undefined) return 'map of text to text'
-  return `${String(type)}${limits.join('')}`
+  return schemaFields(format as z.ZodType)
 }
 
 /** What a check says is wrong with values that are all wrong: this names every field that it looks at. */
