@@ -41,6 +41,7 @@ export type { ScramServerOptions } from './rpc/scram/server.ts'
 export { requestNames } from './rpc/request-names.ts'
 export { serveRpc } from './rpc/server.ts'
 export type { RpcServer, RpcServerOptions } from './rpc/server.ts'
+export type { LogIn, WireFormat, WireHeader } from './rpc/wire-format.ts'
 export type {
   Address,
   Connection,

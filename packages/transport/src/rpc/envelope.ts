@@ -13,9 +13,12 @@ export interface RequestEnvelope {
   readonly body: unknown
 }
 
-/** First element of a response: `[0, body]` is an answer, `[1, code, message, details, retriable]` a refusal. */
+/** First element of a response: `[0, body]` is an answer, `[1, code, message, details, retriable, throttleTimeMs]` a refusal. */
 const ANSWERED = 0
 const REFUSED = 1
+
+/** The longest that a peer can ask anybody to wait. */
+const maxThrottleTimeMs = 300_000
 
 // Without records every frame stands alone: nothing a peer sends changes how its next frame is read. Binary fields are
 // decoded as views on the frame, which the port gives away for good.
@@ -55,8 +58,8 @@ export function encodeAnswer(body: unknown): Uint8Array {
 }
 
 /** Encodes a refusal. @throws whatever msgpackr throws if the details are not plain data */
-export function encodeRefusal({ code, message, details, retriable }: RpcError): Uint8Array {
-  return messagePack.pack([REFUSED, code, message, details, retriable])
+export function encodeRefusal({ code, message, details, retriable, throttleTimeMs }: RpcError): Uint8Array {
+  return messagePack.pack([REFUSED, code, message, details, retriable, throttleTimeMs])
 }
 
 /** Decodes one response to the body of the answer. @throws the peer's RpcError, or RPC_INVALID_RESPONSE */
@@ -65,10 +68,11 @@ export function decodeResponse(frame: Uint8Array): unknown {
   if (binary !== undefined) return binary
   const [kind, ...rest] = decode(frame, 'RPC_INVALID_RESPONSE')
   if (kind === ANSWERED) return rest[0]
-  const [code, message, details, retriable] = rest
+  const [code, message, details, retriable, waitMs] = rest
   if (kind !== REFUSED || typeof code !== 'string' || typeof message !== 'string' || !isDetails(details))
     throw new RpcError('RPC_INVALID_RESPONSE', 'the frame is neither an answer nor a refusal')
-  throw new RpcError(code, message, details, { retriable: retriable === true })
+  const throttleTimeMs = typeof waitMs === 'number' && waitMs > 0 ? Math.min(waitMs, maxThrottleTimeMs) : 0
+  throw new RpcError(code, message, details, { retriable: retriable === true, throttleTimeMs })
 }
 
 function decode(frame: Uint8Array, code: RpcErrorCode, maxValues?: number): readonly unknown[] {

@@ -20,7 +20,7 @@ export type RpcErrorDetails = Readonly<Record<string, unknown>>
 
 /**
  * A refusal or failure with a stable `code`. What a handler throws as `RpcError` reaches the caller as an `RpcError`
- * with the same code, message, details and `retriable`; `cause` and the stack stay where they are.
+ * with the same code, message, details, `retriable` and `throttleTimeMs`; `cause` and the stack stay where they are.
  */
 export class RpcError extends Error {
   override readonly name = 'RpcError'
@@ -28,17 +28,20 @@ export class RpcError extends Error {
   readonly details: RpcErrorDetails
   /** The same request may succeed later, without anybody changing it. */
   readonly retriable: boolean
+  /** Milliseconds that the server asks the caller to wait before it tries again (KIP-219); 0: it does not say. */
+  readonly throttleTimeMs: number
 
   constructor(
     code: string,
     message: string,
     details: RpcErrorDetails = {},
-    options: ErrorOptions & { readonly retriable?: boolean } = {},
+    options: ErrorOptions & { readonly retriable?: boolean; readonly throttleTimeMs?: number } = {},
   ) {
     super(message, options)
     this.code = code
     this.details = details
     this.retriable = options.retriable ?? false
+    this.throttleTimeMs = options.throttleTimeMs ?? 0
   }
 }
 
@@ -46,8 +49,8 @@ export class RpcError extends Error {
  * What is wrong with a frame that came from outside. It has no stack: that would say nothing of whoever sent the frame, and cost more than
  * a request that is answered.
  */
-export function refusal(code: RpcErrorCode, message: string): RpcError {
-  return withoutStack(() => new RpcError(code, message))
+export function refusal(code: RpcErrorCode, message: string, details?: RpcErrorDetails): RpcError {
+  return withoutStack(() => new RpcError(code, message, details))
 }
 
 /** The request left this process, and no answer says what became of it. */

@@ -1,9 +1,9 @@
 import { type Clock, type Logger, sleep } from '@quorate/base'
 import type { Peer } from '../transport.ts'
-import { handle, type HandledApi } from './api.ts'
-import { authenticateApi, type Authentication, type LoginStep } from './authentication.ts'
+import type { Authentication, LoginStep } from './authentication.ts'
 import { RpcError } from './errors.ts'
 import type { Principal } from './principal.ts'
+import type { LogIn } from './wire-format.ts'
 
 /** What is known of a connection. */
 interface Login {
@@ -36,27 +36,24 @@ export class Logins {
     return expiresAtMs === Infinity || this.#clock.now() < expiresAtMs ? principal : undefined
   }
 
-  /** What serves {@link authenticateApi}. */
-  handler(): HandledApi {
-    return handle(authenticateApi, async ({ mechanism, message }, { peer }) => {
-      const login = this.#loginOf(peer)
-      const next = login.next ?? this.#begin(mechanism)
-      // Whoever sends two messages at once begins two logins, neither of which succeeds.
-      login.next = undefined
-      const step = await next(message).catch((err: unknown) => this.#fail(err, mechanism, peer))
-      if (step.principal === undefined) {
-        login.next = next
-        return { message: step.message, isOver: false }
-      }
-      // Requests of whoever it was before may be under way.
-      if (login.principal !== undefined && login.principal !== step.principal)
-        throw new RpcError('RPC_LOGIN_FAILED', 'a connection stays with whoever it belonged to first')
-      const { loginLifetimeMs = 3_600_000 } = this.#authentication
-      login.principal = step.principal
-      login.expiresAtMs = this.#clock.now() + loginLifetimeMs
-      peer.trust()
-      return { message: step.message, isOver: true, lifetimeMs: loginLifetimeMs }
-    })
+  readonly logIn: LogIn = async ({ mechanism, message }, peer) => {
+    const login = this.#loginOf(peer)
+    const next = login.next ?? this.#begin(mechanism)
+    // Whoever sends two messages at once begins two logins, neither of which succeeds.
+    login.next = undefined
+    const step = await next(message).catch((err: unknown) => this.#fail(err, mechanism, peer))
+    if (step.principal === undefined) {
+      login.next = next
+      return { message: step.message, isOver: false }
+    }
+    // Requests of whoever it was before may be under way.
+    if (login.principal !== undefined && login.principal !== step.principal)
+      throw new RpcError('RPC_LOGIN_FAILED', 'a connection stays with whoever it belonged to first')
+    const { loginLifetimeMs = 3_600_000 } = this.#authentication
+    login.principal = step.principal
+    login.expiresAtMs = this.#clock.now() + loginLifetimeMs
+    peer.trust()
+    return { message: step.message, isOver: true, lifetimeMs: loginLifetimeMs }
   }
 
   #loginOf(peer: Peer): Login {

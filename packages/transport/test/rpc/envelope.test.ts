@@ -140,3 +140,15 @@ t.test('extension types, which can name classes and define records, are refused'
   }
   t.match(messagePackFault(Uint8Array.of(0xd4, 0x72, 0x40, 0x91, 0xa1, 0x61, 0x01)), /not allowed/)
 })
+
+t.test('a refusal says how long to wait, within limits', async (t) => {
+  for (const [said, heard] of [
+    [250, 250],
+    [-1, 0],
+    [NaN, 0],
+    [Infinity, 300_000],
+  ] as const) {
+    const frame = encodeRefusal(new RpcError('BUSY', 'later', {}, { retriable: true, throttleTimeMs: said }))
+    t.throws(() => decodeResponse(frame), { code: 'BUSY', throttleTimeMs: heard })
+  }
+})

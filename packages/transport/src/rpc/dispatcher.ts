@@ -1,0 +1,162 @@
+import type { Logger } from '@quorate/base'
+import type { OutgoingFrame, Peer, RequestContext } from '../transport.ts'
+import { AccessControl, type AccessOptions } from './access-control.ts'
+import { rangeOf } from './api-versions.ts'
+import type { Api, ApiVersion, HandledApi, RpcContext } from './api.ts'
+import { readBody } from './body.ts'
+import { refusal, RpcError } from './errors.ts'
+import type { Principal } from './principal.ts'
+import type { WireFormat, WireHeader } from './wire-format.ts'
+
+/** What a {@link Dispatcher} serves, and how. */
+export interface DispatcherOptions extends AccessOptions {
+  readonly format: WireFormat
+  readonly handlers: readonly HandledApi[]
+  readonly maxInFlightRequests: number
+}
+
+/** From a request frame to its handler, and back to a response frame, in any format. */
+export class Dispatcher {
+  readonly #format: WireFormat
+  readonly #handlers: ReadonlyMap<number, HandledApi>
+  readonly #logger: Logger
+  readonly #maxInFlightRequests: number
+  readonly #access: AccessControl
+  /** For an ordered format: the answer to the newest request of each connection. */
+  readonly #newest = new WeakMap<Peer, Promise<unknown>>()
+  #inFlight = 0
+
+  /** @throws TypeError for two APIs with one key, or one that the authorization says nothing of */
+  constructor(options: DispatcherOptions) {
+    const served = (): readonly Api[] => Array.from(this.#handlers.values(), ({ api }) => api)
+    this.#format = options.format
+    this.#access = new AccessControl(options, (logIn) => options.format.openApis(served, logIn))
+    this.#handlers = handlersByKey([...options.handlers, ...this.#access.openApis])
+    this.#access.assertComplete(served())
+    this.#logger = options.logger
+    this.#maxInFlightRequests = options.maxInFlightRequests
+  }
+
+  /** Rejects only with a refusal that the format cannot send: the transport closes the connection then. */
+  answer(frame: Uint8Array, context: RequestContext): Promise<OutgoingFrame> {
+    if (this.#inFlight >= this.#maxInFlightRequests) return this.#refuseOverloaded()
+    if (this.#format.isOrdered !== true) return this.#handle(frame, context)
+    const answer = this.#handle(frame, context, this.#newest.get(context.peer))
+    this.#newest.set(context.peer, answer)
+    return answer
+  }
+
+  async #handle(
+    frame: Uint8Array,
+    context: RequestContext,
+    earlier?: Promise<unknown>,
+  ): Promise<OutgoingFrame> {
+    this.#inFlight++
+    let header: WireHeader | undefined
+    try {
+      if (earlier !== undefined) await earlier
+      header = this.#format.readHeader(frame)
+      const { apiKey, version } = header
+      const { api, handler } = this.#find(apiKey)
+      const principal = this.#access.principalOf(context.peer, api)
+      const { request, response } = formatsOf(api, version)
+      const body = this.#format.readBody(frame, header, api, request)
+      const asked = readBody(request, body, (why) =>
+        refusal('RPC_INVALID_REQUEST', `${api.name}: ${why}`, { apiKey, version }),
+      )
+      this.#access.authorize(api, asked, context.peer, principal)
+      const answer = await handler(asked, new Call(context, version, principal))
+      return this.#format.writeAnswer(answer, header, response)
+    } catch (error) {
+      const refused = this.#refuse(error, header, context)
+      if (refused === undefined) throw error
+      return refused
+    } finally {
+      this.#inFlight--
+    }
+  }
+
+  #find(apiKey: number): HandledApi {
+    const handled = this.#handlers.get(apiKey)
+    if (handled !== undefined) return handled
+    throw refusal('RPC_UNKNOWN_API', `no API with key ${apiKey} is served here`, { apiKey })
+  }
+
+  async #refuseOverloaded(): Promise<OutgoingFrame> {
+    const maxInFlightRequests = this.#maxInFlightRequests
+    const message = `more than ${maxInFlightRequests} requests are under way`
+    const error = new RpcError('RPC_OVERLOADED', message, { maxInFlightRequests }, { retriable: true })
+    const refused = this.#format.isOrdered === true ? undefined : this.#format.writeRefusal(error, undefined)
+    if (refused === undefined) throw error
+    return refused
+  }
+
+  #refuse(
+    error: unknown,
+    header: WireHeader | undefined,
+    context: RequestContext,
+  ): OutgoingFrame | undefined {
+    const api = header && this.#handlers.get(header.apiKey)?.api.name
+    if (error instanceof RpcError) {
+      try {
+        return this.#format.writeRefusal(error, header)
+      } catch (err) {
+        this.#logger.error({ err, api }, 'the details of an RpcError are not plain data')
+      }
+    } else if (!context.signal.aborted) {
+      this.#logger.error(
+        { err: error, api, remoteAddress: context.peer.remoteAddress },
+        'an RPC handler failed',
+      )
+    }
+    return this.#format.writeRefusal(
+      refusal('RPC_INTERNAL', 'the request failed for an internal reason'),
+      header,
+    )
+  }
+}
+
+/** What a handler is told. The signal is fetched only by handlers that look at it: making one costs. */
+class Call implements RpcContext {
+  readonly version: number
+  readonly principal: Principal
+  readonly #context: RequestContext
+
+  constructor(context: RequestContext, version: number, principal: Principal) {
+    this.#context = context
+    this.version = version
+    this.principal = principal
+  }
+
+  get peer(): Peer {
+    return this.#context.peer
+  }
+
+  get signal(): AbortSignal {
+    return this.#context.signal
+  }
+}
+
+function formatsOf(api: Api, version: number): ApiVersion<unknown, unknown> {
+  const range = rangeOf(api)
+  const formats = api.versions[version - range.min]
+  if (formats !== undefined) return formats
+  throw refusal(
+    'RPC_UNSUPPORTED_VERSION',
+    `${api.name} is served in versions ${range.min} to ${range.max}, not in version ${version}`,
+    { apiKey: api.key, version, min: range.min, max: range.max },
+  )
+}
+
+function handlersByKey(handlers: readonly HandledApi[]): ReadonlyMap<number, HandledApi> {
+  const byKey = new Map<number, HandledApi>()
+  for (const handled of handlers) {
+    const { key, name } = handled.api
+    const other = byKey.get(key)
+    if (other !== undefined) {
+      throw new TypeError(`serveRpc: ${name} and ${other.api.name} have the same key ${key}`)
+    }
+    byKey.set(key, handled)
+  }
+  return byKey
+}
