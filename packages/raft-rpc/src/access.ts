@@ -1,4 +1,3 @@
-import type { NodeId, RaftRequest } from '@quorate/raft'
 import type { Need, NeedsOf } from '@quorate/transport'
 import {
   beginQuorumEpochApi,
@@ -22,20 +21,3 @@ export const quorumNeeds: ReadonlyMap<number, NeedsOf> = new Map(
     ({ key }) => [key, () => [clusterAction]],
   ),
 )
-
-/** The node that a request says it comes from; nothing if it speaks for none. */
-export function senderOf(request: RaftRequest): NodeId | undefined {
-  switch (request.type) {
-    case 'vote':
-      return request.candidateId
-    case 'begin-quorum-epoch':
-    case 'end-quorum-epoch':
-      return request.leaderId
-    case 'fetch':
-    case 'fetch-snapshot':
-      // An observer may have no id.
-      return request.replicaId < 0 ? undefined : request.replicaId
-    case 'read-index':
-      return undefined
-  }
-}

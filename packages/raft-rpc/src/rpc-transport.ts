@@ -15,7 +15,6 @@ import {
   type RaftRequestHandler,
   type RaftTransport,
 } from '@quorate/raft'
-import { senderOf } from './access.ts'
 import {
   beginQuorumEpochApi,
   endQuorumEpochApi,
@@ -24,6 +23,7 @@ import {
   readIndexApi,
   voteApi,
 } from './apis.ts'
+import { Senders } from './senders.ts'
 
 /** Nodes whose address is learned; voters are fewer. */
 const maxMetNodes = 1_000
@@ -53,7 +53,10 @@ export interface RpcRaftTransport extends RaftTransport, AsyncDisposable {
   close(): Promise<void>
 }
 
-/** Carries the quorum's messages over `@quorate/transport`, under Kafka's API keys. */
+/**
+ * Carries the quorum's messages over `@quorate/transport`, under Kafka's API keys. Make one for each node and disk: where peers say who
+ * they are, a connection that has spoken for one is refused for any other.
+ */
 export function rpcTransport(options: RpcTransportOptions): RpcRaftTransport {
   return new Rpc(options)
 }
@@ -64,10 +67,12 @@ class Rpc implements RpcRaftTransport {
   readonly #clients = new Map<NodeId, { readonly address: Address; readonly client: RpcClient }>()
   /** Where nodes that are not among `peers` listen, as the quorum says. */
   readonly #met = new Map<NodeId, Address>()
+  readonly #senders: Senders
   #handler: RaftRequestHandler | undefined
 
   constructor(options: RpcTransportOptions) {
     this.#options = options
+    this.#senders = new Senders(options.nodeOf)
     this.handlers = [
       this.#plain(voteApi),
       this.#plain(beginQuorumEpochApi),
@@ -139,17 +144,10 @@ class Rpc implements RpcRaftTransport {
   #plain<RequestBody extends RaftRequest, ResponseBody extends RaftResponse>(
     api: Api<RequestBody, ResponseBody>,
   ): HandledApi {
-    return handle(api, async (request, { principal }) => {
-      this.#assertSender(request, principal)
+    return handle(api, async (request, context) => {
+      this.#senders.check(request, context)
       return (await this.#answer(request)) as ResponseBody
     })
-  }
-
-  #assertSender(request: RaftRequest, principal: Principal): void {
-    const { nodeOf } = this.#options
-    const sender = nodeOf && senderOf(request)
-    if (sender === undefined || nodeOf?.(principal) === sender) return
-    throw new RpcError('RPC_NOT_AUTHORIZED', `${principal} is not node ${sender}`)
   }
 
   async #answer<Type extends RaftRequest['type']>(

@@ -41,11 +41,27 @@ t.test('nobody speaks for another node, and who is no node speaks for none', asy
   for (const [name, request] of Object.entries(requests)) {
     const handled = quorum.handlers.find(({ api }) => api.name === name)
     const ask = async (principal: string): Promise<unknown> =>
-      handled?.handler(request, { principal } as RpcContext)
+      handled?.handler(request, { principal, peer: {} } as RpcContext)
     t.equal(await ask('User:node-2'), answer, name)
     for (const other of ['User:node-3', 'User:alice', anonymous])
       await t.rejects(ask(other), { code: 'RPC_NOT_AUTHORIZED' }, `${name} of ${other}`)
   }
+})
+
+t.test('a connection stays with the node and the disk that it spoke for first', async (t) => {
+  const quorum = rpcTransport({ peers: new Map(), connect: () => t.fail('nobody to connect to') as never })
+  quorum.serve(async () => ({ type: 'fetch', epoch: 1, highWatermark: 0, batches: [] }))
+  const ask = async (peer: object, name: string, changed: object = {}): Promise<unknown> =>
+    quorum.handlers
+      .find(({ api }) => api.name === name)
+      ?.handler({ ...requests[name], ...changed }, { principal: 'User:nodes', peer } as RpcContext)
+  const [peer, refused] = [{}, { code: 'RPC_NOT_AUTHORIZED' }]
+  await ask(peer, 'BeginQuorumEpoch')
+  await t.rejects(ask(peer, 'Fetch', { replicaId: 3 }), refused)
+  await ask(peer, 'Fetch')
+  await ask(peer, 'EndQuorumEpoch')
+  await t.rejects(ask(peer, 'Vote', { candidateDirectoryId: 'other' }), refused)
+  await t.resolves(ask({}, 'Fetch', { replicaId: 3 }), 'another connection is another node')
 })
 
 t.test('all that is served needs something', async (t) => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { createLog, type Log, openLog } from '@quorate/log'
-import { rpcClient, serveRpc, type RpcServer } from '@quorate/transport'
+import { type Api, handle, type RpcClient, rpcClient, serveRpc, type RpcServer } from '@quorate/transport'
 import { systemClock, systemRandom } from '@quorate/base'
 import { tcp } from '@quorate/transport-tcp'
 import t from 'tap'
@@ -15,6 +15,10 @@ class DiskNode {
   readonly id: number
   address = '127.0.0.1:0'
   applied: string[] = []
+  /** Whether it runs a program that knows one more version of each request. */
+  isUpgraded = false
+  /** The versions in which it was asked since it started. */
+  readonly versions = new Set<number>()
   raft!: RaftNode
   #handlers!: RpcRaftTransport
   #server: RpcServer | undefined
@@ -36,15 +40,21 @@ class DiskNode {
 
   async start(peers: ReadonlyMap<number, string>): Promise<void> {
     this.applied = []
+    this.versions.clear()
     this.#log = await openLog({ path: this.#directory })
     this.#handlers = rpcTransport({
       peers,
-      connect: (address) => rpcClient({ transport, address, clock: systemClock, random: systemRandom }),
+      connect: (address) => this.#connect(address),
     })
     this.#server = await serveRpc({
       transport,
       address: this.address,
-      handlers: [...this.#handlers.handlers],
+      handlers: this.#handlers.handlers.map(({ api, handler }) =>
+        handle(this.#known(api), (request, context) => {
+          this.versions.add(context.version)
+          return handler(request, context)
+        }),
+      ),
     })
     this.raft = openRaft({
       id: this.id,
@@ -69,6 +79,17 @@ class DiskNode {
     await this.#server?.close()
     await this.#handlers.close()
     await this.#log.close()
+  }
+
+  #connect(address: string): RpcClient {
+    const client = rpcClient({ transport, address, clock: systemClock, random: systemRandom })
+    const request = client.request.bind(client)
+    client.request = (api, body, options) => request(this.#known(api), body, options)
+    return client
+  }
+
+  #known<Asked, Answer>(api: Api<Asked, Answer>): Api<Asked, Answer> {
+    return this.isUpgraded ? { ...api, versions: [...api.versions, api.versions.at(-1)!] } : api
   }
 }
 
@@ -107,3 +128,32 @@ t.test(
     await Promise.all(nodes.map((node) => node.stop()))
   },
 )
+
+t.test('nodes are upgraded one by one, and use the newest version that both sides know', async (t) => {
+  const nodes = ids.map((id) => new DiskNode(id, t.testdir()))
+  await Promise.all(nodes.map((node) => node.reserve()))
+  const peers = new Map(nodes.map((node) => [node.id, node.address]))
+  await Promise.all(nodes.map((node) => node.start(peers)))
+  t.teardown(() => Promise.all(nodes.map((node) => node.stop())))
+  const leader = (): DiskNode | undefined => nodes.find((node) => node.raft.status().role === 'leader')
+  const used: number[][] = []
+  for (const node of nodes) {
+    await node.stop()
+    node.isUpgraded = true
+    await node.start(peers)
+    // A leader may lose its epoch before the proposal is committed: the next one is asked too.
+    let askedEpoch: number | undefined
+    await until(() => {
+      const raft = leader()?.raft
+      if (raft !== undefined && raft.status().epoch !== askedEpoch) {
+        askedEpoch = raft.status().epoch
+        raft.propose(Buffer.from(`${node.id} is upgraded`))
+      }
+      return nodes.every(({ applied }) => applied.includes(`${node.id} is upgraded`))
+    })
+    used.push([...new Set(nodes.flatMap(({ versions }) => [...versions]))])
+  }
+  t.same(used[0], [0], 'the first has nobody to use the new version with')
+  t.ok(used[2]?.includes(1), 'in the end it is used')
+  t.notOk(nodes[2]?.versions.has(0), 'the last is never asked in the old one')
+})

@@ -219,6 +219,11 @@ t.test('who is of another cluster is refused, whatever he may do', async (t) => 
   for (const { name, otherCluster } of rows) t.equal(otherCluster, 'INCONSISTENT_CLUSTER_ID', name)
 })
 
+t.test('who names no cluster is refused, whatever he may do', async (t) => {
+  for (const { name, ask } of rows)
+    t.match(await ask(admin, { clusterId: '', epoch }), /^(?:CLUSTER_ID_MISSING|RPC_INVALID_REQUEST)$/, name)
+})
+
 t.test('an old epoch is refused, where there is one', async (t) => {
   for (const { name, oldEpoch } of rows.slice(0, quorum.handlers.length))
     t.equal(oldEpoch, 'FENCED_LEADER_EPOCH', name)
@@ -259,7 +264,7 @@ const reference = [
   '## Requests',
   table(rows.slice(0, apis.length)),
   '## Commands',
-  'They all travel as Execute (1021). A command is carried out as a whole, or refused as a whole: Kafka does what is allowed of a request for several topics. Who lists all topics needs describe on the cluster, where Kafka leaves out what is not allowed. Clients do not name their cluster, and are not refused for another one.',
+  'They all travel as Execute (1021). A command is carried out as a whole, or refused as a whole: Kafka does what is allowed of a request for several topics. Who lists all topics needs describe on the cluster, where Kafka leaves out what is not allowed. A client that names no cluster is refused with `CLUSTER_ID_MISSING`, which tells it the name; it keeps to that cluster from then on.',
   table(rows.slice(apis.length)),
 ].join('\n\n')
 

@@ -1,5 +1,5 @@
 import type { Cancel, Clock } from '@quorate/base'
-import { type Address, type RpcClient, rpcClient } from '@quorate/transport'
+import { type Address, rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { Caller } from '../calling/caller.ts'
 import { type Commands, commandsOf } from '../calling/commands-of.ts'
@@ -10,11 +10,11 @@ import type { CommandRequest, Reply } from '../deciding/reply.ts'
 import type { Complete, Definition } from '../definition/parts.ts'
 import { engineOf } from '../engine.ts'
 import { StoreError } from '../errors.ts'
-import { executeApi, unknownCluster } from '../opening/command-api.ts'
 import { type ClientOptions, parseClientOptions } from '../opening/options.ts'
 import { type ClientMembers, clientMembers } from './client-members.ts'
 import { LeaderFinder } from './leader-finder.ts'
 import { decodeLeader, encodeLeaderQuestion, type KnownLeader } from './leader-message.ts'
+import { NodeConnections } from './node-connections.ts'
 import { SteadyNode } from './steady-node.ts'
 import { decodeView, encodeViewQuestion, type NodeView } from './view-message.ts'
 
@@ -65,20 +65,20 @@ export function connectStore<D extends Definition>(
     logger,
     commandTimeoutMs,
     peers,
+    clusterId,
     transport = tcp({ clock, logger }),
     credentials,
   } = parseClientOptions(options)
   const places: readonly Address[] = Object.values(peers)
   const engine = engineOf<D>(definition)
-  const connections = new Map<Address, RpcClient>()
-  const ask = (address: Address, message: Uint8Array): Promise<Uint8Array> => {
-    const known = connections.get(address)
-    const connection =
-      known ?? rpcClient({ transport, address, clock, random, logger, ...(credentials && { credentials }) })
-    if (known === undefined) connections.set(address, connection)
-    const delivery = { clusterId: unknownCluster, message }
-    return connection.request(executeApi, delivery, { timeoutMs: commandTimeoutMs })
-  }
+  const connections = new NodeConnections({
+    connect: (address) =>
+      rpcClient({ transport, address, clock, random, logger, ...(credentials && { credentials }) }),
+    clusterId,
+    timeoutMs: commandTimeoutMs,
+  })
+  const ask = (address: Address, message: Uint8Array): Promise<Uint8Array> =>
+    connections.ask(address, message)
 
   let leader: KnownLeader | undefined
   const finder = new LeaderFinder({
@@ -140,7 +140,7 @@ export function connectStore<D extends Definition>(
     finder.close()
     closed.abort(why)
     caller.close(why)
-    await Promise.all([...connections.values()].map((connection) => connection.close()))
+    await connections.close()
   }
   const closeOnce = (): Promise<void> => (closing ??= close())
   const found = (call: Promise<unknown>): Promise<unknown> => {

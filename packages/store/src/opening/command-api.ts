@@ -2,7 +2,7 @@ import { type Api, type BodyCodec, defineApi } from '@quorate/transport'
 
 /** A message of a store on its way to one of its nodes. */
 export interface Delivery {
-  /** The cluster whose node is meant, in UTF-8. Empty: the sender does not know its name, as clients do not. */
+  /** The cluster whose node is meant, in UTF-8. Empty: the sender does not know its name, and is refused and told. */
   readonly clusterId: Uint8Array
   /** Written and read elsewhere: see calling/messages.ts. */
   readonly message: Uint8Array

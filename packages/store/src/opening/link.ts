@@ -130,10 +130,11 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
   }
 }
 
-/** @throws INCONSISTENT_CLUSTER_ID: the sender took this node for one of another cluster */
-function assertMeant({ clusterId }: Delivery, own: Uint8Array): void {
-  if (clusterId.length === 0 || own.length === 0 || Buffer.compare(clusterId, own) === 0) return
-  throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this is a node of another cluster')
+/** @throws INCONSISTENT_CLUSTER_ID: the sender took this node for one of another cluster; CLUSTER_ID_MISSING, which names this one */
+function assertMeant({ clusterId }: Delivery, own: Buffer): void {
+  if (own.length === 0 || own.equals(clusterId)) return
+  if (clusterId.length > 0) throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this is a node of another cluster')
+  throw new RpcError('CLUSTER_ID_MISSING', 'say which cluster is meant', { clusterId: own.toString() })
 }
 
 /** What all that is served here needs. */

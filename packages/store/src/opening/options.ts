@@ -119,6 +119,8 @@ export interface ClientOptions extends Pick<
 > {
   /** Where some nodes of the store are, in the order in which they are asked. */
   readonly peers: readonly Address[] | Readonly<Record<number, Address>>
+  /** The cluster that is meant: nodes of another one refuse. @default that of the first node that answers, from then on */
+  readonly clusterId?: string
   /** How they are reached: `tcp({ tls })` encrypts. @default TCP */
   readonly transport?: Transport
   /** Who this program says it is, such as `scramLogin`. @default nobody, or whom its certificate names */
@@ -154,6 +156,7 @@ const directory = {
   keepHistoryBytes: z.int().min(0).default(0),
 }
 const address = z.string().min(1)
+const clusterId = z.string().min(1).max(100)
 const credentials = port<LoginCredentials>('begin')
 type NodeOf = NonNullable<MemberOptions['nodeOf']>
 const nodeId = z.int().min(0).max(maxNodeId)
@@ -173,7 +176,7 @@ const member = z
       )
       .default([]),
     handlers: z.array(z.custom<HandledApi>((handled) => typeof handled === 'object')).default([]),
-    clusterId: z.string().min(1).max(100).default('store'),
+    clusterId: clusterId.default('store'),
     start: z.enum(['bootstrap', 'join']).default('bootstrap'),
     autoJoin: z.boolean().default(false),
     transport: port<Transport>('listen', 'connect').exactOptional(),
@@ -203,6 +206,7 @@ const client = z.strictObject({
   peers: z
     .union([z.array(address), peers])
     .refine((some) => Object.keys(some).length > 0, { error: 'must name a node at least' }),
+  clusterId: clusterId.exactOptional(),
   transport: port<Transport>('connect').exactOptional(),
   credentials: credentials.exactOptional(),
 })

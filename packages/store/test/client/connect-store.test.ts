@@ -57,3 +57,27 @@ t.test('a client that finds nobody says so in time, and one that is closed at on
   await t.rejects(client.execute.read({ name: 'a' }), { code: 'STORE_CLOSED' })
   t.throws(() => connectStore(definition, { peers: {} }), TypeError)
 })
+
+t.test('a client keeps to the cluster that it was told, or that it met first', async (t) => {
+  const path = t.testdir()
+  const transport = memoryNetwork().transport()
+  const open = (clusterId: string) =>
+    openStore(definition, {
+      path: `${path}/${clusterId}`,
+      id: 1,
+      peers: { 1: clusterId },
+      clusterId,
+      transport,
+      raft: quick,
+    })
+  await using first = await open('first')
+  await using second = await open('second')
+  await using told = connectStore(definition, { peers: ['first', 'second'], transport, clusterId: 'second' })
+  await told.execute.add({ name: 'a', by: 1 })
+  t.same([first.image.counters.size, second.image.counters.size], [0, 1])
+
+  await using untold = connectStore(definition, { peers: ['first', 'second'], transport })
+  t.equal(await untold.read.read({ name: 'a' }), undefined)
+  await first.close()
+  await t.rejects(untold.read.read({ name: 'a' }), { code: 'STORE_UNREACHABLE' })
+})

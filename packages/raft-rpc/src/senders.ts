@@ -1,0 +1,61 @@
+import type { NodeId, RaftRequest } from '@quorate/raft'
+import { anonymous, type Peer, type Principal, type RpcContext, RpcError } from '@quorate/transport'
+
+/** Whom a request speaks for. */
+interface Sender {
+  readonly nodeId: NodeId
+  /** Leaders do not name their disk. */
+  readonly directoryId: string | undefined
+}
+
+/** Holds those who have said who they are to the node and the disk that their connection spoke for first. */
+export class Senders {
+  readonly #nodeOf: ((principal: Principal) => NodeId | undefined) | undefined
+  readonly #bound = new WeakMap<Peer, Sender>()
+
+  /** @param nodeOf - the node that a principal is, if that is known */
+  constructor(nodeOf: ((principal: Principal) => NodeId | undefined) | undefined) {
+    this.#nodeOf = nodeOf
+  }
+
+  /** @throws RPC_NOT_AUTHORIZED if the request speaks for somebody else */
+  check(request: RaftRequest, { peer, principal }: RpcContext): void {
+    if (principal === anonymous && this.#nodeOf === undefined) return
+    const sender = senderOf(request)
+    if (sender === undefined) return
+    if (this.#nodeOf !== undefined && this.#nodeOf(principal) !== sender.nodeId)
+      throw new RpcError('RPC_NOT_AUTHORIZED', `${principal} is not node ${sender.nodeId}`)
+    const bound = this.#bound.get(peer)
+    if (bound !== undefined && !isSame(bound, sender))
+      throw new RpcError(
+        'RPC_NOT_AUTHORIZED',
+        `this connection speaks for node ${bound.nodeId}, and for one disk of it`,
+      )
+    if (bound?.directoryId === undefined) this.#bound.set(peer, sender)
+  }
+}
+
+function isSame(a: Sender, b: Sender): boolean {
+  const isOtherDisk =
+    a.directoryId !== undefined && b.directoryId !== undefined && a.directoryId !== b.directoryId
+  return a.nodeId === b.nodeId && !isOtherDisk
+}
+
+/** Nothing if a request speaks for no node. */
+function senderOf(request: RaftRequest): Sender | undefined {
+  switch (request.type) {
+    case 'vote':
+      return { nodeId: request.candidateId, directoryId: request.candidateDirectoryId }
+    case 'begin-quorum-epoch':
+    case 'end-quorum-epoch':
+      return { nodeId: request.leaderId, directoryId: undefined }
+    case 'fetch':
+    case 'fetch-snapshot':
+      // An observer may have no id.
+      return request.replicaId < 0
+        ? undefined
+        : { nodeId: request.replicaId, directoryId: request.replicaDirectoryId }
+    case 'read-index':
+      return undefined
+  }
+}
