@@ -1,7 +1,9 @@
 import { readFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { type Document, LineCounter, parseDocument } from 'yaml'
 import type { z } from 'zod'
 import { ServerError } from '../errors.ts'
+import { resolveReferences } from './references.ts'
 import { yamlProblem, type YamlProblem } from './yaml-problem.ts'
 
 /** A YAML file that fits a schema. */
@@ -27,7 +29,7 @@ export async function readConfigFile(path: string, option: string): Promise<stri
 }
 
 /**
- * Checks the text of a YAML file and fills in the defaults. `name` is what errors call the file.
+ * Checks the text of a YAML file and fills in references and defaults. `name` is the path of the file.
  *
  * @param knownKeys - those that there are at a place, to suggest the nearest
  * @throws CONFIG_INVALID
@@ -42,6 +44,8 @@ export function checkedYaml<Schema extends z.ZodType>(
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false })
   const broken = document.errors[0]
   if (broken) throw invalidConfig(name, { line: lines.linePos(broken.pos[0]).line, what: broken.message })
+  const unresolved = resolveReferences(document, lines, dirname(name))
+  if (unresolved) throw invalidConfig(name, unresolved)
   const result = schema.safeParse(document.toJS())
   if (!result.success) throw invalidConfig(name, yamlProblem(result.error.issues, document, lines, knownKeys))
   return { value: result.data, document, lines }
