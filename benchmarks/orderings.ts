@@ -3,7 +3,7 @@ import { chmod, mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type EngineAddress, openEngine, startEngine } from '../torture/store/engines.ts'
 import { measureInserts } from './orderings/inserts.ts'
-import { measureMoves } from './orderings/moving.ts'
+import { measureMoves, type Place } from './orderings/moving.ts'
 import { startProcesses } from './orderings/processes.ts'
 import { freeAddresses } from './quorum/go-peer.ts'
 import type { Load } from './quorum/protocol.ts'
@@ -50,12 +50,7 @@ export const benchmark: Benchmark = async function* ({ runs, seconds }) {
     const value = await measure([place, place, place], 64)
     const row = `${kind}, three processes of 64`
     yield { row, value, unit, peer: 'one process', peerValue: alone, target: 1 }
-    const [from, to] = ['from', 'to'].map((name) => ({ path: join(directory, `${kind}, ${name}`) }))
-    const pause = { unit: 'ms', peer: 'promised', peerValue: 1_000, target: 1, promise: 'at most' } as const
-    const log = openEngine(address, {}, 'moving')
-    const [there = NaN, back = NaN] = await measureMoves(from!, { log }, to!)
-    yield { row: `longest wait while a store moves from one file to ${kind}`, value: there, ...pause }
-    yield { row: `longest wait while a store moves from ${kind} to one file`, value: back, ...pause }
+    yield* movingRows(address, join(directory, `${kind}, moving`))
   }
   try {
     const file: Record<number, number> = {}
@@ -70,5 +65,27 @@ export const benchmark: Benchmark = async function* ({ runs, seconds }) {
     yield* engineRows('etcd', file)
   } finally {
     await rm(directory, { recursive: true })
+  }
+}
+
+/** From one file to an engine, to a quorum of three, and the same way back. */
+async function* movingRows(engine: EngineAddress, directory: string): AsyncGenerator<Row, void, undefined> {
+  const file = (name: string): Place => ({ name: 'one file', options: { path: join(directory, name) } })
+  const log = (name: string): Place => ({ name: engine.kind, options: { log: openEngine(engine, {}, name) } })
+  const addresses = await freeAddresses(3)
+  const [first, ...joining] = addresses.map((listen, id) => {
+    const start = id === 0 ? 'bootstrap' : 'join'
+    return { path: join(directory, String(id)), id, listen, peers: { 0: addresses[0]! }, start } as const
+  })
+  const places = [
+    file('from'),
+    log('there'),
+    { name: 'a quorum', options: first!, joining },
+    log('back'),
+    file('to'),
+  ]
+  for (const [i, value] of (await measureMoves(places)).entries()) {
+    const row = `longest wait while a store moves from ${places[i]?.name} to ${places[i + 1]?.name}`
+    yield { row, value, unit: 'ms', peer: 'promised', peerValue: 1_000, target: 1, promise: 'at most' }
   }
 }

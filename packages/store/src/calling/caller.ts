@@ -80,9 +80,21 @@ export class Caller {
       const session = (this.#session ??= this.#newSession())
       const sequence = this.#sequence++
       const dueMs = this.#options.clock.now() + this.#options.timeoutMs
-      const asked = { command, input, onBehalfOf, dueMs, take, resolve, reject }
-      const state = { attempt: 0, isUncertain: false, answered: undefined, isOver: false }
-      const call: Call = { ...asked, session, sequence, ...state }
+      const call: Call = {
+        command,
+        input,
+        onBehalfOf,
+        dueMs,
+        take,
+        resolve,
+        reject,
+        session,
+        sequence,
+        attempt: 0,
+        isUncertain: false,
+        answered: undefined,
+        isOver: false,
+      }
       this.#calls.add(call)
       this.#timer.arm(dueMs)
       this.#send(call)

@@ -1,7 +1,7 @@
 import type { Definition } from '../definition/parts.ts'
 import { StoreError } from '../errors.ts'
 import { openNode, openOrdering } from '../opening/open-store.ts'
-import { type AloneOptions, type OrderedOptions, parseStoreOptions } from '../opening/options.ts'
+import { parseStoreOptions, type StoreOptions } from '../opening/options.ts'
 import { StoreNode } from '../store-node.ts'
 import type { Store } from '../store.ts'
 import { StoreCopy } from './store-copy.ts'
@@ -13,7 +13,7 @@ import { StoreCopy } from './store-copy.ts'
  *     const moved = await copyStore(store, { log: postgresql({ pool, name: 'flags' }) })
  *
  * Offsets go on as they were, and a command that is repeated there is still carried out once. What is left behind is `history`.
- * A quorum is made from `{ path }`: close that, open it as one of several nodes, and have the others join.
+ * A quorum begins with one voter, `{ path, id, peers }` with itself as the only peer; the others join it afterwards.
  *
  * @param from - a node of the store, as `openStore` gave it. It stays open
  * @param to - where no store is yet
@@ -21,13 +21,15 @@ import { StoreCopy } from './store-copy.ts'
  * @throws STORE_COPY_FAILED: what was written there is of no use. The store goes on where it was, unless its commands say STORE_MOVED:
  *   then it can be copied again, to another place; and what `openStore` throws
  */
-export async function copyStore<D extends Definition>(
-  from: Store<D>,
-  to: AloneOptions | OrderedOptions,
-): Promise<Store<D>> {
+export async function copyStore<D extends Definition>(from: Store<D>, to: StoreOptions): Promise<Store<D>> {
   if (!(from instanceof StoreNode)) throw new TypeError('copyStore: the first argument must be an open store')
   const old = from as StoreNode<D>
   const options = parseStoreOptions(to)
+  // Another voter might be elected meanwhile, and would decide on half of the store.
+  if (options.kind === 'member' && Object.keys(options.peers).join() !== String(options.id))
+    throw new TypeError(
+      'copyStore: `peers` must name this node alone; have the others join when it is copied',
+    )
   const { clock, random } = options
   const ordering = await openOrdering(options, old.engine.outline)
   const copy = new StoreCopy({ ordering, clock, random })

@@ -1,4 +1,5 @@
 import { openMemoryLog } from '@quorate/log/memory'
+import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { command, copyStore, localOrdering, openStore, type Store, table } from '../../src/index.ts'
@@ -74,4 +75,23 @@ t.test('a store that has moved can be read, and copied again', async (t) => {
   t.equal(store.image.counters.get('a')?.count, 1)
   await using two = await copyStore(store, { path: `${directory}/two` })
   for (const moved of [one, two]) t.equal(await moved.execute.add({ name: 'a' }), 2)
+})
+
+t.test('a store goes to a quorum of one, which others join', async (t) => {
+  const directory = t.testdir()
+  const network = memoryNetwork()
+  const member = (id: number) => ({
+    path: `${directory}/${id}`,
+    id,
+    peers: { 1: 'node 1' },
+    transport: network.transport(`node ${id}`),
+  })
+  await using store = await openStore(definition, { path: `${directory}/file` })
+  await t.rejects(copyStore(store, { ...member(1), peers: { 1: 'node 1', 2: 'node 2' } }), TypeError)
+  const calling = addUntilMoved(store, 'a')
+  await using one = await copyStore(store, member(1))
+  await using two = await openStore(definition, { ...member(2), listen: 'node 2', start: 'join' })
+  await two.members.join()
+  await one.members.transferLeadership(2)
+  t.equal(await two.execute.add({ name: 'a' }), (await calling) + 1)
 })

@@ -40,7 +40,7 @@ export class LogWriter {
 
   /** There may be something to append. @returns when there is nothing left */
   work(): Promise<void> {
-    this.#working ??= this.#appendAll().finally(() => (this.#working = undefined))
+    this.#working ??= this.#appendAll()
     return this.#working
   }
 
@@ -52,11 +52,16 @@ export class LogWriter {
 
   async #appendAll(): Promise<void> {
     const { pause, next, signal } = this.#options
-    for (;;) {
-      await pause()
-      const entry = signal.aborted ? undefined : next()
-      if (entry === undefined) return
-      await this.#append(entry)
+    try {
+      for (;;) {
+        await pause()
+        const entry = signal.aborted ? undefined : next()
+        if (entry === undefined) return
+        await this.#append(entry)
+      }
+    } finally {
+      // At once: what comes after the last look must find nobody at work, or it waits for the next heartbeat.
+      this.#working = undefined
     }
   }
 
