@@ -24,6 +24,9 @@ catalogs:
     '@types/ws':
       specifier: ^8.18.1
       version: 8.18.2
+    buffer:
+      specifier: ^6.0.3
+      version: 6.0.3
     cli-progress:
       specifier: ^3.12.0
       version: 3.12.0
@@ -33,6 +36,9 @@ catalogs:
     commander:
       specifier: ^14.0.3
       version: 14.0.3
+    crc-32:
+      specifier: ^1.2.2
+      version: 1.2.2
     esbuild:
       specifier: ^0.28.2
       version: 0.28.2
@@ -84,6 +90,9 @@ catalogs:
     pino-pretty:
       specifier: ^13.2.0
       version: 13.2.0
+    playwright-core:
+      specifier: ^1.66.1
+      version: 1.66.1
     protobufjs:
       specifier: ^7.5.4
       version: 7.6.6
@@ -294,6 +303,15 @@ importers:
       '@quorate/transport':
         specifier: workspace:^
         version: link:../../packages/transport
+      buffer:
+        specifier: 'catalog:'
+        version: 6.0.3
+      crc-32:
+        specifier: 'catalog:'
+        version: 1.2.2
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       ws:
         specifier: 'catalog:'
         version: 8.23.0
@@ -304,6 +322,9 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.66.1
 
   examples/transport-worker:
     dependencies:
@@ -2142,6 +2163,11 @@ packages:
     resolution: {integrity: sha512-rcQ1bsQO9799wq24uE5AM2tAILy4gXGIK/njFWcVQkGNZ96edlpY+A7bjwvzjYvLDyzmG1MmMLZhpcsb+klNMQ==}
     engines: {node: ^12.20.0 || ^14.13.1 || >=16.0.0}
 
+  crc-32@1.2.2:
+    resolution: {integrity: sha512-ROmzCKrTnOwybPcJApAA6WBWij23HVfGVNKqqrZpuyZOHqK2CwHSvpGuyt/UNNvaIjEd8X5IFGp4Mh+Ie1IHJQ==}
+    engines: {node: '>=0.8'}
+    hasBin: true
+
   cross-spawn@7.0.6:
     resolution: {integrity: sha512-uV2QOWP2nWzsy2aMp8aRibhi9dlzF5Hgh5SHaB9OiTGEyDTiJJyx0uy51QXdyWbtAHNua4XJzUKca3OzKUd3vA==}
     engines: {node: '>= 8'}
@@ -2780,6 +2806,11 @@ packages:
   pkijs@3.4.3:
     resolution: {integrity: sha512-V9kOzaItwDgqlryhXysQsAXUEKi5O7kqWUaP3dXI7MLvkPqWWMb4wVb1QAtmEDCKI+XIAINsZoNKMFF7sZb1eg==}
     engines: {node: '>=16.0.0'}
+
+  playwright-core@1.66.1:
+    resolution: {integrity: sha512-lP5efAl+gYWinAxY57w9Nmrx84KG5xTxwNkMp+wygEFVXHLLjSIoVqRqW0DgJlLcTdr4qOKjyiyMb3tLHxJBAg==}
+    engines: {node: '>=20'}
+    hasBin: true
 
   polite-json@5.0.0:
     resolution: {integrity: sha512-OLS/0XeUAcE8a2fdwemNja+udKgXNnY6yKVIXqAD2zVRx1KvY6Ato/rZ2vdzbxqYwPW0u6SCNC/bAMPNzpzxbw==}
@@ -4469,6 +4500,8 @@ snapshots:
 
   convert-to-spaces@2.0.1: {}
 
+  crc-32@1.2.2: {}
+
   cross-spawn@7.0.6:
     dependencies:
       path-key: 3.1.1
@@ -5208,6 +5241,8 @@ snapshots:
       pvtsutils: 1.3.6
       pvutils: 1.2.0
       tslib: 2.9.1
+
+  playwright-core@1.66.1: {}
 
   polite-json@5.0.0: {}
 

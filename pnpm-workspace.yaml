@@ -41,6 +41,9 @@ catalog:
   ws: ^8.23.0
   yaml: ^2.9.1
   zod: ^4.6.7
+  buffer: ^6.0.3
+  crc-32: ^1.2.2
+  playwright-core: ^1.66.1
 
 # Install scripts are refused unless named here. `node` links the Node.js 24 that development runs on;
 # the others ship prebuilt binaries and need no script.

@@ -2,12 +2,11 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { command, openStore, table } from '@quorate/store'
-import { z } from 'zod'
+import { createInterface } from 'node:readline'
+import { openStore } from '@quorate/store'
+import { definition } from './definition.ts'
+import { servePage } from './serve-page.ts'
 import { webSocketTransport } from './web-socket-transport.ts'
-
-const greetings = table(1, { name: z.string(), text: z.string() }, { key: 'name' })
-const greet = command({ greetings }, greetings.fields, (tx, greeting) => tx.greetings.set(greeting))
 
 const directory = await mkdtemp(join(tmpdir(), 'web-sockets-'))
 const transport = webSocketTransport()
@@ -24,9 +23,15 @@ await one.execute.greet({ name: 'you', text: 'hello over WebSockets' })
 await three.barrier()
 console.log(three.image.greetings.get('you')?.text)
 
+if (process.argv.includes('--page')) {
+  await using page = await servePage(peers)
+  console.log(`open ${page.url}, and type lines here; Ctrl-D ends it`)
+  for await (const text of createInterface(process.stdin)) await two.execute.greet({ name: 'you', text })
+}
+
 for (const node of [one, two, three]) await node.close()
 await rm(directory, { recursive: true })
 
 function open(id: number) {
-  return openStore({ greetings, greet }, { path: join(directory, `${id}`), id, peers, transport })
+  return openStore(definition, { path: join(directory, `${id}`), id, peers, transport })
 }

@@ -13,7 +13,7 @@ const schema = z.strictObject({
       z.literal('manual'),
       z.custom<(sync: () => void) => void>((value) => typeof value === 'function', 'must be a function'),
     ])
-    .default(() => queueMicrotask),
+    .default(() => (sync: () => void) => queueMicrotask(sync)),
   clock: port<Pick<Clock, 'wallTime'>>('Clock', 'wallTime').default(backgroundClock),
   ...limitsShape,
 })

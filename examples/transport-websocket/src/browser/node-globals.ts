@@ -1,0 +1,9 @@
+// The globals of Node.js that the packages use.
+export { Buffer } from 'buffer/index.js'
+
+export const process = {
+  nextTick: (action: () => void) => queueMicrotask(action),
+  versions: { node: '24.0.0' },
+}
+export const setImmediate = (action: () => void) => setTimeout(action)
+export const clearImmediate = (timer: number) => clearTimeout(timer)

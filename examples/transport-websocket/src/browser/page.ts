@@ -1,0 +1,13 @@
+// Runs in the browser: a node without an id and without a disk, which fetches the log and folds it as the others do.
+import { openStore } from '@quorate/store'
+import { definition } from '../definition.ts'
+import { browserTransport } from './browser-transport.ts'
+
+declare const document: { querySelector(selector: string): { textContent: string } }
+
+const peers = (await (await fetch('/peers')).json()) as Record<number, string>
+const store = await openStore(definition, { peers, transport: browserTransport })
+for await (const { image, offset } of store.changes()) {
+  const lines = Array.from(image.greetings, ({ name, text }) => `${name}: ${text}`)
+  document.querySelector('pre').textContent = [`offset ${offset}`, ...lines].join('\n')
+}

@@ -1,0 +1,8 @@
+import { command, table } from '@quorate/store'
+import { z } from 'zod'
+
+const greetings = table(1, { name: z.string(), text: z.string() }, { key: 'name' })
+const greet = command({ greetings }, greetings.fields, (tx, greeting) => tx.greetings.set(greeting))
+
+/** What the nodes keep, and the page shows. */
+export const definition = { greetings, greet }
