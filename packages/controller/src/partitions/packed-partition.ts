@@ -64,6 +64,7 @@ export class PackedReader {
     return this
   }
 
+  /** A new object, which shares nothing with the image. It is not frozen: V8 has no fast way through frozen arrays. */
   partition(topicId: string, partitionId: number, directories: DirectoryNumbers): Partition {
     const flags = this.#text.charCodeAt(this.#at++)
     const replicas = this.#numbers()
@@ -71,8 +72,8 @@ export class PackedReader {
     const leader = this.number() - 1
     const leaderEpoch = this.number()
     const partitionEpoch = this.number()
-    const ids = flags & has.directories ? this.#numbers().map((number) => directories.idOf(number)) : none
-    return Object.freeze({
+    const ids = flags & has.directories ? this.#numbers().map((number) => directories.idOf(number)) : []
+    return {
       topicId,
       partitionId,
       replicas,
@@ -80,13 +81,13 @@ export class PackedReader {
       leader,
       leaderEpoch,
       partitionEpoch,
-      directories: Object.freeze(ids) as readonly string[],
-      removingReplicas: flags & has.removing ? this.#numbers() : none,
-      addingReplicas: flags & has.adding ? this.#numbers() : none,
-      eligibleLeaderReplicas: flags & has.eligible ? this.#numbers() : none,
-      lastKnownElr: flags & has.lastKnown ? this.#numbers() : none,
+      directories: ids,
+      removingReplicas: flags & has.removing ? this.#numbers() : [],
+      addingReplicas: flags & has.adding ? this.#numbers() : [],
+      eligibleLeaderReplicas: flags & has.eligible ? this.#numbers() : [],
+      lastKnownElr: flags & has.lastKnown ? this.#numbers() : [],
       leaderRecoveryState: flags & has.recovering ? 1 : 0,
-    })
+    }
   }
 
   /** Writes the partition as a record has it, behind its key. @returns how many fields */
@@ -141,7 +142,7 @@ export class PackedReader {
     const leader = this.number() - 1
     // Two epochs.
     this.#skip(2)
-    const ids = flags & has.directories ? this.#numbers() : none
+    const ids = flags & has.directories ? this.#numbers() : []
     const directory = place < ids.length ? directories.idOf(ids[place]!) : undefined
     return { isLeader: leader === brokerId, isComplete: inSync >= replicas, directory }
   }
@@ -162,7 +163,7 @@ export class PackedReader {
     // oxlint-disable-next-line unicorn/no-new-array -- of its length from the start, or it takes room for more
     const values: number[] = new Array(length)
     for (let i = 0; i < length; i += 1) values[i] = this.number()
-    return Object.freeze(values)
+    return values
   }
 
   #writeAll(out: RecordWriter): void {
@@ -175,5 +176,3 @@ export class PackedReader {
     for (let left = count; left > 0; left -= 1) this.number()
   }
 }
-
-const none: readonly never[] = Object.freeze([])

@@ -56,7 +56,8 @@ export function* differing(
     if (before === after) continue
     let [left, right] = [0, 0]
     for (let id = i * inString; left < before.length || right < after.length; id += 1) {
-      const [leftEnd, rightEnd] = [endOf(before, left), endOf(after, right)]
+      const leftEnd = endOf(before, left)
+      const rightEnd = endOf(after, right)
       if (before.slice(left, leftEnd) !== after.slice(right, rightEnd)) yield id
       left = leftEnd
       right = rightEnd

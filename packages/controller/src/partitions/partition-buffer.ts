@@ -101,10 +101,7 @@ export class PartitionBuffer {
 
   #copy(text: string, from: number, to: number): void {
     this.#reserve(to - from)
-    const [bytes, start] = [this.#bytes, this.#end]
-    // Most are short: to call into the runtime would take longer.
-    for (let i = from; i < to; i += 1) bytes[start + i - from] = text.charCodeAt(i)
-    this.#end = start + to - from
+    this.#end += this.#bytes.write(text.slice(from, to), this.#end, to - from, 'latin1')
   }
 
   #addState(leader: number, leaderEpoch: number, partitionEpoch: number): void {
@@ -119,7 +116,7 @@ export class PartitionBuffer {
     const start = this.#end
     this.#reserve((values.length + 1) * longestNumber)
     this.#add(values.length)
-    for (const value of values) this.#add(value)
+    for (let i = 0; i < values.length; i += 1) this.#add(values[i]!)
     return start
   }
 

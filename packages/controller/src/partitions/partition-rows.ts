@@ -164,7 +164,8 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
   }
 
   read(from: RecordReader, count: number, owner: object): PartitionRows {
-    const [topicId, partitionId] = [from.string(), from.number()]
+    const topicId = from.string()
+    const partitionId = from.number()
     return this.#put(topicId, partitionId, (into) => into.read(from, count - 2, this.#directories), owner)
   }
 

@@ -17,6 +17,7 @@ export function* differences<V>(
   const was = new Walk(older)
   const is = new Walk(newer)
   for (;;) {
+    was.passShared(is)
     if (was.height > 0 && was.item === is.item) {
       was.next()
       is.next()
@@ -63,6 +64,22 @@ class Walk {
   get key(): Key {
     const here = this.#path.at(-1)
     return here?.node[here.at] as Key
+  }
+
+  /** Has both go on while their nodes hold the same, up to the last entry of either: most of a node that was copied is as it was. */
+  passShared(other: Walk): void {
+    const here = this.#path.at(-1)
+    const there = other.#path.at(-1)
+    if (here === undefined || there === undefined) return
+    while (
+      here.at + width < here.node.length &&
+      there.at + width < there.node.length &&
+      here.node[here.at] === there.node[there.at] &&
+      here.node[here.at + 1] === there.node[there.at + 1]
+    ) {
+      here.at += width
+      there.at += width
+    }
   }
 
   open(): void {

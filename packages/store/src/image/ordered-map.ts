@@ -60,10 +60,10 @@ export class OrderedMap<V> {
     const hint = hintOf(key)
     let node = this.root
     for (let { height } = this; height > 0; height--) {
-      node = node[childAt(node, search(node, key, hint), key) + 1] as Node
+      node = node[childAt(node, search(node, key, hint), key, hint) + 1] as Node
     }
     const at = search(node, key, hint)
-    return hasAt(node, at, key) ? (node[at + 1] as V) : undefined
+    return hasAt(node, at, key, hint) ? (node[at + 1] as V) : undefined
   }
 
   /** `value` is not `undefined`. */
@@ -131,14 +131,15 @@ export class OrderedMap<V> {
 const sizeOf = (node: Node): number => node[1] as number
 
 /** Whether `key` stands at `at`, where the search put it. */
-function hasAt(node: Node, at: number, key: Key): boolean {
-  const found = node[at] as Key | undefined
-  return found === key || (typeof key === 'object' && found !== undefined && compareKeys(found, key) === 0)
+function hasAt(node: Node, at: number, key: Key, hint: number): boolean {
+  if (at === node.length || node[at + 2] !== hint) return false
+  const found = node[at] as Key
+  return found === key || (typeof key === 'object' && compareKeys(found, key) === 0)
 }
 
 /** The child of a branch in which `key` is, if it is anywhere. */
-function childAt(branch: Node, at: number, key: Key): number {
-  return at === first || hasAt(branch, at, key) ? at : at - width
+function childAt(branch: Node, at: number, key: Key, hint: number): number {
+  return at === first || hasAt(branch, at, key, hint) ? at : at - width
 }
 
 /** An entry of a branch. */
@@ -151,7 +152,7 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
   const at = search(node, key, hint)
   const own = owned(node, owner)
   if (height === 0) {
-    if (hasAt(own, at, key)) {
+    if (hasAt(own, at, key, hint)) {
       own[at + 1] = value
       return own
     }
@@ -159,7 +160,7 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
     own[1] = sizeOf(own) + 1
     return own
   }
-  const place = childAt(own, at, key)
+  const place = childAt(own, at, key, hint)
   const before = sizeOf(own[place + 1] as Node)
   const child = put(own[place + 1] as Node, height - 1, sought, value, owner)
   own[1] = sizeOf(own) + sizeOf(child) - before
@@ -176,14 +177,15 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
 }
 
 function remove(node: Node, height: number, key: Key, owner: object, search: Search): Node {
-  const at = search(node, key, hintOf(key))
+  const hint = hintOf(key)
+  const at = search(node, key, hint)
   const own = owned(node, owner)
   own[1] = sizeOf(own) - 1
   if (height === 0) {
     own.splice(at, width)
     return own
   }
-  const place = childAt(own, at, key)
+  const place = childAt(own, at, key, hint)
   const child = remove(own[place + 1] as Node, height - 1, key, owner, search)
   own[place + 1] = child
   if (child.length < shortest && own.length > first + width) mend(own, place, height - 1, owner)

@@ -1,18 +1,33 @@
-import type { ScopePlan } from '../definition/plan.ts'
+import type { ScopePlan, Slot } from '../definition/plan.ts'
 import type { Keeper } from './keeper.ts'
+
+interface ShownPart {
+  readonly name: string
+  readonly slot: Slot | undefined
+  readonly scope: ScopePlan | undefined
+}
+
+/** Found once: they are shown after every commit, and most parts of a definition are commands. */
+const shownParts = new WeakMap<ScopePlan, readonly ShownPart[]>()
 
 /** An object by the names of a definition, with what `show` makes of each part; those of which it makes nothing are left out. */
 export function shownBy(
   keepers: readonly Keeper[],
-  { definition, slots, scopes }: ScopePlan,
+  plan: ScopePlan,
   show: (keeper: Keeper) => unknown,
 ): object {
   const shown: Record<string, unknown> = {}
-  for (const [name, part] of Object.entries(definition)) {
-    const slot = slots.get(part)
-    const scope = scopes.get(part)
+  for (const { name, slot, scope } of shownParts.get(plan) ?? findShown(plan)) {
     const item = slot ? show(keepers[slot.index] as Keeper) : scope && shownBy(keepers, scope, show)
     if (item !== undefined) shown[name] = item
   }
   return Object.freeze(shown)
+}
+
+function findShown(plan: ScopePlan): readonly ShownPart[] {
+  const parts = Object.entries(plan.definition)
+    .map(([name, part]) => ({ name, slot: plan.slots.get(part), scope: plan.scopes.get(part) }))
+    .filter(({ slot, scope }) => slot !== undefined || scope !== undefined)
+  shownParts.set(plan, parts)
+  return parts
 }

@@ -1,3 +1,5 @@
+import { knownText, longestKnown } from './known-texts.ts'
+
 /** Bytes are no MessagePack, end too early, or ask for more than is allowed. */
 export class UnreadableBytesError extends Error {
   override readonly name = 'UnreadableBytesError'
@@ -9,11 +11,6 @@ export const maxDepth = 64
 export const maxElements = 1_000_000
 
 const nothing: Buffer = Buffer.alloc(0)
-
-/** Longer strings are seldom the same again. */
-const longestKnown = 64
-/** Strings that were read lately, by {@link ByteReader}: ids come again and again, and to make one costs more than to compare it. */
-const known: string[] = Array.from({ length: 256 }, () => '')
 
 /**
  * Reads what `ByteWriter` writes. Whatever the bytes are, it ends, stays inside them, and makes no more than
@@ -244,30 +241,9 @@ export class ByteReader {
   }
 
   #text(start: number, size: number): string {
-    if (size > longestKnown) return this.#newText(start, size)
-    const bytes = this.#bytes
-    // Names end with what differs, and ids differ everywhere.
-    const last = start + size - 1
-    const place =
-      ((bytes[last] as number) + 31 * (bytes[last - 1] as number) + 7 * (bytes[start] as number)) & 255
-    const text = known[place] as string
-    if (text.length === size && this.#isAt(start, text)) return text
-    const made = this.#newText(start, size)
-    // Only ASCII has a byte for each character. Other text could be taken for bytes that mean something else.
-    if (made.length === size) known[place] = made
-    return made
-  }
-
-  /** Whether `text`, which is ASCII, stands at `start`. */
-  #isAt(start: number, text: string): boolean {
-    const bytes = this.#bytes
-    for (let i = 0; i < text.length; i++) if (bytes[start + i] !== text.charCodeAt(i)) return false
-    return true
-  }
-
-  /** UTF-8 is what is read where no encoding is named, which spares looking it up. */
-  #newText(start: number, size: number): string {
-    return this.#bytes.toString(undefined, start, start + size)
+    // UTF-8 is what is read where no encoding is named, which spares looking it up.
+    if (size < 4 || size > longestKnown) return this.#bytes.toString(undefined, start, start + size)
+    return knownText(this.#bytes, start, size)
   }
 
   /** Half the time of a call into the runtime, for what most keys and names are. */

@@ -25,6 +25,8 @@ export class ByteWriter {
 
   /** Bytes as they are: values that are packed already. */
   raw(bytes: Uint8Array): void {
+    // The type of nearly every record.
+    if (bytes.length === 1) return this.#byte(bytes[0]!)
     this.reserve(bytes.length)
     this.bytes.set(bytes, this.length)
     this.length += bytes.length
