@@ -46,6 +46,10 @@ export const benchmark: Benchmark = async function* ({ runs, seconds }) {
       yield { row, value, unit, peer: 'promised', peerValue: promised[inFlight], target: 1 }
       const inserts = await measureInserts(address, loadOf(inFlight))
       yield { row, value, unit, peer: 'an INSERT for each', peerValue: inserts }
+      if (inFlight === 1) continue
+      // What callers that wait for each other can come to if deciding costs nothing.
+      const together = await measureInserts(address, { ...loadOf(1), valueBytes: inFlight * 100 })
+      yield { row, value, unit, peer: 'one INSERT for all', peerValue: inFlight * together }
     }
     const value = await measure([place, place, place], 64)
     const row = `${kind}, three processes of 64`

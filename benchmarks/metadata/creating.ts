@@ -7,9 +7,10 @@ import { median } from '../table.ts'
 import type { Row } from '../table.ts'
 import { atLeast } from './image.ts'
 
+/** Many first: one at a time, V8 would take longer to compile what is called than the benchmark lasts. */
 const promised = new Map([
-  [1, 400],
   [250, 8_000],
+  [1, 400],
 ])
 
 /** Topics that are created through one of three controllers that follows, from call to answer, with three brokers; fsync on all. */

@@ -10,16 +10,29 @@ import { beginCluster, type Caller, commandTimeoutMs, controller, createTopics }
 
 /** Kills the active one of three controllers `rounds` times, with a million partitions and with a thousand. */
 export async function* failoverRows(rounds: number): AsyncIterable<Row> {
-  const [few, many] = [
-    median(await killAgainAndAgain(100, rounds)),
-    median(await killAgainAndAgain(100_000, rounds)),
-  ]
-  const row = 'active controller killed: until the next commit, at 1,000,000 partitions'
-  yield { row, value: many, unit: 'ms', peer: 'at 1,000', peerValue: few, target: 1.2, promise: 'at most' }
+  const [few, many] = [await killAgainAndAgain(100, rounds), await killAgainAndAgain(100_000, rounds)]
+  const rowOf = (until: string, field: keyof Failover): Row => {
+    const [value = NaN, peerValue = NaN] = [many, few].map((each) => median(each.map((one) => one[field])))
+    return {
+      row: `active controller killed: until ${until}, at 1,000,000 partitions`,
+      value,
+      unit: 'ms',
+      peer: 'at 1,000',
+      peerValue,
+    }
+  }
+  yield { ...rowOf('the next commit', 'committedMs'), target: 1.2, promise: 'at most' }
+  yield rowOf('its process is gone', 'goneMs')
 }
 
-/** @returns milliseconds from each kill until the next operation was committed */
-async function killAgainAndAgain(topics: number, rounds: number): Promise<readonly number[]> {
+/** Milliseconds from a kill on. */
+interface Failover {
+  /** The system frees the memory of a process before it closes its sockets, by which the others learn of it. */
+  readonly goneMs: number
+  readonly committedMs: number
+}
+
+async function killAgainAndAgain(topics: number, rounds: number): Promise<readonly Failover[]> {
   // On the disk that the repository is on: the system's temporary directory may be memory.
   const directory = await mkdtemp(join(import.meta.dirname, '..', 'node_modules', '.metadata-'))
   const [one = '', two = '', three = ''] = await freeAddresses(3)
@@ -35,18 +48,19 @@ async function killAgainAndAgain(topics: number, rounds: number): Promise<readon
   try {
     await beginCluster(client, 30)
     await createTopics(client, topics)
-    const tookMs: number[] = []
+    const failovers: Failover[] = []
     for (let round = 0; round < rounds; round += 1) {
       const leaderId = await steadyLeader([...controllers.values()])
       const leader = controllers.get(leaderId)!
       const startMs = performance.now()
       leader.kill('SIGKILL')
       await once(leader, 'exit')
+      const goneMs = performance.now() - startMs
       await change(client, round)
-      tookMs.push(performance.now() - startMs)
+      failovers.push({ goneMs, committedMs: performance.now() - startMs })
       controllers.set(leaderId, start(leaderId))
     }
-    return tookMs
+    return failovers
   } finally {
     await client.close()
     for (const child of controllers.values()) child.kill('SIGKILL')

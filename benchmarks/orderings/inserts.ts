@@ -10,6 +10,7 @@ export async function measureInserts(
 ): Promise<number> {
   const pool = new Pool({ host, user, database, max: 64 })
   await pool.query('create table if not exists plain (id bigserial primary key, value bytea)')
+  await pool.query('alter table plain alter column value set storage external')
   const query = { name: 'insert', text: 'insert into plain (value) values ($1)' }
   const result = await closedLoop(load, (value) => pool.query({ ...query, values: [value] }))
   await pool.end()
