@@ -20,15 +20,22 @@ const restrictions: Readonly<Record<string, ControllerSettings>> = {
   'delegation.token.secret.key=': { tokenSecret: '' },
   'policies=true': {
     createTopicPolicy: ({ name }) => (name === 'b' ? 'not this name' : undefined),
-    alterConfigPolicy: ({ configs }) => (configs.get('retention.ms') ? 'not this config' : undefined),
+    alterConfigPolicy: ({ configs }) =>
+      [...configs].some(([name, value]) => name.endsWith('.ms') && value !== null)
+        ? 'not this config'
+        : undefined,
   },
 }
 
-/** Of twenty sequences one has all restrictions, and one a metadata.version that is too old for what it is asked. */
+/**
+ * Of twenty sequences one makes topics grow while brokers come and go, one has all restrictions, and one a
+ * metadata.version that is too old for what it is asked.
+ */
 export function setupOf(seed: number): Setup {
   if (seed % 20 === 18) return { arguments: Object.keys(restrictions) }
   if (seed % 20 === 19)
     return { arguments: ['metadata.version=3.3-IV3'], only: /Controller|Scram|Token|Acls|Quotas/ }
+  if (seed % 20 === 17) return { arguments: [], only: /Broker|create(Topics|Partitions)/ }
   return usual[seed % usual.length]!
 }
 
