@@ -106,3 +106,20 @@ async function createTopicAt(cluster: TestCluster, id: number): Promise<void> {
   const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }]
   await cluster.clock.settle(cluster.process(id).store.execute.createTopics({ topics }))
 }
+
+t.test(
+  'a broker that reaches the controllers and cannot take in metadata is fenced on both sides',
+  async (t) => {
+    const cluster = await TestCluster.open({ brokers: 3 })
+    const resume = cluster.stallDisk(11)
+    await createTopic(cluster)
+    const tookMs = await cluster.until(
+      () => !cluster.broker(11).serving && cluster.image.brokers.get(11)?.fenced === true,
+    )
+    t.ok(tookMs <= 12_000, `after ${tookMs} ms: a session, and a heartbeat or a fetch timeout`)
+    resume()
+    await cluster.until(() => cluster.broker(11).serving)
+    await cluster.until(isWhole(cluster))
+    await cluster.close()
+  },
+)

@@ -48,6 +48,7 @@ export class TestCluster {
   readonly #definition: Controller
   readonly #sessionTimeoutMs: number
   readonly #disks = new Map<number, MemoryStorage>()
+  readonly #stalls = new Map<number, Promise<void>>()
   readonly #orderings = new Map<number, RaftOrdering>()
 
   constructor({ controllers = 3, sessionTimeoutMs = 9_000 }: ClusterOptions) {
@@ -127,6 +128,13 @@ export class TestCluster {
     this.network.partition(inside, outside)
   }
 
+  /** The disk of a process finishes no write, until what is returned is called. */
+  stallDisk(id: number): () => void {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#stalls.set(id, promise)
+    return resolve
+  }
+
   /** Lets time go by until `condition` holds. @returns milliseconds that took */
   async until(condition: () => boolean, maxMs = 60_000): Promise<number> {
     const startMs = this.clock.now()
@@ -166,7 +174,13 @@ export class TestCluster {
     const storage = this.#disks.get(id) ?? createMemoryStorage()
     this.#disks.set(id, storage)
     const parts = closers()
-    const log = parts.add(await openMemoryLog({ storage, clock }))
+    const log = parts.add(
+      await openMemoryLog({
+        storage,
+        clock,
+        scheduleSync: (sync) => void Promise.resolve(this.#stalls.get(id)).then(sync),
+      }),
+    )
     const listen = this.#peers[id]
     const transport = network.transport(host)
     const link = await openLink(
