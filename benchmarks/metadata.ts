@@ -6,6 +6,7 @@ import { execFile } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { brokerStartRows } from './metadata/broker-start.ts'
 import { creatingRows } from './metadata/creating.ts'
 import { failoverRows } from './metadata/failover.ts'
 import { atMost, imageRows } from './metadata/image.ts'
@@ -19,6 +20,7 @@ export const benchmark: Benchmark = async function* ({ runs, seconds, rounds }) 
   yield* runningRows(runs)
   yield await oneProcessRow()
   yield* programRows(runs)
+  yield* brokerStartRows(runs)
   yield* creatingRows(runs, seconds)
   yield* failoverRows(Math.min(rounds, 30))
 }

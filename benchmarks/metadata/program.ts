@@ -1,25 +1,27 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
 import { connectStore } from '@quorate/store'
 import { freeAddresses } from '../quorum/go-peer.ts'
 import { median } from '../table.ts'
 import type { Row } from '../table.ts'
 import { commandTimeoutMs, controller, createTopics } from './cluster.ts'
 import { atMost } from './image.ts'
-
-const program = join(import.meta.dirname, '..', '..', 'packages', 'server', 'src', 'bin.ts')
+import { formatNode, program, startNode, stop } from './node-process.ts'
 
 /** The program, as one node that is controller and broker: how it starts, and how its partitions are described. */
 export async function* programRows(runs: number): AsyncIterable<Row> {
   // On the disk that the repository is on: the system's temporary directory may be memory.
   const directory = await mkdtemp(join(import.meta.dirname, '..', 'node_modules', '.metadata-'))
   const [address = ''] = await freeAddresses(1)
-  const config = join(directory, 'config.json')
-  await writeFile(config, JSON.stringify(configOf(join(directory, 'data'), address)))
-  await promisify(execFile)(process.execPath, [program, 'format', '--config', config])
+  const [host, port] = address.split(':')
+  const config = await formatNode(directory, {
+    nodeId: 1,
+    roles: ['controller', 'broker'],
+    listener: { host, port: Number(port) },
+    controllers: [{ id: 1, address }],
+  })
   let node = await startNode(config)
   try {
     await using client = connectStore(controller, { peers: { 1: address }, commandTimeoutMs })
@@ -47,34 +49,6 @@ export async function* programRows(runs: number): AsyncIterable<Row> {
     await stop(node, 'SIGKILL')
     await rm(directory, { recursive: true })
   }
-}
-
-function configOf(dataDirectory: string, address: string): object {
-  const [host, port] = address.split(':')
-  return {
-    nodeId: 1,
-    roles: ['controller', 'broker'],
-    clusterId: 'benchmark',
-    dataDirectory,
-    listener: { host, port: Number(port) },
-    controllers: [{ id: 1, address }],
-    logLevel: 'error',
-  }
-}
-
-/** @returns when the node says that it can do its part */
-async function startNode(config: string): Promise<ChildProcess> {
-  const stdio = ['ignore', 'inherit', 'inherit', 'ipc'] as const
-  const node = spawn(process.execPath, [program, 'start', '--config', config], { stdio: [...stdio] })
-  await once(node, 'message')
-  return node
-}
-
-async function stop(node: ChildProcess, signal: NodeJS.Signals): Promise<void> {
-  if (node.exitCode !== null || node.signalCode !== null) return
-  const exited = once(node, 'exit')
-  node.kill(signal)
-  await exited
 }
 
 /** @returns how much memory the program has had at most, in megabytes */
