@@ -21,6 +21,8 @@ interface Known {
   brokerEpoch: number | undefined
   /** How long somebody had led when it was last seen to run. */
   aliveLedMs: number
+  /** Since when it has been well, and how long somebody had led then. */
+  readonly well: { sinceMs: number; ledMs: number }
 }
 
 /** What the check is made of. */
@@ -34,6 +36,8 @@ export interface SessionCheckOptions extends Pick<ApplicationOptions, 'monitor' 
 export class SessionCheck {
   readonly #options: SessionCheckOptions
   #known: Known[] = []
+  /** How long somebody had led when each sweep came to where it is. */
+  #sweepsLedMs = new Map<string, number>()
   #lookedMs = 0
 
   constructor(options: SessionCheckOptions) {
@@ -44,7 +48,13 @@ export class SessionCheck {
   begins(process: BrokerProcess): void {
     const { monitor, leading, led } = this.#options
     const progress = new Progress(monitor, process.host.node, leading)
-    this.#known.push({ process, progress, brokerEpoch: undefined, aliveLedMs: led.ms })
+    this.#known.push({
+      process,
+      progress,
+      brokerEpoch: undefined,
+      aliveLedMs: led.ms,
+      well: { sinceMs: -1, ledMs: 0 },
+    })
   }
 
   /** The controllers have fenced a broker that was let in. */
@@ -54,33 +64,52 @@ export class SessionCheck {
       ({ process, brokerEpoch: own }) => process.host.node.id === brokerId && own === brokerEpoch,
     )
     if (known === undefined || known.process.isLeaving) return
-    const { process, progress } = known
+    const { process } = known
     if (!process.isRunning) {
       monitor.reach.deadBrokersFenced += 1
       return
     }
     monitor.reach.livingBrokersFenced += 1
-    const { id, runningSinceMs } = process.host.node
-    const wellSinceMs = Math.max(monitor.heardSinceMs(id), runningSinceMs, progress.sinceMs)
+    const wellMs = this.#wellMs(known)
     check(
-      monitor.nowMs - wellSinceMs < wellFor * timeoutMs,
+      wellMs < wellFor * timeoutMs,
       'who lives and is heard keeps its session',
-      () => `broker ${id} is fenced, and was well for ${Math.round(monitor.nowMs - wellSinceMs)} ms`,
+      () => `broker ${brokerId} is fenced, and was well for ${Math.round(wellMs)} ms`,
     )
   }
 
+  /** For how long a broker has been well while somebody led: a leader that is stopped hears nobody. To be asked again and again. */
+  #wellMs({ process, progress, well }: Known): number {
+    const { monitor, led } = this.#options
+    const { id, runningSinceMs } = process.host.node
+    const sinceMs = Math.max(monitor.heardSinceMs(id), runningSinceMs, progress.sinceMs)
+    if (sinceMs !== well.sinceMs) Object.assign(well, { sinceMs, ledMs: led.ms })
+    return Math.min(led.ms - well.ledMs, monitor.nowMs - sinceMs)
+  }
+
+  /** Partitions follow their broker under whoever leads, also if the broker is not there to ask for it. */
+  #checkSweeps({ image }: History): void {
+    const { ms } = this.#options.led
+    const sweeps = Array.from(image?.sweeps ?? [], (sweep) => JSON.stringify(sweep))
+    this.#sweepsLedMs = new Map(sweeps.map((sweep) => [sweep, this.#sweepsLedMs.get(sweep) ?? ms]))
+    for (const [sweep, sinceMs] of this.#sweepsLedMs)
+      check(ms - sinceMs < slackMs, 'a fenced broker leads nothing', () => `nobody goes on with ${sweep}`)
+  }
+
   /** @param history - what is committed */
-  afterEvent({ image }: History): void {
+  afterEvent(history: History): void {
+    const { image } = history
     const { monitor, led, timeoutMs, minClockRate } = this.#options
     const { nowMs } = monitor
     if (nowMs < this.#lookedMs + lookEveryMs) return
     this.#lookedMs = nowMs
     led.look()
+    this.#checkSweeps(history)
     for (const known of this.#known) {
       const { process, brokerEpoch } = known
       const { id } = process.host.node
       if (process.isRunning) {
-        void known.progress.sinceMs
+        this.#wellMs(known)
         known.brokerEpoch = process.broker?.brokerEpoch ?? brokerEpoch
         known.aliveLedMs = led.ms
         check(
