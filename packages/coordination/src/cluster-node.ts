@@ -12,6 +12,8 @@ import { isPassing } from './passing.ts'
 import { type QueueStatus, queueStatuses } from './locks/status.ts'
 import { Members } from './members/members.ts'
 import { checkName } from './names.ts'
+import type { CoordinationMetrics } from './observing/metrics.ts'
+import { Observer } from './observing/observer.ts'
 import { Session } from './session/session.ts'
 
 /** Milliseconds before a claim is asked for again. */
@@ -26,6 +28,8 @@ export interface ClusterNodeOptions<Info, Schemas> {
   readonly info: Info
   readonly schemas: Schemas
   readonly sessionTimeoutMs: number
+  /** They must not throw. */
+  readonly metrics?: CoordinationMetrics | undefined
   /** Called when it is closed. */
   readonly release: () => Promise<void>
 }
@@ -38,6 +42,7 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
   readonly #session: Session
   readonly #places: Places
   readonly #locks: Locks
+  readonly #observer: Observer
   readonly #stop = new AbortController()
   #claims = 0
   #closing: Promise<void> | undefined
@@ -45,17 +50,21 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
   constructor(options: ClusterNodeOptions<Info, Schemas>) {
     const { store, schemas, sessionTimeoutMs: timeoutMs } = options
     this.#options = options
+    this.#observer = new Observer(options.instance, options.clock, options.metrics)
     this.members = new Members(store)
     this.config = new Config(store, schemas)
     this.#session = new Session(
       { ...options, timeoutMs },
       {
         renewed: () => this.#places.renewed(),
-        expired: (reason) => this.#places.expired(reason),
+        expired: (reason) => {
+          this.#places.expired(reason)
+          this.#observer.sessionLost(reason)
+        },
         unreachable: (reason) => this.#places.giveUp(reason),
       },
     )
-    this.#places = new Places(store, this.#session)
+    this.#places = new Places(store, this.#session, this.#observer)
     this.#locks = new Locks(this.#places)
   }
 
@@ -148,6 +157,7 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
     for await (const { image, rows } of store.changes({ signal })) {
       if (image.leaders !== leaders) this.#session.renew()
       leaders = image.leaders
+      this.#observer.sessions(image.sessions.size)
       // To look at what changed costs as much as the change.
       if (!this.#places.isWaiting) continue
       const names = new Set<string>()

@@ -1,10 +1,20 @@
-import { type Clock, type Random, randomId, systemClock, systemRandom } from '@quorate/base'
+import {
+  type Clock,
+  guardedMetrics,
+  type Logger,
+  type Random,
+  randomId,
+  silentLogger,
+  systemClock,
+  systemRandom,
+} from '@quorate/base'
 import { openStore, type StoreOptions } from '@quorate/store'
 import { z } from 'zod'
 import type { Cluster } from './cluster.ts'
 import { ClusterNode } from './cluster-node.ts'
 import type { ConfigSchemas } from './config/schemas.ts'
 import type { CoordinationStore } from './coordination-store.ts'
+import type { CoordinationMetrics } from './observing/metrics.ts'
 import { coordination } from './records/index.ts'
 
 /** What an instance brings along. */
@@ -19,6 +29,8 @@ export interface InstanceOptions<Info = unknown, Schemas extends ConfigSchemas =
    * @default 10_000
    */
   readonly sessionTimeoutMs?: number
+  /** Takes `coordinationMetrics`, and those of the store if it is opened here. @default nothing is measured */
+  readonly metrics?: CoordinationMetrics
 }
 
 const instanceOptions = z.object({
@@ -39,6 +51,8 @@ export interface InStoreOptions {
   readonly clock?: Clock
   /** @default systemRandom */
   readonly random?: Random
+  /** @default silentLogger */
+  readonly logger?: Logger
 }
 
 /**
@@ -55,7 +69,8 @@ export async function joinCluster<Info = unknown, const Schemas extends ConfigSc
   const checked = instanceOptions.safeParse({ info, config, sessionTimeoutMs })
   if (!checked.success) throw new TypeError(`joinCluster: ${z.prettifyError(checked.error)}`)
   const { store, release } = await openRecords(where)
-  const { clock = systemClock, random = systemRandom } = where
+  const { clock = systemClock, random = systemRandom, logger = silentLogger } = where
+  const metrics: CoordinationMetrics | undefined = options.metrics
   const cluster = new ClusterNode<Info, Schemas>({
     store,
     clock,
@@ -63,6 +78,7 @@ export async function joinCluster<Info = unknown, const Schemas extends ConfigSc
     info: info as Info,
     schemas: checked.data.config as unknown as Schemas,
     sessionTimeoutMs: checked.data.sessionTimeoutMs,
+    metrics: metrics && guardedMetrics(metrics, logger),
     release,
   })
   cluster.start()

@@ -4,6 +4,7 @@ import type { CoordinationStore } from '../coordination-store.ts'
 import { CoordinationError } from '../errors.ts'
 import { holdersOf, type Ticket } from '../records/tickets.ts'
 import type { Session } from '../session/session.ts'
+import type { Observed, Observer } from '../observing/observer.ts'
 import { isPassing } from '../passing.ts'
 import { checkedSignal, type Hold } from './hold.ts'
 
@@ -28,6 +29,7 @@ export interface Place {
 interface OwnPlace extends Place {
   readonly resolve: (hold: Hold) => void
   readonly reject: (reason: unknown) => void
+  readonly observed: Observed
   /** Under which session it was asked for. */
   askedIn: number | undefined
   /** Its turn has come. */
@@ -49,6 +51,7 @@ const maxWanted = 1_000
 export class Places {
   readonly #store: CoordinationStore
   readonly #session: Session
+  readonly #observer: Observer
   readonly #places = new Map<number, OwnPlace>()
   /** How many of them wait for their turn, by queue: most queues that change are others'. */
   readonly #waiting = new Map<string, number>()
@@ -60,7 +63,8 @@ export class Places {
   #lastNumber = 0
   #closed: CoordinationError | undefined
 
-  constructor(store: CoordinationStore, session: Session) {
+  constructor(store: CoordinationStore, session: Session, observer: Observer) {
+    this.#observer = observer
     this.#store = store
     this.#session = session
   }
@@ -87,6 +91,7 @@ export class Places {
       turn,
       resolve,
       reject,
+      observed: this.#observer.entered(wish.name),
       askedIn: undefined,
       held: undefined,
     }
@@ -100,6 +105,7 @@ export class Places {
   leave({ number }: Place): void {
     const place = this.#places.get(number)
     this.#places.delete(number)
+    if (place !== undefined) this.#observer.left(place.observed)
     if (place !== undefined && place.held === undefined) this.#waitsNoMore(place)
     if (place?.askedIn === undefined) return
     this.#giveBack([number])
@@ -217,6 +223,7 @@ export class Places {
     const place = this.#places.get(number)
     if (place === undefined || place.held !== undefined || isReleased === false) return
     place.held = new AbortController()
+    this.#observer.acquired(place.observed, token)
     this.#waitsNoMore(place)
     place.resolve({ token, signal: checkedSignal(place.held, () => this.#session.check()) })
   }
