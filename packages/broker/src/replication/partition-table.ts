@@ -93,7 +93,8 @@ export class PartitionTable implements LocalPartitions, ChangeReader<Controller>
     { signal }: { readonly signal: AbortSignal },
   ): Promise<void> {
     const turns = { clock: this.#options.clock, signal }
-    if (reset) await this.#begin(image, turns)
+    // A node that starts shows nothing, and then its whole snapshot: to look for its own replicas costs a tenth of comparing all.
+    if (reset || this.#image?.partitions.size === 0) await this.#begin(image, turns)
     else await this.#follow(rows.partitions, turns)
     this.#image = image
   }
