@@ -136,15 +136,21 @@ export class Engine<D extends Definition = Definition> {
 
   /** The same, with `undefined` for each that only newer programs know. @throws STORE_RECORD_UNREADABLE */
   everyRecord(records: Uint8Array): (RecordOf<D> | undefined)[] {
-    return eachRecord(records, (from) => {
+    const all: (RecordOf<D> | undefined)[] = []
+    eachRecord(records, (from) => {
       const count = from.array() - 2
       const keeper = this.#compiled.types.read(from)
       const itsAction = from.number()
-      if (keeper !== undefined)
-        return { type: keeper.slot.name, ...keeper.show(itsAction, count, from) } as RecordOf<D>
-      for (let i = 0; i < count; i++) from.skip()
-      return undefined
+      if (keeper === undefined) {
+        for (let i = 0; i < count; i++) from.skip()
+        all.push(undefined)
+        return
+      }
+      const shown = keeper.show(itsAction, count, from)
+      for (const one of Array.isArray(shown) ? shown : [shown])
+        all.push({ type: keeper.slot.name, ...one } as RecordOf<D>)
     })
+    return all
   }
 
   /** How many records there are. @throws STORE_RECORD_UNREADABLE */

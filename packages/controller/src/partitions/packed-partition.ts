@@ -90,9 +90,12 @@ export class PackedReader {
     }
   }
 
-  /** Writes the partition as a record has it, behind its key. @returns how many fields */
-  write(out: RecordWriter, directories: DirectoryNumbers): number {
+  /** Writes an array of the fields that a record has behind its key. `writeDirectory` is given the number of each directory. */
+  write(out: RecordWriter, writeDirectory: (number: number) => void): void {
     const flags = this.#text.charCodeAt(this.#at++)
+    // Fields at the end are left out if nothing is there.
+    const fields = 32 - Math.clz32(flags | has.isr)
+    out.array(4 + fields)
     const replicas = this.#at
     this.#writeAll(out)
     if ((flags & has.isr) === 0) this.#at = replicas
@@ -100,18 +103,15 @@ export class PackedReader {
     out.number(this.number() - 1)
     out.number(this.number())
     out.number(this.number())
-    // Fields at the end are left out if nothing is there.
-    const fields = 32 - Math.clz32(flags & ~has.isr)
-    if (fields === 0) return 5
+    if (fields === 1) return
     const count = flags & has.directories ? this.number() : 0
     out.array(count)
-    for (let left = count; left > 0; left -= 1) out.string(directories.idOf(this.number()))
+    for (let left = count; left > 0; left -= 1) writeDirectory(this.number())
     for (let bit: number = has.removing; bit <= has.lastKnown && bit <= flags; bit *= 2) {
       if (flags & bit) this.#writeAll(out)
       else out.array(0)
     }
     if (flags & has.recovering) out.number(1)
-    return 4 + fields
   }
 
   /** Reads no more than that takes. */

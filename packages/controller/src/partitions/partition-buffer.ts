@@ -38,7 +38,7 @@ export class PartitionBuffer {
   }
 
   /** Packs the partition whose record comes next: `count` fields behind the key, which stand in the order of their bits. */
-  read(from: RecordReader, count: number, directories: DirectoryNumbers): PartitionSummary {
+  read(from: RecordReader, count: number, readDirectory: () => number): PartitionSummary {
     const start = this.#begin()
     const preferred = this.#copyAll(from)
     const inSync = this.#end
@@ -46,7 +46,7 @@ export class PartitionBuffer {
     let flags = this.#unlessRepeated(start + headBytes, inSync, has.isr)
     const leader = from.number()
     this.#addState(leader, from.number(), from.number())
-    if (count > 5) flags |= this.#copyDirectories(from, directories)
+    if (count > 5) flags |= this.#copyDirectories(from, readDirectory)
     for (let [i, bit] = [6, has.removing as number]; i < count && bit <= has.lastKnown; i += 1, bit *= 2) {
       const list = this.#end
       this.#copyAll(from)
@@ -132,12 +132,12 @@ export class PartitionBuffer {
     return first
   }
 
-  #copyDirectories(from: RecordReader, directories: DirectoryNumbers): number {
+  #copyDirectories(from: RecordReader, readDirectory: () => number): number {
     const start = this.#end
     const count = from.array()
     this.#reserve((count + 1) * longestNumber)
     this.#add(count)
-    for (let i = 0; i < count; i += 1) this.#add(directories.numberOf(from.string()))
+    for (let i = 0; i < count; i += 1) this.#add(readDirectory())
     return this.#unlessEmpty(start, has.directories)
   }
 

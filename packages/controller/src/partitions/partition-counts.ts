@@ -1,6 +1,12 @@
 import { type OrderedMap, orderedMap } from '@quorate/store/rows'
 import type { PartitionSummary } from './packed-partition.ts'
 
+/** A number that whoever made it changes in place. */
+interface Tally {
+  readonly owner: object
+  count: number
+}
+
 /** What is counted of all partitions, so that nobody has to look at them. Whoever keeps an image changes a copy. */
 export class PartitionCounts {
   size = 0
@@ -9,12 +15,12 @@ export class PartitionCounts {
   /** Partitions that are led by another replica than the preferred one, or by none. */
   misled = 0
   /** By broker; -1 stands for partitions that nobody leads. */
-  #leaderships: OrderedMap<number>
+  #leaderships: OrderedMap<Tally>
   /** By topic: partitions that know who has everything without being in sync, or who led last. Most have none. */
   #remembering: OrderedMap<number>
 
   constructor(
-    leaderships: OrderedMap<number> = orderedMap('numbers'),
+    leaderships: OrderedMap<Tally> = orderedMap('numbers'),
     remembering: OrderedMap<number> = orderedMap('strings'),
   ) {
     this.#leaderships = leaderships
@@ -31,7 +37,7 @@ export class PartitionCounts {
 
   /** How many partitions a broker leads; with -1, those that nobody leads. */
   leaderships(brokerId: number): number {
-    return this.#leaderships.get(brokerId) ?? 0
+    return this.#leaderships.get(brokerId)?.count ?? 0
   }
 
   /** Topics with partitions that have eligible or last known leaders. */
@@ -61,6 +67,13 @@ export class PartitionCounts {
   }
 
   #addLeadership(brokerId: number, change: number, owner: object): void {
-    this.#leaderships = this.#leaderships.set(brokerId, this.leaderships(brokerId) + change, owner)
+    const known = this.#leaderships.get(brokerId)
+    if (known?.owner === owner) known.count += change
+    else
+      this.#leaderships = this.#leaderships.set(
+        brokerId,
+        { owner, count: (known?.count ?? 0) + change },
+        owner,
+      )
   }
 }

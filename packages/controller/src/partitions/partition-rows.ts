@@ -1,10 +1,10 @@
 import type { RowChange, Rows } from '@quorate/store'
 import {
   differences,
+  type GroupWriter,
   type OrderedMap,
   orderedMap,
   type RecordReader,
-  type RowWriter,
 } from '@quorate/store/rows'
 import { DirectoryNumbers } from './directory-numbers.ts'
 import { OpenTopic, type Pack } from './open-topic.ts'
@@ -19,6 +19,7 @@ import {
 } from './packed-topic.ts'
 import type { Partition, PartitionKey } from './partition.ts'
 import { PartitionCounts } from './partition-counts.ts'
+import { groupsOf, readGroup } from './partition-groups.ts'
 
 /** Some of the partitions of a broker. */
 export interface PartitionSlice {
@@ -166,7 +167,8 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
   read(from: RecordReader, count: number, owner: object): PartitionRows {
     const topicId = from.string()
     const partitionId = from.number()
-    return this.#put(topicId, partitionId, (into) => into.read(from, count - 2, this.#directories), owner)
+    const readDirectory = (): number => this.#directories.numberOf(from.string())
+    return this.#put(topicId, partitionId, (into) => into.read(from, count - 2, readDirectory), owner)
   }
 
   delete([topicId, partitionId]: PartitionKey, owner: object): PartitionRows {
@@ -192,21 +194,26 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
       yield* partitionsIn(topic, topicId as string, this.#directories)
   }
 
-  *written(): Generator<RowWriter, void, undefined> {
-    const directories = this.#directories
-    for (const [topicId, topic] of this.#allTopics().entries()) {
-      let partitionId = 0
-      for (const reader of eachIn(topic, (reader) => reader)) {
-        const id = partitionId++
-        yield {
-          write(out) {
-            out.string(topicId as string)
-            out.number(id)
-            return 2 + reader.write(out, directories)
-          },
-        }
-      }
-    }
+  groups(): Iterable<GroupWriter> {
+    return groupsOf(this.#allTopics().entries(), this.#directories)
+  }
+
+  readGroup(from: RecordReader, count: number, owner: object): PartitionRows {
+    const rows = this.#ownedBy(owner)
+    readGroup(from, count, this.#directories, (topicId, partitionId, pack) =>
+      rows.#put(topicId, partitionId, pack, owner),
+    )
+    return rows
+  }
+
+  rowsInGroup(from: RecordReader, count: number): readonly Partition[] {
+    const partitions: Partition[] = []
+    readGroup(from, count, this.#directories, (topicId, partitionId, pack) => {
+      const alone = new OpenTopic(topicId, undefined)
+      alone.add(pack)
+      partitions.push({ ...partitionIn(alone.packed, [topicId, 0], this.#directories)!, partitionId })
+    })
+    return partitions
   }
 
   *since(older: PartitionRows): Generator<RowChange<PartitionKey, Partition>, void, undefined> {

@@ -69,6 +69,53 @@ function reloaded(state: State): State {
   return loader.finish()
 }
 
+/** The partitions that tools find in a snapshot: pieces stand behind their length, and the first is the head. */
+function shownIn(state: State): readonly Partition[] {
+  const records = [...engine.snapshot(state)].slice(1).flatMap((piece) => engine.recordsOf(piece.subarray(4)))
+  return records.flatMap((record) => (record.type === 'partitions' && 'set' in record ? [record.set] : []))
+}
+
+t.test('a topic that takes several groups of a snapshot comes back whole', async (t) => {
+  const records = fc
+    .sample(fc.record(fields), { seed: 1, numRuns: 2_500 })
+    .map((some, partitionId): Record => ({
+      type: 'partitions',
+      set: Object.assign(
+        { topicId: 'large', partitionId, leaderEpoch: 1, partitionEpoch: partitionId },
+        some,
+      ),
+    }))
+  const state = engine.fold(engine.empty, engine.encodeRecords(records), { now: 0 })
+  const expected = JSON.stringify([...engine.imageOf(state).partitions])
+  t.ok(JSON.stringify([...engine.imageOf(reloaded(state)).partitions]) === expected, 'loaded')
+  t.ok(JSON.stringify(shownIn(state)) === expected, 'shown')
+})
+
+t.test('a group of partitions has the bytes that the format describes', async (t) => {
+  const state = {
+    topicId: 't',
+    replicas: [1],
+    isr: [1],
+    leader: 1,
+    leaderEpoch: 2,
+    partitionEpoch: 3,
+    directories: ['d'],
+  }
+  const records = [0, 1].map(
+    (partitionId) => ({ type: 'partitions', set: { ...state, partitionId } }) as unknown as Record,
+  )
+  const snapshot = Buffer.concat([
+    ...engine.snapshot(engine.fold(engine.empty, engine.encodeRecords(records), { now: 0 })),
+  ])
+  const group = (directory: string): Buffer =>
+    Buffer.from(`93030294a17400969101910101020391a164969101910101020391${directory}`, 'hex')
+  t.ok(snapshot.includes(group('00')))
+  t.throws(() => engine.recordsOf(group('01')), {
+    code: 'STORE_RECORD_UNREADABLE',
+    message: /no directory 1/,
+  })
+})
+
 t.test('partitions are those of a plain model, in batches of any size and from a snapshot', async (t) => {
   const fold = (state: State, records: readonly Record[]): State => {
     const bytes = Buffer.from(engine.encodeRecords(records))
@@ -102,11 +149,7 @@ t.test('partitions are those of a plain model, in batches of any size and from a
       t.same([...engine.imageOf(loaded).partitions], expected)
       const snapshot = Buffer.concat([...engine.snapshot(state)])
       t.same(Buffer.concat([...engine.snapshot(loaded)]), snapshot)
-      const rows = expected.map((set): Record => ({ type: 'partitions', set }))
-      t.ok(
-        snapshot.includes(Buffer.from(engine.encodeRecords(rows))),
-        'a snapshot holds the records that would be written',
-      )
+      t.same(shownIn(state), expected, 'a snapshot is shown as the records that would be written')
       t.equal(JSON.stringify([...engine.imageOf(older.state).partitions]), older.shown, 'an old image')
     }),
     { seed: 1, numRuns: 100, endOnFailure: true },

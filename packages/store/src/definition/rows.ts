@@ -29,12 +29,21 @@ export interface Rows<K, R> extends Iterable<R> {
    * fields are strings, numbers, booleans and arrays of them.
    */
   read?(from: RecordReader, count: number, owner: object): Rows<K, R>
-  /** Each row, to be written without an object for it. Every writer is used before the next one is asked for. */
-  written?(): Iterable<RowWriter>
+  /**
+   * All rows for a snapshot, many in one record, in a form of your own: the same bytes on every node, some kilobytes each. Needs
+   * `readGroup` and `rowsInGroup`. A program that lacks them, or this table, cannot load such a snapshot.
+   */
+  groups?(): Iterable<GroupWriter>
+  /** Sets the rows of the group whose `count` values come next. */
+  readGroup?(from: RecordReader, count: number, owner: object): Rows<K, R>
+  /** The rows of the group whose `count` values come next, for tools that show a snapshot. */
+  rowsInGroup?(from: RecordReader, count: number): readonly R[]
 }
 
 /** The values of a record, one after the other. All throw if something else comes next. */
 export interface RecordReader {
+  /** Whether a string comes next. */
+  readonly isAtString: boolean
   string(): string
   number(): number
   /** How many elements of an array follow. */
@@ -51,8 +60,5 @@ export interface RecordWriter {
   array(count: number): void
 }
 
-/** Writes a row. */
-export interface RowWriter {
-  /** Appends the fields, the key first, without those at the end that are equal to their defaults. @returns how many */
-  write(out: RecordWriter): number
-}
+/** Appends the values of a group of rows. @returns how many */
+export type GroupWriter = (out: RecordWriter) => number

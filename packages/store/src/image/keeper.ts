@@ -29,8 +29,8 @@ export interface Keeper {
   readonly shape: PartShape
   /** Reads the rest of a record, `count` values, then does what it says. @throws UnreadableBytesError */
   fold(action: number, count: number, from: ByteReader, folding: Folding): void
-  /** Reads the rest of a record. @throws UnreadableBytesError */
-  show(action: number, count: number, from: ByteReader): Shown
+  /** Reads the rest of a record; of a snapshot's group of rows, one for each row. @throws UnreadableBytesError */
+  show(action: number, count: number, from: ByteReader): Shown | Shown[]
   /** Appends a record that was shown. @throws ValueError */
   write(out: ByteWriter, record: Shown, check: boolean): void
   /**

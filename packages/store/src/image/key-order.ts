@@ -13,7 +13,8 @@ function compareParts(a: KeyPart, b: KeyPart): number {
 /** Keys of several fields by their first difference; one that ends before it comes first. */
 export function compareKeys(a: Key, b: Key): number {
   if (typeof a !== 'object' && typeof b !== 'object') return compareParts(a, b)
-  const [left, right] = [listOf(a), listOf(b)]
+  const left = listOf(a)
+  const right = listOf(b)
   const length = Math.min(left.length, right.length)
   for (let i = 0; i < length; i++) {
     const order = compareParts(left[i] as KeyPart, right[i] as KeyPart)

@@ -156,7 +156,7 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
       own[at + 1] = value
       return own
     }
-    insert(own, at, key, value, hint)
+    own.splice(at, 0, key, value, hint)
     own[1] = sizeOf(own) + 1
     return own
   }
@@ -171,7 +171,7 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
   }
   if (child.length > longest) {
     const right = splitOff(child, height - 1, key, owner)
-    insert(own, place + width, ...childOf(right))
+    own.splice(place + width, 0, ...childOf(right))
   }
   return own
 }
@@ -214,15 +214,6 @@ function owned(node: Node, owner: object): Node {
   const own = node.slice()
   own[0] = owner
   return own
-}
-
-function insert(node: Node, at: number, key: unknown, item: unknown, hint: unknown): void {
-  const { length } = node
-  node.push(undefined, undefined, undefined)
-  for (let i = length - 1; i >= at; i--) node[i + width] = node[i]
-  node[at] = key
-  node[at + 1] = item
-  node[at + 2] = hint
 }
 
 /** Takes the upper half out of `node`; only the last item if `added` came with it, so that keys in order fill their nodes. */

@@ -143,7 +143,8 @@ function knownOf(names: readonly string[], fields: AnyRow): readonly KeyPart[] {
 }
 
 function indexKey(fields: readonly string[], row: AnyRow, key: Key): Key {
-  return [...fields.map((name) => row[name] as KeyPart), ...(typeof key === 'object' ? key : [key])]
+  // Not by spreading, which leaves room for 16 more in each key.
+  return fields.map((name) => row[name] as KeyPart).concat(key)
 }
 
 function limited<R>(rows: () => Generator<R, void, undefined>, limit = Infinity): Iterable<R> {

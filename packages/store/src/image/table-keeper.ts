@@ -60,7 +60,9 @@ export class TableKeeper implements Keeper {
       from.freezes = !this.#hasOwnRows
       const row = this.fields.read(from, count)
       images[index] = rows.set(this.keyOf(row), row, owner)
-    } else images[index] = rows.delete(this.#readKey(itsAction, count, from), owner)
+    } else if (itsAction === action.fold && rows.readGroup !== undefined)
+      images[index] = rows.readGroup(from, count, owner)
+    else images[index] = rows.delete(this.#readKey(itsAction, count, from), owner)
   }
 
   take(record: Shown, { images, owner }: Folding): boolean {
@@ -76,7 +78,9 @@ export class TableKeeper implements Keeper {
     return true
   }
 
-  show(itsAction: number, count: number, from: ByteReader): Shown {
+  show(itsAction: number, count: number, from: ByteReader): Shown | Shown[] {
+    if (itsAction === action.fold && this.empty.rowsInGroup !== undefined)
+      return this.empty.rowsInGroup(from, count).map((set) => ({ set }))
     return itsAction === action.setRow(this.#keyNames.length)
       ? { set: this.fields.read(from, count) }
       : { delete: this.#readKey(itsAction, count, from) }
@@ -104,15 +108,15 @@ export class TableKeeper implements Keeper {
 
   *snapshot(out: ByteWriter, image: unknown): Generator<void, void, undefined> {
     const rows = image as AnyRows
-    if (!this.#isPacked || rows.written === undefined) {
+    if (rows.groups === undefined) {
       for (const row of rows) yield this.write(out, { set: row }, false)
       return
     }
-    for (const row of rows.written()) {
+    for (const write of rows.groups()) {
       const start = out.openArray()
       out.raw(this.#type)
-      out.number(action.setRow(this.#keyNames.length))
-      out.closeArray(start, 2 + row.write(out))
+      out.number(action.fold)
+      out.closeArray(start, 2 + write(out))
       yield
     }
   }

@@ -40,6 +40,11 @@ export class ByteReader {
     return this.at >= this.#end
   }
 
+  get isAtString(): boolean {
+    const byte = this.next
+    return (byte & 0xe0) === 0xa0 || (byte >= 0xd9 && byte <= 0xdb)
+  }
+
   /** The first byte of the next value, which says what it is. */
   get next(): number {
     if (this.at >= this.#end) throw new UnreadableBytesError('they end too early')

@@ -11,7 +11,7 @@ export const action = {
   tell: 0,
   /** There is one value, and this is it. */
   setValue: 1,
-  /** What follows is known to its program only: an event that changes tables, a record of an image folded by hand. */
+  /** What follows is known to its program only: an event that changes tables, a record of an image folded by hand, a group of rows. */
   fold: 2,
   /** A row takes the place of the one with its key, the first `keyFields` fields. */
   setRow: (keyFields: number) => 2 * keyFields + 1,
