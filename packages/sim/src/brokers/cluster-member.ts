@@ -180,8 +180,22 @@ export class ClusterMember implements Service {
 
   async #follow(): Promise<void> {
     const { history, monitor } = this.#shared
-    for await (const change of this.#store.changes({ after: 0 }))
+    for await (const change of this.#store.changes({ after: 0 })) {
       monitor.check(() => history.onChange(change))
+      if ([...change.rows.sweeps].some(({ before }) => before === undefined)) this.#interruptSweep()
+    }
+  }
+
+  /** A sweep lasts for milliseconds: by chance alone, hardly any would have two leaders. */
+  #interruptSweep(): void {
+    const { node, isCurrent } = this.host
+    const { interruptsSweeps, random } = this.#shared
+    if (!interruptsSweeps || !isCurrent || node.status?.role !== 'leader' || !random.chance(0.2)) return
+    this.host.enter(() => {
+      node.isResigning = true
+      // There may be no other voter.
+      this.#store.members.transferLeadership().catch(() => undefined)
+    })
   }
 
   /** Whoever comes first begins the cluster. */

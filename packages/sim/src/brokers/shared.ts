@@ -12,6 +12,8 @@ export interface Shared extends ApplicationOptions {
   /** See `CommandLinkOptions`. */
   readonly answered: Set<string>
   readonly leading: LeadingWatch
+  /** Whether leaders sometimes hand over while partitions follow a broker. */
+  readonly interruptsSweeps: boolean
   readonly history: History
   readonly topics: TopicCheck
 }
