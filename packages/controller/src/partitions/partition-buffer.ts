@@ -47,7 +47,7 @@ export class PartitionBuffer {
     const leader = from.number()
     this.#addState(leader, from.number(), from.number())
     if (count > 5) flags |= this.#copyDirectories(from, readDirectory)
-    for (let [i, bit] = [6, has.removing as number]; i < count && bit <= has.lastKnown; i += 1, bit *= 2) {
+    for (let i = 6, bit: number = has.removing; i < count && bit <= has.lastKnown; i += 1, bit *= 2) {
       const list = this.#end
       this.#copyAll(from)
       flags |= this.#unlessEmpty(list, bit)
@@ -167,7 +167,10 @@ export class PartitionBuffer {
   }
 
   #reserve(count: number): void {
-    if (this.#end + count <= this.#bytes.length) return
+    if (this.#end + count > this.#bytes.length) this.#grow(count)
+  }
+
+  #grow(count: number): void {
     const larger = Buffer.allocUnsafeSlow(2 * (this.#end + count))
     this.#bytes.copy(larger, 0, 0, this.#end)
     this.#bytes = larger

@@ -3,7 +3,7 @@ import type { Key, KeyPart, Range } from '../definition/parts.ts'
 const listOf = (key: Key): readonly KeyPart[] => (typeof key === 'object' ? key : [key])
 
 /** Numbers by size, before strings by UTF-16 code unit. Equal on every machine, unlike what knows languages. */
-function compareParts(a: KeyPart, b: KeyPart): number {
+export function compareParts(a: KeyPart, b: KeyPart): number {
   // To see that they differ costs less than to see how.
   if (a === b) return 0
   if (typeof a === typeof b) return a < b ? -1 : 1

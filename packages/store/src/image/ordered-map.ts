@@ -1,13 +1,13 @@
-import type { Key } from '../definition/parts.ts'
-import { compareKeys, type Edge, type Span } from './key-order.ts'
+import type { Key, KeyPart } from '../definition/parts.ts'
+import { compareKeys, compareParts, type Edge, type Span } from './key-order.ts'
 
 /**
  * A node is one array, because every object more is a wait for memory:
  *
  *     [owner, entries below, key, item, hint, key, item, hint, ...]
  *
- * In a leaf the items are the values. In a branch they are nodes, each behind a key that is not above any in it. A hint is a number
- * that most often says already which of two keys comes first, as the text of a key lies elsewhere in memory.
+ * In a leaf the items are the values. In a branch they are nodes, each behind a key that is not above any in it. A hint
+ * most often says already which of two keys comes first, as the text of a key lies elsewhere in memory.
  */
 export type Node = unknown[]
 
@@ -19,12 +19,12 @@ const longest = first + width * 32
 const shortest = first + width * 8
 
 /** The place of the first key in `node` that is not below `key`; the node's length if there is none. */
-type Search = (node: Node, key: Key, hint: number) => number
+type Search = (node: Node, key: Key, hint: KeyPart) => number
 
 /** A key, and how to find it. */
 interface Sought {
   readonly key: Key
-  readonly hint: number
+  readonly hint: KeyPart
   readonly search: Search
 }
 
@@ -57,7 +57,7 @@ export class OrderedMap<V> {
 
   get(key: Key): V | undefined {
     const search = this.#search
-    const hint = hintOf(key)
+    const hint = hintOf(key, search)
     let node = this.root
     for (let { height } = this; height > 0; height--) {
       node = node[childAt(node, search(node, key, hint), key, hint) + 1] as Node
@@ -68,7 +68,13 @@ export class OrderedMap<V> {
 
   /** `value` is not `undefined`. */
   set(key: Key, value: V, owner: object): OrderedMap<V> {
-    const root = put(this.root, this.height, { key, hint: hintOf(key), search: this.#search }, value, owner)
+    const root = put(
+      this.root,
+      this.height,
+      { key, hint: hintOf(key, this.#search), search: this.#search },
+      value,
+      owner,
+    )
     if (root.length <= longest) return this.#with(root, this.height)
     const size = sizeOf(root)
     const right = splitOff(root, this.height, key, owner)
@@ -131,14 +137,14 @@ export class OrderedMap<V> {
 const sizeOf = (node: Node): number => node[1] as number
 
 /** Whether `key` stands at `at`, where the search put it. */
-function hasAt(node: Node, at: number, key: Key, hint: number): boolean {
+function hasAt(node: Node, at: number, key: Key, hint: KeyPart): boolean {
   if (at === node.length || node[at + 2] !== hint) return false
   const found = node[at] as Key
   return found === key || (typeof key === 'object' && compareKeys(found, key) === 0)
 }
 
 /** The child of a branch in which `key` is, if it is anywhere. */
-function childAt(branch: Node, at: number, key: Key, hint: number): number {
+function childAt(branch: Node, at: number, key: Key, hint: KeyPart): number {
   return at === first || hasAt(branch, at, key, hint) ? at : at - width
 }
 
@@ -177,7 +183,7 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
 }
 
 function remove(node: Node, height: number, key: Key, owner: object, search: Search): Node {
-  const hint = hintOf(key)
+  const hint = hintOf(key, search)
   const at = search(node, key, hint)
   const own = owned(node, owner)
   own[1] = sizeOf(own) - 1
@@ -271,12 +277,12 @@ function entriesIn(node: Node): number {
 }
 
 /**
- * A number for a key: of two keys, the lower one never has the higher number. Of text it is made of the first four characters,
- * as far as they are ASCII. Numbers come before all text.
+ * Of two keys, the lower one never has the higher hint. Where all are text it is a number, made of the first four characters as far
+ * as they are ASCII. Otherwise it is the first field: to get at that through its key takes two more waits for memory.
  */
-function hintOf(key: Key): number {
-  const start = typeof key === 'object' ? key[0] : key
-  if (typeof start !== 'string') return -1
+function hintOf(key: Key, search: Search): KeyPart {
+  const start = typeof key === 'object' ? (key[0] ?? -Infinity) : key
+  if (typeof start !== 'string' || search !== searches.strings) return start
   let hint = 0
   for (let i = 0; i < 4; i++) {
     const unit = i < start.length ? start.charCodeAt(i) + 1 : 0
@@ -306,7 +312,8 @@ const searches: Readonly<Record<'numbers' | 'strings' | 'any', Search>> = {
       const middle = (low + high) >>> 1
       const at = first + width * middle
       const found = node[at + 2] as number
-      if (found < hint || (found === hint && (node[at] as string) < (key as string))) low = middle + 1
+      if (found < (hint as number) || (found === hint && (node[at] as string) < (key as string)))
+        low = middle + 1
       else high = middle
     }
     return first + width * low
@@ -317,8 +324,8 @@ const searches: Readonly<Record<'numbers' | 'strings' | 'any', Search>> = {
     while (low < high) {
       const middle = (low + high) >>> 1
       const at = first + width * middle
-      const found = node[at + 2] as number
-      if (found < hint || (found === hint && compareKeys(node[at] as Key, key) < 0)) low = middle + 1
+      if ((compareParts(node[at + 2] as KeyPart, hint) || compareKeys(node[at] as Key, key)) < 0)
+        low = middle + 1
       else high = middle
     }
     return first + width * low

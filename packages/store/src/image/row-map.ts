@@ -143,8 +143,8 @@ function knownOf(names: readonly string[], fields: AnyRow): readonly KeyPart[] {
 }
 
 function indexKey(fields: readonly string[], row: AnyRow, key: Key): Key {
-  // Not by spreading, which leaves room for 16 more in each key.
-  return fields.map((name) => row[name] as KeyPart).concat(key)
+  if (fields.length === 1 && typeof key !== 'object') return [row[fields[0]!] as KeyPart, key]
+  return [...fields.map((name) => row[name] as KeyPart), ...(typeof key === 'object' ? key : [key])]
 }
 
 function limited<R>(rows: () => Generator<R, void, undefined>, limit = Infinity): Iterable<R> {

@@ -88,7 +88,11 @@ export class ByteReader {
   number(): number {
     const byte = this.next
     this.at++
-    if (byte < 0x80) return byte
+    // The rest stands apart, so that this much is small enough to be inlined everywhere.
+    return byte < 0x80 ? byte : this.#longNumber(byte)
+  }
+
+  #longNumber(byte: number): number {
     if (byte >= 0xe0) return byte - 256
     switch (byte) {
       case 0xcc:

@@ -17,7 +17,10 @@ export class ByteWriter {
 
   /** Sees that `count` more bytes fit. */
   reserve(count: number): void {
-    if (this.length + count <= this.bytes.length) return
+    if (this.length + count > this.bytes.length) this.#grow(count)
+  }
+
+  #grow(count: number): void {
     const larger = Buffer.allocUnsafeSlow(Math.max(this.bytes.length * 2, this.length + count))
     this.bytes.copy(larger, 0, 0, this.length)
     this.bytes = larger
@@ -48,10 +51,16 @@ export class ByteWriter {
   }
 
   number(value: number): void {
+    // The rest stands apart, so that this much is small enough to be inlined everywhere.
+    if ((value & 0x7f) === value && !Object.is(value, -0)) this.#byte(value)
+    else this.#longNumber(value)
+  }
+
+  #longNumber(value: number): void {
     this.reserve(9)
     const { bytes, length } = this
-    if ((value | 0) === value && (value !== 0 || !Object.is(value, -0))) {
-      if (value >= -32 && value < 128) {
+    if ((value | 0) === value && value !== 0) {
+      if (value >= -32 && value < 0) {
         bytes[length] = value & 0xff
         this.length = length + 1
         return
