@@ -131,3 +131,12 @@ t.test('one change among 100,000 entries shows without looking at the others', a
   t.same(found, [{ key: 50_000, before: 50_000, after: -1 }])
   t.equal(compared, 1)
 })
+
+t.test('the same value under another key is a difference', async (t) => {
+  const older = orderedMap<string>('numbers').set(1, 'a', {}).set(3, 'b', {})
+  const newer = older.delete(1, {}).set(2, 'a', {})
+  t.same(
+    Array.from(differences(older, newer, Object.is), ({ key }) => key),
+    [1, 2],
+  )
+})
