@@ -24,7 +24,7 @@ export interface ClusterOfBrokers extends Application {
 }
 
 /** Controllers on the voters, and brokers on the others; in some clusters on the voters too. */
-export function brokers(options: ApplicationOptions, { interruptsSweeps = true } = {}): ClusterOfBrokers {
+export function brokers(options: ApplicationOptions): ClusterOfBrokers {
   const { monitor, fetchTimeoutMs, random } = options
   // As by default: a leader is missed after two seconds, a broker after nine.
   const sessionTimeoutMs = 4.5 * fetchTimeoutMs
@@ -37,7 +37,6 @@ export function brokers(options: ApplicationOptions, { interruptsSweeps = true }
     // Few at a time, so that whoever comes next has to go on.
     definition: defineController({ sessionTimeoutMs, partitionsInTurn: random.pick([2, 500]) }),
     sessionTimeoutMs,
-    interruptsSweeps,
     answered: new Set(),
     leading,
     history,

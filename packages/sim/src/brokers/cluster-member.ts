@@ -189,8 +189,8 @@ export class ClusterMember implements Service {
   /** A sweep lasts for milliseconds: by chance alone, hardly any would have two leaders. */
   #interruptSweep(): void {
     const { node, isCurrent } = this.host
-    const { interruptsSweeps, random } = this.#shared
-    if (!interruptsSweeps || !isCurrent || node.status?.role !== 'leader' || !random.chance(0.2)) return
+    const { monitor, random } = this.#shared
+    if (monitor.mustKeepLeader || !isCurrent || node.status?.role !== 'leader' || !random.chance(0.2)) return
     this.host.enter(() => {
       node.isResigning = true
       // There may be no other voter.

@@ -19,7 +19,8 @@ interface Run {
 export const parted =
   (name: NetworkPartitionName): ApplicationFactory =>
   (options) => {
-    const cluster = brokers(options, { interruptsSweeps: false })
+    options.monitor.mustKeepLeader = true
+    const cluster = brokers(options)
     // By the slowest clock. Controllers look forty times in a session, and write what they find.
     const limitMs = (cluster.sessionTimeoutMs * (1 + 1 / 40)) / options.minClockRate + 300
     const partition = networkPartitions[name]

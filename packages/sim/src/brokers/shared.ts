@@ -12,8 +12,6 @@ export interface Shared extends ApplicationOptions {
   /** See `CommandLinkOptions`. */
   readonly answered: Set<string>
   readonly leading: LeadingWatch
-  /** Whether leaders sometimes hand over while partitions follow a broker. */
-  readonly interruptsSweeps: boolean
   readonly history: History
   readonly topics: TopicCheck
 }

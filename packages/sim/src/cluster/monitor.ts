@@ -66,6 +66,8 @@ interface Memory {
  * Checks run inside those ports, which must not see them throw. The first violation is thrown after the event under way.
  */
 export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
+  /** The run is about a leader that stays: no application may have it hand over. */
+  mustKeepLeader = false
   readonly reach: Reach = noReach()
   readonly events: Trace
   readonly safety: SafetyChecker

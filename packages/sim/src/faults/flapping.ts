@@ -18,6 +18,7 @@ const looseCables = ['both ways', 'it hears nobody', 'nobody hears it'] as const
  */
 export async function flap(context: FaultContext, { steps, maxWrites }: FlappingOptions): Promise<void> {
   const { cluster, random, electionTimeoutMs } = context
+  cluster.monitor.mustKeepLeader = true
   const rule = 'a leader with a quorum stays'
   const isLed = (): boolean =>
     cluster.leader !== undefined &&
