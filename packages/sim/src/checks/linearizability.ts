@@ -110,11 +110,14 @@ class Search {
   /** Everything closed before it took effect. */
   #frontier = 0
   #register: RegisterValue
+  /** How many closed operations have yet to see each value. */
+  readonly #awaited = new Map<RegisterValue, number>()
   readonly #visited = new Set<string>()
 
   constructor(closed: readonly Closed[], open: readonly RegisterOperation[]) {
     this.#closed = closed.toSorted(byInvocation)
     this.#isDone = this.#closed.map(() => false)
+    for (const operation of closed) this.#await(operation, 1)
     const byEffect = Map.groupBy(open, ({ type, value, expected }) => JSON.stringify([type, value, expected]))
     this.#groups = [...byEffect.values()].map((operations) => ({
       operations: operations.toSorted(byInvocation),
@@ -131,7 +134,7 @@ class Search {
       if (choice !== undefined) {
         const step = { choice, before: this.#register, rest: choices }
         this.#take(choice)
-        if (this.#isNew()) {
+        if (!this.#isLost(step.before) && this.#isNew()) {
           path.push(step)
           choices = this.#choices()
         } else {
@@ -179,17 +182,29 @@ class Search {
       return
     }
     this.#isDone[index] = true
+    this.#await(operation, -1)
     while (this.#isDone[this.#frontier] === true) this.#frontier += 1
   }
 
-  #takeBack({ choice: { index, group }, before }: Step): void {
+  #takeBack({ choice: { operation, index, group }, before }: Step): void {
     this.#register = before
     if (group !== undefined) {
       group.used -= 1
       return
     }
     this.#isDone[index] = false
+    this.#await(operation, 1)
     this.#frontier = Math.min(this.#frontier, index)
+  }
+
+  #await({ type, value, expected }: RegisterOperation, by: number): void {
+    const seen = type === 'read' ? value : expected
+    if (type !== 'write' && seen !== undefined) this.#awaited.set(seen, (this.#awaited.get(seen) ?? 0) + by)
+  }
+
+  /** Whether `value` is gone though somebody has yet to see it. It never comes back; a client that was stopped would show that late. */
+  #isLost(value: RegisterValue): boolean {
+    return value !== this.#register && (this.#awaited.get(value) ?? 0) > 0
   }
 
   /** Whether the search was never where it is now. */

@@ -183,3 +183,17 @@ t.test('refuses a real history with one read of what nobody wrote', async (t) =>
   )
   t.pass()
 })
+
+t.test('readers that were stopped while others wrote on do not make the search long', async (t) => {
+  const writes = Array.from(
+    { length: 2_000 },
+    (_, value) => ({ key: 0, type: 'write', value, invokedAt: value, returnedAt: value + 6 }) as const,
+  )
+  const reads = writes
+    .filter(({ value }) => value % 100 === 0)
+    .map(
+      ({ value }) =>
+        ({ key: 0, type: 'read', value, invokedAt: value + 10, returnedAt: value + 500 }) as const,
+    )
+  t.equal(checkLinearizability([...writes, ...reads], 20_000), 'linearizable')
+})
