@@ -30,11 +30,12 @@ export function assertStep(
   // As in Kafka: a reassignment that is cancelled uncleanly falls back to the first old replica, there or not.
   const fellBack =
     before?.isr.every((id) => before.addingReplicas.includes(id)) === true &&
-    after.replicas.length < before.replicas.length
+    isMoving(before) &&
+    !isMoving(after)
   for (const id of after.isr.filter((one) => !before?.isr.includes(one)))
     assert(
       isActive(image, id) || (fellBack && id === after.replicas[0]),
-      'who comes into an in-sync set is there to stay',
+      `who comes into an in-sync set is there to stay: ${JSON.stringify([before, after])}`,
     )
   if (before === undefined) return
   assert(after.partitionEpoch > before.partitionEpoch, 'each change has its partition epoch')
@@ -42,6 +43,10 @@ export function assertStep(
     after.leaderEpoch >= before.leaderEpoch + Number(after.leader !== before.leader),
     'each leader has its epoch',
   )
+}
+
+function isMoving({ addingReplicas, removingReplicas }: Partition): boolean {
+  return addingReplicas.length + removingReplicas.length > 0
 }
 
 function isActive({ brokers }: Image<Controller>, id: number): boolean {
