@@ -65,6 +65,7 @@ t.test('a client may call what it has the right for, and is told at once what it
   const [allowed, denied] = await Promise.allSettled(calls)
   t.equal(allowed?.status, 'fulfilled', 'what is sent together is decided one by one')
   t.match(denied, { status: 'rejected', reason: refused })
+  await nodes[0]!.barrier()
   t.equal(await alice.read.count(), 1)
   await t.rejects(alice.view(), refused)
   await t.rejects(alice.members.remove(3), refused)
