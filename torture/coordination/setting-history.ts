@@ -32,5 +32,15 @@ export function historyOf(calls: readonly SettingCall[]): readonly Operation[] {
       ? { ...operation, outcome: 'unknown' }
       : { ...operation, outcome: 'done', revision: known }
   })
-  return [...told, ...untold.values()]
+  return [
+    ...told,
+    ...Array.from(untold.values(), (operation) => ({ ...operation, invokedMs: earliestMs(operation, told) })),
+  ]
+}
+
+/** A change took effect after all before it in the log were called. Were it open from the start, the search would carry it all the way. */
+function earliestMs({ revision = 0 }: Operation, told: readonly Operation[]): number {
+  return told
+    .filter((other) => other.outcome === 'done' && other.revision! < revision)
+    .reduce((latestMs, { invokedMs }) => Math.max(latestMs, invokedMs), 0)
 }
