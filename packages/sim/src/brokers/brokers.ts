@@ -67,7 +67,11 @@ export function brokers(options: ApplicationOptions): ClusterOfBrokers {
     missing: () => {
       const { image } = history
       if (image === undefined || monitor.nowMs < missing.atMs + lookEveryMs) return missing.what
-      const what = missingIn(image, runningBrokers())
+      // A store that refuses to open for a damaged disk gets no broker in a real process.
+      const what = missingIn(
+        image,
+        runningBrokers().filter(({ host }) => host.node.status !== undefined),
+      )
       if (what === undefined) monitor.check(() => shared.topics.check(image))
       missing = { atMs: monitor.nowMs, what }
       return what
