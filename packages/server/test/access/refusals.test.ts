@@ -221,7 +221,7 @@ t.test('who is of another cluster is refused, whatever he may do', async (t) => 
 
 t.test('who names no cluster is refused, whatever he may do', async (t) => {
   for (const { name, ask } of rows)
-    t.match(await ask(admin, { clusterId: '', epoch }), /^(?:CLUSTER_ID_MISSING|RPC_INVALID_REQUEST)$/, name)
+    t.match(await ask(admin, { clusterId: '', epoch }), /^(?:CLUSTER_ID_REQUIRED|RPC_INVALID_REQUEST)$/, name)
 })
 
 t.test('an old epoch is refused, where there is one', async (t) => {
@@ -264,7 +264,7 @@ const reference = [
   '## Requests',
   table(rows.slice(0, apis.length)),
   '## Commands',
-  'They all travel as Execute (1021). A command is carried out as a whole, or refused as a whole: Kafka does what is allowed of a request for several topics. Who lists all topics needs describe on the cluster, where Kafka leaves out what is not allowed. A client that names no cluster is refused with `CLUSTER_ID_MISSING`, which tells it the name; it keeps to that cluster from then on.',
+  'They all travel as Execute (1021). A command is carried out as a whole, or refused as a whole: Kafka does what is allowed of a request for several topics. Who lists all topics needs describe on the cluster, where Kafka leaves out what is not allowed. A client that names no cluster is refused with `CLUSTER_ID_REQUIRED`, which tells it the name; it keeps to that cluster from then on.',
   table(rows.slice(apis.length)),
 ].join('\n\n')
 

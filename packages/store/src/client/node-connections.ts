@@ -27,7 +27,7 @@ export class NodeConnections {
       return await this.#send(address, message)
     } catch (error) {
       const told =
-        error instanceof RpcError && error.code === 'CLUSTER_ID_MISSING' && error.details['clusterId']
+        error instanceof RpcError && error.code === 'CLUSTER_ID_REQUIRED' && error.details['clusterId']
       if (typeof told !== 'string') throw error
       if (this.#clusterId === unknownCluster) this.#clusterId = Buffer.from(told)
       return this.#send(address, message)
