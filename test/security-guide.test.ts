@@ -1,11 +1,10 @@
 import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
-import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import t from 'tap'
+import { freePort } from '../packages/base/src/testing/index.ts'
 
 const root = join(import.meta.dirname, '..')
 const guide = readFileSync(join(root, 'docs/security.md'), 'utf8')
@@ -23,22 +22,13 @@ const steps: readonly Step[] = Array.from(
   ({ groups = {} }) => ({ file: groups['file'], text: groups['text'] ?? '' }),
 )
 
-/** Ports that are free, in the place of those of the guide: somebody may use those here. */
-async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'))
-  await Promise.all(servers.map((server) => once(server, 'listening')))
-  const ports = servers.map((server) => (server.address() as AddressInfo).port)
-  for (const server of servers) server.close()
-  return ports
-}
-
 t.test('the guide to security works as it stands, step by step', async (t) => {
   // Beside a program that depends on every package.
   const around = join(root, 'packages/server/.tap')
   await mkdir(around, { recursive: true })
   const cwd = await mkdtemp(join(around, 'security-'))
   t.teardown(() => rm(cwd, { recursive: true }))
-  const ports = await freePorts(6)
+  const ports = await Promise.all(Array.from({ length: 6 }, freePort))
   const withPorts = (text: string): string =>
     text.replaceAll(/\b740(\d)\b/g, (_, place) => `${ports[place - 1]}`)
   const program = join(root, 'packages/server/src/bin.ts')

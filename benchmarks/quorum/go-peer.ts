@@ -1,8 +1,8 @@
 import { execFile, spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
-import { createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
+import { freeAddress } from '@quorate/base/testing'
 import type { LoadResult } from './cluster.ts'
 
 /** What a peer measured, by proposals in flight. */
@@ -54,12 +54,4 @@ export async function readResults(output: NodeJS.ReadableStream): Promise<Result
 /** As many addresses on this machine, each with a port that nobody listens on now. */
 export function freeAddresses(count: number): Promise<string[]> {
   return Promise.all(Array.from({ length: count }, freeAddress))
-}
-
-async function freeAddress(): Promise<string> {
-  const server = createServer()
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const { port } = server.address() as AddressInfo
-  await new Promise((resolve) => server.close(resolve))
-  return `127.0.0.1:${port}`
 }

@@ -1,8 +1,8 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { freePort } from '@quorate/base/testing'
 import { formatDirectory, randomId } from '@quorate/server'
-import { freePorts } from './free-ports.ts'
 import { startNode, type NodeProcess } from './node-process.ts'
 import { protect, type Security } from './security.ts'
 
@@ -51,7 +51,7 @@ export async function createCluster(security: Security): Promise<Cluster> {
   const directory = await mkdtemp(join(tmpdir(), 'quorate-'))
   const clusterId = randomId()
   const ids = [...controllerIds, ...brokerIds]
-  const ports = await freePorts(ids.length + 1)
+  const ports = await Promise.all(Array.from({ length: ids.length + 1 }, freePort))
   const members = ids.map((id, index): Member => {
     const role = controllerIds.includes(id) ? 'controller' : 'broker'
     return { id, role, address: `127.0.0.1:${ports[index]}` }

@@ -1,9 +1,8 @@
 import { spawn, type ChildProcess } from 'node:child_process'
-import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
+import { freeAddress } from '@quorate/base/testing'
 import type { RaftStatus } from '@quorate/raft'
 
 const program = join(import.meta.dirname, 'src', 'raft-kv.ts')
@@ -95,25 +94,11 @@ export class NodeProcess implements AsyncDisposable {
 
 /** Addresses on 127.0.0.1 for `ids`, at ports that nobody listens at. */
 export async function freeAddresses(ids: readonly number[]): Promise<ReadonlyMap<number, NodeAddresses>> {
-  const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`
   return new Map(
-    await Promise.all(ids.map(async (id) => [id, { raft: await address(), http: await address() }] as const)),
+    await Promise.all(
+      ids.map(async (id) => [id, { raft: await freeAddress(), http: await freeAddress() }] as const),
+    ),
   )
-}
-
-/** A port on 127.0.0.1, below those that the system gives to whoever connects: nobody gets it while its node is down. */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = randomInt(12_000, 32_000)
-    const server = createServer().listen(port, '127.0.0.1')
-    const isFree = await Promise.race([
-      once(server, 'listening').then(() => true),
-      once(server, 'error').then(() => false),
-    ])
-    if (!isFree) continue
-    await new Promise((resolve) => server.close(resolve))
-    return port
-  }
 }
 
 /** `count` nodes with their data below `directory`, none of them started. */

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { freeAddress } from '@quorate/base/testing'
 import { createLog, type Log, openLog } from '@quorate/log'
 import { type Api, handle, type RpcClient, rpcClient, serveRpc, type RpcServer } from '@quorate/transport'
 import { systemClock, systemRandom } from '@quorate/base'
@@ -30,12 +31,10 @@ class DiskNode {
     this.#directory = join(directory, String(id))
   }
 
-  /** Reserves a port that stays free for as long as nobody else asks for one. */
+  /** Gives it a log and an address. */
   async reserve(): Promise<void> {
     await createLog({ path: this.#directory })
-    const server = await serveRpc({ transport, address: this.address, handlers: [] })
-    this.address = server.address
-    await server.close()
+    this.address = await freeAddress()
   }
 
   async start(peers: ReadonlyMap<number, string>): Promise<void> {

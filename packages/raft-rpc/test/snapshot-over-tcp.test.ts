@@ -1,3 +1,4 @@
+import { freeAddress } from '@quorate/base/testing'
 import {
   createMemorySnapshotDirectory,
   createMemoryStorage,
@@ -37,13 +38,6 @@ class Texts implements StateMachine {
     for await (const piece of contents) pieces.push(piece)
     this.state = JSON.parse(Buffer.concat(pieces).toString()) as string[]
   }
-}
-
-/** A port of 127.0.0.1 that nobody listens at. */
-async function reserve(): Promise<string> {
-  const server = await serveRpc({ transport, address: '127.0.0.1:0', handlers: [] })
-  await server.close()
-  return server.address
 }
 
 async function start(t: Test, id: number, peers: ReadonlyMap<number, string>) {
@@ -92,7 +86,7 @@ async function leads(raft: RaftNode, signal: AbortSignal): Promise<boolean> {
 }
 
 t.test('a node that fell behind the log of its leader gets a snapshot over TCP, in parts', async (t) => {
-  const peers = new Map(await Promise.all(ids.map(async (id) => [id, await reserve()] as const)))
+  const peers = new Map(await Promise.all(ids.map(async (id) => [id, await freeAddress()] as const)))
   const nodes = [await start(t, 1, peers), await start(t, 2, peers)]
   const elected = new AbortController()
   const leader = await Promise.any(

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
-import { freePort } from '@quorate/example-raft-kv/cluster'
+import { freePort } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
 import { Network } from '../../cluster/network.ts'
 

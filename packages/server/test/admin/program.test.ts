@@ -1,9 +1,9 @@
+import { freePort } from '@quorate/base/testing'
 import { controller } from '@quorate/controller'
 import { openStore } from '@quorate/store'
 import t from 'tap'
 import { commandOutputs } from '../../src/admin/outputs.ts'
 import { run } from '../cli/quorate.ts'
-import { freePort } from '../free-port.ts'
 import { openCluster } from './cluster.ts'
 
 type Path = keyof typeof commandOutputs

@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises'
+import { freePort } from '@quorate/base/testing'
 import t from 'tap'
 import { connectControllers } from '../../src/admin/controllers.ts'
 import { quorumMembersOutput } from '../../src/admin/quorum.ts'
 import { openNode } from '../../src/node/open-node.ts'
 import { run } from '../cli/quorate.ts'
-import { freePort } from '../free-port.ts'
 
 async function until(isMet: () => boolean): Promise<void> {
   while (!isMet()) await new Promise(setImmediate)

@@ -2,10 +2,10 @@ import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { freePort } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
 import { tcp } from '@quorate/transport-tcp'
 import { formatDirectory } from '../../src/directory/format-directory.ts'
-import { freePort } from '../free-port.ts'
 import { quorate, run, start, type Outcome } from './quorate.ts'
 
 const clusterId = 'bad-input'

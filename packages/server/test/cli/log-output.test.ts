@@ -3,10 +3,10 @@ import { closeSync, constants, existsSync, openSync, readFileSync, readSync } fr
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { freePort } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
 import { openLogOutput } from '../../src/cli/log-output.ts'
 import { formatDirectory } from '../../src/directory/format-directory.ts'
-import { freePort } from '../free-port.ts'
 import { run, start } from './quorate.ts'
 
 t.test('lines for a file are there when write returns', async (t) => {

@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { freePort } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
 import { runProgram } from '../../src/cli/program.ts'
 import type { ReadyMessage } from '../../src/cli/terminal.ts'
-import { freePort } from '../free-port.ts'
 import { singleNode } from './single-node.ts'
 
 /** What one run of the program wrote, as it writes it. */

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
+import { freePort } from '@quorate/base/testing'
 import { supportedFeatures } from '@quorate/controller'
 import t from 'tap'
 import { connectControllers } from '../../src/admin/controllers.ts'
 import { formatDirectory } from '../../src/directory/format-directory.ts'
-import { freePort } from '../free-port.ts'
 import { start } from './quorate.ts'
 import { singleNode } from './single-node.ts'
 

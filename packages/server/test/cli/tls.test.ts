@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { freePort } from '@quorate/base/testing'
 import t from 'tap'
 import { makeAuthority } from '../../../transport-tcp/test/support/authority.ts'
 import { formatDirectory } from '../../src/directory/format-directory.ts'
-import { freePort } from '../free-port.ts'
 import { quorate, run, start } from './quorate.ts'
 import { singleNode } from './single-node.ts'
 

@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { freePort } from '@quorate/base/testing'
 import type { Test } from 'tap'
 import { makeAuthority } from '../../../transport-tcp/test/support/authority.ts'
 import { run, type Run } from '../cli/quorate.ts'
-import { freePort } from '../free-port.ts'
 import { type Home, homeIn, type HomeOptions } from './home.ts'
 
 /** Three controllers that run, each as a process, and whatever is started beside them. */

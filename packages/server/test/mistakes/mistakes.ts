@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { chmod, rm } from 'node:fs/promises'
 import { createServer } from 'node:net'
+import { freePort } from '@quorate/base/testing'
 import { quorate, type Run } from '../cli/quorate.ts'
-import { freePort } from '../free-port.ts'
 import { type Cluster, described } from './cluster.ts'
 import type { Home, HomeOptions } from './home.ts'
 

@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { sleep, systemClock } from '@quorate/base'
+import { freePort } from '@quorate/base/testing'
 import type { Address, Transport } from '@quorate/transport'
 import { type Node, openNode } from '../../src/index.ts'
 import { createTopics } from '../../src/topics/create-topics.ts'
 import { readTopicsFile } from '../../src/topics/topics-file.ts'
-import { freePort } from '../free-port.ts'
 
 /** Addresses on this machine at which nobody listens, by the ids from 1 on. */
 export async function freeAddresses(count: number): Promise<Readonly<Record<number, Address>>> {
-  const ports = new Set<number>()
-  while (ports.size < count) ports.add(await freePort())
+  const ports = await Promise.all(Array.from({ length: count }, freePort))
   return Object.fromEntries(Array.from(ports, (port, index) => [index + 1, `127.0.0.1:${port}`]))
 }
 

@@ -3,11 +3,11 @@ import { once } from 'node:events'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request as httpRequest } from 'node:http'
 import { request as httpsRequest } from 'node:https'
-import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
+import { freeAddress } from '@quorate/base/testing'
 import type { EtcdTls } from '../../src/index.ts'
 
 /** Members of an etcd of a test's own. */
@@ -46,7 +46,8 @@ export async function startEtcd(
   const program = findEtcd()
   if (program === undefined) throw new Error(notInstalled)
   const home = mkdtempSync(join(directory, 'etcd-'))
-  const [endpoints, peers] = [await freeAddresses(count), await freeAddresses(count)]
+  const endpoints = await Promise.all(Array.from({ length: count }, freeAddress))
+  const peers = await Promise.all(endpoints.map(freeAddress))
   const cluster = peers.map((peer, member) => `m${member}=http://${peer}`).join(',')
   const scheme = tls === undefined ? 'http' : 'https'
   const secured = Object.entries({ 'trusted-ca-file': tls?.ca, 'cert-file': tls?.cert, 'key-file': tls?.key })
@@ -111,13 +112,4 @@ export async function startEtcd(
       rmSync(home, { recursive: true, force: true })
     },
   }
-}
-
-/** Each with a port that nobody listens on now. */
-async function freeAddresses(count: number): Promise<readonly string[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'))
-  await Promise.all(servers.map((server) => once(server, 'listening')))
-  const addresses = servers.map((server) => `127.0.0.1:${(server.address() as AddressInfo).port}`)
-  await Promise.all(servers.map((server) => once(server.close(), 'close')))
-  return addresses
 }

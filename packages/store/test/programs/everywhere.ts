@@ -1,4 +1,4 @@
-import { createServer, type AddressInfo } from 'node:net'
+import { freeAddress } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
 import type { Complete, Definition } from '../../src/definition/parts.ts'
 import { openStore, type Ordering, sharedOrdering, type Store, type StoreOptions } from '../../src/index.ts'
@@ -92,12 +92,4 @@ export function openAt<D extends Definition>(
   definition: D & Complete<D>,
 ): Promise<Store<D>> {
   return openStore<D>(definition, { path: `${path}/${id}`, id, peers, commandTimeoutMs })
-}
-
-async function freeAddress(): Promise<string> {
-  const server = createServer()
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const { port } = server.address() as AddressInfo
-  await new Promise((resolve) => server.close(resolve))
-  return `127.0.0.1:${port}`
 }

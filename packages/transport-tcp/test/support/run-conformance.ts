@@ -1,5 +1,4 @@
-import { createServer } from 'node:net'
-import type { AddressInfo } from 'node:net'
+import { freeAddress } from '@quorate/base/testing'
 import { rpcConformance, transportConformance } from '@quorate/transport/conformance'
 import type { TransportUnderTest } from '@quorate/transport/conformance'
 import t from 'tap'
@@ -7,19 +6,6 @@ import { tcp, type TlsOptions } from '../../src/index.ts'
 import { cabled } from './cable.ts'
 
 const maxFrameBytes = 1024 * 1024
-
-/** A loopback port that was free a moment ago. */
-async function freeAddress(): Promise<string> {
-  const server = createServer()
-  await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', resolve)
-  })
-  const { port } = server.address() as AddressInfo
-  await new Promise((resolve) => {
-    server.close(resolve)
-  })
-  return `127.0.0.1:${port}`
-}
 
 function create(tls?: TlsOptions): TransportUnderTest {
   const options = { maxFrameBytes, ...(tls && { tls }) }
