@@ -162,7 +162,8 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
       own[at + 1] = value
       return own
     }
-    own.splice(at, 0, key, value, hint)
+    if (at === own.length) own.push(key, value, hint)
+    else own.splice(at, 0, key, value, hint)
     own[1] = sizeOf(own) + 1
     return own
   }
@@ -293,7 +294,7 @@ function hintOf(key: Key, search: Search): KeyPart {
   return hint
 }
 
-// The same search three times: each function stays fast because it only ever sees one kind of keys.
+// A search for each: each function stays fast because it only ever sees one kind of keys.
 const searches: Readonly<Record<'numbers' | 'strings' | 'any', Search>> = {
   numbers(node, key) {
     let low = 0
@@ -308,11 +309,13 @@ const searches: Readonly<Record<'numbers' | 'strings' | 'any', Search>> = {
   strings(node, key, hint) {
     let low = 0
     let high = entriesIn(node)
+    // Read in order, a node comes from memory all at once; each halving would wait for its own part.
+    while (low < high && (node[first + width * low + 2] as number) < (hint as number)) low++
+    if (low + 1 < high && node[first + width * (low + 1) + 2] !== hint) high = low + 1
     while (low < high) {
       const middle = (low + high) >>> 1
       const at = first + width * middle
-      const found = node[at + 2] as number
-      if (found < (hint as number) || (found === hint && (node[at] as string) < (key as string)))
+      if (node[at + 2] === hint && (node[at] as string) < (key as string))
         low = middle + 1
       else high = middle
     }
