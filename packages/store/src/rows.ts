@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-export type { GroupWriter, RecordReader, RecordWriter } from './definition/rows.ts'
+export type { GroupWriter, RecordReader, RecordWriter, RowsUpdate } from './definition/rows.ts'
 export { differences } from './image/differences.ts'
 export { orderedMap } from './image/ordered-map.ts'
 export type { OrderedMap } from './image/ordered-map.ts'

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import t from 'tap'
 import { z } from 'zod'
-import { command, given, table } from '../src/index.ts'
+import { command, event, given, refuse, table } from '../src/index.ts'
 import type { Rows } from '../src/index.ts'
 import { Leader } from './leader.ts'
 
@@ -186,4 +186,30 @@ t.test('a table may keep its rows in a way of its own', async (t) => {
   t.equal(rows.rows.longest(), 5)
   // @ts-expect-error Property 'range' does not exist: rows of your own have what you give them
   t.equal(rows.range, undefined)
+})
+
+t.test('an event may change such rows by their own methods, and a command may not', async (t) => {
+  const leaderWith = (factor: number) => {
+    const page = table(1, { line: z.int(), text: z.string() }, { key: 'line', rows: new Lines() })
+    const Filled = event(2, { count: z.int() }).changes({ page }, (tx, { count }) =>
+      tx.page.update((_rows, _owner, derived) => {
+        derived.number(factor * count)
+        return new Lines(Array.from({ length: factor * count }, () => 'x'))
+      }),
+    )
+    const fill = command({ Filled }, Filled.fields, (tx, filled) => {
+      tx.Filled(filled)
+      return filled.count > 5 ? refuse('long') : undefined
+    })
+    const clear = command({ page }, {}, (tx) => tx.page.update(() => new Lines()))
+    const leader = new Leader({ page, Filled, fill, clear })
+    leader.run('fill', { count: 3 })
+    return leader
+  }
+  const leader = leaderWith(1)
+  leader.run('fill', { count: 9 })
+  t.throws(() => leader.run('clear', {}), { code: 'STORE_WRITE_MISPLACED' })
+  t.equal(leader.image.page.size, 3)
+  t.equal(leader.state.hash, leaderWith(1).state.hash)
+  t.not(leader.state.hash, leaderWith(2).state.hash, 'a program that derives something else is noticed')
 })

@@ -1,13 +1,5 @@
-import type { PartitionSummary } from './packed-partition.ts'
-import {
-  endOf,
-  inString,
-  type PackedTopic,
-  partitionCount,
-  startOf,
-  stringsOf,
-  summaryIn,
-} from './packed-topic.ts'
+import { PackedReader, type PartitionSummary } from './packed-partition.ts'
+import { inString, type PackedTopic, partitionCount, startOf, stringsOf, summaryIn } from './packed-topic.ts'
 import { PartitionBuffer } from './partition-buffer.ts'
 
 /** Packs one partition. */
@@ -17,6 +9,7 @@ export type Pack = (into: PartitionBuffer) => PartitionSummary
 const added = new PartitionBuffer()
 let adding: OpenTopic | undefined
 const changed = new PartitionBuffer()
+const reader = new PackedReader()
 
 /** A topic that is being written. */
 export class OpenTopic {
@@ -66,17 +59,20 @@ export class OpenTopic {
     return summary
   }
 
-  /** Packs a partition that it has anew. */
-  change(partitionId: number, pack: Pack): PartitionSummary {
+  /** Packs a partition that it has anew; `old` is at what it was. */
+  change(
+    partitionId: number,
+    pack: (into: PartitionBuffer, old: PackedReader) => PartitionSummary,
+  ): PartitionSummary {
     this.#gather()
     const place = Math.floor(partitionId / inString)
     const text = this.#strings[place] as string
     const start = startOf(text, partitionId % inString)
+    const end = reader.at(text, start).number() + reader.position
     changed.clear()
-    changed.copy(text, 0, start)
-    const summary = pack(changed)
-    changed.copy(text, endOf(text, start))
-    this.#strings[place] = changed.text
+    const summary = pack(changed, reader)
+    // Joined, it is one string; added, it would be a tree that keeps the old one in memory.
+    this.#strings[place] = [text.slice(0, start), changed.text, text.slice(end)].join('')
     return summary
   }
 

@@ -64,6 +64,11 @@ export class PackedReader {
     return this
   }
 
+  /** Goes to another place of the same string. */
+  seek(position: number): void {
+    this.#at = position
+  }
+
   /** A new object, which shares nothing with the image. It is not frozen: V8 has no fast way through frozen arrays. */
   partition(topicId: string, partitionId: number, directories: DirectoryNumbers): Partition {
     const flags = this.#text.charCodeAt(this.#at++)
@@ -119,8 +124,8 @@ export class PackedReader {
     const flags = this.#text.charCodeAt(this.#at++)
     const count = this.number()
     const preferred = count === 0 ? undefined : this.number()
-    this.#skip(count - 1)
-    if (flags & has.isr) this.#skip(this.number())
+    this.skip(count - 1)
+    if (flags & has.isr) this.skip(this.number())
     return summaryOf(flags, this.number() - 1, preferred)
   }
 
@@ -141,10 +146,15 @@ export class PackedReader {
     const inSync = flags & has.isr ? this.#numbers().length : replicas
     const leader = this.number() - 1
     // Two epochs.
-    this.#skip(2)
+    this.skip(2)
     const ids = flags & has.directories ? this.#numbers() : []
     const directory = place < ids.length ? directories.idOf(ids[place]!) : undefined
     return { isLeader: leader === brokerId, isComplete: inSync >= replicas, directory }
+  }
+
+  /** How many numbers of a list follow. */
+  array(): number {
+    return this.number()
   }
 
   number(): number {
@@ -172,7 +182,8 @@ export class PackedReader {
     for (let left = count; left > 0; left -= 1) out.number(this.number())
   }
 
-  #skip(count: number): void {
+  /** Passes over so many numbers. */
+  skip(count: number): void {
     for (let left = count; left > 0; left -= 1) this.number()
   }
 }

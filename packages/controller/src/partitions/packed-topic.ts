@@ -120,7 +120,7 @@ function stringOf(topic: PackedTopic | undefined, partitionId: number): string |
 }
 
 /** Where the partition ends that begins at `start`; there, if none does. */
-export function endOf(text: string, start: number): number {
+function endOf(text: string, start: number): number {
   if (start === text.length) return start
   const length = reader.at(text, start).number()
   return reader.position + length

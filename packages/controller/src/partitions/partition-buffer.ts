@@ -1,7 +1,7 @@
-import type { RecordReader } from '@quorate/store/rows'
+import type { RecordReader, RecordWriter } from '@quorate/store/rows'
 import type { DirectoryNumbers } from './directory-numbers.ts'
-import { has, type PartitionSummary, summaryOf } from './packed-partition.ts'
-import type { Partition } from './partition.ts'
+import { has, type PackedReader, type PartitionSummary, summaryOf } from './packed-partition.ts'
+import type { Partition, PartitionPatch } from './partition.ts'
 
 /** A partition by its own, without its topic and number. */
 type PartitionState = Omit<Partition, 'topicId' | 'partitionId'>
@@ -59,10 +59,43 @@ export class PartitionBuffer {
     return summaryOf(flags, leader, preferred)
   }
 
+  /** Packs what `patch` makes of the partition that `old` is at, and tells `derived` its epochs. */
+  patch(
+    old: PackedReader,
+    patch: PartitionPatch,
+    directories: DirectoryNumbers,
+    derived: RecordWriter,
+  ): PartitionSummary {
+    const start = this.#begin()
+    const had = old.number()
+    const replicas = old.position
+    const preferred = this.#patchList(old, patch.replicas)
+    const inSync = this.#end
+    if ((had & has.isr) === 0) old.seek(replicas)
+    this.#patchList(old, patch.isr)
+    let flags = this.#unlessRepeated(start + headBytes, inSync, has.isr)
+    const oldLeader = old.number() - 1
+    const leader = patch.leader ?? oldLeader
+    const leaderEpoch = old.number() + (patch.leader === undefined ? 0 : 1)
+    const partitionEpoch = old.number() + 1
+    this.#addState(leader, leaderEpoch, partitionEpoch)
+    const numbers = patch.directories?.map((id) => directories.numberOf(id))
+    flags |= this.#patchOptional(old, had, has.directories, numbers)
+    flags |= this.#patchOptional(old, had, has.removing, patch.removingReplicas)
+    flags |= this.#patchOptional(old, had, has.adding, patch.addingReplicas)
+    flags |= this.#patchOptional(old, had, has.eligible, patch.eligibleLeaderReplicas)
+    flags |= this.#patchOptional(old, had, has.lastKnown, patch.lastKnownElr)
+    if ((patch.leaderRecoveryState ?? had & has.recovering) !== 0) flags |= has.recovering
+    this.#finish(start, flags)
+    derived.number(leaderEpoch)
+    derived.number(partitionEpoch)
+    return summaryOf(flags, leader, preferred)
+  }
+
   /** Adds what is packed already. */
-  copy(text: string, from = 0, to = text.length): void {
+  copy(text: string): void {
     this.#end = this.#length
-    this.#copy(text, from, to)
+    this.#copy(text)
     this.#length = this.#end
   }
 
@@ -94,14 +127,14 @@ export class PartitionBuffer {
       this.#end = start
       this.#reserve(longestNumber)
       this.#add(length)
-      this.#copy(partition, 0, length)
+      this.#copy(partition)
     }
     this.#length = this.#end
   }
 
-  #copy(text: string, from: number, to: number): void {
-    this.#reserve(to - from)
-    this.#end += this.#bytes.write(text.slice(from, to), this.#end, to - from, 'latin1')
+  #copy(text: string): void {
+    this.#reserve(text.length)
+    this.#end += this.#bytes.write(text, this.#end, text.length, 'latin1')
   }
 
   #addState(leader: number, leaderEpoch: number, partitionEpoch: number): void {
@@ -121,7 +154,7 @@ export class PartitionBuffer {
   }
 
   /** Copies a list. @returns the first of it, if there is one */
-  #copyAll(from: RecordReader): number | undefined {
+  #copyAll(from: Pick<RecordReader, 'array' | 'number'>): number | undefined {
     const count = from.array()
     this.#reserve((count + 1) * longestNumber)
     this.#add(count)
@@ -130,6 +163,22 @@ export class PartitionBuffer {
     this.#add(first)
     for (let i = 1; i < count; i += 1) this.#add(from.number())
     return first
+  }
+
+  /** Adds `values` for the list that `old` is at, or that list. @returns the first of it, if there is one */
+  #patchList(old: PackedReader, values: readonly number[] | undefined): number | undefined {
+    if (values === undefined) return this.#copyAll(old)
+    old.skip(old.array())
+    this.#addAll(values)
+    return values[0]
+  }
+
+  /** The same for a list that is left out when it is empty. @returns the bit that says whether it is there */
+  #patchOptional(old: PackedReader, had: number, bit: number, values: readonly number[] | undefined): number {
+    const start = this.#end
+    if (had & bit) this.#patchList(old, values)
+    else if (values !== undefined) this.#addAll(values)
+    return this.#unlessEmpty(start, bit)
   }
 
   #copyDirectories(from: RecordReader, readDirectory: () => number): number {

@@ -5,6 +5,7 @@ import {
   type OrderedMap,
   orderedMap,
   type RecordReader,
+  type RecordWriter,
 } from '@quorate/store/rows'
 import { DirectoryNumbers } from './directory-numbers.ts'
 import { OpenTopic, type Pack } from './open-topic.ts'
@@ -17,7 +18,7 @@ import {
   partitionIn,
   partitionsIn,
 } from './packed-topic.ts'
-import type { Partition, PartitionKey } from './partition.ts'
+import type { Partition, PartitionKey, PartitionPatch } from './partition.ts'
 import { PartitionCounts } from './partition-counts.ts'
 import { groupsOf, readGroup } from './partition-groups.ts'
 
@@ -179,6 +180,29 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
     const before = topic.summary(partitionId)
     topic.removeLast()
     rows.#counts.change(topicId, before, undefined, owner)
+    return rows
+  }
+
+  /** Changes a partition without unpacking it, and tells `derived` its epochs. @throws RangeError if there is none */
+  change(patch: PartitionPatch, owner: object, derived: RecordWriter): PartitionRows {
+    const { topicId, partitionId } = patch
+    const rows = this.#ownedBy(owner)
+    const topic = rows.#opened(topicId, owner)
+    const before = topic.summary(partitionId)
+    if (before === undefined) throw new RangeError(`there is no partition ${partitionId} of ${topicId}`)
+    const after = topic.change(partitionId, (into, old) => into.patch(old, patch, this.#directories, derived))
+    rows.#counts.change(topicId, before, after, owner)
+    return rows
+  }
+
+  /** Deletes all partitions of a topic, and tells `derived` how many are left of others. */
+  deleteTopic(topicId: string, owner: object, derived: RecordWriter): PartitionRows {
+    const rows = this.#ownedBy(owner)
+    const { packed = [] } = rows.#opened(topicId, owner)
+    for (const summary of eachIn(packed, (reader) => reader.summary()))
+      rows.#counts.change(topicId, summary, undefined, owner)
+    rows.#open = new OpenTopic(topicId, undefined)
+    derived.number(rows.size)
     return rows
   }
 

@@ -23,23 +23,6 @@ export const PartitionChange = event(5, {
   eligibleLeaderReplicas: z.array(z.int()).optional(),
   lastKnownElr: z.array(z.int()).optional(),
   directories: z.array(z.string()).optional(),
-}).changes({ partitions }, (tx, change) => {
-  const { topicId, partitionId } = change
-  const before = tx.partitions.get([topicId, partitionId])!
-  // Most records are these: all fields by their names cost half as much as a patch.
-  tx.partitions.set({
-    topicId,
-    partitionId,
-    replicas: change.replicas ?? before.replicas,
-    isr: change.isr ?? before.isr,
-    leader: change.leader ?? before.leader,
-    leaderEpoch: before.leaderEpoch + (change.leader === undefined ? 0 : 1),
-    partitionEpoch: before.partitionEpoch + 1,
-    directories: change.directories ?? before.directories,
-    removingReplicas: change.removingReplicas ?? before.removingReplicas,
-    addingReplicas: change.addingReplicas ?? before.addingReplicas,
-    eligibleLeaderReplicas: change.eligibleLeaderReplicas ?? before.eligibleLeaderReplicas,
-    lastKnownElr: change.lastKnownElr ?? before.lastKnownElr,
-    leaderRecoveryState: change.leaderRecoveryState ?? before.leaderRecoveryState,
-  })
-})
+}).changes({ partitions }, (tx, change) =>
+  tx.partitions.update((rows, owner, derived) => rows.change(change, owner, derived)),
+)

@@ -16,7 +16,7 @@ export const RemoveTopic = event(9, { topicId: z.string() }).changes(
     const itsConfigs = [...tx.configs.prefix([ConfigResource.topic, name])]
     for (const config of itsConfigs)
       tx.configs.delete([config.resourceType, config.resourceName, config.name])
-    for (let id = tx.partitions.rows.count(topicId) - 1; id >= 0; id -= 1) tx.partitions.delete([topicId, id])
+    tx.partitions.update((rows, owner, derived) => rows.deleteTopic(topicId, owner, derived))
     tx.topics.delete(topicId)
   },
 )

@@ -1,4 +1,5 @@
 import type { Any } from './any.ts'
+import type { RowsUpdate } from './rows.ts'
 import type { RowChange } from './rows.ts'
 import type { z } from 'zod'
 
@@ -267,7 +268,17 @@ export type TableWriter<
   K extends FieldNames,
   Own = undefined,
   Index extends FieldNames = FieldNames,
-> = TableImage<F, K, Own, Index> & TableWrites<F, K>
+> = TableImage<F, K, Own, Index> & TableWrites<F, K> & ([Own] extends [undefined] ? unknown : OwnWrites<Own>)
+
+/** How a table is written to whose rows are kept in a way of your own. */
+export interface OwnWrites<Own> {
+  /**
+   * Changes any rows without an object for each, unchecked. Only in the `changes` of an event, which is the record of it.
+   *
+   * @throws STORE_WRITE_MISPLACED in a command
+   */
+  update(update: RowsUpdate<Own>): void
+}
 
 type KeyNames<K extends FieldNames> = K extends readonly string[] ? K[number] : K
 

@@ -62,3 +62,9 @@ export interface RecordWriter {
 
 /** Appends the values of a group of rows. @returns how many */
 export type GroupWriter = (out: RecordWriter) => number
+
+/**
+ * Changes rows of one's own by a method of theirs. What it writes to `derived` goes into the hash that nodes compare: whatever it
+ * has worked out beyond what the event says.
+ */
+export type RowsUpdate<Own> = (rows: Own, owner: object, derived: RecordWriter) => Own

@@ -1,3 +1,4 @@
+import type { RowsUpdate } from '../definition/rows.ts'
 import { StoreError } from '../errors.ts'
 import type { Access, Keeper, Shown } from './keeper.ts'
 import type { View } from './view.ts'
@@ -34,6 +35,9 @@ export class EventAccess implements Access {
   }
   write(keeper: Keeper, record: Shown): void {
     this.#access.write(keeper, record)
+  }
+  update(keeper: Keeper, update: RowsUpdate<unknown>): void {
+    this.#access.update(keeper, update)
   }
   postpone(settle: () => void): void {
     this.#access.postpone(settle)

@@ -2,6 +2,7 @@ import type { Any } from '../definition/any.ts'
 import { crc32 } from 'node:zlib'
 import type { Definition, Event } from '../definition/parts.ts'
 import type { ScopePlan, Slot } from '../definition/plan.ts'
+import type { RowsUpdate } from '../definition/rows.ts'
 import { StoreError } from '../errors.ts'
 import { type ByteReader, UnreadableBytesError } from '../records/byte-reader.ts'
 import type { ByteWriter } from '../records/byte-writer.ts'
@@ -76,6 +77,16 @@ export class Folder implements Folding {
       this.following -= 1
       access.lend(before)
     }
+  }
+
+  /** See `Access.update`. */
+  update({ name, index }: Slot, update: RowsUpdate<unknown>, by: Access): void {
+    if (by !== this.#access) {
+      const message = `an update of ${name} writes no record: make it in the changes of an event`
+      throw new StoreError('STORE_WRITE_MISPLACED', message)
+    }
+    this.settle()
+    this.images[index] = update(this.images[index], this.owner, this.compiled.effects)
   }
 
   /** The parts `uses`, to be read. */
@@ -196,6 +207,10 @@ class FolderAccess implements Access {
     const image = this.image(keeper)
     this.#folder.owner = {}
     return image
+  }
+
+  update({ slot }: Keeper, update: RowsUpdate<unknown>): void {
+    this.#folder.update(slot, update, this)
   }
 
   postpone(settle: () => void): void {

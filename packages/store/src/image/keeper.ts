@@ -1,4 +1,4 @@
-import type { RowChange } from '../definition/rows.ts'
+import type { RowChange, RowsUpdate } from '../definition/rows.ts'
 import type { Slot } from '../definition/plan.ts'
 import { StoreError } from '../errors.ts'
 import type { ByteReader } from '../records/byte-reader.ts'
@@ -59,6 +59,8 @@ export interface Access {
   lasting(keeper: Keeper): unknown
   /** Writes a record and folds it. @throws STORE_RECORD_INVALID, and see `Transaction` */
   write(keeper: Keeper, record: Shown): void
+  /** Replaces an image as an event has it. @throws STORE_WRITE_MISPLACED outside of one */
+  update(keeper: Keeper, update: RowsUpdate<unknown>): void
   /** Has `settle` called before anything else is read or written. */
   postpone(settle: () => void): void
 }

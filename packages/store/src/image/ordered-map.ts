@@ -315,8 +315,7 @@ const searches: Readonly<Record<'numbers' | 'strings' | 'any', Search>> = {
     while (low < high) {
       const middle = (low + high) >>> 1
       const at = first + width * middle
-      if (node[at + 2] === hint && (node[at] as string) < (key as string))
-        low = middle + 1
+      if (node[at + 2] === hint && (node[at] as string) < (key as string)) low = middle + 1
       else high = middle
     }
     return first + width * low

@@ -1,5 +1,5 @@
 import type { FieldNames, Key, Ordered, Range } from '../definition/parts.ts'
-import type { Rows } from '../definition/rows.ts'
+import type { Rows, RowsUpdate } from '../definition/rows.ts'
 import { StoreError } from '../errors.ts'
 import { carried, type FieldsCodec } from '../records/fields.ts'
 import { isPlainObject } from '../records/plain-value.ts'
@@ -74,6 +74,10 @@ export class TableWriter implements Ordered<Key, AnyRow> {
       row[name] = value
     }
     this.set(row)
+  }
+
+  update(update: RowsUpdate<unknown>): void {
+    this.#access.update(this.#table, update)
   }
 
   edit(key: Key): object {
