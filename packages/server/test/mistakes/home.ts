@@ -62,7 +62,8 @@ listener: { host: 127.0.0.1, port: ${port} }
 controllers:
 ${list.join('\n')}
 electionTimeoutMs: 200
-fetchTimeoutMs: 600
+# Twenty processes start beside the active controller, which is to stay that.
+fetchTimeoutMs: 2000
 fetchMaxWaitMs: 200
 ${more}`
 }

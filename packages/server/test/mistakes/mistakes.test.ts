@@ -19,29 +19,12 @@ function lasting(text: string, directory: string): string {
     .replaceAll(/(epoch|leader) \d+/g, '$1 N')
 }
 
-/** What a line of a node's log says, without what is the same in every line. */
-function sayingOf(text: string): string {
-  if (!text.startsWith('{')) return text
-  const { msg, err, others, authorizationError } = JSON.parse(text) as {
-    readonly msg: string
-    readonly err?: { readonly message: string }
-    /** What came of asking each of the other nodes. */
-    readonly others?: Readonly<Record<string, string>>
-    /** What is wrong with a certificate. */
-    readonly authorizationError?: string
-  }
-  // One of them is enough: another may be restarted meanwhile.
-  const [outcome] = Object.values(others ?? {})
-  const more = authorizationError ?? err?.message ?? outcome
-  return more === undefined ? msg : `${msg}: ${more}`
-}
-
 async function rowsOf(mistakes: Mistakes, cluster: Cluster, directory: string): Promise<readonly string[]> {
   const rows: string[] = []
   for (const [what, make] of Object.entries(mistakes)) {
     const { node, others, describe }: Said = await make(cluster)
     const cells = [node, others, describe].map((text) =>
-      text === undefined ? '' : `\`${sayingOf(lasting(text, directory))}\``,
+      text === undefined ? '' : `\`${lasting(text, directory)}\``,
     )
     rows.push(`| ${[what, ...cells].join(' | ')} |`)
   }

@@ -6,7 +6,7 @@ import { quorate, type Run } from '../cli/quorate.ts'
 import { type Cluster, described } from './cluster.ts'
 import type { Home, HomeOptions } from './home.ts'
 
-/** What is said about a mistake, and where: lines as they are. */
+/** What is said about a mistake, and where. */
 export interface Said {
   /** By the node that was set up wrongly: in its log, or as the error that it ends with. */
   readonly node?: string
@@ -24,16 +24,16 @@ export const mistakesWithNodeThree: Mistakes = {
   'The addresses of two controllers are exchanged in the file of a third': async (cluster) => {
     const { 1: one, 2: two, 3: three } = cluster.ports
     const node = await restartThree(cluster, { controllers: { 1: two, 2: one, 3: three } })
-    return { node: await logged(node, /should be/) }
+    return { node: await logged(node, /ignored.*should be/) }
   },
   'The file of a controller lacks another one': async (cluster) => {
     const { 1: one, 3: three } = cluster.ports
     const node = await restartThree(cluster, { controllers: { 1: one, 3: three } })
-    return { node: await logged(node, /the voters are/) }
+    return { node: await logged(node, /was told of/) }
   },
   'The file of a controller names one that does not vote': async (cluster) => {
     const node = await restartThree(cluster, { controllers: { ...cluster.ports, 4: cluster.ports[1] } })
-    return { node: await logged(node, /the voters are/) }
+    return { node: await logged(node, /was told of/) }
   },
   'A controller was removed from the voters, and is started again': async (cluster) => {
     const node = await restartThree(cluster, { controllers: cluster.ports })
@@ -42,7 +42,7 @@ export const mistakesWithNodeThree: Mistakes = {
     await quorate(['quorum', 'remove-voter', '3', ...bootstrap])
     const again = await restartThree(cluster, {})
     const said = {
-      node: await logged(again, /not ready/),
+      node: await logged(again, /does not vote: the voters/),
       describe: await described(cluster.ports, /voters: 2, none/),
     }
     await quorate(['quorum', 'add-voter', '3', `127.0.0.1:${cluster.ports[3]}`, ...bootstrap])
@@ -54,7 +54,7 @@ export const mistakesWithNodeThree: Mistakes = {
     await cluster.homes[3].format()
     const node = await restartThree(cluster, {})
     return {
-      node: await logged(node, /not ready/),
+      node: await logged(node, /does not vote: voter/),
       describe: await described(cluster.ports, /2 of 3 there/),
     }
   },
@@ -64,7 +64,10 @@ export const mistakesWithNodeThree: Mistakes = {
 export const mistakesWithOthers: Mistakes = {
   'A node was formatted for another cluster': async (cluster) => {
     const node = await startBeside(cluster, 'stranger', { id: 3, clusterId: 'test' })
-    return { node: await logged(node, /cluster/), others: await loggedByOthers(cluster, /cluster test/) }
+    return {
+      node: await logged(node, /belongs to another cluster than/),
+      others: await loggedByOthers(cluster, /cluster test/),
+    }
   },
   'A second controller has the id of one that follows': async (cluster) => {
     await startBeside(cluster, 'namesake', { id: 2 })
@@ -89,7 +92,7 @@ export const mistakesWithOthers: Mistakes = {
   'The addresses of the controllers are wrong': async (cluster) => {
     const nowhere = { 1: 1, 2: 2, 3: 3 }
     const node = await startBeside(cluster, 'lost', { id: 5, role: 'broker', controllers: nowhere })
-    return { node: await logged(node, /looking for a quorum/) }
+    return { node: await logged(node, /nobody listens/) }
   },
   'A second broker has the id of one that runs': async (cluster) => {
     const first = await startBeside(cluster, 'broker', { id: 6, role: 'broker' })
@@ -175,9 +178,26 @@ async function endOf({ config }: Home, options: Parameters<typeof quorate>[1] = 
   return { node: stderr.trimEnd() }
 }
 
-/** Resolves with the line of a node's log in which `pattern` is found. */
-function logged(node: Run, pattern: RegExp): Promise<string> {
-  return node.line((line) => pattern.test(line))
+/** Resolves with the first thing that a node's log says in which `pattern` is found. */
+async function logged(node: Run, pattern: RegExp): Promise<string> {
+  return sayingOf(await node.line((line) => pattern.test(sayingOf(line, pattern))), pattern)
+}
+
+/** What a line of a node's log says, without what is the same in every line. */
+function sayingOf(text: string, pattern: RegExp): string {
+  if (!text.startsWith('{')) return text
+  const { msg, err, others, authorizationError } = JSON.parse(text) as {
+    readonly msg: string
+    readonly err?: { readonly message: string }
+    /** What came of asking each of the other nodes. */
+    readonly others?: Readonly<Record<string, string>>
+    /** What is wrong with a certificate. */
+    readonly authorizationError?: string
+  }
+  // The others say something else while one of them is restarted.
+  const outcome = Object.values(others ?? {}).find((each) => pattern.test(each))
+  const more = authorizationError ?? err?.message ?? outcome
+  return more === undefined ? msg : `${msg}: ${more}`
 }
 
 function loggedByOthers({ runs }: Cluster, pattern: RegExp): Promise<string> {
