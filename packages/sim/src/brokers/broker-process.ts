@@ -1,6 +1,6 @@
 import { type Broker, openBroker } from '@quorate/broker'
 import type { Controller } from '@quorate/controller'
-import { Refusal, type Store } from '@quorate/store'
+import { Refusal, type Store, StoreError } from '@quorate/store'
 import { Violation } from '../checks/violation.ts'
 import type { Host } from '../cluster/application.ts'
 import type { Shared } from './shared.ts'
@@ -63,9 +63,9 @@ export class BrokerProcess {
     }
   }
 
-  /** The store, with what is asked about the broker looked at. */
+  /** The store, with what is asked about the broker looked at, and overloaded now and then. */
   #watched(store: Store<Controller>): Store<Controller> {
-    const { monitor } = this.#shared
+    const { monitor, random } = this.#shared
     const { reach } = monitor
     const heartbeat: typeof store.attempt.heartbeat = async (input) => {
       const sentMs = monitor.nowMs
@@ -80,7 +80,12 @@ export class BrokerProcess {
       if (old?.fenced === false) reach.brokersReplaced += 1
       return answer
     }
-    const attempt = { ...store.attempt, heartbeat }
+    // Otherwise it fails only with its leader or its broker, after which everything is asked for anyway.
+    const alterPartition: typeof store.attempt.alterPartition = (input) =>
+      random.chance(0.1)
+        ? Promise.reject(new StoreError('STORE_OVERLOADED', 'too many commands wait'))
+        : store.attempt.alterPartition(input)
+    const attempt = { ...store.attempt, heartbeat, alterPartition }
     const execute = { ...store.execute, registerBroker }
     return new Proxy(store, {
       get: (_, name: keyof typeof store) => {
