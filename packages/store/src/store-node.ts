@@ -1,5 +1,5 @@
 import { type Clock, errorCode, type Logger, NewestValue, type Random } from '@quorate/base'
-import type { Asker } from './access/asker.ts'
+import { askedBy, type Asker } from './access/asker.ts'
 import { CommandGuard } from './access/command-guard.ts'
 import type { StoreAuthorization } from './access/store-authorization.ts'
 import { StateAudit } from './auditing/state-audit.ts'
@@ -316,7 +316,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#assertOpen()
     const { engine } = this.#options
     return (
-      this.#guard?.refusal(request, asker) ?? readHere(engine, this.#newest.current, request, this.#options)
+      this.#guard?.refusal(request, asker) ??
+      readHere(engine, this.#newest.current, askedBy(request, asker), this.#options)
     )
   }
 
@@ -342,7 +343,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const { offset } = this.#replica.folded.state
     if (known.kind === 'answered' || known.kind === 'forgotten') return Promise.resolve({ ...known, offset })
     if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'elsewhere' })
-    const reply = this.#term.decider.answer(request)
+    const reply = this.#term.decider.answer(askedBy(request, asker))
     return this.#meter?.decides(reply) ?? reply
   }
 

@@ -11,3 +11,12 @@ export interface Asker {
    */
   readonly reachedAt?: Address
 }
+
+/** `request` as its command is to see it: of whoever has sent it, unless that one hands it on for another. */
+export function askedBy<
+  Request extends { readonly command: string; readonly onBehalfOf?: Asker | undefined },
+>(request: Request, sender: Asker | undefined): Request {
+  return sender === undefined || request.onBehalfOf !== undefined
+    ? request
+    : { ...request, onBehalfOf: sender }
+}

@@ -4,17 +4,17 @@ import { StoreError } from '../errors.ts'
 import type { State } from '../image/state.ts'
 import type { Machine } from '../machine.ts'
 import { ByteWriter } from '../records/byte-writer.ts'
-import { failure, type Reply } from './reply.ts'
+import { type CommandRequest, failure, type Reply } from './reply.ts'
 
 /** Runs a command on what one node has, whoever leads. It may only read: nothing of it is ever ordered. */
 export function readHere(
   engine: Machine,
   state: State,
-  request: Request,
+  request: Request & Partial<CommandRequest>,
   { clock, random }: { readonly clock: Clock; readonly random: Random },
 ): Reply {
   // It leads nothing, and has heard nothing that a leader would have.
-  const leading = { now: clock.wallTime(), up: () => 0, random, memories: new Map() }
+  const leading = { now: clock.wallTime(), up: () => 0, random, memories: new Map(), call: request }
   try {
     const { answer, count, again } = engine.decide(state, request, leading, new ByteWriter(256))
     if (count === 0 && !again) return { kind: 'answered', answer, offset: state.offset }

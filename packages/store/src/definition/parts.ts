@@ -67,6 +67,11 @@ export interface CommandAt extends At {
    * the leader runs by itself.
    */
   readonly callId: string
+  /**
+   * Who has asked, as in `User:alice`: the one named to `onBehalfOf`, or else the client or node that sent the command to a quorum.
+   * Undefined for calls of the process that decides. Without an `authorization`, anybody can ask on anybody's behalf.
+   */
+  readonly principal: string | undefined
   /** From 0 up to 1. */
   random(): number
 }

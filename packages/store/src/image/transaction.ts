@@ -16,7 +16,11 @@ export interface Leading {
   /** See `CommandAt`. Called when a command asks: to know it may cost messages. */
   up(): number
   /** Who calls, if it is not the leader itself. */
-  readonly call?: { readonly session?: { readonly id: number }; readonly sequence?: number }
+  readonly call?: {
+    readonly session?: { readonly id: number }
+    readonly sequence?: number
+    readonly onBehalfOf?: { readonly principal: string } | undefined
+  }
   random(): number
   /** What `memory` parts made since this node began to lead: a new, empty one then, the same one until it ends. */
   readonly memories: Memories
@@ -193,6 +197,9 @@ class Moment implements CommandAt {
   }
   get up(): number {
     return this.#leading.up()
+  }
+  get principal(): string | undefined {
+    return this.#leading.call?.onBehalfOf?.principal
   }
   get callId(): string {
     const { session, sequence } = this.#leading.call ?? {}

@@ -28,6 +28,8 @@ export interface TestWorld {
   readonly now?: number
   /** Milliseconds this leader has led. @default 0 */
   readonly up?: number
+  /** Who calls. @default the process that decides */
+  readonly principal?: string
   /** @default numbers that are the same in every run */
   readonly random?: () => number
 }
@@ -43,14 +45,20 @@ export interface TestWorld {
 export function given<D extends Definition>(
   definition: D & Complete<D>,
   records: readonly RecordOf<D>[],
-  { now = 0, up = 0, random = seededRandom(1) }: TestWorld = {},
+  { now = 0, up = 0, principal, random = seededRandom(1) }: TestWorld = {},
 ): { readonly image: Image<D>; readonly when: When<D> } {
   const engine = engineOf<D>(definition)
   const state = engine.fold(engine.empty, engine.encodeRecords(records), { now })
+  const call = principal === undefined ? {} : { onBehalfOf: { principal } }
   const when = callsOf(engine.commands.keys(), (command, input) => {
     const out = new ByteWriter()
     const request = { command, input: engine.encodeInput(command, input) }
-    const decision = engine.decide(state, request, { now, up: () => up, random, memories: new Map() }, out)
+    const decision = engine.decide(
+      state,
+      request,
+      { now, up: () => up, random, memories: new Map(), call },
+      out,
+    )
     const answer: unknown = decision.again ? again : engine.decodeAnswer(decision.answer)
     return { answer, records: engine.recordsOf(out.written()), image: engine.imageOf(decision.state) }
   })

@@ -8,12 +8,13 @@ const mechanism = 'SCRAM-SHA-256'
 const notes = table(1, { name: z.string() }, { key: 'name' })
 const write = command({ notes }, notes.fields, (tx, note) => tx.notes.set(note))
 const count = command({ notes }, {}, (tx) => tx.notes.size)
-const definition = { notes, write, count }
+const who = command({}, {}, (_tx, _input, at) => at.principal)
+const definition = { notes, write, count, who }
 
 /** Who has what, as `operation resourceName`. Nodes may do what nodes do. */
 const rights: Readonly<Record<string, readonly string[]>> = {
   'User:node': ['clusterAction store'],
-  'User:alice': ['write orders', 'count notes'],
+  'User:alice': ['write orders', 'count notes', 'who notes'],
 }
 
 const authorization: StoreAuthorization = {
@@ -67,6 +68,7 @@ t.test('a client may call what it has the right for, and is told at once what it
   t.match(denied, { status: 'rejected', reason: refused })
   await nodes[0]!.barrier()
   t.equal(await alice.read.count(), 1)
+  t.same([await alice.execute.who(), await alice.read.who()], ['User:alice', 'User:alice'])
   await t.rejects(alice.view(), refused)
   await t.rejects(alice.members.remove(3), refused)
   await using bob = connectStore(definition, {
@@ -81,6 +83,7 @@ t.test('whoever is asked for by a node may do what he may, on each node', async 
   for (const node of nodes) {
     const alice = node.onBehalfOf({ principal: 'User:alice', remoteAddress: '10.0.0.1:1' })
     await alice.execute.write({ name: 'orders' })
+    t.equal(await alice.execute.who(), 'User:alice', 'and the command knows who it is')
     await t.rejects(alice.execute.write({ name: 'payments' }), refused)
     await node.execute.write({ name: 'payments' }).then(
       () =>
