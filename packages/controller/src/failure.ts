@@ -6,6 +6,8 @@ export interface Failure {
   readonly error: string
   /** For people. */
   readonly message: string
+  /** With THROTTLING_QUOTA_EXCEEDED: milliseconds after which the item would be let through. */
+  readonly throttleTimeMs?: number
 }
 
 /** Refuses one item, with the name of Kafka's code. */

@@ -1,5 +1,5 @@
 import { alterClientQuotas } from './alter-client-quotas.ts'
-import { quotas } from './quotas.ts'
+import { throttling } from './throttle.ts'
 
 /** Quotas of clients, and what changes them. */
-export const quotaParts = { quotas, alterClientQuotas }
+export const quotaParts = { ...throttling, alterClientQuotas }

@@ -2,6 +2,7 @@ import { Again, command, type CommandAt, type Row } from '@quorate/store'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../cluster/cluster.ts'
 import { type Failure, failure, repeated } from '../failure.ts'
+import { throttle, type Throttling, throttling } from '../quotas/throttle.ts'
 import type { Settings } from '../settings.ts'
 import { tooMany } from './create-topics.ts'
 import { topicNamed } from './find-topic.ts'
@@ -40,11 +41,12 @@ interface Grown {
  * nothing.
  *
  * @returns for each topic nothing more than its name, or INVALID_REQUEST (named twice), UNKNOWN_TOPIC_OR_PARTITION,
- * INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, POLICY_VIOLATION (more than 10,000 at once)
+ * INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, POLICY_VIOLATION (more than 10,000 at once),
+ * THROTTLING_QUOTA_EXCEEDED
  */
 export const createPartitions = (settings: Settings) =>
   command(
-    cluster,
+    { ...cluster, ...throttling },
     { topics: z.array(z.object(growth)).max(1_000), validateOnly: z.boolean().default(false) },
     (tx, { topics, validateOnly }, at) => {
       const twice = repeated(topics.map(({ name }) => name))
@@ -65,7 +67,7 @@ export const createPartitions = (settings: Settings) =>
 
 /** The partitions that a topic is to get. */
 function growthOf(
-  tx: Cluster,
+  tx: Cluster & Throttling,
   { name, count, assignments }: Growth,
   { most, at, settings }: { readonly most: number; readonly at: CommandAt; readonly settings: Settings },
 ): ReturnType<typeof newPartitions> {
@@ -81,6 +83,8 @@ function growthOf(
     const message = `${partitions} partitions are new, and ${assignments.length} have replicas`
     return failure('INVALID_REPLICA_ASSIGNMENT', message)
   }
+  const throttled = throttle(tx, at, partitions)
+  if (throttled !== undefined) return throttled
   const { replicas, addingReplicas } = tx.partitions.get([topicId, 0])!
   const replicationFactor = replicas.length - addingReplicas.length
   if (assignments !== null) return manual(tx, assignments, replicationFactor)

@@ -5,6 +5,7 @@ import { changesFault, policyFault, writeChanges } from '../configs/alter-config
 import { ConfigResource } from '../configs/configs.ts'
 import { clusterConfig } from '../configs/effective.ts'
 import { type Failure, failure } from '../failure.ts'
+import { throttle, type Throttling } from '../quotas/throttle.ts'
 import { randomUuid } from '../random-uuid.ts'
 import type { Settings } from '../settings.ts'
 import { topicNameFault } from '../topic-name.ts'
@@ -49,7 +50,7 @@ export interface Creating {
 
 /** Creates a topic, whole or not at all. @returns its id and size, or `error` */
 export function createTopic(
-  tx: Cluster,
+  tx: Cluster & Throttling,
   topic: Topic,
   { settings, at, validateOnly }: Creating,
 ):
@@ -82,6 +83,8 @@ export function createTopic(
   if ('error' in added) return added
   const violation = settings.createTopicPolicy({ name, assignments: chosen, configs: own })
   if (violation !== undefined) return failure('POLICY_VIOLATION', violation)
+  const throttled = throttle(tx, at, chosen.length)
+  if (throttled !== undefined) return throttled
   const topicId = randomUuid(at)
   tx.topics.set({ topicId, name })
   writeChanges(tx, resource, own)

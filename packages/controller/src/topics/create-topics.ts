@@ -2,6 +2,7 @@ import { Again, command, refuse } from '@quorate/store'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../cluster/cluster.ts'
 import { failure, repeated } from '../failure.ts'
+import { type Throttling, throttling } from '../quotas/throttle.ts'
 import type { Settings } from '../settings.ts'
 import { createTopic, type Creating, newTopic, partitionsOf, type Topic } from './create-topic.ts'
 import { inTurns } from './in-turns.ts'
@@ -16,12 +17,14 @@ const metadataTopic = '__cluster_metadata'
  *
  * @returns for each topic its `topicId` and size, or INVALID_REQUEST (named twice, or two ways to say one thing),
  * TOPIC_ALREADY_EXISTS, INVALID_TOPIC_EXCEPTION, INVALID_CONFIG, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR,
- * INVALID_REPLICA_ASSIGNMENT, POLICY_VIOLATION (more than 10,000 partitions in one request, or a policy refuses)
+ * INVALID_REPLICA_ASSIGNMENT, POLICY_VIOLATION (more than 10,000 partitions in one request, or a policy refuses),
+ * THROTTLING_QUOTA_EXCEEDED
  */
 export const createTopics = (settings: Settings) => {
+  const uses = { ...cluster, ...throttling }
   const topics = z.array(z.object(newTopic)).max(1_000)
   /** How each of `topics` is created. */
-  const creating = (tx: Cluster, topics: readonly Topic[], how: Omit<Creating, 'settings'>) => {
+  const creating = (tx: Cluster & Throttling, topics: readonly Topic[], how: Omit<Creating, 'settings'>) => {
     const twice = repeated(topics.map(({ name }) => name))
     const partitions = topics.reduce((sum, topic) => sum + Math.max(0, partitionsOf(tx, topic)), 0)
     return (topic: Topic) => {
@@ -33,10 +36,10 @@ export const createTopics = (settings: Settings) => {
     }
   }
   /** A refusal takes back what was written. */
-  const rehearse = command(cluster, { topics }, (tx, { topics }, at) =>
+  const rehearse = command(uses, { topics }, (tx, { topics }, at) =>
     refuse('VALIDATED', { topics: topics.map(creating(tx, topics, { at, validateOnly: true })) }),
   )
-  return command(cluster, { topics, validateOnly: z.boolean().default(false) }, (tx, request, at) => {
+  return command(uses, { topics, validateOnly: z.boolean().default(false) }, (tx, request, at) => {
     const { validateOnly, topics } = request
     if (validateOnly) return rehearse(tx, { topics }).details
     const create = creating(tx, topics, { at, validateOnly })

@@ -2,6 +2,7 @@ import { Again, command, type Row } from '@quorate/store'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../cluster/cluster.ts'
 import { type Failure, repeated } from '../failure.ts'
+import { throttle, throttling } from '../quotas/throttle.ts'
 import type { Settings } from '../settings.ts'
 import { topicNamed } from './find-topic.ts'
 import { inTurns } from './in-turns.ts'
@@ -14,16 +15,18 @@ const named = {
 }
 type Named = Row<typeof named>
 
+const uses = { ...cluster, ...throttling }
+
 const isOneOf = ({ name, topicId }: Named): boolean => (name === null) !== (topicId === null)
 
 /**
  * Deletes topics with their partitions and configs: those that are there, whatever the others are, each whole.
  *
  * @returns for each topic its name and id, or INVALID_REQUEST (named twice, or by both, or by neither), UNKNOWN_TOPIC_ID,
- * UNKNOWN_TOPIC_OR_PARTITION, TOPIC_DELETION_DISABLED
+ * UNKNOWN_TOPIC_OR_PARTITION, TOPIC_DELETION_DISABLED, THROTTLING_QUOTA_EXCEEDED
  */
 export const deleteTopics = ({ deleteTopicEnable, partitionsInTurn }: Settings) =>
-  command(cluster, { topics: z.array(z.object(named)).max(1_000) }, (tx, { topics }, at) => {
+  command(uses, { topics: z.array(z.object(named)).max(1_000) }, (tx, { topics }, at) => {
     const single = topics.filter(isOneOf)
     const twice = repeated(single.map(({ name, topicId }) => name ?? topicId))
     const names = new Set(single.map(({ name }) => (twice.has(name) ? null : name)))
@@ -42,6 +45,8 @@ export const deleteTopics = ({ deleteTopicEnable, partitionsInTurn }: Settings) 
       const { name, topicId } = found
       if (names.has(name) && topicIds.has(topicId))
         return refused(found, 'INVALID_REQUEST', `topic ${name} is given by its name and by its id`)
+      const throttled = throttle(tx, at, tx.partitions.rows.count(topicId))
+      if (throttled !== undefined) return { name, topicId, ...throttled }
       tx.RemoveTopic({ topicId })
       return { name, topicId }
     })

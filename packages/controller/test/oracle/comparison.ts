@@ -66,12 +66,15 @@ export class Comparison {
     const operation = operations[op]
     assert(operation !== undefined, `nobody has said what ${op} is here`)
     assert.equal(answer.error, undefined, 'Kafka answers')
+    this.#ours.principal = principal
+    // Operations on tokens are told in their input who asks.
+    const isNamed = principal !== undefined && op.endsWith('Token')
     this.#sameChanges(answer, () => {
       this.#answer = operation.ours(
         this.#ours,
         this.#names.ours({
           ...(request as object),
-          ...(principal === undefined ? {} : { principal }),
+          ...(isNamed ? { principal } : {}),
         }) as never,
       )
     })

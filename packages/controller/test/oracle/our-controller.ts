@@ -14,6 +14,8 @@ export class OurController {
   placed: (topic: string, partitionId: number) => readonly number[] | undefined = () => undefined
   /** Milliseconds it has led. */
   upMs = 0
+  /** Who calls. */
+  principal: string | undefined
   /** Is told of what each turn wrote, once `state` has it. */
   onBatch: (records: Uint8Array, before: State) => void = () => undefined
   state: State
@@ -60,7 +62,11 @@ export class OurController {
       up: () => this.upMs,
       random: this.#random,
       memories: this.#memories,
-      call: { session: { id: 1 }, sequence: this.#call },
+      call: {
+        session: { id: 1 },
+        sequence: this.#call,
+        onBehalfOf: this.principal === undefined ? undefined : { principal: this.principal },
+      },
     }
     const [before, out] = [this.state, new ByteWriter()]
     const decision = this.engine.decide(before, { command, input }, leading, out)

@@ -40,7 +40,8 @@ export function* randomLines(
     if (chosen === undefined) yield { op: 'tick', ms: random.pick([10, 500, 1_000, 1_000, 3_000]) }
     else {
       const { principal, ...rest } = request as { readonly principal?: string }
-      yield { op: chosen[0], request: rest, ...(principal === undefined ? {} : { principal }) }
+      const line = { op: chosen[0], request: rest, ...(principal === undefined ? {} : { principal }) }
+      yield setupOf(seed).adapt?.(line, random) ?? line
     }
     offsets.push(cluster.end - 1)
   }
