@@ -9,7 +9,7 @@ export function writeVarint(out: ByteWriter, value: number): void {
   const { bytes } = out
   let { length } = out
   let rest = value
-  for (; rest > 0x7fff_ffff; rest = Math.floor(rest / 0x80)) bytes[length++] = (rest % 0x80) | 0x80
+  for (; rest > 0x7fff_ffff; rest = Math.floor(rest / 0x80)) bytes[length++] = (rest & 0x7f) | 0x80
   // What fits into 32 bits is quicker to take apart.
   for (; rest >= 0x80; rest >>>= 7) bytes[length++] = (rest & 0x7f) | 0x80
   bytes[length++] = rest

@@ -17,9 +17,14 @@ export function commandsOf<D extends Definition>(
   watch: (call: Promise<unknown>) => Promise<unknown> = (call) => call,
 ): Commands<D> {
   const calls = (take: (answer: Uint8Array) => unknown): object => {
-    // What cannot be sent is a rejection too.
-    const call = async (command: string, input: unknown): Promise<unknown> =>
-      caller.call(command, engine.encodeInput(command, input), take)
+    const call = (command: string, input: unknown): Promise<unknown> => {
+      try {
+        return caller.call(command, engine.encodeInput(command, input), take)
+      } catch (error) {
+        // What cannot be sent is a rejection too. An async function would cost every call two more promise jobs.
+        return Promise.reject(error as Error)
+      }
+    }
     return callsOf(engine.commands.keys(), (command, input) => watch(call(command, input)))
   }
   const answerOf = (answer: Uint8Array): unknown => engine.decodeAnswer(answer)

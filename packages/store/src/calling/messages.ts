@@ -8,6 +8,7 @@ import { ByteWriter } from '../records/byte-writer.ts'
 export type BundledReply = Reply | { readonly kind: 'pending' }
 
 const version = 1
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 /** What a bundle begins with that somebody else has asked for; the other messages between nodes begin with other bytes. */
 export const behalfMessage = 0x80 + 6
 /** The place of a kind is its number on the wire. */
@@ -15,15 +16,17 @@ const kinds = ['answered', 'failed', 'elsewhere', 'lost', 'forgotten', 'pending'
 
 /** Packs commands of one session and one asker that are meant for the same term. docs/formats.md describes the bytes. */
 export function encodeRequests(requests: readonly CommandRequest[]): Uint8Array {
-  const out = new ByteWriter(256)
+  const out = new ByteWriter(requests.reduce((sum, { input }) => sum + input.length + 32, 64))
   const [first] = requests
   if (first === undefined) return out.written()
   const { term, session, acknowledged, onBehalfOf } = first
   if (onBehalfOf !== undefined) writeAsker(out, onBehalfOf)
   for (const number of [version, term, session.id, session.bornAt, acknowledged]) writeVarint(out, number)
+  let last = { command: first.command, bytes: Buffer.from(first.command) }
   for (const { sequence, command, input } of requests) {
     writeVarint(out, sequence)
-    writeBytes(out, Buffer.from(command))
+    if (command !== last.command) last = { command, bytes: Buffer.from(command) }
+    writeBytes(out, last.bytes)
     writeBytes(out, input)
   }
   return out.written()
@@ -53,7 +56,7 @@ export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
   const requests: CommandRequest[] = []
   while (reader.left > 0) {
     const sequence = reader.varint()
-    const command = Buffer.from(reader.take(reader.varint())).toString()
+    const command = text(reader)
     const input = reader.take(reader.varint())
     requests.push({ term, session, acknowledged, sequence, command, input, onBehalfOf })
   }
@@ -102,7 +105,7 @@ function decodeReply(reader: ByteReader): BundledReply {
 }
 
 function text(reader: ByteReader): string {
-  return Buffer.from(reader.take(reader.varint())).toString()
+  return decoder.decode(reader.take(reader.varint()))
 }
 
 function writeAsker(out: ByteWriter, { principal, remoteAddress }: Asker): void {

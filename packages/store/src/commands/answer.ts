@@ -31,9 +31,20 @@ function pack(values: readonly unknown[]): Uint8Array {
   return new Uint8Array(scratch.written())
 }
 
+/** A packed answer that shares no memory with the batch that it came in. */
+export function copyAnswer(bytes: Uint8Array): Uint8Array {
+  return isNothing(bytes) ? nothing : Buffer.from(bytes)
+}
+
+function isNothing(bytes: Uint8Array): boolean {
+  if (bytes.length !== nothing.length) return false
+  for (let i = 0; i < bytes.length; i++) if (bytes[i] !== nothing[i]) return false
+  return true
+}
+
 /** What {@link packAnswer} packed. @throws STORE_ANSWER_INVALID: the bytes are none of its */
 export function unpackAnswer(bytes: Uint8Array): unknown {
-  if (bytes === nothing) return undefined
+  if (isNothing(bytes)) return undefined
   try {
     const from = new ByteReader().reset(bytes)
     const isRefusal = from.array() === 2

@@ -19,7 +19,7 @@ export function checkedInput(codec: Codec, input: unknown): unknown {
 /** Checks what the command called `name` is to be given, and packs it. @throws STORE_INPUT_INVALID */
 export function packInput(codec: Codec, input: unknown, name: string): Uint8Array {
   write(codec, input, name)
-  const bytes = Buffer.from(scratch.written())
+  const bytes = scratch.copy()
   packed = { codec, bytes }
   return bytes
 }
@@ -33,7 +33,7 @@ export function unpackInput(codec: Codec, bytes: Uint8Array): unknown {
     if (packed?.bytes === bytes && packed.codec === codec) return input
     write(codec, input, 'input')
     // Another program's checks may have corrected less.
-    if (scratch.length === bytes.length && reader.reset(bytes).passes(scratch.written())) return input
+    if (scratch.bytes.compare(bytes, 0, bytes.length, 0, scratch.length) === 0) return input
     return codec.read(reader.reset(scratch.bytes, 0, scratch.length))
   } catch (error) {
     if (

@@ -15,6 +15,13 @@ export class ByteWriter {
     return this.bytes.subarray(from, this.length)
   }
 
+  /** What was written, to be kept. */
+  copy(): Uint8Array {
+    const copy = Buffer.allocUnsafe(this.length)
+    this.bytes.copy(copy)
+    return copy
+  }
+
   /** Sees that `count` more bytes fit. */
   reserve(count: number): void {
     if (this.length + count > this.bytes.length) this.#grow(count)
@@ -103,7 +110,7 @@ export class ByteWriter {
   string(value: string): void {
     const { length } = value
     this.reserve(5 + 3 * length)
-    if (length < 32 && this.#shortAscii(value)) return
+    if (length < 32 ? this.#shortAscii(value) : length < 256 && this.#longerAscii(value)) return
     if (!value.isWellFormed()) throw new RangeError('half of a surrogate pair')
     const size = Buffer.byteLength(value)
     if (size < 32) this.#byte(0xa0 | size)
@@ -181,6 +188,14 @@ export class ByteWriter {
     }
     bytes[start] = 0xa0 | value.length
     this.length = start + 1 + value.length
+    return true
+  }
+
+  /** One call into the runtime, where to check and measure it first takes three. */
+  #longerAscii(value: string): boolean {
+    if (this.bytes.write(value, this.length + 2) !== value.length) return false
+    this.#head(0xd9, value.length)
+    this.length += value.length
     return true
   }
 

@@ -1,5 +1,6 @@
 import type { Clock } from '@quorate/base'
 import { type Answered, type Batch, noBatch, readBatch } from '../batches/batch-codec.ts'
+import { copyAnswer } from '../commands/answer.ts'
 import type { Decider, Folded } from '../deciding/decider.ts'
 import { withPrograms } from '../deciding/programs.ts'
 import { Sessions } from '../deciding/sessions.ts'
@@ -112,7 +113,7 @@ export class Replica {
       }
       if (own?.decided !== undefined) this.#keepAnswers(own.decided.answered)
       // Views would keep their whole batch in memory.
-      else this.#keepAnswers(batch.answered.map((each) => ({ ...each, answer: Buffer.from(each.answer) })))
+      else this.#keepAnswers(batch.answered.map((each) => ({ ...each, answer: copyAnswer(each.answer) })))
     }
     if (own === undefined) this.#decider?.restart(this.#folded)
     return own?.settle
