@@ -23,16 +23,12 @@ const makeLog = `
  * behind it might have been there, and be gone. It is synced before the answer, whatever the session says.
  */
 const append = `
-  with last as (
-    select from quorate_log where store = $1::text and number = $2::bigint and id = $3::bigint for key share
-  ), added as (
-    insert into quorate_log (store, number, id, bytes)
-    select $1, $2 + 1, $4::bigint, $5::bytea from last
-    on conflict do nothing returning number
-  )
-  select pg_notify('quorate:' || $1, number::text),
-    case current_setting('synchronous_commit') when 'off' then set_config('synchronous_commit', 'on', true) end
-  from added`
+  insert into quorate_log (store, number, id, bytes)
+  select store, number + 1, $4::bigint, $5::bytea from quorate_log
+  where store = $1::text and number = $2::bigint and id = $3::bigint for key share
+  on conflict do nothing
+  returning pg_notify('quorate:' || store, number::text),
+    case current_setting('synchronous_commit') when 'off' then set_config('synchronous_commit', 'on', true) end`
 
 const read = `
   select number, id, case when number > $2::bigint then bytes end as bytes from quorate_log
@@ -59,6 +55,8 @@ interface Listening {
   readonly client: PostgresqlClient
   /** Gives it up. */
   readonly lose: (error: Error) => void
+  /** A query is under way on it. */
+  isBusy: boolean
 }
 
 /** A log as rows of a table. */
@@ -90,7 +88,7 @@ export class PostgresqlLog implements SharedLog {
     if (signal.aborted) resolve()
     try {
       await Promise.race([client.query({ text: `listen "quorate:${this.#name}"` }), ended])
-      this.#listening = { client, lose: reject }
+      this.#listening = { client, lose: reject, isBusy: false }
       // What was appended before is not heard of.
       onAppended(Infinity)
       await ended
@@ -101,20 +99,9 @@ export class PostgresqlLog implements SharedLog {
     }
   }
 
-  /**
-   * Takes the connection that listens: what is sent there is on its way at once, while a pool takes its time, and it hears of its own
-   * entries with their answers.
-   */
   async append(after: EntryName, { id, bytes }: LogEntry): Promise<boolean> {
-    const listening = this.#listening
-    const values = [after.number, after.id, id, bufferOf(bytes)]
-    try {
-      const { rows } = await this.#queryOn(listening?.client ?? this.#pool, append, values)
-      return rows.length > 0
-    } catch (error) {
-      listening?.lose(error as Error)
-      throw error
-    }
+    const { rows } = await this.#queryAtOnce(append, after.number, after.id, id, bufferOf(bytes))
+    return rows.length > 0
   }
 
   /** @param client - a `pg.ClientBase` that has begun a transaction, READ COMMITTED */
@@ -125,7 +112,7 @@ export class PostgresqlLog implements SharedLog {
   }
 
   async read(number: number, count: number): Promise<readonly LogEntry[]> {
-    const { rows } = await this.#query(read, number, count)
+    const { rows } = await this.#queryAtOnce(read, number, count)
     return rows.map((row) => {
       const { number: at, id } = nameOf(row)
       return { number: at, id, bytes: (row['bytes'] as Buffer | null) ?? new Uint8Array() }
@@ -180,6 +167,24 @@ export class PostgresqlLog implements SharedLog {
 
   #query(text: string, ...values: unknown[]): Promise<PostgresqlResult> {
     return this.#queryOn(this.#pool, text, values)
+  }
+
+  /**
+   * Takes the connection that listens, if it is free: a pool takes its time, and the server's process for this one is woken by
+   * every entry anyway.
+   */
+  async #queryAtOnce(text: string, ...values: unknown[]): Promise<PostgresqlResult> {
+    const listening = this.#listening
+    if (listening === undefined || listening.isBusy) return this.#query(text, ...values)
+    listening.isBusy = true
+    try {
+      return await this.#queryOn(listening.client, text, values)
+    } catch (error) {
+      listening.lose(error as Error)
+      throw error
+    } finally {
+      listening.isBusy = false
+    }
   }
 
   async #queryOn(
