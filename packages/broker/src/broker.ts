@@ -75,11 +75,12 @@ class ClusterBroker implements Broker {
   readonly #logger: Logger
   readonly #partitions: PartitionTable
   readonly #inSyncSets: InSyncSets
-  readonly #following: Following
   readonly #driver: LifecycleDriver
   readonly #gauges: Gauges
   readonly #failed = Promise.withResolvers<Error>()
   readonly #closed = Promise.withResolvers<void>()
+  /** Not before it has registered, as in Kafka: readers would go through every step of the log that it starts from. */
+  #following: Following | undefined
   /** Records of the metadata that the readers were given. */
   #readOffset = 0
   #error: Error | undefined
@@ -106,7 +107,8 @@ class ClusterBroker implements Broker {
       random,
       logger,
       readOffset: () => this.#readOffset,
-      caughtUp: (offset) => this.#following.reached(offset),
+      caughtUp: (offset) => this.#following!.reached(offset),
+      onRegistered: () => (this.#following ??= store.follow(readers)),
       onChange: () => this.#gauges.set('broker_serving', Number(this.serving)),
       onStop: (error) => void this.#shutDown(error),
     })
@@ -133,8 +135,15 @@ class ClusterBroker implements Broker {
       read: (change) => this.#wasRead(change),
     }
     // What asks the controller comes last: the others do not wait for it.
-    const readers = [this.#partitions, this.#inSyncSets, ...options.readers, directories, last]
-    this.#following = store.follow(readers)
+    const readers: readonly ChangeReader<Controller>[] = [
+      this.#partitions,
+      this.#inSyncSets,
+      ...options.readers,
+      directories,
+      last,
+    ]
+    // Readers that are wrong are refused now.
+    void store.follow(readers, { signal: AbortSignal.abort() }).close()
     void store.failed.then((cause) => this.#driver.stop(storeFailed(cause)))
     this.#driver.start()
     this.#inSyncSets.start()
@@ -202,7 +211,7 @@ class ClusterBroker implements Broker {
   async #shutDown(reason: Error | undefined): Promise<void> {
     this.#error = reason
     if (reason !== undefined) this.#logger.error({ err: reason }, 'broker stops')
-    await Promise.all([this.#following.close(), this.#inSyncSets.close()])
+    await Promise.all([this.#following?.close(), this.#inSyncSets.close()])
     this.#driver.stopped()
     if (reason !== undefined) this.#failed.resolve(reason)
     this.#closed.resolve()

@@ -123,3 +123,16 @@ t.test(
     await cluster.close()
   },
 )
+
+t.test('the readers of a broker that comes back begin with what is true now', async (t) => {
+  const cluster = await TestCluster.open({ brokers: 3 })
+  await cluster.kill(11)
+  await createTopic(cluster)
+  const seen = new Set<number>()
+  await cluster.start(11, {
+    readers: [{ name: 'own', read: ({ image }) => void seen.add(image.partitions.size) }],
+  })
+  await cluster.until(() => cluster.broker(11).serving)
+  t.same([...seen], [6])
+  await cluster.close()
+})

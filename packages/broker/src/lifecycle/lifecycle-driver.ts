@@ -40,6 +40,8 @@ export interface LifecycleDriverOptions {
   readonly readOffset: () => Offset
   /** Resolves when every reader has dealt with the first `offset` records. Rejects if they are given nothing more. */
   readonly caughtUp: (offset: Offset) => Promise<void>
+  /** Called once, at the first registration: the store has all that was committed before. */
+  readonly onRegistered: () => void
   /** Called when `serving` may have changed. */
   readonly onChange: () => void
   /** The life cycle is over: close what is open, then call `stopped`. Called once, with the reason unless it was asked for. */
@@ -186,6 +188,7 @@ export class LifecycleDriver {
     try {
       const how = { isFirst: !this.#wasRegistered, signal: this.#stopping.signal }
       const { brokerEpoch } = await register(store, registration, how)
+      if (how.isFirst && !how.signal.aborted) this.#options.onRegistered()
       this.#wasRegistered = true
       this.#lastFailure = undefined
       logger.info({ brokerEpoch }, 'registered')
