@@ -1,5 +1,5 @@
 /** A broker in a process of its own. Started with its id, its directory, and where the controllers are; says when it serves. */
-import { openBroker } from '@quorate/broker'
+import { metadataFetchIntervalMs, openBroker } from '@quorate/broker'
 import { openStore } from '@quorate/store'
 import { controller } from './cluster.ts'
 
@@ -7,7 +7,8 @@ const [id, path, controllers] = [Number(process.argv[2]), process.argv[3] ?? '',
 const peers = Object.fromEntries(
   (JSON.parse(controllers) as string[]).map((peer, index) => [index + 1, peer]),
 )
-const store = await openStore(controller, { path, peers })
+// As `quorate` opens it.
+const store = await openStore(controller, { path, peers, observerFetchIntervalMs: metadataFetchIntervalMs })
 await store.attempt.beginCluster({ clusterId: 'benchmark' })
 const endPoints = [{ name: 'PLAINTEXT', host: 'localhost', port: 9_092 }]
 const broker = await openBroker({ store, id, endPoints, logDirs: [`directory ${id}`] })

@@ -129,3 +129,6 @@ export function parseBrokerOptions(options: BrokerOptions): ParsedBrokerOptions 
   const heartbeatIntervalMs = parsed.heartbeatIntervalMs ?? Math.min(2_000, parsed.sessionTimeoutMs / 4)
   return { ...parsed, heartbeatIntervalMs }
 }
+
+/** The `observerFetchIntervalMs` for the store of a broker: as long as Kafka's controller lingers before it appends. */
+export const metadataFetchIntervalMs = 25

@@ -1,5 +1,5 @@
 import { closers, raceSignal, randomId, silentLogger, systemClock, systemRandom } from '@quorate/base'
-import { type Broker, type EndPoint, openBroker } from '@quorate/broker'
+import { type Broker, type EndPoint, metadataFetchIntervalMs, openBroker } from '@quorate/broker'
 import { type Controller, defineController } from '@quorate/controller'
 import { openStore, type Store } from '@quorate/store'
 import type { Address } from '@quorate/transport'
@@ -86,6 +86,7 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
       // A broker never counts itself among the first voters.
       start: isController ? start : 'join',
       autoJoin: isController && start === 'join',
+      observerFetchIntervalMs: isController ? 0 : metadataFetchIntervalMs,
     }),
   )
   opened = store

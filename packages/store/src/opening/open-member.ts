@@ -1,7 +1,8 @@
 import { closers, limitRepeats } from '@quorate/base'
-import { openRaft } from '@quorate/raft'
+import { openRaft, type RaftNode, type RaftTransport } from '@quorate/raft'
 import type { Ordering } from '../ordering/ordering.ts'
-import { RaftOrdering } from '../ordering/raft/raft-ordering.ts'
+import { pacedTransport, type PacingOptions } from '../ordering/raft/paced-transport.ts'
+import { type CommandLink, RaftOrdering } from '../ordering/raft/raft-ordering.ts'
 import { tcp } from '@quorate/transport-tcp'
 import { openLink } from './link.ts'
 import type { Outline } from '../records/shape.ts'
@@ -38,11 +39,18 @@ export async function openMember(
       endpoints: { quorum },
     }))
     const asksToVote = autoJoin && path !== undefined && !(await hasVoted(path))
-    const node = { ...raft, ...disk, voters, transport: link.quorum, clock, random, logger }
+    let opened: RaftNode | undefined
+    const isObserver = (): boolean => opened?.status().voters.every((voter) => voter.id !== disk.id) === true
+    const { quorum, commands } = paced(link, {
+      clock,
+      intervalMs: options.observerFetchIntervalMs,
+      isObserver,
+    })
+    const node = { ...raft, ...disk, voters, transport: quorum, clock, random, logger }
     return new RaftOrdering({
       raft: node,
-      open: (stateMachine) => openRaft({ ...node, stateMachine }),
-      link,
+      open: (stateMachine) => (opened = openRaft({ ...node, stateMachine })),
+      link: commands,
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),
       timeoutMs: options.commandTimeoutMs,
@@ -52,4 +60,15 @@ export async function openMember(
     await parts.closeAll()
     throw error
   }
+}
+
+function paced(
+  link: CommandLink & { readonly quorum: RaftTransport },
+  pacing: PacingOptions,
+): { readonly quorum: RaftTransport; readonly commands: CommandLink } {
+  if (pacing.intervalMs === 0) return { quorum: link.quorum, commands: link }
+  const quorum = pacedTransport(link.quorum, pacing)
+  // A command ends when what it wrote is here.
+  const ask: CommandLink['ask'] = (to, message) => link.ask(to, message).finally(() => quorum.hurry())
+  return { quorum, commands: { ask, serve: (answer) => link.serve(answer) } }
 }

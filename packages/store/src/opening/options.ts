@@ -89,6 +89,12 @@ export interface MemberOptions extends Partial<DirectoryOptions> {
    * the one that is lost. Once it has voted it never asks again, and so stays removed if somebody removes it. @default false
    */
   readonly autoJoin?: boolean
+  /**
+   * Milliseconds between two fetches of a node that does not vote, while changes keep coming: it takes many at a time, which
+   * spares itself and the leader, and sees them up to twice that much later. Its own commands and barriers do not wait. At most 100.
+   * @default 0
+   */
+  readonly observerFetchIntervalMs?: number
   /** How nodes reach each other: `tcp({ tls })` encrypts. @default TCP */
   readonly transport?: Transport
   /** Who this node says it is to the others, such as `scramLogin`. @default nobody, or whom its certificate names */
@@ -179,6 +185,7 @@ const member = z
     clusterId: clusterId.default('store'),
     start: z.enum(['bootstrap', 'join']).default('bootstrap'),
     autoJoin: z.boolean().default(false),
+    observerFetchIntervalMs: z.number().min(0).max(100).default(0),
     transport: port<Transport>('listen', 'connect').exactOptional(),
     credentials: credentials.exactOptional(),
     authentication: z.custom<Authentication>((given) => typeof given === 'object').exactOptional(),
