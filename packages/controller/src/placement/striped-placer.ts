@@ -42,9 +42,9 @@ export function placePartitions({
   const racks = racksOf(brokers, random)
   const start = Math.floor(random() * racks.length)
   const largest = Math.max(...racks.map(({ fenced, unfenced }) => fenced.length + unfenced.length))
-  return Array.from({ length: partitions }, (_, partition) =>
-    place(racks, largest, start + partition, replicationFactor),
-  )
+  const placed: number[][] = []
+  for (let i = 0; i < partitions; i++) placed.push(place(racks, largest, start + i, replicationFactor))
+  return placed
 }
 
 function racksOf(brokers: readonly UsableBroker[], random: Random): readonly Rack[] {
@@ -75,7 +75,7 @@ function place(racks: readonly Rack[], largest: number, stripe: number, replicat
     for (let step = 0; step < racks.length; step++) {
       const broker = brokerAt(racks[(stripe + step) % racks.length], turn, index)
       if (broker === undefined) continue
-      if (canLead || broker.fenced) replicas.push(broker.brokerId)
+      if (canLead || broker.fenced || replicas.length === 0) replicas.push(broker.brokerId)
       else replicas.unshift(broker.brokerId)
       canLead ||= !broker.fenced
       if (canLead && replicas.length >= replicationFactor) return replicas.slice(0, replicationFactor)
@@ -96,5 +96,5 @@ function brokerAt(rack: Rack | undefined, turn: number, index: number): UsableBr
 /** Fisher and Yates. */
 function shuffled<Item>(items: readonly Item[], random: Random): readonly Item[] {
   const rest = [...items]
-  return items.flatMap(() => rest.splice(Math.floor(random() * rest.length), 1))
+  return items.map(() => rest.splice(Math.floor(random() * rest.length), 1)[0]!)
 }

@@ -32,7 +32,7 @@ export const createTopics = (settings: Settings) => {
       if (partitions > mostPartitions) return { name, ...failure('POLICY_VIOLATION', tooMany(partitions)) }
       if (twice.has(name) || name === metadataTopic)
         return { name, ...failure('INVALID_REQUEST', `topic ${name} is named twice, or not for you`) }
-      return { name, ...createTopic(tx, topic, { ...how, settings }) }
+      return { name, ...createTopic(tx, topic, { settings, ...how }) }
     }
   }
   /** A refusal takes back what was written. */

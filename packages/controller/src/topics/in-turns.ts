@@ -49,7 +49,7 @@ export function inTurns<Item, Answer>(
   answer: (item: Item, before: readonly Answer[]) => Answer,
 ): readonly Answer[] | Again {
   const earlier = earlierTurns(tx, at) as readonly (readonly Answer[])[]
-  const answers: Answer[] = earlier.flat()
+  const answers: Answer[] = earlier.length === 0 ? [] : earlier.flat()
   const first = answers.length
   let left = most
   for (const item of items.slice(first)) {

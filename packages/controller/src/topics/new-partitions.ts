@@ -101,5 +101,5 @@ export function placed(
   }
   if (brokers.every(({ fenced }) => fenced))
     return failure('INVALID_REPLICATION_FACTOR', 'all brokers are fenced: none could lead')
-  return place({ ...placement, brokers })
+  return place({ brokers, ...placement })
 }

@@ -28,7 +28,7 @@ export function packAnswer(answer: unknown): Uint8Array {
 function pack(values: readonly unknown[]): Uint8Array {
   scratch.length = 0
   writePlain(scratch, values)
-  return new Uint8Array(scratch.written())
+  return scratch.copy()
 }
 
 /** A packed answer that shares no memory with the batch that it came in. */
