@@ -22,7 +22,7 @@ export function commandsOf<D extends Definition>(
         return caller.call(command, engine.encodeInput(command, input), take)
       } catch (error) {
         // What cannot be sent is a rejection too. An async function would cost every call two more promise jobs.
-        return Promise.reject(error as Error)
+        return Promise.reject(error)
       }
     }
     return callsOf(engine.commands.keys(), (command, input) => watch(call(command, input)))

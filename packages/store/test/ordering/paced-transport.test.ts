@@ -47,7 +47,7 @@ t.test('voters, and observers that are behind, never wait', async (t) => {
 t.test('a read, or whoever else waits, lets the fetch go that is held, and the next ones', async (t) => {
   const { paced, ask, timeFetches } = open()
   await timeFetches(8)
-  for (const wait of [() => ask('read-index'), () => paced.hurry()]) {
+  for (const wait of [() => ask('read-index'), async () => paced.hurry()]) {
     const held = ask('fetch')
     await wait()
     await held
