@@ -24,12 +24,12 @@ export interface InSyncSetsOptions {
 const maxPartitionsInRequest = 1_000
 
 /**
- * Refusals after which the leader waits for metadata: the proposal was made from an old state of the partition or of a
- * replica, and the log has a newer one (Kafka's `Partition.handleAlterPartitionError`).
+ * Refusals after which the leader waits for metadata: the proposal was made from an old state of the partition, and the log
+ * has a newer one (Kafka's `Partition.handleAlterPartitionError`). Not INELIGIBLE_REPLICA: the partition stays as it is then, and
+ * the other replicas that were proposed would stay out.
  */
 const settledByMetadata: ReadonlySet<string> = new Set([
   'FENCED_LEADER_EPOCH',
-  'INELIGIBLE_REPLICA',
   'INVALID_REQUEST',
   'INVALID_UPDATE_VERSION',
   'NEW_LEADER_ELECTED',

@@ -17,6 +17,8 @@ export class LocalCluster implements AsyncDisposable {
   way: Way = 'fine'
   /** Commands that the broker called, by name, with what they were given. */
   readonly calls: { readonly name: string; readonly input: Record<string, unknown> }[] = []
+  /** Told of each of them, before the controller is. */
+  onCall: (name: string) => void = () => undefined
   readonly #release: () => Promise<void>
 
   private constructor(store: Store<Controller>, clock: ManualClock, release: () => Promise<void>) {
@@ -99,6 +101,7 @@ export class LocalCluster implements AsyncDisposable {
 
   async #call(commands: object, name: string, input: Record<string, unknown>): Promise<unknown> {
     this.calls.push({ name, input })
+    this.onCall(name)
     if (this.way !== 'fine') {
       await new Promise<void>((resolve) => {
         this.clock.setTimer(4_000, resolve)

@@ -1,0 +1,16 @@
+// Found by `pnpm sim --cluster --seed 8`.
+import t from 'tap'
+import { openLeader } from '../support/open-leader.ts'
+
+t.test('a replica comes into sync although another that was proposed with it goes meanwhile', async (t) => {
+  const { cluster, clock, proposals } = await openLeader(t)
+  for (const id of [2, 3]) await cluster.beat(id, { wantFence: true })
+  await cluster.create('orders', [1, 2, 3])
+  cluster.onCall = (name) => {
+    if (name === 'alterPartition') void cluster.store.attempt.unregisterBroker({ brokerId: 3 })
+  }
+  await Promise.all([cluster.beat(2), cluster.beat(3)])
+  await clock.advance(2_000)
+  t.same(cluster.partition('orders').isr, [1, 2])
+  t.equal(proposals().length, 2)
+})
