@@ -6,7 +6,7 @@ import { assertInvariants } from './invariants.ts'
 import type { KafkaAnswer, Line } from './kafka.ts'
 import { assertAnswered, assertEligible, assertFencedOnce } from './kafka-fault.ts'
 import { Names } from './names.ts'
-import { operations } from './operations/index.ts'
+import { askOurs, operations } from './operations/index.ts'
 import { OurController } from './our-controller.ts'
 import { periodic } from './periodic.ts'
 import { plain, sameAnswer } from './answers.ts'
@@ -58,7 +58,8 @@ export class Comparison {
     return [...reached.flat(), ...this.#answered(line, answers.at(-1)!)]
   }
 
-  #answered({ op, request, principal }: Line, answer: KafkaAnswer): readonly string[] {
+  #answered(line: Line, answer: KafkaAnswer): readonly string[] {
+    const { op, request } = line
     if (op === 'tick') {
       this.#ours.upMs = (answer.response as { ms: number }).ms - 1_700_000_000_000
       return []
@@ -66,17 +67,8 @@ export class Comparison {
     const operation = operations[op]
     assert(operation !== undefined, `nobody has said what ${op} is here`)
     assert.equal(answer.error, undefined, 'Kafka answers')
-    this.#ours.principal = principal
-    // Operations on tokens are told in their input who asks.
-    const isNamed = principal !== undefined && op.endsWith('Token')
     this.#sameChanges(answer, () => {
-      this.#answer = operation.ours(
-        this.#ours,
-        this.#names.ours({
-          ...(request as object),
-          ...(isNamed ? { principal } : {}),
-        }) as never,
-      )
+      this.#answer = askOurs(this.#ours, { ...line, request: this.#names.ours(request) })
     })
     const theirs = this.#names.ours(answer.response)
     return sameAnswer(op, plain(this.#answer), plain(operation.theirs?.(theirs, request as object) ?? theirs))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { seededRandom } from '@quorate/base/testing'
 import { fromKRaft, toKRaft } from '../../src/index.ts'
 import { assertInvariants, assertStep } from '../oracle/invariants.ts'
-import { operations } from '../oracle/operations/index.ts'
+import { askOurs } from '../oracle/operations/index.ts'
 import { OurController } from '../oracle/our-controller.ts'
 import { randomLines } from '../oracle/script.ts'
 import { NaiveModel } from './naive-model.ts'
@@ -55,11 +55,12 @@ export function runSequence(seed: number, length: number, count: (what: string) 
 
   const features = { 'eligible.leader.replicas.version': random.pick([0, 1]) }
   ours.run('beginCluster', { clusterId: 'oracle', features })
-  for (const { op, request, principal, ms = 0 } of randomLines(seed, length, ours)) {
+  for (const line of randomLines(seed, length, ours)) {
+    const { op, ms = 0 } = line
     count('operations')
     ours.upMs += ms
     if (op === 'tick') for (const command of periodic) ours.run(command)
-    else operations[op]!.ours(ours, { ...(request as object), ...(principal && { principal }) })
+    else askOurs(ours, line)
     for (const partition of ours.image.partitions) assertInvariants(ours.image, partition)
   }
   model.assertEqual(engine.imageOf(replay(engine.empty, 0)))

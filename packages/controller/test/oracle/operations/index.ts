@@ -1,3 +1,5 @@
+import type { Line } from '../kafka.ts'
+import type { OurController } from '../our-controller.ts'
 import type { Operation } from '../operation.ts'
 import { allocateProducerIds } from './allocate-producer-ids.ts'
 import { alterClientQuotas } from './alter-client-quotas.ts'
@@ -51,4 +53,12 @@ export const operations: Readonly<Record<string, Operation>> = {
   findTopicIds,
   findTopicNames,
   assignReplicasToDirs,
+}
+
+/** Asks our controller what a line asks Kafka's. @returns its answer, as Kafka would give it */
+export function askOurs(ours: OurController, { op, request, principal }: Line): unknown {
+  ours.principal = principal
+  // Operations on tokens are told in their input who asks.
+  const isNamed = principal !== undefined && op.endsWith('Token')
+  return operations[op]!.ours(ours, { ...(request as object), ...(isNamed && { principal }) })
 }
