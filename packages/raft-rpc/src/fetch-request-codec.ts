@@ -1,5 +1,6 @@
 import type { BodyCodec } from '@quorate/transport'
 import type { FetchRequest } from '@quorate/raft'
+import { attachmentBytes, readAttachment, writeAttachment } from './attachment-field.ts'
 import { assertHeader, readOffset, readText, viewOf, writeOffset } from './fields.ts'
 
 const at = {
@@ -13,10 +14,12 @@ const at = {
   leaseMs: 44,
   clusterIdBytes: 52,
   directoryIdBytes: 54,
-  isJoiner: 56,
+  flags: 56,
   quorumIdBytes: 57,
 } as const
 const headerBytes = 58
+
+const flag = { isJoiner: 1, hasAttachment: 2 } as const
 
 const maxNameLength = 64
 const longestWaitMs = 60_000
@@ -24,11 +27,12 @@ const longestLeaseMs = 3_600_000
 
 /** The body of a Fetch request, version 0. docs/formats.md describes its bytes. */
 export const fetchRequestCodec: BodyCodec<FetchRequest> = {
-  byteLength: ({ clusterId, replicaDirectoryId, quorumId = '' }) =>
+  byteLength: ({ clusterId, replicaDirectoryId, quorumId = '', attachment }) =>
     headerBytes +
     Buffer.byteLength(clusterId) +
     Buffer.byteLength(replicaDirectoryId) +
-    Buffer.byteLength(quorumId),
+    Buffer.byteLength(quorumId) +
+    attachmentBytes(attachment),
 
   write(request, into, from) {
     const view = viewOf(into.subarray(from))
@@ -46,7 +50,9 @@ export const fetchRequestCodec: BodyCodec<FetchRequest> = {
     const quorumIdBytes = text.write(request.quorumId ?? '', clusterIdBytes + directoryIdBytes)
     view.setUint16(at.clusterIdBytes, clusterIdBytes)
     view.setUint16(at.directoryIdBytes, directoryIdBytes)
-    view.setUint8(at.isJoiner, request.isJoiner === true ? 1 : 0)
+    const { isJoiner, attachment } = request
+    view.setUint8(at.flags, (isJoiner ? flag.isJoiner : 0) | (attachment ? flag.hasAttachment : 0))
+    writeAttachment(attachment, text, clusterIdBytes + directoryIdBytes + quorumIdBytes)
     view.setUint8(at.quorumIdBytes, quorumIdBytes)
   },
 
@@ -56,10 +62,12 @@ export const fetchRequestCodec: BodyCodec<FetchRequest> = {
     const clusterIdEnd = headerBytes + view.getUint16(at.clusterIdBytes)
     const directoryIdEnd = clusterIdEnd + view.getUint16(at.directoryIdBytes)
     const end = directoryIdEnd + view.getUint8(at.quorumIdBytes)
-    if (end !== bytes.byteLength) throw new Error(`its names end at byte ${end} of ${bytes.byteLength}`)
+    const flags = view.getUint8(at.flags)
+    if (flags > (flag.isJoiner | flag.hasAttachment)) throw new Error(`its flags are ${flags}, not 0 to 3`)
+    const attachment = flags & flag.hasAttachment ? readAttachment(bytes, end) : undefined
+    if (end + attachmentBytes(attachment) !== bytes.byteLength)
+      throw new Error(`its names end at byte ${end} of ${bytes.byteLength}`)
     const leaseMs = view.getFloat64(at.leaseMs)
-    const isJoiner = view.getUint8(at.isJoiner)
-    if (isJoiner > 1) throw new Error(`isJoiner is ${isJoiner}, neither 0 nor 1`)
     const request: { -readonly [Key in keyof FetchRequest]: FetchRequest[Key] } = {
       type: 'fetch',
       clusterId: checkedName('clusterId', readText(view, headerBytes, clusterIdEnd)),
@@ -73,7 +81,8 @@ export const fetchRequestCodec: BodyCodec<FetchRequest> = {
       readRound: readOffset(view, at.readRound),
     }
     if (request.replicaId < -1) throw new Error(`replicaId ${request.replicaId} is below -1`)
-    if (isJoiner === 1) request.isJoiner = true
+    if (attachment !== undefined) request.attachment = attachment
+    if (flags & flag.isJoiner) request.isJoiner = true
     if (end > directoryIdEnd) request.quorumId = checkedName('quorumId', readText(view, directoryIdEnd, end))
     if (leaseMs !== 0) request.leaseMs = checkedMs('leaseMs', leaseMs, longestLeaseMs)
     return request

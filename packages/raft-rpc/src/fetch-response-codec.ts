@@ -3,6 +3,7 @@ import { decodeBatches, encodeBatchesInto, encodeBatchPieces } from '@quorate/lo
 import type { BodyCodec } from '@quorate/transport'
 import { endpointsSchema } from './endpoints.ts'
 import type { Endpoints, FetchResponse } from '@quorate/raft'
+import { attachmentBytes, readAttachment, writeAttachment } from './attachment-field.ts'
 import { assertHeader, readOffset, readText, viewOf, writeOffset } from './fields.ts'
 import { refusals } from './refusals.ts'
 
@@ -26,14 +27,15 @@ const headerBytes = 53
 /** Batches of fewer bytes are copied sooner than they are sent piece by piece. */
 const fewestBytesInPieces = 16 * 1024
 
-const has = { leaderId: 1, readRound: 2, divergingEpoch: 4, snapshotId: 8 } as const
+const has = { leaderId: 1, readRound: 2, divergingEpoch: 4, snapshotId: 8, attachment: 16 } as const
 
 /** The body of a Fetch response, version 0. docs/formats.md describes its bytes. */
 export const fetchResponseCodec: BodyCodec<FetchResponse> = {
-  byteLength: ({ batches, leaderEndpoints, quorumId = '' }) =>
+  byteLength: ({ batches, leaderEndpoints, quorumId = '', attachment }) =>
     headerBytes +
     endpointsText(leaderEndpoints).byteLength +
     Buffer.byteLength(quorumId) +
+    attachmentBytes(attachment) +
     encodedBytes(batches),
 
   pieces(response) {
@@ -46,14 +48,15 @@ export const fetchResponseCodec: BodyCodec<FetchResponse> = {
   },
 
   write(response, into, from) {
-    const { error, leaderId, readRound, divergingEpoch, snapshotId, batches } = response
+    const { error, leaderId, readRound, divergingEpoch, snapshotId, attachment, batches } = response
     const view = viewOf(into.subarray(from))
     view.setUint8(
       at.fields,
       (leaderId === undefined ? 0 : has.leaderId) |
         (readRound === undefined ? 0 : has.readRound) |
         (divergingEpoch === undefined ? 0 : has.divergingEpoch) |
-        (snapshotId === undefined ? 0 : has.snapshotId),
+        (snapshotId === undefined ? 0 : has.snapshotId) |
+        (attachment === undefined ? 0 : has.attachment),
     )
     view.setUint8(at.error, error === undefined ? 0 : refusals.indexOf(error) + 1)
     view.setUint32(at.epoch, response.epoch)
@@ -70,7 +73,9 @@ export const fetchResponseCodec: BodyCodec<FetchResponse> = {
     view.setUint8(at.quorumIdBytes, quorumId.byteLength)
     into.set(endpoints, from + headerBytes)
     into.set(quorumId, from + headerBytes + endpoints.byteLength)
-    encodeBatchesInto(into, from + headerBytes + endpoints.byteLength + quorumId.byteLength, batches)
+    const namesEnd = from + headerBytes + endpoints.byteLength + quorumId.byteLength
+    writeAttachment(attachment, into, namesEnd)
+    encodeBatchesInto(into, namesEnd + attachmentBytes(attachment), batches)
   },
 
   read(bytes) {
@@ -80,7 +85,9 @@ export const fetchResponseCodec: BodyCodec<FetchResponse> = {
     const error = view.getUint8(at.error)
     const endpointsBytes = view.getUint16(at.endpointsBytes)
     const endpointsEnd = headerBytes + endpointsBytes
-    const batchesFrom = endpointsEnd + view.getUint8(at.quorumIdBytes)
+    const namesEnd = endpointsEnd + view.getUint8(at.quorumIdBytes)
+    const attachment = fields & has.attachment ? readAttachment(bytes, namesEnd) : undefined
+    const batchesFrom = namesEnd + attachmentBytes(attachment)
     if (batchesFrom > bytes.byteLength) throw new Error('the endpoints of the leader are cut short')
     if (error > refusals.length) throw new Error(`there is no error ${error}`)
     const response: { -readonly [Key in keyof FetchResponse]: FetchResponse[Key] } = {
@@ -101,7 +108,8 @@ export const fetchResponseCodec: BodyCodec<FetchResponse> = {
       response.snapshotId = { endOffset, epoch: view.getUint32(at.snapshotEpoch) }
     }
     if (endpointsBytes > 0) response.leaderEndpoints = endpointsOf(readText(view, headerBytes, endpointsEnd))
-    if (batchesFrom > endpointsEnd) response.quorumId = readText(view, endpointsEnd, batchesFrom)
+    if (attachment !== undefined) response.attachment = attachment
+    if (namesEnd > endpointsEnd) response.quorumId = readText(view, endpointsEnd, namesEnd)
     return response
   },
 }

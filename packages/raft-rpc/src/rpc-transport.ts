@@ -14,6 +14,7 @@ import {
   type DeliveryFailure,
   type RaftRequestHandler,
   type RaftTransport,
+  type Sender,
 } from '@quorate/raft'
 import {
   beginQuorumEpochApi,
@@ -146,17 +147,19 @@ class Rpc implements RpcRaftTransport {
   ): HandledApi {
     return handle(api, async (request, context) => {
       this.#senders.check(request, context)
-      return (await this.#answer(request)) as ResponseBody
+      const sender = { principal: context.principal, remoteAddress: context.peer.remoteAddress }
+      return (await this.#answer(request, sender)) as ResponseBody
     })
   }
 
   async #answer<Type extends RaftRequest['type']>(
     request: RaftRequest & { type: Type },
+    sender: Sender,
   ): Promise<RaftResponse & { type: Type }> {
     if (this.#handler === undefined) {
       throw new RpcError('NODE_NOT_READY', 'the node is starting or stopping', {}, { retriable: true })
     }
-    return (await this.#handler(request)) as RaftResponse & { type: Type }
+    return (await this.#handler(request, sender)) as RaftResponse & { type: Type }
   }
 }
 

@@ -38,6 +38,7 @@ const requests: fc.Arbitrary<FetchRequest> = fc.record(
     readRound: offset,
     leaseMs: fc.double({ min: 0.5, max: 3_600_000, noNaN: true }),
     quorumId: name,
+    attachment: fc.uint8Array({ maxLength: 300, size: 'max' }),
   },
   {
     noNullPrototype: true,
@@ -69,6 +70,7 @@ const responses: fc.Arbitrary<FetchResponse> = fc.record(
     readRound: offset,
     divergingEpoch: fc.record({ epoch, endOffset: offset }, { noNullPrototype: true }),
     snapshotId: fc.record({ epoch, endOffset: offset }, { noNullPrototype: true }),
+    attachment: fc.uint8Array({ maxLength: 300, size: 'max' }),
     batches: fc.uint8Array({ maxLength: 100 }).map((payload) => [
       { ...batch, payload },
       { ...batch, baseOffset: 9, epoch: 4, payload: new Uint8Array(3) },
@@ -144,6 +146,18 @@ t.test('a request whose names are cut short, or longer than they say, is refused
   const bytes = encode(fetchRequestCodec, request)
   t.throws(() => fetchRequestCodec.read(bytes.subarray(0, -1)), { message: /its names end at byte/ })
   t.throws(() => fetchRequestCodec.read(bytes.subarray(0, 20)), { message: /too few for its header/ })
+})
+
+t.test('an attachment that is cut short is refused', async (t) => {
+  const attachment = new Uint8Array(3)
+  const [asked, answered] = [
+    encode(fetchRequestCodec, { ...request, attachment }),
+    encode(fetchResponseCodec, { ...response, attachment, batches: [] }),
+  ]
+  for (const end of [-1, -4]) {
+    t.throws(() => fetchRequestCodec.read(asked.subarray(0, end)), { message: /attachment is cut short/ })
+    t.throws(() => fetchResponseCodec.read(answered.subarray(0, end)), { message: /attachment is cut short/ })
+  }
 })
 
 t.test('fields that are out of range are refused', async (t) => {

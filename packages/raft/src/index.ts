@@ -4,6 +4,8 @@
  * @packageDocumentation
  */
 export { InvariantError } from '@quorate/base'
+export { maxAttachmentBytes } from './attachments.ts'
+export type { AttachmentHandler, Attachments } from './attachments.ts'
 export { ControlRecordType, isControlBatch } from './core/control-records.ts'
 export type {
   ControlRecord,
@@ -23,7 +25,14 @@ export { openRaft } from './open-raft.ts'
 export type { ChangeVotersOptions, ProposeOptions, RaftNode, SubmitOptions } from './raft-node.ts'
 export { DeliveryError } from './ports.ts'
 export type { Clock, Logger, Random } from '@quorate/base'
-export type { DeliveryFailure, Leadership, RaftRequestHandler, RaftTransport, StateMachine } from './ports.ts'
+export type {
+  DeliveryFailure,
+  Leadership,
+  RaftRequestHandler,
+  RaftTransport,
+  Sender,
+  StateMachine,
+} from './ports.ts'
 export type {
   Batch,
   Epoch,

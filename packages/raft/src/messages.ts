@@ -91,6 +91,8 @@ export interface FetchRequest extends Envelope {
    * `readRound`. Absent if it promises nothing.
    */
   readonly leaseMs?: number
+  /** Of the layer above: see `Attachments`. */
+  readonly attachment?: Uint8Array
 }
 
 /** Asks the leader from which offset on a linearizable read may go ahead (Raft §6.4). Any node may ask. */
@@ -184,6 +186,8 @@ export interface FetchResponse extends ResponseEnvelope {
    */
   readonly snapshotId?: SnapshotId
   readonly batches: readonly Batch[]
+  /** What the layer above answers to that of the request. */
+  readonly attachment?: Uint8Array
 }
 
 /** A part of a snapshot, and what the whole must come to. */

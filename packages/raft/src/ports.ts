@@ -22,8 +22,15 @@ export class DeliveryError extends Error {
   }
 }
 
+/** Who has sent a request, if the transport knows. Raft only hands it on, with attachments. */
+export interface Sender {
+  /** As in `User:alice`. */
+  readonly principal: string
+  readonly remoteAddress: string
+}
+
 /** Answers a request of another node. Never rejects. */
-export type RaftRequestHandler = (request: RaftRequest) => Promise<RaftResponse>
+export type RaftRequestHandler = (request: RaftRequest, sender?: Sender) => Promise<RaftResponse>
 
 /**
  * How the nodes of a quorum talk. Messages are plain data and may be lost, delayed, repeated and reordered; they may

@@ -1,4 +1,5 @@
 import type { Offset, SnapshotInfo } from '@quorate/base'
+import type { Attachments } from './attachments.ts'
 import type { NamedVoter, NodeId } from './messages.ts'
 import type { Leadership } from './ports.ts'
 import type { Outcome, Proposal } from './proposal.ts'
@@ -36,6 +37,8 @@ export interface SubmitOptions extends ProposeOptions {
 /** A node of a quorum at work. */
 export interface RaftNode extends AsyncDisposable {
   readonly id: NodeId
+  /** What an observer and its leader tell each other with fetches. */
+  readonly attachments: Attachments
   /**
    * Appends `payload` as one batch of `count` records, on the leader.
    *

@@ -94,6 +94,7 @@ export const messagePairs: readonly MessagePair[] = [
       highWatermark: 0,
       maxWaitMs: 500,
       readRound: 0,
+      attachment: Uint8Array.of(0, 255, 1),
     },
     response: {
       type: 'fetch',
@@ -101,6 +102,7 @@ export const messagePairs: readonly MessagePair[] = [
       highWatermark: 12,
       divergingEpoch: { epoch: 6, endOffset: 8 },
       batches: [],
+      attachment: Uint8Array.of(254),
     },
   },
 ]

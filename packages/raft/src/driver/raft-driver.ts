@@ -1,4 +1,5 @@
 import { type Offset, raceSignal, type SnapshotInfo } from '@quorate/base'
+import type { Attachments } from '../attachments.ts'
 import type { VoterHistoryStart } from '../core/voters/voter-history.ts'
 import type { NamedVoter, NodeId } from '../messages.ts'
 import type { NodeOptions } from '../options.ts'
@@ -40,6 +41,10 @@ export class RaftDriver implements RaftNode {
   get leadership(): Leadership {
     const { epoch, leaderId } = this.#parts.core
     return { epoch, leaderId }
+  }
+
+  get attachments(): Attachments {
+    return this.#parts.peers.attachments
   }
 
   get nextOffset(): Offset {
@@ -149,7 +154,7 @@ export class RaftDriver implements RaftNode {
     const { loop, meter, peers, requests, reads, delivery, outcomes, transfer, voterChanges } = this.#parts
     const error = loop.stopError()
     meter?.stopped()
-    peers.stop()
+    peers.stop(error)
     requests.refuseAll()
     reads.stop(error)
     delivery.stop(error)

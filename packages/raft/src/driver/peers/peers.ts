@@ -3,10 +3,12 @@ import type { NodeId, RaftRequest, RaftResponse, Voter } from '../../messages.ts
 import type { NodeOptions } from '../../options.ts'
 import { DeliveryError, type RaftRequestHandler } from '../../ports.ts'
 import type { CoreLoop } from '../core-loop.ts'
+import { FetchAttachments } from './fetch-attachments.ts'
 import type { QuorumLog } from './quorum-log.ts'
 
 /** The other nodes: sends what the core asks of them, tells it of every answer or its absence, and says where they are. */
 export class Peers {
+  readonly attachments: FetchAttachments
   readonly #options: NodeOptions
   readonly #loop: CoreLoop
   readonly #quorumLog: QuorumLog
@@ -15,6 +17,7 @@ export class Peers {
 
   constructor(options: NodeOptions, loop: CoreLoop, quorumLog: QuorumLog) {
     this.#options = options
+    this.attachments = new FetchAttachments(options)
     this.#loop = loop
     this.#quorumLog = quorumLog
     for (const voter of options.voters) this.meet(voter)
@@ -22,7 +25,9 @@ export class Peers {
 
   /** Sends a request; a `response` or `failure` event follows. */
   request({ correlationId, to, request, timeoutMs }: Effect & { readonly type: 'request' }): void {
-    const answered = this.ask(to, request, timeoutMs).then(
+    const send = (sent: RaftRequest): Promise<RaftResponse> => this.ask(to, sent, timeoutMs)
+    const asked = request.type === 'fetch' ? this.attachments.fetch(to, request, send) : send(request)
+    const answered = asked.then(
       (response) => {
         this.#meetLeader(response)
         this.#loop.step({ type: 'response', correlationId, response })
@@ -51,7 +56,11 @@ export class Peers {
 
   /** From now on `handler` answers what others ask, until {@link stop}. */
   serve(handler: RaftRequestHandler): void {
-    this.#stopServing = this.#options.transport.serve(handler)
+    this.#stopServing = this.#options.transport.serve((request, sender) =>
+      request.type === 'fetch' && request.attachment !== undefined
+        ? this.attachments.answer(request, sender, handler)
+        : handler(request),
+    )
   }
 
   /** A voter is reached there. */
@@ -71,7 +80,8 @@ export class Peers {
     await Promise.all(this.#resignations)
   }
 
-  stop(): void {
+  stop(error: Error): void {
+    this.attachments.stop(error)
     this.#stopServing()
   }
 

@@ -1,0 +1,29 @@
+import type { NodeId } from './messages.ts'
+import type { Sender } from './ports.ts'
+
+/** The most bytes of an attachment, and of its answer. */
+export const maxAttachmentBytes = 65_535
+
+/**
+ * Answers an attachment, on the leader. The fetch waits for it, half of the sender's `fetchMaxWaitMs` at most. An answer that is
+ * later or too large, and what is thrown, reaches nobody.
+ */
+export type AttachmentHandler = (attachment: Uint8Array, sender: Sender | undefined) => Promise<Uint8Array>
+
+/**
+ * Bytes of your own in the fetches of an observer, and in the leader's answers (KIP-500's MetadataFetch): only who follows the log
+ * is heard this way. Not for voters: commits would wait for the answers.
+ */
+export interface Attachments {
+  /**
+   * Sends a copy of `attachment` with a fetch: with the next, or at once with one that `leaderId` holds for want of records.
+   * It is handled as often as the transport delivers that fetch.
+   *
+   * @returns what the leader's handler answered
+   * @throws RAFT_BATCH_TOO_LARGE, RAFT_OVERLOADED: it was not sent. RAFT_LEADER_UNREACHABLE (also if no fetch went there within
+   *   `fetchTimeoutMs`), RAFT_CLOSED, RAFT_FAILED: it may have been handled
+   */
+  send(leaderId: NodeId, attachment: Uint8Array): Promise<Uint8Array>
+  /** From now on `handler` answers attachments, whenever this node leads. */
+  serve(handler: AttachmentHandler): void
+}

@@ -1,0 +1,145 @@
+import type { Cancel } from '@quorate/base'
+import { type AttachmentHandler, type Attachments, maxAttachmentBytes } from '../../attachments.ts'
+import { RaftError } from '../../errors.ts'
+import type { FetchRequest, NodeId, RaftResponse } from '../../messages.ts'
+import type { NodeOptions } from '../../options.ts'
+import type { RaftRequestHandler, Sender } from '../../ports.ts'
+
+/** Attachments that may wait for a fetch; each takes one. */
+const maxWaiting = 64
+
+interface Waiting {
+  readonly to: NodeId
+  readonly bytes: Uint8Array
+  readonly resolve: (answer: Uint8Array) => void
+  readonly reject: (error: Error) => void
+  readonly cancelTimer: Cancel
+}
+
+/** A fetch of the core's, which gets one answer however often it is sent. */
+interface Fetch {
+  readonly to: NodeId
+  readonly request: FetchRequest
+  readonly send: (request: FetchRequest) => Promise<RaftResponse>
+  readonly resolve: (response: RaftResponse) => void
+  readonly reject: (error: unknown) => void
+  carried: Waiting | undefined
+}
+
+/** Puts attachments into fetches and their answers. The core sees a network that repeats some messages, and delays others. */
+export class FetchAttachments implements Attachments {
+  readonly #options: Pick<NodeOptions, 'clock' | 'fetchTimeoutMs' | 'logger'>
+  readonly #waiting = new Set<Waiting>()
+  /** The newest fetch, until it is answered. */
+  #open: Fetch | undefined
+  #handler: AttachmentHandler | undefined
+  #stopError: Error | undefined
+
+  constructor(options: Pick<NodeOptions, 'clock' | 'fetchTimeoutMs' | 'logger'>) {
+    this.#options = options
+  }
+
+  async send(to: NodeId, attachment: Uint8Array): Promise<Uint8Array> {
+    if (this.#stopError !== undefined) throw this.#stopError
+    if (attachment.length > maxAttachmentBytes)
+      throw new RaftError('RAFT_BATCH_TOO_LARGE', `an attachment may have ${maxAttachmentBytes} bytes`)
+    if (this.#waiting.size >= maxWaiting)
+      throw new RaftError('RAFT_OVERLOADED', `${maxWaiting} attachments wait for a fetch; retry later`)
+    const { clock, fetchTimeoutMs } = this.#options
+    const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>()
+    const cancelTimer = clock.setTimer(fetchTimeoutMs, () =>
+      this.#take(waiting).reject(unanswered(to, 'nothing is fetched from there')),
+    )
+    const waiting: Waiting = { to, bytes: new Uint8Array(attachment), resolve, reject, cancelTimer }
+    this.#waiting.add(waiting)
+    // The leader may hold that one for long, and lets go of it when it comes again.
+    if (this.#open?.to === to && this.#open.carried === undefined) this.#transmit(this.#open)
+    return promise
+  }
+
+  serve(handler: AttachmentHandler): void {
+    this.#handler = handler
+  }
+
+  /** Has `send` take a fetch to a node, with an attachment if one waits or comes meanwhile. */
+  fetch(to: NodeId, request: FetchRequest, send: Fetch['send']): Promise<RaftResponse> {
+    return new Promise((resolve, reject) => {
+      this.#open = { to, request, send, resolve, reject, carried: undefined }
+      this.#transmit(this.#open)
+    })
+  }
+
+  /** Answers a fetch that has an attachment. The core comes first: it knows whether this node leads, and the sender belongs here. */
+  async answer(
+    { attachment, ...request }: FetchRequest,
+    sender: Sender | undefined,
+    core: RaftRequestHandler,
+  ): Promise<RaftResponse> {
+    const response = await core({ ...request, maxWaitMs: 0 })
+    if (response.type !== 'fetch' || response.error !== undefined || attachment === undefined) return response
+    const { clock, logger } = this.#options
+    const late = Promise.withResolvers<undefined>()
+    // Its sender may have waited for it once already, and must not take the leader for gone.
+    const cancel = clock.setTimer(request.maxWaitMs / 2, () => late.resolve(undefined))
+    try {
+      const answer = await Promise.race([this.#handler?.(attachment, sender), late.promise])
+      return answer === undefined || answer.length > maxAttachmentBytes
+        ? response
+        : { ...response, attachment: answer }
+    } catch (err) {
+      logger.debug({ err, replicaId: request.replicaId }, 'an attachment is not answered')
+      return response
+    } finally {
+      cancel()
+    }
+  }
+
+  stop(error: Error): void {
+    this.#stopError = error
+    this.#open?.carried?.reject(error)
+    for (const waiting of this.#waiting) this.#take(waiting).reject(error)
+  }
+
+  #transmit(fetch: Fetch): void {
+    const { to, request } = fetch
+    const carried = (fetch.carried = this.#takeFor(to))
+    fetch.send(carried === undefined ? request : { ...request, attachment: carried.bytes }).then(
+      (response) => {
+        if (!this.#ends(fetch, carried)) return
+        fetch.resolve(response)
+        if (response.type === 'fetch' && response.attachment !== undefined)
+          carried?.resolve(response.attachment)
+        else carried?.reject(unanswered(to, response.error ?? 'it had no answer in time'))
+      },
+      (error: unknown) => {
+        if (!this.#ends(fetch, carried)) return
+        fetch.reject(error)
+        carried?.reject(unanswered(to, String(error)))
+      },
+    )
+  }
+
+  /** Of a fetch that was sent again, only the second outcome counts. */
+  #ends(fetch: Fetch, carried: Waiting | undefined): boolean {
+    if (fetch.carried !== carried) return false
+    if (this.#open === fetch) this.#open = undefined
+    return true
+  }
+
+  #takeFor(to: NodeId): Waiting | undefined {
+    for (const waiting of this.#waiting) if (waiting.to === to) return this.#take(waiting)
+    return undefined
+  }
+
+  #take(waiting: Waiting): Waiting {
+    this.#waiting.delete(waiting)
+    waiting.cancelTimer()
+    return waiting
+  }
+}
+
+function unanswered(to: NodeId, why: string): RaftError {
+  return new RaftError('RAFT_LEADER_UNREACHABLE', `node ${to} did not answer an attachment: ${why}`, {
+    leaderId: to,
+  })
+}
