@@ -136,3 +136,14 @@ t.test('the readers of a broker that comes back begin with what is true now', as
   t.same([...seen], [6])
   await cluster.close()
 })
+
+t.test('a broker stays in, and leaves in order, by nothing but its fetches', async (t) => {
+  const cluster = await TestCluster.open({ brokers: 3 })
+  await createTopic(cluster)
+  t.capture(cluster.ordering(11), 'ask', () => new Promise(() => undefined))
+  await cluster.clock.advance(30_000)
+  t.ok(cluster.broker(11).serving)
+  await cluster.clock.settle(cluster.process(11).close())
+  t.has(cluster.image.brokers.get(11), { inControlledShutdown: true, fenced: true })
+  await cluster.close()
+})

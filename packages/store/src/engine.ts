@@ -30,7 +30,7 @@ export class Engine<D extends Definition = Definition> {
   /** Before the first record. */
   readonly empty: State
   /** By name; in a scope, `scope.name`. */
-  readonly commands: ReadonlyMap<string, Pick<AnyCommand, 'every' | 'answerDelayMs'>>
+  readonly commands: ReadonlyMap<string, Pick<AnyCommand, 'every' | 'answerDelayMs' | 'withFetch'>>
   /** What the log holds, as plain data. */
   readonly outline: Outline
   readonly #compiled: Compiled

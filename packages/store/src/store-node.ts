@@ -6,7 +6,7 @@ import { StateAudit } from './auditing/state-audit.ts'
 import { answerMessage } from './calling/answer-message.ts'
 import { Caller } from './calling/caller.ts'
 import { type Commands, commandsOf } from './calling/commands-of.ts'
-import { Forwarder } from './calling/forwarder.ts'
+import { forwardThrough } from './calling/forward-through.ts'
 import { TransactionCaller } from './calling/transaction-caller.ts'
 import type { Change, ChangesOptions } from './changes/change.ts'
 import type { NodeView } from './client/view-message.ts'
@@ -98,11 +98,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       onStep: (step) => this.#onStep(step),
       onLoaded: (state) => this.#onLoaded(state),
     })
-    const forwarder = new Forwarder((leaderId, request) => ordering.ask(leaderId, request))
-    const forward = (leaderId: number, request: CommandRequest): Promise<Reply> => {
-      meter?.add('store_forwarded_commands', 1)
-      return forwarder.forward(leaderId, request)
-    }
+    const forward = forwardThrough(ordering, engine, () => meter?.add('store_forwarded_commands', 1))
     this.#caller = new Caller({
       clock,
       random,

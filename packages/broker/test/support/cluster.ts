@@ -119,6 +119,11 @@ export class TestCluster {
     await this.clock.settle(Promise.all([broker?.close({ controlled: false }), store.close()]))
   }
 
+  /** What orders the records of a process. */
+  ordering(id: number): RaftOrdering {
+    return this.#orderings.get(id)!
+  }
+
   /** No message reaches these processes, or comes from them, but among themselves. Nobody is told. */
   cutOff(...ids: readonly number[]): void {
     const inside = ids.map((id) => this.process(id).host)

@@ -23,54 +23,59 @@ type State = 'fenced' | 'unfenced' | 'leaving' | 'gone'
 
 /**
  * Hears from a broker, and tells it what it may do. It is let in once it has read the metadata up to its own registration; one
- * that wants to go may when it leads nothing, and all others know that.
+ * that wants to go may when it leads nothing, and all others know that. It comes inside the broker's fetch of the metadata.
  *
  * Refuses with STALE_BROKER_EPOCH: it must register again.
  */
 export const heartbeat = ({ partitionsInTurn }: Settings) =>
-  command({ ...cluster, heartbeats }, request, (tx, asked, at) => {
-    const { brokerId, brokerEpoch, currentMetadataOffset } = asked
-    const broker = tx.brokers.get(brokerId)
-    if (broker?.brokerEpoch !== brokerEpoch)
-      return refuse('STALE_BROKER_EPOCH', { message: `broker ${brokerId} is registered otherwise` })
-    const isSwept = tx.sweeps.get(brokerId) !== undefined
-    const heard = { ...(tx.heartbeats.get(brokerId) ?? unheard), atMs: at.up, isOwn: true }
-    tx.heartbeats.set(brokerId, heard)
-    // Later leaders must not count that silence any more.
-    tx.silences.delete(brokerId)
-    if (goOn(tx, brokerId, partitionsInTurn)) return again
-    const failed = broker.logDirs.filter((id) => asked.offlineLogDirs.includes(id))
-    if (failed.length > 0) {
-      const logDirs = broker.logDirs.filter((id) => !failed.includes(id))
-      tx.BrokerRegistrationChange({ brokerId, brokerEpoch, logDirs })
-      if (sweep(tx, { brokerId, cause: 'away', failed }, partitionsInTurn)) return again
-    }
-    const state = stateOf(broker, heard)
-    const next = nextState(tx, asked, { broker, heard, state })
-    const isFenced = next === 'fenced' || next === 'gone'
-    let { shutdownOffset } = heard
-    if (next !== state) {
-      if (next === 'leaving') shutdownOffset = Infinity
-      tx.heartbeats.set(brokerId, { ...heard, shutdownOffset })
-      const change = next === 'leaving' ? { inControlledShutdown: true } : { fenced: isFenced }
-      tx.BrokerRegistrationChange({ brokerId, brokerEpoch, ...change })
-      // Who is fenced and told to go has followed up to here, if it was swept.
-      const cause = next === 'unfenced' ? 'back' : state === 'fenced' && isSwept ? undefined : 'away'
-      if (cause !== undefined && sweep(tx, { brokerId, cause }, partitionsInTurn)) return again
-    }
-    // Its last partition has followed in what was just written, or before.
-    if (shutdownOffset === Infinity) shutdownOffset = at.offset - 1
-    tx.heartbeats.set(brokerId, {
-      ...heard,
-      readOffset: isSwept || failed.length > 0 || next !== state ? -1 : currentMetadataOffset,
-      shutdownOffset: isFenced ? undefined : shutdownOffset,
-    })
-    return {
-      isCaughtUp: currentMetadataOffset >= broker.registeredAt,
-      isFenced,
-      shouldShutDown: next === 'gone',
-    }
-  })
+  command(
+    { ...cluster, heartbeats },
+    request,
+    (tx, asked, at) => {
+      const { brokerId, brokerEpoch, currentMetadataOffset } = asked
+      const broker = tx.brokers.get(brokerId)
+      if (broker?.brokerEpoch !== brokerEpoch)
+        return refuse('STALE_BROKER_EPOCH', { message: `broker ${brokerId} is registered otherwise` })
+      const isSwept = tx.sweeps.get(brokerId) !== undefined
+      const heard = { ...(tx.heartbeats.get(brokerId) ?? unheard), atMs: at.up, isOwn: true }
+      tx.heartbeats.set(brokerId, heard)
+      // Later leaders must not count that silence any more.
+      tx.silences.delete(brokerId)
+      if (goOn(tx, brokerId, partitionsInTurn)) return again
+      const failed = broker.logDirs.filter((id) => asked.offlineLogDirs.includes(id))
+      if (failed.length > 0) {
+        const logDirs = broker.logDirs.filter((id) => !failed.includes(id))
+        tx.BrokerRegistrationChange({ brokerId, brokerEpoch, logDirs })
+        if (sweep(tx, { brokerId, cause: 'away', failed }, partitionsInTurn)) return again
+      }
+      const state = stateOf(broker, heard)
+      const next = nextState(tx, asked, { broker, heard, state })
+      const isFenced = next === 'fenced' || next === 'gone'
+      let { shutdownOffset } = heard
+      if (next !== state) {
+        if (next === 'leaving') shutdownOffset = Infinity
+        tx.heartbeats.set(brokerId, { ...heard, shutdownOffset })
+        const change = next === 'leaving' ? { inControlledShutdown: true } : { fenced: isFenced }
+        tx.BrokerRegistrationChange({ brokerId, brokerEpoch, ...change })
+        // Who is fenced and told to go has followed up to here, if it was swept.
+        const cause = next === 'unfenced' ? 'back' : state === 'fenced' && isSwept ? undefined : 'away'
+        if (cause !== undefined && sweep(tx, { brokerId, cause }, partitionsInTurn)) return again
+      }
+      // Its last partition has followed in what was just written, or before.
+      if (shutdownOffset === Infinity) shutdownOffset = at.offset - 1
+      tx.heartbeats.set(brokerId, {
+        ...heard,
+        readOffset: isSwept || failed.length > 0 || next !== state ? -1 : currentMetadataOffset,
+        shutdownOffset: isFenced ? undefined : shutdownOffset,
+      })
+      return {
+        isCaughtUp: currentMetadataOffset >= broker.registeredAt,
+        isFenced,
+        shouldShutDown: next === 'gone',
+      }
+    },
+    { withFetch: true },
+  )
 
 const unheard: Omit<Heard, 'atMs' | 'isOwn'> = { readOffset: -1, shutdownOffset: undefined }
 

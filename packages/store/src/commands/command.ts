@@ -46,6 +46,11 @@ export function command<U extends Uses, I extends Fields, Answer extends Synchro
      * all who wait share them: for what is called thousands of times a second, and is not urgent. @default 0
      */
     readonly answerDelayMs?: number
+    /**
+     * A node of a quorum that does not vote sends it inside its fetch of the log, and so only while it follows: for heartbeats.
+     * What is called in one turn, and what is answered to it, must stay below 64 KiB. @default false
+     */
+    readonly withFetch?: boolean
   } = {},
 ): Command<U, I, Answer> {
   let codec: Codec | undefined
@@ -69,8 +74,15 @@ export function command<U extends Uses, I extends Fields, Answer extends Synchro
     }
     return body.run(transaction, scope, checkedInput(body.input, given)) as Answer
   }
-  const { every, answerDelayMs = 0 } = options
-  const made = Object.assign(call, { kind: 'command', uses, fields: input, every, answerDelayMs } as const)
+  const { every, answerDelayMs = 0, withFetch = false } = options
+  const made = Object.assign(call, {
+    kind: 'command',
+    uses,
+    fields: input,
+    every,
+    answerDelayMs,
+    withFetch,
+  } as const)
   bodies.set(made as unknown as AnyCommand, body)
   return made
 }

@@ -163,6 +163,8 @@ export interface Command<U extends Uses, I extends Fields, Answer> {
   readonly every: number | undefined
   /** Milliseconds that its answer may wait if nothing was written. */
   readonly answerDelayMs: number
+  /** Whether observers send it inside their fetches. */
+  readonly withFetch: boolean
 }
 
 // `any` here only says "of any kind".

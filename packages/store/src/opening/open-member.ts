@@ -2,7 +2,7 @@ import { closers, limitRepeats } from '@quorate/base'
 import { openRaft, type RaftNode, type RaftTransport } from '@quorate/raft'
 import type { Ordering } from '../ordering/ordering.ts'
 import { pacedTransport, type PacingOptions } from '../ordering/raft/paced-transport.ts'
-import { type CommandLink, RaftOrdering } from '../ordering/raft/raft-ordering.ts'
+import { type CommandLink, isObserver, RaftOrdering } from '../ordering/raft/raft-ordering.ts'
 import { tcp } from '@quorate/transport-tcp'
 import { openLink } from './link.ts'
 import type { Outline } from '../records/shape.ts'
@@ -40,11 +40,10 @@ export async function openMember(
     }))
     const asksToVote = autoJoin && path !== undefined && !(await hasVoted(path))
     let opened: RaftNode | undefined
-    const isObserver = (): boolean => opened?.status().voters.every((voter) => voter.id !== disk.id) === true
     const { quorum, commands } = paced(link, {
       clock,
       intervalMs: options.observerFetchIntervalMs,
-      isObserver,
+      isObserver: () => opened !== undefined && isObserver(opened),
     })
     const node = { ...raft, ...disk, voters, transport: quorum, clock, random, logger }
     return new RaftOrdering({

@@ -99,6 +99,8 @@ export interface Ordering extends AsyncDisposable {
    * @throws whatever kept the answer from coming: the request may have been handled all the same
    */
   ask(leaderId: number, request: Uint8Array): Promise<Uint8Array>
+  /** The same inside the request by which this node follows, if it has one that can wait. @default `ask` */
+  askWithFetch?(leaderId: number, request: Uint8Array): Promise<Uint8Array>
   /**
    * From now on `answer` answers what the other nodes ask.
    *

@@ -9,11 +9,13 @@ const notes = table(1, { name: z.string() }, { key: 'name' })
 const write = command({ notes }, notes.fields, (tx, note) => tx.notes.set(note))
 const count = command({ notes }, {}, (tx) => tx.notes.size)
 const who = command({}, {}, (_tx, _input, at) => at.principal)
-const definition = { notes, write, count, who }
+const beat = command({}, {}, (_tx, _input, at) => at.principal, { withFetch: true })
+const definition = { notes, write, count, who, beat }
 
 /** Who has what, as `operation resourceName`. Nodes may do what nodes do. */
 const rights: Readonly<Record<string, readonly string[]>> = {
   'User:node': ['clusterAction store'],
+  'User:broker': ['clusterAction store', 'beat notes'],
   'User:alice': ['write orders', 'count notes', 'who notes'],
 }
 
@@ -95,4 +97,18 @@ t.test('whoever is asked for by a node may do what he may, on each node', async 
       (error: unknown) => t.match(error, refused),
     )
   }
+})
+
+t.test('a command that comes with a fetch is that of whoever fetches, and needs its right', async (t) => {
+  const follow = (user: string) =>
+    openStore(definition, {
+      peers,
+      transport: network.transport(`observer ${user}`),
+      credentials: login(user),
+      commandTimeoutMs: 30_000,
+    })
+  await using broker = await follow('broker')
+  t.equal(await broker.execute.beat(), 'User:broker')
+  await using other = await follow('node')
+  await t.rejects(other.execute.beat(), refused)
 })

@@ -61,7 +61,9 @@ export function pacedTransport(
     },
     meet: (id, endpoints) => transport.meet?.(id, endpoints),
     async request(to, request, options) {
-      if (request.type === 'fetch' && request.fetchOffset >= committedOffset && isObserver()) await pause()
+      if (request.type === 'fetch' && request.attachment !== undefined) hurry()
+      else if (request.type === 'fetch' && request.fetchOffset >= committedOffset && isObserver())
+        await pause()
       const response = await transport.request(to, request, options)
       if (response.type === 'fetch') committedOffset = response.highWatermark
       else hurry()

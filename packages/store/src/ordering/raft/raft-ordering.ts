@@ -60,6 +60,7 @@ export class RaftOrdering implements Ordering {
   readonly #fail: (error: Error) => void
   readonly #closing = new AbortController()
   #raft: RaftNode | undefined
+  #answer: Parameters<CommandLink['serve']>[0] | undefined
 
   constructor(options: RaftOrderingOptions) {
     this.#options = options
@@ -103,6 +104,8 @@ export class RaftOrdering implements Ordering {
     }
     const raft = this.#options.open(stateMachine)
     this.#raft = raft
+    // Whoever may fetch may read everything; each command is authorized by itself, and members are not reached this way.
+    if (this.#answer !== undefined) raft.attachments.serve(this.#answer)
     void raft.failed.then(this.#fail)
     const { onVoting } = this.#options
     if (onVoting !== undefined) {
@@ -140,7 +143,13 @@ export class RaftOrdering implements Ordering {
     return link.ask(leaderId, request)
   }
 
+  async askWithFetch(leaderId: NodeId, request: Uint8Array): Promise<Uint8Array> {
+    return isObserver(this.raft) ? this.raft.attachments.send(leaderId, request) : this.ask(leaderId, request)
+  }
+
   serve(answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>): void {
+    this.#answer = answer
+    this.#raft?.attachments.serve(answer)
     const { link, peers = {} } = this.#options
     link?.serve(async (request, asker) => {
       const answered = asker && answerClient(request, asker, this.#leader)
@@ -186,6 +195,11 @@ export class RaftOrdering implements Ordering {
   #told({ epoch, leaderId }: RaftLeadership): Leadership {
     return { term: epoch, leaderId, isOwn: leaderId === this.nodeId }
   }
+}
+
+/** Whether no commit waits for a node. */
+export function isObserver(raft: RaftNode): boolean {
+  return raft.status().voters.every(({ id }) => id !== raft.id)
 }
 
 /** Undefined as well if nobody knows how to reach it. */
