@@ -3,11 +3,15 @@ import type { Key, KeyPart, Range } from '../definition/parts.ts'
 const listOf = (key: Key): readonly KeyPart[] => (typeof key === 'object' ? key : [key])
 
 /** Numbers by size, before strings by UTF-16 code unit. Equal on every machine, unlike what knows languages. */
-export function compareParts(a: KeyPart, b: KeyPart): number {
+export function isBelow(a: KeyPart, b: KeyPart): boolean {
+  if (typeof a === 'string') return typeof b === 'string' && a < b
+  return typeof b === 'string' || a < b
+}
+
+function compareParts(a: KeyPart, b: KeyPart): number {
   // To see that they differ costs less than to see how.
   if (a === b) return 0
-  if (typeof a === typeof b) return a < b ? -1 : 1
-  return typeof a === 'number' ? -1 : 1
+  return isBelow(a, b) ? -1 : 1
 }
 
 /** Keys of several fields by their first difference; one that ends before it comes first. */

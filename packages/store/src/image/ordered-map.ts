@@ -1,5 +1,5 @@
 import type { Key, KeyPart } from '../definition/parts.ts'
-import { compareKeys, compareParts, type Edge, type Span } from './key-order.ts'
+import { compareKeys, type Edge, isBelow, type Span } from './key-order.ts'
 
 /**
  * A node is one array, because every object more is a wait for memory:
@@ -323,11 +323,18 @@ const searches: Readonly<Record<'numbers' | 'strings' | 'any', Search>> = {
   any(node, key, hint) {
     let low = 0
     let high = entriesIn(node)
+    // By hints alone first: to ask of two texts whether they are equal too takes a second pass over them.
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if (isBelow(node[first + width * middle + 2] as KeyPart, hint)) low = middle + 1
+      else high = middle
+    }
+    high = entriesIn(node)
+    if (low === high || node[first + width * low + 2] !== hint) return first + width * low
     while (low < high) {
       const middle = (low + high) >>> 1
       const at = first + width * middle
-      if ((compareParts(node[at + 2] as KeyPart, hint) || compareKeys(node[at] as Key, key)) < 0)
-        low = middle + 1
+      if (node[at + 2] === hint && compareKeys(node[at] as Key, key) < 0) low = middle + 1
       else high = middle
     }
     return first + width * low
