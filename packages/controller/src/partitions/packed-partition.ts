@@ -158,11 +158,14 @@ export class PackedReader {
   }
 
   number(): number {
-    let byte = this.#text.charCodeAt(this.#at++)
-    if (byte < 128) return byte
-    let value = byte - 128
+    const byte = this.#text.charCodeAt(this.#at++)
+    return byte < 128 ? byte : this.#longNumber(byte)
+  }
+
+  #longNumber(first: number): number {
+    let value = first - 128
     for (let scale = 128; ; scale *= 128) {
-      byte = this.#text.charCodeAt(this.#at++)
+      const byte = this.#text.charCodeAt(this.#at++)
       if (byte < 128) return value + byte * scale
       value += (byte - 128) * scale
     }

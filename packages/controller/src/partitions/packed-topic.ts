@@ -46,23 +46,27 @@ function isAt(topic: PackedTopic | undefined, partitionId: number): boolean {
 }
 
 /** The numbers of the partitions that differ between two versions of a topic. */
-export function* differing(
-  older: PackedTopic | undefined,
-  newer: PackedTopic | undefined,
-): Generator<number, void, undefined> {
-  const [was, is] = [stringsOf(older), stringsOf(newer)]
+export function differing(older: PackedTopic | undefined, newer: PackedTopic | undefined): readonly number[] {
+  const was = stringsOf(older)
+  const is = stringsOf(newer)
+  const ids: number[] = []
   for (let i = 0; i < Math.max(was.length, is.length); i += 1) {
-    const [before, after] = [was[i] ?? '', is[i] ?? '']
+    const before = was[i] ?? ''
+    const after = is[i] ?? ''
     if (before === after) continue
-    let [left, right] = [0, 0]
+    let left = 0
+    let right = 0
     for (let id = i * inString; left < before.length || right < after.length; id += 1) {
       const leftEnd = endOf(before, left)
       const rightEnd = endOf(after, right)
-      if (before.slice(left, leftEnd) !== after.slice(right, rightEnd)) yield id
+      const isAsLong = leftEnd - left === rightEnd - right
+      while (isAsLong && left < leftEnd && before.charCodeAt(left) === after.charCodeAt(right++)) left += 1
+      if (!isAsLong || left < leftEnd) ids.push(id)
       left = leftEnd
       right = rightEnd
     }
   }
+  return ids
 }
 
 /** What `read` makes of each partition, from 0 on. */
@@ -122,8 +126,8 @@ function stringOf(topic: PackedTopic | undefined, partitionId: number): string |
 /** Where the partition ends that begins at `start`; there, if none does. */
 function endOf(text: string, start: number): number {
   if (start === text.length) return start
-  const length = reader.at(text, start).number()
-  return reader.position + length
+  const byte = text.charCodeAt(start)
+  return byte < 128 ? start + 1 + byte : reader.at(text, start).number() + reader.position
 }
 
 /** Where the partition at `index` begins, or the end of the string. */

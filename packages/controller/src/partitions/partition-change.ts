@@ -119,9 +119,9 @@ function elect(
 ): { readonly leader: number; readonly isUnclean: boolean } {
   const canLead = (id: number): boolean => rules.canLead(id, before.directories[before.replicas.indexOf(id)])
   const complete = isr.length > 0 ? isr : eligible
-  const candidates =
-    election === 'preferred' ? [replicas[0]!, before.leader, ...replicas] : [before.leader, ...replicas]
-  const leader = candidates.find((id) => complete.includes(id) && canLead(id))
+  const isFit = (id: number): boolean => complete.includes(id) && canLead(id)
+  const favored = election === 'preferred' && isFit(replicas[0]!) ? replicas[0]! : before.leader
+  const leader = isFit(favored) ? favored : replicas.find(isFit)
   if (leader !== undefined) return { leader, isUnclean: false }
   const [last] = before.lastKnownElr
   if (rules.hasEligibleLeaders && complete.length === 0 && last !== undefined && canLead(last))
@@ -159,35 +159,29 @@ function directoriesFor(
 /** What of `after` differs from the partition; a leader that is given always does. */
 function changed(
   before: Partition,
-  after: { readonly [Name in (typeof changing)[number]]: Partition[Name] | undefined },
+  after: Omit<Partition, `${string}Id` | `${string}Epoch` | 'leader'> & {
+    readonly leader: number | undefined
+  },
 ): Change | undefined {
-  const { topicId, partitionId } = before
-  const change: { -readonly [Name in keyof Change]: Change[Name] } = { topicId, partitionId }
-  let isChanged = false
-  for (const name of changing) {
-    const value = after[name]
-    if (value === undefined || (name !== 'leader' && isSame(before[name], value))) continue
-    change[name] = value as never
-    isChanged = true
+  const change: { -readonly [Name in keyof Change]: Change[Name] } = {
+    topicId: before.topicId,
+    partitionId: before.partitionId,
   }
-  return isChanged ? change : undefined
+  // Each by its name: a broker that fails brings a hundred thousand here, and a loop over names takes several times as long.
+  const { leader, isr, replicas, removingReplicas, addingReplicas } = after
+  const { eligibleLeaderReplicas: eligible, lastKnownElr, leaderRecoveryState, directories } = after
+  if (leader !== undefined) change.leader = leader
+  if (!isSame(before.isr, isr)) change.isr = isr
+  if (!isSame(before.replicas, replicas)) change.replicas = replicas
+  if (!isSame(before.removingReplicas, removingReplicas)) change.removingReplicas = removingReplicas
+  if (!isSame(before.addingReplicas, addingReplicas)) change.addingReplicas = addingReplicas
+  if (!isSame(before.eligibleLeaderReplicas, eligible)) change.eligibleLeaderReplicas = eligible
+  if (!isSame(before.lastKnownElr, lastKnownElr)) change.lastKnownElr = lastKnownElr
+  if (before.leaderRecoveryState !== leaderRecoveryState) change.leaderRecoveryState = leaderRecoveryState
+  if (!isSame(before.directories, directories)) change.directories = directories
+  return Object.keys(change).length > 2 ? change : undefined
 }
 
-const changing = [
-  'leader',
-  'isr',
-  'replicas',
-  'removingReplicas',
-  'addingReplicas',
-  'eligibleLeaderReplicas',
-  'lastKnownElr',
-  'leaderRecoveryState',
-  'directories',
-] as const
-
-function isSame(a: unknown, b: unknown): boolean {
-  return (
-    a === b ||
-    (Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((one, i) => one === b[i]))
-  )
+function isSame<Item>(a: readonly Item[], b: readonly Item[]): boolean {
+  return a === b || (a.length === b.length && a.every((one, i) => one === b[i]))
 }

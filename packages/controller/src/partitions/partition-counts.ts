@@ -3,7 +3,6 @@ import type { PartitionSummary } from './packed-partition.ts'
 
 /** A number that whoever made it changes in place. */
 interface Tally {
-  readonly owner: object
   count: number
 }
 
@@ -16,6 +15,8 @@ export class PartitionCounts {
   misled = 0
   /** By broker; -1 stands for partitions that nobody leads. */
   #leaderships: OrderedMap<Tally>
+  /** Those of them that no older copy has. */
+  #ownTallies: Map<number, Tally> | undefined
   /** By topic: partitions that know who has everything without being in sync, or who led last. Most have none. */
   #remembering: OrderedMap<number>
 
@@ -52,28 +53,30 @@ export class PartitionCounts {
     after: PartitionSummary | undefined,
     owner: object,
   ): void {
-    this.size += Number(after !== undefined) - Number(before !== undefined)
-    this.reassigning += Number(after?.isReassigning === true) - Number(before?.isReassigning === true)
-    this.misled += Number(after?.isMisled === true) - Number(before?.isMisled === true)
+    this.size += oneIf(after !== undefined) - oneIf(before !== undefined)
+    this.reassigning += oneIf(after?.isReassigning) - oneIf(before?.isReassigning)
+    this.misled += oneIf(after?.isMisled) - oneIf(before?.isMisled)
     if (before?.leader !== after?.leader) {
-      if (before !== undefined) this.#addLeadership(before.leader, -1, owner)
-      if (after !== undefined) this.#addLeadership(after.leader, 1, owner)
+      if (before !== undefined) this.#addLeadership(before.leader, -1)
+      if (after !== undefined) this.#addLeadership(after.leader, 1)
     }
-    const remembers = Number(after?.isRemembering === true) - Number(before?.isRemembering === true)
+    const remembers = oneIf(after?.isRemembering) - oneIf(before?.isRemembering)
     if (remembers === 0) return
     const count = (this.#remembering.get(topicId) ?? 0) + remembers
     this.#remembering =
       count === 0 ? this.#remembering.delete(topicId, owner) : this.#remembering.set(topicId, count, owner)
   }
 
-  #addLeadership(brokerId: number, change: number, owner: object): void {
-    const known = this.#leaderships.get(brokerId)
-    if (known?.owner === owner) known.count += change
-    else
-      this.#leaderships = this.#leaderships.set(
-        brokerId,
-        { owner, count: (known?.count ?? 0) + change },
-        owner,
-      )
+  #addLeadership(brokerId: number, change: number): void {
+    this.#ownTallies ??= new Map()
+    let tally = this.#ownTallies.get(brokerId)
+    if (tally === undefined) {
+      tally = { count: this.leaderships(brokerId) }
+      this.#ownTallies.set(brokerId, tally)
+      this.#leaderships = this.#leaderships.set(brokerId, tally, this.#ownTallies)
+    }
+    tally.count += change
   }
 }
+
+const oneIf = (isSo: boolean | undefined): number => (isSo === true ? 1 : 0)

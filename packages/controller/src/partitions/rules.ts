@@ -36,14 +36,18 @@ export type RulesByTopic = (topicId: string) => TopicRules
  * fails may be in a hundred thousand of them.
  */
 export function rulesByTopic(tx: Cluster): RulesByTopic {
-  const active = new Map<number, boolean>()
-  const isThere = (brokerId: number): boolean => {
-    const known = active.get(brokerId) ?? isActive(tx, brokerId)
-    active.set(brokerId, known)
-    return known
+  /** The log directories of each broker; none if it may not lead. */
+  const known = new Map<number, ReadonlySet<string>>()
+  const canLead: PartitionRules['canLead'] = (brokerId, directory = unassignedDirectory) => {
+    let usable = known.get(brokerId)
+    if (usable === undefined) {
+      usable = new Set(
+        isActive(tx, brokerId) ? [unassignedDirectory, ...tx.brokers.get(brokerId)!.logDirs] : [],
+      )
+      known.set(brokerId, usable)
+    }
+    return usable.has(directory)
   }
-  const canLead: PartitionRules['canLead'] = (brokerId, directory) =>
-    isThere(brokerId) && hasDirectory(tx, brokerId, directory)
   const directory = (brokerId: number): string => directoryOf(tx, brokerId)
   const hasEligibleLeaders = (tx.features.get('eligible.leader.replicas.version')?.featureLevel ?? 0) > 0
   const minInsyncReplicas = configByTopic(tx, 'min.insync.replicas')
