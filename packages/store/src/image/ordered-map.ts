@@ -162,8 +162,7 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
       own[at + 1] = value
       return own
     }
-    if (at === own.length) own.push(key, value, hint)
-    else own.splice(at, 0, key, value, hint)
+    insert(own, at, sought, value)
     own[1] = sizeOf(own) + 1
     return own
   }
@@ -181,6 +180,14 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
     own.splice(place + width, 0, ...childOf(right))
   }
   return own
+}
+
+/** By hand: with `splice`, a large table takes a tenth longer to load. */
+function insert(leaf: Node, at: number, { key, hint }: Sought, value: unknown): void {
+  for (let i = leaf.push(key, value, hint) - 1; i >= at + width; i--) leaf[i] = leaf[i - width]
+  leaf[at] = key
+  leaf[at + 1] = value
+  leaf[at + 2] = hint
 }
 
 function remove(node: Node, height: number, key: Key, owner: object, search: Search): Node {
