@@ -25,10 +25,11 @@ export interface HostedStoreOptions<D extends Definition> extends ApplicationOpt
 export function openOnHost<D extends Definition>(host: Host, options: HostedStoreOptions<D>): StoreNode<D> {
   const { engine, limits, fetchTimeoutMs, random, answered, monitor, onConfirmed } = options
   const commandTimeoutMs = 4 * fetchTimeoutMs
+  const link = commandLink(host, { reach: monitor.reach, answered, timeoutMs: fetchTimeoutMs })
   const ordering = new RaftOrdering({
     raft: host.raftOptions,
     open: (stateMachine) => openRaft(stateMachine),
-    link: commandLink(host, { reach: monitor.reach, answered, timeoutMs: fetchTimeoutMs }),
+    link,
     timeoutMs: commandTimeoutMs,
   })
   if (onConfirmed !== undefined) {
@@ -41,8 +42,8 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
   }
   const ports = { clock: host.clock, random, logger: silentLogger }
   const store = new StoreNode<D>({ engine, ordering, ...ports, commandTimeoutMs, limits })
-  // Why it does not open, the process has seen itself.
-  store.open().catch(() => undefined)
+  // Why it does not open, the process has seen itself. A real one would end, and answer nobody.
+  store.open().catch(() => link.serve(() => new Promise(() => undefined)))
   void store.failed.then((error) => {
     // Of a failed disk the node tells itself.
     if (host.isCurrent && error instanceof StoreError)
