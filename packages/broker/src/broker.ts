@@ -108,7 +108,7 @@ class ClusterBroker implements Broker {
       logger,
       readOffset: () => this.#readOffset,
       caughtUp: (offset) => this.#following!.reached(offset),
-      onRegistered: () => (this.#following ??= store.follow(readers)),
+      onRegistered: () => (this.#following = store.follow(readers)),
       onChange: () => this.#gauges.set('broker_serving', Number(this.serving)),
       onStop: (error) => void this.#shutDown(error),
     })

@@ -59,9 +59,7 @@ export function differing(older: PackedTopic | undefined, newer: PackedTopic | u
     for (let id = i * inString; left < before.length || right < after.length; id += 1) {
       const leftEnd = endOf(before, left)
       const rightEnd = endOf(after, right)
-      const isAsLong = leftEnd - left === rightEnd - right
-      while (isAsLong && left < leftEnd && before.charCodeAt(left) === after.charCodeAt(right++)) left += 1
-      if (!isAsLong || left < leftEnd) ids.push(id)
+      if (before.slice(left, leftEnd) !== after.slice(right, rightEnd)) ids.push(id)
       left = leftEnd
       right = rightEnd
     }

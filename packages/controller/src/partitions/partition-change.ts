@@ -167,7 +167,7 @@ function changed(
     topicId: before.topicId,
     partitionId: before.partitionId,
   }
-  // Each by its name: a broker that fails brings a hundred thousand here, and a loop over names takes several times as long.
+  // Each by its name: a broker that fails brings a hundred thousand here.
   const { leader, isr, replicas, removingReplicas, addingReplicas } = after
   const { eligibleLeaderReplicas: eligible, lastKnownElr, leaderRecoveryState, directories } = after
   if (leader !== undefined) change.leader = leader

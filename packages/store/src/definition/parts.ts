@@ -1,6 +1,5 @@
 import type { Any } from './any.ts'
-import type { RowsUpdate } from './rows.ts'
-import type { RowChange } from './rows.ts'
+import type { RowChange, RowsUpdate } from './rows.ts'
 import type { z } from 'zod'
 
 /** Fields of a row, an event or an input: zod schemas by name. Their order is their place in the log: add new ones last. */

@@ -182,7 +182,7 @@ function put(node: Node, height: number, sought: Sought, value: unknown, owner: 
   return own
 }
 
-/** By hand: with `splice`, a large table takes a tenth longer to load. */
+/** By hand: with `splice`, a large table takes longer to load. */
 function insert(leaf: Node, at: number, { key, hint }: Sought, value: unknown): void {
   for (let i = leaf.push(key, value, hint) - 1; i >= at + width; i--) leaf[i] = leaf[i - width]
   leaf[at] = key
@@ -301,7 +301,7 @@ function hintOf(key: Key, search: Search): KeyPart {
   return hint
 }
 
-// A search for each: each function stays fast because it only ever sees one kind of keys.
+// Three searches: each function stays fast because it only ever sees one kind of keys.
 const searches: Readonly<Record<'numbers' | 'strings' | 'any', Search>> = {
   numbers(node, key) {
     let low = 0
