@@ -62,6 +62,13 @@ interface DecidedBatch {
   readonly unwritten: Waiting[]
 }
 
+interface SentBatch {
+  readonly id: BatchId
+  readonly decided: DecidedBatch | undefined
+  /** Made when somebody waits for the batch itself. */
+  outcome?: PromiseWithResolvers<void>
+}
+
 /** A batch of a decider's own that was ordered. */
 export interface OwnBatch {
   /** Absent where a change goes on in the next batch. */
@@ -84,7 +91,7 @@ export class Decider {
   readonly #replies = new Sessions<Promise<Reply>>()
   readonly #waiting = new UnderWay<Waiting>()
   /** What was appended and is not ordered yet. */
-  #sent: { readonly id: BatchId; readonly decided: DecidedBatch | undefined }[] = []
+  #sent: SentBatch[] = []
   /** With all that was sent. */
   #sentState: State
   #sentPrograms: Folded['programs']
@@ -141,7 +148,8 @@ export class Decider {
    */
   ordered(id: BatchId): OwnBatch | undefined {
     if (this.#sent[0]?.id !== id) return undefined
-    const decided = this.#sent.shift()?.decided
+    const { decided, outcome } = this.#sent.shift() as SentBatch
+    outcome?.resolve()
     const settle = (): void => {
       for (const waiting of decided?.decisions ?? []) this.#settle(waiting)
       if (decided !== undefined && decided.unwritten.length > 0) this.#confirm(decided.unwritten)
@@ -149,10 +157,16 @@ export class Decider {
     return { decided, settle }
   }
 
+  /** Resolves when all that was appended until now is ordered, or void: no later command is answered before. */
+  async drained(): Promise<void> {
+    const last = this.#sent.at(-1)
+    if (last !== undefined) await (last.outcome ??= Promise.withResolvers()).promise
+  }
+
   /** Goes on from `folded`. Who waits is told to ask again. */
   restart({ state, last, programs }: Folded): void {
     this.#know(programs)
-    this.#sent = []
+    for (const { outcome } of this.#sent.splice(0)) outcome?.resolve()
     this.#open = undefined
     this.#records.length = 0
     this.#unwritten = []

@@ -10,12 +10,13 @@ const longestTickMs = 2 * tickMs
 const unconfirmedMs = 1_000
 
 /**
- * How long a node has decided, in milliseconds in which it was awake and others would have obeyed it. A process that was
- * stopped for a minute, or cut off, has not heard anybody in that time, and must not take their silence for death.
+ * How long a node has decided, in milliseconds in which it was awake and could answer. A process that was stopped for a
+ * minute, or cut off, has not heard anybody in that time, and must not take their silence for death. Nor must one whose commits
+ * stall: whoever waits for its answer says nothing more.
  */
 export class LeadingTime {
   readonly #clock: Clock
-  readonly #confirm: () => Promise<void>
+  readonly #confirm: () => Promise<unknown>
   /** Until the last look. */
   #awakeMs = 0
   #lookedMs: number
@@ -24,8 +25,8 @@ export class LeadingTime {
   #isAsking = false
   #cancel: Cancel | undefined
 
-  /** @param confirm - resolves once it is certain that this node decides */
-  constructor(clock: Clock, confirm: () => Promise<void>) {
+  /** @param confirm - resolves once it is certain that this node decides, and what it has written is committed */
+  constructor(clock: Clock, confirm: () => Promise<unknown>) {
     this.#clock = clock
     this.#confirm = confirm
     this.#lookedMs = clock.now()

@@ -25,8 +25,9 @@ export class OwnTerm {
   constructor(options: OwnTermOptions, number: number, folded: Folded) {
     const { engine, ordering, clock, random, logger, limits } = options
     this.number = number
+    const couldAnswer = (): Promise<unknown> => Promise.all([ordering.confirm(), this.decider.drained()])
     // Most stores never ask, and confirming costs messages. What a leader does by itself, it does by this time.
-    const up = (): number => (this.#time ??= new LeadingTime(clock, () => ordering.confirm())).upMs
+    const up = (): number => (this.#time ??= new LeadingTime(clock, couldAnswer)).upMs
     if ([...engine.commands.values()].some(({ every }) => every !== undefined)) up()
     this.decider = new Decider({ engine, ordering, clock, random, limits, up }, folded)
     this.#own = new OwnCommands(engine, clock, this.decider, (command, code, message) =>

@@ -59,7 +59,10 @@ export interface At {
 
 /** What a command knows beside its input. */
 export interface CommandAt extends At {
-  /** How long this leader has led: monotonic ms in which it was awake (a pause counts as one tick) and heard by a majority. */
+  /**
+   * How long this leader has led, in monotonic milliseconds. A pause of its process counts as 200 at most, and a time in which no
+   * majority hears it or its commits stall as a second: it could answer nobody then.
+   */
   readonly up: number
   /**
    * Which call this is: the same in every slice of one that returns `again`, whoever leads then, and no other's. Empty for what
