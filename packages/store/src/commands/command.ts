@@ -48,7 +48,7 @@ export function command<U extends Uses, I extends Fields, Answer extends Synchro
     readonly answerDelayMs?: number
     /**
      * A node of a quorum that does not vote sends it inside its fetch of the log, and so only while it follows: for heartbeats.
-     * What is called in one turn, and what is answered to it, must stay below 64 KiB. @default false
+     * Calls of one turn that take over 64 KiB, or whose answers do, travel as all others. @default false
      */
     readonly withFetch?: boolean
   } = {},

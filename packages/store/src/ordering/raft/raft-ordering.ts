@@ -1,6 +1,8 @@
 import { type Batch, silentLogger, systemClock } from '@quorate/base'
 import {
+  type AttachmentHandler,
   type Leadership as RaftLeadership,
+  maxAttachmentBytes,
   type NodeId,
   type RaftNode,
   type RaftOptions,
@@ -105,7 +107,7 @@ export class RaftOrdering implements Ordering {
     const raft = this.#options.open(stateMachine)
     this.#raft = raft
     // Whoever may fetch may read everything; each command is authorized by itself, and members are not reached this way.
-    if (this.#answer !== undefined) raft.attachments.serve(this.#answer)
+    if (this.#answer !== undefined) raft.attachments.serve(inAttachments(this.#answer))
     void raft.failed.then(this.#fail)
     const { onVoting } = this.#options
     if (onVoting !== undefined) {
@@ -144,12 +146,14 @@ export class RaftOrdering implements Ordering {
   }
 
   async askWithFetch(leaderId: NodeId, request: Uint8Array): Promise<Uint8Array> {
-    return isObserver(this.raft) ? this.raft.attachments.send(leaderId, request) : this.ask(leaderId, request)
+    if (!isObserver(this.raft) || request.length > maxAttachmentBytes) return this.ask(leaderId, request)
+    const answer = await this.raft.attachments.send(leaderId, request)
+    return answer.length > 0 ? answer : this.ask(leaderId, request)
   }
 
   serve(answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>): void {
     this.#answer = answer
-    this.#raft?.attachments.serve(answer)
+    this.#raft?.attachments.serve(inAttachments(answer))
     const { link, peers = {} } = this.#options
     link?.serve(async (request, asker) => {
       const answered = asker && answerClient(request, asker, this.#leader)
@@ -229,4 +233,12 @@ async function leadsAlone(raft: RaftNode, leads: Promise<void>): Promise<void> {
 function apply(follower: Follower, batches: readonly Batch[]): void {
   const ordered = orderedIn(batches)
   if (ordered.length > 0) follower.apply(ordered)
+}
+
+/** An answer that does not fit is sent empty, and asked for again in a request: the caller's session has nothing done twice. */
+function inAttachments(answer: AttachmentHandler): AttachmentHandler {
+  return async (request, sender) => {
+    const bytes = await answer(request, sender)
+    return bytes.length > maxAttachmentBytes ? new Uint8Array() : bytes
+  }
 }
