@@ -1,10 +1,26 @@
 import { swarmOfSessions } from '../coordination/swarm.ts'
+import type { Profile } from '../scenario/profiles.ts'
 import type { SwarmConfiguration } from '../scenario/swarm.ts'
+
+/** The kinds of runs, each as often as it is listed: brokers are to notice nothing of what happens to disks and voters either. */
+const profiles: readonly Profile[] = [
+  ...Array.from({ length: 6 }, () => 'sessions' as const),
+  ...Array.from({ length: 4 }, () => 'disks' as const),
+  'swarm',
+  'swarm',
+  'flapping',
+  'two-leaders',
+  'membership',
+  'membership',
+  'joining',
+]
 
 /** What `seed` decides for controllers and brokers: as for instances of a service, whose sessions are theirs; with more that only follow. */
 export function swarmOfBrokers(seed: number): SwarmConfiguration {
-  const { cluster, ...configuration } = swarmOfSessions(seed)
-  return { ...configuration, cluster: { ...cluster, observers: 2 + (seed % 3) } }
+  const { cluster, ...configuration } = swarmOfSessions(seed, profiles)
+  // Snapshots in many pieces, so that faults meet those who pull them.
+  const tuning = seed % 2 === 0 ? { ...cluster.tuning, snapshotFetchMaxBytes: 300 } : cluster.tuning
+  return { ...configuration, cluster: { ...cluster, tuning, observers: 2 + (seed % 3) } }
 }
 
 /** What `seed` decides for a run about one partition of the network: nothing else fails by chance. */
