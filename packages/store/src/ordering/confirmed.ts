@@ -23,24 +23,27 @@ export async function confirmed(
   ordering: Pick<Ordering, 'confirm'>,
   { clock, timeoutMs, signal, assertOpen }: ConfirmOptions,
 ): Promise<void> {
-  const late = new AbortController()
-  const cancel = clock.setTimer(timeoutMs, () => late.abort())
-  const either = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal])
+  // Not AbortSignal.any: Node keeps all that waits for such a signal, and in a simulated process that is killed it waits for ever.
+  const either = new AbortController()
+  const abort = (): void => either.abort()
+  const cancel = clock.setTimer(timeoutMs, abort)
+  signal?.addEventListener('abort', abort)
   try {
     for (;;) {
       assertOpen()
       signal?.throwIfAborted()
       try {
-        return await ordering.confirm({ signal: either })
+        return await ordering.confirm({ signal: either.signal })
       } catch (cause) {
         signal?.throwIfAborted()
         assertOpen()
-        if (late.signal.aborted) throw nobodyKnows(cause)
+        if (either.signal.aborted) throw nobodyKnows(cause)
         // Who decides may be about to change.
         await sleep(clock, retryMs, signal)
       }
     }
   } finally {
     cancel()
+    signal?.removeEventListener('abort', abort)
   }
 }

@@ -9,7 +9,7 @@ import { command, localOrdering, openStore, table } from '../../src/index.ts'
 // its silence.
 
 const notes = table(1, { name: z.string() }, { key: 'name' })
-const write = command({ notes }, { name: z.string() }, (tx, note) => void tx.notes.set(note))
+const write = command({ notes }, { name: z.string() }, (tx, note) => tx.notes.set(note))
 const time = command({}, {}, (_tx, _input, { up }) => up)
 
 /** How much of ten seconds a leader counts that writes all the time, if each write takes `syncMs`. */
