@@ -24,9 +24,10 @@ export const fenceSilentBrokers = ({ sessionTimeoutMs, partitionsInTurn }: Setti
     parts,
     { /** Only this one. */ brokerId: z.int().optional() },
     (tx, { brokerId }, { up }) => {
-      for (const own of tx.sweeping) {
+      takeOverSweeps(tx)
+      for (const own of tx.sweeping.own) {
         if (goOn(tx, own, partitionsInTurn)) return again
-        tx.sweeping.delete(own)
+        tx.sweeping.own.delete(own)
       }
       const isSilent = (id: number): boolean => {
         const { atMs, isOwn } = tx.heartbeats.get(id) ?? { atMs: up, isOwn: false }
@@ -38,17 +39,28 @@ export const fenceSilentBrokers = ({ sessionTimeoutMs, partitionsInTurn }: Setti
         .filter((broker) => brokerId === undefined || broker.brokerId === brokerId)
         .toSorted((a, b) => tx.heartbeats.get(a.brokerId)!.atMs - tx.heartbeats.get(b.brokerId)!.atMs)
       const [broker] = silent
-      if (broker === undefined) return noteSilences(tx, up, sessionTimeoutMs)
+      if (broker === undefined) {
+        tx.sweeping.seen = Array.from(tx.sweeps)
+        return noteSilences(tx, up, sessionTimeoutMs)
+      }
       const { brokerEpoch } = broker
       const heard = tx.heartbeats.get(broker.brokerId)!
       tx.heartbeats.set(broker.brokerId, { ...heard, shutdownOffset: undefined })
       tx.BrokerRegistrationChange({ brokerId: broker.brokerId, brokerEpoch, fenced: true })
       if (sweep(tx, { brokerId: broker.brokerId, cause: 'away' }, partitionsInTurn))
-        tx.sweeping.add(broker.brokerId)
+        tx.sweeping.own.add(broker.brokerId)
       return again
     },
     { every: sessionTimeoutMs / looksInSession },
   )
+
+/** A sweep that has not moved since the last look has lost its request: that was told to ask again, and its caller is gone. */
+function takeOverSweeps({ sweeps, sweeping: { own, seen } }: Tx<typeof parts>): void {
+  for (const { brokerId, topicId, partitionId } of seen) {
+    const now = sweeps.get(brokerId)
+    if (now?.topicId === topicId && now.partitionId === partitionId) own.add(brokerId)
+  }
+}
 
 /**
  * Writes down who has been silent for how long, for the leaders to come. In a quiet cluster that is nothing: a new leader writes

@@ -22,5 +22,10 @@ export const sweeps = table(
 /** How far the partitions of a broker have followed it. */
 export type Sweep = Row<typeof sweeps.fields>
 
-/** Brokers whose sweeps the leader goes on with by itself. Whoever begins to lead takes over what others began. */
-export const sweeping = memory({ sweeps }, (tx) => new Set(Array.from(tx.sweeps, ({ brokerId }) => brokerId)))
+/** What the leader remembers of sweeps. Those that earlier leaders began count as seen, so that its first look takes them over. */
+export const sweeping = memory({ sweeps }, (tx) => ({
+  /** Brokers whose sweeps it goes on with by itself. */
+  own: new Set<number>(),
+  /** All sweeps, as they were at its last look. */
+  seen: Array.from(tx.sweeps),
+}))
