@@ -207,7 +207,8 @@ export class LifecycleDriver {
       const answer = await store.attempt.heartbeat({
         brokerId: registration.brokerId,
         brokerEpoch,
-        currentMetadataOffset: readOffset() - 1,
+        // Who names its registration is let in, which must wait for the readers. `wantFence` would fence a lone broker that went on.
+        currentMetadataOffset: this.#state.name === 'starting' ? -1 : readOffset() - 1,
         wantShutDown,
       })
       if (answer instanceof Refusal) {

@@ -44,6 +44,9 @@ export async function register(
   // A node that starts takes in its log piece by piece, and sees its older registrations first.
   await store.barrier({ signal })
   const { brokerId, clusterId = known, listeners, logDirs } = registration
+  const last = store.image.brokers.get(brokerId)
+  // Partitions hold no records yet: whatever ended the last process, they have lost nothing unless a directory is gone.
+  const previousBrokerEpoch = last?.logDirs.every((id) => logDirs.includes(id)) ? last.brokerEpoch : -1
   try {
     return await store.execute.registerBroker({
       ...registration,
@@ -51,8 +54,7 @@ export async function register(
       listeners: [...listeners],
       logDirs: [...logDirs],
       features: [...supportedFeatures],
-      // Partitions hold no records yet: whatever ended the last process, nothing of them is lost.
-      previousBrokerEpoch: store.image.brokers.get(brokerId)?.brokerEpoch ?? -1,
+      previousBrokerEpoch,
       hasLockedLogDirs: isFirst,
     })
   } catch (cause) {

@@ -2,7 +2,7 @@ import type { Controller } from '@quorate/controller'
 import type { Image } from '@quorate/store'
 import type { Partition } from './local-partitions.ts'
 
-/** A larger in-sync set that a leader wants for a partition, and the epochs it was decided upon. */
+/** An in-sync set that a leader wants for a partition, and the epochs it was decided upon. */
 export interface IsrProposal {
   readonly topicId: string
   readonly partitionId: number
@@ -22,9 +22,10 @@ export function isActive({ brokers }: Pick<Image<Controller>, 'brokers'>, broker
  * The in-sync set that `brokerId` proposes for a partition it leads: the one there is, and every replica that is
  * active (KIP-841).
  *
- * Replication of partition data is not built yet: partitions hold no records, so a replica that is online is caught up.
+ * Replication of partition data is not built yet: partitions hold no records, so a replica that is online is caught up, and a
+ * leader that was elected uncleanly has recovered at once. Every proposal says so (KIP-704).
  *
- * @returns `undefined` if `brokerId` does not lead the partition, or no replica can join
+ * @returns `undefined` if `brokerId` does not lead the partition, or nothing would change
  */
 export function isrProposal(
   image: Pick<Image<Controller>, 'brokers'>,
@@ -34,7 +35,7 @@ export function isrProposal(
   const { topicId, partitionId, replicas, isr, leader, leaderEpoch, partitionEpoch } = partition
   if (leader !== brokerId) return undefined
   const canJoin = (id: number): boolean => !isr.includes(id) && isActive(image, id)
-  if (!replicas.some(canJoin)) return undefined
+  if (!replicas.some(canJoin) && partition.leaderRecoveryState === 0) return undefined
   const newIsr = replicas
     .filter((id) => isr.includes(id) || canJoin(id))
     .flatMap((id) => image.brokers.get(id) ?? [])

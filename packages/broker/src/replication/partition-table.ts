@@ -51,7 +51,7 @@ export class PartitionTable implements LocalPartitions, ChangeReader<Controller>
     return this.#image?.partitions.rows.leaderships(this.#options.brokerId) ?? 0
   }
 
-  /** Partitions that this broker leads, and whose in-sync sets have room for more. */
+  /** Partitions that this broker leads, and whose in-sync sets have room for more, or that it has to recover. */
   get incomplete(): Iterable<PartitionName> {
     return this.#incomplete.values()
   }
@@ -105,7 +105,7 @@ export class PartitionTable implements LocalPartitions, ChangeReader<Controller>
     for await (const replicas of replicasOf(this.#options.brokerId, image, turns)) {
       size += replicas.length
       for (const { isLeader, isComplete, directory, ...partition } of replicas)
-        this.#note(partition, { hasRoom: isLeader && !isComplete, directory })
+        this.#note(partition, { mayPropose: isLeader && !isComplete, directory })
     }
     this.#size = size
   }
@@ -120,7 +120,8 @@ export class PartitionTable implements LocalPartitions, ChangeReader<Controller>
       if (isReplica(brokerId, after)) {
         const directory = after.directories[after.replicas.indexOf(brokerId)]
         const isLeader = after.leader === brokerId
-        this.#note(after, { hasRoom: isLeader && after.isr.length < after.replicas.length, directory })
+        const isComplete = after.isr.length >= after.replicas.length && after.leaderRecoveryState === 0
+        this.#note(after, { mayPropose: isLeader && !isComplete, directory })
       } else if (before !== undefined) this.#forget(partitionKey(topicId, partitionId))
     }
     await inTurns(changes, follow, turns)
@@ -129,15 +130,15 @@ export class PartitionTable implements LocalPartitions, ChangeReader<Controller>
 
   #note(
     { topicId, partitionId }: PartitionName,
-    { hasRoom, directory }: { readonly hasRoom: boolean; readonly directory: string | undefined },
+    { mayPropose, directory }: { readonly mayPropose: boolean; readonly directory: string | undefined },
   ): void {
     const isMisplaced = directory === undefined || !this.#options.logDirs.includes(directory)
     const isKnown = this.#incomplete.size + this.#misplaced.size > 0
-    if (!hasRoom && !isMisplaced && !isKnown) return
+    if (!mayPropose && !isMisplaced && !isKnown) return
     const name = partitionKey(topicId, partitionId)
     this.#forget(name)
-    if (hasRoom) this.#incomplete.set(name, { topicId, partitionId })
-    if (hasRoom) this.#changed.set(name, { topicId, partitionId })
+    if (mayPropose) this.#incomplete.set(name, { topicId, partitionId })
+    if (mayPropose) this.#changed.set(name, { topicId, partitionId })
     if (isMisplaced) this.#misplaced.set(name, { topicId, partitionId })
   }
 

@@ -6,7 +6,10 @@ import { register } from '../../src/lifecycle/registration.ts'
 t.test('a broker names its last registration, though its node has read only older ones yet', async (t) => {
   let brokerEpoch = 7
   const asked: object[] = []
-  const image = (): object => ({ clusterId: 'shop', brokers: new Map([[1, { brokerEpoch }]]) })
+  const image = (): object => ({
+    clusterId: 'shop',
+    brokers: new Map([[1, { brokerEpoch, logDirs: ['directory'] }]]),
+  })
   const store = {
     async *changes() {
       yield { image: image() }

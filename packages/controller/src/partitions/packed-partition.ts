@@ -31,7 +31,7 @@ export interface PartitionSummary {
 /** What a broker has to do with a partition of which it has a replica. */
 export interface ReplicaSummary {
   readonly isLeader: boolean
-  /** Whether all replicas of the partition are in sync. */
+  /** Whether all replicas of the partition are in sync, and its leader has nothing to recover. */
   readonly isComplete: boolean
   /** Its log directory; undefined if none is known. */
   readonly directory: string | undefined
@@ -149,7 +149,8 @@ export class PackedReader {
     this.skip(2)
     const ids = flags & has.directories ? this.#numbers() : []
     const directory = place < ids.length ? directories.idOf(ids[place]!) : undefined
-    return { isLeader: leader === brokerId, isComplete: inSync >= replicas, directory }
+    const isComplete = inSync >= replicas && (flags & has.recovering) === 0
+    return { isLeader: leader === brokerId, isComplete, directory }
   }
 
   /** How many numbers of a list follow. */

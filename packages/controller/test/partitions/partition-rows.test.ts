@@ -77,9 +77,10 @@ t.test('packed partitions are what was put in, whatever is changed, added and re
       )
       t.same(
         rows.replicasOn(1).replicas,
-        all.flatMap(({ topicId, partitionId, replicas, isr, leader, directories }) => {
+        all.flatMap(({ topicId, partitionId, replicas, isr, leader, directories, leaderRecoveryState }) => {
+          const isComplete = isr.length >= replicas.length && leaderRecoveryState === 0
           const directory = directories[replicas.indexOf(1)]
-          const summary = { isLeader: leader === 1, isComplete: isr.length >= replicas.length, directory }
+          const summary = { isLeader: leader === 1, isComplete, directory }
           return replicas.includes(1) ? [{ topicId, partitionId, ...summary }] : []
         }),
       )
