@@ -67,6 +67,7 @@ export type Rule =
   | 'revisions grow'
   | 'a watch misses nothing'
   | 'a fenced broker leads nothing'
+  | 'a lost disk counts for nothing'
   | 'who is cut off serves nobody'
 
 /** A run broke a rule: the run is over, its seed is worth keeping. */

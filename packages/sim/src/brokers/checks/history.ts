@@ -26,7 +26,10 @@ export class History {
     const before = this.#image
     this.#end = offset
     this.#image = image
-    for (const partition of image.partitions) checkPartition(image, partition)
+    for (const partition of image.partitions) {
+      checkPartition(image, partition)
+      checkDirectories(image, partition)
+    }
     for (const { brokerId, brokerEpoch, fenced } of image.brokers) {
       const known = before?.brokers.get(brokerId)
       if (fenced && known?.fenced === false && known.brokerEpoch === brokerEpoch)
@@ -44,4 +47,19 @@ function checkPartition({ brokers, sweeps }: Image<Controller>, partition: Parti
     'a fenced broker leads nothing',
     () => `${topicId}-${partitionId} is led by ${leader}, and in sync are ${isr.join(', ')}`,
   )
+}
+
+/** A replica whose directory is gone is not taken for complete, and has another one before its broker is let in. @throws Violation */
+function checkDirectories({ brokers, sweeps }: Image<Controller>, partition: Partition): void {
+  const { topicId, partitionId, replicas, directories, eligibleLeaderReplicas } = partition
+  for (const [index, id] of replicas.entries()) {
+    const broker = brokers.get(id)
+    if (broker === undefined || broker.logDirs.includes(directories[index]!)) continue
+    check(
+      broker.fenced && (!eligibleLeaderReplicas.includes(id) || sweeps.get(id) !== undefined),
+      'a lost disk counts for nothing',
+      () =>
+        `${topicId}-${partitionId} was in ${directories[index]}, and broker ${id} is ${broker.fenced ? 'eligible' : 'let in'}`,
+    )
+  }
 }

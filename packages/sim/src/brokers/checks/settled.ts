@@ -17,6 +17,7 @@ export function missingIn(image: Image<Controller>, running: readonly BrokerProc
       const next = eligibleLeaderReplicas.find(isAlive)
       if (next !== undefined) return `nobody leads ${name}, though ${next} could`
     } else if (!alive.every((id) => isr.includes(id))) return `${name} is in sync on ${isr.join(', ')} only`
+    else if (partition.leaderRecoveryState !== 0) return `the leader of ${name} recovers`
     for (const { host, broker } of running) {
       const { id } = host.node
       const held = broker?.partitions.get(topicId, partitionId)

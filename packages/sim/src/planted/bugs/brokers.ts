@@ -44,9 +44,9 @@ export const brokerBugs: readonly PlantedBug[] = [
     package: 'controller',
     edits: [
       {
-        file: 'brokers/sweeps.ts',
-        find: 'new Set(Array.from(tx.sweeps, ({ brokerId }) => brokerId))',
-        replace: 'new Set<number>()',
+        file: 'brokers/fence-silent-brokers.ts',
+        find: 'takeOverSweeps(tx)',
+        replace: '',
       },
     ],
   },
@@ -98,6 +98,18 @@ export const brokerBugs: readonly PlantedBug[] = [
         find: 'for (const candidate of retry) this.#add(candidate)',
         replace: '',
       },
+    ],
+  },
+  {
+    name: 'says with a new disk that it has lost nothing',
+    package: 'broker',
+    edits: [{ file: 'lifecycle/registration.ts', find: 'logDirs.includes(id)', replace: 'true' }],
+  },
+  {
+    name: 'is let in before its replicas have directories',
+    package: 'broker',
+    edits: [
+      { file: 'lifecycle/lifecycle-driver.ts', find: "this.#state.name === 'starting'", replace: 'false' },
     ],
   },
   {
