@@ -71,11 +71,12 @@ class Walk {
     const here = this.#path.at(-1)
     const there = other.#path.at(-1)
     if (here === undefined || there === undefined) return
+    // Not with ===, for which V8 reads what both point to, even if that is one thing: a wait for memory each time.
     while (
       here.at + width < here.node.length &&
       there.at + width < there.node.length &&
-      here.node[here.at] === there.node[there.at] &&
-      here.node[here.at + 1] === there.node[there.at + 1]
+      Object.is(here.node[here.at], there.node[there.at]) &&
+      Object.is(here.node[here.at + 1], there.node[there.at + 1])
     ) {
       here.at += width
       there.at += width
