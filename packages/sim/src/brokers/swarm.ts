@@ -17,10 +17,17 @@ const profiles: readonly Profile[] = [
 
 /** What `seed` decides for controllers and brokers: as for instances of a service, whose sessions are theirs; with more that only follow. */
 export function swarmOfBrokers(seed: number): SwarmConfiguration {
-  const { cluster, ...configuration } = swarmOfSessions(seed, profiles)
+  const { cluster, crashes, faults, ...configuration } = swarmOfSessions(seed, profiles)
   // Snapshots in many pieces, so that faults meet those who pull them.
   const tuning = seed % 2 === 0 ? { ...cluster.tuning, snapshotFetchMaxBytes: 300 } : cluster.tuning
-  return { ...configuration, cluster: { ...cluster, tuning, observers: 2 + (seed % 3) } }
+  const isOfDisks = configuration.profile === 'disks'
+  return {
+    ...configuration,
+    // Few pull a snapshot or read old batches here, so that more of them have to fail at it.
+    crashes: isOfDisks ? { ...crashes, snapshotRate: 0.15 } : crashes,
+    faults: isOfDisks ? [...faults, 'misdirect'] : faults,
+    cluster: { ...cluster, tuning, observers: 2 + (seed % 3) },
+  }
 }
 
 /** What `seed` decides for a run about one partition of the network: nothing else fails by chance. */
