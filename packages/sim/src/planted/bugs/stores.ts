@@ -54,7 +54,7 @@ export const storeBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'ordering/confirmed.ts',
-        find: 'return await ordering.confirm({ signal: either })',
+        find: 'return await ordering.confirm({ signal: either.signal })',
         replace: 'return',
       },
     ],
