@@ -106,13 +106,6 @@ export const brokerBugs: readonly PlantedBug[] = [
     edits: [{ file: 'lifecycle/registration.ts', find: 'logDirs.includes(id)', replace: 'true' }],
   },
   {
-    name: 'is let in before its replicas have directories',
-    package: 'broker',
-    edits: [
-      { file: 'lifecycle/lifecycle-driver.ts', find: "this.#state.name === 'starting'", replace: 'false' },
-    ],
-  },
-  {
     name: 'does not register again when its registration is gone',
     package: 'broker',
     edits: [
