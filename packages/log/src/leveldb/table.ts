@@ -1,5 +1,7 @@
+import { open } from 'node:fs/promises'
 import { ByteReader } from '../format/varint.ts'
 import { maskedChecksum } from './coding.ts'
+import { type ByteSource, FileWindow } from './file-window.ts'
 import { uncompressSnappy } from './snappy.ts'
 
 const footerBytes = 48
@@ -13,22 +15,33 @@ interface BlockHandle {
   readonly size: number
 }
 
+/** The first bad byte of a table, and what is wrong there. */
+interface TableDamage {
+  readonly position: number
+  readonly detail: string
+}
+
+/** {@link verifyTable} for the file at `path`. @throws what the file system throws */
+export async function verifyTableFile(path: string): Promise<TableDamage | undefined> {
+  await using file = await open(path)
+  return await verifyTable(new FileWindow(file, (await file.stat()).size))
+}
+
 /**
  * Verifies every block of a LevelDB table against the checksum that LevelDB stored with it and does not look at when it
  * reads (doc/table_format.md of LevelDB). The blocks must cover the file without a gap: a pointer that was changed
  * shows that way.
  *
- * @returns the first bad byte and what is wrong with it; `undefined` if the table is as it was written
+ * @returns `undefined` if the table is as it was written
  */
-export function verifyTable(
-  table: Buffer,
-): { readonly position: number; readonly detail: string } | undefined {
+export async function verifyTable(table: ByteSource): Promise<TableDamage | undefined> {
   const footerAt = table.length - footerBytes
-  if (footerAt < 0 || !table.subarray(-magic.length).equals(magic))
-    return { position: Math.max(footerAt, 0), detail: 'the footer is damaged' }
   let reading: { readonly position: number; readonly what: string } = { position: footerAt, what: 'footer' }
   try {
-    const footer = new ByteReader(table.subarray(footerAt))
+    const last = footerAt < 0 ? undefined : await table.read(footerAt, footerBytes)
+    if (last?.subarray(-magic.length).equals(magic) !== true)
+      return { position: Math.max(footerAt, 0), detail: 'the footer is damaged' }
+    const footer = new ByteReader(last)
     const [metaIndex, index] = [readHandle(footer), readHandle(footer)]
     const handles = [metaIndex, index]
     for (const [what, handle] of [
@@ -36,13 +49,14 @@ export function verifyTable(
       ['index', index],
     ] as const) {
       reading = { position: handle.offset, what }
-      for (const value of indexValues(blockAt(table, handle))) handles.push(readHandle(new ByteReader(value)))
+      for (const value of indexValues(uncompressed(await checkedBlock(table, handle))))
+        handles.push(readHandle(new ByteReader(value)))
     }
     let position = 0
     for (const handle of handles.toSorted((a, b) => a.offset - b.offset)) {
       reading = { position, what: 'block' }
       if (handle.offset !== position) throw new RangeError('blocks do not follow each other')
-      checkBlock(table, handle)
+      await checkedBlock(table, handle)
       position += handle.size + trailerBytes
     }
     if (position !== footerAt) throw new RangeError('blocks do not reach the footer')
@@ -61,17 +75,18 @@ function readHandle(reader: ByteReader): BlockHandle {
   return { offset: reader.varint(), size: reader.varint() }
 }
 
-function checkBlock(table: Buffer, { offset, size }: BlockHandle): void {
-  const end = offset + size + 1
-  if (end + 4 > table.length) throw new RangeError('it reaches beyond the end of the file')
-  if (table.readUInt32LE(end) !== maskedChecksum(table.subarray(offset, end)))
-    throw new RangeError('it fails its checksum')
+/** The block, followed by its compression type. */
+async function checkedBlock(table: ByteSource, { offset, size }: BlockHandle): Promise<Buffer> {
+  if (offset + size + trailerBytes > table.length)
+    throw new RangeError('it reaches beyond the end of the file')
+  const bytes = await table.read(offset, size + trailerBytes)
+  const block = bytes.subarray(0, size + 1)
+  if (bytes.readUInt32LE(size + 1) !== maskedChecksum(block)) throw new RangeError('it fails its checksum')
+  return block
 }
 
-function blockAt(table: Buffer, handle: BlockHandle): Uint8Array {
-  checkBlock(table, handle)
-  const stored = table.subarray(handle.offset, handle.offset + handle.size)
-  const type = table[handle.offset + handle.size]
+function uncompressed(block: Buffer): Uint8Array {
+  const [stored, type] = [block.subarray(0, -1), block.at(-1)]
   if (type === compression.none) return stored
   if (type === compression.snappy) return uncompressSnappy(stored)
   throw new RangeError(`it has the unknown compression type ${type}`)

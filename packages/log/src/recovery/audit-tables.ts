@@ -1,8 +1,7 @@
 import { statSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { TableFile } from '../leveldb/manifest.ts'
-import { verifyTable } from '../leveldb/table.ts'
+import { verifyTableFile } from '../leveldb/table.ts'
 import type { Finding } from '../recovery-report.ts'
 
 /** Which of LevelDB's tables to look at, and how closely. */
@@ -33,7 +32,7 @@ export async function auditTables(audit: TablesToAudit): Promise<TablesAudit> {
   const verify = async (table: TableFile): Promise<void> => {
     const file = tableFileName(table, audit.files)
     if (file === undefined || bad.has(table)) return
-    const wrong = verifyTable(await readFile(join(audit.directory, file)))
+    const wrong = await verifyTableFile(join(audit.directory, file))
     if (wrong !== undefined) bad.set(table, { kind: 'table', file, ...wrong })
     verified += 1
     verifiedBytes += table.bytes

@@ -1,9 +1,9 @@
-import { readFile, readdir } from 'node:fs/promises'
+import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { LogError } from '../errors.ts'
 import { auditManifest } from '../leveldb/manifest.ts'
 import type { TableFile } from '../leveldb/manifest.ts'
-import { verifyTable } from '../leveldb/table.ts'
+import { verifyTableFile } from '../leveldb/table.ts'
 import type { Finding } from '../recovery-report.ts'
 import { missingTable, tableFileName } from '../recovery/audit-tables.ts'
 
@@ -18,16 +18,15 @@ import { missingTable, tableFileName } from '../recovery/audit-tables.ts'
 export async function* scrubTables(directory: string): AsyncGenerator<number> {
   for (const table of await tablesOf(directory)) {
     const file = tableFileName(table, new Set(await readdir(directory)))
-    const bytes = file === undefined ? undefined : await contents(join(directory, file))
-    if (bytes === undefined) {
+    const bad = file === undefined ? 'gone' : await verifyTableFile(join(directory, file)).catch(ifGone)
+    if (bad === 'gone') {
       // LevelDB removes a table from the manifest before it deletes the file.
       if ((await tablesOf(directory)).some(({ number }) => number === table.number))
         throw corrupt(missingTable(table))
       continue
     }
-    const bad = verifyTable(bytes)
     if (bad !== undefined) throw corrupt({ kind: 'table', file: file!, ...bad })
-    yield bytes.length
+    yield table.bytes
   }
 }
 
@@ -41,12 +40,7 @@ function corrupt(finding: Finding): LogError {
   return new LogError('LOG_CORRUPT', `${finding.file}: ${finding.detail}`, { ...finding })
 }
 
-/** `undefined` if the file is gone. */
-async function contents(file: string): Promise<Buffer | undefined> {
-  try {
-    return await readFile(file)
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-    throw error
-  }
+function ifGone(error: unknown): 'gone' {
+  if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 'gone'
+  throw error
 }
