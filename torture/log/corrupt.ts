@@ -41,7 +41,9 @@ export const corrupt: Campaign = async (options) => {
     const path = join(to, 'log')
     const mayBeTorn = missingThatMayBeTorn(template, done)
     let verdict = judgeDamageOfAll(await reader.read(path, expected), template.states, mayBeTorn)
-    if ('outcome' in verdict && verdict.outcome === 'reported') {
+    // allowDamaged verifies every table, which takes most of a round if there are idle logs behind much other data.
+    const insists = kind === '#.ldb' || (origin?.ballast ?? 0) === 0 || random.chance(25)
+    if ('outcome' in verdict && verdict.outcome === 'reported' && insists) {
       // allowDamaged must show only what can be trusted.
       // Each log is opened alone and audits every table, so of a large set only the idle log 0 and one other are.
       const only = logs <= 5 ? [...expected.keys()] : [0, random.between(1, logs - 1)]

@@ -26,6 +26,7 @@ export class WorkerExit extends Error {
 const compileCache = join(tmpdir(), 'quorate-torture-compile-cache')
 
 const keptStderrCharacters = 2000
+const tickMs = 250
 
 /**
  * A process of its own that answers requests, one after the other.
@@ -65,10 +66,14 @@ export class Worker<Message extends object, Reply extends object> {
   }
 
   /** Sends `request` and waits for the answer. @throws WorkerExit, or an error when `timeoutMs` have passed */
-  async request(request: Message, timeoutMs = 60_000): Promise<Reply> {
+  async request(request: Message, timeoutMs = 300_000): Promise<Reply> {
     await this.#ready
     const { promise: late, reject } = Promise.withResolvers<never>()
-    const timer = setTimeout(() => reject(new Error(`no answer in ${timeoutMs} ms`)), timeoutMs)
+    // Counts ticks, so that a campaign can be suspended and resumed.
+    let waitedMs = 0
+    const timer = setInterval(() => {
+      if ((waitedMs += tickMs) >= timeoutMs) reject(new Error(`no response in ${timeoutMs} ms`))
+    }, tickMs)
     const listening = new AbortController()
     try {
       const reply = once(this.#child, 'message', { signal: listening.signal })
@@ -79,7 +84,7 @@ export class Worker<Message extends object, Reply extends object> {
       throw new WorkerExit(first)
     } finally {
       listening.abort()
-      clearTimeout(timer)
+      clearInterval(timer)
     }
   }
 
