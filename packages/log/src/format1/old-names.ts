@@ -26,15 +26,23 @@ export async function findOldLog(database: LogDatabase, name: string): Promise<F
 /** The names of all format 1 logs in the database, and what is wrong with their format records. */
 export async function findOldLogs(database: LogDatabase): Promise<{ names: string[]; findings: Finding[] }> {
   const [names, findings]: [string[], Finding[]] = [[], []]
+  for await (const name of possibleNames(database)) {
+    const found = await findOldLog(database, name)
+    if (found !== undefined) names.push(name)
+    findings.push(...(found ?? []))
+  }
+  return { names, findings }
+}
+
+/** Each name whose format 1 key range has a key. The format record of a standalone format 2 log is in that range too. */
+export async function* possibleNames(database: LogDatabase): AsyncGenerator<string> {
   for (let gte: Uint8Array = new Uint8Array(); ;) {
     const [key] = await readKeys(database, { gte, lt: Uint8Array.of(0xff), limit: 1 })
-    if (key === undefined) return { names, findings }
+    if (key === undefined) return
     const name = Buffer.from(key.subarray(1, 1 + (key[0] ?? 0))).toString()
     const end = keyOf(name, kind.end)
     const isInLog = Buffer.compare(keyOf(name, kind.format), key) <= 0 && Buffer.compare(key, end) < 0
-    const found = isInLog ? await findOldLog(database, name) : undefined
-    if (found !== undefined) names.push(name)
-    findings.push(...(found ?? []))
+    if (isInLog) yield name
     gte = isInLog ? end : Buffer.concat([key, Buffer.of(0)])
   }
 }

@@ -16,6 +16,7 @@ import { appendRequest } from '../writing/request.ts'
 import type { LogSet, SetAppend, SetBatch, SetTailOptions } from './log-set.ts'
 import { parseLogOptions, parseName } from './options.ts'
 import { tailOfSet } from './set-tail.ts'
+import type { StandaloneLogs } from './standalone-logs.ts'
 
 /** What a {@link LevelLogSet} is made of. */
 export interface LevelLogSetParts {
@@ -25,6 +26,8 @@ export interface LevelLogSetParts {
   readonly limits: LogLimits
   readonly metrics?: Metrics | undefined
   readonly clock: Clock
+  /** Present in a caller's database. */
+  readonly standalone: StandaloneLogs | undefined
 }
 
 /** The logs of one volume. Made by `openLogSet`. */
@@ -46,7 +49,8 @@ export class LevelLogSet implements LogSet {
 
   async names(): Promise<string[]> {
     this.#checkOpen()
-    return [...this.#parts.engine.volume.logs.keys()]
+    const { engine, standalone } = this.#parts
+    return [...((await standalone?.names()) ?? []), ...engine.volume.logs.keys()]
       .map((name) => Buffer.from(name))
       .toSorted((a, b) => a.length - b.length || Buffer.compare(a, b))
       .map(String)
@@ -54,8 +58,8 @@ export class LevelLogSet implements LogSet {
 
   async create(name: string): Promise<void> {
     const { volume } = this.#parts.engine
-    await this.#claiming(name, () => {
-      if (volume.logs.has(name)) throw exists(name)
+    await this.#claiming(name, async () => {
+      if (volume.logs.has(name) || (await this.#standaloneOf(name)) !== undefined) throw exists(name)
       return this.#submit('create', volume.newLog(name))
     })
   }
@@ -65,11 +69,13 @@ export class LevelLogSet implements LogSet {
     const limits = parseLogOptions(this.#parts.limits, options)
     this.#claim(name)
     try {
-      const release = async (): Promise<void> => {
+      const forget = (): void => {
         this.#logs.delete(name)
         this.#claimed.delete(name)
       }
-      const log = await openMember(storage, name, { allowDamaged: false, limits, clock, metrics, release })
+      const release = async (): Promise<void> => forget()
+      const log = await ((await this.#standaloneOf(name))?.open(name, limits, forget) ??
+        openMember(storage, name, { allowDamaged: false, limits, clock, metrics, release }))
       this.#logs.set(name, log)
       if (this.#closing === undefined) return log
       await log.close()
@@ -81,7 +87,9 @@ export class LevelLogSet implements LogSet {
   }
 
   async delete(name: string): Promise<void> {
-    await this.#claiming(name, () => {
+    await this.#claiming(name, async () => {
+      const standalone = await this.#standaloneOf(name)
+      if (standalone !== undefined) return standalone.delete(name)
       const { stored } = findMember(this.#parts.storage, name)
       if (stored.observers.size > 0) throw locked(name)
       return this.#submit('delete', stored)
@@ -96,7 +104,9 @@ export class LevelLogSet implements LogSet {
       const [first, ...others] = appends.map(({ log, batches, expectedEndOffset }) => {
         const { writer } = this.#parts.engine
         if (!(log instanceof LevelLog) || log.writer() !== writer)
-          throw new TypeError('append: `log` must be a log that this set opened')
+          throw new TypeError(
+            'append: `log` must be a log that this set opened, and not one created before the set',
+          )
         return newPart(log, appendRequest(batches, log.limits.maxBatchBytes, expectedEndOffset), batches)
       })
       if (first === undefined) return resolve([])
@@ -129,6 +139,11 @@ export class LevelLogSet implements LogSet {
     this.#closed.abort()
     await Promise.all([...this.#logs.values()].map((log) => log.close()))
     await this.#parts.storage.release()
+  }
+
+  async #standaloneOf(name: string): Promise<StandaloneLogs | undefined> {
+    const { engine, standalone } = this.#parts
+    return !engine.volume.logs.has(name) && (await standalone?.has(name)) === true ? standalone : undefined
   }
 
   #submit(kind: 'create' | 'delete', stored: StoredLog): Promise<unknown> {

@@ -6,6 +6,7 @@ import { LevelLogSet } from './level-log-set.ts'
 import type { LogSet } from './log-set.ts'
 import { parseOpenSetOptions } from './options.ts'
 import type { OpenLogSetOptions } from './options.ts'
+import { StandaloneLogs } from './standalone-logs.ts'
 
 /**
  * Opens a set that `createLogSet` made, and verifies it as `openLog` does. The chunks of a log are checked when that log
@@ -22,8 +23,9 @@ export async function openLogSet(options: OpenLogSetOptions): Promise<LogSet> {
   const limits = { maxBatchBytes, maxChunkBytes, segmentBytes, segmentMs, retentionBytes, retentionMs }
   const storage = await openStorage(undefined, { ...parsed, readOnly: false })
   const { engine, recovery, location } = storage
-  if (engine !== undefined)
-    return new LevelLogSet({ storage, engine, limits, clock: parsed.clock, metrics: parsed.metrics })
+  const { database, clock, metrics } = parsed
+  const standalone = database && new StandaloneLogs(database, parsed)
+  if (engine !== undefined) return new LevelLogSet({ storage, engine, limits, clock, metrics, standalone })
   await storage.release()
   if (recovery.state === 'damaged') throw damagedError(location, recovery.findings)
   throw new LogError('LOG_NOT_FOUND', `${location} holds no set of logs: create one with createLogSet`)
