@@ -121,7 +121,13 @@ class ClusterBroker implements Broker {
       onChange: () => this.#servingChanged(),
       onStop: (error) => void this.#shutDown(error),
     })
-    this.#partitions = new PartitionTable({ brokerId: id, logDirs: options.logDirs, clock })
+    this.#partitions = new PartitionTable({
+      brokerId: id,
+      logDirs: options.logDirs,
+      clock,
+      onIsrResized: (change) =>
+        this.#gauges.increment(change > 0 ? 'broker_isr_expands' : 'broker_isr_shrinks'),
+    })
     this.#records = this.#replicaManager(options)
     this.#inSyncSets = new InSyncSets({
       proposer: this.#records?.proposer,

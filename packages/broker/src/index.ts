@@ -18,7 +18,12 @@ export { BrokerError } from './errors.ts'
 export type { BrokerErrorCode } from './errors.ts'
 export type { BrokerStateName } from './lifecycle/lifecycle.ts'
 export { brokerMetrics } from './observing/metrics.ts'
-export type { BrokerGauge, BrokerMetricDescription, BrokerMetrics } from './observing/metrics.ts'
+export type {
+  BrokerCounter,
+  BrokerGauge,
+  BrokerMetricDescription,
+  BrokerMetrics,
+} from './observing/metrics.ts'
 export { metadataFetchIntervalMs } from './options.ts'
 export type { BrokerOptions, EndPoint } from './options.ts'
 export type { LocalPartition, LocalPartitions, Partition } from './delta-applier/local-partitions.ts'

@@ -6,6 +6,7 @@ import { featuresOf } from './cluster/features.ts'
 import { ProducerIds } from './cluster/producer-ids.ts'
 import { TopicCreator } from './cluster/topic-creator.ts'
 import { GroupCoordinator } from './coordinator/group-coordinator.ts'
+import { type GroupReader, groupReader } from './coordinator/group-reader.ts'
 import { handlers } from './handlers/all-handlers.ts'
 import type { Call, Handler, Services } from './handlers/handler.ts'
 import { bind, type Header } from './listener/kafka-api.ts'
@@ -13,11 +14,16 @@ import { type Listener, openListener } from './listener/listener.ts'
 import { type KafkaServerOptions, type ParsedOptions, parseOptions } from './options.ts'
 import { ClientAccess } from './security/access.ts'
 import { ByteQuotas } from './security/byte-quotas.ts'
+import { type KafkaTraffic, Traffic } from './traffic.ts'
 
 /** The Kafka listeners of one broker. */
 export interface KafkaServer extends AsyncDisposable {
   /** The listeners' addresses, in their order. Add them to the `endPoints` of `openBroker`, so that other brokers advertise them. */
   readonly endPoints: readonly Required<EndPoint>[]
+  /** The groups that this broker coordinates; undefined before `serve`. */
+  readonly groups: GroupReader | undefined
+  /** Live counters of requests and record bytes. */
+  readonly traffic: KafkaTraffic
   /**
    * Starts serving clients. While the broker is fenced, a request closes its connection, so that the client tries another broker.
    *
@@ -50,6 +56,7 @@ export async function openKafkaServer(options: KafkaServerOptions): Promise<Kafk
 }
 
 class Server implements KafkaServer {
+  readonly traffic = new Traffic()
   readonly #options: ParsedOptions
   /** For messages that clients can cause at will. */
   readonly #logger: Logger
@@ -64,6 +71,10 @@ class Server implements KafkaServer {
 
   get endPoints(): readonly Required<EndPoint>[] {
     return this.#listeners.map(({ endPoint }) => endPoint)
+  }
+
+  get groups(): GroupReader | undefined {
+    return this.#services && groupReader(this.#services.groups)
   }
 
   async listen(): Promise<void> {
@@ -91,6 +102,7 @@ class Server implements KafkaServer {
       topicCreator: new TopicCreator(controller, settings, logger),
       producerIds: new ProducerIds(controller, broker),
       quotas: new ByteQuotas(store, clock),
+      traffic: this.traffic,
       settings,
       logDir,
       clock,
@@ -114,10 +126,18 @@ class Server implements KafkaServer {
   }
 
   #bind(handler: Handler, listener: string): HandledApi {
+    const { clock } = this.#options
+    const requests = this.traffic.of(handler.table.name)
     return bind(handler.table, async ({ header, request }, context) => {
       const services = this.#hasServed ? this.#services! : await this.#untilStarted(context.signal)
       services.broker.throwIfNotServing()
-      return handler.handle(request, this.#callOf(handler, listener, header, context), services)
+      const beganMs = clock.now()
+      try {
+        return await handler.handle(request, this.#callOf(handler, listener, header, context), services)
+      } finally {
+        requests.count += 1
+        requests.totalTimeMs += clock.now() - beganMs
+      }
     })
   }
 

@@ -1,7 +1,7 @@
 import { guardedMetrics, type Logger } from '@quorate/base'
-import type { BrokerGauge, BrokerMetrics } from './metrics.ts'
+import type { BrokerCounter, BrokerGauge, BrokerMetrics } from './metrics.ts'
 
-/** Reports gauges when their values change. */
+/** Reports gauges when their values change, and counters. */
 export class Gauges {
   readonly #metrics: BrokerMetrics | undefined
   readonly #values = new Map<BrokerGauge, number>()
@@ -11,9 +11,17 @@ export class Gauges {
     this.#metrics =
       metrics &&
       guardedMetrics(
-        { set: (name: BrokerGauge, value) => metrics.set(name, value), add: none, record: none },
+        {
+          set: (name: BrokerGauge, value) => metrics.set(name, value),
+          add: (name: BrokerCounter, by) => metrics.add?.(name, by),
+          record: none,
+        },
         logger,
       )
+  }
+
+  increment(name: BrokerCounter): void {
+    this.#metrics?.add?.(name, 1)
   }
 
   set(name: BrokerGauge, value: number): void {

@@ -1,7 +1,7 @@
 /** Describes one metric of a broker. */
 export interface BrokerMetricDescription {
   readonly name: string
-  readonly kind: 'gauge'
+  readonly kind: 'counter' | 'gauge'
   readonly help: string
 }
 
@@ -24,13 +24,28 @@ export const brokerMetrics = [
     kind: 'gauge',
     help: 'Led partitions whose ISR lacks a replica, or that are recovering',
   },
+  {
+    name: 'broker_isr_shrinks',
+    kind: 'counter',
+    help: 'Times that the ISR of a led partition became smaller',
+  },
+  {
+    name: 'broker_isr_expands',
+    kind: 'counter',
+    help: 'Times that the ISR of a led partition became larger',
+  },
 ] as const satisfies readonly BrokerMetricDescription[]
 
-/** The names of {@link brokerMetrics}. */
-export type BrokerGauge = (typeof brokerMetrics)[number]['name']
+/** The names of the gauges in {@link brokerMetrics}. */
+export type BrokerGauge = Extract<(typeof brokerMetrics)[number], { kind: 'gauge' }>['name']
+
+/** The names of the counters in {@link brokerMetrics}. */
+export type BrokerCounter = Extract<(typeof brokerMetrics)[number], { kind: 'counter' }>['name']
 
 /** Receives the metrics of a broker. It is not called again after it has thrown. */
 export interface BrokerMetrics {
   /** Called when the value of a gauge changes. */
   set(name: BrokerGauge, value: number): void
+  /** Called when a counter increases. */
+  add?(name: BrokerCounter, by: number): void
 }

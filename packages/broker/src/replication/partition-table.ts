@@ -18,6 +18,8 @@ export interface PartitionTableOptions {
   /** Log directories that the broker has. */
   readonly logDirs: readonly string[]
   readonly clock: Clock
+  /** Called when the ISR of a led partition grows (above 0) or shrinks. */
+  readonly onIsrResized?: (change: number) => void
 }
 
 /**
@@ -119,12 +121,18 @@ export class PartitionTable implements LocalPartitions, DeltaPublisher {
     const follow = (partition: AssignedPartition): void => {
       const { replicas, isr, role, directories, leaderRecoveryState, isNew } = partition
       added += Number(isNew)
+      if (role === 'leader' && !isNew) this.#reportIsr(partition)
       const directory = directories[replicas.indexOf(this.#options.brokerId)]
       const isComplete = isr.length >= replicas.length && leaderRecoveryState === 0
       this.#note(partition, { mayPropose: role === 'leader' && !isComplete, directory })
     }
     for (const partitions of [leaders, followers, isrChanges]) await inTurns(partitions, follow, turns)
     this.#size += added
+  }
+
+  #reportIsr({ topicId, partitionId, isr }: AssignedPartition): void {
+    const before = this.#image?.partitions.get([topicId, partitionId])?.isr ?? isr
+    if (before.length !== isr.length) this.#options.onIsrResized?.(isr.length - before.length)
   }
 
   #note(

@@ -26,6 +26,8 @@ export interface PartitionSummary {
   readonly isMisled: boolean
   /** Whether it knows who has everything without being in sync, or who led last. Most do not. */
   readonly isRemembering: boolean
+  /** Whether its ISR is smaller than its replica set. */
+  readonly isUnderReplicated: boolean
 }
 
 /** What a broker has to do with a partition of which it has a replica. */
@@ -38,9 +40,15 @@ export interface ReplicaSummary {
 }
 
 /** The summary of a partition with these bits. `preferred` is its first replica, if it has any. */
-export function summaryOf(flags: number, leader: number, preferred: number | undefined): PartitionSummary {
+export function summaryOf(
+  flags: number,
+  leader: number,
+  preferred: number | undefined,
+  isUnderReplicated: boolean,
+): PartitionSummary {
   return {
     leader,
+    isUnderReplicated,
     isReassigning: (flags & (has.adding | has.removing)) !== 0,
     isMisled: leader !== preferred,
     isRemembering: (flags & (has.eligible | has.lastKnown)) !== 0,
@@ -125,8 +133,9 @@ export class PackedReader {
     const count = this.number()
     const preferred = count === 0 ? undefined : this.number()
     this.skip(count - 1)
-    if (flags & has.isr) this.skip(this.number())
-    return summaryOf(flags, this.number() - 1, preferred)
+    const inSync = flags & has.isr ? this.number() : count
+    if (flags & has.isr) this.skip(inSync)
+    return summaryOf(flags, this.number() - 1, preferred, inSync < count)
   }
 
   /** Whether `brokerId` has a replica of the partition here. Reads no more than that takes. */

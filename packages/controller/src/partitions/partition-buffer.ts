@@ -24,6 +24,7 @@ export class PartitionBuffer {
     this.#addAll(partition.replicas)
     const inSync = this.#end
     this.#addAll(partition.isr)
+    const isUnderReplicated = this.#numberAt(inSync) < this.#numberAt(start + headBytes)
     let flags = this.#unlessRepeated(start + headBytes, inSync, has.isr)
     this.#addState(partition.leader, partition.leaderEpoch, partition.partitionEpoch)
     const numbers = partition.directories.map((id) => directories.numberOf(id))
@@ -34,7 +35,7 @@ export class PartitionBuffer {
     flags |= this.#unlessEmpty(this.#addAll(partition.lastKnownElr), has.lastKnown)
     if (partition.leaderRecoveryState !== 0) flags |= has.recovering
     this.#finish(start, flags)
-    return summaryOf(flags, partition.leader, partition.replicas[0])
+    return summaryOf(flags, partition.leader, partition.replicas[0], isUnderReplicated)
   }
 
   /** Packs the partition whose record comes next: `count` fields behind the key, which stand in the order of their bits. */
@@ -43,6 +44,7 @@ export class PartitionBuffer {
     const preferred = this.#copyAll(from)
     const inSync = this.#end
     this.#copyAll(from)
+    const isUnderReplicated = this.#numberAt(inSync) < this.#numberAt(start + headBytes)
     let flags = this.#unlessRepeated(start + headBytes, inSync, has.isr)
     const leader = from.number()
     this.#addState(leader, from.number(), from.number())
@@ -56,7 +58,7 @@ export class PartitionBuffer {
     // What only newer programs know has no place here.
     for (let i = 11; i < count; i += 1) from.skip()
     this.#finish(start, flags)
-    return summaryOf(flags, leader, preferred)
+    return summaryOf(flags, leader, preferred, isUnderReplicated)
   }
 
   /** Packs what `patch` makes of the partition that `old` is at, and tells `derived` its epochs. */
@@ -73,6 +75,7 @@ export class PartitionBuffer {
     const inSync = this.#end
     if ((had & has.isr) === 0) old.seek(replicas)
     this.#patchList(old, patch.isr)
+    const isUnderReplicated = this.#numberAt(inSync) < this.#numberAt(start + headBytes)
     let flags = this.#unlessRepeated(start + headBytes, inSync, has.isr)
     const oldLeader = old.number() - 1
     const leader = patch.leader ?? oldLeader
@@ -89,7 +92,7 @@ export class PartitionBuffer {
     this.#finish(start, flags)
     derived.number(leaderEpoch)
     derived.number(partitionEpoch)
-    return summaryOf(flags, leader, preferred)
+    return summaryOf(flags, leader, preferred, isUnderReplicated)
   }
 
   /** Adds what is packed already. */
@@ -205,6 +208,11 @@ export class PartitionBuffer {
     for (let i = start; i < this.#end; i += 1) if (bytes[i] !== bytes[i - start + before]) return bit
     this.#end = start
     return 0
+  }
+
+  #numberAt(position: number): number {
+    const byte = this.#bytes[position]!
+    return byte < 128 ? byte : byte - 128 + 128 * this.#numberAt(position + 1)
   }
 
   /** Adds a number for which there is room. */

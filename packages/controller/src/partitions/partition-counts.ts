@@ -1,5 +1,6 @@
 import { type OrderedMap, orderedMap } from '@quorate/store/rows'
 import type { PartitionSummary } from './packed-partition.ts'
+import { TopicTally } from './topic-tally.ts'
 
 /** A counter that its owner changes in place. */
 interface Tally {
@@ -13,6 +14,8 @@ export class PartitionCounts {
   reassigning = 0
   /** Partitions that are led by another replica than the preferred one, or by none. */
   misled = 0
+  readonly offline: TopicTally
+  readonly underReplicated: TopicTally
   /** By broker; -1 counts partitions without a leader. */
   #leaderships: OrderedMap<Tally>
   /** Those of them that no older copy has. */
@@ -23,13 +26,22 @@ export class PartitionCounts {
   constructor(
     leaderships: OrderedMap<Tally> = orderedMap('numbers'),
     remembering: OrderedMap<number> = orderedMap('strings'),
+    offline = new TopicTally(),
+    underReplicated = new TopicTally(),
   ) {
+    this.offline = offline
+    this.underReplicated = underReplicated
     this.#leaderships = leaderships
     this.#remembering = remembering
   }
 
   copy(): PartitionCounts {
-    const copy = new PartitionCounts(this.#leaderships, this.#remembering)
+    const copy = new PartitionCounts(
+      this.#leaderships,
+      this.#remembering,
+      this.offline.copy(),
+      this.underReplicated.copy(),
+    )
     copy.size = this.size
     copy.reassigning = this.reassigning
     copy.misled = this.misled
@@ -56,7 +68,13 @@ export class PartitionCounts {
     this.size += oneIf(after !== undefined) - oneIf(before !== undefined)
     this.reassigning += oneIf(after?.isReassigning) - oneIf(before?.isReassigning)
     this.misled += oneIf(after?.isMisled) - oneIf(before?.isMisled)
+    this.underReplicated.add(
+      topicId,
+      oneIf(after?.isUnderReplicated) - oneIf(before?.isUnderReplicated),
+      owner,
+    )
     if (before?.leader !== after?.leader) {
+      this.offline.add(topicId, oneIf(after?.leader === -1) - oneIf(before?.leader === -1), owner)
       if (before !== undefined) this.#addLeadership(before.leader, -1)
       if (after !== undefined) this.#addLeadership(after.leader, 1)
     }

@@ -21,6 +21,7 @@ import {
 import type { Partition, PartitionKey, PartitionPatch } from './partition.ts'
 import { PartitionCounts } from './partition-counts.ts'
 import { groupsOf, readGroup } from './partition-groups.ts'
+import type { TopicCounts } from './topic-tally.ts'
 
 /** Some of the partitions of a broker. */
 export interface PartitionSlice {
@@ -93,6 +94,16 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
   /** Partitions that are led by another replica than the preferred one, or by none. */
   get misled(): number {
     return this.#counts.misled
+  }
+
+  /** Partitions without a leader. */
+  get offline(): TopicCounts {
+    return this.#counts.offline
+  }
+
+  /** Partitions whose ISR is smaller than their replica set. */
+  get underReplicated(): TopicCounts {
+    return this.#counts.underReplicated
   }
 
   /** Topics with partitions that have eligible or last known leaders. */

@@ -42,6 +42,16 @@ export class NaiveModel {
       rows.reassigning,
       count((one) => one.addingReplicas.length + one.removingReplicas.length > 0),
     )
+    for (const [tally, is] of [
+      [rows.offline, ({ leader }: Partition) => leader === -1],
+      [rows.underReplicated, ({ isr, replicas }: Partition) => isr.length < replicas.length],
+    ] as const) {
+      const byTopic = Map.groupBy(this.#partitions({}).filter(is), ({ topicId }) => topicId)
+      assert.equal(tally.total, count(is))
+      for (const { topicId } of image.topics)
+        assert.equal(tally.of(topicId), byTopic.get(topicId)?.length ?? 0)
+      assert.deepEqual([...tally.topics()], [...byTopic.keys()].toSorted())
+    }
     for (const { brokerId } of [{ brokerId: -1 }, ...image.brokers])
       assert.equal(
         rows.leaderships(brokerId),

@@ -42,7 +42,9 @@ export const fetch = serve(Fetch, async (request, call, services) => {
     )
     return { topic: topic.topic, topicId: topic.topicId, partitions: partitionResponses }
   })
-  return { responses, throttleTimeMs: quotas.charge('consumer_byte_rate', call, sizeOf(results)) }
+  const bytes = sizeOf(results)
+  services.traffic.bytesOut += bytes
+  return { responses, throttleTimeMs: quotas.charge('consumer_byte_rate', call, bytes) }
 })
 
 function resolve({ topic, topicId }: Topic, call: Call, services: Services): string | Failure {

@@ -11,6 +11,7 @@ import type { Outcome } from '../listener/kafka-api.ts'
 import type { ClientAccess } from '../security/access.ts'
 import type { ByteQuotas } from '../security/byte-quotas.ts'
 import type { Settings } from '../settings.ts'
+import type { Traffic } from '../traffic.ts'
 
 /** The context of one request. */
 export interface Call {
@@ -37,6 +38,7 @@ export interface Services {
   readonly topicCreator: TopicCreator
   readonly producerIds: ProducerIds
   readonly quotas: ByteQuotas
+  readonly traffic: Traffic
   readonly settings: Settings
   /** Where the partitions are stored, as DescribeLogDirs reports it. */
   readonly logDir: string

@@ -21,7 +21,7 @@ const noTransactions = failure('UNSUPPORTED_VERSION', 'transactions are not supp
 
 export const produce = serve(Produce, async (request, call, services) => {
   const { topicData, acks } = request
-  const { quotas, clock } = services
+  const { quotas, clock, traffic } = services
   const overQuotaMs = quotas.charge('producer_byte_rate', call, 0)
   if (overQuotaMs > 0) await sleep(clock, overQuotaMs, call.signal)
   await catchUpFor(
@@ -29,10 +29,15 @@ export const produce = serve(Produce, async (request, call, services) => {
     services,
   )
   const appends = await startAppends(request, call, services)
-  const throttleTimeMs = quotas.charge('producer_byte_rate', call, sizeOf(request))
+  const bytes = sizeOf(request)
+  traffic.bytesIn += bytes
+  const throttleTimeMs = quotas.charge('producer_byte_rate', call, bytes)
   // Every batch has its offsets now, so the producer's next request can share the disk write and the replication round.
   call.release()
   const results = await Promise.all(appends.map((ofTopic) => Promise.all(ofTopic)))
+  for (const ofTopic of results)
+    for (const result of ofTopic)
+      if (!isFailure(result)) traffic.messagesIn += result.endOffset - result.baseOffset
   if (acks === 0) return closeOnFailure(results.flat())
   return {
     throttleTimeMs,

@@ -1,7 +1,9 @@
 import type { Broker } from '@quorate/broker'
 import type { Controller } from '@quorate/controller'
+import type { KafkaServer } from '@quorate/kafka'
 import type { Store } from '@quorate/store'
 import { Counter, Gauge, type Registry } from 'prom-client'
+import { registerTrafficMetrics } from './traffic-metrics.ts'
 
 /** The parts of a node that a scrape reads. */
 export interface MeasuredNode {
@@ -9,6 +11,7 @@ export interface MeasuredNode {
   readonly isController: boolean
   readonly store: Store<Controller>
   readonly broker: Broker | undefined
+  readonly kafka: KafkaServer | undefined
   /** An upper bound on the age of the node's metadata. */
   readonly lagMs: () => number
   readonly isReady: () => boolean
@@ -48,6 +51,7 @@ export function registerNodeMetrics(registry: Registry, node: MeasuredNode): voi
       () => broker.partitions.size,
     )
   }
+  if (node.kafka !== undefined) registerTrafficMetrics(registry, node.kafka.traffic)
   registry.registerMetric(replicaLag(node))
   // prom-client's default metrics start observers that cannot be stopped when an embedded node closes.
   gauge('process_resident_memory_bytes', 'Resident memory of the process', () => process.memoryUsage.rss())

@@ -15,6 +15,8 @@ const kafkaNames: Readonly<Record<string, string>> = {
   broker_metadata_offset: 'kafka_server_brokermetadatametrics_last_applied_record_offset',
   broker_led_partitions: 'kafka_server_replicamanager_leadercount',
   broker_under_replicated_partitions: 'kafka_server_replicamanager_underreplicatedpartitions',
+  broker_isr_shrinks: 'kafka_server_replicamanager_isrshrinks',
+  broker_isr_expands: 'kafka_server_replicamanager_isrexpands',
 }
 
 const bucketsMs = [1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 10_000]

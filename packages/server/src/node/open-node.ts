@@ -167,7 +167,16 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
   const controllerIds = Object.keys(controllers).map(Number)
   const ready = untilReady({ store, introduced, broker, controllerIds, clock, logger }, ending.signal)
   ready.catch(() => undefined)
-  monitor?.watch({ id, isController, store, broker, ready, failed, signal: ending.signal })
+  monitor?.watch({
+    id,
+    isController,
+    store,
+    broker,
+    kafka: role?.kafka,
+    ready,
+    failed,
+    signal: ending.signal,
+  })
 
   let closed: Promise<void> | undefined
   const close = ({ controlled = true } = {}): Promise<void> => {

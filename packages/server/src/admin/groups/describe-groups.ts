@@ -1,6 +1,5 @@
 import { errorCode, sleep, systemClock } from '@quorate/base'
-import { KafkaProtocolError } from '@quorate/kafka-protocol'
-import { array, int16, int32, string, struct, structs } from '@quorate/kafka-protocol/codec'
+import { assignedTopics } from '@quorate/kafka'
 import {
   DescribeGroups,
   FindCoordinator,
@@ -31,8 +30,6 @@ const coordinatorMoving = new Set([
 const attempts = 20
 const retryMs = 250
 const latestTimestamp = -1
-/** The prefix that all versions of the consumer protocol's assignment share. */
-const assignment = struct({ version: int16, topics: structs({ topic: string, partitions: array(int32) }) })
 
 /**
  * Describes the groups `groupIds`, or all groups, with their lag. Retries for 5 s while a coordinator moves.
@@ -97,7 +94,7 @@ async function describeGroup({ brokers, first }: Cluster, groupId: string): Prom
     for (const { partitionIndex, committedOffset } of partitions)
       if (committedOffset >= 0) rowOf(name, partitionIndex).committedOffset = committedOffset
   for (const { memberId, memberAssignment } of group.protocolType === 'consumer' ? group.members : [])
-    for (const { topic, partitions } of assignedBy(memberAssignment))
+    for (const { topic, partitions } of assignedTopics(memberAssignment))
       for (const partition of partitions) rowOf(topic, partition).memberId = memberId
   return {
     groupId,
@@ -108,16 +105,6 @@ async function describeGroup({ brokers, first }: Cluster, groupId: string): Prom
     partitions: [...rows.values()].toSorted((a, b) =>
       a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
     ),
-  }
-}
-
-/** Clients write the assignment, and it is empty during a rebalance, so one that cannot be decoded assigns nothing. */
-function assignedBy(bytes: Uint8Array): readonly { topic: string; partitions: readonly number[] }[] {
-  try {
-    return assignment.decode(bytes, { version: 0, isFlexible: false }).topics
-  } catch (error) {
-    if (error instanceof KafkaProtocolError) return []
-    throw error
   }
 }
 
