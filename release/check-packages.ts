@@ -37,7 +37,7 @@ function checkAlone(one: PackedPackage, packed: readonly PackedPackage[], clone:
   emptyProject(project, { [name]: manifest.version }, packed)
   const weight = weigh(project, name)
   const faults = faultsOf(join(project, 'node_modules', name), manifest)
-  if (faults.length > 0) throw new Error(`${name} is not whole:\n  ${faults.join('\n  ')}`)
+  if (faults.length > 0) throw new Error(`${name} is incomplete:\n  ${faults.join('\n  ')}`)
 
   const programs = new Set(Object.values(manifest.bin ?? {}))
   const modules = Object.entries(manifest.exports)

@@ -11,7 +11,7 @@ import { run } from './run.ts'
  */
 export function assertReleasable(root: string, version: string): void {
   const wanted = /^(\d+)\.(\d+)\.(\d+)$/.exec(version)
-  if (wanted === null) throw new Error(`which version? It has three numbers, such as 0.2.0, not "${version}"`)
+  if (wanted === null) throw new Error(`the version must have three numbers, such as 0.2.0, not "${version}"`)
   const [folder = ''] = publishedPackages(root)
   const current = (JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')) as Manifest).version
   if (version.localeCompare(current, 'en', { numeric: true }) < 0) {
@@ -21,5 +21,5 @@ export function assertReleasable(root: string, version: string): void {
     throw new Error(`${version} was released: there is a tag v${version}`)
   }
   const changes = run('git', ['status', '--porcelain'], root)
-  if (changes !== '') throw new Error(`commit this first, or take it back:\n${changes}`)
+  if (changes !== '') throw new Error(`commit or revert these changes first:\n${changes}`)
 }

@@ -12,7 +12,7 @@ else if (target === 'migration') await import('./migration/command.ts')
 else if (target === 'kafka') await import('./kafka/command.ts')
 else {
   process.stderr.write(
-    'what to torture? There is: log, quorum, store, coordination, cluster, net, upgrade, backup, kafka, migration\n',
+    'missing or unknown campaign; choose one of: log, quorum, store, coordination, cluster, net, upgrade, backup, kafka, migration\n',
   )
   process.exitCode = 1
 }

@@ -87,7 +87,7 @@ export class KeyValueClient {
       const named = attempt.status === 307 ? new URL(attempt.headers.location ?? '').host : undefined
       this.#preferred = this.#next(address, named)
       if (outcome !== undefined) return outcome
-      if (performance.now() > giveUpMs) return { is: 'refused', why: 'no node took it in time' }
+      if (performance.now() > giveUpMs) return { is: 'refused', why: 'no node accepted the request in time' }
       if (this.#preferred !== named) await delay(retryMs)
     }
   }
@@ -113,7 +113,7 @@ export class KeyValueClient {
     let silent = false
     const timer = setTimeout(() => {
       silent = true
-      call.destroy(new Error('no answer in time'))
+      call.destroy(new Error('no response in time'))
     }, this.#attemptTimeoutMs)
     let connected = false
     call.once('socket', (socket) => {

@@ -32,8 +32,8 @@ for (let round = 0; round < rounds; round += 1) {
   processorMs.push(node.processorMs)
   await node.kill('SIGKILL')
 }
-const took = `${median(timesMs)} ms, of which it works ${median(processorMs)} ms`
-console.log(`${writes} writes, ${keys} keys: it answers after ${took}; medians of ${rounds}`)
+const took = `${median(timesMs)} ms (${median(processorMs)} ms of CPU time)`
+console.log(`${writes} writes, ${keys} keys: it responds after ${took}; medians of ${rounds}`)
 
 function median(values: readonly number[]): string {
   return values.toSorted((a, b) => a - b)[Math.floor(rounds / 2)]!.toFixed(0)
@@ -69,5 +69,5 @@ async function readLast(address: string): Promise<void> {
   const outcome = await client.get(`key-${(writes - 1) % keys}`)
   client.close()
   if (outcome.is !== 'done' || outcome.value !== `value ${writes - 1}`)
-    throw new Error('the last write is not there')
+    throw new Error('the last write is missing')
 }

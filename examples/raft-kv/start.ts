@@ -10,12 +10,12 @@ await Promise.all(nodes.map((node) => node.start()))
 const leader = await findLeader(nodes)
 const follower = nodes.find((node) => node !== leader)!
 
-console.log(`Three nodes run, node ${leader.id} leads. Their data is in ${directory} until they stop. Try
+console.log(`Three nodes are running; node ${leader.id} is the leader. Their data is in ${directory} until they stop. Try
 
-  curl -iL -X PUT -d red http://${follower.http}/keys/colour         a follower sends you to the leader
-  curl -i http://${follower.http}/keys/colour                        any node reads what is newest
+  curl -iL -X PUT -d red http://${follower.http}/keys/colour         a follower redirects to the leader
+  curl -i http://${follower.http}/keys/colour                        any node serves linearizable reads
   curl -iL -X PUT -d blue -H 'If-None-Match: *' http://${leader.http}/keys/colour
-  curl -X POST http://${leader.http}/transfer                        another node leads now
+  curl -X POST http://${leader.http}/transfer                        transfers leadership
   curl http://${follower.http}/status
 
 Ctrl-C stops them.`)

@@ -21,11 +21,11 @@ t.test('a release has a new version, above the last', async (t) => {
   for (const version of ['0.9.1', '0.10.0', '1.0.0']) t.doesNotThrow(() => assertReleasable(root, version))
   t.throws(() => assertReleasable(root, '0.9.0'), /there is a tag v0\.9\.0/)
   t.throws(() => assertReleasable(root, '0.8.11'), /0\.8\.11 is below 0\.9\.0/)
-  t.throws(() => assertReleasable(root, 'minor'), /which version\?/)
+  t.throws(() => assertReleasable(root, 'minor'), /must have three numbers/)
 })
 
 t.test('a release is made of what is committed', async (t) => {
   const root = repository(t)
   writeFileSync(join(root, 'new.txt'), '')
-  t.throws(() => assertReleasable(root, '1.0.0'), /commit this first.*new\.txt/s)
+  t.throws(() => assertReleasable(root, '1.0.0'), /commit or revert these changes first.*new\.txt/s)
 })

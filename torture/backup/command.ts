@@ -24,7 +24,7 @@ const { values } = parseArgs({
 })
 const [rows, kills, seed] = [Number(values.rows), Number(values.kills), Number(values.seed)]
 if (![rows, kills, seed].every(Number.isSafeInteger) || rows < 100_000 || kills < 0) {
-  process.stderr.write('--rows (at least 100000), --kills and --seed must be whole numbers\n')
+  process.stderr.write('--rows (at least 100000), --kills and --seed must be integers\n')
   process.exit(1)
 }
 

@@ -55,8 +55,8 @@ export async function runCommand(
   })
   const [minutes, nodes, seed] = [Number(values.minutes), Number(values.nodes), Number(values.seed)]
   if (!(minutes > 0)) fail('--minutes must be above 0')
-  if (!Number.isInteger(nodes) || nodes < 1) fail('--nodes must be a whole number from 1')
-  if (!Number.isInteger(seed)) fail('--seed must be a whole number')
+  if (!Number.isInteger(nodes) || nodes < 1) fail('--nodes must be a positive integer')
+  if (!Number.isInteger(seed)) fail('--seed must be an integer')
   const { log } = values
   if (!logs.includes(log)) fail(`--log must be one of: ${logs.join(', ')}`)
   mkdirSync(resolve(values.directory), { recursive: true })
@@ -74,7 +74,7 @@ export async function runCommand(
     report,
   })
   printRows(rows, values.json ? { nodes, minutes, log, seed } : undefined)
-  if (hasViolations) process.stderr.write(`what is left of it is in ${directory}\n`)
+  if (hasViolations) process.stderr.write(`the files of this run are in ${directory}\n`)
   else rmSync(directory, { recursive: true })
   if (hasViolations || isPoor === true) process.exitCode = 1
 }

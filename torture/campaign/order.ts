@@ -77,7 +77,7 @@ export function* notLinearizable(history: readonly Operation[]): Iterable<Disord
       operations.flatMap((operation) => registerOperation(operation, valueAt)),
     )
     if (result === 'linearizable') continue
-    const what = result === 'unknown' ? `${key} took too long to check` : `${key} has no order`
+    const what = result === 'unknown' ? `${key} took too long to check` : `${key} is not linearizable`
     yield { rule: 'not linearizable', what, operations }
   }
 }

@@ -19,7 +19,7 @@ export class SharedFile {
   write(token: number, value: number): number | undefined {
     if (!this.#takes(token)) return undefined
     if (value !== this.#value + 1)
-      this.disorders.push(`token ${token} writes ${value} on ${this.#value}, which ${this.#writer} wrote`)
+      this.disorders.push(`token ${token} writes ${value} over ${this.#value}, which ${this.#writer} wrote`)
     this.accepted += 1
     this.#value = value
     this.#writer = token

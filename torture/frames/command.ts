@@ -20,7 +20,7 @@ const { values } = parseArgs({
 })
 const [count, seed] = [Number(values.count), Number(values.seed)]
 if (!Number.isInteger(count) || count < 1 || !Number.isInteger(seed)) {
-  process.stderr.write('--count must be a whole number from 1, --seed a whole number\n')
+  process.stderr.write('--count must be a positive integer, and --seed an integer\n')
   process.exit(1)
 }
 process.stderr.write(`frames: ${count}, seed ${seed}\n`)

@@ -19,7 +19,7 @@ const { values } = parseArgs({
 })
 const [rounds, share] = [Number(values.rounds), Number(values.share)]
 if (!Number.isInteger(rounds) || rounds < 1 || !(share > 0)) {
-  process.stderr.write('--rounds must be a whole number from 1, --share above 0\n')
+  process.stderr.write('--rounds must be a positive integer, and --share above 0\n')
   process.exit(1)
 }
 const some = (count: number): number => Math.ceil((count * share) / 100)

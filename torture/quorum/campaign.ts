@@ -75,7 +75,8 @@ async function readAll(addresses: readonly string[], keys: ReadonlySet<string>):
     const client = new KeyValueClient({ addresses, callTimeoutMs: 30_000 })
     for (const key of left) {
       const outcome = await client.get(key)
-      if (outcome.is !== 'done') throw new Error(`the quorum runs, and does not read ${key}: ${outcome.is}`)
+      if (outcome.is !== 'done')
+        throw new Error(`the quorum is running, but cannot read ${key}: ${outcome.is}`)
       const { value = '', revision } = outcome
       final.set(key, revision === undefined ? undefined : { value, revision })
     }

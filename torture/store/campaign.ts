@@ -89,6 +89,6 @@ function clusterOf(nodes: readonly NodeProcess[], isQuorum: boolean): Cluster<No
 async function readAll(node: NodeProcess): Promise<Everything> {
   const reply = await node.call('everything', {})
   if (reply?.outcome !== 'done')
-    throw new Error(`the store runs, and does not read on node ${node.id}: ${reply?.code}`)
+    throw new Error(`the store is running, but node ${node.id} cannot read: ${reply?.code}`)
   return reply.answer as Everything
 }

@@ -43,7 +43,11 @@ function* nodesDiffer(final: readonly Everything[]): Iterable<Violation> {
   const [first, ...others] = final.map((everything) => JSON.stringify(everything))
   for (const [index, other] of others.entries())
     if (other !== first)
-      yield { rule: 'unknown', what: `node ${index + 2} has another state than node 1`, calls: final }
+      yield {
+        rule: 'unknown',
+        what: `the state of node ${index + 2} differs from that of node 1`,
+        calls: final,
+      }
 }
 
 const readOnly = new Set(['read', 'look'])
@@ -59,10 +63,10 @@ function* wrongWith(call: Call, marks: Marks, boundMs: number): Iterable<Violati
     yield about('late', `${id} took ${Math.round(reply.tookMs)} ms`)
   if (readOnly.has(command)) return
   const { times = 0 } = marks.get(id) ?? {}
-  if (times > 1) yield about('twice', `${id} was carried out ${times} times`)
+  if (times > 1) yield about('twice', `${id} was executed ${times} times`)
   if (reply?.outcome === 'done' && times === 0) yield about('lost', `${id} was acknowledged`)
   if (reply?.outcome === 'done' && !reply.isSeen && returnedMs - invokedMs < boundMs)
-    yield about('not seen', `${id} was answered before its own node had it`)
+    yield about('not seen', `${id} was acknowledged before its own node had applied it`)
   if ((reply?.outcome === 'refused' || reply?.outcome === 'failed') && times > 0)
     yield about('refused and done', `${id} was refused with ${reply.code}`)
 }
@@ -77,13 +81,13 @@ function* wrongCounts(calls: readonly Call[], { marks, counters, slices }: Every
     if (count !== done.length)
       yield { rule: 'twice', what: `${name} was counted to ${count} by ${done.length} commands`, calls: done }
     if (new Set(answers).size !== answers.length)
-      yield { rule: 'twice', what: `two calls were told the same count of ${name}`, calls: adds }
+      yield { rule: 'twice', what: `two calls returned the same count of ${name}`, calls: adds }
   }
   const counted = new Map(slices.map(({ id, count }) => [id, count]))
   for (const call of calls) {
     if (call.command !== 'spread' || !isMarked.has(call.id) || counted.get(call.id) === call.input['to'])
       continue
-    yield { rule: 'lost', what: `${call.id} ended before its last slice`, calls: [call] }
+    yield { rule: 'lost', what: `${call.id} ended before its last step`, calls: [call] }
   }
 }
 

@@ -36,7 +36,8 @@ export function httpApi(raft: RaftNode, map: KeyValueMap, nodes: Map<number, str
     const payload = Buffer.from(JSON.stringify(command))
     const outcome = await raft.submit(payload, { signal: AbortSignal.timeout(callTimeoutMs) })
     if (outcome.status === 'rejected') throw outcome.error
-    if (outcome.status === 'unknown') return [504, `now, later or never written: ${outcome.error.message}`]
+    if (outcome.status === 'unknown')
+      return [504, `the outcome of the write is unknown: ${outcome.error.message}`]
     const conflict = map.conflict(outcome.baseOffset)
     return conflict === undefined ? [200, '', etag(outcome.baseOffset)] : [412, '', etag(conflict)]
   }

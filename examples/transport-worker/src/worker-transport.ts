@@ -28,7 +28,7 @@ export function workerTransport(line: MessagePort, { maxFrameBytes = 16 * 1024 *
       const { port1: port, port2: far } = new MessageChannel()
       line.postMessage({ type: 'listen', address, port: far } satisfies Call, [far])
       if ((await firstReply(port)) !== 'ready')
-        throw new TransportError('TRANSPORT_ADDRESS_IN_USE', `somebody listens at ${address} already`)
+        throw new TransportError('TRANSPORT_ADDRESS_IN_USE', `${address} is already in use`)
       const accepted = new AcceptedConnections()
       listeners.set(address, (port) => {
         port.postMessage('ready' satisfies Reply)
@@ -70,7 +70,7 @@ export function workerTransport(line: MessagePort, { maxFrameBytes = 16 * 1024 *
       if (reply === 'ready') return end
       port.close()
       signal?.throwIfAborted()
-      throw new TransportError('TRANSPORT_REFUSED', `nobody listens at ${address}`)
+      throw new TransportError('TRANSPORT_REFUSED', `no thread listens at ${address}`)
     },
   }
 }

@@ -140,7 +140,7 @@ export function onlyFields<const Shape extends Readonly<Record<string, Check<unk
   const check = fields(shape)
   return (given, path, flaws) => {
     const unknown = isObject(given) ? Object.keys(given).filter((name) => !Object.hasOwn(shape, name)) : []
-    flaws.push(...unknown.map((name) => `${path === '' ? name : `${path}.${name}`} is not known`))
+    flaws.push(...unknown.map((name) => `${path === '' ? name : `${path}.${name}`} is unknown`))
     return check(given, path, flaws)
   }
 }

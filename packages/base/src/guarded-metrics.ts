@@ -21,7 +21,7 @@ export function guardedMetrics<Gauge, Counter, Distribution>(
         tell(name, value)
       } catch (error) {
         isWorking = false
-        logger.error({ err: error }, 'the metrics threw, and get no more values')
+        logger.error({ err: error }, 'the metrics sink threw an error and is now disabled')
       }
     }
   return {

@@ -9,5 +9,5 @@ export class InvariantError extends Error {
 
 /** @throws InvariantError, naming `whatMustHold`, unless `condition` holds. Stays on in production. */
 export function assertInvariant(condition: boolean, whatMustHold: string): asserts condition {
-  if (!condition) throw new InvariantError(`must hold: ${whatMustHold}`)
+  if (!condition) throw new InvariantError(`invariant violated: ${whatMustHold}`)
 }

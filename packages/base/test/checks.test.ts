@@ -102,7 +102,7 @@ t.test('a name that is misspelled is found where no others are allowed', async (
   t.same(outcome(check, { timeoutMs: 5, retry: { count: 1 } }), { timeoutMs: 5, retry: { count: 1 } })
   t.equal(
     outcome(check, { timeoutMS: 5, retry: { count: 1, cuont: 2 } }),
-    'timeoutMS is not known; retry.cuont is not known',
+    'timeoutMS is unknown; retry.cuont is unknown',
   )
 })
 

@@ -18,6 +18,6 @@ export function writeAttachment(attachment: Uint8Array | undefined, into: Uint8A
 export function readAttachment(bytes: Uint8Array, at: number): Uint8Array {
   const start = at + lengthBytes
   const end = start > bytes.length ? start : start + viewOf(bytes).getUint16(at)
-  if (end > bytes.length) throw new Error('its attachment is cut short')
+  if (end > bytes.length) throw new Error('its attachment is truncated')
   return new Uint8Array(bytes.subarray(start, end))
 }

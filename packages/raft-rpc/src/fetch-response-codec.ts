@@ -88,8 +88,8 @@ export const fetchResponseCodec: BodyCodec<FetchResponse> = {
     const namesEnd = endpointsEnd + view.getUint8(at.quorumIdBytes)
     const attachment = fields & has.attachment ? readAttachment(bytes, namesEnd) : undefined
     const batchesFrom = namesEnd + attachmentBytes(attachment)
-    if (batchesFrom > bytes.byteLength) throw new Error('the endpoints of the leader are cut short')
-    if (error > refusals.length) throw new Error(`there is no error ${error}`)
+    if (batchesFrom > bytes.byteLength) throw new Error('the endpoints of the leader are truncated')
+    if (error > refusals.length) throw new Error(`unknown error code ${error}`)
     const response: { -readonly [Key in keyof FetchResponse]: FetchResponse[Key] } = {
       type: 'fetch',
       epoch: view.getUint32(at.epoch),
@@ -125,5 +125,5 @@ function endpointsText(endpoints: Endpoints | undefined): Uint8Array {
 function endpointsOf(text: string): Endpoints {
   const parsed = endpointsSchema.safeParse(JSON.parse(text))
   if (parsed.success) return parsed.data
-  throw new Error('the endpoints of the leader are not a map of text to text')
+  throw new Error('the endpoints of the leader are not a map of strings')
 }

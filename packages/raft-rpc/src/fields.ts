@@ -26,5 +26,5 @@ export function readText(view: DataView, from: number, to: number): string {
 
 /** @throws Error unless a body of `bytes` bytes is long enough for a header of `headerBytes` */
 export function assertHeader(bytes: number, headerBytes: number): void {
-  if (bytes < headerBytes) throw new Error(`${bytes} bytes are too few for its header of ${headerBytes}`)
+  if (bytes < headerBytes) throw new Error(`${bytes} bytes are too few for its ${headerBytes}-byte header`)
 }

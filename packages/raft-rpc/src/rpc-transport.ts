@@ -103,7 +103,7 @@ class Rpc implements RpcRaftTransport {
           return await client.request(fetchApi, request, options)
       }
     } catch (error) {
-      throw new DeliveryError(failureOf(error), `no answer from node ${to}: ${(error as Error).message}`, {
+      throw new DeliveryError(failureOf(error), `no response from node ${to}: ${(error as Error).message}`, {
         cause: error,
       })
     }
@@ -133,7 +133,7 @@ class Rpc implements RpcRaftTransport {
 
   client(to: NodeId): RpcClient {
     const address = this.#options.peers.get(to) ?? this.#met.get(to)
-    if (address === undefined) throw new Error(`this node was given no address of node ${to}`)
+    if (address === undefined) throw new Error(`no address is configured for node ${to}`)
     const known = this.#clients.get(to)
     if (known?.address === address) return known.client
     // It moved: who waits for an answer from where it was is told that the connection is gone.

@@ -91,8 +91,8 @@ async function failing(create: () => RaftTransportUnderTest): Promise<string[]> 
 t.test('transports that are none are found out', async (t) => {
   t.same(await failing(() => direct()), [])
   t.match(await failing(() => direct({ throws: new TypeError('no') })), [
-    'nobody answers before a handler serves, nor after it was taken away',
-    'a request to a node that cannot be reached fails, and throws nothing but a DeliveryError',
+    'requests are not served before a handler is registered or after it is removed',
+    'a request to an unreachable node fails with a DeliveryError',
   ])
   const altered = await failing(() => {
     const good = direct()
@@ -105,5 +105,5 @@ t.test('transports that are none are found out', async (t) => {
     }
     return { ...good, first }
   })
-  t.ok(altered.includes('a vote request arrives as it was sent, and so does its answer'))
+  t.ok(altered.includes('a vote request and its response arrive unchanged'))
 })

@@ -146,7 +146,9 @@ t.test('no bytes are read as something else than what they are, or make a reader
 t.test('a request whose names are cut short, or longer than they say, is refused', async (t) => {
   const bytes = encode(fetchRequestCodec, request)
   t.throws(() => fetchRequestCodec.read(bytes.subarray(0, -1)), { message: /its names end at byte/ })
-  t.throws(() => fetchRequestCodec.read(bytes.subarray(0, 20)), { message: /too few for its header/ })
+  t.throws(() => fetchRequestCodec.read(bytes.subarray(0, 20)), {
+    message: /too few for its \d+-byte header/,
+  })
 })
 
 t.test('an attachment that is cut short is refused', async (t) => {
@@ -156,8 +158,8 @@ t.test('an attachment that is cut short is refused', async (t) => {
     encode(fetchResponseCodec, { ...response, attachment, batches: [] }),
   ]
   for (const end of [-1, -4]) {
-    t.throws(() => fetchRequestCodec.read(asked.subarray(0, end)), { message: /attachment is cut short/ })
-    t.throws(() => fetchResponseCodec.read(answered.subarray(0, end)), { message: /attachment is cut short/ })
+    t.throws(() => fetchRequestCodec.read(asked.subarray(0, end)), { message: /attachment is truncated/ })
+    t.throws(() => fetchResponseCodec.read(answered.subarray(0, end)), { message: /attachment is truncated/ })
   }
 })
 
@@ -184,12 +186,12 @@ t.test('batches that were damaged on the way are refused', async (t) => {
 t.test('errors and endpoints that make no sense are refused', async (t) => {
   const unknownError = encode(fetchResponseCodec, response)
   unknownError[1] = refusals.length + 1
-  t.throws(() => fetchResponseCodec.read(unknownError), { message: /there is no error 13/ })
+  t.throws(() => fetchResponseCodec.read(unknownError), { message: /unknown error code 13/ })
   const endpoints = encode(fetchResponseCodec, { ...response, leaderEndpoints: { '': '' }, batches: [] })
   t.throws(() => fetchResponseCodec.read(endpoints), { message: /the endpoints of the leader/ })
   const cut = encode(fetchResponseCodec, response)
   cut.set([0xff, 0xff], 2)
-  t.throws(() => fetchResponseCodec.read(cut), { message: /cut short/ })
+  t.throws(() => fetchResponseCodec.read(cut), { message: /truncated/ })
 })
 
 t.test('batches travel in the encoding of the log, behind everything else', async (t) => {

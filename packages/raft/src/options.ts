@@ -259,10 +259,12 @@ function configOf<Options extends Checked<typeof coreSchema>>(options: Options) 
   const { voters, joins, fetchTimeoutMs, fetchMaxWaitMs, readLease } = options
   if (fetchMaxWaitMs * 2 >= fetchTimeoutMs)
     throw invalid(
-      'fetchMaxWaitMs must be less than half of fetchTimeoutMs, or idle followers stand for election',
+      'fetchMaxWaitMs must be less than half of fetchTimeoutMs, or idle followers start elections',
     )
   if (readLease !== undefined && readLease.durationMs > fetchTimeoutMs)
-    throw invalid('readLease.durationMs must be at most fetchTimeoutMs, after which a voter stands')
+    throw invalid(
+      'readLease.durationMs must be at most fetchTimeoutMs, after which a voter starts an election',
+    )
   return {
     ...options,
     diskStallTimeoutMs: options.diskStallTimeoutMs ?? fetchTimeoutMs,

@@ -38,44 +38,44 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 function number(text: string): number {
   const value = Number(text)
   if (Number.isFinite(value) && value > 0) return value
-  throw new InvalidArgumentError('a number above 0 is wanted')
+  throw new InvalidArgumentError('Expected a positive number.')
 }
 
 function count(text: string): number {
   const value = number(text)
   if (Number.isInteger(value)) return value
-  throw new InvalidArgumentError('a whole number above 0 is wanted')
+  throw new InvalidArgumentError('Expected a positive integer.')
 }
 
 const program = new Command('sim')
   .description(
-    'Runs whole clusters of the real code under virtual time, with faults, and checks every event.',
+    'Simulate clusters of the real code under virtual time, inject faults, and check invariants after every event.',
   )
-  .option('--seeds <count>', 'seeds to run', number, 100)
+  .option('--seeds <count>', 'number of seeds to run', number, 100)
   .option('--first <seed>', 'the first seed', number, 1)
-  .option('--hours <hours>', 'run seeds until so many cluster-hours have gone by', number)
+  .option('--hours <hours>', 'run seeds until this many cluster-hours are simulated', number)
   .option(
     '--jobs <count>',
-    'seeds at the same time; all processors unless told otherwise',
+    'seeds to run in parallel (default: one per processor)',
     count,
     availableParallelism(),
   )
-  .option('--store', 'run stores on the nodes, in the place of registers')
-  .option('--coordination', 'run instances that lock, lead and configure on the nodes')
-  .option('--cluster', 'run controllers and brokers on the nodes')
-  .option('--records', 'run controllers, and brokers with records, producers and consumers')
+  .option('--store', 'simulate stores instead of registers')
+  .option('--coordination', 'simulate coordination: locks, leader election and configuration')
+  .option('--cluster', 'simulate controllers and brokers')
+  .option('--records', 'simulate controllers and brokers with records, producers and consumers')
   .option('--liar', "alter one node's messages, then clone or roll back a voter's disk")
   .addOption(
-    new Option('--partition <name>', 'with --cluster or --records: nothing but this partition of the network')
+    new Option('--partition <name>', 'with --cluster or --records: inject only this network partition')
       .choices(Object.keys(networkPartitions))
       .implies({ cluster: true }),
   )
-  .option('--reach <count>', 'how often everything must have happened for the campaign to count', number)
+  .option('--reach <count>', 'minimum count of each coverage event for the campaign to pass', number)
   .option('--seed <seed>', 'run one seed and print every event', number)
-  .option('--determinism <count>', 'run so many seeds twice and compare the traces', number)
+  .option('--determinism <count>', 'run this many seeds twice and compare the traces', number)
   .option(
     '--planted [name]',
-    'plant each known mistake, or those whose name holds this, and try seeds until it shows',
+    'inject each known bug, or those whose name contains this text, and run seeds until it is detected',
   )
   .action(async () => {
     const options = program.opts<Options>()
@@ -128,7 +128,7 @@ async function showCampaign(options: Options, application: ApplicationName): Pro
   print(`${'CPU seconds'.padEnd(26)}${(process.cpuUsage().user / 1e6).toFixed(0).padStart(12)}`)
   print(`${'violations'.padEnd(26)}${String(result.violations).padStart(12)}`)
   const tooRare = limit === undefined ? [] : names.filter((name) => result.reach[name] < limit)
-  for (const name of tooRare) print(`${name} happened less than ${limit} times`)
+  for (const name of tooRare) print(`${name} happened fewer than ${limit} times`)
   return result.violations === 0 && tooRare.length === 0
 }
 
@@ -151,7 +151,7 @@ async function showPlanted({ planted, seeds }: Options): Promise<boolean> {
     const found = seed === undefined ? 'NOT FOUND' : `seed ${seed}`
     print(`${bug.padEnd(66)}${found.padStart(10)}${seconds.toFixed(1).padStart(8)} s  ${message ?? ''}`)
   }
-  print(missed === 0 ? 'every planted bug was found' : `${missed} planted bugs were not found`)
+  print(missed === 0 ? 'every injected bug was found' : `${missed} injected bugs were not found`)
   return missed === 0
 }
 

@@ -197,7 +197,9 @@ class Network implements MemoryNetwork, HostNetwork {
     const { promise, resolve, reject } = Promise.withResolvers<MemoryListener>()
     const timeoutMs = this.#connectTimeoutMs
     const cancelTimer = this.#clock.setTimer(timeoutMs, () =>
-      reject(new TransportError('TRANSPORT_UNREACHABLE', `no answer from ${address} within ${timeoutMs} ms`)),
+      reject(
+        new TransportError('TRANSPORT_UNREACHABLE', `no response from ${address} within ${timeoutMs} ms`),
+      ),
     )
     const abort = (): void => reject(signal?.reason as Error)
     const reset = (): void =>

@@ -44,7 +44,7 @@ export class BufferedBytes {
     largest.fail(
       new TransportError(
         'TRANSPORT_OVERLOADED',
-        `all connections together hold more than ${this.#maxBytes} bytes, and this one holds most: ${largest.bufferedBytes}`,
+        `connections buffer more than ${this.#maxBytes} bytes in total, and this one buffers the most: ${largest.bufferedBytes}`,
       ),
     )
   }

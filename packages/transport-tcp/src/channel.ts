@@ -85,7 +85,7 @@ export class Channel implements FrameLink {
       timeoutMs: writeTimeoutMs,
       pending: () => this.#writer.queuedBytes > 0,
       progress: () => this.#flushes,
-      onStall: () => this.#failProtocol(`the peer did not take what was sent within ${writeTimeoutMs} ms`),
+      onStall: () => this.#failProtocol(`the peer did not read the sent data within ${writeTimeoutMs} ms`),
     })
     const { promise, resolve } = Promise.withResolvers<void>()
     this.gone = promise
@@ -141,7 +141,7 @@ export class Channel implements FrameLink {
     if (queuedBytes > 0 && queuedBytes + bytes > maxWriteQueueBytes) {
       throw new TransportError(
         'TRANSPORT_OVERLOADED',
-        `${queuedBytes} bytes wait to be sent to ${this.remoteAddress} already`,
+        `the send queue to ${this.remoteAddress} is full (${queuedBytes} bytes); retry later`,
       )
     }
     if (this.#isMultiplexed) this.#writer.write(kind, id, payload, bytes)

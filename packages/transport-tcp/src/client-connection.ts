@@ -76,7 +76,10 @@ export async function openConnection(
   const abort = (): void => channel.fail(signal?.reason as Error)
   const cancelTimer = clock.setTimer(connectTimeoutMs, () =>
     channel.fail(
-      new TransportError('TRANSPORT_UNREACHABLE', `no answer from ${address} within ${connectTimeoutMs} ms`),
+      new TransportError(
+        'TRANSPORT_UNREACHABLE',
+        `no response from ${address} within ${connectTimeoutMs} ms`,
+      ),
     ),
   )
   signal?.addEventListener('abort', abort, { once: true })

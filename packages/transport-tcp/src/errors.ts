@@ -26,7 +26,7 @@ export function connectError(address: Address, reason: Error): Error {
   const why =
     cause instanceof Error
       ? cause.message
-      : 'it closed the connection at once. It may want TLS, or another certificate, or have too many connections'
+      : 'it closed the connection immediately. It may require TLS or another certificate, or have too many connections'
   return new TransportError('TRANSPORT_UNREACHABLE', `cannot connect to ${address}: ${why}`, { cause })
 }
 
@@ -40,7 +40,7 @@ export function listenError(address: Address, error: Error): TransportError {
 /** Why a connection that had been established is gone. */
 export function disconnected(address: Address, cause?: Error): TransportError {
   const why = cause === undefined ? 'the peer closed it' : cause.message
-  return new TransportError('TRANSPORT_DISCONNECTED', `the connection to ${address} is gone: ${why}`, {
+  return new TransportError('TRANSPORT_DISCONNECTED', `the connection to ${address} was lost: ${why}`, {
     ...(cause && { cause }),
   })
 }

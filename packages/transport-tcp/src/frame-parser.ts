@@ -163,7 +163,7 @@ export class FrameParser {
 
 function frameKind(byte: number): FrameKind {
   if (isFrameKind(byte)) return byte
-  throw protocolError(`there is no frame kind ${byte}`)
+  throw protocolError(`unknown frame kind ${byte}`)
 }
 
 function readUint32(bytes: Uint8Array, at: number): number {

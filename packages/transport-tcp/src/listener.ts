@@ -16,7 +16,7 @@ export async function openListener(address: Address, settings: ServerSettings): 
   await bound(server, host, port).catch((error: Error) => {
     throw listenError(address, error)
   })
-  server.on('error', (err) => logger.error({ err, address }, 'the listener cannot accept'))
+  server.on('error', (err) => logger.error({ err, address }, 'the listener cannot accept connections'))
   server.on('drop', (peer) => logger.warn({ peer, maxConnections }, 'a connection over the limit was closed'))
   const chosen = server.address() as AddressInfo
   return new TcpListener(server, formatAddress({ host, port: chosen.port }), acceptor)

@@ -105,7 +105,7 @@ export class ServerConnection implements BufferingConnection {
 
   #refuseStranger(timeoutMs: number): void {
     if (this.#channel.trusted) return
-    const message = `the peer did not say within ${timeoutMs} ms who it is`
+    const message = `the peer did not authenticate within ${timeoutMs} ms`
     this.#channel.fail(new TransportError('TRANSPORT_PROTOCOL', message))
   }
 

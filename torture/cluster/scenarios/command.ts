@@ -56,7 +56,7 @@ for (const scenario of chosen) {
   if (measured.every(isKept)) rmSync(directory, { recursive: true })
   else {
     process.exitCode = 1
-    process.stderr.write(`what is left of it is in ${directory}\n`)
+    process.stderr.write(`the files of this run are in ${directory}\n`)
   }
 }
 if (!values.json) process.stdout.write(`${table.toString()}\n`)

@@ -2,7 +2,7 @@ import { MessageLink, RequestingEnd, type Transport, TransportError } from '@quo
 
 /** The same transport on a browser's own WebSocket. It connects, and cannot listen. */
 export const browserTransport: Transport = {
-  listen: () => Promise.reject(new TransportError('TRANSPORT_ADDRESS_INVALID', 'a browser listens nowhere')),
+  listen: () => Promise.reject(new TransportError('TRANSPORT_ADDRESS_INVALID', 'a browser cannot listen')),
 
   async connect(address, { signal } = {}) {
     signal?.throwIfAborted()

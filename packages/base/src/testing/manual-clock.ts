@@ -66,7 +66,7 @@ export function manualClock({ wallTime = Date.UTC(2026, 0) }: ManualClockOptions
       const settled = work.finally(() => (progress.isSettled = true))
       settled.catch(() => undefined)
       for (const endMs = now + maxMs; !progress.isSettled; await clock.advance(stepMs)) {
-        if (now > endMs) throw new Error(`nothing came of it within ${maxMs} ms`)
+        if (now > endMs) throw new Error(`the promise did not settle within ${maxMs} ms of virtual time`)
       }
       return settled
     },

@@ -46,7 +46,7 @@ export function seededRandom(seed: number): SeededRandom {
     upTo,
     chance: (share: number): boolean => next() < share,
     pick: <Item>(items: readonly Item[]): Item => {
-      if (items.length === 0) throw new RangeError('there is nothing to pick from')
+      if (items.length === 0) throw new RangeError('cannot pick from an empty array')
       return items[upTo(items.length)] as Item
     },
     shuffled: <Item>(items: readonly Item[]): Item[] =>

@@ -141,5 +141,5 @@ function outside(value: number, min: number, max: number): string | undefined {
 
 function notAmong(values: readonly string[], allowed: readonly string[] | undefined): string | undefined {
   const wrong = values.find((value) => allowed?.includes(value) === false)
-  return wrong === undefined ? undefined : `knows ${allowed!.join(', ')}, and not '${wrong}'`
+  return wrong === undefined ? undefined : `must be one of ${allowed!.join(', ')}, got '${wrong}'`
 }

@@ -37,7 +37,9 @@ export const assignReplicasToDirectories = ({ partitionsInTurn }: Settings) =>
     },
     (tx, { brokerId, brokerEpoch, directories }, at) => {
       if (tx.brokers.get(brokerId)?.brokerEpoch !== brokerEpoch)
-        return refuse('STALE_BROKER_EPOCH', { message: `broker ${brokerId} is registered otherwise` })
+        return refuse('STALE_BROKER_EPOCH', {
+          message: `broker ${brokerId} is not registered with this epoch; it must register again`,
+        })
       const rulesOf = rulesByTopic(tx)
       const topics = directories.flatMap(({ id, topics }) => topics.map((topic) => ({ id, ...topic })))
       const assigned = eachPartition(
@@ -77,7 +79,8 @@ function assign(
     partitionIndex,
   }: Named & { readonly brokerId: number; readonly directory: string; readonly topicId: string },
 ): Failure | undefined {
-  if (tx.topics.get(topicId) === undefined) return failure('UNKNOWN_TOPIC_ID', `there is no topic ${topicId}`)
+  if (tx.topics.get(topicId) === undefined)
+    return failure('UNKNOWN_TOPIC_ID', `topic id ${topicId} does not exist`)
   const before = tx.partitions.get([topicId, partitionIndex])
   if (before === undefined)
     return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no partition ${partitionIndex}`)

@@ -76,7 +76,7 @@ function growthOf(
   const firstPartition = tx.partitions.rows.count(topicId)
   const partitions = count - firstPartition
   if (partitions <= 0)
-    return failure('INVALID_PARTITIONS', `topic ${name} has ${firstPartition} partitions already`)
+    return failure('INVALID_PARTITIONS', `topic ${name} already has ${firstPartition} partitions`)
   if (partitions > most) return failure('POLICY_VIOLATION', tooMany(partitions + mostPartitions - most))
   if (assignments !== null && assignments.length !== partitions) {
     const message = `${partitions} partitions are added, but ${assignments.length} assignments are given`

@@ -57,7 +57,7 @@ export function createTopic(
   | Failure
   | { readonly topicId: string; readonly numPartitions: number; readonly replicationFactor: number } {
   const { name, configs, assignments } = topic
-  if (topicNamed(tx, name)) return failure('TOPIC_ALREADY_EXISTS', `topic ${name} exists`)
+  if (topicNamed(tx, name)) return failure('TOPIC_ALREADY_EXISTS', `topic ${name} already exists`)
   const nameFault = topicNameFault(name)
   if (nameFault !== undefined) return failure('INVALID_TOPIC_EXCEPTION', nameFault)
   const other = collidingName(tx, name)
@@ -97,7 +97,7 @@ function manual(
   { numPartitions, replicationFactor, assignments }: Topic,
 ): Assignments | Failure {
   if (numPartitions !== -1 || replicationFactor !== -1) {
-    const message = 'where assignments are given, numPartitions and replicationFactor must be -1'
+    const message = 'numPartitions and replicationFactor must be -1 when assignments are given'
     return failure('INVALID_REQUEST', message)
   }
   const sorted = assignments.toSorted((a, b) => a.partitionIndex - b.partitionIndex)

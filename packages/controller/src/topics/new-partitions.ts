@@ -102,6 +102,6 @@ export function placed(
     return failure('INVALID_REPLICATION_FACTOR', message)
   }
   if (brokers.every(({ fenced }) => fenced))
-    return failure('INVALID_REPLICATION_FACTOR', 'all brokers are fenced: none could lead')
+    return failure('INVALID_REPLICATION_FACTOR', 'all brokers are fenced, so no leader can be elected')
   return place({ brokers, ...placement })
 }

@@ -7,4 +7,4 @@ const { values } = parseArgs({
 })
 
 const { allowed, denied } = compareDecisions(Number(values.cases), Number(values.seed))
-console.log(`${allowed} allowed, ${denied} denied: all as the table has them`)
+console.log(`${allowed} allowed, ${denied} denied: all match the table`)

@@ -10,14 +10,14 @@ export function assertInvariants({ brokers }: Image<Controller>, partition: Part
     new Set(part).size === part.length && part.every((id) => replicas.includes(id))
   assert(replicas.length > 0 && isPart(replicas), 'no broker has two replicas')
   for (const part of [isr, addingReplicas, removingReplicas, eligibleLeaderReplicas])
-    assert(isPart(part), 'only replicas are in sync, added, removed, or eligible')
-  assert(leader === -1 || isr.includes(leader), 'the leader is in sync')
+    assert(isPart(part), 'only replicas are in the ISR, adding, removing or eligible')
+  assert(leader === -1 || isr.includes(leader), 'the leader is in the ISR')
   assert(leader === -1 || brokers.get(leader)?.fenced === false, 'the leader is there')
+  assert(partition.leaderRecoveryState === 0 || isr.length <= 1, 'a recovering leader is alone in the ISR')
   assert(
-    partition.leaderRecoveryState === 0 || isr.length <= 1,
-    'nobody is in sync with a leader that recovers',
+    !eligibleLeaderReplicas.some((id) => isr.includes(id)),
+    'no member of the ISR is also an eligible leader replica',
   )
-  assert(!eligibleLeaderReplicas.some((id) => isr.includes(id)), 'who is in sync is not eligible besides')
   assert(partition.directories.length === replicas.length, 'every replica has its directory')
 }
 
@@ -35,7 +35,7 @@ export function assertStep(
   for (const id of after.isr.filter((one) => !before?.isr.includes(one)))
     assert(
       isActive(image, id) || (fellBack && id === after.replicas[0]),
-      `who comes into an in-sync set is there to stay: ${JSON.stringify([before, after])}`,
+      `a replica that joins the ISR is on an active broker: ${JSON.stringify([before, after])}`,
     )
   if (before === undefined) return
   assert(after.partitionEpoch > before.partitionEpoch, 'each change has its partition epoch')

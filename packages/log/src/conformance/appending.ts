@@ -20,7 +20,7 @@ export const appending: readonly Scenario[] = [
     assert.equal(log.endOffset, 5)
   }),
 
-  scenario('appends get their offsets in call order, however many are under way', async (log) => {
+  scenario('concurrent appends get their offsets in call order', async (log) => {
     const payloads = Array.from({ length: 200 }, (_, index) => String(index))
     const offsets = await Promise.all(payloads.map((text) => log.append([{ payload: Buffer.from(text) }])))
     assert.deepEqual(
@@ -30,7 +30,7 @@ export const appending: readonly Scenario[] = [
     assert.deepEqual(await contents(log), payloads)
   }),
 
-  scenario('what was passed to append is the caller’s again when the call returns', async (log) => {
+  scenario('the caller may reuse its buffers as soon as append returns', async (log) => {
     const buffer = Buffer.from('first')
     const batches = [{ payload: buffer, count: 1 }]
     const first = log.append(batches)
@@ -42,19 +42,19 @@ export const appending: readonly Scenario[] = [
     assert.deepEqual(await contents(log), ['first', 'first'])
   }),
 
-  scenario('an append of nothing resolves with nothing', async (log) => {
+  scenario('an append of no batches resolves with no offsets', async (log) => {
     assert.deepEqual(await log.append([]), [])
     assert.equal(log.endOffset, 0)
   }),
 
-  scenario('an empty payload is a payload', async (log) => {
+  scenario('an empty payload is stored', async (log) => {
     await log.append([{ payload: new Uint8Array() }])
     const [stored] = await log.read(0)
     assert.equal(stored?.payload.byteLength, 0)
     assert.equal(log.endOffset, 1)
   }),
 
-  scenario('every field of a batch comes back as it was given', async (log) => {
+  scenario('every field of a batch is read back unchanged', async (log) => {
     await log.append([
       { payload, count: 7, epoch: 4_294_967_295, attributes: 65_535, timestampMs: 2 ** 53 - 1 },
     ])
@@ -82,7 +82,7 @@ export const appending: readonly Scenario[] = [
     )
   }),
 
-  scenario('an epoch that goes back is refused, and what follows is not', async (log) => {
+  scenario('a lower epoch is refused, and later appends are accepted', async (log) => {
     await log.append([{ payload, epoch: 5 }])
     const refused = log.append([{ payload }, { payload, epoch: 4 }])
     const following = log.append([{ payload }])
@@ -103,7 +103,7 @@ export const appending: readonly Scenario[] = [
   }),
 
   scenario(
-    'a batch above the limit is refused with all that came with it',
+    'a batch above the limit is refused with the rest of its append',
     async (log) => {
       await rejects(log.append([{ payload }, { payload: new Uint8Array(11) }]), 'LOG_BATCH_TOO_LARGE')
       assert.deepEqual(await log.append([{ payload: new Uint8Array(10) }]), [0])

@@ -4,18 +4,18 @@ import type { Scenario } from './fixture.ts'
 
 /** Promises of `deleteBefore`, `reset` and `offsetForTimestamp`. */
 export const dropping: readonly Scenario[] = [
-  scenario('deleteBefore the end drops everything, and the log goes on where it was', async (log) => {
+  scenario('deleteBefore the end offset deletes everything and preserves the end offset', async (log) => {
     await log.append([{ payload: Buffer.from('a'), epoch: 2 }, { payload: Buffer.from('b') }])
     assert.equal(await log.deleteBefore(2), 2)
     assert.deepEqual([log.startOffset, log.endOffset, log.epochs], [2, 2, []])
     assert.deepEqual(await log.read(2), [])
     await rejects(log.read(1), 'LOG_OFFSET_OUT_OF_RANGE')
     assert.deepEqual(await log.append([{ payload: Buffer.from('c') }]), [2])
-    assert.deepEqual(log.epochs, [{ epoch: 2, startOffset: 2 }], 'the last epoch is not forgotten')
+    assert.deepEqual(log.epochs, [{ epoch: 2, startOffset: 2 }], 'the last epoch is retained')
     assert.deepEqual(await contents(log), ['c'])
   }),
 
-  scenario('deleteBefore never drops what is at the offset or behind it', async (log) => {
+  scenario('deleteBefore never deletes records at or after the offset', async (log) => {
     for (let index = 0; index < 9; index += 1)
       await log.append([{ payload: Buffer.from(String(index)), count: 2, epoch: Math.floor(index / 3) }])
     const start = await log.deleteBefore(9)
@@ -26,16 +26,19 @@ export const dropping: readonly Scenario[] = [
     assert.equal(log.epochs.at(-1)?.epoch, 2)
   }),
 
-  scenario('deleteBefore outside the log is refused behind it, and does nothing before it', async (log) => {
-    await log.append([{ payload: Buffer.from('a') }])
-    await rejects(log.deleteBefore(2), 'LOG_OFFSET_OUT_OF_RANGE')
-    await rejects(log.deleteBefore(-1), 'LOG_OFFSET_OUT_OF_RANGE')
-    await rejects(log.deleteBefore(0.5), 'LOG_OFFSET_OUT_OF_RANGE')
-    await log.deleteBefore(1)
-    assert.equal(await log.deleteBefore(0), 1)
-  }),
+  scenario(
+    'deleteBefore is refused after the end of the log, and does nothing before its start',
+    async (log) => {
+      await log.append([{ payload: Buffer.from('a') }])
+      await rejects(log.deleteBefore(2), 'LOG_OFFSET_OUT_OF_RANGE')
+      await rejects(log.deleteBefore(-1), 'LOG_OFFSET_OUT_OF_RANGE')
+      await rejects(log.deleteBefore(0.5), 'LOG_OFFSET_OUT_OF_RANGE')
+      await log.deleteBefore(1)
+      assert.equal(await log.deleteBefore(0), 1)
+    },
+  ),
 
-  scenario('a log cannot be cut before its start', async (log) => {
+  scenario('a log cannot be truncated before its start', async (log) => {
     await log.append([{ payload: Buffer.from('a') }])
     await log.deleteBefore(1)
     await log.append([{ payload: Buffer.from('b') }])
@@ -46,14 +49,14 @@ export const dropping: readonly Scenario[] = [
     assert.deepEqual(await contents(log), ['c'])
   }),
 
-  scenario('an epoch below that of what was dropped is refused', async (log) => {
+  scenario('an epoch below that of the deleted records is refused', async (log) => {
     await log.append([{ payload: Buffer.from('a'), epoch: 5 }])
     await log.deleteBefore(1)
     await rejects(log.append([{ payload: Buffer.from('b'), epoch: 4 }]), 'LOG_BATCH_INVALID')
     assert.deepEqual(await log.append([{ payload: Buffer.from('b'), epoch: 6 }]), [1])
   }),
 
-  scenario('reset forgets everything and goes on at the offset and epoch given', async (log) => {
+  scenario('reset discards everything and continues at the given offset and epoch', async (log) => {
     await log.write({ batches: [batch(0, 'a', { epoch: 1 })], hardState: { epoch: 3 } })
     await rejects(log.reset(0, 3), 'LOG_OFFSET_OUT_OF_RANGE')
     await rejects(log.reset(100, 0), 'LOG_BATCH_INVALID')
@@ -66,7 +69,7 @@ export const dropping: readonly Scenario[] = [
   }),
 
   {
-    name: 'the start of a log is where it was after the log was opened again',
+    name: 'the start offset survives reopening',
     run: async (open) => {
       const before = await open()
       await before.append([{ payload: Buffer.from('a'), epoch: 1 }])
@@ -89,7 +92,7 @@ export const dropping: readonly Scenario[] = [
     },
   },
 
-  scenario('a batch is found by its time, also where times go back', async (log) => {
+  scenario('a batch is found by timestamp, even if timestamps decrease', async (log) => {
     assert.equal(await log.offsetForTimestamp(0), undefined)
     const times = [10, 30, 20, 30, 50, 40]
     for (const [index, timestampMs] of times.entries())
@@ -101,7 +104,7 @@ export const dropping: readonly Scenario[] = [
     }
     assert.equal(await log.offsetForTimestamp(51), undefined)
     await log.truncate(8)
-    assert.equal(await log.offsetForTimestamp(31), undefined, 'what was cut off is not found')
+    assert.equal(await log.offsetForTimestamp(31), undefined, 'truncated batches are not found')
   }),
 
   scenario('the segments cover the log without a gap', async (log) => {

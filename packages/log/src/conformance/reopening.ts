@@ -5,7 +5,7 @@ import type { Scenario } from './fixture.ts'
 /** Promises of `close`, and of what a log is after it was opened again. */
 export const reopening: readonly Scenario[] = [
   {
-    name: 'everything is there after the log was closed and opened again',
+    name: 'all batches survive reopening',
     run: async (open) => {
       const hardState = { epoch: 9, vote: { id: 1, directoryId: 'd' } }
       const before = await open()
@@ -27,7 +27,7 @@ export const reopening: readonly Scenario[] = [
     },
   },
   {
-    name: 'a cut is still there after the log was opened again, and so is what was put in its place',
+    name: 'a truncation and the batches that replaced the suffix survive reopening',
     run: async (open) => {
       const before = await open()
       await before.append(['a', 'b', 'c'].map((text) => ({ payload: Buffer.from(text), epoch: 1 })))
@@ -45,7 +45,7 @@ export const reopening: readonly Scenario[] = [
     },
   },
   {
-    name: 'an epoch whose every batch was cut off is gone after the log was opened again',
+    name: 'a fully truncated epoch is absent after reopening',
     run: async (open) => {
       const before = await open()
       await before.write({ batches: [batch(0, 'a', { epoch: 1 }), batch(1, 'b', { epoch: 4 })] })
@@ -64,7 +64,7 @@ export const reopening: readonly Scenario[] = [
     },
   },
   {
-    name: 'close waits for what was asked before, and refuses what comes after',
+    name: 'close waits for earlier requests and refuses later ones',
     run: async (open) => {
       const log = await open()
       const appending = log.append([{ payload: Buffer.from('a') }])

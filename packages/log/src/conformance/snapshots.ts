@@ -55,7 +55,7 @@ const promises: Readonly<Record<string, (open: OpenSnapshotStorage) => Promise<v
     await after.close()
   },
 
-  'what was passed to a writer is the caller’s again when the call returns': async (open) => {
+  'the caller may reuse its buffer as soon as the call to a snapshot writer returns': async (open) => {
     const snapshots = await open()
     const writer = await snapshots.create(id)
     const buffer = Buffer.alloc(100_000, 'a')
@@ -117,7 +117,7 @@ const promises: Readonly<Record<string, (open: OpenSnapshotStorage) => Promise<v
     await snapshots.close()
   },
 
-  'a snapshot without a body is a snapshot': async (open) => {
+  'a snapshot may have an empty body': async (open) => {
     const snapshots = await open()
     assert.equal((await make(snapshots, id)).bytes, 0)
     assert.equal((await bodyOf(snapshots, id)).length, 0)
@@ -127,7 +127,7 @@ const promises: Readonly<Record<string, (open: OpenSnapshotStorage) => Promise<v
     await after.close()
   },
 
-  'a snapshot is not there before it is finished, and leaves nothing when it is given up': async (open) => {
+  'a snapshot is invisible until it is finished, and an aborted one leaves nothing': async (open) => {
     const snapshots = await open()
     const writer = await snapshots.create(id)
     await writer.write(Buffer.from('x'))
@@ -148,7 +148,7 @@ const promises: Readonly<Record<string, (open: OpenSnapshotStorage) => Promise<v
     await after.close()
   },
 
-  'a snapshot above the limit is refused, and given up': async (open) => {
+  'a snapshot above the limit is refused and aborted': async (open) => {
     const snapshots = await open({ maxSnapshotBytes: 10 })
     const writer = await snapshots.create(id)
     await writer.write(Buffer.alloc(10))
@@ -158,7 +158,7 @@ const promises: Readonly<Record<string, (open: OpenSnapshotStorage) => Promise<v
     await snapshots.close()
   },
 
-  'a copy is checked against what it is a copy of': async (open) => {
+  'a copy is verified against the size and checksum of the original': async (open) => {
     const snapshots = await open()
     const original = await make(snapshots, id, 'the same')
     await snapshots.delete(id)

@@ -25,7 +25,7 @@ function texts(...payloads: string[]): { readonly payload: Uint8Array }[] {
 
 /** Promises of `tail`. */
 export const tailing: readonly Scenario[] = [
-  scenario('a tail gives what is there, and then what becomes durable', async (log) => {
+  scenario('a tail yields existing batches, then new ones as they become durable', async (log) => {
     await log.append(texts('a', 'b'))
     const tail = tailOf(log)
     assert.deepEqual(await next(tail, 2), ['a', 'b'])
@@ -44,13 +44,13 @@ export const tailing: readonly Scenario[] = [
     assert.deepEqual(await waiting, ['d'])
   }),
 
-  scenario('a tail from outside the log is refused, and invalid options too', async (log) => {
+  scenario('a tail with an offset outside the log or invalid options is refused', async (log) => {
     await rejects(next(tailOf(log, { from: 1 }), 1), 'LOG_OFFSET_OUT_OF_RANGE')
     for (const wrong of [{ from: -1 }, { from: 0.5 }, { maxBytes: -1 }, { form: 0 } as TailOptions])
       assert.throws(() => log.tail(wrong), TypeError)
   }),
 
-  scenario('several tails go at their own pace, with any limit', async (log) => {
+  scenario('several tails advance independently, with any limit', async (log) => {
     const payloads = Array.from({ length: 300 }, (_, index) => String(index))
     const tails = [{ maxBytes: 0 }, { maxBytes: 7 }, {}].map((options) => tailOf(log, options))
     const reading = tails.map((tail) => next(tail, payloads.length))
@@ -59,7 +59,7 @@ export const tailing: readonly Scenario[] = [
     for (const found of await Promise.all(reading)) assert.deepEqual(found, payloads)
   }),
 
-  scenario('an abort ends a tail that waits, and one that does not', async (log) => {
+  scenario('an abort ends a tail, whether or not it is waiting', async (log) => {
     await log.append(texts('a', 'b', 'c'))
     const controller = new AbortController()
     const options = { signal: controller.signal }
@@ -85,7 +85,7 @@ export const tailing: readonly Scenario[] = [
   }),
 
   scenario(
-    'a cut of what a tail gave out is LOG_TRUNCATED, although the log has grown again',
+    'truncating what a tail has yielded is LOG_TRUNCATED, even if the log has grown again',
     async (log) => {
       await log.append(texts('a', 'b', 'c', 'd'))
       const waiting = tailOf(log)
@@ -106,21 +106,18 @@ export const tailing: readonly Scenario[] = [
     },
   ),
 
-  scenario(
-    'a cut behind what a tail gave out is followed: it goes on with what is there now',
-    async (log) => {
-      await log.append(texts('a', 'b', 'c', 'd'))
-      const tail = tailOf(log)
-      assert.deepEqual(await next(tail, 2), ['a', 'b'])
-      await log.write({ truncateTo: 2, batches: [batch(2, 'x')] })
-      assert.deepEqual(await next(tail, 1), ['x'])
-      const waiting = next(tail, 1)
-      await log.append(texts('y'))
-      assert.deepEqual(await waiting, ['y'])
-    },
-  ),
+  scenario('after a truncation beyond its position, a tail continues with the new batches', async (log) => {
+    await log.append(texts('a', 'b', 'c', 'd'))
+    const tail = tailOf(log)
+    assert.deepEqual(await next(tail, 2), ['a', 'b'])
+    await log.write({ truncateTo: 2, batches: [batch(2, 'x')] })
+    assert.deepEqual(await next(tail, 1), ['x'])
+    const waiting = next(tail, 1)
+    await log.append(texts('y'))
+    assert.deepEqual(await waiting, ['y'])
+  }),
 
-  scenario('what is dropped while a tail is before it is out of range, and not given out', async (log) => {
+  scenario('records deleted before a tail reaches them are out of range and are not yielded', async (log) => {
     for (let index = 0; index < 4; index += 1) await log.append(texts(String(index)))
     const [behind, waiting] = [tailOf(log), tailOf(log, { from: 4 })]
     assert.deepEqual(await next(behind, 1), ['0'])
@@ -135,7 +132,7 @@ export const tailing: readonly Scenario[] = [
     assert.deepEqual(await next(tailOf(log), 1), ['4'])
   }),
 
-  scenario('a tail goes on after a reset at the end that it had reached, and nowhere else', async (log) => {
+  scenario('a tail survives a reset only at the end offset that it had reached', async (log) => {
     await log.append(texts('a', 'b', 'c'))
     const [behind, waiting] = [tailOf(log), tailOf(log, { from: 3 })]
     assert.deepEqual(await next(behind, 1), ['a'])
@@ -149,7 +146,7 @@ export const tailing: readonly Scenario[] = [
     await assert.rejects(left, { code: 'LOG_OFFSET_OUT_OF_RANGE' })
   }),
 
-  scenario('a tail never shows a gap while the log is appended to and cut', async (log) => {
+  scenario('a tail never shows a gap during appends and truncations', async (log) => {
     await log.append(texts('a'))
     let applied: string[] = []
     const onTruncate = (endOffset: number): void => {

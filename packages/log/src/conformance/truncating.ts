@@ -27,14 +27,14 @@ export const truncating: readonly Scenario[] = [
     assert.deepEqual(await contents(log), ['a'])
   }),
 
-  scenario('a cut outside the log is refused', async (log) => {
+  scenario('a truncation outside the log is refused', async (log) => {
     await log.write({ batches: [batch(0, 'a')] })
     await rejects(log.truncate(2), 'LOG_OFFSET_OUT_OF_RANGE')
     await rejects(log.truncate(-1), 'LOG_OFFSET_OUT_OF_RANGE')
     await rejects(log.truncate(0.5), 'LOG_OFFSET_OUT_OF_RANGE')
   }),
 
-  scenario('a cut inside a batch is refused, with all of its write', async (log) => {
+  scenario('a truncation inside a batch is refused with the rest of its write', async (log) => {
     await log.write({ batches: [batch(0, 'a'), batch(1, 'b', { count: 3 })] })
     const write = { truncateTo: 2, batches: [batch(2, 'c')], hardState: { epoch: 1 } }
     await rejects(log.write(write), 'LOG_OFFSET_OUT_OF_RANGE')
@@ -43,7 +43,7 @@ export const truncating: readonly Scenario[] = [
     assert.deepEqual(await log.append([{ payload: Buffer.from('d') }]), [4])
   }),
 
-  scenario('one write cuts, appends and replaces the hard state', async (log) => {
+  scenario('one write truncates, appends and replaces the hard state', async (log) => {
     await log.write({ batches: [batch(0, 'a', { epoch: 1 }), batch(1, 'b', { epoch: 2 })] })
     await log.write({ truncateTo: 1, batches: [batch(1, 'c', { epoch: 3 })], hardState: { epoch: 3 } })
     assert.deepEqual(await contents(log), ['a', 'c'])
@@ -54,7 +54,7 @@ export const truncating: readonly Scenario[] = [
     ])
   }),
 
-  scenario('an epoch that was cut off can begin again elsewhere', async (log) => {
+  scenario('a truncated epoch can begin again at another offset', async (log) => {
     await log.write({ batches: [batch(0, 'a', { epoch: 1 }), batch(1, 'b', { epoch: 3 })] })
     await log.write({ truncateTo: 1, batches: [batch(1, 'c', { epoch: 1 }), batch(2, 'd', { epoch: 3 })] })
     assert.deepEqual(log.epochs, [
@@ -63,7 +63,7 @@ export const truncating: readonly Scenario[] = [
     ])
   }),
 
-  scenario('reading while the log is cut and written again never shows a gap', async (log) => {
+  scenario('a read during truncations and writes never shows a gap', async (log) => {
     await log.append(Array.from({ length: 20 }, (_, index) => ({ payload: Buffer.from(String(index)) })))
     const writes: Promise<unknown>[] = []
     const reads: Promise<readonly { readonly baseOffset: number }[]>[] = []

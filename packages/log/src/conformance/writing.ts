@@ -4,13 +4,13 @@ import type { Scenario } from './fixture.ts'
 
 /** Promises of `write`, and of the getters. */
 export const writing: readonly Scenario[] = [
-  scenario('write stores batches at the offsets they bring', async (log) => {
+  scenario('write stores batches at their own base offsets', async (log) => {
     await log.write({ batches: [batch(0, 'a', { count: 2 }), batch(2, 'b')] })
     assert.equal(log.endOffset, 3)
     assert.deepEqual(await contents(log), ['a', 'b'])
   }),
 
-  scenario('what was passed to write is the caller’s again when the call returns', async (log) => {
+  scenario('the caller may reuse its buffers as soon as write returns', async (log) => {
     const buffer = Buffer.from('first')
     const batches = [{ ...batch(0, ''), payload: buffer }]
     const hardState = { epoch: 1, vote: { id: 1, directoryId: 'a' } }
@@ -31,7 +31,7 @@ export const writing: readonly Scenario[] = [
     assert.equal(log.endOffset, 0)
   }),
 
-  scenario('a write that is refused takes its hard state with it', async (log) => {
+  scenario('a refused write does not store its hard state', async (log) => {
     await rejects(log.write({ batches: [batch(9, 'a')], hardState: { epoch: 3 } }), 'LOG_OFFSET_OUT_OF_RANGE')
     assert.equal(log.hardState, undefined)
   }),
@@ -92,18 +92,15 @@ export const writing: readonly Scenario[] = [
     ])
   }),
 
-  scenario(
-    'endOffsetForEpoch answers for the largest epoch that is not above the one asked for',
-    async (log) => {
-      assert.equal(log.endOffsetForEpoch(9), undefined)
-      await log.write({ batches: [batch(0, 'a', { epoch: 2 }), batch(1, 'b', { epoch: 5 })] })
-      assert.equal(log.endOffsetForEpoch(1), undefined)
-      assert.deepEqual(log.endOffsetForEpoch(2), { epoch: 2, endOffset: 1 })
-      assert.deepEqual(log.endOffsetForEpoch(4), { epoch: 2, endOffset: 1 })
-      assert.deepEqual(log.endOffsetForEpoch(5), { epoch: 5, endOffset: 2 })
-      assert.deepEqual(log.endOffsetForEpoch(9), { epoch: 5, endOffset: 2 })
-    },
-  ),
+  scenario('endOffsetForEpoch uses the largest epoch that is not above the requested one', async (log) => {
+    assert.equal(log.endOffsetForEpoch(9), undefined)
+    await log.write({ batches: [batch(0, 'a', { epoch: 2 }), batch(1, 'b', { epoch: 5 })] })
+    assert.equal(log.endOffsetForEpoch(1), undefined)
+    assert.deepEqual(log.endOffsetForEpoch(2), { epoch: 2, endOffset: 1 })
+    assert.deepEqual(log.endOffsetForEpoch(4), { epoch: 2, endOffset: 1 })
+    assert.deepEqual(log.endOffsetForEpoch(5), { epoch: 5, endOffset: 2 })
+    assert.deepEqual(log.endOffsetForEpoch(9), { epoch: 5, endOffset: 2 })
+  }),
 
   scenario('an empty write resolves', async (log) => {
     await log.write({})

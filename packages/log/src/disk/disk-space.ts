@@ -99,7 +99,7 @@ class DiskGauge implements Admission {
     const { minFreeBytes } = this.#options
     return new LogError(
       'LOG_DISK_FULL',
-      `the disk has no room for ${bytes} bytes of batches beside the ${minFreeBytes} that are kept free ` +
+      `the disk has no room for ${bytes} bytes of batches beyond the ${minFreeBytes} reserved bytes ` +
         '(minFreeBytes): free some space or delete old data',
       { bytes, minFreeBytes, roomBytes: this.#roomBytes - this.#givenBytes },
     )

@@ -123,7 +123,7 @@ export function decodeBatchBytes(bytes: Uint8Array, expected: BatchExpectation =
     if (batches.length === expected.maxBatches)
       throw corrupt(`more than ${expected.maxBatches} batches`, offset, position)
     const left = bytes.byteLength - position - batchHeaderBytes
-    if (left < 0) throw corrupt('a batch header is cut short', offset, position)
+    if (left < 0) throw corrupt('a batch header is truncated', offset, position)
     const payloadBytes = view.getUint32(position + at.payloadBytes)
     if (payloadBytes > left) throw corrupt('a batch is longer than the available bytes', offset, position)
     const end = position + batchHeaderBytes + payloadBytes

@@ -63,7 +63,7 @@ export function encodeHardState({ epoch, vote, highWatermark, quorumId }: HardSt
 /** Decodes a stored hard state, of this version or the one before. @throws LOG_CORRUPT */
 export function decodeHardState(stored: Uint8Array): HardState {
   const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength)
-  if (bytes.length < firstHeaderBytes) throw corrupt('is cut short')
+  if (bytes.length < firstHeaderBytes) throw corrupt('is truncated')
   if (bytes.readUInt32BE(0) !== crc32c(bytes.subarray(4))) throw corrupt('fails its checksum')
   const isFirstVersion = bytes[4] === 1
   if (!isFirstVersion && bytes[4] !== version) throw corrupt(`has the unknown version ${bytes[4]}`)

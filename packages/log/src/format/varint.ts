@@ -18,7 +18,7 @@ export class ByteReader {
   /** The next byte. @throws RangeError */
   byte(): number {
     const byte = this.#bytes[this.#position]
-    if (byte === undefined) throw new RangeError('the bytes end too early')
+    if (byte === undefined) throw new RangeError('the data is truncated')
     this.#position += 1
     return byte
   }
@@ -33,12 +33,12 @@ export class ByteReader {
       if (!Number.isSafeInteger(value)) throw new RangeError('a number is above 2^53')
       return value
     }
-    throw new RangeError('a number does not end')
+    throw new RangeError('a varint is not terminated')
   }
 
   /** The next `length` bytes, as a view. @throws RangeError */
   take(length: number): Uint8Array {
-    if (length > this.#bytes.length - this.#position) throw new RangeError('the bytes end too early')
+    if (length > this.#bytes.length - this.#position) throw new RangeError('the data is truncated')
     const taken = this.#bytes.subarray(this.#position, this.#position + length)
     this.#position += length
     return taken

@@ -65,7 +65,7 @@ export async function migrate(migration: Migration): Promise<Volume> {
     return volume
   } catch (cause) {
     if (cause instanceof LogError) throw cause
-    const message = `migrating to log format 2 failed, and starts again at the next opening: ${(cause as Error).message}`
+    const message = `migration to log format 2 failed, and restarts when the log is next opened: ${(cause as Error).message}`
     throw new LogError('LOG_IO', message, {}, { cause })
   } finally {
     await disk.flushed()

@@ -83,7 +83,7 @@ export async function auditManifest(directory: string): Promise<ManifestAudit> {
   }
   const manifest = edits.manifest(name)
   return manifest === undefined
-    ? { finding: bad('manifest', name, 'the manifest does not say what the database consists of') }
+    ? { finding: bad('manifest', name, 'the manifest does not describe the database') }
     : { manifest: tornAt === undefined ? manifest : { ...manifest, tornAt } }
 }
 

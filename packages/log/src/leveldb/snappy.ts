@@ -25,7 +25,7 @@ export function uncompressSnappy(compressed: Uint8Array): Uint8Array {
     } else {
       const copy = readCopy(tag, reader)
       if (copy.distance === 0 || copy.distance > position)
-        throw new RangeError('it copies from before itself')
+        throw new RangeError('it refers to data before its start')
       if (copy.bytes > length - position) throw new RangeError('it is longer than it claims')
       // Byte by byte: a copy may overlap what it makes.
       for (const end = position + copy.bytes; position < end; position += 1)

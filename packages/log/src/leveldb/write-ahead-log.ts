@@ -93,6 +93,6 @@ function unreadable(file: string, position: number, bytes: number): Finding {
 }
 
 function gap(file: string, position: number, expected: number, found: number): Finding {
-  const detail = `writes are missing from the write-ahead log: operation ${found} stands where ${expected} follows`
+  const detail = `writes are missing from the write-ahead log: expected operation ${expected}, found ${found}`
   return { kind: 'write-ahead-log', file, position, detail }
 }

@@ -241,7 +241,7 @@ export class InMemoryLog implements MemoryLog {
     for (const write of writes.slice(0, keep)) this.#applyIfValid(write, timestampMs)
     const torn = writes[keep]
     if (torn !== undefined && options.tornTail === true) this.#tear(torn, timestampMs)
-    this.#fail(writes, new Error('the process died'))
+    this.#fail(writes, new Error('the process crashed'))
     this.storage.release()
   }
 

@@ -57,11 +57,11 @@ export class MemorySnapshotDirectory {
 
   /** The files, for one store at a time. @throws LOG_LOCKED */
   open(): { readonly files: SnapshotFiles; readonly release: () => Promise<void> } {
-    if (this.#owner !== undefined) throw new LogError('LOG_LOCKED', 'the directory is open already')
+    if (this.#owner !== undefined) throw new LogError('LOG_LOCKED', 'the directory is already open')
     const owner = {}
     this.#owner = owner
     const alive = (): void => {
-      if (this.#owner !== owner) throw new Error('the process died')
+      if (this.#owner !== owner) throw new Error('the process crashed')
     }
     return { files: this.#filesWhile(alive), release: async () => void (this.#owner = undefined) }
   }

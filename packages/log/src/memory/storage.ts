@@ -162,7 +162,7 @@ export class MemoryStorage {
     } catch {
       return
     }
-    throw new LogError('LOG_CORRUPT', 'a torn write was taken for a whole one')
+    throw new LogError('LOG_CORRUPT', 'a torn write was accepted as complete')
   }
 }
 

@@ -141,7 +141,7 @@ function notFound(path: string, cause?: unknown): LogError {
 }
 
 function exists(path: string): LogError {
-  return new LogError('LOG_EXISTS', `${path} holds a log or another database already`, { path })
+  return new LogError('LOG_EXISTS', `${path} already holds a log or another database`, { path })
 }
 
 function openError(path: string, error: unknown): LogError {
@@ -155,7 +155,7 @@ function openError(path: string, error: unknown): LogError {
   if (code === 'LEVEL_LOCKED')
     return new LogError('LOG_LOCKED', `the LevelDB in ${path} is open in another process`, { path }, options)
   if (code === 'LEVEL_CORRUPTION')
-    return damagedError(path, [{ kind: 'manifest', detail: `LevelDB says: ${cause.message}` }], {
+    return damagedError(path, [{ kind: 'manifest', detail: `LevelDB error: ${cause.message}` }], {
       cause: error,
     })
   if (['EACCES', 'EPERM', 'EROFS'].includes(code) || /permission denied|read-only/i.test(cause.message))

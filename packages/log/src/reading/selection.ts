@@ -60,7 +60,7 @@ export function checkReadable(tail: Tail, from: Offset): void {
   if (Number.isInteger(from) && from >= startOffset && from <= endOffset) return
   throw new LogError(
     'LOG_OFFSET_OUT_OF_RANGE',
-    `cannot read at ${from}: the log reaches from ${startOffset} to ${endOffset}`,
+    `cannot read at ${from}: the log ranges from ${startOffset} to ${endOffset}`,
     { offset: from, startOffset, endOffset },
   )
 }

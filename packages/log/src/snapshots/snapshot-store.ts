@@ -209,7 +209,7 @@ export class SnapshotStore implements Snapshots {
     const end = Math.min(position + maxBytes, info.bytes)
     const last = Math.min(Math.ceil(end / blockBytes) * blockBytes, info.bytes)
     const bytes = await this.#parts.files.read(name, headerBytes + first, last - first)
-    if (bytes.byteLength !== last - first) throw corruptSnapshot(name, 'it is cut short', { position })
+    if (bytes.byteLength !== last - first) throw corruptSnapshot(name, 'it is truncated', { position })
     for (let block = first; block < last; block += blockBytes) {
       const stored = bytes.subarray(block - first, block - first + blockBytes)
       if (crc32c(stored) !== trailer.blocks[block / blockBytes])

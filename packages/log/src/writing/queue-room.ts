@@ -17,7 +17,7 @@ export class QueueRoom {
       throw new LogError('LOG_BATCH_TOO_LARGE', message, { bytes, maxQueueBytes })
     }
     if (queuedBytes + bytes > maxQueueBytes) {
-      const message = `${queuedBytes} bytes wait to be written (maxQueueBytes ${maxQueueBytes}): await earlier writes`
+      const message = `${queuedBytes} bytes are queued (maxQueueBytes ${maxQueueBytes}): await earlier writes`
       throw new LogError('LOG_QUEUE_FULL', message, { bytes, queuedBytes, maxQueueBytes })
     }
     this.#queuedBytes += bytes

@@ -104,7 +104,7 @@ export class Suffix {
 
   #advance(endOffset: Offset, epoch: Epoch): void {
     if (endOffset > maxOffset)
-      throw new LogError('LOG_OFFSET_OUT_OF_RANGE', 'offsets end at 2^53', { endOffset })
+      throw new LogError('LOG_OFFSET_OUT_OF_RANGE', 'offsets must stay below 2^53', { endOffset })
     this.#endOffset = endOffset
     this.#lastEpoch = epoch
   }
@@ -117,6 +117,6 @@ function conflict(expectedEndOffset: Offset, endOffset: Offset): LogError {
 
 function time(timestampMs: number): number {
   if (Number.isSafeInteger(timestampMs) && timestampMs >= 0) return timestampMs
-  const message = `the clock must give whole milliseconds since 1970, not ${timestampMs}`
+  const message = `the clock must return whole milliseconds since 1970, not ${timestampMs}`
   throw new LogError('LOG_BATCH_INVALID', message, { field: 'timestampMs', found: timestampMs })
 }

@@ -94,7 +94,7 @@ function restarted(tail: Tail, offset: Offset, epoch: Epoch, force: boolean): Ta
 function outside(action: string, offset: Offset, { startOffset, endOffset }: Tail): LogError {
   return new LogError(
     'LOG_OFFSET_OUT_OF_RANGE',
-    `cannot ${action} ${offset}: the log reaches from ${startOffset} to ${endOffset}`,
+    `cannot ${action} ${offset}: the log ranges from ${startOffset} to ${endOffset}`,
     { offset, startOffset, endOffset },
   )
 }

@@ -38,7 +38,7 @@ export const messagePairs: readonly MessagePair[] = [
     response: { type: 'vote', epoch: 7, leaderId: 2, quorumId: 'q', granted: true },
   },
   {
-    name: 'the news of a leader',
+    name: 'a leader announcement',
     request: {
       type: 'begin-quorum-epoch',
       ...sender,
@@ -56,17 +56,17 @@ export const messagePairs: readonly MessagePair[] = [
     },
   },
   {
-    name: 'the resignation of a leader',
+    name: 'a leader resignation',
     request: { type: 'end-quorum-epoch', ...sender, leaderId: 1, preferredSuccessors: [3, 2] },
     response: { type: 'end-quorum-epoch', epoch: 7 },
   },
   {
-    name: 'a question about reads',
+    name: 'a read index request',
     request: { type: 'read-index', ...sender },
     response: { type: 'read-index', epoch: 7, leaderId: 2, offset: 2 ** 40 },
   },
   {
-    name: 'a fetch that is given batches',
+    name: 'a fetch that returns batches',
     request: {
       type: 'fetch',
       ...sender,
@@ -82,7 +82,7 @@ export const messagePairs: readonly MessagePair[] = [
     response: { type: 'fetch', epoch: 7, leaderId: 2, highWatermark: 12, readRound: 5, batches },
   },
   {
-    name: 'a fetch of an observer without a name, whose log is another',
+    name: 'a fetch of an anonymous observer whose log has diverged',
     request: {
       type: 'fetch',
       ...sender,

@@ -80,7 +80,7 @@ async function restored(create: Make, batches: readonly Batch[], size = 7): Prom
 
 const scenarios: readonly Scenario[] = [
   {
-    name: 'the proposals change the state, so that the other tests say something',
+    name: 'the proposals change the state, so the other tests are meaningful',
     async run(create, batches) {
       const empty = await create()
       const full = await grown(create, batches, 1)
@@ -88,7 +88,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'the same log gives the same state, in as many calls as you like',
+    name: 'the same log gives the same state, however it is split into calls',
     async run(create, batches) {
       const one = await grown(create, batches, 1)
       for (const size of [1, 2, 3, batches.length]) {
@@ -105,7 +105,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'who leads is no part of the state',
+    name: 'leadership is not part of the state',
     async run(create, batches) {
       const plain = await grown(create, batches, 1)
       const told = await create()
@@ -118,7 +118,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'the batches it is given stay as they are',
+    name: 'apply does not modify its batches',
     async run(create, batches) {
       const before = batches.map((batch) => ({ ...batch, payload: [...batch.payload] }))
       await grown(create, batches, 2)
@@ -129,7 +129,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a snapshot brings the state to another, in pieces of any size',
+    name: 'a snapshot transfers the state, in pieces of any size',
     needsSnapshots: true,
     async run(create, batches) {
       const original = await grown(create, batches, 1)
@@ -140,7 +140,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'after a snapshot the log goes on as if it had been applied from the start',
+    name: 'a snapshot and the rest of the log give the same state as a full replay',
     needsSnapshots: true,
     async run(create, batches) {
       const whole = await grown(create, batches, 1)
@@ -152,7 +152,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a snapshot takes the place of what was there',
+    name: 'loading a snapshot replaces the previous state',
     needsSnapshots: true,
     async run(create, batches) {
       const first = batches.slice(0, 2)
@@ -163,7 +163,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'what is applied while a snapshot is taken does not show in it',
+    name: 'a snapshot excludes batches that are applied while it is taken',
     needsSnapshots: true,
     async run(create, batches) {
       const first = batches.slice(0, Math.ceil(batches.length / 2))

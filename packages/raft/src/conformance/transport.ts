@@ -63,7 +63,7 @@ async function fails(promise: Promise<unknown>, ...reasons: readonly DeliveryFai
 
 const scenarios: readonly Scenario[] = [
   ...messagePairs.map(({ name, request, response }): Scenario => ({
-    name: `${name} arrives as it was sent, and so does its answer`,
+    name: `${name} and its response arrive unchanged`,
     async run({ ask, second }) {
       let received: RaftRequest | undefined
       second.serve(async (asked) => {
@@ -75,7 +75,7 @@ const scenarios: readonly Scenario[] = [
     },
   })),
   {
-    name: 'both nodes ask and answer',
+    name: 'both nodes send and serve requests',
     async run({ ask, first, second, settle = (promise) => promise }) {
       first.serve(async () => answered(1))
       second.serve(async () => answered(2))
@@ -84,7 +84,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'each answer reaches the request it belongs to, whatever their order',
+    name: 'each response reaches its own request, in any order',
     async run({ ask, second }) {
       const waiting: (() => void)[] = []
       second.serve((request) => {
@@ -102,14 +102,14 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a request that gets no answer fails with a timeout',
+    name: 'a request without a response fails with a timeout',
     async run({ ask, second }) {
       second.serve(() => new Promise(() => undefined))
       await fails(ask(readIndex, 50), 'timeout')
     },
   },
   {
-    name: 'an answer that comes too late is dropped, and the next request is served',
+    name: 'a late response is dropped, and the next request is served',
     async run({ ask, second }) {
       const late = Promise.withResolvers<RaftResponse>()
       let calls = 0
@@ -123,7 +123,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'nobody answers before a handler serves, nor after it was taken away',
+    name: 'requests are not served before a handler is registered or after it is removed',
     async run({ ask, second }) {
       await fails(ask(readIndex, 50))
       let calls = 0
@@ -139,7 +139,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a newer handler takes the place of an older one, and stays when that is taken away',
+    name: 'a new handler replaces the old one, and survives the removal of the old one',
     async run({ ask, second }) {
       const stop = second.serve(async () => answered(1))
       second.serve(async () => answered(2))
@@ -148,13 +148,13 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a request to a node that cannot be reached fails, and throws nothing but a DeliveryError',
+    name: 'a request to an unreachable node fails with a DeliveryError',
     async run({ first, stranger, settle = (promise) => promise }) {
       await fails(settle(first.request(stranger, readIndex, { timeoutMs: 50 })))
     },
   },
   {
-    name: 'a process that ends disconnects those who wait for it, and refuses those who ask',
+    name: 'a stopped process fails pending requests as disconnected, and refuses new ones',
     needs: 'refusal',
     async run({ ask, second, stopSecond }) {
       const called = Promise.withResolvers<void>()

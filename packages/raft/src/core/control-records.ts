@@ -92,7 +92,7 @@ export function isReadable(batch: Batch): boolean {
 export function votersIn(batch: Batch): NamedQuorum | undefined {
   if (!isControlBatch(batch)) return undefined
   const record = readControlBatch(batch)
-  assertInvariant(record !== undefined, 'a control record in the log is one that this program can read')
+  assertInvariant(record !== undefined, 'this version can read every control record in the log')
   return record === 'other' ? undefined : record
 }
 

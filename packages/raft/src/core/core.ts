@@ -140,7 +140,10 @@ export class Core {
   /** Takes in one event and says what to do about it. */
   step(event: Event, time: StepTime): Effect[] {
     this.#setTime(time)
-    assertInvariant(this.#hasBegun !== (event.type === 'begin'), 'a node begins once, before anything else')
+    assertInvariant(
+      this.#hasBegun !== (event.type === 'begin'),
+      'a node is started once, before any other event',
+    )
     this.#handle(event)
     // What a node does first it does at its first tick, so that it is there when that happens.
     if (event.type !== 'begin') this.#machine.settle()

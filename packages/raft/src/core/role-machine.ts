@@ -135,7 +135,7 @@ export class RoleMachine {
       `${before.name} never becomes ${transition.to}`,
     )
     const stands = transition.to === 'prospective' || transition.to === 'candidate'
-    assertInvariant(!stands || replica.mayStand, 'an observer never stands')
+    assertInvariant(!stands || replica.mayStand, 'an observer never starts an election')
     this.#role = this.#enter(transition)
     if (before.name === 'leader') leaveLeader(replica, before, this.leaderId)
     if (before.name === 'follower') leaveFollower(replica, before)

@@ -57,6 +57,6 @@ export function performersOf(parts: NodeParts, { id, logger }: NodeOptions): Per
       parts.loop.fail(new RaftError(code, `leader ${leaderId} refuses voter ${id}: ${why}`, { leaderId }))
     },
     warning: (effect) => parts.warnings.add(effect),
-    'disk-stalled': () => logger.warn({ epoch: core.epoch, reason: 'disk-stalled' }, 'giving up leadership'),
+    'disk-stalled': () => logger.warn({ epoch: core.epoch, reason: 'disk-stalled' }, 'resigning leadership'),
   }
 }

@@ -81,15 +81,15 @@ export async function recoverAsSingleVoter(options: RecoveryOptions): Promise<Re
   const { log, snapshots, voter, reason, voters = [], clock } = checkOptions(options)
   const { snapshots: usable, isLogBehind } = startPoint(log, snapshots)
   const [newest] = usable
-  if (isLogBehind) throw refused('it died while it installed a snapshot: start it once, and stop it', voter)
+  if (isLogBehind) throw refused('it crashed while installing a snapshot: start it once, then stop it', voter)
   if (log.startOffset === log.endOffset && newest === undefined)
-    throw refused('its log is empty: it never was part of a quorum', voter)
+    throw refused('its log is empty: it was never part of a quorum', voter)
   const named = snapshots && newest && (await votersOf(snapshots, newest))
   const start = { base: named?.voters ?? voters, isRecorded: named !== undefined, records: [] }
   const history = await historyOf(log, newest?.endOffset ?? 0, { ...start, quorumId: named?.quorumId })
   const { voters: previousVoters, quorumId } = history
   const isAlone = previousVoters.length === 1 && previousVoters[0]?.directoryId === voter.directoryId
-  if (isAlone && previousVoters[0]?.id === voter.id) throw refused('it is the only voter already', voter)
+  if (isAlone && previousVoters[0]?.id === voter.id) throw refused('it is already the only voter', voter)
 
   const previousEpoch = Math.max(log.hardState?.epoch ?? 0, log.epochs.at(-1)?.epoch ?? newest?.epoch ?? 0)
   const epoch = previousEpoch + epochGap
@@ -137,5 +137,5 @@ function checkOptions(options: RecoveryOptions): Checked<typeof optionsSchema> {
 }
 
 function refused(why: string, { id }: Voter): RaftError {
-  return new RaftError('RAFT_RECOVERY_REFUSED', `node ${id} is not made the only voter: ${why}`, { id })
+  return new RaftError('RAFT_RECOVERY_REFUSED', `cannot make node ${id} the only voter: ${why}`, { id })
 }

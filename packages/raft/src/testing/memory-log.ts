@@ -102,6 +102,6 @@ class MemoryLog implements RaftLog {
 }
 
 function outOfRange(offset: Offset): Error {
-  const message = `the log has nothing at offset ${offset}, or cannot go on or be cut there`
+  const message = `offset ${offset} is outside the log, or is not a batch boundary`
   return Object.assign(new RangeError(message), { code: 'LOG_OFFSET_OUT_OF_RANGE' })
 }

@@ -40,13 +40,13 @@ export class MemoryNetwork {
     const { promise, resolve, reject } = Promise.withResolvers<RaftResponse>()
     const isCut = (): boolean => this.#isolated.has(from) || this.#isolated.has(to)
     const cancel = this.#clock.setTimer(timeoutMs, () =>
-      reject(new DeliveryError('timeout', `node ${to} did not answer within ${timeoutMs} ms`)),
+      reject(new DeliveryError('timeout', `node ${to} did not respond within ${timeoutMs} ms`)),
     )
     if (isCut()) return promise
     const handler = this.#handlers.get(to)
     if (handler === undefined) {
       cancel()
-      reject(new DeliveryError('refused', `node ${to} does not run`))
+      reject(new DeliveryError('refused', `node ${to} is not running`))
       return promise
     }
     void handler(request).then((response) => {

@@ -70,40 +70,40 @@ async function failing(create: () => ReturnType<typeof registers>): Promise<stri
 
 t.test('state machines that are none are found out', async (t) => {
   const broken: Record<string, (registers: Registers) => Partial<StateMachine>> = {
-    'the same log gives the same state, in as many calls as you like': (machine) => ({
+    'the same log gives the same state, however it is split into calls': (machine) => ({
       apply: (batches) => machine.apply(batches.slice(-1)),
     }),
     'apply and leadership are synchronous': (machine) => ({
       apply: (batches) => Promise.resolve(machine.apply(batches)) as never,
     }),
-    'who leads is no part of the state': (machine) => ({
+    'leadership is not part of the state': (machine) => ({
       leadership: ({ epoch }) => machine.write(`leader=${epoch}`),
     }),
-    'the batches it is given stay as they are': (machine) => ({
+    'apply does not modify its batches': (machine) => ({
       apply: (batches) => {
         machine.apply(batches)
         for (const { payload } of batches) payload[0] = 122
       },
     }),
-    'a snapshot brings the state to another, in pieces of any size': (machine) => ({
+    'a snapshot transfers the state, in pieces of any size': (machine) => ({
       load: async (contents) => {
         for await (const piece of contents) await machine.load(ReadableStream.from([piece]))
       },
     }),
-    'after a snapshot the log goes on as if it had been applied from the start': (machine) => ({
+    'a snapshot and the rest of the log give the same state as a full replay': (machine) => ({
       load: async (contents) => {
         await machine.load(contents)
         delete machine.values['a']
       },
     }),
-    'a snapshot takes the place of what was there': (machine) => ({
+    'loading a snapshot replaces the previous state': (machine) => ({
       load: async (contents) => {
         const before = machine.values
         await machine.load(contents)
         machine.values = { ...machine.values, ...before }
       },
     }),
-    'what is applied while a snapshot is taken does not show in it': (machine) => ({
+    'a snapshot excludes batches that are applied while it is taken': (machine) => ({
       *snapshot() {
         yield* machine.snapshot()
       },

@@ -80,7 +80,7 @@ function whyNoVoter({
   const command = `quorate quorum add-voter ${nodeId} ${address}`
   const before = voters.find(({ id }) => id === nodeId)?.directoryId
   return before === undefined
-    ? `this controller does not vote: the voters are ${voters.map(({ id }) => id).join(', ')}. To have it vote: ${command}`
+    ? `this controller does not vote: the voters are ${voters.map(({ id }) => id).join(', ')}. To make it a voter: ${command}`
     : `this controller does not vote: voter ${nodeId} has the directory ${before}, and this node ${directoryId}. If the other disk is lost: ${command}`
 }
 
@@ -92,7 +92,7 @@ export function differenceOfVoters(
   const voters = members.filter((member) => member.isVoter).map(({ id }) => id)
   const given = controllerIds.toSorted((a, b) => a - b)
   if (voters.length === 0 || String(voters) === String(given)) return undefined
-  return `the voters are ${voters.join(', ')}, and this node was told of the controllers ${given.join(', ')}: correct "controllers", or add and remove voters`
+  return `the voters are ${voters.join(', ')}, but this node is configured with the controllers ${given.join(', ')}: correct "controllers", or add and remove voters`
 }
 
 /** Resolves when the node has applied everything that was committed before the call. @throws the signal's reason */

@@ -29,11 +29,11 @@ export const mistakesWithNodeThree: Mistakes = {
   'The config of a controller omits another controller': async (cluster) => {
     const { 1: one, 3: three } = cluster.ports
     const node = await restartThree(cluster, { controllers: { 1: one, 3: three } })
-    return { node: await logged(node, /was told of/) }
+    return { node: await logged(node, /is configured with/) }
   },
   'The config of a controller lists a node that is not a voter': async (cluster) => {
     const node = await restartThree(cluster, { controllers: { ...cluster.ports, 4: cluster.ports[1] } })
-    return { node: await logged(node, /was told of/) }
+    return { node: await logged(node, /is configured with/) }
   },
   'A controller was removed from the voters, and is started again': async (cluster) => {
     const node = await restartThree(cluster, { controllers: cluster.ports })
@@ -75,7 +75,7 @@ export const mistakesWithOthers: Mistakes = {
   },
   'A second controller has the ID of the leader': async (cluster) => {
     const node = await startBeside(cluster, 'namesake too', { id: 1 })
-    return { node: await logged(node, /follows a node 1/) }
+    return { node: await logged(node, /follows another node with id 1/) }
   },
   'The bootstrap voters disagree: one lists only itself, the others list three': async (cluster) => {
     const [one, two, three] = [await freePort(), await freePort(), await freePort()]

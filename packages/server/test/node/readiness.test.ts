@@ -78,6 +78,6 @@ t.test('a list of controllers that the voters are not is named', async (t) => {
   t.equal(differenceOfVoters([3, 2, 1], { members }), undefined)
   t.match(
     differenceOfVoters([1, 2], { members }),
-    /^the voters are 1, 2, 3, .* of the controllers 1, 2: correct/,
+    /^the voters are 1, 2, 3, .* with the controllers 1, 2: correct/,
   )
 })

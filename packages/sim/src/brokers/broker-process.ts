@@ -54,7 +54,9 @@ export class BrokerProcess {
     void broker.failed.then((error) => {
       // Why its store fails, the node tells itself.
       if (!host.isCurrent || (error as { code?: string }).code === 'BROKER_STORE_FAILED') return
-      monitor.report(new Violation('a node stops only for its disk', `broker ${id}: ${error.message}`))
+      monitor.report(
+        new Violation('a node stops only after a disk failure', `broker ${id}: ${error.message}`),
+      )
     })
     let before = broker.state
     for await (const state of broker.states()) {
@@ -84,7 +86,7 @@ export class BrokerProcess {
     // Otherwise it fails only with its leader or its broker, after which everything is asked for anyway.
     const alterPartition: typeof store.attempt.alterPartition = (input) =>
       random.chance(0.1)
-        ? Promise.reject(new StoreError('STORE_OVERLOADED', 'too many commands wait'))
+        ? Promise.reject(new StoreError('STORE_OVERLOADED', 'too many commands are pending'))
         : store.attempt.alterPartition(input)
     const attempt = { ...store.attempt, heartbeat, alterPartition }
     const execute = { ...store.execute, registerBroker }

@@ -127,7 +127,7 @@ export class ClusterMember implements Service {
     const size = { numPartitions: 1 + random.upTo(3), replicationFactor: 1 + random.upTo(3) }
     const answer = await this.#store.execute.createTopics({ topics: [{ name, ...size }] })
     const [item] = answer.topics as readonly { readonly error?: string }[]
-    check(item?.error !== 'TOPIC_ALREADY_EXISTS', 'one place a record', () => `${name} was created twice`)
+    check(item?.error !== 'TOPIC_ALREADY_EXISTS', 'one offset per record', () => `${name} was created twice`)
     // There may be too few brokers.
     if (item?.error !== undefined) return false
     monitor.reach.topicsCreated += 1

@@ -37,13 +37,17 @@ async function play(run: Run): Promise<void> {
   await settle(run)
 
   const { leader } = stage
-  check(leader !== undefined, 'a leader with a quorum stays', () => 'nobody leads though nothing fails')
+  check(
+    leader !== undefined,
+    'a leader with a quorum stays',
+    () => 'there is no leader, although there is no fault',
+  )
   const { leaving, dead } = part(run, leader)
   await stage.run(limitMs, () => leaving.every((id) => isFenced(run, id) && !serves(run, id)))
   // Nobody else is fenced, and nobody comes back, however long it lasts.
   await work(run, 1 + random.upTo(40), () => {
     for (const { id } of stage.nodes) checkBroker(run, id, leaving.includes(id))
-    check(stage.leader === leader, 'a leader with a quorum stays', () => `node ${leader.id} leads no more`)
+    check(stage.leader === leader, 'a leader with a quorum stays', () => `node ${leader.id} lost leadership`)
   })
 
   stage.traceFault(0, 'heal')
@@ -87,7 +91,11 @@ async function work({ cluster, stage, random }: Run, times: number, look: () => 
 /** Waits until all brokers serve, and agree with the metadata. */
 async function settle({ cluster, stage, limitMs }: Run): Promise<void> {
   const isSettled = await stage.run(2 * limitMs, () => cluster.missing?.() === undefined)
-  check(isSettled, 'a healed majority makes progress', () => `it does not settle: ${cluster.missing?.()}`)
+  check(
+    isSettled,
+    'a healed majority makes progress',
+    () => `the cluster does not converge: ${cluster.missing?.()}`,
+  )
 }
 
 /** @param isLeaving - whether it has to be fenced on both sides, or on none @throws Violation */
@@ -96,12 +104,12 @@ function checkBroker(run: Run, id: NodeId, isLeaving: boolean): void {
   if (run.cluster.history.image?.brokers.get(id) === undefined) return
   check(
     isFenced(run, id) === isLeaving,
-    isLeaving ? 'the dead hold nothing for long' : 'who lives and is heard keeps its session',
-    () => `broker ${id} is ${isLeaving ? 'let in' : 'fenced'}`,
+    isLeaving ? 'the session of a crashed process expires' : 'a live, connected process keeps its session',
+    () => `broker ${id} is ${isLeaving ? 'unfenced' : 'fenced'}`,
   )
   check(
     serves(run, id) !== isLeaving,
-    isLeaving ? 'who is cut off serves nobody' : 'who lives and is heard keeps its session',
+    isLeaving ? 'an isolated broker stops serving' : 'a live, connected process keeps its session',
     () => `broker ${id} ${isLeaving ? 'serves' : 'does not serve'}`,
   )
 }

@@ -50,13 +50,13 @@ export class AppendHistory {
     check(
       !this.#absent.has(value),
       'refused and lost appends are absent',
-      () => `value ${value} is at ${batch.baseOffset}, and its client was told that it is nowhere`,
+      () => `value ${value} is at ${batch.baseOffset}, but its client was told that it was not written`,
     )
     const known = this.#offsets.get(value) ?? batch.baseOffset
     this.#offsets.set(value, known)
     check(
       known === batch.baseOffset,
-      'one place a record',
+      'one offset per record',
       () => `value ${value} is at ${known} and at ${batch.baseOffset}`,
     )
   }
@@ -72,7 +72,7 @@ export class AppendHistory {
       proposal.baseOffset >= after,
       'appends in real-time order',
       () =>
-        `value ${value} is at ${proposal.baseOffset}, and all before ${after} was known before it was made`,
+        `value ${value} is at ${proposal.baseOffset}, but was proposed after offset ${after} was committed`,
     )
     this.#acknowledgements += 1
     this.#knownOffset = Math.max(this.#knownOffset, proposal.lastOffset + 1)
@@ -100,7 +100,7 @@ export class AppendHistory {
     check(
       !this.#offsets.has(value),
       'refused and lost appends are absent',
-      () => `value ${value} is called lost, and is at ${this.#offsets.get(value)}`,
+      () => `value ${value} was reported lost, but is at ${this.#offsets.get(value)}`,
     )
   }
 }

@@ -65,7 +65,7 @@ export class DiskStallCheck {
     const limitMs = (diskStallTimeoutMs + fetchTimeoutMs / 2) / minClockRate + slackMs
     check(
       nowMs - begunMs <= limitMs,
-      'a leader whose disk stalls gives up',
+      'a leader whose disk stalls resigns',
       () => `node ${id} leads, and its disk has not finished a write for ${(nowMs - begunMs).toFixed(0)} ms`,
     )
   }

@@ -43,7 +43,7 @@ export class KnownCommitsCheck {
     memory.writes = memory.writes.filter(({ endOffset }) => endOffset > disk.durable.endOffset)
     const { highWatermark = 0 } = disk.hardState ?? {}
     const onDisk = Math.max(highWatermark, disk.snapshots.latest?.endOffset ?? 0)
-    check(onDisk >= last.known, 'what is known to be committed is written along', () => {
+    check(onDisk >= last.known, 'the high watermark is persisted with appends', () => {
       return `node ${id} knew commits before ${last.known}, and its disk ${onDisk}`
     })
   }

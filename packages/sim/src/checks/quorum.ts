@@ -88,7 +88,7 @@ export class QuorumCheck {
     const silentMs = nowMs - majorityHeardMs
     check(
       silentMs <= this.#limitMs || nowMs - runningSinceMs < slackMs,
-      'a leader without a quorum gives up',
+      'a leader without a quorum resigns',
       () =>
         `node ${status.id} leads epoch ${status.epoch} after ${silentMs.toFixed(0)} ms without a majority`,
     )

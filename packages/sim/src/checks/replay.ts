@@ -70,7 +70,7 @@ export class ReplayCheck {
     check(
       known === undefined || known === stateHash,
       'state hash',
-      () => `node ${node.id} has another state than others had at ${offset}`,
+      () => `the state of node ${node.id} differs from that of other nodes at ${offset}`,
     )
   }
 

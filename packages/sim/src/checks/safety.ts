@@ -88,7 +88,7 @@ export class SafetyChecker {
     check(
       chain === undefined || chain === appended.chain,
       'log matching',
-      () => `node ${node.id} holds another log before offset ${appended.endOffset} of epoch ${batch.epoch}`,
+      () => `the log of node ${node.id} diverges before offset ${appended.endOffset} of epoch ${batch.epoch}`,
     )
   }
 
@@ -111,8 +111,8 @@ export class SafetyChecker {
       firstLost === undefined ||
         firstLost > committedEnd ||
         appended.chainAt(firstLost) !== this.committed.chainAt(firstLost),
-      'nothing committed is cut',
-      () => `node ${node.id} cuts to ${truncateTo}, and ${committedEnd} is committed`,
+      'committed records are never truncated',
+      () => `node ${node.id} truncates to ${truncateTo}, but ${committedEnd} is committed`,
     )
   }
 
@@ -189,7 +189,7 @@ export class SafetyChecker {
     const appliedEnd = this.replay.endOffset(node)
     check(
       start !== undefined && appliedEnd >= start,
-      'leadership is told after the past',
+      'leadership is reported after earlier records are applied',
       () => `node ${node.id} leads from ${start} on, and has applied up to ${appliedEnd}`,
     )
   }
@@ -198,11 +198,11 @@ export class SafetyChecker {
   onStatus(node: CheckedNode, status: RaftStatus): void {
     const memory = this.#memory(node)
     const { epoch, highWatermark, role } = status
-    check(epoch >= memory.epochFloor, 'epochs never fall', () => {
+    check(epoch >= memory.epochFloor, 'epochs never decrease', () => {
       return `node ${node.id} is in epoch ${epoch}, after ${memory.epochFloor}`
     })
-    check(highWatermark >= memory.highWatermark, 'high watermarks never fall', () => {
-      return `node ${node.id} falls from ${memory.highWatermark} to ${highWatermark}`
+    check(highWatermark >= memory.highWatermark, 'high watermarks never decrease', () => {
+      return `the high watermark of node ${node.id} decreases from ${memory.highWatermark} to ${highWatermark}`
     })
     if (role === 'leader') this.#onLeader(node, status)
     if (highWatermark > memory.highWatermark) {
@@ -224,8 +224,9 @@ export class SafetyChecker {
       role !== 'leader' ||
         isMember(appended.voters, node.id, node.directoryId) ||
         highWatermark < appended.votersEnd,
-      'a removed leader gives up',
-      () => `node ${node.id} leads on, and its removal before ${appended.votersEnd} is committed`,
+      'a removed leader resigns',
+      () =>
+        `node ${node.id} is still the leader after its removal before ${appended.votersEnd} was committed`,
     )
   }
 
@@ -257,7 +258,7 @@ export class SafetyChecker {
     check(
       epoch <= durableEpoch,
       'an epoch is durable before it is sent',
-      () => `node ${node.id} sends epoch ${epoch}, its disk of ${durableEpoch}`,
+      () => `node ${node.id} sends epoch ${epoch}, but its durable epoch is ${durableEpoch}`,
     )
   }
 
@@ -266,7 +267,7 @@ export class SafetyChecker {
     if (leader !== undefined) {
       check(
         leader.leaderId === node.id,
-        'one leader an epoch',
+        'one leader per epoch',
         () => `nodes ${leader.leaderId} and ${node.id} both lead epoch ${epoch}`,
       )
       check(
@@ -294,7 +295,7 @@ export class SafetyChecker {
     check(
       appended.chainAt(known) === this.committed.chainAt(known),
       'state machine safety',
-      () => `node ${node.id} commits something else before ${known} than was committed`,
+      () => `node ${node.id} commits different records before ${known} than other nodes`,
     )
     if (highWatermark <= this.committed.endOffset) return
     // It is the first to say so: then it must lead, or have led until this moment.
@@ -303,7 +304,7 @@ export class SafetyChecker {
     check(
       leader?.leaderId === node.id && leader.starts === node.starts,
       'state machine safety',
-      () => `node ${node.id} commits up to ${highWatermark}, does not lead, and no leader said so`,
+      () => `node ${node.id} commits up to ${highWatermark}, which no leader has committed`,
     )
     const sets = countingSets(appended, status)
     check(

@@ -12,7 +12,7 @@ export class VoteCheck {
   onGranted(node: CheckedNode, request: VoteRequest): void {
     check(
       request.voterId === node.id && (request.voterDirectoryId ?? node.directoryId) === node.directoryId,
-      'only who was asked votes',
+      'only the addressed voter votes',
       () =>
         `node ${node.id} on ${node.directoryId} votes for ${request.voterId} on ${request.voterDirectoryId}`,
     )
@@ -37,7 +37,7 @@ export class VoteCheck {
     votes.set(key, known)
     check(
       known === candidateId,
-      'one vote an epoch',
+      'one vote per epoch',
       () => `node ${node.id} votes for ${known} and ${candidateId} in epoch ${epoch}`,
     )
     // The vote for oneself may still be on its way to the disk while others are asked.

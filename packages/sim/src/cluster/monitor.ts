@@ -302,7 +302,7 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
     check(
       lastLed?.epoch !== epoch || lastLed.endedMs === this.#time.nowMs,
       'only a leader serves fetches',
-      () => `node ${id} serves a fetch of epoch ${epoch}, which it does not lead any more`,
+      () => `node ${id} serves a fetch of epoch ${epoch}, but is no longer its leader`,
     )
   }
 

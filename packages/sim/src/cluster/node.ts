@@ -236,7 +236,7 @@ export class SimulatedNode implements MonitoredNode {
     const isSnapshotLost = this.disk.snapshots.hasDamage && snapshotErrors.has(code)
     if (!diskErrors.has(code) && !isSnapshotLost) {
       const what = `node ${this.id} stopped: ${error.message}`
-      monitor.report(new Violation('a node stops only for its disk', what, { cause: error }))
+      monitor.report(new Violation('a node stops only after a disk failure', what, { cause: error }))
     }
     const isHit = code === 'LOG_DAMAGED' || (code === 'LOG_CORRUPT' && this.disk.hasDamage)
     if (isHit || isSnapshotLost) this.isDamaged = true

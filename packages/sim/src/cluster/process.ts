@@ -162,7 +162,9 @@ export class SimulatedProcess implements Host {
     const { monitor, options } = this.#cluster
     if (options.hasLiar === true) monitor.reach.liesLogged += Number(impossibleWarnings.has(fields.code))
     else if (impossibleWarnings.has(fields.code)) {
-      monitor.report(new Violation('no node says what cannot be true', `node ${this.node.id} ${message}`))
+      monitor.report(
+        new Violation('correct nodes send only valid messages', `node ${this.node.id} ${message}`),
+      )
     }
     if (fields.reason !== 'disk-stalled') return
     this.node.isResigning = true

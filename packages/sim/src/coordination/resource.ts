@@ -15,8 +15,8 @@ export class Resource {
     const newest = this.#tokens.get(name) ?? 0
     check(
       token >= newest,
-      'a lock has no more holders than it may',
-      () => `${name} is written to with token ${token}, and was with ${newest}`,
+      'a lock never exceeds its holder limit',
+      () => `${name} is written with token ${token}, after token ${newest}`,
     )
     this.#tokens.set(name, token)
   }

@@ -49,7 +49,7 @@ export async function copyDirectory(context: FaultContext): Promise<void> {
   }
   const code = await runCopy(context, { ...raftOptions, ...copy }, isClone ? cloneAddress : original.id)
   const what = (): string =>
-    `the copy of node ${original.id} ${code === undefined ? 'runs on' : `stops with ${code}`}`
+    `the copy of node ${original.id} ${code === undefined ? 'keeps running' : `stops with ${code}`}`
   if (isClone) check(code === 'RAFT_DUPLICATE_PROCESS', 'a copy of a running voter is stopped', what)
   else check(code === 'RAFT_VOTER_ROLLED_BACK', 'a restored voter is refused', what)
   cluster.reach[isClone ? 'clonesStopped' : 'rollbacksRefused'] += 1

@@ -10,7 +10,7 @@ export interface FlappingOptions {
 }
 
 /** The ways in which one node's cable can be loose. */
-const looseCables = ['both ways', 'it hears nobody', 'nobody hears it'] as const
+const looseCables = ['both ways', 'inbound traffic is dropped', 'outbound traffic is dropped'] as const
 
 /**
  * The network is fine but for one voter's cable, which is loose: in, out, or both. A leader that the others hear must
@@ -23,7 +23,11 @@ export async function flap(context: FaultContext, { steps, maxWrites }: Flapping
   const isLed = (): boolean =>
     cluster.leader !== undefined &&
     cluster.voters.every(({ status }) => status?.leaderId === cluster.leader?.id)
-  check(await cluster.run(60 * electionTimeoutMs, isLed), rule, () => 'nobody is elected while nothing fails')
+  check(
+    await cluster.run(60 * electionTimeoutMs, isLed),
+    rule,
+    () => 'no leader is elected, although there is no fault',
+  )
   const { leader } = cluster
   const epoch = leader?.status?.epoch
   const flapping = random.pick(cluster.voters.filter((voter) => voter !== leader))
@@ -35,18 +39,18 @@ export async function flap(context: FaultContext, { steps, maxWrites }: Flapping
     check(
       leader?.isLeader === true && leader.status?.epoch === epoch,
       rule,
-      () => `node ${flapping.id} flaps, and node ${leader?.id} leads epoch ${epoch} no more`,
+      () => `node ${flapping.id} flaps, and node ${leader?.id} lost leadership of epoch ${epoch}`,
     )
   }
 }
 
 function loosen({ cluster, random }: FaultContext, id: number): void {
   const how = random.pick(looseCables)
-  cluster.traceFault(id, `cable loose, ${how}`)
+  cluster.traceFault(id, `flapping link, ${how}`)
   cluster.reach.partitions += 1
   for (const other of cluster.nodes) {
     if (other.id === id) continue
-    if (how !== 'it hears nobody') cluster.network.block(id, other.id)
-    if (how !== 'nobody hears it') cluster.network.block(other.id, id)
+    if (how !== 'inbound traffic is dropped') cluster.network.block(id, other.id)
+    if (how !== 'outbound traffic is dropped') cluster.network.block(other.id, id)
   }
 }

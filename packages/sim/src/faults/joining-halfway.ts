@@ -64,7 +64,7 @@ function cutOffHalfway(context: FaultContext, joining: SimulatedNode, deadlineMs
   }
   const ahead = cluster.nodes.filter((node) => logOf(node).endOffset > endOffset)
   if (ahead.length === 0) return
-  cluster.traceFault(joining.id, 'cut off halfway')
+  cluster.traceFault(joining.id, 'partitioned while joining')
   reach.joinsCutOff += 1
   network.heal()
   part(

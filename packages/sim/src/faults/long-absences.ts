@@ -28,7 +28,7 @@ export function supplantLeader(context: FaultContext): void {
 function cutOff(context: FaultContext, node: SimulatedNode, isRefused: boolean): void {
   const { cluster } = context
   const { network, time } = cluster
-  cluster.traceFault(node.id, 'cut off for long')
+  cluster.traceFault(node.id, 'long partition')
   cluster.reach.partitions += 1
   network.heal()
   const others = cluster.nodes.filter((other) => other !== node)

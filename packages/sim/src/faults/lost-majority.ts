@@ -15,7 +15,7 @@ export async function loseMajority({ cluster, random, electionTimeoutMs }: Fault
   if (voters.length === 1 || withLog.length === 0) return
   const survivor = random.pick(withLog)
   const absence = random.pick(['none', 'short', 'long'] as const)
-  cluster.traceFault(survivor.id, `the only first voter that keeps its disk, absence: ${absence}`)
+  cluster.traceFault(survivor.id, `the only bootstrap voter that keeps its disk, absence: ${absence}`)
   monitor.endChecks()
   monitor.reach.majoritiesLost += 1
   const { endOffset, chain } = survivor.disk.durable
@@ -36,7 +36,7 @@ export async function loseMajority({ cluster, random, electionTimeoutMs }: Fault
   // What is left may be misread on its way back: then it stops, and is as good as away.
   check(
     !hasSecondQuorum || absence === 'long' || !survivor.isUp,
-    'nobody begins a second quorum beside a log',
+    'no second quorum is bootstrapped while a log exists',
     () => `node ${empty.find(leads)?.id} leads, and node ${survivor.id} has a log`,
   )
   await cluster.run(40 * electionTimeoutMs)

@@ -116,7 +116,7 @@ export function changeCutOff(context: FaultContext): void {
   const { cluster, random } = context
   const { leader } = cluster
   if (leader === undefined) return
-  cluster.traceFault(leader.id, 'cut off, with voters to change')
+  cluster.traceFault(leader.id, 'partitioned during a voter change')
   for (const { id } of cluster.nodes) {
     if (id === leader.id) continue
     cluster.network.block(leader.id, id)

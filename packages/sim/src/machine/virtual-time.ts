@@ -56,8 +56,8 @@ export class VirtualTime {
       inMoment = next.dueMs === this.#nowMs ? inMoment + 1 : 1
       check(
         inMoment <= maxTimersInMoment,
-        'time goes on',
-        () => `timers are called without end at ${this.#nowMs} ms`,
+        'virtual time advances',
+        () => `timers fire in an endless loop at ${this.#nowMs} ms`,
       )
       this.#nowMs = next.dueMs
       callback()

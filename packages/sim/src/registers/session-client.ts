@@ -92,7 +92,7 @@ export class SessionClient implements Client {
     if (Number(details['epoch']) < this.#lastEpoch) return
     // It leaves out no sequence.
     if (code === 'RAFT_SEQUENCE_OUT_OF_ORDER')
-      monitor.report(new Violation('sessions go on where they were', message))
+      monitor.report(new Violation('sessions survive a leader change', message))
     if (code !== 'RAFT_SESSION_EXPIRED') return
     // What became of the open write, nobody can say any more.
     monitor.reach.sessionsExpired += 1

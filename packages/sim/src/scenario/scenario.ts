@@ -183,7 +183,7 @@ async function makeProgress(
     }
     check(isInTime, 'a healed majority makes progress', what)
   }
-  await expect(isAgreed, () => 'it does not come together')
+  await expect(isAgreed, () => 'the cluster does not form')
   const before = cluster.reach.proposalsAcknowledged
   await expect(
     () => {
@@ -192,18 +192,18 @@ async function makeProgress(
       if (survivors.every((node) => node.openWrites === 0)) cluster.leader?.write(0)
       return false
     },
-    () => 'it takes no writes',
+    () => 'the cluster accepts no writes',
   )
   const missing = (): string | undefined => cluster.application.missing?.()
   await expect(
     () => missing() === undefined,
-    () => `it does not settle: ${missing()}`,
+    () => `the cluster does not converge: ${missing()}`,
   )
-  await expect(isAgreed, () => 'it does not stay together')
+  await expect(isAgreed, () => 'the cluster does not stay converged')
   const waiting = survivors.find((node) => node.openWrites > 0)
   check(
     waiting === undefined,
     'every proposal has an outcome',
-    () => `node ${waiting?.id} has not told what became of ${waiting?.openWrites}`,
+    () => `node ${waiting?.id} has not reported the outcome of ${waiting?.openWrites}`,
   )
 }

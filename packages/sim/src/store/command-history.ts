@@ -44,19 +44,19 @@ export class CommandHistory {
     const known = this.#offsets.get(id)
     check(
       known === undefined || known === offset,
-      'one place a record',
-      () => `command ${id} is done at ${known} and at ${offset}`,
+      'one offset per record',
+      () => `command ${id} was executed at ${known} and at ${offset}`,
     )
     check(
       !this.#notDone.has(id),
       'refused and lost appends are absent',
-      () => `command ${id} is done at ${offset}, and its caller was told that it is not`,
+      () => `command ${id} was executed at ${offset}, but its caller was told that it was not`,
     )
     const { after = 0 } = this.#issued[id - 1] ?? {}
     check(
       offset >= after,
       'appends in real-time order',
-      () => `command ${id} is done at ${offset}, and was issued when ${after} was known`,
+      () => `command ${id} was executed at ${offset}, but was issued after ${after} was committed`,
     )
     this.#offsets.set(id, offset)
   }
@@ -74,7 +74,7 @@ export class CommandHistory {
     check(
       offset === undefined,
       'refused and lost appends are absent',
-      () => `the caller of command ${id} is told that it is not done, and it is, at ${offset}`,
+      () => `the caller of command ${id} was told that it was not executed, but it was, at ${offset}`,
     )
     this.#notDone.add(id)
   }

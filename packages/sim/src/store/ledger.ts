@@ -131,7 +131,7 @@ export function checkNotes(offset: Offset, { registers, marks, notes }: Image<ty
     const [note, row] = [marks.get(witnessOf(key))?.note, notes.get(witnessOf(key))?.id]
     check(
       note === id && row === id,
-      'older programs hand on what they do not know',
+      'older definitions preserve unknown fields',
       () => `at ${offset} the note of ${witnessOf(key)} is ${id}, and its mark says ${note}, its row ${row}`,
     )
   }

@@ -47,7 +47,7 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
   void store.failed.then((error) => {
     // Of a failed disk the node tells itself.
     if (host.isCurrent && error instanceof StoreError)
-      monitor.report(new Violation('a node stops only for its disk', error.message))
+      monitor.report(new Violation('a node stops only after a disk failure', error.message))
   })
   return store
 

@@ -31,7 +31,6 @@ export async function readAgain(store: PastStore, commands: CommandHistory, moni
   } catch (error) {
     const code = errorCode(error)
     if (code === 'STORE_HISTORY_GONE') reach.historiesGone += 1
-    if (code === 'INVARIANT_BROKEN')
-      monitor.report(new Violation('the past can be read again', String(error)))
+    if (code === 'INVARIANT_BROKEN') monitor.report(new Violation('history is readable', String(error)))
   }
 }

@@ -54,7 +54,7 @@ export class Rollout {
     check(
       still === undefined,
       'nothing is written that a member cannot fold',
-      () => `a record is committed that node ${still} cannot fold, by what the log says of it`,
+      () => `a record is committed that the definition of node ${still} cannot fold`,
     )
   }
 

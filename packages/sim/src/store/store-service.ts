@@ -175,7 +175,7 @@ export class StoreService implements Service {
     const torn = [...image.cells].find(({ id }) => id !== image.last)
     check(
       torn === undefined,
-      'a large change is seen whole',
+      'a large transaction is atomic',
       () => `at ${offset} cell ${torn?.cell} is of ${torn?.id}, and the last change is ${image.last}`,
     )
     if (!isNewer(change)) return
@@ -195,6 +195,6 @@ function recordsOf(change: Change<typeof ledgers.newer>): readonly RecordOf<type
   try {
     return change.records ?? []
   } catch (error) {
-    throw new Violation('a node stops only for its disk', String(error), { cause: error })
+    throw new Violation('a node stops only after a disk failure', String(error), { cause: error })
   }
 }

@@ -16,7 +16,7 @@ t.test('a seed gives the same trace with brokers, too', async (t) => {
 })
 
 t.test('a broker that serves on when it is cut off is found out within a few seeds', async (t) => {
-  const bug = 'goes on serving when no controller answers'
+  const bug = 'keeps serving when no controller responds'
   const { seed, message } = await searchFor({ bug, firstSeed: 1, seeds: 10 })
   t.ok(seed)
   t.comment(message)

@@ -28,7 +28,7 @@ t.test('an acknowledged append that is nowhere is found out', async (t) => {
 t.test('a value in two places is found out', async (t) => {
   const history = new AppendHistory()
   history.committed(1, batch(0))
-  t.throws(() => history.committed(1, batch(1)), /^one place a record/)
+  t.throws(() => history.committed(1, batch(1)), /^one offset per record/)
 })
 
 t.test('an append that lies before one acknowledged earlier is found out', async (t) => {

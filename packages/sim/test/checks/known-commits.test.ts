@@ -29,5 +29,5 @@ t.test('a write that leaves out what its node knew to be committed is found out'
     checker.onDurable(node)
   }
   t.doesNotThrow(() => write(3, 3))
-  t.throws(() => write(3, 2), /^what is known to be committed is written along/)
+  t.throws(() => write(3, 2), /^the high watermark is persisted with appends/)
 })

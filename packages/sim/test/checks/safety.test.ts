@@ -96,7 +96,7 @@ function setup() {
 t.test('two leaders in an epoch are found out', async (t) => {
   const { a, b, lead } = setup()
   lead(a, 1)
-  t.throws(() => lead(b, 1), /^one leader an epoch/)
+  t.throws(() => lead(b, 1), /^one leader per epoch/)
 })
 
 t.test('an epoch that is led on after a restart is found out', async (t) => {
@@ -120,7 +120,7 @@ t.test('a commit that no majority holds durably is found out', async (t) => {
   lead(a, 1)
   t.throws(() => lead(a, 1, 1), /^a commit is durable on a majority/)
   append(b, batch(0, 1))
-  t.throws(() => lead(a, 1, 0), /^high watermarks never fall/)
+  t.throws(() => lead(a, 1, 0), /^high watermarks never decrease/)
 })
 
 t.test('a commit of an earlier epoch by counting is found out (Figure 8)', async (t) => {
@@ -148,7 +148,7 @@ t.test('a cut of something committed is found out, a cut of something else is no
   lead(a, 1, 1)
   append(c, batch(0, 0))
   checker.onCut(c, 0)
-  t.throws(() => checker.onCut(b, 0), /^nothing committed is cut/)
+  t.throws(() => checker.onCut(b, 0), /^committed records are never truncated/)
 })
 
 t.test('a node that has not heard of an epoch may cut what only that one committed', async (t) => {
@@ -160,7 +160,7 @@ t.test('a node that has not heard of an epoch may cut what only that one committ
   c.disk.hardState = { epoch: 2 }
   checker.onCut(c, 0)
   c.disk.hardState = { epoch: 3 }
-  t.throws(() => checker.onCut(c, 0), /^nothing committed is cut/)
+  t.throws(() => checker.onCut(c, 0), /^committed records are never truncated/)
 })
 
 /** A control record that names the voters `ids`. */
@@ -201,7 +201,7 @@ t.test('a vote in the name of another disk is found out', async (t) => {
   const vote = { type: 'vote', clusterId: 'c', epoch: 1, candidateDirectoryId: 'd2', preVote: false } as const
   t.throws(
     () => checker.onResponse(a, { ...vote, ...asked }, { type: 'vote', epoch: 1, granted: true }),
-    /^only who was asked votes/,
+    /^only the addressed voter votes/,
   )
 })
 
@@ -222,7 +222,7 @@ t.test('two votes in an epoch are found out, also with a restart between them', 
   a.starts = 2
   checker.onStart(a)
   a.disk.hardState = { epoch: 1, vote: { id: 3 } }
-  t.throws(() => checker.onResponse(a, { ...vote, ...log, candidateId: 3 }, granted), /^one vote an epoch/)
+  t.throws(() => checker.onResponse(a, { ...vote, ...log, candidateId: 3 }, granted), /^one vote per epoch/)
 })
 
 t.test('a vote that is not on disk when it leaves is found out', async (t) => {
@@ -247,7 +247,7 @@ t.test('an epoch that falls over a restart is found out', async (t) => {
   a.disk.hardState = { epoch: 4 }
   checker.onRequest(a, { type: 'begin-quorum-epoch', clusterId: 'c', epoch: 4, leaderId: 1, voterId: 1 })
   checker.onStart(a)
-  t.throws(() => checker.onStatus(a, status(1, 'unattached', 3, 0)), /^epochs never fall/)
+  t.throws(() => checker.onStatus(a, status(1, 'unattached', 3, 0)), /^epochs never decrease/)
 })
 
 t.test('a batch applied twice, and one that nobody committed, are found out', async (t) => {

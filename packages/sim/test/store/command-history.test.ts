@@ -7,7 +7,7 @@ t.test('a command that is done at two offsets was carried out twice', async (t) 
   history.carriedOut(id, 3)
   // Another node folds the same record.
   history.carriedOut(id, 3)
-  t.throws(() => history.carriedOut(id, 5), { message: /^one place a record/ })
+  t.throws(() => history.carriedOut(id, 5), { message: /^one offset per record/ })
 })
 
 t.test('a command that is acknowledged must be in the log', async (t) => {

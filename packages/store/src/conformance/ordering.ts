@@ -37,7 +37,7 @@ interface Scenario {
 
 const scenarios: readonly Scenario[] = [
   {
-    name: 'what is appended comes back: all of it, in order, each once',
+    name: 'every appended batch is delivered once, in order',
     async run(open) {
       const { ordering, recorder } = await open()
       const texts = Array.from({ length: 50 }, (_, index) => `batch ${index}`)
@@ -58,7 +58,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'batches may be appended before those before them are there',
+    name: 'batches may be appended before earlier ones are committed',
     async run(open) {
       const { ordering, recorder } = await open()
       await recorder.until(() => recorder.leads?.isOwn === true)
@@ -68,7 +68,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'the bytes are the caller’s again when append returns',
+    name: 'the caller may reuse its buffer as soon as append returns',
     async run(open) {
       const { ordering, recorder } = await open()
       await recorder.until(() => recorder.leads?.isOwn === true)
@@ -80,7 +80,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'after confirm a node has everything that others were given before',
+    name: 'after confirm, a node has every batch that was delivered to another node before',
     needs: 'severalNodes',
     async run(open) {
       const [one, other] = [await open(), await open()]
@@ -117,7 +117,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a node that is opened again is given everything again',
+    name: 'a reopened node replays every batch',
     needs: 'reopening',
     async run(open) {
       const first = await open()
@@ -129,7 +129,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a node that is opened again is given the snapshot and what came after it',
+    name: 'a reopened node receives the snapshot and the batches after it',
     needs: 'snapshots',
     async run(open) {
       const first = await open()
@@ -146,7 +146,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'what a follower was given can be read again, from anywhere, up to the call',
+    name: 'delivered batches can be read again from any offset',
     needs: 'history',
     async run(open) {
       const { ordering, recorder } = await open()
@@ -162,7 +162,7 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'what a follower throws ends the ordering, with the reason',
+    name: 'an error thrown by the follower stops the backend with that error',
     async run(open) {
       const { ordering, recorder } = await open()
       await recorder.until(() => recorder.leads?.isOwn === true)

@@ -36,7 +36,7 @@ export class VarintReader {
     let value = 0
     for (let count = 0, scale = 1; count < maxBytes; count++, scale *= 0x80) {
       const byte = this.#bytes[this.#at++]
-      if (byte === undefined) throw new RangeError('the bytes end within a number')
+      if (byte === undefined) throw new RangeError('the data ends within a number')
       value += (byte & 0x7f) * scale
       if (byte < 0x80) {
         if (Number.isSafeInteger(value)) return value
@@ -48,7 +48,7 @@ export class VarintReader {
 
   /** The next `count` bytes, not copied. @throws RangeError if there are fewer */
   take(count: number): Uint8Array {
-    if (count > this.left) throw new RangeError(`${count} bytes are announced and ${this.left} are left`)
+    if (count > this.left) throw new RangeError(`expected ${count} bytes, but only ${this.left} are left`)
     this.#at += count
     return this.#bytes.subarray(this.#at - count, this.#at)
   }

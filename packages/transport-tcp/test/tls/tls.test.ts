@@ -95,7 +95,10 @@ t.test('a name in the certificate can stand for the address', async (t) => {
 
 t.test('TLS and no TLS do not understand each other, and say so', async (t) => {
   const secure = await listen(t, { credentials: server, ...anyClient })
-  await t.rejects(tcp().connect(secure.address), { code: 'TRANSPORT_UNREACHABLE', message: /may want TLS/ })
+  await t.rejects(tcp().connect(secure.address), {
+    code: 'TRANSPORT_UNREACHABLE',
+    message: /may require TLS/,
+  })
   const plain = await tcp().listen('127.0.0.1:0', echo)
   t.teardown(() => plain.close())
   await t.rejects(tcp({ tls: { credentials: client } }).connect(plain.address), {

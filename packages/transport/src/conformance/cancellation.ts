@@ -5,7 +5,7 @@ import type { Scenario } from './harness.ts'
 /** AbortSignals, and what they reach. */
 export const cancellationScenarios: readonly Scenario[] = [
   {
-    name: 'a request whose signal is aborted already rejects with its reason and is not sent',
+    name: 'a request with an aborted signal rejects with its reason and is not sent',
     async run(harness) {
       let calls = 0
       const { connection } = await harness.pair(async (frame) => {
@@ -35,7 +35,7 @@ export const cancellationScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'after an abort the connection carries on, and a late answer goes to nobody',
+    name: 'the connection survives an abort, and a late response is dropped',
     async run(harness) {
       const late = Promise.withResolvers<Uint8Array>()
       const { handler, called } = observed((frame) => (frame[0] === 1 ? late.promise : echo(frame, never)))
@@ -51,7 +51,7 @@ export const cancellationScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'an abort after the answer does nothing',
+    name: 'an abort after the response does nothing',
     async run(harness) {
       const { connection } = await harness.pair(echo)
       const controller = new AbortController()

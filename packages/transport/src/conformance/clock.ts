@@ -26,7 +26,7 @@ export interface RandomConformanceOptions {
 const toleranceMs = 1
 
 const clockScenarios: Readonly<Record<string, (underTest: ClockUnderTest) => Promise<void>>> = {
-  async 'time never goes back'({ clock, pass }) {
+  async 'monotonic time never decreases'({ clock, pass }) {
     let last = clock.now()
     for (let round = 0; round < 20; round += 1) {
       for (let look = 0; look < 50; look += 1) {
@@ -38,7 +38,7 @@ const clockScenarios: Readonly<Record<string, (underTest: ClockUnderTest) => Pro
     }
   },
 
-  async 'time goes by'({ clock, pass }) {
+  async 'time advances'({ clock, pass }) {
     const before = clock.now()
     await pass(5)
     assert.ok(clock.now() - before >= 5 - toleranceMs)
@@ -50,7 +50,7 @@ const clockScenarios: Readonly<Record<string, (underTest: ClockUnderTest) => Pro
     assert.ok(clock.wallTime() >= 0)
   },
 
-  async 'a timer is never called before it was returned, not even one without a delay'({ clock, pass }) {
+  async 'a timer never fires synchronously, even without a delay'({ clock, pass }) {
     let returned = false
     let early = false
     clock.setTimer(0, () => {
@@ -61,7 +61,7 @@ const clockScenarios: Readonly<Record<string, (underTest: ClockUnderTest) => Pro
     assert.equal(early, false)
   },
 
-  async 'a timer is called once, when its time has come'({ clock, pass }) {
+  async 'a timer fires once, after its delay'({ clock, pass }) {
     const began = clock.now()
     const calledAt: number[] = []
     clock.setTimer(10, () => calledAt.push(clock.now()))
@@ -78,7 +78,7 @@ const clockScenarios: Readonly<Record<string, (underTest: ClockUnderTest) => Pro
     assert.equal(called, 3)
   },
 
-  async 'timers are called in the order of their times'({ clock, pass }) {
+  async 'timers fire in deadline order'({ clock, pass }) {
     const called: number[] = []
     for (const delayMs of [30, 5, 60]) clock.setTimer(delayMs, () => called.push(delayMs))
     await pass(90)
@@ -103,7 +103,7 @@ const clockScenarios: Readonly<Record<string, (underTest: ClockUnderTest) => Pro
     assert.equal(called, 0)
   },
 
-  async 'to cancel late does nothing, and concerns no other timer'({ clock, pass }) {
+  async 'cancelling a fired timer does nothing and affects no other timer'({ clock, pass }) {
     let called = 0
     const cancel = clock.setTimer(1, () => (called += 1))
     await pass(10)
@@ -131,7 +131,7 @@ export function randomConformance({ test, create }: RandomConformanceOptions): v
     }
   })
 
-  test('every tenth of the range gets its share', async () => {
+  test('numbers are uniformly distributed', async () => {
     const random = create()
     const counts = Array.from({ length: 10 }, () => 0)
     for (let draw = 0; draw < draws; draw += 1) {
@@ -142,7 +142,7 @@ export function randomConformance({ test, create }: RandomConformanceOptions): v
     for (const count of counts) assert.ok(Math.abs(count - draws / 10) < 300, counts.join(' '))
   })
 
-  test('one number says nothing about the next', async () => {
+  test('consecutive numbers are independent', async () => {
     const random = create()
     let rises = 0
     let last = random()

@@ -5,7 +5,7 @@ import type { Scenario } from './harness.ts'
 /** What the network does to connections, and what both of their ends make of it. */
 export const faultScenarios: readonly Scenario[] = [
   {
-    name: 'a connection that the network breaks rejects what waits, aborts its handlers, and can be made again',
+    name: 'a broken connection rejects pending requests, aborts its handlers, and can be reopened',
     needs: 'faults',
     async run(harness) {
       const { faults } = harness.underTest
@@ -26,7 +26,7 @@ export const faultScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'when nothing arrives any more, either way, signals still end each wait, and closing does not hang',
+    name: 'when all traffic is dropped, signals still end each wait, and close does not hang',
     needs: 'faults',
     async run(harness) {
       const { faults, transport } = harness.underTest

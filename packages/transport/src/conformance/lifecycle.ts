@@ -5,13 +5,13 @@ import type { Scenario } from './harness.ts'
 /** Listening, connecting and the many ways to end. */
 export const lifecycleScenarios: readonly Scenario[] = [
   {
-    name: 'a connect where nobody listens is refused',
+    name: 'a connect to an address without a listener is refused',
     async run({ underTest: { transport, address } }) {
       await rejectsWith('TRANSPORT_REFUSED', transport.connect(await address()))
     },
   },
   {
-    name: 'an address can be listened at once at a time',
+    name: 'an address has one listener at a time',
     async run(harness) {
       const listener = await harness.listen(echo)
       const { transport } = harness.underTest
@@ -22,7 +22,7 @@ export const lifecycleScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'an address that ends in :0 becomes one that others can connect to',
+    name: 'listening on port 0 yields an address that clients can connect to',
     needs: 'ephemeralAddress',
     async run(harness) {
       const { transport, address } = harness.underTest
@@ -35,14 +35,14 @@ export const lifecycleScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'an address that is none is refused by listen and connect',
+    name: 'listen and connect refuse an invalid address',
     async run({ underTest: { transport } }) {
       await rejectsWith('TRANSPORT_ADDRESS_INVALID', transport.listen('', echo))
       await assert.rejects(transport.connect(''))
     },
   },
   {
-    name: 'a connection whose listener closes rejects what waits, says why, and takes no more requests',
+    name: 'when its listener closes, a connection rejects pending requests, reports why, and refuses new ones',
     async run(harness) {
       const { handler, called } = observed(silence)
       const { listener, connection } = await harness.pair(handler)
@@ -57,7 +57,7 @@ export const lifecycleScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'closing a connection rejects what waits, is idempotent, and leaves no reason',
+    name: 'closing a connection rejects pending requests, is idempotent, and reports no error',
     async run(harness) {
       const { handler, called } = observed(silence)
       const { connection } = await harness.pair(handler)
@@ -83,7 +83,7 @@ export const lifecycleScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a listener that drains answers what was asked, takes no more, and then ends its connections',
+    name: 'a draining listener completes requests in flight, refuses new ones, and then closes its connections',
     async run(harness) {
       const answer = Promise.withResolvers<Uint8Array>()
       const { handler, called } = observed(() => answer.promise)
@@ -102,7 +102,7 @@ export const lifecycleScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a listener whose patience ends while it drains cuts off what is still under way',
+    name: 'a listener aborts requests that are still in flight when its drain deadline passes',
     async run(harness) {
       const { handler, called } = observed(silence)
       const { listener, connection } = await harness.pair(handler)

@@ -5,7 +5,7 @@ import type { Scenario } from './harness.ts'
 /** The frame limit. */
 export const limitScenarios: readonly Scenario[] = [
   {
-    name: 'frames up to the limit arrive unharmed, several at a time',
+    name: 'concurrent frames up to the limit arrive intact',
     async run(harness) {
       const { maxFrameBytes } = harness.underTest
       const { connection } = await harness.pair(echo)
@@ -15,7 +15,7 @@ export const limitScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a request over the limit is refused before anything is sent, and the connection stays',
+    name: 'a request over the limit is refused before anything is sent, and the connection stays open',
     async run(harness) {
       let calls = 0
       const { connection } = await harness.pair(async (frame) => {
@@ -29,7 +29,7 @@ export const limitScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'an answer over the limit closes the connection',
+    name: 'a response over the limit closes the connection',
     async run(harness) {
       const { connection } = await harness.pair(
         async () => new Uint8Array(harness.underTest.maxFrameBytes + 1),

@@ -6,7 +6,7 @@ import type { Scenario } from './harness.ts'
 /** What a handler is told of who asks, and can do about it. */
 export const peerScenarios: readonly Scenario[] = [
   {
-    name: 'a handler is told where the request came from',
+    name: 'a handler receives the remote address',
     async run(harness) {
       const { connection } = await harness.pair(async (_, { peer }) => Buffer.from(peer.remoteAddress))
       const answer = await connection.request(new Uint8Array(1))
@@ -14,7 +14,7 @@ export const peerScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'the requests of a connection have one peer, and those of another connection another',
+    name: 'each connection has its own peer object',
     async run(harness) {
       const peers: Peer[] = []
       const listener = await harness.listen(remember(peers))
@@ -38,7 +38,7 @@ export const peerScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a peer that is not trusted yet is disconnected for a frame over maxStrangerFrameBytes, and its handler never called',
+    name: 'an untrusted peer is disconnected for a frame over maxStrangerFrameBytes, before its handler is called',
     async run(harness) {
       let calls = 0
       const listener = await harness.listen(
@@ -55,7 +55,7 @@ export const peerScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a peer that is trusted may send frames up to the full limit, and answers have that limit anyway',
+    name: 'a trusted peer may send frames up to the full limit, which always applies to responses',
     async run(harness) {
       const { maxFrameBytes } = harness.underTest
       const listener = await harness.listen(
@@ -71,15 +71,15 @@ export const peerScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'both sides are told who the other has proved to be',
+    name: 'both sides receive the authenticated identity of the other',
     needs: 'identity',
     async run(harness) {
       const peers: Peer[] = []
       const listener = await harness.listen(remember(peers))
       const connection = await harness.connect(listener)
       await connection.request(new Uint8Array(1))
-      assert.ok(peers[0]?.identity?.subject, 'the handler knows who asks')
-      assert.ok(connection.identity?.subject, 'the caller knows who answers')
+      assert.ok(peers[0]?.identity?.subject, 'the handler knows the identity of the client')
+      assert.ok(connection.identity?.subject, 'the client knows the identity of the server')
     },
   },
 ]

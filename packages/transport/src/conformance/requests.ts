@@ -5,7 +5,7 @@ import type { Scenario } from './harness.ts'
 /** Frames there and back. */
 export const requestScenarios: readonly Scenario[] = [
   {
-    name: 'a request gets the answer of the handler',
+    name: 'a request receives the response of the handler',
     async run(harness) {
       const { connection } = await harness.pair(async (frame) => frame.toReversed())
       const answer = await connection.request(Uint8Array.of(1, 2, 3))
@@ -13,7 +13,7 @@ export const requestScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'an empty frame is a frame, either way',
+    name: 'requests and responses may be empty',
     async run(harness) {
       const { connection } = await harness.pair(async (frame) => {
         assert.equal(frame.byteLength, 0)
@@ -35,7 +35,7 @@ export const requestScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'frames in pieces arrive whole, either way, and plain',
+    name: 'a frame sent in pieces arrives as one plain Uint8Array, in both directions',
     async run(harness) {
       const pieces = [pattern(3), new Uint8Array(0), pattern(70_000, 1), Buffer.from('end')]
       const whole = Buffer.concat(pieces)
@@ -50,7 +50,7 @@ export const requestScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'answers overtake each other',
+    name: 'responses may arrive out of order',
     async run(harness) {
       const gate = Promise.withResolvers<void>()
       const { connection } = await harness.pair(async (frame) => {
@@ -64,7 +64,7 @@ export const requestScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: '1,000 requests at once each get their own answer',
+    name: '1,000 concurrent requests each receive their own response',
     async run(harness) {
       const { connection } = await harness.pair(echo)
       const questions = Array.from({ length: 1_000 }, (_, i) => pattern(1 + (i % 97), i))
@@ -73,7 +73,7 @@ export const requestScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'connections to one listener do not get each other’s answers',
+    name: 'connections to one listener do not receive each other’s responses',
     async run(harness) {
       const listener = await harness.listen(echo)
       const connections = await Promise.all(Array.from({ length: 10 }, () => harness.connect(listener)))
@@ -87,7 +87,7 @@ export const requestScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'what the caller does to its buffer after the answer does not reach what the handler kept',
+    name: 'a caller that reuses its buffer after the response does not change what the handler retained',
     async run(harness) {
       const { maxFrameBytes } = harness.underTest
       for (const length of [10, maxFrameBytes]) {

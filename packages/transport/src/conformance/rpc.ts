@@ -19,7 +19,7 @@ const carry = defineApi({
 /** Requests, answers, errors, versions and time-outs, end to end. */
 export const rpcScenarios: readonly RpcScenario[] = [
   {
-    name: 'a request reaches its handler, and the answer comes back',
+    name: 'a request reaches its handler, and the response returns',
     async run(harness) {
       const server = await harness.serve({ handlers: [hello, handle(carry, (request) => request)] })
       const client = harness.client(server)
@@ -29,7 +29,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'requests that come before there is a connection share one',
+    name: 'requests made before the client is connected share one connection',
     async run(harness) {
       const server = await harness.serve()
       const { transport, connects } = counted(harness.underTest.transport)
@@ -55,7 +55,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'anything else a handler throws is logged on the server and reaches the caller as RPC_INTERNAL without any detail of it',
+    name: 'any other error of a handler is logged on the server and reaches the caller as RPC_INTERNAL, without details',
     async run(harness) {
       const handler = handle(greet, () => {
         throw new Error('the secret of the server')
@@ -86,7 +86,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'an answer that does not fit its schema is RPC_INVALID_RESPONSE, and what the server did is unknown',
+    name: 'a response that does not fit its schema is RPC_INVALID_RESPONSE, with an unknown outcome',
     async run(harness) {
       const careless = defineApi({
         ...greet,
@@ -134,7 +134,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'a request without an answer in time is RPC_TIMEOUT, and its handler hears of it',
+    name: 'a request without a timely response is RPC_TIMEOUT, and its handler is aborted',
     async run(harness) {
       const { handler, called } = stuck()
       const clock = manualClock()
@@ -151,7 +151,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'an aborted request rejects with the reason of its signal, and its handler hears of it',
+    name: 'an aborted request rejects with the reason of its signal, and its handler is aborted',
     async run(harness) {
       const { handler, called } = stuck()
       const client = harness.client(await harness.serve({ handlers: [handler] }))
@@ -165,7 +165,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'when the server goes, requests under way reject at once, and the next one learns at once that nobody listens',
+    name: 'when the server stops, requests in flight and later requests reject immediately',
     async run(harness) {
       const { handler, called } = stuck()
       const server = await harness.serve({ handlers: [handler] })
@@ -194,7 +194,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'closing the client rejects what waits and refuses what comes',
+    name: 'closing the client rejects pending requests and refuses new ones',
     async run(harness) {
       const { handler, called } = stuck()
       const client = harness.client(await harness.serve({ handlers: [handler] }))
@@ -206,7 +206,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'both sides refuse more requests than they may have under way',
+    name: 'both sides enforce their limit of requests in flight',
     async run(harness) {
       const { handler, called } = stuck()
       const server = await harness.serve({ handlers: [handler], maxInFlightRequests: 2 })
@@ -226,7 +226,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'a frame that is no request is refused, and the server carries on',
+    name: 'a frame that is not a request is refused, and the server keeps serving',
     async run(harness) {
       const server = await harness.serve()
       const connection = await harness.underTest.transport.connect(server.address)

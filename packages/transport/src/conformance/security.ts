@@ -28,7 +28,7 @@ const asAlice = scramLogin({ user: 'alice', password: 'wonderland', mechanism })
 /** Who asks, whether that is true, and what they may do, end to end. */
 export const securityScenarios: readonly RpcScenario[] = [
   {
-    name: 'a client that has logged in is served, and its handler is told who it is',
+    name: 'a client that has logged in is served, and the handler receives its principal',
     async run(harness) {
       const server = await harness.serve({ handlers: [whoAsks], authentication: knowsAlice() })
       const client = harness.client(server, { credentials: asAlice })
@@ -36,7 +36,7 @@ export const securityScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'whoever has not logged in is refused, and no handler is called',
+    name: 'a client that has not logged in is refused, and no handler is called',
     async run(harness) {
       let calls = 0
       const handler = handle(greet, () => {
@@ -72,7 +72,7 @@ export const securityScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'a client with credentials talks to no server that does not ask for them',
+    name: 'a client with credentials refuses a server that does not accept logins',
     async run(harness) {
       const server = await harness.serve({ handlers: [whoAsks] })
       const client = harness.client(server, { credentials: asAlice })
@@ -95,7 +95,7 @@ export const securityScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'whoever may not is refused before the handler is called, and each decision is told',
+    name: 'an unauthorized request is refused before the handler is called, and each decision is reported',
     async run(harness) {
       const told: string[] = []
       const tell =
@@ -123,7 +123,7 @@ export const securityScenarios: readonly RpcScenario[] = [
     },
   },
   {
-    name: 'an API that the authorization says nothing of is not served',
+    name: 'an API without required permissions is not served',
     async run(harness) {
       const authorization = { needs: new Map(), isAllowed: () => true }
       await assert.rejects(harness.serve({ handlers: [whoAsks], authorization }), TypeError)

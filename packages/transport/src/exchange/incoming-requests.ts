@@ -42,7 +42,7 @@ export class IncomingRequests {
     const { peer, fail } = this.#options
     if (this.#calls.has(id)) {
       return fail(
-        new TransportError('TRANSPORT_PROTOCOL', `request ${id} of ${peer.remoteAddress} came twice`),
+        new TransportError('TRANSPORT_PROTOCOL', `duplicate request id ${id} from ${peer.remoteAddress}`),
       )
     }
     const call = new Call(peer)
@@ -54,7 +54,7 @@ export class IncomingRequests {
   cancel(id: number): void {
     const call = this.#calls.get(id)
     this.#calls.delete(id)
-    call?.abort(new TransportError('TRANSPORT_DISCONNECTED', 'the caller gave up'))
+    call?.abort(new TransportError('TRANSPORT_DISCONNECTED', 'the caller cancelled the request'))
   }
 
   /** Nobody waits for any answer any more. */

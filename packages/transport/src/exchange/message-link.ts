@@ -88,7 +88,7 @@ export class MessageLink implements FrameLink {
   }
 
   /** The channel has ended: nothing arrives any more, and nothing can be sent. */
-  closed(reason = new TransportError('TRANSPORT_DISCONNECTED', `${this.remoteAddress} is gone`)): void {
+  closed(reason = new TransportError('TRANSPORT_DISCONNECTED', `${this.remoteAddress} disconnected`)): void {
     this.#end(reason)
     this.#resolveGone()
   }
@@ -101,7 +101,7 @@ export class MessageLink implements FrameLink {
     if (queuedBytes > 0 && queuedBytes + bytes > maxWriteQueueBytes) {
       throw new TransportError(
         'TRANSPORT_OVERLOADED',
-        `${queuedBytes} bytes wait to be sent to ${this.remoteAddress} already`,
+        `the send queue to ${this.remoteAddress} is full (${queuedBytes} bytes); retry later`,
       )
     }
     const message = new Uint8Array(HEADER_BYTES + bytes)

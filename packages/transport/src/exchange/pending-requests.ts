@@ -91,12 +91,12 @@ export class PendingRequests {
 
   #assertRoom(): void {
     if (this.#onFinished !== undefined)
-      throw new TransportError('TRANSPORT_CLOSED', 'the peer takes no more requests on this connection')
+      throw new TransportError('TRANSPORT_CLOSED', 'the peer accepts no more requests on this connection')
     const { maxPendingRequests } = this.#options
     if (this.#pending.size >= maxPendingRequests) {
       throw new TransportError(
         'TRANSPORT_OVERLOADED',
-        `${maxPendingRequests} requests wait for their answers on this connection already`,
+        `${maxPendingRequests} requests are already pending on this connection (maxPendingRequests); retry later`,
       )
     }
   }

@@ -59,7 +59,7 @@ export class RequestingEnd implements Connection, FrameReceiver {
   lost(reason: Error | undefined): void {
     this.#reason ??= reason
     this.#pending.rejectAll(
-      new TransportError('TRANSPORT_DISCONNECTED', `the connection to ${this.remoteAddress} is gone`, {
+      new TransportError('TRANSPORT_DISCONNECTED', `the connection to ${this.remoteAddress} was closed`, {
         cause: reason,
       }),
     )
@@ -76,7 +76,7 @@ export class RequestingEnd implements Connection, FrameReceiver {
   #finish(): void {
     this.#reason ??= new TransportError(
       'TRANSPORT_DISCONNECTED',
-      `${this.remoteAddress} takes no more requests`,
+      `${this.remoteAddress} accepts no more requests`,
     )
     this.#pending.finish(() => void this.#link.close())
   }

@@ -42,7 +42,7 @@ export class AccessControl {
         !this.#openKeys.has(key) &&
         !this.#authorization.needs.has(key)
       )
-        throw new TypeError(`serveRpc: authorization.needs says nothing of ${name} (key ${key})`)
+        throw new TypeError(`serveRpc: authorization.needs has no entry for ${name} (key ${key})`)
     }
   }
 

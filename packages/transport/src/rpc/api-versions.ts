@@ -52,7 +52,7 @@ export function commonVersion(api: Api, theirs: VersionRange | undefined): numbe
   if (highest < ours.min || highest < theirs.min) {
     throw new RpcError(
       'RPC_UNSUPPORTED_VERSION',
-      `${api.name}: this side knows versions ${ours.min} to ${ours.max}, the peer ${theirs.min} to ${theirs.max}`,
+      `${api.name}: this side supports versions ${ours.min} to ${ours.max}, the peer ${theirs.min} to ${theirs.max}`,
       { apiKey: api.key, ours, theirs },
     )
   }

@@ -149,7 +149,7 @@ class Client implements RpcClient {
     if (this.#inFlight >= maxInFlightRequests) {
       throw new RpcError(
         'RPC_OVERLOADED',
-        `${maxInFlightRequests} requests to ${this.address} wait for their answers already`,
+        `${maxInFlightRequests} requests to ${this.address} are already in flight (maxInFlightRequests); retry later`,
         { maxInFlightRequests },
         { retriable: true },
       )

@@ -98,7 +98,7 @@ export class Deadline implements CancelSignal, Disposable {
     this.#open.delete(this)
     if (this.aborted) return
     const { timeoutMs } = this
-    const message = `no answer within ${timeoutMs} ms`
+    const message = `no response within ${timeoutMs} ms`
     this.#timeout = new RpcError('RPC_TIMEOUT', message, { timeoutMs }, { retriable: true })
     this.#tell()
   }

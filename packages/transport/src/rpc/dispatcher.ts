@@ -108,7 +108,7 @@ export class Dispatcher {
 
   async #refuseOverloaded(): Promise<OutgoingFrame> {
     const maxInFlightRequests = this.#maxInFlightRequests
-    const message = `more than ${maxInFlightRequests} requests are under way`
+    const message = `more than ${maxInFlightRequests} requests are in flight; retry later`
     const error = new RpcError('RPC_OVERLOADED', message, { maxInFlightRequests }, { retriable: true })
     const refused = this.#format.isOrdered === true ? undefined : this.#format.writeRefusal(error, undefined)
     if (refused === undefined) throw error

@@ -70,14 +70,15 @@ export function decodeResponse(frame: Uint8Array): unknown {
   if (kind === ANSWERED) return rest[0]
   const [code, message, details, retriable, waitMs] = rest
   if (kind !== REFUSED || typeof code !== 'string' || typeof message !== 'string' || !isDetails(details))
-    throw new RpcError('RPC_INVALID_RESPONSE', 'the frame is neither an answer nor a refusal')
+    throw new RpcError('RPC_INVALID_RESPONSE', 'the frame is neither a result nor an error response')
   const throttleTimeMs = typeof waitMs === 'number' && waitMs > 0 ? Math.min(waitMs, maxThrottleTimeMs) : 0
   throw new RpcError(code, message, details, { retriable: retriable === true, throttleTimeMs })
 }
 
 function decode(frame: Uint8Array, code: RpcErrorCode, maxValues?: number): readonly unknown[] {
   const fault = messagePackFault(frame, maxValues)
-  if (fault !== undefined) throw refusal(code, `the frame is not MessagePack as agreed: ${fault}`)
+  if (fault !== undefined)
+    throw refusal(code, `the frame is not in the supported subset of MessagePack: ${fault}`)
   let decoded: unknown
   try {
     decoded = messagePack.unpack(frame)

@@ -69,6 +69,6 @@ export class LoginKeeper {
       this.#expiresAtMs = this.#clock.now() + lifetimeMs * expiredAfter
       return
     }
-    throw new RpcError('RPC_LOGIN_FAILED', `the server does not speak ${mechanism} as it is defined`)
+    throw new RpcError('RPC_LOGIN_FAILED', `the server sent an invalid ${mechanism} message`)
   }
 }

@@ -31,7 +31,7 @@ export function messagePackFault(bytes: Uint8Array, maxValues = MAX_VALUES): str
     }
     openContainers[depth]!--
     if (++values > maxValues) return `more than ${maxValues} values`
-    if (position >= end) return 'the value is cut short'
+    if (position >= end) return 'the value is truncated'
 
     const type = bytes[position++]!
     let skip = 0
@@ -42,7 +42,7 @@ export function messagePackFault(bytes: Uint8Array, maxValues = MAX_VALUES): str
     else if (type < 0xc0) skip = type & 0x1f
     else {
       const width = LENGTH_WIDTH[type - 0xc0]!
-      if (position + width > end) return 'the value is cut short'
+      if (position + width > end) return 'the value is truncated'
       const length = width === 0 ? 0 : unsigned(bytes, position, width)
       position += width
       if (type <= 0xc3 && type !== 0xc1) continue
@@ -56,10 +56,10 @@ export function messagePackFault(bytes: Uint8Array, maxValues = MAX_VALUES): str
     }
 
     position += skip
-    if (position > end) return 'the value is cut short'
+    if (position > end) return 'the value is truncated'
     if (children > 0) {
       // Every value takes at least one byte.
-      if (children > end - position) return 'the value is cut short'
+      if (children > end - position) return 'the value is truncated'
       if (depth === MAX_DEPTH) return `nested deeper than ${MAX_DEPTH}`
       openContainers[++depth] = children
     }

@@ -51,7 +51,7 @@ export class ReconnectPolicy {
       this.#retryAt = -Infinity
     } else {
       // Of the requests that come now nothing is sent: they must not be told what those on the connection were.
-      const what = 'connections to the peer break as soon as they are made'
+      const what = 'connections to the peer close immediately after they are established'
       this.failed(new TransportError('TRANSPORT_UNREACHABLE', what, { cause: error }))
     }
   }

@@ -53,7 +53,7 @@ export async function openSession(
     if (error instanceof RpcError && (error.retriable || error.code === 'RPC_LOGIN_FAILED')) throw error
     throw new TransportError(
       'TRANSPORT_PROTOCOL',
-      `${address} does not answer as an RPC server: ${String(error)}`,
+      `${address} did not respond as an RPC server: ${String(error)}`,
       {
         cause: error,
       },

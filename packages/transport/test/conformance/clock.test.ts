@@ -50,7 +50,10 @@ function broken(change: (clock: ReturnType<typeof manualClock>) => Partial<Clock
 
 t.test('clocks that are none are found out', async (t) => {
   t.same(await broken(() => ({})), [])
-  t.match(await broken((clock) => ({ now: () => -clock.now() })), ['time never goes back', 'time goes by'])
+  t.match(await broken((clock) => ({ now: () => -clock.now() })), [
+    'monotonic time never decreases',
+    'time advances',
+  ])
   t.same(await broken(() => ({ wallTime: () => 0.5 })), [
     'the wall clock shows whole milliseconds since 1970',
   ])
@@ -64,11 +67,11 @@ t.test('clocks that are none are found out', async (t) => {
         return clock.setTimer(delayMs, callback)
       },
     })),
-    ['a timer is never called before it was returned, not even one without a delay'],
+    ['a timer never fires synchronously, even without a delay'],
   )
   t.match(
     await broken((clock) => ({ setTimer: (delayMs, callback) => clock.setTimer(delayMs / 2, callback) })),
-    ['a timer is called once, when its time has come'],
+    ['a timer fires once, after its delay'],
   )
   t.same(
     await broken((clock) => ({
@@ -87,5 +90,5 @@ t.test('numbers that are not random are found out', async (t) => {
   let count = 0
   t.equal((await failed(() => 0.5)).length, 2)
   t.match(await failed(() => 1), ['every number is at least 0 and less than 1'])
-  t.match(await failed(() => (count++ % 1_000) / 1_000), ['one number says nothing about the next'])
+  t.match(await failed(() => (count++ % 1_000) / 1_000), ['consecutive numbers are independent'])
 })

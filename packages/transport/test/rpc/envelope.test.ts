@@ -128,7 +128,7 @@ t.test('depth, number of values and false lengths are refused before anything is
     [0xdb, 0, 0, 0, 9, 0x61],
     [0xcf, 0, 0],
   ]) {
-    t.match(messagePackFault(Uint8Array.from(lie)), /cut short/)
+    t.match(messagePackFault(Uint8Array.from(lie)), /truncated/)
   }
   t.match(messagePackFault(Uint8Array.of(0xc0, 0xc0)), /after the end/)
 })

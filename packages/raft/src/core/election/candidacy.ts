@@ -32,10 +32,7 @@ export function enterProspective(replica: Replica, lostLeaderId: NodeId | undefi
  */
 export function enterCandidate(replica: Replica): Candidate {
   const { id, directoryId } = replica.config
-  assertInvariant(
-    !isVotePromised(replica),
-    'a node that promised its vote to nobody does not give it to itself',
-  )
+  assertInvariant(!isVotePromised(replica), 'a node that promised not to vote does not vote for itself')
   replica.enterEpoch(replica.epoch + 1, { id, directoryId })
   sendVoteRequests(replica, false)
   return { name: 'candidate', ...newElection(replica) }

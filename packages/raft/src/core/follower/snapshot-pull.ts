@@ -28,7 +28,7 @@ export function beginPull(replica: Replica, role: Follower, snapshotId: Snapshot
 /** Asks for the next part, unless the last one is still being stored. */
 export function askForChunk(replica: Replica, role: Follower): void {
   const { pull, config } = replica
-  assertInvariant(pull !== undefined, 'a follower that pulls knows what')
+  assertInvariant(pull !== undefined, 'a follower that fetches a snapshot knows its id')
   if (pull.isStoring) return
   role.fetch = replica.outbox.send(role.leaderId, {
     type: 'fetch-snapshot',

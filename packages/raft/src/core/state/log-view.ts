@@ -132,7 +132,7 @@ export class LogView {
 
   /** Takes account of the fact that write `id` and all before it are durable. */
   written(id: WriteId): void {
-    assertInvariant(id <= this.#lastWriteId, 'only writes that were asked for are reported')
+    assertInvariant(id <= this.#lastWriteId, 'only requested writes are reported')
     assertInvariant(id >= this.#lastWritten, 'writes are reported in order')
     this.#lastWritten = id
     let first = this.#pending[0]
@@ -180,7 +180,7 @@ export class LogView {
 
   #append(batch: Batch): void {
     assertInvariant(batch.baseOffset === this.#endOffset, 'a batch begins where the log ends')
-    assertInvariant(batch.epoch >= this.lastEpoch, 'epochs never fall within a log')
+    assertInvariant(batch.epoch >= this.lastEpoch, 'epochs never decrease within a log')
     if (batch.epoch > this.lastEpoch) {
       this.#epochs.push({ epoch: batch.epoch, startOffset: batch.baseOffset })
     }
@@ -190,7 +190,7 @@ export class LogView {
   #truncate(endOffset: Offset): void {
     assertInvariant(
       endOffset >= this.startOffset && endOffset <= this.#endOffset,
-      'a cut lies within the log',
+      'a truncation lies within the log',
     )
     this.#epochs = this.#epochs.filter((start) => start.startOffset < endOffset)
     this.#endOffset = endOffset

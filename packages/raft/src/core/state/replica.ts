@@ -232,7 +232,7 @@ export class Replica {
 
   /** Cuts the log. What is committed stays (Raft §5.3: leader completeness makes anything else a bug). */
   truncate(endOffset: Offset): WriteId {
-    assertInvariant(endOffset >= this.#highWatermark, 'what is committed is never cut off')
+    assertInvariant(endOffset >= this.#highWatermark, 'committed records are never truncated')
     const id = this.#write({ truncateTo: endOffset })
     if (this.#voterHistory.truncate(endOffset)) this.#tellVoters()
     return id

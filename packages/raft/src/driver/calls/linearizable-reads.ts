@@ -59,7 +59,7 @@ export class LinearizableReads {
     const { epoch, quorumId } = this.#loop.core
     const request = { type: 'read-index', clusterId, epoch, ...(quorumId && { quorumId }) } as const
     const response = await this.#peers.ask(leaderId, request, requestTimeoutMs).catch((cause: unknown) => {
-      const message = `node ${leaderId}, the leader, did not answer`
+      const message = `node ${leaderId}, the leader, did not respond`
       throw new RaftError('RAFT_LEADER_UNREACHABLE', message, { leaderId }, { cause })
     })
     if (response.type === 'read-index' && response.error === undefined) return response.offset

@@ -48,7 +48,7 @@ export class FetchAttachments implements Attachments {
     const { clock, fetchTimeoutMs } = this.#options
     const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>()
     const cancelTimer = clock.setTimer(fetchTimeoutMs, () =>
-      this.#take(waiting).reject(unanswered(to, 'nothing is fetched from there')),
+      this.#take(waiting).reject(unanswered(to, 'this node does not fetch from it')),
     )
     const waiting: Waiting = { to, bytes: new Uint8Array(attachment), resolve, reject, cancelTimer }
     this.#waiting.add(waiting)
@@ -87,7 +87,7 @@ export class FetchAttachments implements Attachments {
         ? response
         : { ...response, attachment: answer }
     } catch (err) {
-      logger.debug({ err, replicaId: request.replicaId }, 'an attachment is not answered')
+      logger.debug({ err, replicaId: request.replicaId }, 'it does not accept attachments')
       return response
     } finally {
       cancel()
@@ -109,7 +109,7 @@ export class FetchAttachments implements Attachments {
         fetch.resolve(response)
         if (response.type === 'fetch' && response.attachment !== undefined)
           carried?.resolve(response.attachment)
-        else carried?.reject(unanswered(to, response.error ?? 'it had no answer in time'))
+        else carried?.reject(unanswered(to, response.error ?? 'the request timed out'))
       },
       (error: unknown) => {
         if (!this.#ends(fetch, carried)) return

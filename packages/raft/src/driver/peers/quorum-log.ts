@@ -52,10 +52,10 @@ export class QuorumLog {
   #sayingOf({ error, leaderId }: Pick<RaftResponse, 'error' | 'leaderId'>): string {
     const { id } = this.#options
     if (error === 'INCONSISTENT_CLUSTER_ID') return 'it belongs to another cluster'
-    if (leaderId === undefined) return 'it answers, and knows no leader'
+    if (leaderId === undefined) return 'it responds, but knows no leader'
     // A leader that has just started again is taken for one for a moment.
     return leaderId === id
-      ? `it follows a node ${id}, which is not this one: another node has the same id, or this one has just started again`
+      ? `it follows another node with id ${id}: the id is used twice, or this node has just restarted`
       : `it follows node ${leaderId}`
   }
 

@@ -61,7 +61,7 @@ export class Proposer {
     const uncommittedBytes = storage.uncommittedBytes + loop.proposedBytes
     // A proposal above the limit could otherwise never succeed.
     if (uncommittedBytes > 0 && uncommittedBytes + payload.byteLength > options.maxUncommittedBytes) {
-      const message = `${uncommittedBytes} bytes wait to be committed; retry later`
+      const message = `${uncommittedBytes} bytes are waiting to be committed; retry later`
       throw new RaftError('RAFT_OVERLOADED', message, { uncommittedBytes })
     }
     const baseOffset = loop.propose({ payload, count, attributes, timestampMs })

@@ -52,7 +52,7 @@ export async function loadNewest(
       const isLast = index === snapshots.length - 1
       if (!isDamaged || (isLast && !isLogWhole)) throw error
       const { endOffset } = snapshot
-      options.logger.error({ err: error, endOffset }, 'a snapshot is damaged, beginning with an older one')
+      options.logger.error({ err: error, endOffset }, 'a snapshot is damaged; falling back to an older one')
       await options.snapshots.delete(snapshot)
     }
   }

@@ -94,8 +94,8 @@ export class NodeSnapshots {
     const { keeper, loading } = this.#enabled()
     const info = findSnapshot(loading.snapshots, snapshot)
     if (info === undefined)
-      return loop.fail(new RaftError('RAFT_SNAPSHOT_MISSING', 'the snapshot to install is gone'))
-    options.logger.info({ ...snapshot, bytes: info.bytes }, 'installing a snapshot of the leader')
+      return loop.fail(new RaftError('RAFT_SNAPSHOT_MISSING', 'the snapshot to install no longer exists'))
+    options.logger.info({ ...snapshot, bytes: info.bytes }, 'installing a snapshot from the leader')
     this.#replaceState(() => loadSnapshot(loading, info)).then(
       () => keeper.replaced(),
       (error: unknown) => loop.fail(error as Error),

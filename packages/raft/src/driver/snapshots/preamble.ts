@@ -101,13 +101,13 @@ async function* rest(
 }
 
 function tooLong(bytes: number): RaftError {
-  return unreadable(`its preamble would have ${bytes} bytes, and ${maxPreambleBytes} is the most`)
+  return unreadable(`its preamble would have ${bytes} bytes; the limit is ${maxPreambleBytes}`)
 }
 
 function unreadable(why: string, cause?: unknown): RaftError {
   return new RaftError(
     'RAFT_SNAPSHOT_UNREADABLE',
-    `a snapshot cannot be read by this program: ${why}`,
+    `this version cannot read a snapshot: ${why}`,
     {},
     { cause },
   )

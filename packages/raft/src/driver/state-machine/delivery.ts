@@ -231,6 +231,6 @@ export class Delivery {
 function assertDone(method: string, returned: unknown): void {
   if (!(returned instanceof Promise)) return
   returned.catch(() => undefined)
-  const message = `\`${method}\` of the state machine returned a promise: it must be done when it returns`
+  const message = `\`${method}\` of the state machine returned a promise; it must be synchronous`
   throw new RaftError('RAFT_STATE_MACHINE_INVALID', message)
 }

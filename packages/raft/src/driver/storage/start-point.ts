@@ -58,7 +58,7 @@ function leadsUpTo(log: RaftLog, snapshot: { readonly endOffset: Offset; readonl
 function missing(startOffset: Offset, snapshots: Snapshots | undefined): RaftError {
   const why =
     snapshots === undefined
-      ? 'the node was given no snapshots'
+      ? 'the node was opened without snapshot support'
       : `the newest snapshot ends at ${snapshots.latest?.endOffset ?? 'no offset: there is none'}`
   return new RaftError(
     'RAFT_SNAPSHOT_MISSING',

@@ -91,7 +91,7 @@ t.test('a node with the id of the leader is told why it finds none', async (t) =
   )
   await clock.advance(5_000)
   t.match(saying('looking for a quorum'), [
-    { fields: { others: { 2: /^it follows a node 1, which is not this/ } } },
+    { fields: { others: { 2: /^it follows another node with id 1/ } } },
   ])
 })
 

@@ -45,7 +45,7 @@ function checkPartition({ brokers, sweeps }: Image<Controller>, partition: Parti
   check(
     (leader === -1 || isr.includes(leader)) && isr.every((id) => replicas.includes(id) && isThere(id)),
     'a fenced broker leads nothing',
-    () => `${topicId}-${partitionId} is led by ${leader}, and in sync are ${isr.join(', ')}`,
+    () => `${topicId}-${partitionId} has leader ${leader} and ISR ${isr.join(', ')}`,
   )
 }
 
@@ -57,9 +57,9 @@ function checkDirectories({ brokers, sweeps }: Image<Controller>, partition: Par
     if (broker === undefined || broker.logDirs.includes(directories[index]!)) continue
     check(
       broker.fenced && (!eligibleLeaderReplicas.includes(id) || sweeps.get(id) !== undefined),
-      'a lost disk counts for nothing',
+      'a replica on a lost disk is not eligible',
       () =>
-        `${topicId}-${partitionId} was in ${directories[index]}, and broker ${id} is ${broker.fenced ? 'eligible' : 'let in'}`,
+        `${topicId}-${partitionId} was in ${directories[index]}, and broker ${id} is ${broker.fenced ? 'eligible' : 'unfenced'}`,
     )
   }
 }

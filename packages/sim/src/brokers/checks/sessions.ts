@@ -73,8 +73,8 @@ export class SessionCheck {
     const wellMs = this.#wellMs(known)
     check(
       wellMs < wellFor * timeoutMs,
-      'who lives and is heard keeps its session',
-      () => `broker ${brokerId} is fenced, and was well for ${Math.round(wellMs)} ms`,
+      'a live, connected process keeps its session',
+      () => `broker ${brokerId} is fenced, but was healthy for ${Math.round(wellMs)} ms`,
     )
   }
 
@@ -93,7 +93,7 @@ export class SessionCheck {
     const sweeps = Array.from(image?.sweeps ?? [], (sweep) => JSON.stringify(sweep))
     this.#sweepsLedMs = new Map(sweeps.map((sweep) => [sweep, this.#sweepsLedMs.get(sweep) ?? ms]))
     for (const [sweep, sinceMs] of this.#sweepsLedMs)
-      check(ms - sinceMs < slackMs, 'a fenced broker leads nothing', () => `nobody goes on with ${sweep}`)
+      check(ms - sinceMs < slackMs, 'a fenced broker leads nothing', () => `no controller resumes ${sweep}`)
   }
 
   /** @param history - what is committed */
@@ -114,8 +114,9 @@ export class SessionCheck {
         known.aliveLedMs = led.ms
         check(
           process.broker?.serving !== true || nowMs - process.answeredMs <= timeoutMs / minClockRate + 1,
-          'who is cut off serves nobody',
-          () => `broker ${id} serves, ${Math.round(nowMs - process.answeredMs)} ms after it was answered`,
+          'an isolated broker stops serving',
+          () =>
+            `broker ${id} still serves ${Math.round(nowMs - process.answeredMs)} ms after its last heartbeat response`,
         )
         continue
       }
@@ -124,9 +125,9 @@ export class SessionCheck {
         led.ms - known.aliveLedMs < deadFor * timeoutMs + slackMs ||
           row?.brokerEpoch !== brokerEpoch ||
           row?.fenced !== false,
-        'the dead hold nothing for long',
+        'the session of a crashed process expires',
         () =>
-          `broker ${id} counts, though it is dead and others have led for ${Math.round(led.ms - known.aliveLedMs)} ms`,
+          `broker ${id} crashed, but is unfenced after ${Math.round(led.ms - known.aliveLedMs)} ms with an active controller`,
       )
     }
     this.#known = this.#known.filter(

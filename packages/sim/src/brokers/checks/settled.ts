@@ -8,25 +8,25 @@ export function missingIn(image: Image<Controller>, running: readonly BrokerProc
   for (const { host, broker } of running)
     if (broker?.serving !== true) return `broker ${host.node.id} is ${broker?.state}`
   for (const { brokerId, fenced } of image.brokers)
-    if (fenced === isAlive(brokerId)) return `broker ${brokerId} is ${fenced ? 'fenced' : 'let in'}`
+    if (fenced === isAlive(brokerId)) return `broker ${brokerId} is ${fenced ? 'fenced' : 'unfenced'}`
   for (const partition of image.partitions) {
     const { topicId, partitionId, leader, isr, replicas, eligibleLeaderReplicas } = partition
     const name = `${topicId}-${partitionId}`
     const alive = replicas.filter(isAlive)
     if (leader === -1) {
       const next = eligibleLeaderReplicas.find(isAlive)
-      if (next !== undefined) return `nobody leads ${name}, though ${next} could`
-    } else if (!alive.every((id) => isr.includes(id))) return `${name} is in sync on ${isr.join(', ')} only`
-    else if (partition.leaderRecoveryState !== 0) return `the leader of ${name} recovers`
+      if (next !== undefined) return `${name} has no leader, although ${next} is eligible`
+    } else if (!alive.every((id) => isr.includes(id))) return `the ISR of ${name} is only ${isr.join(', ')}`
+    else if (partition.leaderRecoveryState !== 0) return `the leader of ${name} is recovering`
     for (const { host, broker } of running) {
       const { id } = host.node
       const held = broker?.partitions.get(topicId, partitionId)
       const epoch = replicas.includes(id) ? partition.partitionEpoch : undefined
       if (held?.partitionEpoch !== epoch || (held?.role === 'leader') !== (leader === id))
-        return `broker ${id} takes itself for the ${held?.role} of ${name}`
+        return `broker ${id} acts as the ${held?.role} of ${name}`
     }
   }
   const count = running.reduce((sum, { broker }) => sum + (broker?.partitions.size ?? 0), 0)
   const assigned = [...image.partitions].flatMap(({ replicas }) => replicas.filter(isAlive)).length
-  return count === assigned ? undefined : `brokers hold ${count} replicas, and have ${assigned}`
+  return count === assigned ? undefined : `brokers hold ${count} replicas, but are assigned ${assigned}`
 }

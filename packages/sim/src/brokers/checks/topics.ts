@@ -37,7 +37,7 @@ export class TopicCheck {
       check(
         this.#unwanted.has(name) || [...topics.where({ name })].length === 1,
         'reads see what was acknowledged',
-        () => `${name} is gone, which was created`,
+        () => `${name} was created, but is missing`,
       )
   }
 }

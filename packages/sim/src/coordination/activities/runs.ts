@@ -19,7 +19,9 @@ export async function claimRuns(instance: Instance, shared: Shared): Promise<voi
     if (isOurs === false) reach.runsRefused += 1
     if (isOurs !== true) continue
     reach.runsClaimed += 1
-    monitor.check(() => check(!claimed.has(String(dueAt)), 'a run is claimed once', () => `that of ${dueAt}`))
+    monitor.check(() =>
+      check(!claimed.has(String(dueAt)), 'a run is claimed once', () => `the run due at ${dueAt}`),
+    )
     claimed.add(String(dueAt))
   }
 }

@@ -46,7 +46,7 @@ export class HoldCheck {
     check(
       limit > 1 || token > newest,
       'tokens grow from holder to holder',
-      () => `${name} is held with token ${token}, and was with ${newest}`,
+      () => `${name} is held with token ${token}, after token ${newest}`,
     )
     this.#newest.set(name, Math.max(token, newest))
   }
@@ -62,7 +62,7 @@ export class HoldCheck {
       for (const held of this.#believers(name))
         check(
           held.host !== host,
-          'a session outlives what hangs on it',
+          'a session outlives the work that depends on it',
           () => `node ${host.node.id} believes that it has ${name} with token ${held.token}`,
         )
   }
@@ -82,9 +82,9 @@ export class HoldCheck {
       const most = Math.min(...believers.map(({ limit }) => limit))
       check(
         believers.length <= most,
-        'a lock has no more holders than it may',
+        'a lock never exceeds its holder limit',
         () =>
-          `${name} may have ${most}, and has ${believers.map(({ host, token }) => `node ${host.node.id} with token ${token}`).join(', ')}`,
+          `${name} allows ${most} holders, but has ${believers.map(({ host, token }) => `node ${host.node.id} with token ${token}`).join(', ')}`,
       )
     }
   }
@@ -94,7 +94,7 @@ export class HoldCheck {
     if (image === undefined) return
     check(
       [...image.tickets.by(['name', 'token']).prefix([name])].some((ticket) => ticket.token === token),
-      'who acts has its place',
+      'only a holder acts on a lock',
       () => `node ${host.node.id} acts on ${name} with token ${token}, which it lost`,
     )
   }

@@ -45,8 +45,8 @@ export class PlaceCheck {
       idleSince.set(token, sinceMs)
       check(
         nowMs - sinceMs < timeoutMs,
-        'what nobody wants is given back',
-        () => `session ${session} has ${name} with token ${token}, and nobody there works`,
+        'unused locks are released',
+        () => `session ${session} holds ${name} with token ${token}, but runs no work for it`,
       )
     }
     this.#idleSince = idleSince

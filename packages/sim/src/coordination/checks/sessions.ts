@@ -94,12 +94,12 @@ export class SessionCheck {
     const actsUntilMs = renewedMs + (actsFor * timeoutMs) / minClockRate
     check(
       nowMs >= actsUntilMs,
-      'a session outlives what hangs on it',
+      'a session outlives the work that depends on it',
       () => `session ${id} of node ${host.node.id} ends ${Math.round(actsUntilMs - nowMs)} ms too soon`,
     )
     check(
       nowMs - wellSinceMs < wellFor * timeoutMs,
-      'who lives and is heard keeps its session',
+      'a live, connected process keeps its session',
       () => `node ${host.node.id} lost session ${id}`,
     )
     return host
@@ -124,9 +124,9 @@ export class SessionCheck {
       const countedMs = known.dead.leadersTime.at(nowMs, ledSinceMs)
       check(
         countedMs < timeoutMs + slackMs,
-        'the dead hold nothing for long',
+        'the session of a crashed process expires',
         () =>
-          `session ${known.id} of node ${known.host.node.id} lives ${Math.round(nowMs - silentSinceMs)} ms after its process`,
+          `session ${known.id} of node ${known.host.node.id} outlives its process by ${Math.round(nowMs - silentSinceMs)} ms`,
       )
     }
   }

@@ -10,12 +10,12 @@ export const brokerBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'remembers the silence of a broker that was heard since',
+    name: 'ignores a heartbeat that follows missed heartbeats',
     package: 'controller',
     edits: [{ file: 'brokers/heartbeat.ts', find: 'tx.silences.delete(brokerId)', replace: '' }],
   },
   {
-    name: 'measures the silence of brokers with a clock for people',
+    name: 'measures broker sessions with the wall clock',
     package: 'controller',
     edits: [
       {
@@ -29,7 +29,7 @@ export const brokerBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'leaves a fenced broker in sync',
+    name: 'leaves a fenced broker in the ISR',
     package: 'controller',
     edits: [
       {
@@ -40,7 +40,7 @@ export const brokerBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'forgets what the last controller had begun',
+    name: 'does not resume the work of the previous controller',
     package: 'controller',
     edits: [
       {
@@ -51,7 +51,7 @@ export const brokerBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'goes on serving when no controller answers',
+    name: 'keeps serving when no controller responds',
     package: 'broker',
     edits: [
       {
@@ -63,7 +63,7 @@ export const brokerBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'counts its session from when the answer came',
+    name: 'starts its session when the heartbeat response arrives',
     package: 'broker',
     edits: [
       {
@@ -74,12 +74,12 @@ export const brokerBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'does not ask for replicas that come back',
+    name: 'does not add returning replicas to the ISR',
     package: 'broker',
     edits: [{ file: 'replication/in-sync-sets.ts', find: 'reset || hasReturned', replace: 'reset' }],
   },
   {
-    name: 'holds partitions that are not its own any more',
+    name: 'holds partitions that are no longer assigned to it',
     package: 'broker',
     edits: [
       {
@@ -90,7 +90,7 @@ export const brokerBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'asks for in-sync sets only once',
+    name: 'requests an ISR change only once',
     package: 'broker',
     edits: [
       {
@@ -101,7 +101,7 @@ export const brokerBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'says with a new disk that it has lost nothing',
+    name: 'reports a new disk as intact',
     package: 'broker',
     edits: [{ file: 'lifecycle/registration.ts', find: 'logDirs.includes(id)', replace: 'true' }],
   },

@@ -8,7 +8,7 @@ export const coordinationBugs: readonly PlantedBug[] = [
     edits: [{ file: 'records/runs.ts', find: 'tx.runs.set({ task, slot, claimant })', replace: '' }],
   },
   {
-    name: 'takes a repeated wish for a lock for a new one',
+    name: 'treats a retried lock request as a new one',
     package: 'coordination',
     edits: [
       {
@@ -37,7 +37,7 @@ export const coordinationBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'measures the silence of sessions with a clock for people',
+    name: 'measures sessions with the wall clock',
     package: 'coordination',
     edits: [
       {
@@ -55,7 +55,7 @@ export const coordinationBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'keeps places that nobody wants any more',
+    name: 'does not release unused locks',
     package: 'coordination',
     edits: [
       { file: 'locks/places.ts', find: 'if (unwanted.length > 0)', replace: 'if (unwanted.length < 0)' },
@@ -70,7 +70,7 @@ export const coordinationBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'gives sessions half of their time under a new leader',
+    name: 'halves session timeouts under a new leader',
     package: 'coordination',
     edits: [
       {
@@ -81,12 +81,12 @@ export const coordinationBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'tells by a timer alone that a lock is lost',
+    name: 'detects a lost lock only with a timer',
     package: 'coordination',
     edits: [{ file: 'locks/hold.ts', find: 'if (!isAborted.call(signal)) check()', replace: 'void check' }],
   },
   {
-    name: 'answers renewals without asking whether it still leads',
+    name: 'confirms renewals without confirming its leadership',
     package: 'store',
     application: 'instances',
     edits: [
@@ -105,7 +105,7 @@ export const coordinationBugs: readonly PlantedBug[] = [
     edits: [{ file: 'session/timing.ts', find: 'actsFor: 0.7,', replace: 'actsFor: 0.9,' }],
   },
   {
-    name: 'counts the time in which it was stopped itself',
+    name: 'counts its own pause against sessions',
     package: 'store',
     application: 'instances',
     edits: [

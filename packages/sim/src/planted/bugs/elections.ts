@@ -84,7 +84,7 @@ export const electionBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'leads on without a quorum',
+    name: 'keeps leading without a quorum',
     edits: [
       {
         file: 'core/leader/leader.ts',
@@ -105,7 +105,7 @@ export const electionBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'stands without a pre-vote',
+    name: 'starts an election without a pre-vote',
     edits: [
       {
         file: 'core/role-machine.ts',
@@ -135,7 +135,7 @@ export const electionBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'takes pre-votes for votes',
+    name: 'counts pre-votes as votes',
     edits: [{ file: 'core/election/candidacy.ts', find: 'if (!isThisElection) return', replace: '' }],
   },
 ]

@@ -23,7 +23,7 @@ export const proposalBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'tells of leadership before the past is applied',
+    name: 'reports leadership before earlier records are applied',
     edits: [
       {
         file: 'driver/state-machine/delivery.ts',
@@ -33,7 +33,7 @@ export const proposalBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'calls a proposal rejected because another leader is there',
+    name: 'reports a proposal as rejected after a leader change',
     edits: [
       {
         file: 'driver/proposals/outcomes.ts',
@@ -44,7 +44,7 @@ export const proposalBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'calls a proposal committed when it is on its own disk',
+    name: 'reports a proposal as committed when it is on its own disk',
     edits: [
       {
         file: 'driver/proposals/outcomes.ts',
@@ -54,7 +54,7 @@ export const proposalBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'calls a proposal committed when anything is at its offset',
+    name: 'reports a proposal as committed when any batch is at its offset',
     edits: [
       {
         file: 'driver/proposals/outcomes.ts',

@@ -3,7 +3,7 @@ import type { PlantedBug } from '../planted-bug.ts'
 /** Mistakes with the quorum that a node belongs to, and with what it knows to be committed, when disks are lost. */
 export const quorumBugs: readonly PlantedBug[] = [
   {
-    name: 'begins a quorum before all of its first voters were heard',
+    name: 'bootstraps a quorum before all bootstrap voters have responded',
     edits: [
       {
         file: 'core/election/candidacy.ts',
@@ -13,7 +13,7 @@ export const quorumBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'stands with an empty log although it met a quorum',
+    name: 'starts an election with an empty log although it met a quorum',
     edits: [
       {
         file: 'core/quorum-membership.ts',
@@ -33,7 +33,7 @@ export const quorumBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'follows the leader of another quorum, and cuts what was committed',
+    name: 'follows the leader of another quorum, and truncates committed records',
     edits: [
       {
         file: 'core/quorum-membership.ts',
@@ -47,7 +47,7 @@ export const quorumBugs: readonly PlantedBug[] = [
       },
       {
         file: 'core/state/replica.ts',
-        find: "assertInvariant(endOffset >= this.#highWatermark, 'what is committed is never cut off')",
+        find: "assertInvariant(endOffset >= this.#highWatermark, 'committed records are never truncated')",
         replace: '',
       },
     ],
@@ -63,7 +63,7 @@ export const quorumBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'does not write down what is committed',
+    name: 'does not persist the high watermark',
     edits: [
       {
         file: 'core/state/replica.ts',

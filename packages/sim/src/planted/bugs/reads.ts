@@ -3,7 +3,7 @@ import type { PlantedBug } from '../planted-bug.ts'
 /** Mistakes with reads, and with the leases that make them fast. */
 export const readBugs: readonly PlantedBug[] = [
   {
-    name: 'answers reads without asking whether it still leads',
+    name: 'serves reads without confirming its leadership',
     edits: [
       {
         file: 'core/leader/reads.ts',
@@ -14,7 +14,7 @@ export const readBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'answers reads before it committed anything of its own',
+    name: 'serves reads before it has committed in its own epoch',
     edits: [
       {
         file: 'core/leader/reads.ts',
@@ -24,7 +24,7 @@ export const readBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'reads before it has applied what it must see',
+    name: 'reads before it has applied the read index',
     edits: [
       {
         file: 'driver/raft-driver.ts',
@@ -34,7 +34,7 @@ export const readBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'votes although a lease counts on it',
+    name: 'votes during a read lease',
     edits: [
       {
         file: 'core/requests.ts',
@@ -44,7 +44,7 @@ export const readBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'trusts clocks to run alike',
+    name: 'ignores clock drift in a read lease',
     edits: [
       {
         file: 'core/leader/read-lease.ts',
@@ -64,7 +64,7 @@ export const readBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'forgets at restart that a lease may count on it',
+    name: 'forgets a read lease at restart',
     edits: [
       {
         file: 'core/role-machine.ts',
@@ -74,7 +74,7 @@ export const readBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'takes a refused connection for the end of a lease',
+    name: 'treats a refused connection as the end of a lease',
     edits: [
       {
         file: 'core/follower/follower.ts',

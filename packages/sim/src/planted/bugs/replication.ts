@@ -3,7 +3,7 @@ import type { PlantedBug } from '../planted-bug.ts'
 /** Mistakes with the log: what is sent, cut, acknowledged and counted as committed. */
 export const replicationBugs: readonly PlantedBug[] = [
   {
-    name: 'takes a write for durable before the sync',
+    name: 'treats a write as durable before the sync',
     edits: [
       {
         file: 'driver/storage/log-storage.ts',
@@ -23,11 +23,11 @@ export const replicationBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'cuts one record too many',
+    name: 'truncates one record too many',
     edits: [
       {
         file: 'core/state/replica.ts',
-        find: "assertInvariant(endOffset >= this.#highWatermark, 'what is committed is never cut off')\n    const id = this.#write({ truncateTo: endOffset })",
+        find: "assertInvariant(endOffset >= this.#highWatermark, 'committed records are never truncated')\n    const id = this.#write({ truncateTo: endOffset })",
         replace: 'const id = this.#write({ truncateTo: Math.max(0, endOffset - 1) })',
       },
     ],
@@ -84,7 +84,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'cuts to what the leader says without looking at its own epochs',
+    name: 'truncates to the leader’s offset without checking its own epochs',
     edits: [
       {
         file: 'core/state/log-view.ts',
@@ -124,7 +124,7 @@ export const replicationBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'sends batches to a log whose last epoch it never heard of',
+    name: 'sends batches to a log whose last epoch it does not know',
     edits: [
       {
         file: 'core/state/log-view.ts',

@@ -18,7 +18,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'takes a repeated proposal for a new one',
+    name: 'treats a retried proposal as a new one',
     edits: [
       {
         file: 'driver/sessions/session-table.ts',
@@ -48,7 +48,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'takes proposals of sessions before it has applied the past',
+    name: 'accepts session proposals before it has applied earlier records',
     edits: [
       {
         file: 'driver/sessions/session-table.ts',

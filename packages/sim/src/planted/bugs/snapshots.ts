@@ -3,7 +3,7 @@ import type { PlantedBug } from '../planted-bug.ts'
 /** Mistakes with snapshots, and with a log that begins where one ends. */
 export const snapshotBugs: readonly PlantedBug[] = [
   {
-    name: 'cuts the log before the snapshot is durable',
+    name: 'deletes records before the snapshot is durable',
     edits: [
       {
         file: 'driver/snapshots/snapshot-keeper.ts',
@@ -23,7 +23,7 @@ export const snapshotBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'takes a snapshot for whole without looking at its checksum',
+    name: 'accepts a snapshot without verifying its checksum',
     edits: [
       {
         file: 'driver/snapshots/snapshot-receiver.ts',
@@ -43,7 +43,7 @@ export const snapshotBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'applies again what its snapshot stands for',
+    name: 'reapplies records that its snapshot covers',
     edits: [
       {
         file: 'driver/state-machine/delivery.ts',

@@ -3,7 +3,7 @@ import type { PlantedBug } from '../planted-bug.ts'
 /** Mistakes with commands, sessions and large changes of a store. */
 export const storeBugs: readonly PlantedBug[] = [
   {
-    name: 'forgets which commands of its store it carried out',
+    name: 'forgets which commands its store has executed',
     package: 'store',
     edits: [
       {
@@ -14,7 +14,7 @@ export const storeBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'carries out a command again while it is under way',
+    name: 'executes a command again while it is in flight',
     package: 'store',
     edits: [
       {
@@ -37,14 +37,14 @@ export const storeBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'keeps half of a large change whose leader is gone',
+    name: 'keeps half of a transaction after its leader is lost',
     package: 'store',
     edits: [
       { file: 'node/replica/replica.ts', find: 'if (!batch.continues) this.#unfinished = []', replace: '' },
     ],
   },
   {
-    name: 'leaves the begin of a large change out of snapshots',
+    name: 'leaves an unfinished transaction out of snapshots',
     package: 'store',
     edits: [
       {
@@ -55,7 +55,7 @@ export const storeBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'takes its own image for the newest',
+    name: 'treats its own image as the latest',
     package: 'store',
     edits: [
       {
@@ -66,7 +66,7 @@ export const storeBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'forgets what other leaders answered',
+    name: 'forgets the command results of other leaders',
     package: 'store',
     edits: [
       {
@@ -77,7 +77,7 @@ export const storeBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'leaves the answers of commands out of snapshots',
+    name: 'leaves command results out of snapshots',
     package: 'store',
     edits: [
       {
@@ -88,7 +88,7 @@ export const storeBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'takes a batch that was refused for sent',
+    name: 'treats a refused batch as sent',
     package: 'store',
     edits: [
       {
@@ -99,7 +99,7 @@ export const storeBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'forgets which programs the others run when it loads a snapshot',
+    name: 'forgets the definitions of other members when it loads a snapshot',
     package: 'store',
     edits: [
       {

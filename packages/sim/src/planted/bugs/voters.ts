@@ -40,7 +40,7 @@ export const voterBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'changes voters before it committed anything of its own',
+    name: 'changes voters before it has committed in its own epoch',
     edits: [
       {
         file: 'core/leader/voter-change.ts',
@@ -75,7 +75,7 @@ export const voterBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'keeps the voters of a record that was cut off',
+    name: 'keeps the voters of a truncated record',
     edits: [
       {
         file: 'core/state/replica.ts',
@@ -95,7 +95,7 @@ export const voterBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'takes an empty disk for a voter’s because the options list it',
+    name: 'treats an empty disk as a voter because the options list its id',
     edits: [
       {
         file: 'options.ts',
@@ -106,11 +106,11 @@ export const voterBugs: readonly PlantedBug[] = [
     ],
   },
   {
-    name: 'takes a disk that joined later for a voter whose disk is not known',
+    name: 'treats a disk that joined later as a voter whose disk is unknown',
     edits: [{ file: 'options.ts', find: 'isJoiner: joins', replace: 'isJoiner: false' }],
   },
   {
-    name: 'leads on after its removal is committed',
+    name: 'keeps leading after its removal is committed',
     edits: [
       {
         file: 'core/leader/voter-change.ts',

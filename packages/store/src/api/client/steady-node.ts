@@ -35,7 +35,7 @@ export class SteadyNode<Place extends string> {
         failures.push(`${place}: ${(error as Error).message}`)
       }
     }
-    const what = cause === undefined ? 'no node answered' : 'authentication failed'
+    const what = cause === undefined ? 'no node responded' : 'authentication failed'
     throw new StoreError(
       'STORE_UNREACHABLE',
       `${what} (${failures.join('; ')})`,

@@ -192,7 +192,7 @@ function read(bytes: Uint8Array): Batch {
 
 function replaced(offset: number): StoreError {
   const message =
-    `behind record ${offset} the log goes on with a batch that does not follow the last one this node has: ` +
-    'the history was replaced, as when a database falls back to a copy that lagged'
+    `the batch after record ${offset} does not continue the log of this node: ` +
+    'the history was replaced, for example by a database failover to a lagging replica'
   return new StoreError('STORE_HISTORY_REPLACED', message, { offset })
 }

@@ -76,7 +76,7 @@ export class ReplicatedReader {
 
   /** @throws STORE_SNAPSHOT_INVALID: the end is missing */
   finish(): Replicated {
-    if (this.#head === undefined) throw invalid('it ends within its head')
+    if (this.#head === undefined) throw invalid('its header is truncated')
     return { ...this.#head, state: this.#loader.finish() }
   }
 
@@ -128,7 +128,7 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
   try {
     const reader = new VarintReader(bytes)
     const written = reader.varint()
-    if (written !== version) throw invalid(`it has version ${written}; this program reads ${version}`)
+    if (written !== version) throw invalid(`it has version ${written}; this release reads version ${version}`)
     const last = { id: reader.varint(), now: reader.varint() }
     const unfinished = times(reader, () => copied(reader))
     const programs = new Map(times(reader, () => [reader.varint(), copied(reader).toString()] as const))

@@ -38,7 +38,7 @@ export async function* readHistory<D extends Definition>(
     const before = start
     start = await milestones.before(reached)
     if (start === undefined || start.offset > reached) throw gone(start?.offset ?? end)
-    assertInvariant(start !== before, 'what was folded can be read until it is dropped')
+    assertInvariant(start !== before, 'applied records are readable until they are compacted')
     let { offset } = start
     for await (const change of pastChanges(readFrom(ordering, start.position), start.previous)) {
       for (const record of engine.everyRecord(change.records)) {

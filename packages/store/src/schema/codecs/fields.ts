@@ -12,7 +12,7 @@ import { expected, inside, ValueError } from './value-error.ts'
  * Where an object has the fields that only newer programs know, packed as they came. It is a property like others, so a
  * copy of the object has them too, and an older program hands on what it does not understand.
  */
-export const carried = Symbol('fields of newer programs')
+export const carried = Symbol('fields of newer definitions')
 
 /** Whether a field of a row that is being written holds its stored value. */
 export type IsStored = (name: string) => boolean

@@ -42,7 +42,7 @@ export function unionCodec(options: readonly Codec[]): Codec {
       from.array()
       const option = options[from.number()]
       if (option === undefined)
-        throw new UnreadableBytesError('they have an option that only newer programs know')
+        throw new UnreadableBytesError('they have a union option that only a newer definition knows')
       return option.read(from)
     },
     accepts: (value) => options.some((option) => option.accepts(value)),

@@ -119,7 +119,7 @@ function knownValuesCodec(values: readonly unknown[]): Codec {
     read(from) {
       const value = readPrimitive(from)
       if (values.includes(jsonOf(value))) return value
-      throw new UnreadableBytesError('they have a value that only newer programs know')
+      throw new UnreadableBytesError('they have a value that only a newer definition knows')
     },
   }
 }

@@ -78,7 +78,7 @@ export function eachNested(root: Schema, visit: (schema: Schema) => void): void 
   }
 }
 
-const endless = 'the schema has no end; a recursive schema must refer to itself, not create a new schema'
+const endless = 'the schema is infinite; a recursive schema must refer to itself, not create a new schema'
 
 /** Whether a schema contains itself. Copies made by `describe` and `meta` share their definition. */
 export function isRecursive(schema: Schema): boolean {

@@ -57,7 +57,7 @@ export class RecordApplier implements Folding {
     from.beginRecord()
     from.isImage = true
     const count = from.array() - 2
-    if (count < 0) throw new UnreadableBytesError('a record has two elements at least')
+    if (count < 0) throw new UnreadableBytesError('a record must have at least two elements')
     const handler = this.compiled.types.read(from)
     this.lastSlot = handler?.slot
     const itsAction = from.number()

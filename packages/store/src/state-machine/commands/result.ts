@@ -55,6 +55,11 @@ export function decodeResult(bytes: Uint8Array): unknown {
     return isRefusal ? new Refusal(String(first), readPlain(from)) : first
   } catch (cause) {
     if (!(cause instanceof UnreadableBytesError)) throw cause
-    throw new StoreError('STORE_ANSWER_INVALID', `an answer cannot be read: ${cause.message}`, {}, { cause })
+    throw new StoreError(
+      'STORE_ANSWER_INVALID',
+      `a command result cannot be decoded: ${cause.message}`,
+      {},
+      { cause },
+    )
   }
 }

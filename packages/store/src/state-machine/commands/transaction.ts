@@ -153,7 +153,7 @@ export class Transaction extends RecordApplier {
       const message = `a command writes more than ${this.#maxRecords} records or ${this.#maxBytes} bytes`
       throw new StoreError(
         'STORE_TRANSACTION_TOO_LARGE',
-        `${message}: return again, and go on in the next transaction`,
+        `${message}: return again, and continue in the next transaction`,
       )
     }
     this.#checkOthers(handler, start)

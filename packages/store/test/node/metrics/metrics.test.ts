@@ -98,7 +98,7 @@ t.test('metrics that throw are told nothing more, and harm nobody', async (t) =>
   })
   for (let count = 1; count <= 10; count++) t.equal(await store.execute.add({ name: 'a', by: 1 }), count)
   t.equal(calls, 1)
-  t.match(errors, [/the metrics threw/])
+  t.match(errors, [/the metrics sink threw/])
   await t.rejects(
     openStore(definition, { log: localOrdering({ log: await openMemoryLog() }), metrics: {} as never }),
     TypeError,
