@@ -2,17 +2,17 @@ import type { Random } from './clock.ts'
 
 /** Bounds of {@link backoffMs}. */
 export interface BackoffLimits {
-  /** No wait is shorter. Above 0. */
+  /** The shortest delay, in milliseconds. Above 0. */
   readonly minMs: number
-  /** No wait is longer. At least `minMs`. */
+  /** The longest delay, in milliseconds. At least `minMs`. */
   readonly maxMs: number
 }
 
 /**
- * How long to wait after `attempt` failures in a row, the first being 0.
+ * Returns the delay before a retry. `attempt` counts consecutive failures from 0.
  *
- * The ceiling doubles with each attempt up to `maxMs`; the wait is uniform in its upper half, so that nodes that lost
- * the same peer do not come back to it in step.
+ * The ceiling doubles with each attempt up to `maxMs`. The delay is uniform in its upper half, so that nodes that lost the same
+ * peer do not retry in lockstep.
  */
 export function backoffMs(attempt: number, random: Random, { minMs, maxMs }: BackoffLimits): number {
   const ceiling = Math.min(maxMs, minMs * 2 ** (attempt + 1))

@@ -1,10 +1,10 @@
 /** Position of a record in a log. The first record ever written has offset 0. Always below 2^53. */
 export type Offset = number
 
-/** Number of a leadership; Raft calls it a term. Every batch carries the epoch of the leader that appended it. */
+/** The number of a leadership period; Raft calls it a term. Every batch carries the epoch of the leader that appended it. */
 export type Epoch = number
 
-/** Bits of {@link Batch.attributes}. Bits not named here are kept as they are. */
+/** Bits of {@link Batch.attributes}. Other bits are preserved. */
 export const BatchAttribute = {
   /** The payload is a control record of the consensus layer, not application data. */
   control: 1,
@@ -32,7 +32,7 @@ export function nextOffset(batch: Pick<Batch, 'baseOffset' | 'count'>): Offset {
   return batch.baseOffset + batch.count
 }
 
-/** Bytes that the envelope of every batch adds to its payload. docs/formats.md describes each of them. */
+/** Bytes that the header of every batch adds to its payload. See docs/formats/log.md. */
 export const batchHeaderBytes = 40
 
 /** Bytes that `batches` take when encoded. */

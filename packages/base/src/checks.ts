@@ -1,9 +1,9 @@
 import { inspect } from 'node:util'
 
 /**
- * Checks one value and returns it as it is to be used: a copy, with defaults filled in. Every part is read once.
+ * Validates one value and returns a copy with defaults filled in. Every property is read once.
  *
- * What is wrong is added to `flaws`, each with its `path`; the result is not to be used then.
+ * Problems are added to `flaws`, each with its `path`. The result must not be used if there are any.
  */
 export type Check<Value> = (given: unknown, path: string, flaws: string[]) => Value
 
@@ -18,7 +18,7 @@ type CheckedFields<Shape> = {
   readonly [Key in Exclude<keyof Shape, OptionalKey<Shape>>]: Checked<Shape[Key]>
 } & { readonly [Key in OptionalKey<Shape>]?: Exclude<Checked<Shape[Key]>, undefined> }
 
-/** `given`, checked. @throws what `refuse` makes of everything that is wrong with it */
+/** Validates `given` and returns the result. @throws the error that `refuse` builds from all problems */
 export function checked<Value>(check: Check<Value>, given: unknown, refuse: (flaws: string) => Error): Value {
   const flaws: string[] = []
   const value = check(given, '', flaws)
@@ -26,12 +26,12 @@ export function checked<Value>(check: Check<Value>, given: unknown, refuse: (fla
   return value
 }
 
-/** The options of `factory`, checked. @throws TypeError that names everything that is wrong with them */
+/** Validates the options of `factory`. @throws TypeError that lists all problems */
 export function checkedOptions<Value>(factory: string, check: Check<Value>, given: unknown): Value {
   return checked(check, given, (flaws) => new TypeError(`${factory}: invalid options: ${flaws}`))
 }
 
-/** What `check` accepts, if `isValid` holds for it too. `flaw` completes the sentence that begins with its name. */
+/** Adds the condition `isValid` to `check`. `flaw` follows the value's path in the message. */
 export function refined<Value>(
   check: Check<Value>,
   isValid: (value: Value) => boolean,
@@ -53,7 +53,7 @@ export function matching<Value>(expected: string, isValid: (given: unknown) => b
   }
 }
 
-/** A number from `min` on, or above `above`, up to `max`; any infinity is refused. */
+/** A finite number, at least `min` or greater than `above`, and at most `max`. */
 export function number({ min = -Infinity, above = -Infinity, max = Infinity } = {}): Check<number> {
   const isInRange = (given: number): boolean => given >= min && given > above && given <= max
   const limits = [
@@ -76,7 +76,7 @@ export function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): Che
   )
 }
 
-/** Text of 1 to `maxLength` characters. */
+/** A string of 1 to `maxLength` characters. */
 export function text(maxLength: number): Check<string> {
   return matching(
     `text of 1 to ${maxLength} characters`,
@@ -92,12 +92,12 @@ export function literal<const Value extends string | number | boolean>(value: Va
 /** True or false. */
 export const flag: Check<boolean> = matching('true or false', (given) => typeof given === 'boolean')
 
-/** A function. It is used as it is given. */
+/** A function. It is not copied. */
 export function callable<Fn>(): Check<Fn> {
   return matching('a function', (given) => typeof given === 'function')
 }
 
-/** An object with methods of these names, such as a port. It is used as it is given. */
+/** An object with methods of these names, such as a port. It is not copied. */
 export function withMethods<Port extends object>(...names: readonly (keyof Port & string)[]): Check<Port> {
   return matching(
     `an object with the methods ${names.join(', ')}`,
@@ -105,12 +105,12 @@ export function withMethods<Port extends object>(...names: readonly (keyof Port 
   )
 }
 
-/** A value that may be left out. */
+/** An optional value. */
 export function optional<Value>(check: Check<Value>): Check<Value | undefined> {
   return (given, path, flaws) => (given === undefined ? undefined : check(given, path, flaws))
 }
 
-/** A value that is `fallback` where it is left out. */
+/** An optional value that defaults to `fallback`. */
 export function withDefault<Value>(check: Check<Value>, fallback: Value): Check<Value> {
   return (given, path, flaws) => (given === undefined ? fallback : check(given, path, flaws))
 }
@@ -133,7 +133,7 @@ export function fields<const Shape extends Readonly<Record<string, Check<unknown
   }
 }
 
-/** An object with these fields and no others, so that a name that is misspelled is found. */
+/** An object with these fields and no others, so that misspelled names are rejected. */
 export function onlyFields<const Shape extends Readonly<Record<string, Check<unknown>>>>(
   shape: Shape,
 ): Check<CheckedFields<Shape>> {

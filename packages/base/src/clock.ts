@@ -1,13 +1,11 @@
-/** Cancels what it was returned for. Calling it twice, or late, does nothing. */
+/** Cancels a timer or subscription. Calling it twice, or too late, does nothing. */
 export type Cancel = () => void
 
-/**
- * Time as a port, so that a simulator can own it. Nothing in Quorate reads a clock or sets a timer any other way.
- */
+/** The time port, which tests and the simulator replace. */
 export interface Clock {
-  /** Milliseconds on a clock that never goes back. Only differences mean anything. */
+  /** Milliseconds on a monotonic clock. Only differences are meaningful. */
   now(): number
-  /** Whole wall-clock milliseconds since 1970. It may jump; use it for what people read, never for a timeout. */
+  /** Whole wall-clock milliseconds since 1970. It may jump, so use it for timestamps and never for a timeout. */
   wallTime(): number
   /** Calls `callback` once, `delayMs` from now, unless cancelled. Never calls it synchronously. */
   setTimer(delayMs: number, callback: () => void): Cancel
@@ -19,7 +17,7 @@ export type Random = () => number
 /** The longest that `setTimeout` waits; beyond it, it does not wait at all. */
 const longestTimeoutMs = 2 ** 31 - 1
 
-/** The machine's own time. */
+/** The system clock. */
 export const systemClock: Clock = machineClock({ keepsProcess: true })
 
 /** The system clock for background work: its timers do not keep the process alive. */
@@ -50,7 +48,7 @@ function machineClock({ keepsProcess }: { readonly keepsProcess: boolean }): Clo
   return clock
 }
 
-/** The machine's own randomness; not for secrets. */
+/** The system's random number generator. It is not cryptographically secure. */
 export const systemRandom: Random = () => Math.random()
 
 /** Resolves after `delayMs` on `clock`. Rejects with the signal's reason as soon as `signal` aborts. */

@@ -1,8 +1,8 @@
-/** Closes what was opened, the newest first, and each once. */
+/** Closes resources in reverse order of registration, each once. */
 export interface Closers {
-  /** Remembers `resource` to be closed, and gives it back. */
+  /** Registers `resource` and returns it. */
   add<Resource extends { close(): Promise<void> }>(resource: Resource): Resource
-  /** Closes everything. A failure does not stop the rest. @throws the first failure, after the rest was closed */
+  /** Closes all resources, even if some fail. @throws the first failure, after the others are closed */
   closeAll(): Promise<void>
 }
 

@@ -1,4 +1,4 @@
-/** The stable code of `error`, or its name if it has none; `undefined` for what is not an error. */
+/** The stable code of `error`, or its name if it has none; `undefined` if it is not an error. */
 export function errorCode(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined
   return 'code' in error && typeof error.code === 'string' ? error.code : error.name

@@ -26,9 +26,9 @@ export async function replaceFile(path: string, bytes: Uint8Array): Promise<void
 }
 
 /**
- * Makes the directory `path`, and those above it that are missing, for the user of this process alone.
+ * Creates the directory `path` and its missing parents, accessible only to the owner.
  *
- * @returns the topmost directory that was made, once all of them are on disk; `undefined` if none was missing
+ * @returns the topmost created directory, once all are durable; `undefined` if none was missing
  */
 export async function makeDirectory(path: string): Promise<string | undefined> {
   const topmost = await mkdir(path, { recursive: true, mode: 0o700 })

@@ -1,12 +1,12 @@
 import type { Cancel, Clock } from './clock.ts'
 
-/** One timer for many deadlines: setting and cancelling one for each would cost more than what they guard. */
+/** One timer for many deadlines, where a timer for each would cost more than the operation that it guards. */
 export class EarliestTimer {
   readonly #clock: Clock
   readonly #onDue: () => void
   #timer: { readonly deadlineMs: number; readonly cancel: Cancel } | undefined
 
-  /** @param onDue - called at the earliest deadline since it was last called, which may be nobody's any more */
+  /** @param onDue - called at the earliest deadline armed since its last call, even if that deadline is obsolete */
   constructor(clock: Clock, onDue: () => void) {
     this.#clock = clock
     this.#onDue = onDue
@@ -25,7 +25,7 @@ export class EarliestTimer {
     this.#timer = { deadlineMs, cancel }
   }
 
-  /** Forgets all deadlines so far. It can be armed again. */
+  /** Discards all deadlines. The timer can be armed again. */
   cancel(): void {
     this.#timer?.cancel()
     this.#timer = undefined

@@ -1,6 +1,6 @@
 import type { Logger } from './logger.ts'
 
-/** Takes gauges, counters and distributions by their names. */
+/** Receives gauges, counters and distributions by name. */
 export interface MetricsPort<Gauge, Counter, Distribution> {
   set(name: Gauge, value: number): void
   add(name: Counter, by: number): void

@@ -1,6 +1,6 @@
 import { type Check, withDefault, withMethods } from './checks.ts'
 
-/** Writes one line: structured fields first, then what happened. */
+/** Writes one line: structured fields first, then the message. */
 export type LogMethod = (fields: object, message: string) => void
 
 /** A structured logger. `console` and any pino logger fit. */
@@ -19,7 +19,7 @@ export const silentLogger: Logger = { debug: ignore, info: ignore, warn: ignore,
 /**
  * A logger that adds `fields` to every line of `parent`.
  *
- * It never throws: a disk that is full of logs costs lines, and stops no node.
+ * It never throws, so a full log disk loses lines but does not stop the node.
  */
 export function childLogger(parent: Logger, fields: object = {}): Logger {
   const write =

@@ -2,9 +2,9 @@
 const ended = Symbol('ended')
 
 /**
- * A mailbox with room for one: a reader that is slow finds what `merge` made of everything it missed.
+ * A one-slot mailbox. `merge` combines the values that a slow reader missed.
  *
- * One reader at a time. Iteration ends when the mailbox is closed or the signal aborts.
+ * It supports one reader at a time. Iteration ends when the mailbox is closed or the signal aborts.
  */
 export class Mailbox<Value> {
   readonly #merge: (older: Value, newer: Value) => Value
@@ -27,7 +27,7 @@ export class Mailbox<Value> {
     this.#wake?.()
   }
 
-  /** Takes values until closed; what was put before the close is still delivered. */
+  /** Yields values until the mailbox is closed. A value put before the close is still delivered. */
   async *take(signal?: AbortSignal): AsyncGenerator<Value, void, undefined> {
     for (;;) {
       const next = await this.#next(signal)

@@ -1,7 +1,4 @@
-/**
- * A value that changes, for any number of readers: each sees the newest when it is ready for one. A slow reader misses
- * what was true for a while only, and nothing piles up.
- */
+/** An observable value for any number of readers. A slow reader skips intermediate values, so nothing is queued. */
 export class NewestValue<Value> {
   #current: Value
   #version = 0
@@ -23,13 +20,13 @@ export class NewestValue<Value> {
     this.#wake()
   }
 
-  /** Ends every iteration, once its reader took the last value. */
+  /** Ends every iteration after its reader has received the last value. */
   close(): void {
     this.#closed = true
     this.#wake()
   }
 
-  /** The present value at once, then each newest one. Ends when the value is closed or the signal aborts. */
+  /** Yields the current value, then the latest after each change. Ends when the value is closed or the signal aborts. */
   async *read(signal?: AbortSignal): AsyncGenerator<Value, void, undefined> {
     let seen = -1
     // Wakes the other readers too, who find nothing new.

@@ -1,17 +1,17 @@
 /** The oldest Node.js that the packages run on, as the `engines` of each say. */
 const oldest = [22, 18] as const
 
-/** This Node.js is too old. The message says what is needed, in one line. */
+/** The running Node.js is too old. The message names the required version. */
 export class NodeVersionError extends Error {
   override readonly name = 'NodeVersionError'
   readonly code = 'NODE_VERSION_UNSUPPORTED'
 }
 
 /**
- * Call it before anything else is imported: what an older Node.js lacks ends as a SyntaxError, and an addon that was built
- * for a newer one as a segmentation fault. This module runs on any.
+ * Checks the Node.js version. Call it before other imports: on an older Node.js they fail with a SyntaxError, or with a
+ * segmentation fault in an addon. This module runs on any version.
  *
- * @throws NodeVersionError on a Node.js that is too old
+ * @throws NodeVersionError if Node.js is too old
  */
 export function assertNodeVersion(version: string = process.versions.node): void {
   const [major = 0, minor = 0] = version.split('.').map(Number)

@@ -1,18 +1,18 @@
 import type { Batch, Epoch, Offset } from './batch.ts'
 
-/** What a node must remember across restarts, beside its log. */
+/** The state that a node must persist beside its log. */
 export interface HardState {
-  /** The epoch it is in, and its vote in it (Raft §5.1, KIP-853). */
+  /** The node's current epoch (Raft §5.1, KIP-853). */
   readonly epoch: Epoch
-  /** The candidate voted for in `epoch`; absent while no vote was given. */
+  /** The candidate voted for in `epoch`; absent if the node has not voted. */
   readonly vote?: Vote
-  /** The quorum that the node belongs to, for good; absent until it knows. 1 to 64 characters. */
+  /** The quorum that the node permanently belongs to; absent until it is known. 1 to 64 characters. */
   readonly quorumId?: string
   /** Everything before it was known to be committed when this was written. @default 0 */
   readonly highWatermark?: Offset
 }
 
-/** A vote names a candidate and the directory it keeps its log in, so that a replaced disk is another voter. */
+/** A vote names a candidate and its directory, so that a replaced disk counts as a different voter. */
 export interface Vote {
   readonly id: number
   readonly directoryId: string
@@ -39,9 +39,9 @@ export interface LogWrite {
 }
 
 /**
- * The storage that consensus needs, and all of it. `openLog` and `openMemoryLog` implement it.
+ * The storage interface that consensus requires. `openLog` and `openMemoryLog` implement it.
  *
- * The getters describe what is *durable*. They change only when a write resolves.
+ * The getters describe the *durable* state. They change only when a write resolves.
  */
 export interface RaftLog {
   /** Offset of the first record that is still in the log; equals `endOffset` while the log is empty. */
@@ -86,11 +86,11 @@ export interface RaftLog {
   deleteBefore(offset: Offset): Promise<Offset>
 
   /**
-   * Forgets every batch and goes on, empty, at `offset`, as if the batch before it had been one of `epoch`: what a
-   * follower does that takes a snapshot in place of a log. The hard state stays. Atomic and durable.
+   * Discards every batch and continues, empty, at `offset`, with `epoch` as the last epoch. A follower calls it when it
+   * installs a snapshot. The hard state is unchanged. Atomic and durable.
    *
-   * @throws LOG_OFFSET_OUT_OF_RANGE (before the end of the log: truncate first), LOG_BATCH_INVALID (an epoch below the
-   *   log's last), LOG_CLOSED, LOG_FAILED
+   * @throws LOG_OFFSET_OUT_OF_RANGE (before the end of the log: truncate first), LOG_BATCH_INVALID (an epoch below the log's
+   *   last), LOG_CLOSED, LOG_FAILED
    */
   reset(offset: Offset, epoch: Epoch): Promise<void>
 

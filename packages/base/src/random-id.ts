@@ -1,6 +1,6 @@
 import type { Random } from './clock.ts'
 
-/** 128 random bits, in hexadecimal: no two get the same. */
+/** Returns 128 random bits in hexadecimal. */
 export function randomId(random: Random): string {
   const word = (): string =>
     Math.floor(random() * 2 ** 32)

@@ -6,7 +6,7 @@ export function writeSafeInteger(view: DataView, position: number, value: number
   view.setUint32(position + 4, value % two32)
 }
 
-/** Reads what {@link writeSafeInteger} wrote. Other bytes may give a number above 2^53, which is imprecise then. */
+/** Reads what {@link writeSafeInteger} wrote. Other bytes may give an imprecise number above 2^53. */
 export function readSafeInteger(view: DataView, position: number): number {
   return view.getUint32(position) * two32 + view.getUint32(position + 4)
 }

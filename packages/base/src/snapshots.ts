@@ -6,7 +6,7 @@ export interface SnapshotId {
   readonly epoch: Epoch
 }
 
-/** What a snapshot is made with. */
+/** The header fields of a new snapshot. */
 export interface NewSnapshot extends SnapshotId {
   /** The time of the last record that it covers, in milliseconds since 1970. */
   readonly timestampMs: number
@@ -22,7 +22,7 @@ export interface SnapshotInfo extends NewSnapshot {
 
 /** A snapshot being written. It is not visible until `finish` resolves. */
 export interface SnapshotWriter extends AsyncDisposable {
-  /** Bytes of the body so far: where a transfer goes on. */
+  /** Bytes of the body written so far, which is where a transfer resumes. */
   readonly bytes: number
 
   /**
@@ -56,14 +56,14 @@ export interface SnapshotReadOptions {
 }
 
 /**
- * The snapshots of one log. Several may be read and written at once.
+ * The snapshots of one log. Several may be read and written concurrently.
  *
- * What is read is verified, block by block: bytes that were not written are never returned.
+ * Reads verify each block, so corrupt bytes are never returned.
  */
 export interface Snapshots extends AsyncDisposable {
   /** Every complete snapshot, in order of end offset and then epoch. */
   readonly all: readonly SnapshotInfo[]
-  /** The last of them. */
+  /** The last element of `all`. */
   readonly latest: SnapshotInfo | undefined
   /** Names of snapshot files that are torn or damaged. They are not deleted. */
   readonly damaged: readonly string[]
@@ -83,7 +83,7 @@ export interface Snapshots extends AsyncDisposable {
   read(id: SnapshotId, options?: SnapshotReadOptions): Promise<Uint8Array>
 
   /**
-   * The whole body, piece by piece. Throws after the last piece if the body as a whole does not have its checksum.
+   * Yields the whole body in pieces. It throws after the last piece if the body fails its checksum.
    *
    * @throws what `read` throws, or the signal's reason
    */

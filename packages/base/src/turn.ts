@@ -1,19 +1,18 @@
 /**
- * Puts off work until everything that the present event set off has run: all promise jobs, and those they cause.
+ * Defers work until the end of the current event-loop tick, after all promise jobs and the jobs that they queue.
  *
- * What many callers do because of one event, such as proposing again when their last proposal was committed, is then
- * there to be written and sent together.
+ * Calls that one event triggers, such as new proposals after a commit, can then be written and sent together.
  */
 export class Turn {
   readonly #end: () => void
   #touched = false
 
-  /** @param end - called once at the end of every turn that was touched */
+  /** @param end - called once at the end of every tick in which `touch` was called */
   constructor(end: () => void) {
     this.#end = end
   }
 
-  /** There is something to do at the end of this turn. */
+  /** Schedules `end` for the end of this tick. */
   touch(): void {
     if (this.#touched) return
     this.#touched = true
@@ -34,7 +33,7 @@ export function afterSending(action: () => void): void {
   queueMicrotask(() => process.nextTick(() => process.nextTick(action)))
 }
 
-/** Resolves when sockets, disks and timers had their turn: for work that would keep them waiting. */
+/** Yields to the event loop, so that long work does not delay I/O and timers. */
 export function afterOthers(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve))
 }

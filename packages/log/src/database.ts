@@ -37,7 +37,7 @@ export interface LogDatabase {
   keys(range: KeyRange & Encodings): KeyIterator
   values(range: KeyRange & Encodings): { all(): Promise<Uint8Array[]> }
   iterator(range: KeyRange & Encodings): EntryIterator
-  /** Gives space back that deleted entries take. A database that has no such thing has nothing to give back. */
+  /** Reclaims the space of deleted entries. Optional. */
   compactRange?(start: Uint8Array, end: Uint8Array, options: { keyEncoding: 'view' }): Promise<void>
 }
 

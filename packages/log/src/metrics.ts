@@ -5,7 +5,7 @@ export interface MetricDescription {
   readonly help: string
 }
 
-/** Every metric of a log. The unit comes last in the name; without one it is a number of things. */
+/** Every metric of a log. A name ends with its unit; without one it is a count. */
 export const logMetrics = [
   { name: 'log_requests', kind: 'counter', help: 'Requests that became durable' },
   { name: 'log_batches', kind: 'counter', help: 'Batches that became durable' },

@@ -8,14 +8,17 @@ import {
   voteApi,
 } from './apis.ts'
 
-/** What nodes need among themselves, with Kafka's names. */
+/** The permission that nodes need for requests to each other: Kafka's ClusterAction. */
 export const clusterAction: Need = {
   operation: 'clusterAction',
   resourceType: 'cluster',
   resourceName: 'kafka-cluster',
 }
 
-/** What the quorum's APIs need, by key, for the `authorization` of `serveRpc`: all of them ClusterAction, as in Kafka. */
+/**
+ * The required permissions of the quorum's APIs, by key, for the `authorization` of `serveRpc`. All are ClusterAction, as in
+ * Kafka.
+ */
 export const quorumNeeds: ReadonlyMap<number, NeedsOf> = new Map(
   [voteApi, beginQuorumEpochApi, endQuorumEpochApi, readIndexApi, fetchApi, fetchSnapshotApi].map(
     ({ key }) => [key, () => [clusterAction]],

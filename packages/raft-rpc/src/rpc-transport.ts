@@ -29,9 +29,9 @@ import { Senders } from './senders.ts'
 /** Nodes whose address is learned; voters are fewer. */
 const maxMetNodes = 1_000
 
-/** What {@link rpcTransport} needs. */
+/** Options of {@link rpcTransport}. */
 export interface RpcTransportOptions {
-  /** Where nodes listen, by id. What is here is never replaced by what the log says. A node never calls an observer. */
+  /** The addresses of nodes, by id. They take precedence over the endpoints in the log. Observers need none. */
   readonly peers: ReadonlyMap<NodeId, Address>
   /** The endpoint of a voter that this transport connects to, for voters that are not among `peers`. @default 'quorum' */
   readonly listener?: string
@@ -41,15 +41,15 @@ export interface RpcTransportOptions {
    * @default any authorized peer may speak for any node
    */
   readonly nodeOf?: (principal: Principal) => NodeId | undefined
-  /** Makes the client for one peer, once. `rpcClient` with the transport of your choice. */
+  /** Creates the client for one peer, usually with `rpcClient`. It is called once per peer. */
   readonly connect: (address: Address) => RpcClient
 }
 
 /** A {@link RaftTransport} over RPC. */
 export interface RpcRaftTransport extends RaftTransport, AsyncDisposable {
-  /** The quorum's APIs, to be served where the other nodes look for this one. Observers need not serve them. */
+  /** The quorum's APIs, to be served at this node's address. Observers need not serve them. */
   readonly handlers: readonly HandledApi[]
-  /** The connection to a peer, for what else is served there. It stays this transport's to close. @throws Error without an address */
+  /** The client of a peer, for other APIs that it serves. This transport closes it. @throws Error if the address is unknown */
   client(to: NodeId): RpcClient
   /** Closes the connections to the peers. Idempotent. */
   close(): Promise<void>

@@ -1,4 +1,4 @@
-/** Codes of {@link RaftError}; docs/reference/errors.md says what to do about each. */
+/** Codes of {@link RaftError}; docs/reference/errors/raft.md says what to do about each. */
 export type RaftErrorCode =
   | 'RAFT_BATCH_TOO_LARGE'
   | 'RAFT_CHANGE_IN_PROGRESS'
@@ -29,7 +29,7 @@ export type RaftErrorCode =
   | 'RAFT_VOTER_NOT_FOUND'
   | 'RAFT_VOTER_ROLLED_BACK'
 
-/** What went wrong in a Raft node. `code` is stable, `message` is for people, `details` for programs. */
+/** An error of a Raft node. `code` is stable, `message` is for people, and `details` is for programs. */
 export class RaftError extends Error {
   override readonly name = 'RaftError'
   readonly code: RaftErrorCode

@@ -1,12 +1,12 @@
 import type { Batch, Epoch, Offset, SnapshotId } from '@quorate/base'
 
-/** A node of the quorum: a voter, or an observer that only follows. From 0 to {@link maxNodeId}, unique in the cluster. */
+/** The id of a voter or observer, from 0 to {@link maxNodeId}, unique in the cluster. */
 export type NodeId = number
 
-/** The largest id that logs and messages have room for. */
+/** The largest node id that logs and messages can hold. */
 export const maxNodeId = 2 ** 31 - 1
 
-/** Where a node listens, by the name of a listener, in the form that the transport wants. */
+/** The addresses of a node by listener name, in the transport's format. */
 export type Endpoints = Readonly<Record<string, string>>
 
 /**
@@ -15,19 +15,19 @@ export type Endpoints = Readonly<Record<string, string>>
  */
 export interface Voter {
   readonly id: NodeId
-  /** Absent only until the node was first heard of: then the leader fills it in. */
+  /** Absent until the node first contacts the leader, which then records it. */
   readonly directoryId?: string
-  /** Where the others reach it, if the transport does not know by other means. */
+  /** The voter's addresses, unless the transport knows them by other means. */
   readonly endpoints?: Endpoints
 }
 
 /** A voter whose directory is known, as voter changes require. */
 export type NamedVoter = Voter & { readonly directoryId: string }
 
-/** What every request says about its sender. A cluster id that differs is refused with INCONSISTENT_CLUSTER_ID. */
+/** The sender fields of every request. A different cluster id is refused with INCONSISTENT_CLUSTER_ID. */
 export interface Envelope {
   readonly clusterId: string
-  /** The quorum whose log the sender has; absent while it knows of none. Another one refuses with INCONSISTENT_QUORUM_ID. */
+  /** The quorum of the sender's log, if known. A node of another quorum refuses with INCONSISTENT_QUORUM_ID. */
   readonly quorumId?: string
   /** Epoch of the sender; of the candidacy, in a vote request. */
   readonly epoch: Epoch
@@ -74,7 +74,7 @@ export interface FetchRequest extends Envelope {
   readonly type: 'fetch'
   readonly replicaId: NodeId
   readonly replicaDirectoryId: string
-  /** The directory was made to join a quorum that was there already: it is that of no voter whose directory is not known. */
+  /** The sender's directory was formatted to join an existing quorum, so it never counts as a voter whose directory is unknown. */
   readonly isJoiner?: true
   readonly fetchOffset: Offset
   /** Epoch of the batch before `fetchOffset`, 0 if there is none. The leader compares it with its own log. */
@@ -92,7 +92,7 @@ export interface FetchRequest extends Envelope {
   readonly leaseMs?: number
   /** Identifies the sender's process: a random positive integer, drawn at each start. Absent before Fetch version 1. */
   readonly incarnation?: number
-  /** Of the layer above: see `Attachments`. */
+  /** An application message: see `Attachments`. */
   readonly attachment?: Uint8Array
 }
 
@@ -108,12 +108,12 @@ export interface FetchSnapshotRequest extends Envelope {
   readonly type: 'fetch-snapshot'
   readonly replicaId: NodeId
   readonly replicaDirectoryId: string
-  /** The directory was made to join a quorum that was there already: it is that of no voter whose directory is not known. */
+  /** The sender's directory was formatted to join an existing quorum, so it never counts as a voter whose directory is unknown. */
   readonly isJoiner?: true
   readonly snapshotId: SnapshotId
-  /** Where in the snapshot the part begins: what the sender has of it. In bytes. */
+  /** The byte position of the chunk: the number of bytes that the sender already has. */
   readonly position: number
-  /** The most bytes in the response. */
+  /** The maximum size of the chunk in bytes. */
   readonly maxBytes: number
 }
 
@@ -126,7 +126,7 @@ export type RaftRequest =
   | FetchSnapshotRequest
   | ReadIndexRequest
 
-/** Why a request was not served. The epoch and leader that come with it are true in any case. */
+/** Why a request was refused. The epoch and leader in the response are valid regardless. */
 export type RaftRefusal =
   | 'DUPLICATE_PROCESS'
   | 'FENCED_LEADER_EPOCH'
@@ -191,7 +191,7 @@ export interface FetchResponse extends ResponseEnvelope {
   readonly attachment?: Uint8Array
 }
 
-/** A part of a snapshot, and what the whole must come to. */
+/** A chunk of a snapshot, with the size and checksum of the whole. */
 export interface SnapshotChunk {
   readonly snapshotId: SnapshotId
   readonly position: number

@@ -1,16 +1,13 @@
-/**
- * What a metric is: a `gauge` has one value at a time, a `counter` only grows, a `distribution` has one value an event.
- * They are OpenTelemetry's Gauge, Counter and Histogram.
- */
+/** Describes a metric. The kinds correspond to OpenTelemetry's Gauge, Counter and Histogram. */
 export interface RaftMetricDescription {
   readonly name: string
   readonly kind: 'gauge' | 'counter' | 'distribution'
-  /** What Kafka calls it, in its group raft-metrics. */
+  /** Its name in Kafka's raft-metrics group. */
   readonly kafka: string
   readonly help: string
 }
 
-/** The roles as `raft_current_state` numbers them, from 0 on. */
+/** The roles, indexed by their value in `raft_current_state`. */
 export const roleNumbers = [
   'unattached',
   'prospective',
@@ -20,7 +17,7 @@ export const roleNumbers = [
   'resigned',
 ] as const
 
-/** Every metric of a node. The unit comes last in the name; without one it is a number of things, an offset or an id. */
+/** Every metric of a node. A name ends with its unit; without one it is a count, an offset or an id. */
 export const raftMetrics = [
   {
     name: 'raft_current_state',
@@ -105,10 +102,10 @@ export type RaftGauge = NameOf<'gauge'>
  * throws once it is not called again. Use one object per node.
  */
 export interface RaftMetrics {
-  /** The value of a gauge, when it changed. */
+  /** Sets a gauge. It is called when the value changes. */
   set(name: RaftGauge, value: number): void
-  /** `by` more of a counter. */
+  /** Adds `by` to a counter. */
   add(name: NameOf<'counter'>, by: number): void
-  /** One value of a distribution. */
+  /** Records one value of a distribution. */
   record(name: NameOf<'distribution'>, value: number): void
 }

@@ -63,7 +63,7 @@ export interface RaftTuning {
   readonly electionBackoffMaxMs?: number
   /** Longest random delay before an election once the leader's process is known to be gone, in milliseconds. @default 50 */
   readonly electionJitterMs?: number
-  /** Milliseconds that a change of the voters may wait until it can be appended: a new voter catches up in this time. @default 30_000 */
+  /** Milliseconds that a voter change may wait to be appended, including the time for a new voter to catch up. @default 30_000 */
   readonly voterChangeTimeoutMs?: number
   /** Milliseconds after losing leadership at which unsettled proposals get the outcome `unknown`. @default 500 */
   readonly outcomeTimeoutMs?: number
@@ -97,11 +97,11 @@ export interface RaftTuning {
   readonly snapshotIntervalBytes?: number
   /** Milliseconds between two snapshots, if anything was applied; Kafka's metadata.log.max.snapshot.interval.ms. @default 3_600_000 */
   readonly snapshotIntervalMs?: number
-  /** Newest snapshots that are kept; the log is kept from the end of the oldest of them on. @default 2 */
+  /** Number of snapshots to retain. The log is retained from the end of the oldest. @default 2 */
   readonly snapshotRetainCount?: number
   /** Bytes of a snapshot that a follower requests at once. @default 1_048_576 */
   readonly snapshotFetchMaxBytes?: number
-  /** Bytes of a snapshot that a follower pulls in a second, on average. @default no limit */
+  /** Average rate at which a follower fetches a snapshot. @default no limit */
   readonly snapshotFetchBytesPerSecond?: number
 }
 
@@ -109,7 +109,7 @@ export interface RaftTuning {
 export interface RaftOptions extends RaftTuning {
   /** This node's id. The log decides whether it is a voter; {@link anonymousObserver} is an observer without an id. */
   readonly id: NodeId
-  /** Names the directory that holds the log, made once when it was formatted: a replaced disk is another voter (KIP-853). */
+  /** Identifies the log's directory. Generate it once, when formatting: a replaced disk is a different voter (KIP-853). */
   readonly directoryId: string
   readonly clusterId: string
   /**
@@ -139,7 +139,7 @@ export interface RaftOptions extends RaftTuning {
   readonly random?: Random
   /** @default only warnings about options and possible data loss are reported, as process warnings */
   readonly logger?: Logger
-  /** Takes the metrics of the node. @default none */
+  /** Receives the metrics of the node. @default none */
   readonly metrics?: RaftMetrics
 }
 
@@ -247,10 +247,10 @@ function warnOfMistakes(given: RaftOptions, { id, joins, logger }: Checked<typeo
   }
 }
 
-/** The options of `openRaft` that a core alone needs. */
+/** The options of `openRaft` that the core uses. */
 export type CoreOptions = Pick<RaftOptions, 'voters' | 'joins' | (keyof RaftOptions & keyof CoreConfig)>
 
-/** The configuration of a core that is driven by hand, with the defaults of `openRaft`. @throws RAFT_OPTIONS_INVALID */
+/** Builds the configuration of a core for a custom driver, with the defaults of `openRaft`. @throws RAFT_OPTIONS_INVALID */
 export function coreConfig(options: CoreOptions): CoreConfig {
   return configOf(checked(coreSchema, options, invalid))
 }

@@ -14,7 +14,7 @@ export interface ProposalPosition {
   readonly lastOffset: Offset
 }
 
-/** The proposal is part of the log, and stays. */
+/** The proposal is committed. */
 export interface Committed extends ProposalPosition {
   readonly status: 'committed'
 }
@@ -37,7 +37,7 @@ export interface OutcomeUnknown {
   readonly error: Error
 }
 
-/** Where a proposal will be if it is committed, and what becomes of it. */
+/** The position that a proposal will have if it is committed, and its outcome. */
 export interface Proposal extends ProposalPosition {
   /**
    * The outcome. Never rejects. Resolves when a majority has stored the proposal, and at the latest `outcomeTimeoutMs`
@@ -46,12 +46,12 @@ export interface Proposal extends ProposalPosition {
   readonly outcome: Promise<Outcome>
 }
 
-/** Names a session: the offset of the batch that opened it, so that no id is ever given twice. */
+/** Identifies a session. It is the offset of the batch that opened it, so it is never reused. */
 export type SessionId = Offset
 
 /** A proposal's place in its session. */
 export interface SessionSequence {
   readonly id: SessionId
-  /** 1 for the first proposal of a session, and one more for each. */
+  /** 1 for the first proposal of a session, then consecutive. */
   readonly sequence: number
 }

@@ -21,9 +21,12 @@ export interface ProposeOptions {
 
 /** Options of `addVoter` and `removeVoter`. */
 export interface ChangeVotersOptions {
-  /** Milliseconds until the change must be in the log, a new voter's catching up included. @default voterChangeTimeoutMs */
+  /**
+   * Milliseconds within which the change must be appended, including the time for a new voter to catch up. @default
+   * voterChangeTimeoutMs
+   */
   readonly timeoutMs?: number
-  /** Stops waiting. The change is dropped, unless its record is in the log already: that stays. */
+  /** Stops waiting. The change is dropped unless its record is already in the log. */
   readonly signal?: AbortSignal
 }
 
@@ -70,7 +73,7 @@ export interface RaftNode extends AsyncDisposable {
    */
   read(options?: { readonly signal?: AbortSignal }): Promise<Offset>
   /**
-   * Resolves once the state machine was given everything before `offset`.
+   * Resolves once the state machine has applied everything before `offset`.
    *
    * @throws RAFT_CLOSED, RAFT_FAILED, or the signal's reason
    */

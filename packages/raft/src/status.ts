@@ -11,7 +11,7 @@ export interface RoleChange {
   readonly leaderId: NodeId | undefined
 }
 
-/** What a leader knows of another replica. Times are on the leader's monotonic clock, in milliseconds before now. */
+/** The leader's view of another replica. Times are milliseconds before now, on the leader's monotonic clock. */
 export interface ReplicaStatus {
   readonly id: NodeId
   readonly directoryId: string | undefined
@@ -37,7 +37,7 @@ export interface RaftStatus {
   readonly id: NodeId
   readonly directoryId: string
   readonly clusterId: string
-  /** The quorum whose log this is, once something of it is known to be committed. Two of one cluster never share a log. */
+  /** The quorum that owns this log, once a committed record is known. Two quorums never share a log, even in one cluster. */
   readonly quorumId: string | undefined
   readonly role: RoleName
   readonly epoch: Epoch
@@ -48,9 +48,9 @@ export interface RaftStatus {
   readonly voters: readonly Voter[]
   /** Whether the record that names them is committed, as far as this node knows. */
   readonly areVotersCommitted: boolean
-  /** On the leader, while there is one. */
+  /** The voter change in progress, on the leader. */
   readonly voterChange: VoterChangeStatus | undefined
-  /** Whom this node voted for in its epoch. */
+  /** The candidate that this node voted for in its epoch. */
   readonly vote: Vote | undefined
   /** Where the log begins: at 0, or where a snapshot ends. */
   readonly startOffset: Offset
@@ -61,7 +61,7 @@ export interface RaftStatus {
   /** Epoch of the last batch, 0 while the log is empty. */
   readonly endEpoch: Epoch
   readonly highWatermark: Offset
-  /** Everything before it was given to the state machine of this node: what a read here sees. */
+  /** The state machine of this node has applied everything before this offset. */
   readonly appliedOffset: Offset
   /** Voters and observers as the leader sees them; empty elsewhere. */
   readonly replicas: readonly ReplicaStatus[]

@@ -88,7 +88,7 @@ export class Host implements Transport {
   }
 }
 
-/** What a {@link MemoryListener} is made of. */
+/** Dependencies of a {@link MemoryListener}. */
 interface ListenerSettings {
   readonly host: Host
   readonly network: HostNetwork

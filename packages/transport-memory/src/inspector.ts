@@ -12,7 +12,7 @@ export interface SentFrame {
 
 /** What {@link Inspection} shows of a frame. */
 export interface FrameLabel {
-  /** What is written beside the line of a frame; nothing leaves it out. `requestNames` names requests. */
+  /** The label of a frame's arrow; `undefined` omits the frame. `requestNames` labels RPC requests. */
   (sent: SentFrame): string | undefined
 }
 
@@ -23,13 +23,13 @@ export interface Inspection {
    * and a cross for a lost frame.
    */
   mermaid(): string
-  /** Notes nothing from now on. Idempotent. */
+  /** Stops recording. Idempotent. */
   stop(): void
 }
 
 /** Options of {@link Inspection}. */
 export interface InspectionOptions {
-  /** Frames that are noted at most; those after them are not. @default 1_000 */
+  /** Maximum number of frames to record. @default 1_000 */
   readonly maxFrames?: number
   /** @default the kind of the frame and its size */
   readonly label?: FrameLabel

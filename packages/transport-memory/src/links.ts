@@ -1,9 +1,11 @@
 import type { Clock, Random } from '@quorate/base'
 
-/** How long a frame takes. A number is exact; otherwise exponential above `minMs` around `meanMs`, so frames overtake. */
+/**
+ * The delay of a frame. A number is exact. Otherwise it is exponential above `minMs` with mean `meanMs`, which reorders frames.
+ */
 export type Latency = number | { readonly minMs: number; readonly meanMs: number }
 
-/** What becomes of a lost frame: it disappears, or its connection breaks on both sides. */
+/** The effect of a lost frame: it is dropped silently, or its connection is reset on both sides. */
 export type LossMode = 'silence' | 'reset'
 
 /** Options of {@link Links}. */

@@ -3,7 +3,7 @@ import type { Address, FrameLink, FrameReceiver, OutgoingFrame } from '@quorate/
 import type { Inspector } from './inspector.ts'
 import type { Links, Passage } from './links.ts'
 
-/** Where a {@link MemoryLink} leads. */
+/** Settings of a {@link MemoryLink}. */
 export interface LinkSettings {
   readonly links: Links
   readonly inspector: Inspector

@@ -24,59 +24,59 @@ import type { Latency, LossMode } from './links.ts'
 
 /** Options of {@link memoryNetwork}. */
 export interface MemoryNetworkOptions {
-  /** Used for what takes time on the way, and for the time-out of a connect that meets silence. @default systemClock */
+  /** Used for latency and connect timeouts. @default systemClock */
   readonly clock?: Clock
   /** Used for latency and faults. @default systemRandom */
   readonly random?: Random
-  /** Milliseconds a frame takes, one way. 0 takes microtasks and no timer. @default 0 */
+  /** One-way delay of a frame, in milliseconds. 0 uses microtasks and no timer. @default 0 */
   readonly latencyMs?: Latency
   /** Share of frames that are lost, 0 to 1. @default 0 */
   readonly lossRate?: number
-  /** What a lost frame looks like. @default 'reset' */
+  /** The effect of a lost frame. @default 'reset' */
   readonly lossMode?: LossMode
   /**
    * The share of requests that are delivered twice, from 0 to 1. The handler is called for each copy; only the first response
    * is sent. @default 0
    */
   readonly repeatRate?: number
-  /** Share of frames that are held back, 0 to 1, so that others overtake them. @default 0 */
+  /** Share of frames that are delayed so that others overtake them, 0 to 1. @default 0 */
   readonly reorderRate?: number
-  /** Milliseconds by which they are held back. @default 10 */
+  /** Their extra delay, in milliseconds. @default 10 */
   readonly reorderByMs?: number
-  /** Bytes a second from one host to another, each way: what is sent waits for what was sent before it. @default unlimited */
+  /** Bandwidth between two hosts in each direction. Frames queue behind earlier ones. @default unlimited */
   readonly bytesPerSecond?: number
-  /** Milliseconds until a connect that meets silence fails with TRANSPORT_UNREACHABLE. @default 5_000 */
+  /** Milliseconds until a connect without a response fails with TRANSPORT_UNREACHABLE. @default 5_000 */
   readonly connectTimeoutMs?: number
-  /** Largest frame, either way. @default 16_777_216 */
+  /** Maximum size of a request or response frame. @default 16_777_216 */
   readonly maxFrameBytes?: number
   /** Requests in flight on one connection; more get TRANSPORT_OVERLOADED. @default 65_536 */
   readonly maxPendingRequests?: number
 }
 
-/** A network inside this process; made by {@link memoryNetwork}. */
+/** An in-process network, created by {@link memoryNetwork}. */
 export interface MemoryNetwork {
   /**
-   * A new process on the host `name`. Any number may share a host; they share its fate.
+   * Creates the transport of a new process on the host `name`. Faults of a host affect all its processes.
    *
    * @param name @default 'localhost'
    */
   transport(name?: string): Transport
   /**
-   * From now on hosts in different groups cannot reach each other; hosts in no group are not affected. What crosses the
-   * border is lost in silence: connections stay up, requests hang.
+   * Partitions the network: hosts in different groups cannot reach each other, and hosts in no group are unaffected. Frames are
+   * dropped silently, so connections stay open and requests hang.
    */
   partition(...groups: readonly (readonly string[])[]): void
-  /** From now on nothing gets from `from` to `to`. The other way stays as it is. */
+  /** Drops all frames from `from` to `to`. The other direction is unaffected. */
   block(from: string, to: string): void
-  /** Takes back one {@link block}. */
+  /** Removes one {@link block}. */
   unblock(from: string, to: string): void
-  /** Takes back every partition and block. What was lost stays lost. */
+  /** Removes every partition and block. Dropped frames are not redelivered. */
   heal(): void
-  /** Notes what is sent from now on, to draw it. */
+  /** Starts recording frames for a sequence diagram. */
   inspect(options?: InspectionOptions): Inspection
   /**
-   * Every process on `name` dies: its connections are reset, its listeners refuse. A transport made for the host
-   * afterwards is a new process; the old one throws TRANSPORT_CLOSED.
+   * Kills every process on `name`: its connections are reset and new ones are refused. Its transports throw TRANSPORT_CLOSED;
+   * one created afterwards is a new process.
    */
   kill(name: string): void
 }
@@ -109,10 +109,10 @@ const optionsCheck = onlyFields({
 })
 
 /**
- * Creates an in-memory network, which is deterministic given a `clock` and `random`. An address is any non-empty string;
- * one that ends in `:0` gets a unique number.
+ * Creates an in-memory network, which is deterministic given a `clock` and `random`. An address is any non-empty string; one
+ * that ends in `:0` gets a unique number.
  *
- * @throws TypeError for options that are wrong
+ * @throws TypeError for invalid options
  */
 export function memoryNetwork(options: MemoryNetworkOptions = {}): MemoryNetwork {
   return new Network(checkedOptions('memoryNetwork', optionsCheck, options))

@@ -22,7 +22,7 @@ export interface ChannelEvents {
 /** What is different from channel to channel. */
 export interface ChannelSettings {
   readonly remoteAddress: Address
-  /** What {@link Channel.receive} is given changes once it returned. */
+  /** The buffer passed to {@link Channel.receive} is reused after the call returns. */
   readonly chunksAreReused?: boolean
   /** Largest frame that arrives before {@link Channel.trust}. @default maxFrameBytes */
   readonly maxStrangerFrameBytes?: number | undefined

@@ -13,7 +13,7 @@ const RECEIVE_BYTES = 128 * 1024
 /** Looks at a connection without requests so often, as a share of `idleTimeoutMs`: it is closed before the second look is over. */
 const IDLE_SHARE = 0.4
 
-/** What {@link openConnection} connects with. */
+/** Settings of {@link openConnection}. */
 export interface ConnectSettings {
   readonly options: ResolvedTcpOptions
   /** Absent where nothing is encrypted. */

@@ -23,19 +23,19 @@ export interface TcpOptions {
    * listens. Its handler must resolve in request order, and resolves with an empty array to send no response. @default 'multiplexed'
    */
   readonly framing?: Framing
-  /** Encrypts every connection, both those that are made and those that are accepted. @default no encryption */
+  /** Encrypts outgoing and incoming connections. @default no encryption */
   readonly tls?: TlsOptions
-  /** Used for the time-outs. @default systemClock */
+  /** Used for timeouts. @default systemClock */
   readonly clock?: Clock
   /** Receives rejected peers and broken connections. @default silentLogger */
   readonly logger?: Logger
-  /** Largest frame, either way, without its header. @default 16_777_216 */
+  /** Maximum size of a request or response frame, without its header. @default 16_777_216 */
   readonly maxFrameBytes?: number
-  /** Milliseconds to connect and to hear the peer's preamble; then TRANSPORT_UNREACHABLE. @default 5_000 */
+  /** Milliseconds to connect and receive the peer's preamble before TRANSPORT_UNREACHABLE. @default 5_000 */
   readonly connectTimeoutMs?: number
   /**
-   * Milliseconds an accepted connection has to send its preamble before it is closed; with TLS it has as many for the TLS
-   * handshake before that. @default 5_000
+   * Milliseconds that an accepted connection has to send its preamble before it is closed. A TLS handshake gets the same time
+   * before that. @default 5_000
    */
   readonly handshakeTimeoutMs?: number
   /**
@@ -43,24 +43,24 @@ export interface TcpOptions {
    * @default 10_000
    */
   readonly strangerTimeoutMs?: number
-  /** Milliseconds a frame that has begun has to arrive in full before its connection is closed. @default 30_000 */
+  /** Milliseconds in which a partly received frame must arrive in full before its connection is closed. @default 30_000 */
   readonly frameTimeoutMs?: number
-  /** Milliseconds the peer has to take what was sent to it before its connection is closed. @default 120_000 */
+  /** Milliseconds in which the peer must read sent data before its connection is closed. @default 120_000 */
   readonly writeTimeoutMs?: number
   /**
-   * Milliseconds without a request until a connection is closed. The side that connected does so before that, so that no
-   * request meets a connection that is being closed; it connects again when there is one. 0 never. @default 600_000
+   * Milliseconds without a request after which a connection is closed; 0 disables it. The client closes earlier, so that no
+   * request races with the server's close, and reconnects on demand. @default 600_000
    */
   readonly idleTimeoutMs?: number
   /** Idle milliseconds before the operating system sends keepalive probes; 0 disables them. @default 30_000 */
   readonly keepAliveDelayMs?: number
-  /** Milliseconds `close` waits for the last bytes to leave. @default 1_000 */
+  /** Milliseconds that `close` waits for queued bytes to be sent. @default 1_000 */
   readonly closeTimeoutMs?: number
-  /** Connections of one listener; more are closed as they come. @default 10_000 */
+  /** Connections per listener; further ones are closed immediately. @default 10_000 */
   readonly maxConnections?: number
-  /** Connections of one listener from one IP address; more are closed as they come. @default 10_000 */
+  /** Connections per listener from one IP address; further ones are closed immediately. @default 10_000 */
   readonly maxConnectionsPerAddress?: number
-  /** Handlers that run for one connection at a time; meanwhile nothing is read from it. @default 1_024 */
+  /** Concurrent handlers per connection. At the limit, the server stops reading from it. @default 1_024 */
   readonly maxInFlightRequests?: number
   /** Requests in flight on one connection; more get TRANSPORT_OVERLOADED. @default 65_536 */
   readonly maxPendingRequests?: number

@@ -1,6 +1,6 @@
 import type { Cancel, Clock } from '@quorate/base'
 
-/** What a {@link ProgressWatch} looks at. */
+/** The connection state that a {@link ProgressWatch} monitors. */
 export interface Watched {
   /** How long it may stand still. */
   readonly timeoutMs: number

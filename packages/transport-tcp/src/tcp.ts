@@ -13,7 +13,7 @@ import { SecureConnector } from './tls/secure-connector.ts'
  * The transport over TCP, and over TLS with the option `tls`. Addresses are `host:port`, with IPv6 in brackets; port 0 listens
  * on a free one.
  *
- * @throws TypeError for options that are wrong, also for certificates and keys that cannot be used
+ * @throws TypeError for invalid options, including unusable certificates and keys
  */
 export function tcp(options: TcpOptions = {}): Transport {
   const resolved = checkedOptions('tcp', tcpOptions, options)

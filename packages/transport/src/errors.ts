@@ -1,4 +1,4 @@
-/** Codes of {@link TransportError}; docs/reference/errors.md says what to do about each. */
+/** Codes of {@link TransportError}; docs/reference/errors/transport.md says what to do about each. */
 export type TransportErrorCode =
   | 'TRANSPORT_ADDRESS_IN_USE'
   | 'TRANSPORT_ADDRESS_INVALID'
@@ -12,7 +12,7 @@ export type TransportErrorCode =
   | 'TRANSPORT_UNREACHABLE'
   | 'TRANSPORT_UNTRUSTED'
 
-/** What went wrong below the RPC layer. `code` is stable, `message` is for people. */
+/** An error below the RPC layer. `code` is stable, and `message` is for people. */
 export class TransportError extends Error {
   override readonly name = 'TransportError'
   readonly code: TransportErrorCode

@@ -1,11 +1,11 @@
 import type { CancelSignal } from '@quorate/base'
 
-/** Where a listener is. What it looks like is the transport's own affair: `host:port` for TCP, any name in memory. */
+/** The address of a listener, in the transport's format: `host:port` for TCP, any name in memory. */
 export type Address = string
 
 /**
- * A frame that is to be sent: its bytes, or pieces of them that follow each other, so that a header need not be copied together with
- * what it belongs to. What arrives is one plain Uint8Array either way.
+ * A frame to send: its bytes, or consecutive pieces, which avoids copying a header and a body together. It arrives as one plain
+ * Uint8Array either way.
  */
 export type OutgoingFrame = Uint8Array | readonly Uint8Array[]
 
@@ -23,7 +23,7 @@ export interface PeerIdentity {
  */
 export interface Peer {
   readonly remoteAddress: Address
-  /** Absent where the peer has proved nothing, or the transport does not ask. */
+  /** Absent if the peer presented no verified certificate, or the transport does not authenticate. */
   readonly identity?: PeerIdentity
   /** Lifts `maxStrangerFrameBytes`, once the peer has authenticated. */
   trust(): void
@@ -31,7 +31,7 @@ export interface Peer {
   disconnect(reason: Error): void
 }
 
-/** What a handler is told about the request it answers. */
+/** The context that a handler receives with a request. */
 export interface RequestContext {
   readonly peer: Peer
   /** @deprecated Use `peer.remoteAddress`. */
@@ -51,21 +51,21 @@ export type RequestHandler = (frame: Uint8Array, context: RequestContext) => Pro
 /** Options of {@link Transport.listen}. */
 export interface ListenOptions {
   /**
-   * Largest frame of a peer until {@link Peer.trust} is called for it, where that is less than the transport's own limit. For
-   * layers that ask peers who they are. @default the transport's own limit
+   * A lower frame limit that applies to a peer until {@link Peer.trust} is called, for layers that authenticate peers. @default
+   * the transport's own limit
    */
   readonly maxStrangerFrameBytes?: number
 }
 
 /** Accepts connections until it is closed. */
 export interface Listener extends AsyncDisposable {
-  /** The address others connect to; with the port that was chosen, if the one asked for was 0. */
+  /** The listening address, with the assigned port if 0 was requested. */
   readonly address: Address
   /**
-   * Closes gracefully: stops accepting, tells every peer to send no more requests, and completes those already sent. Then
-   * it closes as {@link Listener.close} does.
+   * Closes gracefully: stops accepting, tells every peer to send no more requests, and completes those already sent. Then it
+   * closes as {@link Listener.close} does.
    *
-   * @param options - `signal` ends the patience: what still waits for an answer is cut off. This never rejects for it
+   * @param options - when `signal` aborts, requests still in flight are cut off, and the promise resolves
    */
   drain(options?: { readonly signal?: AbortSignal }): Promise<void>
   /** Stops accepting, closes every connection it accepted, and waits until they are gone. Idempotent. */
@@ -75,17 +75,16 @@ export interface Listener extends AsyncDisposable {
 /** A connection carries any number of concurrent requests, from the side that connected to the side that listened. */
 export interface Connection extends AsyncDisposable {
   readonly remoteAddress: Address
-  /** Who the side that listens has proved to be, if the transport asks. */
+  /** The server's authenticated identity, if any. */
   readonly identity?: PeerIdentity | undefined
   /**
-   * Sends one frame and resolves with the answer, which belongs to the caller.
+   * Sends one frame and resolves with the response, which the caller owns.
    *
-   * `frame` must not change until the promise resolves; then it may be reused. After a rejection it must not be reused,
-   * because it may still be on its way.
+   * `frame` may be reused once the promise resolves. After a rejection it must not be reused, because it may still be in
+   * flight.
    *
-   * @throws TRANSPORT_FRAME_TOO_LARGE (nothing sent), TRANSPORT_OVERLOADED (nothing sent: too many requests or bytes wait
-   *   already), TRANSPORT_CLOSED (nothing sent: the connection was gone before the call), TRANSPORT_DISCONNECTED
-   *   (outcome unknown: the peer may have acted), or the signal's reason once `signal` aborts (outcome unknown)
+   * @throws TRANSPORT_FRAME_TOO_LARGE, TRANSPORT_OVERLOADED (too many pending requests or bytes), TRANSPORT_CLOSED (closed
+   *   before the call): nothing was sent; TRANSPORT_DISCONNECTED, or the signal's reason: the outcome is unknown
    */
   request(frame: OutgoingFrame, options?: { readonly signal?: CancelSignal }): Promise<Uint8Array>
   /** Resolves when the connection is gone, with the reason unless this side closed it. Never rejects. */
@@ -101,10 +100,9 @@ export interface Transport {
    */
   listen(address: Address, handler: RequestHandler, options?: ListenOptions): Promise<Listener>
   /**
-   * @throws TRANSPORT_REFUSED (no process listens there: the peer is certainly not running), TRANSPORT_UNREACHABLE (timeout
-   *   or no route, or the peer closed the connection before the handshake: nothing is known of it), TRANSPORT_PROTOCOL (something
-   *   answers there that does not speak this protocol), TRANSPORT_ADDRESS_INVALID, or the signal's reason once `signal`
-   *   aborts
+   * @throws TRANSPORT_REFUSED (no process listens there, so the peer is certainly not running), TRANSPORT_UNREACHABLE (a
+   *   timeout, no route, or a close before the handshake: the peer's state is unknown), TRANSPORT_PROTOCOL (the peer speaks
+   *   another protocol), TRANSPORT_ADDRESS_INVALID, or the signal's reason
    */
   connect(address: Address, options?: { readonly signal?: AbortSignal }): Promise<Connection>
 }

@@ -9,14 +9,13 @@ export interface ManualClockOptions {
 /** A clock that advances only when the test advances it. */
 export interface ManualClock extends Clock {
   /**
-   * Lets `ms` milliseconds go by. Timers that come due are called in order of their time, those of one moment in the
-   * order they were set; before each and after the last one every promise job that is ready runs. A callback may set
-   * further timers: they are called too if they come due.
+   * Advances the clock by `ms` milliseconds. Due timers fire in deadline order, and in creation order for equal deadlines,
+   * including timers that callbacks set. Pending promise jobs run before each timer and after the last.
    */
   advance(ms: number): Promise<void>
-  /** Lets time go by until `work` settles, and settles as it does. @throws Error if that takes longer than `maxMs` */
+  /** Advances the clock until `work` settles, and returns its result. @throws Error if that takes longer than `maxMs` */
   settle<Value>(work: Promise<Value>, maxMs?: number): Promise<Value>
-  /** Timers that are set. */
+  /** The number of pending timers. */
   readonly pendingTimers: number
 }
 
@@ -28,7 +27,7 @@ interface Timer {
   readonly callback: () => void
 }
 
-/** Makes a clock for tests. It starts at 0. */
+/** Creates a clock for tests. It starts at 0. */
 export function manualClock({ wallTime = Date.UTC(2026, 0) }: ManualClockOptions = {}): ManualClock {
   let now = 0
   const timers = new Set<Timer>()

@@ -19,7 +19,7 @@ export type AclFilter = z.output<typeof aclFilter>
 /** An entry as it is kept. */
 export type AclRow = Row<typeof acls.fields>
 
-/** Says what is wrong with a filter. */
+/** Returns why a filter is invalid, if it is. */
 export function filterFault(filter: AclFilter): Failure | undefined {
   const { resourceType, patternType, operation, permissionType } = filter
   const isKnown =
@@ -31,9 +31,9 @@ export function filterFault(filter: AclFilter): Failure | undefined {
 }
 
 /**
- * The entries that a filter means. It looks at those of its resource or of its principal only, where it says which.
+ * The entries that match a filter. If it names a resource or a principal, only their entries are scanned.
  *
- * @param look - called for each entry that is looked at
+ * @param look - called for each scanned entry
  */
 export function* findAcls(
   { acls: image }: AclsImage,

@@ -15,7 +15,7 @@ export interface Bucket {
   readonly atMs: number
 }
 
-/** What {@link throttle} works with. As in Kafka, a new leader begins with full buckets. */
+/** The state of {@link throttle}. As in Kafka, a new leader begins with full buckets. */
 export const throttling = { quotas, mutationBuckets: memory({}, () => new Map<string, Bucket>()) }
 
 /** {@link throttling} in a command. */

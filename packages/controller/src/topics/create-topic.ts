@@ -37,7 +37,7 @@ export const newTopic = {
     .default([]),
 }
 
-/** {@link newTopic}, as it is read. */
+/** A parsed {@link newTopic}. */
 export type Topic = Row<typeof newTopic>
 
 /** How topics are created. */

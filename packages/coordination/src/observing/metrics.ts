@@ -1,6 +1,6 @@
 import type { MetricsPort } from '@quorate/base'
 
-/** Every metric of an instance, beside those of its store. A lock here is also a leadership, or a place in a semaphore or a barrier. */
+/** Every metric of an instance, beside those of its store. Elections, semaphores and barriers count as locks. */
 export const coordinationMetrics = [
   {
     name: 'coordination_sessions',

@@ -9,14 +9,14 @@ export interface LogLimits {
   readonly maxQueueBytes?: number
 }
 
-/** Opens the log that is on one storage. Called again after the log was closed, it opens the same log. */
+/** Opens the log on one storage. After the log is closed, another call reopens it. */
 export type OpenStorage = (limits?: LogLimits) => Promise<Log>
 
-/** What the suite needs: a runner, and logs to try. */
+/** Options of `logConformance`. */
 export interface LogConformanceOptions {
   /** Declares one test. It fails if the function rejects. */
   readonly test: (name: string, run: () => Promise<void>) => unknown
-  /** Makes new storage with an empty log on it. Called once for each test. */
+  /** Creates new storage with an empty log. Called once for each test. */
   readonly open: () => Promise<OpenStorage>
 }
 

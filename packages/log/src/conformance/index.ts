@@ -18,7 +18,7 @@ export { snapshotConformance } from './snapshots.ts'
 export type { OpenSnapshotStorage, SnapshotConformanceOptions } from './snapshots.ts'
 export type { LogConformanceOptions, LogLimits, OpenStorage } from './fixture.ts'
 
-/** Declares one test for every promise of `Log`. They fail with an `AssertionError`, and clean up after themselves. */
+/** Declares one test for every guarantee of `Log`. They fail with an `AssertionError`, and clean up after themselves. */
 export function logConformance({ test, open }: LogConformanceOptions): void {
   const scenarios: readonly Scenario[] = [
     ...appending,

@@ -2,18 +2,18 @@ import assert from 'node:assert/strict'
 import type { NewSnapshot, SnapshotId, SnapshotInfo, Snapshots } from '@quorate/base'
 import type { LogErrorCode } from '../errors.ts'
 
-/** Opens the snapshot store that is on one storage. Called again after it was closed, it opens the same store. */
+/** Opens the snapshot store on one storage. After the store is closed, another call reopens it. */
 export type OpenSnapshotStorage = (limits?: { readonly maxSnapshotBytes?: number }) => Promise<Snapshots>
 
-/** What the suite needs: a runner, and stores to try. */
+/** Options of `snapshotConformance`. */
 export interface SnapshotConformanceOptions {
   /** Declares one test. It fails if the function rejects. */
   readonly test: (name: string, run: () => Promise<void>) => unknown
-  /** Makes new storage without a snapshot. Called once for each test. */
+  /** Creates new storage without a snapshot. Called once for each test. */
   readonly open: () => Promise<OpenSnapshotStorage>
 }
 
-/** Declares one test for every promise of `Snapshots`. They fail with an `AssertionError`. */
+/** Declares one test for every guarantee of `Snapshots`. They fail with an `AssertionError`. */
 export function snapshotConformance({ test, open }: SnapshotConformanceOptions): void {
   for (const [name, run] of Object.entries(promises))
     test(name, async () => {

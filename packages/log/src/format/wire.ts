@@ -22,10 +22,10 @@ export function encodeBatches(batches: readonly Batch[]): Uint8Array {
 }
 
 /**
- * Encodes as {@link encodeBatches} does, to where there is room already: {@link encodedBytes} says how much it takes.
+ * Like {@link encodeBatches}, but writes into an existing buffer. {@link encodedBytes} gives the required size.
  *
- * @param into - written from position `at` on
- * @throws LOG_BATCH_INVALID, LOG_OFFSET_OUT_OF_RANGE; nothing is written then
+ * @param into - written from position `at`
+ * @throws LOG_BATCH_INVALID, LOG_OFFSET_OUT_OF_RANGE (nothing written)
  */
 export function encodeBatchesInto(into: Uint8Array, at: number, batches: readonly Batch[]): void {
   const headers = headersOf(batches, Number.MAX_SAFE_INTEGER)
@@ -40,8 +40,8 @@ export function encodeBatchesInto(into: Uint8Array, at: number, batches: readonl
 }
 
 /**
- * Encodes as {@link encodeBatches} does, to pieces that follow each other: headers, and between them the payloads themselves. Those
- * are not copied, and must not change until the pieces were used.
+ * Like {@link encodeBatches}, but returns alternating headers and payloads. The payloads are not copied, and must not change
+ * while the pieces are in use.
  *
  * @throws LOG_BATCH_INVALID, LOG_OFFSET_OUT_OF_RANGE
  */
@@ -58,12 +58,12 @@ export function encodeBatchPieces(batches: readonly Batch[]): Uint8Array[] {
 }
 
 /**
- * Decodes what {@link encodeBatches} made, and trusts none of it: checksums, lengths, order and chain are verified.
+ * Decodes the output of {@link encodeBatches}, and verifies checksums, lengths, order and chain.
  *
  * Payloads are views of `bytes`, not copies.
  *
- * @param options.maxBatches Most batches to accept. @default what fits in `bytes`
- * @throws LOG_CORRUPT; nothing is returned then, not even the good batches before the bad one
+ * @param options.maxBatches Maximum number of batches. @default no limit
+ * @throws LOG_CORRUPT, without returning the valid batches before the corrupt one
  */
 export function decodeBatches(bytes: Uint8Array, options: { readonly maxBatches?: number } = {}): Batch[] {
   return decodeBatchBytes(bytes, { ...options, previousChecksum: 0 }).batches

@@ -39,7 +39,7 @@ const maxDeletedKeys = 16_384
 /** Bounds the extra disk space that the copies need before their originals are freed. */
 const maxBytesOfRound = 256 * mebibyte
 
-/** What a {@link Reclaimer} works with. */
+/** Dependencies of a {@link Reclaimer}. */
 export interface ReclaimerParts {
   readonly volume: Volume
   readonly writer: GroupWriter

@@ -39,7 +39,7 @@ import { replacedRange, trim } from '../writing/trim.ts'
 import type { Trimmed } from '../writing/trim.ts'
 import type { MemoryStorage } from './storage.ts'
 
-/** What is left of the writes that were not synced when the process died. */
+/** Which unsynced writes survive a crash. */
 export interface CrashOptions {
   /** The number of unacknowledged writes, oldest first, that survive the crash. @default 0 */
   readonly keepUnsynced?: number
@@ -49,30 +49,27 @@ export interface CrashOptions {
 
 /** An in-memory log with fault injection. */
 export interface MemoryLog extends Log {
-  /** Give it to `openMemoryLog` to open the log again, after `close` or `crash`. */
+  /** Pass it to `openMemoryLog` to reopen the log after `close` or `crash`. */
   readonly storage: MemoryStorage
   /** Writes that wait for a sync. */
   readonly unsyncedWrites: number
   /** Makes every waiting write durable, in order, and settles it. */
   sync(): void
   /**
-   * The process dies. What was synced stays in {@link storage}; of what was not, what `options` say. Waiting writes
-   * reject with LOG_FAILED, and the log is closed.
+   * Simulates a crash. Synced writes stay in {@link storage}, and `options` selects which others do. Pending writes reject with
+   * LOG_FAILED, and the log is closed.
    */
   crash(options?: CrashOptions): void
   /**
-   * The next sync that has something to write fails with `error`, and the log closes for writing. With `persisted`
-   * the writes are on disk all the same, which is what "outcome unknown" means.
+   * The next non-empty sync fails with `error`, and the log closes for writing. With `persisted` the writes are stored
+   * regardless, to test an unknown outcome.
    */
   failNextWrite(error: Error, options?: { readonly persisted?: boolean }): void
-  /**
-   * The stored batch that holds `offset` is damaged: reads that touch it say LOG_CORRUPT, and opening says LOG_DAMAGED if
-   * it is the last.
-   */
+  /** Corrupts the batch that holds `offset`. Reads of it throw LOG_CORRUPT, and opening throws LOG_DAMAGED if it is the last. */
   corrupt(offset: Offset): void
 }
 
-/** Everything a {@link MemoryLog} is made of. */
+/** Dependencies of a {@link MemoryLog}. */
 export interface MemoryLogParts {
   readonly storage: MemoryStorage
   readonly limits: { readonly maxBatchBytes: number; readonly maxQueueBytes: number }

@@ -22,9 +22,8 @@ export class MemorySnapshotDirectory {
   #owner: object | undefined
 
   /**
-   * The process ends, and the power goes: files lose what was not synced, and what was created, renamed or removed
-   * without a sync of the directory is undone. With `keepUnsynced` only the process ends. The store that has the
-   * directory open fails from here on.
+   * Simulates a power cut: files lose unsynced bytes, and creations, renames and removals since the last directory sync are
+   * undone. With `keepUnsynced` it simulates a process crash. The open store fails afterwards.
    */
   crash(options: { readonly keepUnsynced?: boolean } = {}): void {
     this.#owner = undefined
@@ -50,7 +49,7 @@ export class MemorySnapshotDirectory {
     })
   }
 
-  /** Cuts the file of a snapshot to `length` bytes: a disk that said it had synced and had not. */
+  /** Truncates the file of a snapshot to `length` bytes, like a disk that lost a synced write. */
   cut(id: SnapshotId, length: number): void {
     this.#change(snapshotName(id), (bytes) => bytes.subarray(0, length))
   }
@@ -137,7 +136,7 @@ export class MemorySnapshotDirectory {
   }
 }
 
-/** Makes an empty directory in memory. */
+/** Creates an empty in-memory directory. */
 export function createMemorySnapshotDirectory(): MemorySnapshotDirectory {
   return new MemorySnapshotDirectory()
 }

@@ -10,9 +10,9 @@ import type { Tail } from '../storage/tail.ts'
 import { insideBatch } from '../writing/trim.ts'
 
 /**
- * The disk of an in-memory log: what was synced, and so what a crash leaves. Give it to `openMemoryLog` again to reopen.
+ * The disk of an in-memory log, which holds what survives a crash. Pass it to `openMemoryLog` again to reopen the log.
  *
- * Made by {@link createMemoryStorage}; what is inside is for the log alone.
+ * Created by {@link createMemoryStorage}. Its members are for the log's own use.
  */
 export class MemoryStorage {
   /** Everything but the batches. */
@@ -44,14 +44,14 @@ export class MemoryStorage {
       throw insideBatch(action, offset)
   }
 
-  /** Puts `batches` in the place of those between two batch boundaries. */
+  /** Replaces the batches between two batch boundaries with `batches`. */
   replace(from: Offset, to: Offset, batches: readonly Batch[]): void {
     const rest = this.#batches.splice(this.#indexOf(to))
     this.apply(from, batches, this.tail)
     for (const batch of rest) this.#batches.push(batch)
   }
 
-  /** Cuts the log, if `truncateTo` says where, and appends `batches`. Afterwards the log is what `after` says. */
+  /** Truncates the log at `truncateTo`, if given, and appends `batches`. `after` is the resulting state. */
   apply(truncateTo: Offset | undefined, batches: readonly Batch[], after: Tail): void {
     if (truncateTo !== undefined) {
       for (const removed of this.#batches.splice(this.#indexOf(truncateTo)))
@@ -94,7 +94,7 @@ export class MemoryStorage {
     ]
   }
 
-  /** A write reached the disk but for its last bytes. Opening must notice and drop all of it. */
+  /** Simulates a torn write, which opening must detect and discard. */
   tear(bytes: Uint8Array): void {
     this.#torn = bytes
   }
@@ -105,7 +105,7 @@ export class MemoryStorage {
     if (batch !== undefined) this.#corrupt.add(batch.baseOffset)
   }
 
-  /** The next read of the batch that holds `offset` finds another one in its place, as from a wrong sector of the disk. */
+  /** Simulates a misdirected read: the next read of the batch that holds `offset` finds another batch. */
   misdirect(offset: Offset): void {
     this.#misdirected = this.#batches[this.#indexOf(offset)]?.baseOffset
   }

@@ -29,7 +29,7 @@ export interface LogLimits extends ChunkLimits, RetentionLimits {
   readonly maxBatchBytes: number
 }
 
-/** What a {@link LevelLog} is made of. */
+/** Dependencies of a {@link LevelLog}. */
 export interface LevelLogParts {
   readonly stored: StoredLog
   readonly source: BatchSource

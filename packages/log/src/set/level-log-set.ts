@@ -18,7 +18,7 @@ import { parseLogOptions, parseName } from './options.ts'
 import { tailOfSet } from './set-tail.ts'
 import type { StandaloneLogs } from './standalone-logs.ts'
 
-/** What a {@link LevelLogSet} is made of. */
+/** Dependencies of a {@link LevelLogSet}. */
 export interface LevelLogSetParts {
   readonly storage: Storage
   readonly engine: Engine

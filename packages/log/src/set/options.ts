@@ -32,15 +32,15 @@ const openSchema = z
 const logShape = { maxBatchBytes: limitsShape.maxBatchBytes, ...segmentShape }
 const logSchema = z.strictObject(logShape)
 
-/** Where a set of logs is to be made, or is: exactly one of the two. */
+/** The location of a set of logs: exactly one of `path` and `database`. */
 export interface CreateLogSetOptions {
-  /** Directory of a LevelDB of its own. */
+  /** Directory of the set's own LevelDB. */
   readonly path?: string
   /** An open abstract-level database to keep the logs in. The caller closes it, after the set. */
   readonly database?: LogDatabase
 }
 
-/** How to open a set of logs. The limits of a log are those of every log that does not say otherwise when it is opened. */
+/** How to open a set of logs. The log limits are the defaults of its logs. */
 export interface OpenLogSetOptions extends CreateLogSetOptions, LogLimitOptions, DatabaseOptions {}
 
 /** Validates what `createLogSet` was given. @throws TypeError */

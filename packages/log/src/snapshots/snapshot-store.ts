@@ -48,7 +48,7 @@ export interface StoredSnapshot {
   readonly trailer: Trailer
 }
 
-/** Everything a {@link SnapshotStore} is made of. */
+/** Dependencies of a {@link SnapshotStore}. */
 export interface SnapshotStoreParts {
   readonly files: SnapshotFiles
   readonly maxSnapshotBytes: number

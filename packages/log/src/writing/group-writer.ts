@@ -20,7 +20,7 @@ export interface WriterLimits extends WriteLimits {
   readonly maxQueueBytes: number
 }
 
-/** What a {@link GroupWriter} works with. */
+/** Dependencies of a {@link GroupWriter}. */
 export interface WriterParts {
   readonly volume: Volume
   readonly disk: VolumeDisk

@@ -2,18 +2,18 @@ import assert from 'node:assert/strict'
 import { type Batch, BatchAttribute, nextOffset, type SnapshotId } from '@quorate/base'
 import type { StateMachine } from '../ports.ts'
 
-/** A state machine, new and empty, and a way to compare it with another. */
+/** A new, empty state machine, and a way to compare it with another. */
 export interface StateMachineUnderTest {
   readonly stateMachine: StateMachine
-  /** Everything of its state that must be the same on every node, as plain data. */
+  /** The state that must be equal on every node, as plain data. */
   readonly state: () => unknown
 }
 
-/** What {@link stateMachineConformance} needs. */
+/** Options of {@link stateMachineConformance}. */
 export interface StateMachineConformanceOptions {
   /** Registers a test with the runner. It fails if the function rejects. */
   readonly test: (name: string, run: () => Promise<void>) => unknown
-  /** A new state machine; called several times a scenario. */
+  /** Creates a state machine. It is called several times per scenario. */
   readonly create: () => StateMachineUnderTest | Promise<StateMachineUnderTest>
   /** Payloads that may be proposed, in this order, with the number of records in each. At least three that change the state. */
   readonly proposals: readonly { readonly payload: Uint8Array; readonly count?: number }[]

@@ -3,7 +3,7 @@ import type { NodeId, RaftRequest, RaftResponse } from '../messages.ts'
 import { DeliveryError, type DeliveryFailure, type RaftTransport } from '../ports.ts'
 import { messagePairs } from './messages.ts'
 
-/** Transports of two nodes that reach each other. */
+/** The transports of two connected nodes. */
 export interface RaftTransportUnderTest {
   /** The transport of node 1. */
   readonly first: RaftTransport
@@ -18,17 +18,17 @@ export interface RaftTransportUnderTest {
    * @default returns `promise`
    */
   readonly settle?: <Value>(promise: Promise<Value>) => Promise<Value>
-  /** Called after the scenario, whatever became of it. */
+  /** Called after the scenario, whether it passed or failed. */
   readonly teardown: () => void | Promise<void>
 }
 
-/** What {@link raftTransportConformance} needs. */
+/** Options of {@link raftTransportConformance}. */
 export interface RaftTransportConformanceOptions {
   /** Registers a test with the runner. It fails if the function rejects. */
   readonly test: (name: string, run: () => Promise<void>) => unknown
-  /** Fresh transports; called once a scenario. */
+  /** Creates new transports. It is called once per scenario. */
   readonly create: () => RaftTransportUnderTest | Promise<RaftTransportUnderTest>
-  /** What the transport can do beyond the minimum. */
+  /** The optional features that the transport supports. */
   readonly supports?: {
     /** `stopSecond` is there, and what it causes is reported as `disconnected` and `refused`. @default false */
     readonly refusal?: boolean
@@ -180,10 +180,10 @@ function plain(value: unknown): unknown {
 }
 
 /**
- * Registers one test for each rule of `RaftTransport`. Loss, delay and repetition are allowed by the port and so are not
- * tested: give it a network that has none.
+ * Registers one test for each rule of `RaftTransport`. The port allows loss, delay and duplication, but the tests need a
+ * network without them.
  *
- * @returns the names of the scenarios that were left out, because they need what is not supported
+ * @returns the names of the scenarios that were skipped because they need an unsupported feature
  */
 export function raftTransportConformance({
   test,

@@ -1,6 +1,6 @@
 import type { NodeId, Voter } from '../messages.ts'
 
-/** Everything the core must know about itself. Times in milliseconds. */
+/** The configuration of the core. Times are in milliseconds. */
 export interface CoreConfig {
   readonly id: NodeId
   readonly directoryId: string
@@ -11,9 +11,9 @@ export interface CoreConfig {
   readonly waitForAllVoters?: boolean | undefined
   /** Whether the driver can install snapshots. @default true */
   readonly hasSnapshots?: boolean | undefined
-  /** Its directory was made to join a quorum that was there already. */
+  /** Whether the directory was formatted to join an existing quorum. */
   readonly isJoiner: boolean
-  /** The voters of a log that does not name any; empty on a node that joins a quorum which is there already. */
+  /** The voters until the log names some. Empty on a node that joins an existing quorum. */
   readonly bootstrapVoters: readonly Voter[]
   /** The nodes, besides the known voters, that a node without a leader queries for one. */
   readonly contacts: readonly NodeId[]
@@ -33,7 +33,7 @@ export interface CoreConfig {
   readonly electionJitterMs: number
   /** The most bytes of a snapshot to request at once. */
   readonly snapshotFetchMaxBytes: number
-  /** Bytes of a snapshot to pull in a second; no limit if absent. */
+  /** Rate limit of snapshot transfers; none if absent. */
   readonly snapshotFetchBytesPerSecond?: number | undefined
   /** A leader whose oldest write takes longer resigns, if the other voters form a majority. */
   readonly diskStallTimeoutMs: number

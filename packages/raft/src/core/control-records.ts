@@ -13,10 +13,10 @@ import type { NodeId, Voter } from '../messages.ts'
 import type { NamedQuorum } from './voters/voter-history.ts'
 import { nameSchema, votersSchema } from './voters/voter-schema.ts'
 
-/** Numbers of the control records; Kafka's. They are never used for anything else. */
+/** Kafka's control record type numbers. They are never reused. */
 export const ControlRecordType = { leaderChange: 2, voters: 6 } as const
 
-/** First record of every epoch: gives the leader something of its own to commit (Raft §5.4.2 and §8). */
+/** The first record of every epoch. It gives the leader a record of its own epoch to commit (Raft §5.4.2 and §8). */
 export interface LeaderChangeRecord {
   readonly type: typeof ControlRecordType.leaderChange
   readonly version: 0
@@ -25,19 +25,19 @@ export interface LeaderChangeRecord {
   readonly grantedBy: readonly NodeId[]
 }
 
-/** Names the voters from its own offset on (KIP-853). Never more than one voter is added or removed by one record. */
+/** Sets the voters from its own offset on (KIP-853). One record adds or removes at most one voter. */
 export interface VotersRecord {
   readonly type: typeof ControlRecordType.voters
   readonly version: 0
-  /** The quorum whose log this is. Drawn by its first leader, and the same in every record. */
+  /** The quorum that owns this log. Its first leader generates the id, which never changes. */
   readonly quorumId?: string
   /** Ascending by id, each id once. */
   readonly voters: readonly Voter[]
-  /** Set when no quorum decided it: the majority was lost, and one node was made the only voter by hand. */
+  /** Set if an operator made one node the only voter after the majority was lost. */
   readonly recovery?: VotersRecovery
 }
 
-/** The trace that a recovery from the loss of a majority leaves in the log. */
+/** The audit record of a recovery from a lost majority. */
 export interface VotersRecovery {
   readonly previousVoters: readonly Voter[]
   /** Epoch that the log had reached. */
@@ -46,7 +46,7 @@ export interface VotersRecovery {
   readonly reason: string
 }
 
-/** Records of the consensus layer. One makes a batch of its own, marked with {@link BatchAttribute.control}. */
+/** Records of the consensus layer. Each is a batch of its own, marked with {@link BatchAttribute.control}. */
 export type ControlRecord = LeaderChangeRecord | VotersRecord
 
 const votersRecordSchema = fields({

@@ -59,7 +59,7 @@ export class Core {
     return this.#replica.leaderHeardMs
   }
 
-  /** The voter that leadership is on its way to; nothing may be proposed meanwhile. */
+  /** The target of a leadership transfer in progress. Proposals are refused meanwhile. */
   get transferringTo(): NodeId | undefined {
     const { role } = this.#machine
     return role.name === 'leader' ? role.transfer?.to : undefined
@@ -77,7 +77,7 @@ export class Core {
     return this.#replica.vote
   }
 
-  /** The quorum that this node belongs to, once something of its log is known to be committed. */
+  /** The quorum that this node belongs to, once it knows a committed record. */
   get quorumId(): string | undefined {
     return this.#replica.quorumId
   }
@@ -96,7 +96,7 @@ export class Core {
     return this.#replica.highWatermark
   }
 
-  /** Where the log ends, with what is not durable yet: the offset of the next proposal. */
+  /** The end offset of the log, including writes that are not durable yet: the offset of the next proposal. */
   get endOffset(): Offset {
     return this.#replica.log.endOffset
   }
@@ -110,7 +110,7 @@ export class Core {
     return this.#replica.log.durableEndOffset
   }
 
-  /** The voters in effect, and what the log says of those before. */
+  /** The current voters and the earlier sets in the log. */
   get voterHistory(): VoterHistory {
     return this.#replica.voterHistory
   }
@@ -121,7 +121,7 @@ export class Core {
     return role.name === 'leader' ? role.change : undefined
   }
 
-  /** Epoch of the batch that holds `offset`; 0 if the log does not hold it, or does not know any more. */
+  /** Epoch of the batch that holds `offset`; 0 if the offset is outside the log. */
   epochAt(offset: Offset): Epoch {
     return this.#replica.log.epochAt(offset)
   }
@@ -131,13 +131,13 @@ export class Core {
     return this.#deadlineMs
   }
 
-  /** What the leader knows of the replicas that fetch from it; empty on any other node. */
+  /** The replication progress of each replica. Empty unless this node is the leader. */
   get progress(): readonly ReplicaProgress[] {
     const { role } = this.#machine
     return role.name === 'leader' ? progressOf(role) : []
   }
 
-  /** Takes in one event and says what to do about it. */
+  /** Processes one event and returns its effects. */
   step(event: Event, time: StepTime): Effect[] {
     this.#setTime(time)
     assertInvariant(

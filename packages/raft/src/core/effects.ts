@@ -14,10 +14,10 @@ import type {
 export type SnapshotPart = Pick<FetchSnapshotRequest, 'snapshotId' | 'position' | 'maxBytes'>
 
 /**
- * What the driver must do, in the order given.
+ * An action that the driver must perform, in the order given.
  *
- * `after` names a write that must be durable first: no message leaves before the epoch and the vote it speaks of are on
- * disk (Raft §5.1, "updated on stable storage before responding").
+ * `after` names a write that must be durable first: no message is sent before its epoch and vote are on disk (Raft §5.1,
+ * "updated on stable storage before responding").
  */
 export type Effect =
   /** Perform the write after all earlier ones, and report it with a `written` event. */
@@ -99,7 +99,7 @@ export type Effect =
   | { readonly type: 'transfer-taken-back'; readonly to: NodeId }
   /** These are the voters in effect from now on, committed or not. */
   | { readonly type: 'voters'; readonly voters: readonly Voter[] }
-  /** What became of a change of the voters. */
+  /** The outcome of a voter change. */
   | { readonly type: 'voter-change'; readonly changeId: number; readonly outcome: VoterChangeOutcome }
   /** Leadership changed. `epochStart` is set when this node leads. */
   | {
@@ -109,7 +109,7 @@ export type Effect =
       readonly epochStart?: Offset
     }
 
-/** What a node warns of; docs/reference/errors.md says what to do about each. */
+/** Codes of a node's warnings; docs/reference/errors/raft.md says what to do about each. */
 export type WarningCode =
   | 'DUPLICATE_NODE_ID'
   | 'DUPLICATE_PROCESS'
@@ -123,10 +123,10 @@ export type WarningCode =
   | 'UNCONFIRMED_REQUEST'
   | 'VOTER_ROLLED_BACK'
 
-/** Names a log write; ascending. */
+/** Identifies a log write. Ids ascend. */
 export type WriteId = number
 
-/** What became of a change of the voters. Only `unknown` leaves open whether it happened. */
+/** The outcome of a voter change. Only `unknown` is indeterminate. */
 export type VoterChangeOutcome =
   | 'committed'
   /** Another change is under way. */

@@ -12,7 +12,7 @@ export interface NewPayload {
   readonly timestampMs: number
 }
 
-/** Everything that can happen to a node. */
+/** An input of the core. */
 export type Event =
   /** The log was searched for voters. The first event of all, and only once. */
   | { readonly type: 'begin'; readonly voters: VoterHistoryStart }
@@ -61,6 +61,6 @@ export interface VoterChangeRequest {
   readonly changeId: number
   readonly kind: 'add' | 'remove'
   readonly voter: NamedVoter
-  /** Nothing is changed unless it can be appended in this time. */
+  /** Milliseconds within which the change must be appended; otherwise nothing changes. */
   readonly timeoutMs: number
 }

@@ -59,7 +59,7 @@ export class RoleMachine {
     }
   }
 
-  /** When {@link settle} has something to do, if nothing happens before; `Infinity` for never. */
+  /** The next deadline of {@link settle}; `Infinity` if there is none. */
   get deadlineMs(): number {
     const role = this.#role
     return role.name === 'follower' ? followerDeadline(this.replica, role) : role.deadlineMs

@@ -32,50 +32,50 @@ import { votersOf } from '../driver/snapshots/stored-snapshots.ts'
  */
 const epochGap = 1_000_000
 
-/** What {@link recoverAsSingleVoter} needs. */
+/** Options of {@link recoverAsSingleVoter}. */
 export interface RecoveryOptions {
   /** The surviving node's log, open and not in use by a node. The caller closes it. */
   readonly log: RaftLog
   /** The node's snapshots, if it has any. A compacted log starts at the end of one, which names the voters. */
   readonly snapshots?: Snapshots
-  /** The node, its directory, and where others will reach it. */
+  /** The node's id, directory and endpoints. */
   readonly voter: NamedVoter
   /** The reason, which is recorded in the log. */
   readonly reason: string
-  /** The caller knows that what only the lost voters held is lost. */
+  /** Confirms that records which only the lost voters had are lost. */
   readonly acceptDataLoss: true
   /** The bootstrap voters, for a log that names no voters. @default none */
   readonly voters?: readonly Voter[]
-  /** Stamps the record. @default systemClock */
+  /** Provides the record's timestamp. @default systemClock */
   readonly clock?: Clock
 }
 
-/** What a recovery did. */
+/** The result of a recovery. */
 export interface Recovery {
   /** The voters that the log named before. */
   readonly previousVoters: readonly Voter[]
   /** Epoch that the log had reached. */
   readonly previousEpoch: Epoch
-  /** Epoch of the record. The node leads one above it when it starts. */
+  /** Epoch of the record. When the node starts, it leads the next epoch. */
   readonly epoch: Epoch
   /** Offset of the record. Everything before it in this log is committed when the node leads, and nothing else is. */
   readonly offset: Offset
 }
 
 /**
- * Makes one node the only voter of a quorum whose majority is lost for good. Offline: no node runs on the log.
+ * Makes one node the only voter after a majority is permanently lost. The node must be stopped.
  *
- * It appends a VOTERS record of its own making, with its reason in it, in an epoch far above those known here, and votes for
- * itself in that epoch, all in one write. When the node starts it leads, and everything in its log is committed: also what
- * the lost majority never had acknowledged. **What that majority had committed and this log lacks is gone**, so choose the
- * survivor with the longest log (highest epoch of the last batch, then highest end offset).
+ * In one write, it appends a VOTERS record with the reason, in an epoch far above any known here, and votes for this node in
+ * that epoch. When the node starts, it becomes the leader and commits its whole log, including records that were never
+ * acknowledged. **Committed records that this log lacks are lost**, so choose the survivor with the longest log (highest epoch
+ * of the last batch, then highest end offset).
  *
- * The lost voters must never run again on their old directories while they can reach a majority of the old voters: they would
- * go on with the old history. One that comes back alone follows as an observer.
+ * The lost voters must never run on their old directories again while they can reach a majority of the old voters: they would
+ * continue the old history. One that returns alone follows as an observer.
  *
  * @returns when it is on disk
- * @throws RAFT_OPTIONS_INVALID, RAFT_RECOVERY_REFUSED (the log is empty, the node is the only voter already, or it died
- *   while it installed a snapshot), RAFT_SNAPSHOT_MISSING: nothing is written; what `log.read` and `log.write` throw
+ * @throws RAFT_OPTIONS_INVALID, RAFT_RECOVERY_REFUSED (the log is empty, the node is already the only voter, or it crashed
+ *   while installing a snapshot), RAFT_SNAPSHOT_MISSING: nothing is written; what `log.read` and `log.write` throw
  */
 export async function recoverAsSingleVoter(options: RecoveryOptions): Promise<Recovery> {
   const { log, snapshots, voter, reason, voters = [], clock } = checkOptions(options)

@@ -8,12 +8,12 @@ export class MemoryNetwork {
   readonly #handlers = new Map<NodeId, RaftRequestHandler>()
   readonly #isolated = new Set<NodeId>()
 
-  /** @param clock - measures how long a request waits for its answer */
+  /** @param clock - measures request timeouts */
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** What the node `id` talks through. */
+  /** The transport of node `id`. */
   transport(id: NodeId): RaftTransport {
     return {
       request: (to, request, { timeoutMs }) => this.#send(id, to, request, timeoutMs),
@@ -31,7 +31,7 @@ export class MemoryNetwork {
     this.#isolated.add(id)
   }
 
-  /** The node `id` is reached again. */
+  /** Ends the isolation of node `id`. */
   reconnect(id: NodeId): void {
     this.#isolated.delete(id)
   }

@@ -16,15 +16,15 @@ const tuning: RaftTuning = {
 export interface MemoryQuorumOptions {
   /** @default [1, 2, 3] */
   readonly voters?: readonly NodeId[]
-  /** A `manualClock` makes seconds pass in no time. @default systemClock */
+  /** A `manualClock` runs the quorum in virtual time. @default systemClock */
   readonly clock?: Clock
-  /** With a `seededRandom` and a `manualClock`, the same happens every time. @default systemRandom */
+  /** With a `seededRandom` and a `manualClock`, the quorum is deterministic. @default systemRandom */
   readonly random?: Random
 }
 
 /** A quorum whose disks and network are in memory. */
 export interface MemoryQuorum {
-  /** Cuts nodes off, and connects them again. */
+  /** Isolates and reconnects nodes. */
   readonly network: MemoryNetwork
   /**
    * Every option of `openRaft` for the node `id`, except its state machine. An id that is not a voter's gives an observer. Each
@@ -33,7 +33,7 @@ export interface MemoryQuorum {
   readonly node: (id: NodeId) => Omit<RaftOptions, 'stateMachine'>
 }
 
-/** Makes what the nodes of a quorum share in a test: they are opened by the test, or by what it tests. */
+/** Creates the logs and the network of a quorum for a test. The caller opens the nodes. */
 export function memoryQuorum({
   voters = [1, 2, 3],
   clock = systemClock,

@@ -37,5 +37,5 @@ t.test('a write that is late is refused, and one that should not be is found out
   resource.write('x', 7)
   resource.writeLate('x', 6)
   t.equal(reach.lateWritesRefused, 1)
-  t.throws(() => resource.write('x', 6), /more holders/)
+  t.throws(() => resource.write('x', 6), /holder limit/)
 })

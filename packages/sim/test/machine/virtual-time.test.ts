@@ -21,5 +21,5 @@ t.test('whoever sets timers for the same moment without end is found out', async
   const time = new VirtualTime()
   const again = (): void => void time.setTimer(0, again)
   again()
-  await t.rejects(time.run(1, nothing), /time goes on/)
+  await t.rejects(time.run(1, nothing), /virtual time advances/)
 })

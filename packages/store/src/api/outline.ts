@@ -4,7 +4,7 @@ import type { Outline } from '../schema/codecs/shape.ts'
 import { differences } from '../schema/evolution/outline-changes.ts'
 
 /**
- * What the log of a definition holds, as plain data: commit it beside the definition, for {@link incompatibilities}.
+ * Describes the stored schema of a definition as plain data. Commit it beside the definition, for {@link incompatibilities}.
  *
  * @throws STORE_DEFINITION_INVALID
  */

@@ -4,13 +4,13 @@ import { appendAll, Recorder } from './recorder.ts'
 
 /** An empty, isolated log backend, and the nodes that use it. */
 export interface OrderingUnderTest {
-  /** Opens another node, or, with `again`, the first one again from what it left on its disk. */
+  /** Opens another node or, with `again`, reopens the first one from its disk. */
   open(again?: boolean): Promise<Ordering>
   /** Called at the end of a scenario, after every node was closed. */
   close(): Promise<void>
 }
 
-/** What {@link orderingConformance} needs. */
+/** Options of {@link orderingConformance}. */
 export interface OrderingConformanceOptions {
   /** Registers a test with the runner. It fails if the function rejects. */
   readonly test: (name: string, run: () => Promise<void>) => unknown

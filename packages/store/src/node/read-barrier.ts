@@ -2,7 +2,7 @@ import { type Clock, sleep } from '@quorate/base'
 import { noLeaderError } from './node-errors.ts'
 import type { Ordering } from '../protocol/ordering.ts'
 
-/** How long {@link confirmed} asks. */
+/** The deadline of {@link confirmed}. */
 export interface ConfirmOptions {
   readonly clock: Clock
   readonly timeoutMs: number

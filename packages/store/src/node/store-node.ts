@@ -255,7 +255,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     if (this.#replica.isPartlyRestored) throw restoreIncomplete()
   }
 
-  /** Writes everything to `copy`, and ends the store. See `moveStore`. */
+  /** Writes the whole state to `copy`, and ends the store. See `moveStore`. */
   async moveTo(copy: StoreCopy, after?: LastBatch): Promise<void> {
     this.#assertOpen()
     if (this.#copy !== undefined) throw copy.error('another move of this store is in progress')

@@ -90,7 +90,7 @@ export function writeBatch(
   }
 }
 
-/** Reads a batch; its parts are views of `bytes`. @throws RangeError that says what is wrong */
+/** Decodes a batch; its parts are views of `bytes`. @throws RangeError */
 export function readBatch(bytes: Uint8Array): Batch {
   if (bytes[0] !== version)
     throw new RangeError(`a batch of version ${bytes[0]}; this release reads ${version}`)

@@ -39,9 +39,9 @@ export type Reply =
   /** Nobody knows its session any more. One that was born at `offset` is known. */
   | { readonly kind: 'forgotten'; readonly offset: number }
 
-/** See {@link Reply}: the same object each time, by which it is known. */
+/** See {@link Reply}. It is compared by identity. */
 export const elsewhere = { kind: 'elsewhere' } as const
-/** See {@link Reply}: the same object each time, by which it is known. */
+/** See {@link Reply}. It is compared by identity. */
 export const lost = { kind: 'lost' } as const
 /** The store has ended, for good: STORE_MOVED. */
 export const moved = {

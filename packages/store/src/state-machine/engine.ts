@@ -33,7 +33,7 @@ export const imageState = Symbol('state')
 export interface Request {
   /** Its name; in a scope, `scope.name`. */
   readonly command: string
-  /** From {@link Engine.encodeInput}. Not kept. */
+  /** From {@link Engine.encodeInput}. It is not retained. */
   readonly input: Uint8Array
 }
 

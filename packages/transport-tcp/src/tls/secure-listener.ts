@@ -4,7 +4,7 @@ import type { Logger } from '@quorate/base'
 import { contextOptions, NewestCredentials } from './credentials.ts'
 import type { ResolvedTlsOptions } from './options.ts'
 
-/** What {@link secureListener} goes by. */
+/** Options of {@link secureListener}. */
 export interface SecureListenerOptions {
   readonly tls: ResolvedTlsOptions
   readonly logger: Logger

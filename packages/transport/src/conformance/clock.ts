@@ -1,22 +1,22 @@
 import assert from 'node:assert/strict'
 import type { Clock, Random } from '@quorate/base'
 
-/** A clock to try, and a way to let its time go by. */
+/** A clock under test, and a way to advance it. */
 export interface ClockUnderTest {
   readonly clock: Clock
-  /** Lets at least `ms` milliseconds go by, and what comes due be called. A real clock waits, a manual one is advanced. */
+  /** Lets at least `ms` milliseconds pass and due timers fire. A real clock waits; a manual one is advanced. */
   readonly pass: (ms: number) => Promise<void>
 }
 
-/** What {@link clockConformance} needs. */
+/** Options of {@link clockConformance}. */
 export interface ClockConformanceOptions {
   /** Registers a test with the runner. It fails if the function rejects. */
   readonly test: (name: string, run: () => Promise<void>) => unknown
-  /** A fresh clock; called once a scenario. */
+  /** Creates a new clock. It is called once per scenario. */
   readonly create: () => ClockUnderTest | Promise<ClockUnderTest>
 }
 
-/** What {@link randomConformance} needs. */
+/** Options of {@link randomConformance}. */
 export interface RandomConformanceOptions {
   readonly test: (name: string, run: () => Promise<void>) => unknown
   readonly create: () => Random
@@ -121,7 +121,7 @@ export function clockConformance({ test, create }: ClockConformanceOptions): voi
 
 const draws = 10_000
 
-/** Registers one test for each rule of the `Random` port. A generator of test data that is constant fails them. */
+/** Registers one test for each rule of the `Random` port. A constant generator fails them. */
 export function randomConformance({ test, create }: RandomConformanceOptions): void {
   test('every number is at least 0 and less than 1', async () => {
     const random = create()

@@ -3,15 +3,15 @@ import { TransportError } from '../errors.ts'
 import type { TransportErrorCode } from '../errors.ts'
 import type { Address, Connection, Listener, ListenOptions, RequestHandler, Transport } from '../transport.ts'
 
-/** A network that can be broken. */
+/** Injects network faults. */
 export interface Faults {
-  /** Breaks the connections there are, as a network that lost them: both ends hear of it with the next frame at the latest. */
+  /** Resets the existing connections. Both ends notice by their next frame at the latest. */
   reset(): void | Promise<void>
   /** Silently drops all frames in both directions from now on. */
   silence(): void | Promise<void>
 }
 
-/** One transport to try, fresh for each scenario. */
+/** A transport under test, new for each scenario. */
 export interface TransportUnderTest {
   readonly transport: Transport
   /** Its frame limit. A small one, such as 1 MiB, keeps the suite quick. */
@@ -20,13 +20,13 @@ export interface TransportUnderTest {
   readonly address: () => Address | Promise<Address>
   /** A second transport that reaches the first one's listeners and has at least twice its frame limit. */
   readonly generous?: Transport
-  /** Breaks the network under it. */
+  /** Injects faults into its network. */
   readonly faults?: Faults
-  /** Called after the scenario, whatever became of it. */
+  /** Called after the scenario, whether it passed or failed. */
   readonly teardown: () => void | Promise<void>
 }
 
-/** What not every transport can do. A scenario that needs what is not supported is left out. */
+/** Optional features of a transport. A scenario that needs an unsupported one is skipped. */
 export interface TransportSupports {
   /** The transport replaces port 0 with a free port, and reports the address. @default false */
   readonly ephemeralAddress?: boolean

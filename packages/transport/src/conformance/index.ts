@@ -19,13 +19,13 @@ export { clockConformance, randomConformance } from './clock.ts'
 export type { ClockConformanceOptions, ClockUnderTest, RandomConformanceOptions } from './clock.ts'
 export type { Faults, TransportSupports, TransportUnderTest } from './harness.ts'
 
-/** What {@link transportConformance} needs. */
+/** Options of {@link transportConformance}. */
 export interface TransportConformanceOptions {
   /** Registers a test with the runner: `t.test` of tap, `test` of node:test, and so on. */
   readonly test: (name: string, run: () => Promise<void>) => unknown
-  /** A fresh transport; called once a scenario. */
+  /** Creates a new transport. It is called once per scenario. */
   readonly create: () => TransportUnderTest | Promise<TransportUnderTest>
-  /** What the transport can do beyond the minimum. @default {} */
+  /** The optional features that the transport supports. @default {} */
   readonly supports?: TransportSupports
 }
 
@@ -64,10 +64,7 @@ export function transportConformance({
   return leftOut
 }
 
-/**
- * Registers one test for each rule of the RPC layer, on the transport that `create` makes: what a transport carries has
- * to be enough for the layer above it.
- */
+/** Registers one test for each rule of the RPC layer, running on the transport that `create` returns. */
 export function rpcConformance({ test, create }: Omit<TransportConformanceOptions, 'supports'>): void {
   for (const scenario of [...rpcScenarios, ...securityScenarios]) {
     test(scenario.name, async () => runRpcScenario(scenario, await create()))

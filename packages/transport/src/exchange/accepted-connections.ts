@@ -1,14 +1,14 @@
 /** A connection that a listener accepted. */
 export interface AcceptedConnection {
-  /** Resolves when it is gone. */
+  /** Resolves when it is closed. */
   readonly gone: Promise<void>
   /** Tells the peer to send no more requests, and to close once it has its responses. */
   drain(): void
-  /** Sends what waits, then closes. Resolves when it is gone. */
+  /** Flushes queued frames, then closes. Resolves when it is closed. */
   close(): Promise<void>
 }
 
-/** The connections of one listener, for the two ways in which it ends. */
+/** The connections of one listener, for draining or closing them together. */
 export class AcceptedConnections {
   readonly #open = new Set<AcceptedConnection>()
 
@@ -17,7 +17,7 @@ export class AcceptedConnections {
     void connection.gone.then(() => this.#open.delete(connection))
   }
 
-  /** Resolves when all are drained and gone, or when `signal` aborts: then some may be left. Never rejects. */
+  /** Resolves when all are drained and closed, or when `signal` aborts, which may leave some open. Never rejects. */
   async drain(signal?: AbortSignal): Promise<void> {
     const { promise: outOfPatience, resolve } = Promise.withResolvers<void>()
     const giveUp = (): void => resolve()
@@ -29,7 +29,7 @@ export class AcceptedConnections {
     signal?.removeEventListener('abort', giveUp)
   }
 
-  /** Closes all. Resolves when they are gone. */
+  /** Closes all connections and waits for that. */
   async close(): Promise<void> {
     await Promise.all([...this.#open].map((connection) => connection.close()))
   }

@@ -32,7 +32,7 @@ export class AnsweringEnd implements FrameReceiver, AcceptedConnection {
     })
   }
 
-  /** Handlers that have not settled yet, also those whose caller gave up. */
+  /** The number of running handlers, including those of cancelled requests. */
   get running(): number {
     return this.#incoming.running
   }

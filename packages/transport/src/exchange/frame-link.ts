@@ -9,9 +9,9 @@ export interface FrameLink {
   readonly remoteAddress: Address
   /** The peer's authenticated identity, if any. */
   readonly identity?: PeerIdentity | undefined
-  /** It carries nothing any more. */
+  /** Whether the link has ended. */
   readonly ended: boolean
-  /** Resolves when nothing is left of it. */
+  /** Resolves when its resources are released. */
   readonly gone: Promise<void>
   /**
    * Sends one frame without waiting. The payload must not change until the peer has responded.
@@ -19,17 +19,17 @@ export interface FrameLink {
    * @throws TRANSPORT_FRAME_TOO_LARGE, TRANSPORT_OVERLOADED; the frame is never sent then
    */
   send(kind: FrameKind, id: number, payload: OutgoingFrame): void
-  /** Takes frames up to the full limit from now on: see `Peer.trust`. */
+  /** Accepts frames up to the full limit from now on: see `Peer.trust`. */
   trust(): void
-  /** Sends what waits, then ends it. Resolves when it is gone. Idempotent. */
+  /** Flushes queued frames, then closes the link and waits for that. Idempotent. */
   close(): Promise<void>
-  /** Ends it at once, and drops what waits. */
+  /** Closes the link immediately, and drops queued frames. */
   fail(reason: Error): void
 }
 
 /** Receives the frames and events of a {@link FrameLink}: `RequestingEnd` or `AnsweringEnd`. */
 export interface FrameReceiver {
-  /** A frame arrived. The payload is the receiver's. One that has no business here ends the connection. */
+  /** Receives a frame and takes ownership of its payload. An unexpected kind of frame closes the connection. */
   receive(kind: FrameKind, id: number, payload: Uint8Array): void
   /** The link has ended: nothing more will arrive. `reason` is absent if this side closed it. Called once. */
   lost(reason: Error | undefined): void

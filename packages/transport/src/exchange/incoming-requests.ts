@@ -1,7 +1,7 @@
 import { TransportError } from '../errors.ts'
 import type { OutgoingFrame, Peer, RequestContext, RequestHandler } from '../transport.ts'
 
-/** What {@link IncomingRequests} needs of its connection. */
+/** Dependencies of {@link IncomingRequests}. */
 export interface IncomingRequestsOptions {
   /** Whom the handler is told it answers. */
   readonly peer: Peer
@@ -27,7 +27,7 @@ export class IncomingRequests {
     this.#options = options
   }
 
-  /** Handlers that have not settled yet, also those whose caller gave up. */
+  /** The number of running handlers, including those of cancelled requests. */
   get running(): number {
     return this.#running
   }

@@ -7,14 +7,14 @@ import { copyFrame, frameByteLength } from './outgoing-frame.ts'
 /** Bytes before the payload of a message: u8 kind, u32 id, big-endian. */
 const HEADER_BYTES = 5
 
-/** What a channel of messages can do: a WebSocket, a MessagePort, a data channel. */
+/** A message channel, such as a WebSocket, a MessagePort or a data channel. */
 export interface MessageChannelPort {
   readonly remoteAddress: Address
   /** The peer's authenticated identity, if any. */
   readonly identity?: PeerIdentity | undefined
   /** Sends one message, in order. The channel takes ownership of `message`. */
   send(message: Uint8Array): void
-  /** Bytes that wait to be sent, if it knows. */
+  /** Bytes queued for sending, if known. */
   readonly queuedBytes?: () => number
   /**
    * Closes the channel after the queued messages, or immediately if `reason` is given. It must then call {@link
@@ -25,15 +25,15 @@ export interface MessageChannelPort {
 
 /** Limits of a {@link MessageLink}. */
 export interface MessageLinkLimits {
-  /** Largest frame, either way. */
+  /** Maximum size of a request or response frame. */
   readonly maxFrameBytes: number
-  /** Largest frame that the other end may send until it is trusted. @default maxFrameBytes */
+  /** Maximum frame size of a peer that is not trusted yet. @default maxFrameBytes */
   readonly maxStrangerFrameBytes?: number | undefined
-  /** Bytes that may wait to be sent; more get TRANSPORT_OVERLOADED. @default 67_108_864 */
+  /** Bytes that may be queued for sending; more get TRANSPORT_OVERLOADED. @default 67_108_864 */
   readonly maxWriteQueueBytes?: number
 }
 
-/** Carries frames over anything that carries messages in order: each frame is one message. */
+/** A {@link FrameLink} over an ordered message channel, with one message per frame. */
 export class MessageLink implements FrameLink {
   readonly gone: Promise<void>
   readonly #port: MessageChannelPort
@@ -72,7 +72,7 @@ export class MessageLink implements FrameLink {
     this.#receiver = receiver
   }
 
-  /** The next message arrived. Its bytes are the receiver's from now on. */
+  /** Call it with each incoming message. The receiver takes ownership of the bytes. */
   arrived(message: Uint8Array): void {
     if (this.#ended) return
     const kind = message[0]
@@ -87,7 +87,7 @@ export class MessageLink implements FrameLink {
     this.#receiver?.receive(kind, view.getUint32(1), payload)
   }
 
-  /** The channel has ended: nothing arrives any more, and nothing can be sent. */
+  /** Call it when the channel has closed. */
   closed(reason = new TransportError('TRANSPORT_DISCONNECTED', `${this.remoteAddress} disconnected`)): void {
     this.#end(reason)
     this.#resolveGone()

@@ -12,7 +12,7 @@ interface Pending {
   readonly onAbort: (() => void) | undefined
 }
 
-/** What {@link PendingRequests} needs of its connection. */
+/** Dependencies of {@link PendingRequests}. */
 export interface PendingRequestsOptions {
   /** How many may wait at the same time. */
   readonly maxPendingRequests: number

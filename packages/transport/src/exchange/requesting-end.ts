@@ -14,7 +14,7 @@ export class RequestingEnd implements Connection, FrameReceiver {
   readonly #pending: PendingRequests
   #reason: Error | undefined
 
-  /** @param maxPendingRequests - requests that may wait for their answers; more get TRANSPORT_OVERLOADED */
+  /** @param maxPendingRequests - the limit of requests in flight; more get TRANSPORT_OVERLOADED */
   constructor(link: FrameLink, maxPendingRequests: number) {
     this.#link = link
     this.#pending = new PendingRequests({

@@ -8,7 +8,7 @@ import { Logins } from './logins.ts'
 import { anonymous, type Principal } from './principal.ts'
 import type { LogIn } from './wire-format.ts'
 
-/** What an {@link AccessControl} goes by. */
+/** Options of {@link AccessControl}. */
 export interface AccessOptions {
   readonly authentication?: Authentication
   readonly authorization?: Authorization

@@ -2,7 +2,7 @@ import type { RequestContext } from '../transport.ts'
 import type { Principal } from './principal.ts'
 import type { BodyFormat } from './body.ts'
 
-/** One version of an API: what goes over and what comes back. */
+/** The request and response formats of one version of an API. */
 export interface ApiVersion<RequestBody, ResponseBody> {
   readonly request: BodyFormat<RequestBody>
   readonly response: BodyFormat<ResponseBody>

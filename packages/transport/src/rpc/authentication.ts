@@ -6,7 +6,7 @@ import type { Principal } from './principal.ts'
 /** The server's next message in a login, and the principal once the client is authenticated. */
 export interface LoginStep {
   readonly message: Uint8Array
-  /** Present when the login is over. */
+  /** Present when the login is complete. */
   readonly principal?: Principal
 }
 

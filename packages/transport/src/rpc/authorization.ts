@@ -7,7 +7,7 @@ export interface Need {
   readonly operation: string
   readonly resourceType: string
   readonly resourceName: string
-  /** What does as well, such as the right to do it in the whole cluster. */
+  /** An alternative permission that also suffices, such as a cluster-wide one. */
   readonly or?: Need
 }
 
@@ -19,12 +19,12 @@ export interface Access extends Omit<Need, 'or'> {
   readonly api: string
 }
 
-/** What a request needs, all of it, by the request. */
+/** Returns every permission that a request requires. */
 export type NeedsOf = (request: unknown) => readonly Need[]
 
 /** Authorizes requests. */
 export interface Authorization {
-  /** What each API needs, by its key. All that is served must be here: what has no entry is a mistake, not an open door. */
+  /** The required permissions of each API, by key. `serveRpc` refuses an API that has no entry. */
   readonly needs: ReadonlyMap<number, NeedsOf>
   /** Evaluates one required permission. If it cannot do so yet, it throws a retriable RpcError. */
   readonly isAllowed: (access: Access) => boolean

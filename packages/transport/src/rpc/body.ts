@@ -1,8 +1,8 @@
 import { checked, type Check } from '@quorate/base'
 
 /**
- * Writes the bodies of one API by hand, for the few that are sent so often that MessagePack and a schema are most of
- * their cost. On the wire such a body is a MessagePack binary.
+ * A hand-written encoding for the bodies of a frequent API, where MessagePack and a schema would dominate the cost. On the wire
+ * such a body is a MessagePack binary.
  */
 export interface BodyCodec<Body> {
   /** Bytes that {@link BodyCodec.write} writes for `body`. */
@@ -15,9 +15,9 @@ export interface BodyCodec<Body> {
    */
   pieces?(body: Body): readonly Uint8Array[] | undefined
   /**
-   * Reads a body and trusts none of it. `bytes` belong to the reader: the body may hold views of them.
+   * Decodes and validates an untrusted body. It owns `bytes`, so the body may hold views of them.
    *
-   * @throws Error that says what is wrong: RPC_INVALID_REQUEST for the caller, or RPC_INVALID_RESPONSE
+   * @throws Error that describes the problem. It becomes RPC_INVALID_REQUEST or RPC_INVALID_RESPONSE
    */
   read(bytes: Uint8Array): Body
 }
@@ -31,7 +31,7 @@ export interface BodySchema<Body> {
     | { readonly success: false; readonly error: { readonly issues: readonly BodyIssue[] } }
 }
 
-/** What is wrong with a part of a body. */
+/** A validation problem in a body. */
 export interface BodyIssue {
   readonly path: readonly PropertyKey[]
   readonly message: string

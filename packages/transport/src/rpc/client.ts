@@ -55,7 +55,7 @@ export interface RpcRequestOptions {
   readonly timeoutMs?: number
 }
 
-/** Sends requests to one server; made by {@link rpcClient}. */
+/** Sends requests to one server; created by {@link rpcClient}. */
 export interface RpcClient extends AsyncDisposable {
   readonly address: Address
   /**
@@ -105,10 +105,9 @@ const optionsCheck = refined(
 )
 
 /**
- * A client of the RPC server at `address`. It opens no connection before the first request, and again on demand after
- * one was lost.
+ * Creates a client of the RPC server at `address`. It connects on the first request, and reconnects on demand.
  *
- * @throws TypeError for options that are wrong
+ * @throws TypeError for invalid options
  */
 export function rpcClient(options: RpcClientOptions): RpcClient {
   return new Client(checkedOptions('rpcClient', optionsCheck, options))

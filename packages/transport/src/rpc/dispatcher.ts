@@ -8,7 +8,7 @@ import { refusal, RpcError } from './errors.ts'
 import type { Principal } from './principal.ts'
 import type { WireFormat, WireHeader } from './wire-format.ts'
 
-/** What a {@link Dispatcher} serves, and how. */
+/** Options of {@link Dispatcher}. */
 export interface DispatcherOptions extends AccessOptions {
   readonly format: WireFormat
   readonly handlers: readonly HandledApi[]

@@ -15,12 +15,12 @@ export type RpcErrorCode =
   | 'RPC_UNKNOWN_API'
   | 'RPC_UNSUPPORTED_VERSION'
 
-/** Plain data that says more about an error to a program. */
+/** Machine-readable details of an error, as plain data. */
 export type RpcErrorDetails = Readonly<Record<string, unknown>>
 
 /**
- * A refusal or failure with a stable `code`. What a handler throws as `RpcError` reaches the caller as an `RpcError`
- * with the same code, message, details, `retriable` and `throttleTimeMs`; `cause` and the stack stay where they are.
+ * A refusal or failure with a stable `code`. An `RpcError` that a handler throws reaches the caller with the same code,
+ * message, details, `retriable` and `throttleTimeMs`. `cause` and the stack are not sent.
  */
 export class RpcError extends Error {
   override readonly name = 'RpcError'
@@ -61,10 +61,10 @@ const UNKNOWN_OUTCOME: ReadonlySet<string> = new Set<RpcErrorCode>([
 ])
 
 /**
- * Whether a request that failed with `error` may have been carried out all the same.
+ * Whether a request that failed with `error` may have been executed.
  *
- * `false` is a promise: it was never sent, or its handler refused it. `true` covers everything else, also errors this
- * package does not know, such as the reason of an AbortSignal.
+ * `false` is certain: it was never sent, or its handler refused it. `true` covers everything else, including unknown errors
+ * such as the reason of an AbortSignal.
  */
 export function isOutcomeUnknown(error: unknown): boolean {
   if (error instanceof TransportError) {

@@ -32,7 +32,7 @@ export interface RpcServerOptions {
   readonly address: Address
   /** The encoding of requests and responses. @default MessagePack, as `rpcClient` uses */
   readonly format?: WireFormat
-  /** What is served. Keys must differ, also from those of the format: 18 and 36 by default. */
+  /** The APIs to serve. Their keys must differ from each other and from the format's own, which are 18 and 36 by default. */
   readonly handlers: readonly HandledApi[]
   /** Authenticates clients and refuses the others. @default every client is served, as `User:ANONYMOUS` */
   readonly authentication?: Authentication
@@ -46,7 +46,7 @@ export interface RpcServerOptions {
   readonly maxInFlightRequests?: number
 }
 
-/** A listening RPC server; made by {@link serveRpc}. */
+/** A listening RPC server; created by {@link serveRpc}. */
 export interface RpcServer extends AsyncDisposable {
   /** The listening address, with the assigned port if 0 was requested. */
   readonly address: Address

@@ -10,9 +10,9 @@ export interface WireHeader {
 }
 
 /**
- * Takes one message of a login on the connection of `peer`. Once it is over, requests of that connection have its principal.
+ * Processes one login message on the connection of `peer`. After the login, the connection's requests have its principal.
  *
- * @returns the server's message, and the milliseconds that the login holds if it is over
+ * @returns the server's message and, if the login is complete, its lifetime in milliseconds
  * @throws RPC_LOGIN_FAILED
  */
 export type LogIn = (
@@ -37,17 +37,17 @@ export interface WireFormat<Header extends WireHeader = WireHeader> {
    * @param logIn - undefined if the listener has no authentication
    */
   openApis(served: () => readonly Api[], logIn: LogIn | undefined): readonly HandledApi[]
-  /** Reads no more than the header, and trusts none of it. @throws RpcError */
+  /** Decodes and validates only the header. @throws RpcError */
   readHeader(frame: Uint8Array, peer: Peer): Header
-  /** What `body` is to check or to read: plain data for a schema, bytes for a codec. Keeps the limits of `api`. @throws RpcError */
+  /** Extracts the body within the limits of `api`: plain data for a schema, or bytes for a codec. @throws RpcError */
   readBody(frame: Uint8Array, header: Header, api: Api, body: BodyFormat<unknown>): unknown
   /** Encodes a response; an empty frame for a request that expects none. */
   writeAnswer(answer: unknown, header: Header, body: BodyFormat<unknown>): OutgoingFrame
   /**
-   * The frame of a refusal.
+   * Encodes an error response.
    *
-   * @param header - undefined: it was not read
-   * @returns undefined if the format cannot say this: the connection is closed then
+   * @param header - undefined if it could not be read
+   * @returns undefined if the format cannot express the error; the connection is then closed
    */
   writeRefusal(error: RpcError, header: Header | undefined): OutgoingFrame | undefined
 }

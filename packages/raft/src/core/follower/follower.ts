@@ -74,7 +74,7 @@ export function tickFollower(replica: Replica, role: Follower): Transition | und
   return undefined
 }
 
-/** When {@link tickFollower} has something to do. */
+/** The next deadline of {@link tickFollower}. */
 export function followerDeadline(replica: Replica, role: Follower): number {
   // A fetch that waits for a write is sent when that is reported, not at a time.
   const waitsForRetry = role.fetch === undefined && replica.now < role.retryMs

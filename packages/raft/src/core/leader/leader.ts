@@ -90,7 +90,7 @@ export function tickLeader(replica: Replica, role: Leader): Transition | undefin
   return transition
 }
 
-/** When {@link tickLeader} has something to do, if nothing happens before. */
+/** The next deadline of {@link tickLeader}. */
 function nextDeadline({
   announceMs,
   checkQuorumMs,

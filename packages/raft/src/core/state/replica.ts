@@ -20,7 +20,7 @@ import { EpochBudget } from './epoch-budget.ts'
 import { type LogStart, LogView } from './log-view.ts'
 import { Outbox } from './outbox.ts'
 
-/** What a core starts from: its configuration, what its disk remembers, and randomness. */
+/** The initial state of a core: its configuration, its persisted state, and a random source. */
 export interface ReplicaStart {
   readonly config: CoreConfig
   readonly hardState: HardState | undefined

@@ -49,14 +49,14 @@ export interface Candidate {
   deadlineMs: number
 }
 
-/** What a leader knows of a replica that fetches from it. */
+/** The leader's view of a replica that fetches from it. */
 export interface ReplicaProgress extends Disk {
   readonly id: NodeId
   /** The process that sent the latest accepted fetch, if it identified itself. */
   incarnation?: number | undefined
   /** Set once a different process has answered at the voter's address. */
   isSuperseded?: boolean
-  /** Everything before it is durable there. */
+  /** The replica's durable end offset. */
   endOffset: Offset
   /** Newest round of reads that it has echoed. */
   readRound: number
@@ -65,7 +65,7 @@ export interface ReplicaProgress extends Disk {
   leaseEndMs: number
   /** The leader's end offset at that fetch. A follower that has reached it by its next fetch was caught up at this one. */
   leaderEndOffset: Offset
-  /** Last time at which it had everything that the leader had. */
+  /** The last time at which it had the leader's whole log. */
   lastCaughtUpMs: number
 }
 

@@ -8,19 +8,19 @@ export interface NamedQuorum {
   readonly quorumId?: string | undefined
 }
 
-/** A set of voters and where the log says so. */
+/** A set of voters and the offset of its record. */
 export interface VotersAt extends NamedQuorum {
   /** Offset of the record; it is in effect from there on, committed or not. */
   readonly offset: Offset
 }
 
-/** What a node knows of its voters when it starts. */
+/** The initial voter history of a node. */
 export interface VoterHistoryStart {
-  /** The set at the start of the log: a snapshot's, or the one that the quorum began with. */
+  /** The set at the start of the log: a snapshot's, or the bootstrap voters. */
   readonly base: readonly Voter[]
   /** Whether `base` comes from the log or a snapshot, rather than from the node's options. */
   readonly isRecorded: boolean
-  /** The quorum that the log belonged to at its start; absent if nothing before says so. */
+  /** The quorum of the log at its start, if known. */
   readonly quorumId?: string | undefined
   /** The records in the log, ascending. */
   readonly records: readonly VotersAt[]

@@ -17,8 +17,8 @@ export class LeadershipTransfer {
   }
 
   /**
-   * @param to - @default the voter with the most of the log
-   * @returns who leads then
+   * @param to - @default the voter with the longest log
+   * @returns the new leader
    * @throws RAFT_NOT_LEADER, RAFT_TRANSFER_FAILED, RAFT_CLOSED, RAFT_FAILED
    */
   async begin(to?: NodeId): Promise<NodeId> {

@@ -25,10 +25,10 @@ export function writeBundleHeader(into: DataView, position: number, proposal: Ne
 }
 
 /**
- * The proposals in a batch of the log, each as a batch of its own: what a state machine is given. Most often that is the
- * batch itself. Payloads are views of the batch's.
+ * Splits a batch of the log into one batch per proposal, as the state machine receives them. Usually that is the batch itself.
+ * Payloads are views of the batch's.
  *
- * @throws InvariantError for a bundle that is not one: checksums keep damage away from here
+ * @throws InvariantError for a malformed bundle, which checksums should have prevented
  */
 export function unbundle(batch: Batch): readonly Batch[] {
   return unbundleAll([batch])

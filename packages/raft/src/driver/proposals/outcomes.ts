@@ -47,7 +47,7 @@ export class Outcomes {
     return promise
   }
 
-  /** The state machine was given everything before `offset`: settles what lies there. */
+  /** Settles the proposals before `offset`, which the state machine has applied. */
   applied(offset: Offset): void {
     this.#appliedOffset = offset
     let count = 0

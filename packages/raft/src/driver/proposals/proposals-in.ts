@@ -3,9 +3,9 @@ import { unbundle } from './bundle.ts'
 import { hasHeader, withoutHeader } from '../sessions/session-header.ts'
 
 /**
- * The proposals in a batch of the log, each as a batch of its own and as it was proposed: what a state machine is given.
+ * Splits a batch of the log into the original proposals, one batch each, as the state machine receives them.
  *
- * @throws InvariantError for a batch that no node wrote
+ * @throws InvariantError for a malformed batch
  */
 export function proposalsIn(batch: Batch): readonly Batch[] {
   return withoutHeaders(unbundle(batch))

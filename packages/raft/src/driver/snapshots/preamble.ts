@@ -5,7 +5,7 @@ import type { Voter } from '../../messages.ts'
 import { type SessionData, sessionsSchema } from '../sessions/session-table.ts'
 
 /**
- * What Raft itself keeps in a snapshot, in front of the state machine's bytes.
+ * Raft's own data in a snapshot, before the state machine's bytes.
  *
  * Every part is optional and holds plain data.
  */
@@ -21,7 +21,7 @@ export interface SnapshotPreamble {
 /** The preamble, and the state machine's bytes after it. */
 export interface SnapshotContents {
   readonly preamble: SnapshotPreamble
-  /** To be read once, to its end: the last step verifies the whole. */
+  /** Read it once, to its end: the last step verifies the whole snapshot. */
   readonly body: AsyncIterable<Uint8Array>
 }
 
@@ -53,7 +53,7 @@ export function encodePreamble(preamble: SnapshotPreamble): Uint8Array {
 }
 
 /**
- * Reads the preamble off the front of a snapshot that comes in pieces of any size.
+ * Reads the preamble from the start of a snapshot, in pieces of any size.
  *
  * @throws RAFT_SNAPSHOT_UNREADABLE, and what reading `pieces` throws
  */

@@ -75,7 +75,7 @@ export class Delivery {
     return this.#position
   }
 
-  /** Everything before it was given to the state machine. */
+  /** The state machine has applied everything before this offset. */
   get appliedOffset(): Offset {
     return this.#position.offset
   }

@@ -1,7 +1,7 @@
 import { type Address, type RpcClient, RpcError } from '@quorate/transport'
 import { executeApi, unknownCluster } from '../../protocol/command-api.ts'
 
-/** What {@link NodeConnections} work with. */
+/** Dependencies of {@link NodeConnections}. */
 export interface NodeConnectionsOptions {
   readonly connect: (address: Address) => RpcClient
   /** Undefined: that of the first node that answers. */

@@ -44,7 +44,7 @@ export interface StoppedStore<D extends Definition> extends AsyncDisposable {
   close(): Promise<void>
 }
 
-/** What a {@link StoppedFiles} reads. */
+/** Options of {@link StoppedFiles}. */
 export interface StoppedFilesOptions<D extends Definition> {
   readonly engine: Engine<D>
   readonly log: Log | undefined

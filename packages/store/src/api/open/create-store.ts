@@ -17,7 +17,7 @@ export interface CreateOptions {
 
 /**
  * Creates a node's directory without opening it, to prepare a disk in advance. `openStore` creates a missing directory
- * by itself.
+ * automatically.
  *
  * @returns its identity, once it is on disk. An existing directory of this node is left unchanged
  * @throws STORE_DIRECTORY_INVALID (it is another node's, or holds data in another layout), what `createLog` throws

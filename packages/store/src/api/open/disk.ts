@@ -18,7 +18,7 @@ export interface Disk {
   readonly snapshots: Snapshots
 }
 
-/** What {@link openDisk} needs to know. */
+/** Options of {@link openDisk}. */
 export interface DiskOptions {
   readonly path: string
   readonly clusterId: string

@@ -107,7 +107,7 @@ class LocalOrdering implements Ordering {
     // Nobody asks.
   }
 
-  /** @param end - as it is at the call */
+  /** @param end - the end of the log at the time of the call */
   async *read(position: Position, end = this.#appliedOffset): AsyncGenerator<readonly OrderedBatch[]> {
     for await (const batches of readLog(this.#log, position, end)) yield batches.map(orderedBatch)
   }

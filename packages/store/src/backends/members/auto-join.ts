@@ -4,7 +4,7 @@ import type { Members } from '../../protocol/members.ts'
 /** Milliseconds before a node asks again that was refused. */
 const retryMs = 250
 
-/** What {@link autoJoin} works with. */
+/** Dependencies of {@link autoJoin}. */
 export interface AutoJoinOptions {
   readonly clock: Clock
   readonly logger: Logger

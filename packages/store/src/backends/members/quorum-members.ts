@@ -8,7 +8,7 @@ import type { Members } from '../../protocol/members.ts'
 import { type Member, type QuorumView, viewOf } from '../../protocol/quorum-view.ts'
 import type { MembersReply, MembersRequest } from '../../protocol/messages/members-message.ts'
 
-/** What {@link QuorumMembers} work with. */
+/** Dependencies of {@link QuorumMembers}. */
 export interface QuorumMembersOptions {
   readonly raft: RaftNode
   readonly directoryId: string

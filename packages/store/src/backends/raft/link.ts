@@ -23,16 +23,16 @@ import type { CommandLink } from './raft-ordering.ts'
 import type { ClientListener } from './client-listener.ts'
 import { type Delivery, executeApi } from '../../protocol/command-api.ts'
 
-/** What {@link openLink} needs. */
+/** Options of {@link openLink}. */
 export interface LinkOptions {
   /** Nodes of another cluster are refused. @default no check */
   readonly clusterId?: string
   readonly peers: Readonly<Record<number, Address>>
   /** The address to listen on; undefined for a node that accepts no connections. */
   readonly listen: Address | undefined
-  /** Where clients reach this node beside that. */
+  /** Additional addresses for clients. */
   readonly clientListeners?: readonly ClientListener[]
-  /** What else is served there. */
+  /** Additional APIs to serve. */
   readonly handlers?: readonly HandledApi[]
   readonly transport: Transport
   /** The credentials with which this node logs in. */
@@ -41,7 +41,7 @@ export interface LinkOptions {
   readonly authentication?: Authentication
   /** Authorizes requests. */
   readonly authorization?: StoreAuthorization
-  /** The node that a principal is. */
+  /** Maps a principal to its node id. */
   readonly nodeOf?: (principal: Principal) => number | undefined
   readonly clock: Clock
   readonly random: Random
@@ -50,14 +50,14 @@ export interface LinkOptions {
   readonly commandTimeoutMs: number
 }
 
-/** How a node talks to the others: one address, and one connection to each, for the quorum and for commands. */
+/** The network of a node: one listener, and one connection to each peer, shared by Raft and commands. */
 export interface Link extends CommandLink {
   /** The listening address, with the assigned port if 0 was requested. */
   readonly address: Address | undefined
   readonly quorum: RpcRaftTransport
 }
 
-/** Listens, and connects when there is something to say. @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
+/** Starts listening. Connections to peers open on first use. @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
 export async function openLink(options: LinkOptions, parts: Closers): Promise<Link> {
   const {
     clientListeners = [],

@@ -30,7 +30,7 @@ import { replay } from './replay.ts'
 import { mayHaveMajority, mayRun } from './running-voters.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 
-/** How the nodes of a store talk about commands, beside what Raft has to say. */
+/** Carries commands between the nodes of a store, beside Raft's messages. */
 export interface CommandLink {
   /** Sends `request` to another node, at most once. @throws if no response arrived */
   ask(to: NodeId, request: Uint8Array): Promise<Uint8Array>
@@ -38,7 +38,7 @@ export interface CommandLink {
   serve(answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>): void
 }
 
-/** What orders records by Raft. */
+/** Options of {@link RaftOrdering}. */
 export interface RaftOrderingOptions {
   /** This node's identity, ports and log. */
   readonly raft: Pick<RaftOptions, 'id' | 'directoryId' | 'clock' | 'logger' | 'log'>
@@ -52,9 +52,9 @@ export interface RaftOrderingOptions {
   readonly onVoting?: () => Promise<void>
   /** Milliseconds between two checks that `peers` form one quorum in which this node votes. @default no checks */
   readonly peerCheckIntervalMs?: number
-  /** Milliseconds until a leader must have been found for what concerns members. */
+  /** Milliseconds that a membership request may wait for a leader. */
   readonly timeoutMs: number
-  /** Called when the node is closed: what it stood on can go. */
+  /** Called after the node is closed, to release its ports. */
   readonly release?: () => Promise<void>
 }
 
@@ -89,7 +89,7 @@ export class RaftOrdering implements Ordering {
     })
   }
 
-  /** The node at work. @throws Error before `follow` */
+  /** The running Raft node. @throws Error before `follow` */
   get raft(): RaftNode {
     if (this.#raft === undefined) throw new Error('follow() has not been called')
     return this.#raft
@@ -175,7 +175,7 @@ export class RaftOrdering implements Ordering {
     })
   }
 
-  /** @param end - as it is at the call */
+  /** @param end - the end of the log at the time of the call */
   read(
     position: Position,
     end = this.raft.status().appliedOffset,

@@ -36,7 +36,7 @@ export function writeReplicated(engine: Machine, replicated: Replicated): AsyncI
 }
 
 /**
- * Reads what {@link writeReplicated} wrote, in pieces of any size, and lets others have their turn in between.
+ * Reads the output of {@link writeReplicated} in pieces of any size, and yields to the event loop between them.
  *
  * @throws STORE_SNAPSHOT_INVALID
  */

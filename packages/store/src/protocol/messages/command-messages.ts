@@ -39,7 +39,7 @@ export function handedOn(bundle: Uint8Array, asker: Asker): Uint8Array {
   return out.written()
 }
 
-/** Unpacks what another node sent, and trusts none of it. @throws RangeError */
+/** Decodes and validates requests from another node. @throws RangeError */
 export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
   const reader = new VarintReader(bytes)
   let written = reader.varint()

@@ -1,28 +1,28 @@
-/** Bytes that grow at their end, in MessagePack: each value in the shortest form there is. */
+/** A growable buffer that writes MessagePack, each value in its shortest form. */
 export class ByteWriter {
   /** The buffer; only the first `length` bytes are valid. It is replaced when it is full. */
   bytes: Buffer
-  /** Set it back to take back what was written last. */
+  /** The number of bytes written. Reduce it to undo writes. */
   length = 0
 
-  /** @param capacity bytes to begin with; it grows as it must */
+  /** @param capacity the initial size in bytes */
   constructor(capacity = 1024) {
     this.bytes = Buffer.allocUnsafeSlow(capacity)
   }
 
-  /** What was written since `from`, not copied: good until the next write. */
+  /** A view of the bytes written since `from`, valid until the next write. */
   written(from = 0): Uint8Array {
     return this.bytes.subarray(from, this.length)
   }
 
-  /** What was written, to be kept. */
+  /** A copy of the written bytes. */
   copy(): Uint8Array {
     const copy = Buffer.allocUnsafe(this.length)
     this.bytes.copy(copy)
     return copy
   }
 
-  /** Sees that `count` more bytes fit. */
+  /** Ensures that `count` more bytes fit. */
   reserve(count: number): void {
     if (this.length + count > this.bytes.length) this.#grow(count)
   }
@@ -33,7 +33,7 @@ export class ByteWriter {
     this.bytes = larger
   }
 
-  /** Bytes as they are: values that are packed already. */
+  /** Appends bytes that are already encoded. */
   raw(bytes: Uint8Array): void {
     // The type of nearly every record.
     if (bytes.length === 1) return this.#byte(bytes[0]!)
@@ -46,7 +46,7 @@ export class ByteWriter {
     this.#byte(0xc0)
   }
 
-  /** `undefined`, as an extension that readers of JavaScript know. */
+  /** Writes `undefined`, as msgpackr's extension type. */
   undefined(): void {
     this.#byte(0xd4)
     this.#byte(0)
@@ -106,7 +106,7 @@ export class ByteWriter {
     this.extension(0x42, Buffer.from(hex.padStart(2 * size, value < 0n ? 'f' : '0'), 'hex'))
   }
 
-  /** @throws RangeError: half of a surrogate pair, which UTF-8 cannot hold */
+  /** @throws RangeError for an unpaired surrogate, which UTF-8 cannot encode */
   string(value: string): void {
     const { length } = value
     this.reserve(5 + 3 * length)
@@ -160,7 +160,7 @@ export class ByteWriter {
     else this.#longHead(0xde, count)
   }
 
-  /** Begins an array whose length is known at its end. */
+  /** Begins an array whose length is not known yet. */
   openArray(): number {
     this.#byte(0x90)
     return this.length

@@ -29,9 +29,9 @@ export interface TableShape {
 export type PartShape =
   | TableShape
   | { readonly kind: 'value'; readonly value: Shape }
-  /** `changes`: tables follow from it. */
+  /** `changes`: the event writes to tables. */
   | { readonly kind: 'event'; readonly changes: boolean; readonly fields: FieldShapes }
   | { readonly kind: 'fold'; readonly fields: FieldShapes }
 
-/** What the log of a definition holds, by record id (`10.3` is record 3 in scope 10): plain data, to be committed beside it. */
+/** The stored schema of a definition as plain data, by record id (`10.3` is record 3 in scope 10). */
 export type Outline = Readonly<Record<string, { readonly name: string } & PartShape>>

@@ -71,7 +71,7 @@ export function table<
   }
 }
 
-/** One value, for what there is once: `value(2, z.int(), 0)`. `initial` is what it is before the first record sets it. */
+/** Declares a single value: `value(2, z.int(), 0)`. It is `initial` until a record sets it. */
 export function value<T extends z.ZodType>(id: number, schema: T, initial: z.output<T>): Value<T> {
   return { kind: 'value', id, schema, initial }
 }
@@ -98,7 +98,7 @@ export function event<const Id extends number, F extends Fields>(
   }
 }
 
-/** An image of your own, folded by hand, where a table is not the right shape. */
+/** Declares a custom image with its own fold function, for data that does not fit a table. */
 export function fold<F extends Fields, Own>(
   id: number,
   fields: FieldsOrObject<F>,
@@ -107,14 +107,14 @@ export function fold<F extends Fields, Own>(
   return { kind: 'fold', id, ...declared(fields), how }
 }
 
-/** Puts a definition into another one. It keeps its own names and record ids, and may be there several times. */
+/** Nests a definition in another. It keeps its own names and record ids, and may be nested several times. */
 export function scope<D extends Definition>(id: number, definition: D & Complete<D>): Scope<D> {
   return { kind: 'scope', id, definition }
 }
 
 /**
- * What only the leader knows: heartbeats, sessions, caches. `make` is called on a node that begins to lead, before the
- * first command that uses it. It is never logged, and what a refused command did to it stays.
+ * Declares leader-only state, such as heartbeats, sessions or caches. `make` is called on a new leader before the first command
+ * that uses it. It is never logged, and a refusal does not roll it back.
  */
 export function memory<U extends Uses, T extends object>(
   uses: U,

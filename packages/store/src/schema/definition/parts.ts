@@ -8,7 +8,7 @@ import type { z } from 'zod'
 
 export type * from './row-types.ts'
 
-/** What commands and events give back: they are done at once. Whatever takes time belongs before `execute`, or after it. */
+/** The result of a command or an event, which must not be a promise. Do asynchronous work before or after `execute`. */
 export type Synchronous =
   | undefined
   | null
@@ -20,13 +20,13 @@ export type Synchronous =
 
 /** A record's offset, and the time at which the leader wrote it. */
 export interface At {
-  /** Of the next record: it grows as a command writes. */
+  /** The offset of the next record. It increases as a command writes. */
   readonly offset: number
   /** Milliseconds since 1970, by the leader's clock. */
   readonly now: number
 }
 
-/** What a command knows beside its input. */
+/** The context of a command: its third argument. */
 export interface CommandAt extends At {
   /**
    * Monotonic milliseconds for which this leader has been able to serve. A pause of its process counts as at most 200 ms, and a
@@ -43,11 +43,11 @@ export interface CommandAt extends At {
    * Undefined for calls in the leader's own process. Without an `authorization`, any caller may name any principal.
    */
   readonly principal: string | undefined
-  /** From 0 up to 1. */
+  /** Returns a random number in [0, 1). */
   random(): number
 }
 
-/** Rows by key. Its records, fold, snapshot and change feed come with it. */
+/** Rows by key. The store derives its records, fold, snapshot and change feed. */
 export interface Table<
   F extends Fields,
   K extends FieldNames,
@@ -69,7 +69,7 @@ export interface Table<
 /** A table with any fields. */
 export type AnyTable = Table<Fields, FieldNames, number, unknown>
 
-/** One value. */
+/** A single value. */
 export interface Value<T extends z.ZodType> {
   readonly kind: 'value'
   readonly id: number
@@ -77,7 +77,7 @@ export interface Value<T extends z.ZodType> {
   readonly initial: unknown
 }
 
-/** Something that happened, and perhaps what follows from it. */
+/** An event, optionally with the changes that it causes. */
 export interface Event<
   F extends Fields,
   Id extends number = number,
@@ -88,7 +88,7 @@ export interface Event<
   readonly uses: U
 }
 
-/** An event of which nothing follows yet. */
+/** An event without `changes`. */
 export interface PlainEvent<F extends Fields, Id extends number = number> extends Event<F, Id, {}> {
   /**
    * Declares the event's changes. They run on every node and on every replay, so they must be deterministic and must never be
@@ -100,12 +100,12 @@ export interface PlainEvent<F extends Fields, Id extends number = number> extend
   ): Event<F, Id, U>
 }
 
-/** What `changes` adds to an event. It is no part of the event's type, which compilers print. */
+/** The properties that `changes` adds to an event. They are kept out of the event's type, to keep compiler messages short. */
 export interface Followed {
   readonly follow: (tx: never, event: never, at: At) => unknown
 }
 
-/** An image of your own making, folded by hand. */
+/** A custom image with its own fold function. */
 export interface Fold<F extends Fields, Own> extends Declared<F> {
   readonly kind: 'fold'
   readonly id: number
@@ -115,7 +115,7 @@ export interface Fold<F extends Fields, Own> extends Declared<F> {
 /** The functions of a custom image. All three must be deterministic and must never be edited. */
 export interface FoldSteps<F extends Fields, Own> {
   empty(): Own
-  /** A new image; the old one stays as it is. */
+  /** Returns the next image, without modifying the previous one. */
   step(image: Own, record: Row<F>, at: At): Own
   /** Records that rebuild `image` from the empty one; `step` gets them with an `at` of zeros. */
   snapshot(image: Own): Iterable<NewRow<F> | ParsedRow<F>>
@@ -128,7 +128,7 @@ export interface Memory<T, U extends Uses = Uses> {
   readonly make: (image: Tx<U>, at: CommandAt) => T
 }
 
-/** A definition inside another: its record ids and names are its own. */
+/** A nested definition, with its own record ids and names. */
 export interface Scope<D extends Definition> {
   readonly kind: 'scope'
   readonly id: number
@@ -141,7 +141,7 @@ export interface Command<U extends Uses, I extends Fields, Answer> {
   readonly kind: 'command'
   readonly uses: U
   readonly fields: I
-  /** Milliseconds between two runs by the leader itself. */
+  /** Milliseconds between periodic runs on the leader. */
   readonly every: number | undefined
   /** Milliseconds by which the response may be delayed if the command wrote nothing. */
   readonly answerDelayMs: number
@@ -150,7 +150,7 @@ export interface Command<U extends Uses, I extends Fields, Answer> {
 }
 
 // `any` here only says "of any kind".
-/** Everything but a command. */
+/** Any part except a command. */
 export type Data =
   | Table<Any, Any, Any, Any, Any>
   | Value<Any>
@@ -160,14 +160,14 @@ export type Data =
   | Memory<Any, Any>
 export type AnyCommand = Command<Any, Any, Any>
 export type Part = Data | AnyCommand
-/** The parts a function over a transaction works with, under the names it calls them by. */
+/** The parts that a command or an event uses, by their names in its `tx`. */
 export type Uses = Readonly<Record<string, Data>>
-/** Everything a store is made of, by name: a plain object, or a module. */
+/** The parts of a store, by name: a plain object, or a module. */
 export type Definition = Readonly<Record<string, Part>>
 
 type Missing<D, U> = { [Alias in keyof U & string]: U[Alias] extends D[keyof D] ? never : Alias }[keyof U &
   string]
-/** A definition has every part its commands use. */
+/** Checks at compile time that a definition has every part that its commands use. */
 export type Complete<D> = {
   readonly [Name in keyof D]: D[Name] extends { readonly uses: infer U }
     ? [Missing<D, U>] extends [never]
@@ -183,13 +183,13 @@ export interface ValueWriter<T, Given = T> {
   set(value: Given): void
 }
 
-/** An image of your own making as a command sees it. */
+/** A custom image as a command sees it. */
 export interface FoldWriter<F extends Fields, Own> {
   readonly image: Own
   record(record: NewRow<F> | ParsedRow<F>): void
 }
 
-/** The newest state and what this transaction wrote; what is written here is recorded. */
+/** A transaction. Reads see the latest state and the transaction's own writes; writes become records. */
 export type Tx<U> = {
   readonly [Name in keyof U as U[Name] extends AnyCommand ? never : Name]: U[Name] extends Table<
     infer F,
@@ -238,7 +238,7 @@ export type RowChanges<D> = {
       : never
 }
 
-/** A record as tests give it and as feeds show it. */
+/** A decoded record, as used in tests, change feeds and history. */
 export type RecordOf<D, Prefix extends string = ''> = {
   [Name in keyof D & string]: D[Name] extends Table<infer F, infer K, Any, Any, Any>
     ? | { readonly type: `${Prefix}${Name}`; readonly set: Row<F> }

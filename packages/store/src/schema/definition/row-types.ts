@@ -23,11 +23,11 @@ type Frozen<T> = unknown extends T
 type FrozenEntries<T> = { readonly [Name in keyof T]: Frozen<T[Name]> }
 
 // `& {}` makes messages and tooltips show the fields instead of the name of a type.
-/** What is read: defaults are filled in. */
+/** A row as it is read, with defaults filled in. */
 export type Row<F extends Fields> = { readonly [Name in keyof Output<F>]: Frozen<Output<F>[Name]> } & {}
-/** What is written: fields with a default may be left out. */
+/** A row as it is written: fields with a default are optional. */
 export type NewRow<F extends Fields> = { readonly [Name in keyof Input<F>]: Frozen<Input<F>[Name]> } & {}
-/** Some of the fields of a row, but for those in `K`. */
+/** Any subset of the fields of a row, except those in `K`. */
 export type SomeOf<F extends Fields, K> = {
   readonly [Name in keyof Input<F> as Name extends K ? never : Name]?: Frozen<Input<F>[Name]> | undefined
 } & {}
@@ -47,7 +47,7 @@ export type Filter<F extends Fields> = {
   readonly [Name in keyof Output<F>]?: Frozen<Output<F>[Name]> | undefined
 } & {}
 
-/** What a field must be to take part in a key. */
+/** The types allowed in a key. */
 export type KeyPart = string | number
 /** The key of a row: the value of a field, or of several in their order. */
 export type Key = KeyPart | readonly KeyPart[]

@@ -1,27 +1,27 @@
 /** How a row changed between two images. */
 export interface RowChange<K, R> {
   readonly key: K
-  /** `undefined`: it was not there. */
+  /** `undefined` if the row was inserted. */
   readonly before: R | undefined
-  /** `undefined`: it is gone. */
+  /** `undefined` if the row was deleted. */
   readonly after: R | undefined
 }
 
 /**
- * How a table keeps its rows, where one object a row is too much.
+ * Custom row storage for a table, where one object per row costs too much memory.
  *
- * It is immutable, but for the `owner` that is making it: parts that were made under the same owner may be changed in
- * place, all others are copied. A row that it is given may change later: it keeps what the row says, not the object.
+ * It is immutable, except to the `owner` that is building it: parts created under the same owner may be changed in place, and
+ * all others must be copied. A row passed to it may change later, so it must store the values and not the object.
  */
 export interface Rows<K, R> extends Iterable<R> {
   readonly size: number
   get(key: K): R | undefined
-  /** Whether there is such a row, if that costs less than to get it. */
+  /** Whether the row exists. Implement it if that is cheaper than `get`. */
   has?(key: K): boolean
   set(key: K, row: R, owner: object): Rows<K, R>
   delete(key: K, owner: object): Rows<K, R>
   where(fields: Partial<R>): Iterable<R>
-  /** What differs from an older one; should cost the difference. */
+  /** The changes since an older version. Its cost should be proportional to the difference. */
   since(older: this): Iterable<RowChange<K, R>>
   /**
    * Like `set`, but reads the row's `count` fields directly from a record, key first. Missing trailing fields have their
@@ -30,8 +30,8 @@ export interface Rows<K, R> extends Iterable<R> {
    */
   read?(from: RecordReader, count: number, owner: object): Rows<K, R>
   /**
-   * All rows for a snapshot, many in one record, in a form of your own: the same bytes on every node, some kilobytes each. Needs
-   * `readGroup` and `rowsInGroup`. A program that lacks them, or this table, cannot load such a snapshot.
+   * Writes all rows for a snapshot in a custom format, in groups of a few kilobytes. The bytes must be the same on every node.
+   * Requires `readGroup` and `rowsInGroup`. A definition that lacks them, or this table, cannot load such a snapshot.
    */
   groups?(): Iterable<GroupWriter>
   /** Sets the rows of the group whose `count` values come next. */
@@ -40,27 +40,27 @@ export interface Rows<K, R> extends Iterable<R> {
   rowsInGroup?(from: RecordReader, count: number): readonly R[]
 }
 
-/** The values of a record, one after the other. All throw if something else comes next. */
+/** Reads the values of a record in order. Each method throws if the next value has another type. */
 export interface RecordReader {
   /** Whether a string comes next. */
   readonly isAtString: boolean
   string(): string
   number(): number
-  /** How many elements of an array follow. */
+  /** Reads an array header and returns its length. */
   array(): number
-  /** Passes over a value, whatever it is. */
+  /** Skips one value of any type. */
   skip(): void
 }
 
-/** Where a record is written to, value by value. */
+/** Writes the values of a record in order. */
 export interface RecordWriter {
   string(value: string): void
   number(value: number): void
-  /** So many elements of an array follow. */
+  /** Writes the header of an array of this length. */
   array(count: number): void
 }
 
-/** Appends the values of a group of rows. @returns how many */
+/** Appends the values of a group of rows. @returns their number */
 export type GroupWriter = (out: RecordWriter) => number
 
 /**

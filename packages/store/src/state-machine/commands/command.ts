@@ -17,7 +17,7 @@ import { declared, type Fields, type FieldsOrObject } from '../../schema/definit
 import { InputCodec } from './input.ts'
 import { Refusal, withRefusals } from './refusal.ts'
 
-/** Commit this much, let others have their turn, then run this command again with the same input. */
+/** Commits the writes so far, lets other commands run, then runs this command again with the same input. */
 export class Again {
   readonly kind = 'again'
 }
@@ -36,7 +36,7 @@ export function command<U extends Uses, I extends Fields, Answer extends Synchro
   input: FieldsOrObject<I>,
   run: (tx: Tx<U>, input: Row<I>, at: CommandAt) => Answer,
   options: {
-    /** Milliseconds between two runs by the leader itself. */
+    /** Milliseconds between periodic runs on the leader. */
     readonly every?: {} extends NewRow<I> ? number : never
     /**
      * Milliseconds that the answer may wait if nothing was written. It takes messages to be sure that a leader still leads, and

@@ -15,7 +15,7 @@ export type Runnable<D> = {
   [Name in keyof D]: D[Name] extends AnyCommand ? Name : D[Name] extends Scope<Any> ? Name : never
 }[keyof D]
 
-/** Every command, by name. What it refuses, the promise rejects with. */
+/** Every command, by name. A refusal rejects the promise. */
 export type Execute<D> = {
   readonly [Name in Runnable<D>]: D[Name] extends Command<Any, infer I, infer Answer>
     ? (...input: Input<I>) => Promise<Exclude<Answer, Refusal | Again>>

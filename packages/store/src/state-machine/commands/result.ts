@@ -45,7 +45,7 @@ function isNothing(bytes: Uint8Array): boolean {
   return true
 }
 
-/** What {@link encodeResult} packed. @throws STORE_ANSWER_INVALID: the bytes are none of its */
+/** Decodes the output of {@link encodeResult}. @throws STORE_ANSWER_INVALID */
 export function decodeResult(bytes: Uint8Array): unknown {
   if (isNothing(bytes)) return undefined
   try {

@@ -4,10 +4,10 @@ import { compareKeys } from './key-order.ts'
 import { first, type Node, type OrderedMap, width } from './ordered-map.ts'
 
 /**
- * What differs between two versions of a map, in the order of keys. Costs the difference: nodes that both share are
- * passed over unseen.
+ * The differences between two versions of a map, in key order. Shared nodes are skipped, so the cost is proportional to the
+ * difference.
  *
- * `same` says whether two values that are not one object are equal all the same.
+ * `same` compares two values that are not identical.
  */
 export function* differences<V>(
   older: OrderedMap<V>,

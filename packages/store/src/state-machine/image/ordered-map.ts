@@ -28,7 +28,7 @@ interface Sought {
   readonly search: Search
 }
 
-/** Entries in the order of their keys. `keys` says what they are, if they are all the same: that is faster. */
+/** Creates a map ordered by key. If all keys have one type, naming it in `keys` makes comparisons faster. */
 export function orderedMap<V>(keys: 'numbers' | 'strings' | 'any' = 'any'): OrderedMap<V> {
   return new OrderedMap(searches[keys], [undefined, 0], 0)
 }
@@ -90,12 +90,12 @@ export class OrderedMap<V> {
     return this.#with(root, height)
   }
 
-  /** The values of a span, one after the other. The map must not be changed in place meanwhile. */
+  /** The values of a span, in order. The map must not be changed in place meanwhile. */
   values(span?: Span): Generator<V, void, undefined> {
     return this.#walk(span, (node, at) => node[at + 1] as V)
   }
 
-  /** The same with their keys. */
+  /** Like `values`, with their keys. */
   entries(span?: Span): Generator<readonly [Key, V], void, undefined> {
     return this.#walk(span, (node, at) => [node[at] as Key, node[at + 1] as V])
   }
