@@ -21,7 +21,7 @@ t.test('a lock that two believe to hold is found out, and one that was lost is n
   holds.begins(held(2, 1))
   holds.afterEvent()
   holds.begins(held(3, 1))
-  t.throws(() => holds.afterEvent(), /may have 1, and has node 1 with token 2, node 1 with token 3/)
+  t.throws(() => holds.afterEvent(), /allows 1 holders, but has node 1 with token 2, node 1 with token 3/)
 })
 
 t.test('a token that does not grow, and work after the signal, are found out', async (t) => {
