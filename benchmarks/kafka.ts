@@ -1,33 +1,46 @@
 /**
- * Quorate's built package and Apache Kafka under Kafka's own performance tools, one system at a time, from the same
- * `server.properties`. Each figure is one measurement after a warm-up; the start is the median of `--runs`.
+ * Quorate's built package and Apache Kafka under Kafka's own performance tools. One cluster of three combined nodes runs at a time,
+ * from the same `server.properties`, and gets the same records. Each figure is one measurement after a warm-up; the start is the
+ * median of `--runs`, at most 3.
  *
- * `--gigabytes G` sets the size: a throughput row moves G / 8, the latency row takes 10 G seconds, and the last row needs 10 G of disk.
- * Below the default of 1, the JVMs are still cold, and the ratios favour Quorate.
+ * `--gigabytes G` scales all sizes and warm-ups, and the last row needs 10 G of disk. Below the default of 1, Kafka's JVMs are
+ * still cold and the ratios favour Quorate.
  */
 import { apacheKafka, quorate, type Server } from '../torture/kafka/cluster.ts'
 import { prepareKafkaJars } from '../torture/kafka/java.ts'
-import { memoryGrowth, type Shape, type Speeds, startup, throughput, withTopic } from './kafka/measure.ts'
+import { latency, memoryGrowth, type Shape, type Speeds, startup, throughput } from './kafka/measure.ts'
 import { buildPackage, inMemory, type System, withCluster } from './kafka/systems.ts'
 import { PerformanceTools } from './kafka/tools.ts'
 import { type Benchmark, median, type Row } from './table.ts'
 
 const peer = 'Kafka'
 
+/** Sized so that each takes a few seconds. */
+const workloads = [
+  { replicas: 1, partitions: 1, megabytes: 80 },
+  { replicas: 1, partitions: 100, megabytes: 160 },
+  { replicas: 3, partitions: 1, megabytes: 40 },
+  { replicas: 3, partitions: 100, megabytes: 80 },
+]
+
+/** Three JVMs on two cores need minutes to compile Kafka's hot code. Kafka runs first, so it also warms the client. */
+const warmUpSeconds = { kafka: 170, quorate: 20 }
+
 export const benchmark: Benchmark = async function* ({ runs, gigabytes }) {
   const hasKafka = prepareKafkaJars()
   const program = buildPackage()
-  const ours = await medianStartup(quorate(program), runs)
-  const theirs = await medianStartup(apacheKafka, hasKafka ? runs : 0)
+  const starts = Math.min(runs, 3)
+  const ours = await medianStartup(quorate(program), starts)
+  const theirs = await medianStartup(apacheKafka, hasKafka ? starts : 0)
   const small = { peer, target: 0.4, promise: 'at most' } as const
   yield { row: 'start to first acknowledgement', unit: 'ms', value: ours.ms, peerValue: theirs.ms, ...small }
   yield { row: 'idle memory', unit: 'MB', value: ours.megabytes, peerValue: theirs.megabytes, ...small }
   if (!hasKafka) return
 
   await using tools = new PerformanceTools()
-  for (const nodes of [1, 3]) yield* compare(tools, program, nodes, gigabytes)
+  yield* compare(tools, program, gigabytes)
   const [before = NaN, after = NaN] = await memoryGrowth(tools, quorate(program), gigabytes)
-  const row = `memory after ${10 * gigabytes} GB on disk`
+  const row = `memory without mapped files after ${10 * gigabytes} GB on disk`
   yield { row, unit: 'MB', value: after, peer: `Quorate after ${gigabytes} GB`, peerValue: before }
 }
 
@@ -37,61 +50,79 @@ async function medianStartup(server: Server, runs: number): ReturnType<typeof st
   return { ms: median(results.map(({ ms }) => ms)), megabytes: median(results.map((one) => one.megabytes)) }
 }
 
-async function* compare(
-  tools: PerformanceTools,
-  program: string,
-  nodes: number,
-  gigabytes: number,
-): AsyncGenerator<Row> {
-  const shapes = [100, 1_024].flatMap((bytes) =>
-    [1, 100].map((partitions): Shape => ({
-      bytes,
-      partitions,
-      records: Math.ceil((gigabytes * 1e9) / 8 / bytes),
-    })),
-  )
-  const measure = async (system: System, flushes = false): Promise<Speeds[]> => {
+async function* compare(tools: PerformanceTools, program: string, scale: number): AsyncGenerator<Row> {
+  const measure = async (name: string, system: System, shapes: readonly Shape[]): Promise<Speeds[]> => {
     const results = []
-    // The first two results warm up the brokers and the client.
-    for (const shape of [shapes[1]!, shapes[2]!, ...shapes])
-      results.push(await throughput(tools, system, { ...shape, flushes }))
-    return results.slice(2)
+    for (const shape of shapes) {
+      const speeds = await throughput(tools, system, shape)
+      process.stderr.write(`${name}; ${nameOf(shape)}: ${describe(speeds)}\n`)
+      results.push(speeds)
+    }
+    return results
   }
-  const onDisk = (server: Server) =>
-    withCluster(server, nodes, async (cluster) => {
+  const warmAndMeasure = async (name: string, system: System, seconds: number): Promise<Speeds[]> => {
+    const shapes = shapesOf(scale / 3)
+    const endMs = performance.now() + seconds * scale * 1_000
+    for (let turn = 0; performance.now() < endMs; turn++)
+      await measure(`${name}, warming up`, system, [shapes[turn % shapes.length]!])
+    return measure(name, system, shapesOf(scale))
+  }
+  const onDisk = (server: Server, name: string, seconds: number) =>
+    withCluster(server, 3, async (cluster) => {
       cluster.start()
       await cluster.settled()
-      const speeds = await measure(cluster)
-      const slow = { bytes: 256, partitions: 1, records: Math.max(1_000, Math.ceil(10_000 * gigabytes)) }
-      const latency =
-        nodes === 3 ? await withTopic(cluster, slow, (load) => tools.produce(load, 1_000)) : undefined
-      return { speeds, latency, flushed: server === apacheKafka ? await measure(cluster, true) : [] }
+      const speeds = await warmAndMeasure(name, cluster, seconds)
+      const p99Ms = await latency(tools, cluster, Math.max(1, 15 * scale))
+      const flushing = server === apacheKafka ? shapesOf(scale / 2, true) : []
+      return { speeds, p99Ms, flushed: await measure(`${name}, flush.messages=1`, cluster, flushing) }
     })
-  const kafka = await onDisk(apacheKafka)
-  const disk = await onDisk(quorate(program))
-  await using dev = await inMemory(program, nodes)
-  const memory = await measure(dev)
+  const kafka = await onDisk(apacheKafka, peer, warmUpSeconds.kafka)
+  const disk = await onDisk(quorate(program), 'Quorate', warmUpSeconds.quorate)
+  await using dev = await inMemory(program, 3)
+  const memory = await warmAndMeasure('Quorate in memory', dev, warmUpSeconds.quorate)
 
-  for (const [index, { bytes, partitions }] of shapes.entries()) {
-    const shape = `${bytes} B, ${partitions} partition${partitions === 1 ? '' : 's'}, RF ${nodes}`
-    const rowOf = (what: string, figure: keyof Speeds, ours: Speeds[], target?: number): Row => ({
-      row: `${what}; ${shape}`,
-      unit: figure.endsWith('Cpu') ? 'CPU s/GB' : 'records/s',
-      value: ours[index]![figure],
-      peer,
-      peerValue: kafka.speeds[index]![figure],
-      ...(target !== undefined && { target }),
-    })
-    const flushed = { peer: 'Kafka, flush.messages=1', peerValue: kafka.flushed[index]!.produce }
-    yield { ...rowOf('produce, synced, against synced', 'produce', disk.speeds, 1), ...flushed }
-    yield rowOf('produce, synced', 'produce', disk.speeds, 0.5)
-    yield rowOf('produce, in memory', 'produce', memory, 0.8)
-    yield rowOf('fetch, on disk', 'fetch', disk.speeds, 0.6)
-    yield rowOf('fetch, in memory', 'fetch', memory, 0.8)
-    yield rowOf('CPU to produce, synced', 'produceCpu', disk.speeds)
-    yield rowOf('CPU to fetch, on disk', 'fetchCpu', disk.speeds)
+  function* rowsOf(
+    what: string,
+    figure: keyof Speeds,
+    ours: Speeds[],
+    more: Partial<Row>,
+    theirs = kafka.speeds,
+  ): Generator<Row> {
+    for (const [index, shape] of shapesOf(scale).entries()) {
+      const values = { value: ours[index]![figure], peerValue: theirs[index]![figure] }
+      yield { row: `${what}; ${nameOf(shape)}`, unit: 'MB/s', peer, ...values, ...more }
+    }
   }
-  if (disk.latency === undefined || kafka.latency === undefined) return
-  const latency = { value: disk.latency.p99Ms, peerValue: kafka.latency.p99Ms, unit: 'ms' }
-  yield { row: 'p99 latency at 1,000 records/s; RF 3', ...latency, peer, target: 1, promise: 'at most' }
+  const flushed = { peer: 'Kafka, flush.messages=1', target: 1 }
+  const cpu = { unit: 'CPU s/GB', promise: 'at most' } as const
+  yield* rowsOf('produce, on disk', 'produce', disk.speeds, flushed, kafka.flushed)
+  yield* rowsOf('produce, on disk', 'produce', disk.speeds, { peer: 'Kafka, unsynced', target: 0.5 })
+  yield* rowsOf('produce, in memory', 'produce', memory, { target: 0.8 })
+  yield* rowsOf('fetch, on disk', 'fetch', disk.speeds, { target: 0.6 })
+  yield* rowsOf('fetch, in memory', 'fetch', memory, { target: 0.8 })
+  yield* rowsOf('CPU to produce, on disk', 'produceCpu', disk.speeds, cpu)
+  yield* rowsOf('CPU to fetch, on disk', 'fetchCpu', disk.speeds, cpu)
+  const p99 = { value: disk.p99Ms, peerValue: kafka.p99Ms, unit: 'ms' }
+  yield { row: 'p99 latency at 1,000 records/s; RF 3', ...p99, peer, target: 1, promise: 'at most' }
+}
+
+function shapesOf(scale: number, flushes = false): Shape[] {
+  return [100, 1_024].flatMap((bytes) =>
+    workloads.map(({ megabytes, replicas, partitions }) => {
+      const records = Math.ceil((megabytes * 1e6 * scale) / bytes)
+      return { bytes, replicas, partitions, records, flushes }
+    }),
+  )
+}
+
+function nameOf({ bytes, partitions, replicas }: Shape): string {
+  return `${bytes} B, ${partitions} partition${partitions === 1 ? '' : 's'}, RF ${replicas}`
+}
+
+function describe({ produce, produceCpu, fetch, fetchCpu, compilerShare }: Speeds): string {
+  const parts = [`produce ${produce.toFixed(1)} MB/s, ${produceCpu.toFixed(1)} CPU s/GB`]
+  if (!Number.isNaN(fetch)) parts.push(`fetch ${fetch.toFixed(1)} MB/s, ${fetchCpu.toFixed(1)} CPU s/GB`)
+  if (compilerShare > 0)
+    parts.push(`${Math.round(100 * compilerShare)} % of the CPU time went to the JIT compiler`)
+  return parts.join('; ')
 }

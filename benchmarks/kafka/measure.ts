@@ -2,38 +2,42 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Partitioners } from 'kafkajs'
 import { clientOf, type Server, withAdmin } from '../../torture/kafka/cluster.ts'
 import { until } from '../../torture/kafka/processes.ts'
-import { cpuSeconds, residentMegabytes, type System, withCluster } from './systems.ts'
+import { type System, withCluster } from './systems.ts'
 import type { Load, PerformanceTools } from './tools.ts'
+import { anonymousMegabytes, cpuSeconds, residentMegabytes } from './usage.ts'
 
 /** A topic and its records. */
 export interface Shape {
   readonly bytes: number
   readonly partitions: number
+  readonly replicas: number
   readonly records: number
   /** Sets `flush.messages=1`. */
   readonly flushes?: boolean
 }
 
-/** Records a second, and the brokers' CPU seconds per GB of values. */
+/** MB of values per second, and the brokers' CPU seconds per GB without the JVM's compiler threads. */
 export interface Speeds {
   readonly produce: number
   readonly produceCpu: number
   readonly fetch: number
   readonly fetchCpu: number
+  /** The share of those threads in the brokers' CPU time. It falls as the JVMs warm up. */
+  readonly compilerShare: number
 }
 
 const timeout = 60_000
 let topicCount = 0
 
-/** Runs `use` on a new topic that every broker replicates, and deletes the topic. */
+/** Runs `use` on a new topic, and deletes the topic. */
 export async function withTopic<Result>(
   { brokers }: System,
-  { partitions, flushes, ...shape }: Shape,
+  { partitions, replicas, flushes, ...shape }: Shape,
   use: (load: Load) => Promise<Result>,
 ): Promise<Result> {
   const topic = `bench-${topicCount++}`
   const configEntries = flushes ? [{ name: 'flush.messages', value: '1' }] : []
-  const topics = [{ topic, numPartitions: partitions, replicationFactor: brokers.length, configEntries }]
+  const topics = [{ topic, numPartitions: partitions, replicationFactor: replicas, configEntries }]
   await withAdmin(brokers, (admin) => admin.createTopics({ topics, timeout, waitForLeaders: false }), timeout)
   await until(`every leader of ${topic} serves`, () =>
     withAdmin(brokers, async (admin) => (await admin.fetchTopicOffsets(topic)).length === partitions),
@@ -48,11 +52,28 @@ export function throughput(tools: PerformanceTools, system: System, shape: Shape
   return withTopic(system, shape, async (load) => {
     const gigabytes = (load.records * load.bytes) / 1e9
     const start = cpuSeconds(system)
-    const { recordsPerSecond: produce } = await tools.produce(load)
+    const { recordsPerSecond } = await tools.produce(load)
     const produced = cpuSeconds(system)
-    const fetch = shape.flushes ? NaN : await tools.consume(load)
-    const fetchCpu = (cpuSeconds(system) - produced) / gigabytes
-    return { produce, fetch, produceCpu: (produced - start) / gigabytes, fetchCpu }
+    const fetchedPerSecond = shape.flushes ? NaN : await tools.consume(load)
+    const end = cpuSeconds(system)
+    const compiling = end.compiling - start.compiling
+    return {
+      produce: (recordsPerSecond * load.bytes) / 1e6,
+      fetch: (fetchedPerSecond * load.bytes) / 1e6,
+      produceCpu: (produced.working - start.working) / gigabytes,
+      fetchCpu: (end.working - produced.working) / gigabytes,
+      compilerShare: compiling / (compiling + end.working - start.working),
+    }
+  })
+}
+
+/** The 99th percentile in milliseconds, at 1,000 records per second with three replicas. */
+export function latency(tools: PerformanceTools, system: System, seconds: number): Promise<number> {
+  const shape = { bytes: 256, partitions: 1, replicas: 3, records: Math.ceil(seconds * 1_000) }
+  const paced = { rate: 1_000, properties: 'linger.ms=0' }
+  return withTopic(system, shape, async (load) => {
+    await tools.produce({ ...load, records: Math.ceil(load.records / 3) }, paced)
+    return (await tools.produce(load, paced)).p99Ms
   })
 }
 
@@ -80,17 +101,24 @@ export function startup(server: Server): Promise<{ readonly ms: number; readonly
   })
 }
 
-/** The memory of one node after `gigabytes` of records, and after ten times as many. */
+/** The peak memory of one node while it stores `gigabytes` of records, and while it stores the last of ten times as many. */
 export function memoryGrowth(tools: PerformanceTools, server: Server, gigabytes: number): Promise<number[]> {
-  const shape = { bytes: 1_024, partitions: 1, records: Math.ceil((gigabytes * 1e9) / 1_024) }
+  const shape = { bytes: 1_024, partitions: 1, replicas: 1, records: Math.ceil((gigabytes * 1e9) / 1_024) }
   return withCluster(server, 1, async (cluster) => {
     cluster.start()
     await cluster.settled()
     return withTopic(cluster, shape, async (load) => {
-      await tools.produce(load)
-      const before = residentMegabytes(cluster)
-      await tools.produce({ ...load, records: 9 * load.records })
-      return [before, residentMegabytes(cluster)]
+      const peakDuring = async (records: number): Promise<number> => {
+        let peak = 0
+        const sampling = setInterval(() => (peak = Math.max(peak, anonymousMegabytes(cluster))), 100)
+        await tools
+          .produce({ ...load, records }, { properties: 'batch.size=524288' })
+          .finally(() => clearInterval(sampling))
+        return Math.max(peak, anonymousMegabytes(cluster))
+      }
+      const first = await peakDuring(load.records)
+      await peakDuring(8 * load.records)
+      return [first, await peakDuring(load.records)]
     })
   })
 }

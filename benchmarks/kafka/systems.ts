@@ -1,6 +1,5 @@
 import type { ChildProcess } from 'node:child_process'
 import { execFileSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -54,18 +53,4 @@ export async function inMemory(program: string, nodes: number): Promise<System> 
     processes: [child],
     [Symbol.asyncDispose]: () => terminate(child, 'SIGTERM'),
   }
-}
-
-/** User and system time of all brokers so far. NaN without Linux's /proc. */
-export function cpuSeconds({ processes }: System): number {
-  if (!existsSync('/proc/self/stat')) return NaN
-  const ticks = processes.flatMap(({ pid }) =>
-    readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ').slice(11, 13),
-  )
-  return ticks.reduce((sum, one) => sum + Number(one), 0) / 100
-}
-
-/** Resident memory of the first broker. */
-export function residentMegabytes({ processes: [first] }: System): number {
-  return (Number(execFileSync('ps', ['-o', 'rss=', '-p', String(first!.pid)])) * 1024) / 1e6
 }

@@ -1,3 +1,6 @@
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { javaOptions } from '../../torture/kafka/java.ts'
@@ -15,19 +18,20 @@ const runner = join(import.meta.dirname, '..', 'peers', 'kafka', 'ToolRunner.jav
 
 /** Kafka's ProducerPerformance and ConsumerPerformance. Calls must not overlap. */
 export class PerformanceTools implements AsyncDisposable {
+  readonly #directory = mkdtempSync(join(tmpdir(), 'quorate-bench-'))
   readonly #java = launch(['java', ...javaOptions('-Duser.language=en', '-Duser.country=US'), runner], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })
   readonly #lines = createInterface(this.#java.stdout!)[Symbol.asyncIterator]()
 
-  /** Produces with acks=all and idempotence: as fast as possible with the client's defaults, or at `rate` a second without linger. */
+  /** Produces with acks=all and idempotence: as fast as possible or at `rate` a second, with the client's defaults unless `properties` override them. */
   async produce(
     { brokers, topic, records, bytes }: Load,
-    rate?: number,
+    { rate = -1, properties = '' } = {},
   ): Promise<{ readonly recordsPerSecond: number; readonly p99Ms: number }> {
     const summary = await this.#run(
-      `ProducerPerformance --topic ${topic} --num-records ${records} --record-size ${bytes} --throughput ${rate ?? -1} ` +
-        `--producer-props bootstrap.servers=${brokers.join(',')} acks=all linger.ms=${rate === undefined ? 5 : 0}`,
+      `ProducerPerformance --topic ${topic} --num-records ${records} --payload-file ${this.#payloads(bytes)} --throughput ${rate} ` +
+        `--producer-props bootstrap.servers=${brokers.join(',')} acks=all ${properties}`,
     )
     const [, sent, speed, p99] =
       /^(\d+) records sent, ([\d.]+) records\/sec.* (\d+) ms 99th/.exec(summary) ?? []
@@ -46,7 +50,16 @@ export class PerformanceTools implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
+    rmSync(this.#directory, { recursive: true })
     return terminate(this.#java)
+  }
+
+  /** With `--record-size` the tool draws every byte at random, which takes more CPU time than either broker does. */
+  #payloads(bytes: number): string {
+    const file = join(this.#directory, `${bytes}.txt`)
+    const lines = Array.from({ length: 1_000 }, () => randomBytes(bytes).toString('base64').slice(0, bytes))
+    writeFileSync(file, lines.join('\n'))
+    return file
   }
 
   /** @returns the last line of the tool's output */
