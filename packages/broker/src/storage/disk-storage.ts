@@ -6,6 +6,7 @@ import {
   integer,
   type Logger,
   loggerOption,
+  nextOffset,
   type Offset,
   onlyFields,
   optional,
@@ -14,14 +15,16 @@ import {
   withMethods,
 } from '@quorate/base'
 import { createLogSet, type DiskSpace, type Log, type LogSet, openLogSet } from '@quorate/log'
+import { sliceBatches } from './batch-list.ts'
 import type { PartitionLog, PartitionStorage, PartitionWrite } from './partition-log.ts'
+import { ReadAhead } from './read-ahead.ts'
 import { type Tail, TailCache } from './tail-cache.ts'
 
 /** Options of {@link openPartitionStorage}. */
 export interface PartitionStorageOptions {
   /** A directory for the partitions alone. It is created if it does not exist, and locked while it is open. */
   readonly path: string
-  /** Bytes of recent batches that are kept in memory for followers and consumers. @default 32 MiB */
+  /** Bytes of recent batches that are kept in memory for followers and consumers. Half as much again is read ahead. @default 32 MiB */
   readonly cacheBytes?: number
   /** Appends fail with KAFKA_STORAGE_ERROR while the disk has fewer free bytes. @default 64 MiB */
   readonly minFreeBytes?: number
@@ -32,6 +35,9 @@ export interface PartitionStorageOptions {
 }
 
 const mebibyte = 1024 * 1024
+/** Smaller reads are lookups, or the last bytes of a full response. */
+const minReadAheadBytes = 64 * 1024
+const maxReadAheadBytes = 4 * mebibyte
 
 const optionsCheck = onlyFields({
   path: text(4_096),
@@ -62,10 +68,10 @@ export async function openPartitionStorage(options: PartitionStorageOptions): Pr
     () => openLogSet(settings),
     () => createLogSet({ path: place.path }),
   )
-  return logSetStorage(set, new TailCache(cacheBytes))
+  return logSetStorage(set, new TailCache(cacheBytes), new ReadAhead(cacheBytes / 2))
 }
 
-function logSetStorage(set: LogSet, cache: TailCache): PartitionStorage {
+function logSetStorage(set: LogSet, cache: TailCache, ahead: ReadAhead): PartitionStorage {
   return {
     names: () => set.names(),
     async open(name) {
@@ -73,7 +79,7 @@ function logSetStorage(set: LogSet, cache: TailCache): PartitionStorage {
         () => set.open(name),
         () => set.create(name),
       )
-      return new DiskPartitionLog(log, cache)
+      return new DiskPartitionLog(log, cache, ahead)
     },
     delete: (name) => set.delete(name),
     close: () => set.close(),
@@ -97,12 +103,16 @@ async function orCreated<Opened>(
 class DiskPartitionLog implements PartitionLog {
   readonly #log: Log
   readonly #cache: TailCache
+  readonly #ahead: ReadAhead
+  /** Where the last read from the disk ended. */
+  #readTo: Offset | undefined
   /** Replaced by every change other than an append. */
   #tail: Tail = []
 
-  constructor(log: Log, cache: TailCache) {
+  constructor(log: Log, cache: TailCache, ahead: ReadAhead) {
     this.#log = log
     this.#cache = cache
+    this.#ahead = ahead
   }
 
   get startOffset(): Offset {
@@ -127,30 +137,25 @@ class DiskPartitionLog implements PartitionLog {
 
   async write(change: PartitionWrite): Promise<void> {
     const { truncateTo, batches = [] } = change
-    if (truncateTo !== undefined) this.#tail = []
-    await this.#log.write(change)
+    const writing = this.#log.write(change)
+    await (truncateTo === undefined ? writing : this.#invalidate(writing))
     if (batches.length > 0) this.#cache.add(this.#tail, batches)
   }
 
   setStartOffset(offset: Offset): Promise<void> {
-    return this.#log.setStartOffset(offset)
+    return this.#log.setStartOffset(offset).finally(() => this.#ahead.drop(this))
   }
 
   reset(offset: Offset, checkpoint: Uint8Array): Promise<void> {
-    this.#tail = []
-    return this.#log.reset(offset, 0, { force: true, checkpoint })
+    return this.#invalidate(this.#log.reset(offset, 0, { force: true, checkpoint }))
   }
 
   replace(batches: readonly Batch[]): Promise<void> {
-    this.#tail = []
-    return this.#log.replace(batches)
+    return this.#invalidate(this.#log.replace(batches))
   }
 
   async read(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
-    return (
-      this.#cache.read(this.#tail, from, maxBytes) ??
-      this.#log.read(from, { maxBytes: Math.max(1, maxBytes) })
-    )
+    return this.#cache.read(this.#tail, from, maxBytes) ?? this.#readStored(from, maxBytes)
   }
 
   async offsetForTimestamp(timestampMs: number): Promise<Offset | undefined> {
@@ -167,6 +172,33 @@ class DiskPartitionLog implements PartitionLog {
   }
 
   close(): Promise<void> {
+    this.#ahead.drop(this)
     return this.#log.close()
+  }
+
+  async #readStored(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
+    const isSequential = from === this.#readTo
+    const early = await this.#ahead.take(this, from)
+    const batches = early
+      ? sliceBatches(early, from, maxBytes)
+      : await this.#log.read(from, { maxBytes: Math.max(1, maxBytes) })
+    const next = (this.#readTo = batches.length > 0 ? nextOffset(batches.at(-1)!) : from)
+    if (
+      isSequential &&
+      maxBytes >= minReadAheadBytes &&
+      next < (this.#tail[0]?.baseOffset ?? this.endOffset)
+    ) {
+      const bytes = Math.min(maxBytes, maxReadAheadBytes)
+      // A read returns at least one batch, and the next is probably as large as this one.
+      const expected = Math.max(bytes, batches[0]?.payload.length ?? 0)
+      this.#ahead.start(this, next, expected, async () => this.#log.read(next, { maxBytes: bytes }))
+    }
+    return batches
+  }
+
+  /** Forgets the cached batches, which `change` removes or replaces. */
+  #invalidate(change: Promise<void>): Promise<void> {
+    this.#tail = []
+    return change.finally(() => this.#ahead.drop(this))
   }
 }
