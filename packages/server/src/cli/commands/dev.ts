@@ -3,6 +3,7 @@ import type { KafkaCluster } from '../../embedded/kafka-cluster.ts'
 import { startKafka } from '../../embedded/start-kafka.ts'
 import { ServerError } from '../../errors.ts'
 import { nodeLogger } from '../../node/logger.ts'
+import { tuneGarbageCollection } from '../garbage-collection.ts'
 import { aborted, type Terminal } from '../terminal.ts'
 
 interface DevOptions {
@@ -35,6 +36,7 @@ export function addDevCommand(program: Command, terminal: Terminal): void {
 
 async function runCluster(options: DevOptions, terminal: Terminal): Promise<void> {
   await using kafka = await startCluster(options, terminal)
+  tuneGarbageCollection()
   const { bootstrapServers } = kafka
   terminal.print(`Kafka is ready at ${bootstrapServers.join(',')}`, 'bold')
   terminal.print(

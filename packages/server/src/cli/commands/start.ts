@@ -9,6 +9,7 @@ import { openConfiguredKafka } from '../../node/configured-kafka.ts'
 import { listenersOf, openListeners } from '../../node/listeners.ts'
 import { nodeLogger } from '../../node/logger.ts'
 import { type Node, openNode } from '../../node/open-node.ts'
+import { tuneGarbageCollection } from '../garbage-collection.ts'
 import { aborted, type Terminal } from '../terminal.ts'
 
 /**
@@ -53,6 +54,7 @@ export async function startCommand(configPath: string, terminal: Terminal): Prom
     },
   })
   store = node.store
+  if (kafka !== undefined) tuneGarbageCollection()
   logger.info(
     { address: node.address, roles: config.roles, ...(kafka && { kafka: node.kafkaAddresses }) },
     'listening',
