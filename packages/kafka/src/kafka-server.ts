@@ -8,6 +8,7 @@ import { TopicCreator } from './cluster/topic-creator.ts'
 import { GroupCoordinator } from './coordinator/group-coordinator.ts'
 import { type GroupReader, groupReader } from './coordinator/group-reader.ts'
 import { handlers } from './handlers/all-handlers.ts'
+import { ClientCall } from './handlers/client-call.ts'
 import type { Call, Handler, Services } from './handlers/handler.ts'
 import { bind, type Header } from './listener/kafka-api.ts'
 import { type Listener, openListener } from './listener/listener.ts'
@@ -141,21 +142,13 @@ class Server implements KafkaServer {
     })
   }
 
-  #callOf({ table }: Handler, listener: string, { version, clientId }: Header, context: RpcContext): Call {
-    const { principal, peer, release = () => undefined } = context
-    const { remoteAddress } = peer
-    return {
-      version,
-      clientId: clientId ?? '',
-      principal,
-      remoteAddress,
-      listener,
-      access: new ClientAccess(this.#options.authorization, { principal, remoteAddress, api: table.name }),
-      release,
-      get signal() {
-        return context.signal
-      },
+  #callOf({ table }: Handler, listener: string, header: Header, context: RpcContext): Call {
+    const client = {
+      principal: context.principal,
+      remoteAddress: context.peer.remoteAddress,
+      api: table.name,
     }
+    return new ClientCall(header, context, listener, new ClientAccess(this.#options.authorization, client))
   }
 
   async #untilStarted(signal: AbortSignal): Promise<Services> {

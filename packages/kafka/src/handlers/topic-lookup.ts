@@ -2,6 +2,11 @@ import { topicNamed } from '@quorate/controller'
 import { type Failure, failure } from '../failure.ts'
 import type { Call, Services } from './handler.ts'
 
+type Image = Services['store']['image']
+
+/** Every Produce request looks up its topics twice, and an index lookup costs as much as decoding the request. */
+const knownIds = new WeakMap<Image, Map<string, string>>()
+
 /** Returns the id of a topic if the client may perform `operation` on it. Authorization comes first, so it does not reveal existence. */
 export function topicIdFor(
   operation: 'delete' | 'describe' | 'read' | 'write',
@@ -11,7 +16,7 @@ export function topicIdFor(
 ): string | Failure {
   return (
     access.denial(operation, 'topic', name) ??
-    topicNamed(store.image, name)?.topicId ??
+    topicIdIn(store.image, name) ??
     failure('UNKNOWN_TOPIC_OR_PARTITION', `topic ${name} does not exist`)
   )
 }
@@ -22,5 +27,15 @@ export function catchUpFor(
   { store, controller }: Services,
 ): Promise<unknown> | undefined {
   const { image } = store
-  return names.every((name) => topicNamed(image, name) !== undefined) ? undefined : controller.currentImage()
+  return names.every((name) => topicIdIn(image, name) !== undefined) ? undefined : controller.currentImage()
+}
+
+function topicIdIn(image: Image, name: string): string | undefined {
+  let ids = knownIds.get(image)
+  if (ids === undefined) knownIds.set(image, (ids = new Map<string, string>()))
+  const known = ids.get(name)
+  if (known !== undefined) return known
+  const topicId = topicNamed(image, name)?.topicId
+  if (topicId !== undefined) ids.set(name, topicId)
+  return topicId
 }

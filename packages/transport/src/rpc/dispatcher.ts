@@ -57,9 +57,15 @@ export class Dispatcher {
 
   #handleInOrder(frame: Uint8Array, context: RequestContext): Promise<OutgoingFrame> {
     const earlier = this.#newest.get(context.peer)
-    const { promise: released, resolve: release, reject } = Promise.withResolvers<void>()
+    const { promise: released, resolve, reject } = Promise.withResolvers<void>()
+    let isReleased = false
+    // Resolving a promise twice takes a slow path in V8.
+    const release = (): void => {
+      if (!isReleased) resolve()
+      isReleased = true
+    }
     const handled = this.#handle(frame, context, earlier?.released, release)
-    handled.then(() => release(), reject)
+    handled.then(release, reject)
     const response = earlier?.responded.then(() => handled) ?? handled
     const responded = response.then(ignore)
     // The transport receives the failure through `response`.

@@ -1,0 +1,33 @@
+import type { RpcContext } from '@quorate/transport'
+import type { Header } from '../listener/kafka-api.ts'
+import type { ClientAccess } from '../security/access.ts'
+import type { Call } from './handler.ts'
+
+const ignore = (): void => undefined
+
+/** A class, because an object literal with a getter is slow to create. The signal is only created when a handler reads it. */
+export class ClientCall implements Call {
+  readonly version: number
+  readonly clientId: string
+  readonly principal: string
+  readonly remoteAddress: string
+  readonly listener: string
+  readonly access: ClientAccess
+  readonly release: () => void
+  readonly #context: RpcContext
+
+  constructor({ version, clientId }: Header, context: RpcContext, listener: string, access: ClientAccess) {
+    this.version = version
+    this.clientId = clientId ?? ''
+    this.principal = context.principal
+    this.remoteAddress = context.peer.remoteAddress
+    this.listener = listener
+    this.access = access
+    this.release = context.release ?? ignore
+    this.#context = context
+  }
+
+  get signal(): AbortSignal {
+    return this.#context.signal
+  }
+}
