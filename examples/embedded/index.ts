@@ -1,4 +1,4 @@
-// Three controllers and three brokers inside one process: no sockets, and the same code as everywhere else.
+// Three controllers and three brokers in one process, on the in-memory transport.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -17,7 +17,7 @@ const nodes = await Promise.all([
 ])
 await Promise.all(nodes.map((node) => node.ready()))
 
-// Every node takes commands: the active controller carries them out.
+// Any node accepts commands and forwards them to the active controller.
 const names = Array.from({ length: 60 }, (_, index) => `topic-${index + 1}`)
 const created = await nodes[5]!.store.execute.createTopics({
   topics: names.map((name) => ({ name, numPartitions: 10, replicationFactor: 3 })),
@@ -49,7 +49,7 @@ function startNode(id: number, role: Role): Promise<Node> {
     controllers,
     listen: `node-${id}`,
     transport: network.transport(`node-${id}`),
-    // Nothing can delay a message here for long, so an election need not wait long either.
+    // In-memory messages are never delayed for long, so the election timeout can be short.
     raft: { electionTimeoutMs: 50, electionBackoffMaxMs: 50 },
     heartbeatIntervalMs: 200,
     controlledShutdownTimeoutMs: 1000,

@@ -6,7 +6,7 @@ import type { Cluster } from './cluster.ts'
 import type { Report } from './report.ts'
 import { within } from './within.ts'
 
-/** What every step of the demonstration works with. */
+/** The state that all steps of the demonstration share. */
 export interface Context {
   readonly cluster: Cluster
   /** Follows the metadata as a broker does, from inside the demonstration, and calls the active controller. */

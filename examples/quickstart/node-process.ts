@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import type { ReadyMessage } from '@quorate/server'
 
-/** The `quorate` program as it stands in the workspace. */
+/** The path of the workspace's `quorate` program. */
 export const program = fileURLToPath(import.meta.resolve('@quorate/server/bin'))
 
 /** Runs a command of `quorate` to its end. @throws Error with its output if it fails */

@@ -10,9 +10,9 @@ export const securities = ['none', 'mtls', 'scram'] as const
 /** One of {@link securities}. */
 export type Security = (typeof securities)[number]
 
-/** What a cluster needs beside the rest of its config files. */
+/** The security settings of a cluster. */
 export interface Protection {
-  /** Lines that are added to the config file of every node, with its id in the place of `NODE`. */
+  /** Lines that are added to the config file of every node. `NODE` is replaced by its id. */
   readonly configText: string
   /** The security keys of a Kafka listener, with the same placeholder. */
   readonly listenerLines: readonly string[]
@@ -27,7 +27,7 @@ const name = 'demonstration'
 const password = 'not a secret'
 const mechanism = 'SCRAM-SHA-512'
 
-/** Makes the certificates of nodes and of the demonstration itself, in `directory`, and what names them. */
+/** Writes the certificates of the nodes and the client to `directory`, and returns the settings that refer to them. */
 export async function protect(
   security: Security,
   directory: string,

@@ -1,10 +1,10 @@
 import { Agent, request, type IncomingMessage } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 
-/** What became of a call. Only `unknown` leaves anything open: the write may have happened, or happen later, or never. */
+/** The outcome of a call. Only `unknown` is indeterminate: the write may have been applied, or may still be. */
 export type Outcome =
   | { readonly is: 'done'; readonly value?: string; readonly revision?: number }
-  /** The condition did not hold when the write had its turn: the key was at `revision` then, or absent. */
+  /** The condition failed when the write was applied: the key was at `revision`, or absent. */
   | { readonly is: 'conflict'; readonly revision?: number }
   | { readonly is: 'refused'; readonly why: string }
   | { readonly is: 'unknown'; readonly why: string }
@@ -12,28 +12,28 @@ export type Outcome =
 /** The condition of a write: the revision the key must be at, or `null` if it must be absent. */
 export type Expected = number | null
 
-/** How long a client tries. */
+/** The addresses and timeouts of a client. */
 export interface ClientOptions {
   /** Where the nodes serve HTTP, as `host:port`. */
   readonly addresses: readonly string[]
-  /** Milliseconds for one node to answer. @default 1_000 */
+  /** Milliseconds to wait for one node's response. @default 1_000 */
   readonly attemptTimeoutMs?: number
-  /** Milliseconds for a call to begin its last attempt: one that was certainly not carried out is tried again. @default 5_000 */
+  /** Milliseconds during which a call that was certainly not executed is retried. @default 5_000 */
   readonly callTimeoutMs?: number
 }
 
-/** Pause before the next node is asked, so that an election is not disturbed. */
+/** Pause before the next node is tried, so that retries do not disturb an election. */
 const retryMs = 10
 
-/** A node that fell silent is left alone for so long, also if others say that it leads: each try would cost a time-out. */
+/** How long to avoid a node that timed out, even if others name it as the leader: each attempt would cost a timeout. */
 const suspicionMs = 3_000
 
-/** An answer, or what there is to know without one. */
+/** A response, or the reason why there was none. */
 type Attempt =
   | { readonly status: number; readonly headers: IncomingMessage['headers']; readonly body: string }
   | { readonly status: undefined; readonly sent: boolean; readonly silent: boolean; readonly why: string }
 
-/** A client of the store: finds the leader, and never repeats a write that may have been carried out. */
+/** A client of the store. It finds the leader, and never retries a write that may have been executed. */
 export class KeyValueClient {
   readonly #addresses: readonly string[]
   readonly #attemptTimeoutMs: number
@@ -51,7 +51,7 @@ export class KeyValueClient {
     this.#preferred = first
   }
 
-  /** Reads `key` as of now, from any node. `done` without a value: there is none. Never `unknown`, nor `conflict`. */
+  /** A linearizable read of `key` on any node. `done` without a value means that it is absent. Never `unknown` or `conflict`. */
   get(key: string): Promise<Outcome> {
     return this.#call('GET', key)
   }
@@ -92,7 +92,7 @@ export class KeyValueClient {
     }
   }
 
-  /** The leader that was named, or else the node behind `from`; if possible one that did not fall silent. */
+  /** The named leader, or else the node after `from`. It avoids nodes that timed out, if possible. */
   #next(from: string, named: string | undefined): string {
     const position = this.#addresses.indexOf(from) + 1
     const others = [...this.#addresses.slice(position), ...this.#addresses.slice(0, position)]
@@ -140,7 +140,7 @@ export class KeyValueClient {
   }
 }
 
-/** @returns `undefined` if it was certainly not carried out and may be tried again */
+/** @returns `undefined` if the call was certainly not executed and may be retried */
 function outcomeOf(attempt: Attempt, method: string): Outcome | undefined {
   if (attempt.status === undefined) {
     return attempt.sent && method !== 'GET' ? { is: 'unknown', why: attempt.why } : undefined

@@ -7,7 +7,7 @@ import type { RaftStatus } from '@quorate/raft'
 
 const program = join(import.meta.dirname, 'src', 'raft-kv.ts')
 
-/** Where a node listens: to the other nodes, and to clients. As `host:port`. */
+/** The `host:port` addresses of a node, for other nodes and for clients. */
 export interface NodeAddresses {
   readonly raft: string
   readonly http: string
@@ -16,9 +16,9 @@ export interface NodeAddresses {
 /** How to run a node. */
 export interface NodeOptions {
   readonly id: number
-  /** Of all nodes, this one among them, as this one is to know them. */
+  /** The addresses of all nodes, including this one. */
   readonly addresses: ReadonlyMap<number, NodeAddresses>
-  /** Takes the node's data and what it prints. */
+  /** Holds the node's data and output. */
   readonly directory: string
 }
 
@@ -36,7 +36,7 @@ export class NodeProcess implements AsyncDisposable {
     this.#options = options
   }
 
-  /** Milliseconds of the processor that it took since it was started, as Linux counts them: in steps of 10. */
+  /** The CPU time of the process in milliseconds, at Linux's resolution of 10 ms. */
   get processorMs(): number {
     const [, fields = ''] = readFileSync(`/proc/${this.#child?.pid}/stat`, 'latin1').split(') ')
     const [user, system] = fields.split(' ').slice(11)
@@ -53,9 +53,9 @@ export class NodeProcess implements AsyncDisposable {
     const format = this.#isFormatted ? [] : ['--format']
     const env = {
       ...process.env,
-      // Without what a test runner loads into every process.
+      // Omit the modules that a test runner preloads.
       NODE_OPTIONS: '',
-      // A node that starts again need not compile again, which is half of its work.
+      // Compiling is half of the start-up time, so cache it across restarts.
       NODE_COMPILE_CACHE: join(directory, 'compiled'),
     }
     const child = spawn(process.execPath, [program, ...format, String(id), directory, ...voters], {
@@ -71,7 +71,7 @@ export class NodeProcess implements AsyncDisposable {
     this.#isFormatted = true
   }
 
-  /** Sends `signal`, and for one that ends the process waits until it is gone. */
+  /** Sends `signal` and, if it is fatal, waits for the process to exit. */
   async kill(signal: 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT'): Promise<void> {
     const child = this.#child
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return
@@ -81,7 +81,7 @@ export class NodeProcess implements AsyncDisposable {
     await gone
   }
 
-  /** What the node says of itself. @throws if it does not answer within `timeoutMs` */
+  /** The node's status. @throws if it does not respond within `timeoutMs` */
   async status(timeoutMs = 1_000): Promise<RaftStatus> {
     const response = await fetch(`http://${this.http}/status`, { signal: AbortSignal.timeout(timeoutMs) })
     return (await response.json()) as RaftStatus
@@ -92,7 +92,7 @@ export class NodeProcess implements AsyncDisposable {
   }
 }
 
-/** Addresses on 127.0.0.1 for `ids`, at ports that nobody listens at. */
+/** Addresses on free ports of 127.0.0.1 for `ids`. */
 export async function freeAddresses(ids: readonly number[]): Promise<ReadonlyMap<number, NodeAddresses>> {
   return new Map(
     await Promise.all(
@@ -108,7 +108,7 @@ export async function makeNodes(count: number, directory: string): Promise<reado
   return ids.map((id) => new NodeProcess({ id, addresses, directory: join(directory, `node-${id}`) }))
 }
 
-/** The node that leads in the highest epoch anyone speaks of, once there is one. */
+/** Waits for the leader of the highest epoch that any node reports. */
 export async function findLeader(nodes: readonly NodeProcess[]): Promise<NodeProcess> {
   for (;;) {
     const statuses = await Promise.all(

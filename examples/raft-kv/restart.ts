@@ -1,4 +1,4 @@
-// How long a node takes to answer again after SIGKILL, with --writes writes to --keys keys behind it. On Linux.
+// Measures how long a node takes to respond again after SIGKILL, with --writes writes to --keys keys in its log. Linux only.
 import { mkdtempDisposableSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -39,7 +39,7 @@ function median(values: readonly number[]): string {
   return values.toSorted((a, b) => a - b)[Math.floor(rounds / 2)]!.toFixed(0)
 }
 
-/** Writes on the disk of the node while it is down, since a million calls over HTTP would take minutes. */
+/** Writes directly to the stopped node's disk, because a million HTTP calls would take minutes. */
 async function fill(path: string): Promise<void> {
   await using log = await openLog({ path: join(path, 'log') })
   await using snapshots = await openSnapshots({ directory: join(path, 'log-snapshots') })

@@ -1,4 +1,4 @@
-/** Three of these print a line each minute that one of them has: `node src/main.ts 1`, `2` and `3`. */
+/** Run three instances, with the arguments `1`, `2` and `3`. Each run of the job is printed by one of them. */
 import { joinCluster } from '@quorate/coordination'
 import { runCoordinator } from '@quorate/coordination/node-cron'
 import { schedule, setRunCoordinator } from 'node-cron'

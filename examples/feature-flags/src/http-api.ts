@@ -6,8 +6,8 @@ import type { definition } from './flags.ts'
 type FlagStore = Store<typeof definition>
 
 /**
- * GET /flags, PUT /flags/NAME `{ percent }`, POST /flags/NAME/raise `{ by }`, DELETE /flags/NAME, on any node; and GET /events,
- * which stays open and tells of every change.
+ * Serves GET /flags, PUT /flags/NAME `{ percent }`, POST /flags/NAME/raise `{ by }` and DELETE /flags/NAME on any node. GET
+ * /events streams every change.
  */
 export function httpApi(store: FlagStore): RequestListener {
   async function answer(request: IncomingMessage): Promise<unknown> {
@@ -39,7 +39,7 @@ export function httpApi(store: FlagStore): RequestListener {
   }
 }
 
-/** Server-sent events. A browser that reconnects says how far it was, and gets what came since. */
+/** Server-sent events. A reconnecting browser sends its last offset, and receives the changes since then. */
 async function sendEvents(
   store: FlagStore,
   request: IncomingMessage,

@@ -1,5 +1,6 @@
 /**
- * `node main.ts --path data --port 8080`, or one of three: `--id 1 --peer 1=HOST:PORT --peer 2=... --peer 3=...` as well.
+ * Run `node main.ts --path data --port 8080`. For one of three nodes, add `--id 1 --peer 1=HOST:PORT --peer 2=... --peer
+ * 3=...`.
  */
 import { createServer } from 'node:http'
 import { parseArgs } from 'node:util'

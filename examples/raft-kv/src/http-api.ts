@@ -42,7 +42,7 @@ export function httpApi(raft: RaftNode, map: KeyValueMap, nodes: Map<number, str
     return conflict === undefined ? [200, '', etag(outcome.baseOffset)] : [412, '', etag(conflict)]
   }
 
-  /** Whatever was thrown, nothing was written: try again, elsewhere if it is known where. */
+  /** Maps a rejection to a response. Nothing was written, so the client may retry, on the leader if it is known. */
   function refusal(error: Error, { method, url }: IncomingMessage): Answer {
     const leaderId = error instanceof RaftError ? error.details['leaderId'] : undefined
     const leader = method === 'GET' ? undefined : nodes.get(leaderId as number)
@@ -60,7 +60,7 @@ function etag(revision: number | null): Readonly<Record<string, string>> {
   return revision === null ? {} : { etag: `"${revision}"` }
 }
 
-/** `If-Match: "7"` wants the key at revision 7, `If-None-Match: *` wants it absent. @returns nothing for other conditions */
+/** `If-Match: "7"` requires revision 7, and `If-None-Match: *` an absent key. @returns nothing for other conditions */
 function conditionIn(headers: IncomingMessage['headers']): Pick<Command, 'expected'> | undefined {
   const { 'if-match': match, 'if-none-match': noneMatch } = headers
   if (match === undefined && noneMatch === undefined) return {}

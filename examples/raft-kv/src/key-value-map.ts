@@ -1,18 +1,18 @@
 import type { Batch, Offset } from '@quorate/base'
 import { isControlBatch, type StateMachine } from '@quorate/raft'
 
-/** A value, and the offset of the write that put it there. */
+/** A value, and the offset of the write that set it. */
 export type Entry = readonly [value: string, revision: Offset]
 
-/** One change of one key, as it stands in the log. Without a value it deletes. */
+/** A write to one key, as stored in the log. Without a value it deletes the key. */
 export interface Command {
   readonly key: string
   readonly value?: string
-  /** Change nothing unless the key is at this revision; `null`: unless it is absent. */
+  /** The revision that the key must have; `null` if it must be absent. */
   readonly expected?: Offset | null
 }
 
-/** The state machine: a map, folded from the committed log on every node alike. */
+/** The state machine: a map that every node folds from the committed log. */
 export class KeyValueMap implements StateMachine {
   #entries = new Map<string, Entry>()
   readonly #conflicts = new Map<Offset, Offset | null>()
@@ -21,7 +21,7 @@ export class KeyValueMap implements StateMachine {
     return this.#entries.get(key)
   }
 
-  /** Where the key was, if the write at `offset` expected it elsewhere and so did nothing. Ask as soon as it is committed. */
+  /** The key's actual revision, if the write at `offset` failed its condition. Call it as soon as the write is committed. */
   conflict(offset: Offset): Offset | null | undefined {
     return this.#conflicts.get(offset)
   }
@@ -33,15 +33,15 @@ export class KeyValueMap implements StateMachine {
     }
   }
 
-  /** Nothing is decided ahead of the log here, so it does not matter who leads. */
+  /** Conditions are evaluated when a write is applied, so the map ignores leadership. */
   leadership(): void {}
 
-  /** The entries as they are now, a line for each. They are copied, since `apply` goes on while the lines are written. */
+  /** The current entries, one per line. They are copied, because `apply` continues while the lines are written. */
   snapshot(): Iterable<Uint8Array> {
     return linesOf([...this.#entries])
   }
 
-  /** Reads what `snapshot` made. A damaged one throws at its end, so the old entries are kept until then. */
+  /** Loads the output of `snapshot`. A damaged snapshot throws at its end, so the old entries are kept until then. */
   async load(contents: AsyncIterable<Uint8Array>): Promise<void> {
     const [entries, decoder] = [new Map<string, Entry>(), new TextDecoder()]
     let rest = ''
@@ -57,7 +57,7 @@ export class KeyValueMap implements StateMachine {
     const [, revision = null] = this.#entries.get(key) ?? []
     if (expected !== undefined && expected !== revision) {
       this.#conflicts.set(offset, revision)
-      // Whoever waited for the first of so many has asked by now.
+      // Evict the oldest conflict; its caller has read it by now.
       if (this.#conflicts.size > 100_000) this.#conflicts.delete(this.#conflicts.keys().next().value!)
     } else if (value === undefined) this.#entries.delete(key)
     else this.#entries.set(key, [value, offset])

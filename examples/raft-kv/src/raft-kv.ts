@@ -1,6 +1,6 @@
 /**
- * One node: `node raft-kv.ts [--format] ID DIRECTORY 1=HOST:PORT,HOST:PORT 2=... 3=...`. The voters come last: where the
- * others reach each of them, and where it serves HTTP.
+ * One node: `node raft-kv.ts [--format] ID DIRECTORY 1=HOST:PORT,HOST:PORT 2=... 3=...`. The last arguments give each voter's
+ * Raft address and HTTP address.
  */
 import { randomUUID } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -23,7 +23,7 @@ const addresses = voters.map((voter) => voter.split(/[=,]/))
 const peers = new Map(addresses.map(([voter, raft = '']) => [Number(voter), raft]))
 const nodes = new Map(addresses.map(([voter, , http = '']) => [Number(voter), http]))
 
-// A voter never starts from nothing by itself: with its log gone it would vote again where it has voted.
+// A voter never creates its log automatically: after losing it, it could vote twice in an epoch.
 const [path, directoryIdFile] = [join(directory, 'log'), join(directory, 'directory-id')]
 if (values.format) {
   await createLog({ path })
@@ -50,7 +50,7 @@ const server = createServer(httpApi(raft, map, nodes))
 const [host, port] = (nodes.get(id) ?? '').split(':')
 server.listen(Number(port), host, () => console.log(`node ${id} serves http://${host}:${port}`))
 
-// A node whose disk failed does nothing any more. Nobody catches this, so that the process ends and says why.
+// A failed node does nothing more. The rejection is left unhandled, so that the process exits with the cause.
 void raft.failed.then((error) => Promise.reject(error))
 process.once('SIGTERM', () => void stop())
 

@@ -4,5 +4,5 @@ import { z } from 'zod'
 const greetings = table(1, { name: z.string(), text: z.string() }, { key: 'name' })
 const greet = command({ greetings }, greetings.fields, (tx, greeting) => tx.greetings.set(greeting))
 
-/** What the nodes keep, and the page shows. */
+/** The store's definition, shared by the nodes and the page. */
 export const definition = { greetings, greet }

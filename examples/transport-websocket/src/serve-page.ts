@@ -8,7 +8,7 @@ const folder = join(import.meta.dirname, 'browser')
 const html =
   '<!doctype html><title>Greetings</title><pre>connecting</pre><script type="module" src="/page.js"></script>'
 
-/** Through CommonJS, where a name that is not there is no error until it is called. */
+/** Loaded as CommonJS, where a missing export fails only when it is called. */
 const withoutNode: Plugin = {
   name: 'without-node',
   setup(bundler) {

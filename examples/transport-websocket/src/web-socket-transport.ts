@@ -15,7 +15,7 @@ const closeTimeoutMs = 1_000
 
 /** The transport over WebSockets. Addresses are `host:port`; port 0 listens on a free one. */
 export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): Transport {
-  // A frame is a message, with five bytes before it.
+  // Each frame is one message, with a five-byte header.
   const options = { maxPayload: maxFrameBytes + 5, perMessageDeflate: false }
   return {
     async listen(address, handler, { maxStrangerFrameBytes } = {}) {
@@ -90,7 +90,7 @@ function linkOver(socket: WebSocket, remoteAddress: string, limits: MessageLinkL
     end(reason?: Error) {
       if (reason !== undefined) return socket.terminate()
       socket.close()
-      // The other end may never say goodbye.
+      // The peer may never complete the closing handshake.
       const timer = setTimeout(() => socket.terminate(), closeTimeoutMs)
       socket.once('close', () => clearTimeout(timer))
     },

@@ -7,7 +7,7 @@ const greet = command({ greetings }, greetings.fields, (tx, greeting) => {
   return greeting.text
 })
 
-/** What every thread keeps. */
+/** The store's definition, shared by all threads. */
 export const definition = { greetings, greet }
 
 /** Where the nodes listen. */

@@ -1,4 +1,4 @@
-// A store on three threads of this process, and a fourth that asks it.
+// A store on three worker threads, and a client in the main thread.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,6 +1,6 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 
-/** What a thread asks of the switchboard. The answer comes through `port`. */
+/** A thread's request to the switchboard. The response arrives on `port`. */
 export type Call =
   | { readonly type: 'listen' | 'connect'; readonly address: string; readonly port: MessagePort }
   | { readonly type: 'leave'; readonly address: string }
@@ -8,12 +8,12 @@ export type Call =
 /** The first message through `port`. */
 export type Reply = 'ready' | 'in use' | 'refused'
 
-/** Knows which thread listens where, and joins those that connect to those that listen. */
+/** Tracks which thread listens at each address, and connects clients to listeners. */
 export class Switchboard {
-  /** The lines of those that listen, by address. */
+  /** The lines of the listeners, by address. */
   readonly #listeners = new Map<string, MessagePort>()
 
-  /** A new line: for `workerTransport` in this thread, or for another thread to be given with `transferList`. */
+  /** Creates a line, for `workerTransport` in this thread or to pass to another thread in `transferList`. */
   plug(): MessagePort {
     const { port1: line, port2: far } = new MessageChannel()
     line.on('message', (call: Call) => this.#answer(call, line))
@@ -21,7 +21,7 @@ export class Switchboard {
       for (const [address, listener] of this.#listeners)
         if (listener === line) this.#listeners.delete(address)
     })
-    // A thread lives for what it does, not for a line that is open.
+    // An open line must not keep the thread alive.
     line.unref()
     return far
   }

@@ -10,7 +10,7 @@ import {
 } from '@quorate/transport'
 import type { Call, Reply } from './switchboard.ts'
 
-/** The transport between threads: `line` comes from a `Switchboard`. An address is any name that is not empty. */
+/** The transport between threads. `line` comes from a `Switchboard`, and an address is any non-empty string. */
 export function workerTransport(line: MessagePort, { maxFrameBytes = 16 * 1024 * 1024 } = {}): Transport {
   const listeners = new Map<string, (port: MessagePort) => void>()
   line.on('message', ({ address, port }: Call & { type: 'connect' }) => {
@@ -75,7 +75,7 @@ export function workerTransport(line: MessagePort, { maxFrameBytes = 16 * 1024 *
   }
 }
 
-/** What the other side says first: text, and every frame after it is binary. A port that closes has refused. */
+/** The peer's first message, which is text; all later frames are binary. A closed port means that the connection was refused. */
 function firstReply(port: MessagePort): Promise<Reply> {
   return new Promise((resolve) => {
     port.on('message', (message: Reply | Uint8Array) => {

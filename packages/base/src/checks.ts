@@ -69,7 +69,7 @@ export function number({ min = -Infinity, above = -Infinity, max = Infinity } = 
 
 /** An integer from `min` to `max`. */
 export function integer(min: number, max: number = Number.MAX_SAFE_INTEGER): Check<number> {
-  const limits = max === Number.MAX_SAFE_INTEGER ? `from ${min} on` : `from ${min} to ${max}`
+  const limits = max === Number.MAX_SAFE_INTEGER ? `of at least ${min}` : `from ${min} to ${max}`
   return matching(
     `an integer ${limits}`,
     (given) => Number.isSafeInteger(given) && (given as number) >= min && (given as number) <= max,

@@ -51,7 +51,7 @@ t.test('what is right comes back as a copy, with defaults, and without what nobo
 t.test('everything that is wrong is named, with what it has to be and what it is', async (t) => {
   const wrong = { id: -1, timeoutMs: Number.NaN, isJoiner: 'yes', name: '', log: {}, nodes: [{ id: 10 }, {}] }
   t.same(String(outcome(options, wrong)).split('; '), [
-    'id must be an integer from 0 on, not -1',
+    'id must be an integer of at least 0, not -1',
     'timeoutMs must be a number above 0, not NaN',
     "isJoiner must be true or false, not 'yes'",
     "name must be text of 1 to 5 characters, not ''",
@@ -115,7 +115,10 @@ t.test('what fields say together is looked at once each of them is right', async
   const check = fields({ range })
   t.same(outcome(check, { range: { min: 1, max: 2 } }), { range: { min: 1, max: 2 } })
   t.equal(outcome(check, { range: { min: 3, max: 2 } }), 'range has min above max')
-  t.equal(outcome(check, { range: { min: 3, max: -1 } }), 'range.max must be an integer from 0 on, not -1')
+  t.equal(
+    outcome(check, { range: { min: 3, max: -1 } }),
+    'range.max must be an integer of at least 0, not -1',
+  )
 })
 
 t.test('options that are wrong are a TypeError that names the function they were for', async (t) => {

@@ -20,7 +20,7 @@ import { deleteTopics } from './topics/delete-topics.ts'
 import { alterPartition } from './partitions/alter-partition.ts'
 import { alterPartitionReassignments } from './partitions/alter-partition-reassignments.ts'
 import { assignReplicasToDirectories } from './partitions/assign-replicas-to-directories.ts'
-import { balanceLeaders, electUncleanLeaders, looking } from './partitions/elect-by-itself.ts'
+import { balanceLeaders, electUncleanLeaders, looking } from './partitions/auto-election.ts'
 import { electLeaders } from './partitions/elect-leaders.ts'
 import { type ControllerSettings, defaultSettings } from './settings.ts'
 

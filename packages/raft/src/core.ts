@@ -1,21 +1,20 @@
 /**
- * The consensus as a pure machine: events in, effects out. For whoever brings a way of driving it, as `openRaft` is one.
+ * The consensus core as a deterministic state machine: events in, effects out. Use it to write a driver other than `openRaft`.
  *
- * What a driver owes to a {@link Core}:
+ * The driver of a {@link Core} must follow these rules:
  *
- * 1. `begin` is the first event, with the voters that the log names from its start on. Nothing else comes twice or late.
- * 2. Effects are performed in the order in which they were given, those of one step before those of the next. What an effect
- *    causes is an event like any other, and comes when they are done.
- * 3. Writes reach the disk in order. Each is reported with `written`, in order, when it is durable and no sooner. If one fails the
- *    core is given nothing more: what its disk has is unknown, and a new core begins on what is read from it.
- * 4. An effect with `after` waits until that write is durable: a vote that was sent and is forgotten elects two leaders
- *    (Raft §5.1, "updated on stable storage before responding").
- * 5. Every `request` is answered with one `response` or one `failure`, within its `timeoutMs`.
- * 6. `tick` comes at `deadlineMs` at the latest; that changes with every step. `now` never goes back.
- * 7. While `hasUntoldCommits`, `settled` comes once the effects are performed and nothing is left to propose.
- * 8. `propose`, `read`, `transfer` and `change-voters` are for a core whose `role` is leader at that moment.
+ * 1. Send `begin` first and once, with the voters that the log names.
+ * 2. Perform effects in order, those of one step before those of the next. Send the events that they cause afterwards.
+ * 3. Write to disk in order, and report each write with `written`, in order, only once it is durable. After a failed write the
+ *    disk's state is unknown: discard the core, and start a new one from what the disk holds.
+ * 4. Hold an effect with `after` until that write is durable. A vote that is sent and then forgotten can elect two leaders (Raft
+ *    §5.1, "updated on stable storage before responding").
+ * 5. Complete every `request` with one `response` or one `failure`, within its `timeoutMs`.
+ * 6. Send `tick` no later than `deadlineMs`, which changes with every step. `now` must never decrease.
+ * 7. While `hasUntoldCommits` is true, send `settled` once the effects are performed and nothing is left to propose.
+ * 8. Send `propose`, `read`, `transfer` and `change-voters` only while the core's `role` is leader.
  *
- * A duty that is neglected is a broken promise to other nodes, or an `InvariantError` here: then the core is not used again.
+ * Breaking a rule violates Raft's guarantees or throws an `InvariantError`, after which the core must not be used again.
  *
  * @packageDocumentation
  */

@@ -149,7 +149,7 @@ export const anonymousObserver: NodeId = -1
 const milliseconds = (fallback: number) => withDefault(number({ above: 0 }), fallback)
 const count = (fallback: number) => withDefault(integer(1), fallback)
 
-/** Ids and voters alike, as the log has them: ascending by id. */
+/** Accepts ids and voters, and sorts them by id as the log does. */
 const bootstrapVotersSchema: Check<readonly Voter[]> = (given, path, flaws) => {
   const voters = Array.isArray(given)
     ? given.map((voter: unknown) => (typeof voter === 'number' ? { id: voter } : voter))
@@ -157,7 +157,7 @@ const bootstrapVotersSchema: Check<readonly Voter[]> = (given, path, flaws) => {
   return votersSchema(voters, path, flaws).toSorted((a, b) => a.id - b.id)
 }
 
-/** What concerns the core alone. */
+/** The options of the core. */
 const coreOptions = {
   id: integer(anonymousObserver, maxNodeId),
   directoryId: nameSchema,
@@ -210,7 +210,7 @@ const nodeOptions = {
 
 const optionsSchema = fields(nodeOptions)
 
-/** The options of a node as it uses them: read once, checked, with every default filled in. */
+/** The validated options of a node, with defaults. */
 export type NodeOptions = Checked<typeof optionsSchema> & CoreConfig
 
 /** Warnings that reach stderr even without a logger. */
@@ -221,7 +221,7 @@ const alwaysReported = [
   'UNVERIFIED_TRUNCATION',
 ]
 
-/** Checks each option, and what they say together. @throws RAFT_OPTIONS_INVALID, naming everything that is wrong */
+/** Validates each option and their combination. @throws RAFT_OPTIONS_INVALID, listing every problem */
 export function checkOptions(given: RaftOptions): NodeOptions {
   const valid = checked(optionsSchema, given, invalid)
   const options = given.logger === undefined ? { ...valid, logger: warningLogger(alwaysReported) } : valid

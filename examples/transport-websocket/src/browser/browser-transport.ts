@@ -1,6 +1,6 @@
 import { MessageLink, RequestingEnd, type Transport, TransportError } from '@quorate/transport'
 
-/** The same transport on a browser's own WebSocket. It connects, and cannot listen. */
+/** The same transport on a browser's WebSocket. It can connect, but not listen. */
 export const browserTransport: Transport = {
   listen: () => Promise.reject(new TransportError('TRANSPORT_ADDRESS_INVALID', 'a browser cannot listen')),
 

@@ -1,4 +1,5 @@
-// What a node without a disk uses of Node.js and of native addons. Whatever else the packages import from them is undefined in the page.
+// Replacements for the Node.js modules and native addons that an in-memory observer uses. Other imports from them are undefined
+// in the page.
 import crc from 'crc-32'
 import castagnoli from 'crc-32/crc32c.js'
 

@@ -1,4 +1,4 @@
-// Runs in the browser: a node without an id and without a disk, which fetches the log and folds it as the others do.
+// Runs in the browser: an in-memory observer that fetches and folds the log.
 import { openStore } from '@quorate/store'
 import { definition } from '../definition.ts'
 import { browserTransport } from './browser-transport.ts'

@@ -1,6 +1,6 @@
 import { everybody, PatternType, wildcard } from './acl.ts'
 import type { AclsImage } from './acls.ts'
-import { beginnings } from './beginnings.ts'
+import { prefixes } from './prefixes.ts'
 import type { AclRow } from './find-acls.ts'
 
 /** A resource that ACLs protect. */
@@ -16,7 +16,7 @@ export function applyingAcls(image: AclsImage, principal: string, resource: Reso
   return principal === everybody ? own : [...own, ...aclsOf(image, everybody, resource)]
 }
 
-/** Those for its name, for all names, and for each beginning of its name. */
+/** Those for its name, for all names, and for each prefix of its name. */
 function* aclsOf(
   { acls }: AclsImage,
   principal: string,
@@ -31,7 +31,7 @@ function* aclsOf(
     const [last] = entries.range({ from, to: [...from, name], reverse: true, limit: 1 })
     return last?.resourceName
   }
-  for (const beginning of beginnings(resourceName, lastBelow)) yield* entries.prefix([...from, beginning])
+  for (const prefix of prefixes(resourceName, lastBelow)) yield* entries.prefix([...from, prefix])
 }
 
 /** Whether a resource has ACLs for any principal. */
@@ -48,6 +48,6 @@ export function hasAcls({ acls }: AclsImage, { resourceType, resourceName }: Res
     return last?.resourceName
   }
   if (isThere(literal, resourceName) || isThere(literal, wildcard)) return true
-  for (const beginning of beginnings(resourceName, lastBelow)) if (isThere(prefixed, beginning)) return true
+  for (const prefix of prefixes(resourceName, lastBelow)) if (isThere(prefixed, prefix)) return true
   return false
 }

@@ -33,7 +33,7 @@ export const brokers = table(
     rack: z.string().nullable(),
     /** The ids of its online log directories. */
     logDirs: z.array(z.string()),
-    /** A fenced broker leads no partition and is in no ISR. */
+    /** A fenced broker leads no partition and cannot join an ISR. */
     fenced: z.boolean(),
     /** The broker is shutting down. Only a new registration clears this. */
     inControlledShutdown: z.boolean(),

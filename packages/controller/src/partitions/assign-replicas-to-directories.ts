@@ -8,10 +8,9 @@ import { partitionChange } from './partition-change.ts'
 import { hasDirectory, type RulesByTopic, rulesByTopic } from './rules.ts'
 
 /**
- * Hears from a broker in which of its log directories it keeps replicas.
+ * Records which log directory holds each of a broker's replicas.
  *
- * @returns for each partition nothing more than its number, or UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
- * NOT_LEADER_OR_FOLLOWER
+ * @returns each partition's number, with any error: UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER.
  * Refuses with STALE_BROKER_EPOCH.
  */
 export const assignReplicasToDirectories = ({ partitionsInTurn }: Settings) =>

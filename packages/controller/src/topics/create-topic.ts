@@ -103,7 +103,7 @@ function manual(
   const sorted = assignments.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
   const wrong = sorted.findIndex(({ partitionIndex }, i) => partitionIndex !== i)
   if (wrong !== -1) {
-    const message = `assignments must name the partitions from 0 on, each once; ${wrong} is missing`
+    const message = `assignments must list consecutive partitions starting at 0; ${wrong} is missing`
     return failure('INVALID_REPLICA_ASSIGNMENT', message)
   }
   const replicas = sorted.map(({ brokerIds }) => brokerIds)

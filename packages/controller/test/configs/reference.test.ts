@@ -26,9 +26,9 @@ function tableOf(definitions: ConfigDefinitions): string {
     .join('\n')
 }
 
-const reference = `# Configs in the metadata
+const reference = `# Topic, broker and group configs
 
-What \`incrementalAlterConfigs\` takes, as Apache Kafka 4.1 has it; all of it since 0.1.0. This page is made from the sources: \`REWRITE=1 tap packages/controller/test/configs/reference.test.ts\`.
+The configs that \`incrementalAlterConfigs\` accepts, as in Apache Kafka 4.1. The controller stores all of them; [Replication and storage](../replication.md#retention-and-compaction) lists those that brokers apply. Generated from the sources by \`REWRITE=1 node packages/controller/test/configs/reference.test.ts\`.
 
 ## Topics
 
@@ -38,7 +38,7 @@ ${tableOf(topicConfigs)}
 
 ## Brokers
 
-For one broker, or for all of them under an empty name. Others than these are kept as they are given, for what is plugged into brokers.
+For one broker, or for all of them under an empty name. Other names are stored without validation, for broker plugins.
 
 ${tableOf(brokerConfigs)}
 
@@ -46,7 +46,7 @@ ${tableOf(brokerConfigs)}
 
 ${tableOf(groupConfigs)}
 
-## Subscriptions to the metrics of clients
+## Client metrics subscriptions
 
 ${tableOf(clientMetricsConfigs)}
 `

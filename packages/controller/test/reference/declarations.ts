@@ -23,11 +23,15 @@ export function declarationOf(name: string): {
   return {
     text,
     field(field) {
-      // Of two fields with one name, that of the declaration itself counts; failing that, nobody knows which is meant.
+      // The declaration's own field comes first, then a unique one in a shared schema. Fields of other parts never count.
       const named = new RegExp(String.raw`(?:${comment})?\b${field}: z\b`, 'g')
       const own = source.slice(source.search(declared)).split(/\n(?=\/\*\*)/)[0]!
+      const shared = source
+        .split(/\n(?=\/\*\*)/)
+        .filter((one) => !/= (?:table|event)\(/.test(one))
+        .join('\n')
       const found =
-        [own, source].map((part) => Array.from(part.matchAll(named))).find(({ length }) => length > 0) ?? []
+        [own, shared].map((part) => Array.from(part.matchAll(named))).find(({ length }) => length > 0) ?? []
       return found.length === 1 ? plain(found[0]![1] ?? '').replaceAll('\n', ' ') : ''
     },
   }

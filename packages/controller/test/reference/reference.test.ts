@@ -34,11 +34,7 @@ t.test('the reference has every record, as the definition has it', async (t) => 
     })
   const intro =
     'The records in the log of [`@quorate/controller`](../../packages/controller/README.md), by their part of the store. A record sets or deletes a row, sets a value, or is an event that changes rows.'
-  assertPage(
-    t,
-    'reference/records.md',
-    ['# Records of the metadata', intro, origin, ...sections].join('\n\n'),
-  )
+  assertPage(t, 'reference/records.md', ['# Metadata records', intro, origin, ...sections].join('\n\n'))
 })
 
 t.test('the reference has every operation, as the definition has it', async (t) => {
@@ -49,10 +45,10 @@ t.test('the reference has every operation, as the definition has it', async (t) 
     return section(name, facts, z.object(part.fields))
   })
   const intro =
-    'The commands of [`@quorate/controller`](../../packages/controller/README.md): `store.execute.createTopics({ ... })` on any node. Input of another type is `STORE_INPUT_INVALID`. The [error reference](errors/controller.md) explains the codes.'
+    'The commands of [`@quorate/controller`](../../packages/controller/README.md): `store.execute.createTopics({ ... })` on any node. Input that fails its schema is rejected with `STORE_INPUT_INVALID`. The [error reference](errors/controller.md) explains the codes.'
   assertPage(
     t,
     'reference/operations.md',
-    ['# Operations of the controller', intro, origin, ...sections].join('\n\n'),
+    ['# Controller operations', intro, origin, ...sections].join('\n\n'),
   )
 })

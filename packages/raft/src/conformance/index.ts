@@ -1,6 +1,6 @@
 /**
- * What the ports of a Raft node must do, as suites any test runner can run. `RaftLog` has its own, in
- * `@quorate/log/conformance`; `Clock` and `Random` have theirs in `@quorate/transport/conformance`.
+ * Conformance suites for the ports of a Raft node, for any test runner. The suite for `RaftLog` is in
+ * `@quorate/log/conformance`; those for `Clock` and `Random` are in `@quorate/transport/conformance`.
  *
  * @packageDocumentation
  */

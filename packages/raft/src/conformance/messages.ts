@@ -1,7 +1,7 @@
 import type { Batch } from '@quorate/base'
 import type { RaftRequest, RaftResponse } from '../messages.ts'
 
-/** A request and an answer to it, with every field that they may have. */
+/** A request and its response, with every optional field set. */
 export interface MessagePair {
   readonly name: string
   readonly request: RaftRequest

@@ -29,7 +29,7 @@ interface Scenario {
 
 const controlPayload = new TextEncoder().encode('{"type":"leader-change"}')
 
-/** A log of these proposals, as two leaders would have written it: each began with a batch of its own. */
+/** A log of these proposals as two successive leaders would write it, each starting with a control batch. */
 function logOf(proposals: StateMachineConformanceOptions['proposals']): Batch[] {
   const half = Math.ceil(proposals.length / 2)
   const batches: Batch[] = []
@@ -40,20 +40,20 @@ function logOf(proposals: StateMachineConformanceOptions['proposals']): Batch[] 
   }
   for (const [index, { payload, count }] of proposals.entries()) {
     if (index % half === 0) append(1 + index / half, BatchAttribute.control, controlPayload)
-    // Copied, so that a state machine that writes to it spoils nothing but its own test.
+    // Copied, so that a state machine that modifies it fails only its own test.
     append(1 + Math.floor(index / half), 0, payload.slice(), count)
   }
   return batches
 }
 
-/** A new state machine that was given all of `batches`, `size` in a call. */
+/** A new state machine that has applied `batches`, `size` per call. */
 async function grown(create: Make, batches: readonly Batch[], size: number): Promise<StateMachineUnderTest> {
   const grown = await create()
   for (let at = 0; at < batches.length; at += size) grown.stateMachine.apply(batches.slice(at, at + size))
   return grown
 }
 
-/** The pieces of a snapshot. Each is copied, since whoever makes them may use its buffer again. */
+/** The pieces of a snapshot. Each is copied, because the producer may reuse its buffer. */
 async function takeSnapshot(stateMachine: StateMachine): Promise<Uint8Array[]> {
   const pieces: Uint8Array[] = []
   for await (const piece of stateMachine.snapshot?.() ?? []) pieces.push(piece.slice())
@@ -69,7 +69,7 @@ function idAfter(batches: readonly Batch[]): SnapshotId {
   return { endOffset: nextOffset(last), epoch: last.epoch }
 }
 
-/** A new state machine with the snapshot of one that was given `batches`. */
+/** A new state machine, loaded from the snapshot of one that applied `batches`. */
 async function restored(create: Make, batches: readonly Batch[], size = 7): Promise<StateMachineUnderTest> {
   const { stateMachine } = await grown(create, batches, 1)
   const bytes = Buffer.concat(await takeSnapshot(stateMachine))

@@ -30,7 +30,7 @@ export interface RaftTransportConformanceOptions {
   readonly create: () => RaftTransportUnderTest | Promise<RaftTransportUnderTest>
   /** The optional features that the transport supports. */
   readonly supports?: {
-    /** `stopSecond` is there, and what it causes is reported as `disconnected` and `refused`. @default false */
+    /** `stopSecond` is provided, and causes failures reported as `disconnected` and `refused`. @default false */
     readonly refusal?: boolean
   }
 }
@@ -171,7 +171,7 @@ const scenarios: readonly Scenario[] = [
   },
 ]
 
-/** Bytes may come back in a view of another kind: only what is in them counts. */
+/** Normalizes byte views, so that only their contents are compared. */
 function plain(value: unknown): unknown {
   if (value instanceof Uint8Array) return { bytes: [...value] }
   if (Array.isArray(value)) return value.map(plain)

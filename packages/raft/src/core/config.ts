@@ -41,9 +41,9 @@ export interface CoreConfig {
   readonly readLease?: ReadLease | undefined
 }
 
-/** How long a follower keeps its vote to itself, and how far a leader trusts clocks. */
+/** How long a follower withholds its vote, and how much clock drift a leader allows for. */
 export interface ReadLease {
   readonly durationMs: number
-  /** Over any time, one clock counts at most this much more than another, as a share of what the other counts. */
+  /** The largest relative difference between the rates of two clocks. */
   readonly maxClockDriftRatio: number
 }

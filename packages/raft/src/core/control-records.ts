@@ -79,13 +79,13 @@ export function controlBatch(
   return { baseOffset, count: 1, epoch, timestampMs, attributes: BatchAttribute.control, payload }
 }
 
-/** Whether this program understands `batch`. Who counts is nothing to guess about, so a log holds nothing else. */
+/** Whether this version can decode `batch`. The voter set must never be guessed, so a log holds only readable batches. */
 export function isReadable(batch: Batch): boolean {
   return !isControlBatch(batch) || readControlBatch(batch) !== undefined
 }
 
 /**
- * The quorum and the voters that `batch` names, `undefined` if it is about something else.
+ * The quorum and the voters that `batch` names; `undefined` for other records.
  *
  * @throws InvariantError unless it is readable
  */
@@ -96,7 +96,7 @@ export function votersIn(batch: Batch): NamedQuorum | undefined {
   return record === 'other' ? undefined : record
 }
 
-/** What a record of voters in a control batch says; `undefined` if it cannot be read. */
+/** Decodes the voters record of a control batch; `undefined` if it is unreadable. */
 function readControlBatch({ payload }: Batch): NamedQuorum | 'other' | undefined {
   try {
     const record: unknown = JSON.parse(decoder.decode(payload))

@@ -145,7 +145,7 @@ export class Core {
       'a node is started once, before any other event',
     )
     this.#handle(event)
-    // What a node does first it does at its first tick, so that it is there when that happens.
+    // A node takes its first action at its first tick, so that the driver is ready for it.
     if (event.type !== 'begin') this.#machine.settle()
     this.#deadlineMs = this.#machine.deadlineMs
     return this.#replica.outbox.takeEffects()

@@ -36,7 +36,7 @@ export type Effect =
       readonly response: RaftResponse
       readonly after: WriteId
     }
-  /** Answer a fetch with batches from offset `from` on, if this node still leads `response.epoch` once they are read. */
+  /** Respond to a fetch with batches from offset `from`, if this node still leads `response.epoch` once they are read. */
   | {
       readonly type: 'reply-batches'
       readonly requestId: number
@@ -44,7 +44,7 @@ export type Effect =
       readonly from: Offset
       readonly after: WriteId
     }
-  /** Answer with a part of a snapshot, if there is one and this node still leads `response.epoch` once it is read. */
+  /** Respond with a snapshot chunk, if it exists and this node still leads `response.epoch` once it is read. */
   | {
       readonly type: 'reply-chunk'
       readonly requestId: number
@@ -54,22 +54,22 @@ export type Effect =
     }
   /** Prepare to receive this snapshot, instead of any other; a `snapshot-stored` or `snapshot-complete` event follows. */
   | { readonly type: 'receive-snapshot'; readonly snapshotId: SnapshotId }
-  /** Store a part; `snapshot-stored`, `snapshot-complete` or `snapshot-refused` follows. */
+  /** Store a chunk; `snapshot-stored`, `snapshot-complete` or `snapshot-refused` follows. */
   | { readonly type: 'store-chunk'; readonly chunk: SnapshotChunk }
-  /** Nobody waits any more for the snapshot that is being received. */
+  /** Discard the snapshot that is being received. */
   | { readonly type: 'drop-received' }
   /**
-   * After all earlier writes: empty the log so that it goes on where `snapshot` ends, and report that as write `id`. The
-   * state machine loads the snapshot.
+   * After all earlier writes, reset the log to the end of `snapshot`, and report that as write `id`. The state machine loads
+   * the snapshot.
    */
   | {
       readonly type: 'install-snapshot'
       readonly id: WriteId
       readonly snapshot: SnapshotId
-      /** Where the log began: what is behind that may be another history than the snapshot's. */
+      /** The old start of the log. Records after it may belong to a different history than the snapshot. */
       readonly historyEnd: Offset
     }
-  /** Another node said what somebody should know of. */
+  /** Log a warning about a peer. */
   | {
       readonly type: 'warning'
       readonly code: WarningCode
@@ -77,8 +77,8 @@ export type Effect =
       readonly message: string
     }
   /**
-   * The leader lacks something that is committed here: a majority of voters has lost it. The node must stop, with its log as it
-   * is: nobody else may have all of it.
+   * The leader lacks records that are committed here, so a majority of voters has lost them. The node must stop and leave its
+   * log unchanged: it may be the only complete copy.
    */
   | { readonly type: 'committed-lost'; readonly leaderId: NodeId; readonly highWatermark: Offset }
   /** The leader keeps refusing this voter, whose directory is a copy or was restored. The node must stop. Needs an `incarnation`. */
@@ -89,13 +89,13 @@ export type Effect =
     }
   /** Everything before this offset is committed and durable here. */
   | { readonly type: 'commit'; readonly highWatermark: Offset }
-  /** This read may go ahead once everything before `offset` is applied here. */
+  /** This read may proceed once everything before `offset` is applied here. */
   | { readonly type: 'read-index'; readonly readId: number; readonly offset: Offset }
-  /** Leadership ended before this read could go ahead. */
+  /** Leadership ended before this read was confirmed. */
   | { readonly type: 'read-failed'; readonly readId: number }
   /** This node resigns, because its disk has not finished a write in time. */
   | { readonly type: 'disk-stalled' }
-  /** The voter that was to lead did not catch up in time: this node goes on leading. */
+  /** The transfer target did not catch up in time; this node stays leader. */
   | { readonly type: 'transfer-taken-back'; readonly to: NodeId }
   /** These are the voters in effect from now on, committed or not. */
   | { readonly type: 'voters'; readonly voters: readonly Voter[] }
@@ -129,20 +129,20 @@ export type WriteId = number
 /** The outcome of a voter change. Only `unknown` is indeterminate. */
 export type VoterChangeOutcome =
   | 'committed'
-  /** Another change is under way. */
+  /** Another change is in progress. */
   | 'in-progress'
-  /** A voter of this id is there already, on another disk. */
+  /** A voter with this id already exists, with another directory. */
   | 'duplicate'
   | 'not-found'
   /** It is the only voter. */
   | 'last-voter'
-  /** There are as many voters as there can be. */
+  /** The quorum has the maximum number of voters. */
   | 'too-many'
   /** The new voter did not catch up in time. */
   | 'behind'
-  /** In its time the leader committed nothing of its own epoch, or not the set of voters before. */
+  /** The leader did not commit a record of its own epoch, or the previous voter set, in time. */
   | 'timeout'
   /** Leadership was lost before anything was appended. */
   | 'not-leader'
-  /** Leadership was lost after the record was appended: it may survive or not. */
+  /** Leadership was lost after the record was appended, so it may or may not be committed. */
   | 'unknown'

@@ -13,12 +13,12 @@ import { warnOfQuorum } from './warnings.ts'
  * another one refuses them, and neither changes anything.
  */
 
-/** What a candidate or a leader says of itself. Whoever may lead has the record that names the quorum, if that is committed. */
+/** The envelope of a candidate or leader. An electable node has the record that names the quorum, if that is committed. */
 export function envelopeOfLeader(replica: Replica): Envelope {
   return envelope(replica, replica.voterHistory.quorumId)
 }
 
-/** What a follower says of itself. What its log names does not count before something of it is committed. */
+/** The envelope of a follower. The quorum id in its log counts only once part of the log is committed. */
 export function envelopeOfFollower(replica: Replica): Envelope {
   return envelope(replica, replica.quorumId)
 }
@@ -27,7 +27,7 @@ function envelope({ config, epoch }: Replica, quorumId: string | undefined): Env
   return { clusterId: config.clusterId, epoch, ...(quorumId === undefined ? {} : { quorumId }) }
 }
 
-/** Whether `request` names another quorum than the one that this node belongs to, or leads. */
+/** Whether `request` names a different quorum than the one that this node belongs to or leads. */
 export function isOfOtherQuorum(replica: Replica, role: Role, request: RaftRequest): boolean {
   const isFetch = request.type === 'fetch' || request.type === 'fetch-snapshot'
   const leads = isFetch && role.name === 'leader'
@@ -36,8 +36,8 @@ export function isOfOtherQuorum(replica: Replica, role: Role, request: RaftReque
 }
 
 /**
- * Another node answered. If it belongs to a quorum, and nothing of this node's log is known to be committed, this node belongs to
- * the same one from here on: it votes for no log of another quorum, and stands once its own log is one of that quorum.
+ * Handles the quorum id in a peer's response. If nothing in this node's log is known to be committed, it joins that quorum: it
+ * votes for no log of another quorum, and starts elections only once its own log belongs to this one.
  */
 export function meetQuorum(
   replica: Replica,

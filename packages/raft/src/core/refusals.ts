@@ -2,7 +2,7 @@ import type { Offset } from '@quorate/base'
 import type { NodeId, RaftRefusal, RaftRequest, RaftResponse, ResponseEnvelope } from '../messages.ts'
 import type { Replica } from './state/replica.ts'
 
-/** Answers a request with the reason why it is not served, and what this node knows of its epoch. */
+/** Responds to a request with an error, and with this node's epoch and leader. */
 export function refuse(
   replica: Replica,
   requestId: number,
@@ -21,7 +21,7 @@ export function refuse(
   replica.outbox.reply(requestId, refusal(type, { error, ...known }, highWatermark))
 }
 
-/** The answer to a request of `type` that only says why it is not served. */
+/** The error response to a request of `type`. */
 export function refusal(
   type: RaftRequest['type'],
   envelope: ResponseEnvelope & { readonly error: RaftRefusal },

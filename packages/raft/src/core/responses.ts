@@ -81,7 +81,7 @@ function onValidResponse(
   }
 }
 
-/** A request of this node was not answered, and will not be. */
+/** A request of this node failed without a response. */
 export function onFailure(machine: RoleMachine, correlationId: number, reason: DeliveryFailure): void {
   const sent = machine.replica.outbox.takeSent(correlationId)
   if (sent === undefined) return

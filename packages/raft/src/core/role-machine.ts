@@ -12,7 +12,7 @@ import type { Role, Transition } from './state/roles.ts'
 import { enterUnattached, tickUnattached } from './election/unattached.ts'
 import type { VoterHistoryStart } from './voters/voter-history.ts'
 
-/** Which roles may follow which. Anything else is a bug in this file. */
+/** The allowed role transitions. Any other is a bug in this file. */
 const successors: Readonly<Record<RoleName, readonly RoleName[]>> = {
   unattached: ['unattached', 'prospective', 'follower'],
   prospective: ['unattached', 'candidate', 'follower'],
@@ -22,14 +22,17 @@ const successors: Readonly<Record<RoleName, readonly RoleName[]>> = {
   resigned: ['unattached', 'follower'],
 }
 
-/** Election timeouts for which a node with an empty log waits for all first voters: one of them may have a log, and start slowly. */
+/**
+ * Election timeouts for which a node with an empty log waits for all bootstrap voters: one of them may have a log and be slow
+ * to start.
+ */
 const bootstrapTimeouts = 10
 
 /** The role of a node, and the only place where it changes. */
 export class RoleMachine {
   readonly replica: Replica
   #role: Role = { name: 'unattached', deadlineMs: Infinity, probe: undefined }
-  /** The leadership that the last effect told of. */
+  /** The leadership that was last reported in an effect. */
   #told: { readonly epoch: Epoch; readonly leaderId: NodeId | undefined }
 
   constructor(replica: Replica) {
@@ -41,14 +44,14 @@ export class RoleMachine {
     return this.#role
   }
 
-  /** Who leads this node's epoch, as far as it knows; nobody whom it knows to be gone. */
+  /** The leader of this node's epoch, unless it is unknown or known to be gone. */
   get leaderId(): NodeId | undefined {
     const role = this.#role
     if (role.name === 'leader') return this.replica.config.id
     return role.name === 'follower' && !role.leaderGone ? role.leaderId : undefined
   }
 
-  /** What an answer says of the epoch, its leader and the quorum, as far as this node knows them. */
+  /** The epoch, leader and quorum for a response, as far as this node knows them. */
   get envelope(): ResponseEnvelope {
     const { leaderId, replica } = this
     const { epoch, quorumId } = replica
@@ -65,21 +68,21 @@ export class RoleMachine {
     return role.name === 'follower' ? followerDeadline(this.replica, role) : role.deadlineMs
   }
 
-  /** Every node starts without a leader, also one that led: it never leads the same epoch twice. */
+  /** Every node starts without a leader, including a former leader: it never leads the same epoch twice. */
   begin(voters: VoterHistoryStart): void {
     const { replica } = this
     replica.beginWith(voters)
     const { waitForAllVoters, electionTimeoutMs } = replica.config
     if (waitForAllVoters !== true) replica.bootstrapMs = replica.now + bootstrapTimeouts * electionTimeoutMs
-    // What this node promised before it stopped is not known any more; a node that was in no epoch promised nothing.
+    // A restart forgets any lease promise. A node that was never in an epoch has made none.
     if (replica.epoch > 0) extendVotePromise(replica)
     const isAlone = replica.isVoter && replica.voters.length === 1
-    // Pre-votes disturb nobody, so that a node that starts need not wait as long as one that lost its leader.
+    // Pre-votes are not disruptive, so a starting node need not wait as long as one that lost its leader.
     const waitMs = isAlone ? 0 : replica.randomBetween(0, replica.config.electionTimeoutMs / 4)
     this.#role = enterUnattached(replica, waitMs)
   }
 
-  /** Lets the role draw its conclusions, until it has none left, and tells who leads if that has changed. */
+  /** Runs the role's transitions until there are none left, and reports a changed leader. */
   settle(): void {
     for (let next = this.#tickRole(); next !== undefined; next = this.#tickRole()) this.become(next)
     const { epoch, leaderId } = this.#told
@@ -105,7 +108,7 @@ export class RoleMachine {
     }
   }
 
-  /** Adopts a higher epoch, or the leader of this one, whoever tells of it (Raft §5.1). */
+  /** Adopts a higher epoch, or the leader of this one, from any message (Raft §5.1). */
   learn(epoch: Epoch, leaderId: NodeId | undefined): void {
     const { replica } = this
     if (epoch < replica.epoch) return
@@ -121,12 +124,13 @@ export class RoleMachine {
       assertInvariant(role.leaderId === leaderId, 'an epoch has one leader')
       return
     }
-    // A voter that has not noticed yet names the leader this one just lost. A majority that does will be believed.
+    // A voter that has not noticed the failure names the leader that this node just lost. Only a majority of such responses is
+    // believed.
     if (role.name === 'prospective' && !isNewEpoch && role.lostLeaderId === leaderId) return
     this.become({ to: 'follower', epoch, leaderId })
   }
 
-  /** Carries out what a role wants to become. */
+  /** Performs a role transition. */
   become(transition: Transition): void {
     const { replica } = this
     const before = this.#role
@@ -163,7 +167,7 @@ export class RoleMachine {
     }
   }
 
-  /** Tells the voters that this leader gives up, and leaves a new one the time to appear. */
+  /** Tells the voters that this leader resigns, and waits for a successor. */
   #enterResigned(successor: NodeId | undefined): Role {
     const { replica } = this
     assertInvariant(this.#role.name === 'leader', 'only a leader resigns')

@@ -9,33 +9,33 @@ import type { RoleChange } from '../status.ts'
 import type { NodeMeter } from './node-meter.ts'
 import { NewProposals } from './proposals/new-proposals.ts'
 
-/** Who performs which effect: a new kind of effect does not compile until somebody does. */
+/** The handler of each effect. A new kind of effect does not compile without one. */
 export type Performers = {
   readonly [Type in Effect['type']]: (effect: Extract<Effect, { readonly type: Type }>) => void
 }
 
-/** What a loop works with. */
+/** Dependencies of the loop. */
 export interface CoreLoopOptions {
   readonly core: Core
   readonly options: NodeOptions
   readonly meter: NodeMeter | undefined
-  /** The node stops by itself. Called once, when it has stopped stepping. */
+  /** Called once when the node fails, after it has stopped stepping. */
   readonly onFailed: (error: Error) => void
 }
 
-/** What has something to do at the end of a turn, when everything that its events set off was decided. */
+/** The parts that have work at the end of an event-loop tick, after all its events are processed. */
 export interface TurnEnd {
-  /** Answers the fetches that wait for batches, and says how many there were. */
+  /** Completes the fetches that wait for batches, and returns their number. */
   readonly requests: { sendBatches(): number }
-  /** Gives to the disk what waits to be written. */
+  /** Flushes the pending writes. */
   readonly storage: { flush(): void }
 }
 
 /**
- * Steps the core, and knows whether the node runs, and leads.
+ * Steps the core, and tracks whether the node is running and leading.
  *
- * One event is handled at a time, behind what was proposed before it. What its effects cause while they are performed is queued
- * behind them, so that the order of effects is the order of decisions.
+ * Events are handled one at a time, after earlier proposals. Events that effects cause are queued, so effects are performed in
+ * the order in which the core produced them.
  */
 export class CoreLoop {
   readonly core: Core
@@ -44,7 +44,7 @@ export class CoreLoop {
   readonly #options: CoreLoopOptions
   readonly #proposals: NewProposals
   readonly #effects: Effect[] = []
-  /** What leaves no sooner than the epoch and the vote it speaks of are durable. */
+  /** Messages that are held until their epoch and vote are durable. */
   #held: { readonly after: WriteId; readonly effect: Effect }[] = []
   #lastWritten: WriteId = 0
   readonly #turn = new Turn(() => this.#endTurn())
@@ -62,7 +62,7 @@ export class CoreLoop {
     this.#timer = new EarliestTimer(options.options.clock, () => this.step({ type: 'tick' }))
   }
 
-  /** Whether the node takes part: it has begun, and has not stopped. */
+  /** Whether the node has started and not stopped. */
   get isOpen(): boolean {
     return this.#state === 'open'
   }
@@ -77,12 +77,12 @@ export class CoreLoop {
     return this.core.endOffset + this.#proposals.count
   }
 
-  /** Bytes that were proposed and that the core does not know of yet. */
+  /** Bytes of proposals that have not been passed to the core yet. */
   get proposedBytes(): number {
     return this.#proposals.bytes
   }
 
-  /** Takes events from now on, and has their effects performed. */
+  /** Starts accepting events and performing their effects. */
   start(performers: Performers, turnEnd: TurnEnd): void {
     this.#performers = performers
     this.#turnEnd = turnEnd
@@ -94,7 +94,7 @@ export class CoreLoop {
     if (!this.hasStopped) this.#stop('closed')
   }
 
-  /** The node cannot go on: it stops, and says why. */
+  /** Stops the node after a failure, and reports the cause. */
   fail(error: Error): void {
     if (this.hasStopped) return
     this.#stop('failed')
@@ -115,14 +115,14 @@ export class CoreLoop {
     if (role !== 'leader' || transferringTo !== undefined) throw this.notLeader(transferringTo ?? leaderId)
   }
 
-  /** What a call is told that only a leader serves. `details.leaderId` says who may lead. */
+  /** The error for a leader-only call. `details.leaderId` is the probable leader. */
   notLeader(leaderId: NodeId | undefined): RaftError {
     const whom = leaderId === undefined ? 'no leader is known' : `the leader is node ${leaderId}`
     const message = `node ${this.#options.options.id} is not the leader; ${whom}`
     return new RaftError('RAFT_NOT_LEADER', message, { leaderId })
   }
 
-  /** What everybody is told who waits for a node that stopped, or asks it for anything. */
+  /** The error for pending and new calls on a stopped node. */
   stopError(): RaftError {
     return this.#state === 'failed'
       ? new RaftError('RAFT_FAILED', 'the node stopped after a failure')
@@ -130,10 +130,11 @@ export class CoreLoop {
   }
 
   /**
-   * Takes a proposal of a node that leads: the core is given it before any other event, at the latest when this turn ends.
+   * Accepts a proposal on the leader. It reaches the core before any other event, at the latest at the end of this tick.
    *
    * @returns its offset
-   * @throws what {@link assertLeads} throws: what waited before it filled a batch, and leadership was lost with that
+   * @throws what {@link assertLeads} throws, if earlier proposals filled a batch and flushing them revealed a loss of
+   *   leadership
    */
   propose(proposal: NewPayload): Offset {
     if (!this.#proposals.hasRoomFor(proposal)) {
@@ -147,8 +148,8 @@ export class CoreLoop {
   }
 
   /**
-   * Gives the core what was proposed since the last event. Leadership can be lost in this very call, since the core looks at
-   * its deadlines whenever it is given something: whoever asks who leads, to do something about it, calls this before.
+   * Passes the pending proposals to the core. The core checks its deadlines at every event, so this call can end leadership:
+   * call it before acting on who leads.
    */
   flush(): void {
     if (this.#proposals.count > 0) this.#take({ type: 'propose', payload: this.#proposals.take() })
@@ -194,7 +195,7 @@ export class CoreLoop {
     if (this.#isPerforming) return
     this.#isPerforming = true
     try {
-      // The array grows while it is walked: effects may cause events, and those effects.
+      // The array grows during the loop: effects may cause events, which cause more effects.
       for (const effect of this.#effects) {
         if (!this.isOpen) return
         if ('after' in effect && effect.after > this.#lastWritten)
@@ -212,7 +213,7 @@ export class CoreLoop {
     this.flush()
     if (!this.isOpen) return
     const { requests, storage } = this.#turnEnd
-    // The answers leave first: followers have the longer way to their disks.
+    // Send the responses first: followers have the longer path to their disks.
     if (requests.sendBatches() === 0) storage.flush()
     else afterSending(() => storage.flush())
     this.#options.meter?.turnEnded()

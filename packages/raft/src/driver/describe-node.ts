@@ -4,7 +4,7 @@ import { findVoter } from '../core/voters/quorum.ts'
 import type { RaftStatus } from '../status.ts'
 import type { NodeOptions } from '../options.ts'
 
-/** What a status is made of. */
+/** The sources of a status. */
 export interface NodeParts {
   readonly core: Core
   readonly options: NodeOptions
@@ -53,7 +53,7 @@ export function describeNode({ core, options, appliedOffset, nowMs }: NodeParts)
   }
 }
 
-/** `undefined` for what never was. */
+/** `undefined` if it never happened. */
 function sinceMs(nowMs: number, atMs: number): number | undefined {
   return Number.isFinite(atMs) ? nowMs - atMs : undefined
 }

@@ -3,20 +3,20 @@ import type { Core } from '../core/core.ts'
 import { type RaftGauge, type RaftMetrics, roleNumbers } from '../metrics.ts'
 import type { Clock } from '@quorate/base'
 
-/** The batch whose way to its commit is being timed. */
+/** The batch whose commit latency is being measured. */
 interface TimedBatch {
   readonly epoch: Epoch
   readonly baseOffset: Offset
   readonly sinceMs: number
 }
 
-/** Measures one node. Gauges are compared once a turn, so that a busy turn costs what a quiet one does. */
+/** Measures one node. Gauges are compared once per event-loop tick, so their cost does not grow with load. */
 export class NodeMeter {
   readonly #metrics: RaftMetrics
   readonly #core: Core
   readonly #clock: Clock
   readonly #gauges = new Map<RaftGauge, number>()
-  /** When the turn under way began; `undefined` between turns. */
+  /** When the current tick began; `undefined` between ticks. */
   #turnBeganMs: number | undefined
   #electionBeganMs: number | undefined
   #timed: TimedBatch | undefined
@@ -29,7 +29,7 @@ export class NodeMeter {
     this.#setGauges()
   }
 
-  /** The node has work; the first call of a turn is its beginning. */
+  /** The node has work. The first call in a tick marks its start. */
   worked(nowMs: number): void {
     this.#turnBeganMs ??= nowMs
   }
@@ -43,7 +43,7 @@ export class NodeMeter {
     this.#electionBeganMs = undefined
   }
 
-  /** These batches are on their way to the log. */
+  /** These batches were appended. */
   appended(batches: readonly Batch[]): void {
     let records = 0
     for (const batch of batches) records += batch.count
@@ -55,7 +55,7 @@ export class NodeMeter {
     this.#timed = { epoch, baseOffset, sinceMs: this.#turnBeganMs ?? this.#clock.now() }
   }
 
-  /** Everything that this turn's events set off was decided. */
+  /** All events of this tick are processed. */
   turnEnded(): void {
     if (this.#isStopped) return
     const nowMs = this.#clock.now()
@@ -70,7 +70,7 @@ export class NodeMeter {
     this.#metrics.add('raft_peer_warnings', 1)
   }
 
-  /** The node is no more. */
+  /** The node stopped. */
   stopped(): void {
     this.#isStopped = true
     this.#set('raft_current_state', -1)

@@ -22,7 +22,7 @@ import { WarningLog } from './warning-log.ts'
 /** The parts of a node. Calls go from them to the loop and its core, effects from the loop to them. */
 export type NodeParts = ReturnType<typeof makeParts>
 
-/** Makes the parts of a node that begins at `start`. Nothing happens before its loop is started. */
+/** Creates the parts of a node that begins at `start`. Nothing happens before its loop is started. */
 export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (error: Error) => void) {
   const { clock, random, logger, log } = options
   const [newest] = start.snapshots

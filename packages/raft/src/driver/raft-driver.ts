@@ -13,10 +13,10 @@ import { performersOf } from './performers.ts'
 import { loadVoters } from './storage/load-voters.ts'
 import { type StartPoint, startPoint } from './storage/start-point.ts'
 
-/** Milliseconds a leader that closes waits for the others to hear that it resigned. */
+/** Milliseconds that a closing leader waits for the voters to acknowledge its resignation. */
 const resignationMs = 500
 
-/** A node from its start to its end, and the calls that it takes. Its parts do the work. */
+/** The life cycle and public calls of a node. Its parts do the work. */
 export class RaftDriver implements RaftNode {
   readonly id: NodeId
   readonly failed: Promise<Error>
@@ -116,7 +116,7 @@ export class RaftDriver implements RaftNode {
     return this.close()
   }
 
-  /** Reads what the disk has, and begins: at once if that is nothing. */
+  /** Loads the state from disk and starts the node; synchronously if the disk is empty. */
   async #start(start: StartPoint): Promise<void> {
     const { log, bootstrapVoters } = this.#options
     const loaded = start.snapshots.length === 0 ? undefined : await this.#parts.snapshots.load(start)
@@ -125,7 +125,7 @@ export class RaftDriver implements RaftNode {
     await loadVoters(log, loaded?.position.offset ?? 0, base, (history) => this.#begin(history))
   }
 
-  /** The state machine and the voters are what the disk says: the node takes part from here on. */
+  /** Joins the protocol, once the state machine and the voters are loaded. */
   #begin(voters: VoterHistoryStart): void {
     const { core, loop, requests, peers, delivery, snapshots } = this.#parts
     if (loop.hasStopped) return
@@ -151,7 +151,7 @@ export class RaftDriver implements RaftNode {
     await this.#stop()
   }
 
-  /** Whoever waits is told that the node stopped. The promise is for whoever closes the ports next. */
+  /** Fails all pending calls. The promise resolves when the ports can be closed. */
   #stop(): Promise<void> {
     const { loop, meter, peers, requests, reads, delivery, outcomes, transfer, voterChanges } = this.#parts
     const error = loop.stopError()

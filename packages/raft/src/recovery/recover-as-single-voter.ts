@@ -25,10 +25,10 @@ import { startPoint } from '../driver/storage/start-point.ts'
 import { votersOf } from '../driver/snapshots/stored-snapshots.ts'
 
 /**
- * Epochs that a recovery leaves out.
+ * Epochs that a recovery skips.
  *
- * The lost majority may have elected leaders that this log never heard of. Their epochs must not be used again: an epoch and
- * an offset that name two different batches would make two logs look alike that are not.
+ * The lost majority may have elected leaders that this log never saw. Their epochs must not be reused: two batches with the
+ * same epoch and offset would make different logs look equal.
  */
 const epochGap = 1_000_000
 

@@ -75,7 +75,7 @@ class MemoryLog implements RaftLog {
   }
 
   async close(): Promise<void> {
-    // What it holds is for whoever opens the next node on it.
+    // The contents stay, for the next node that is opened on it.
   }
 
   #append(batch: Batch): void {

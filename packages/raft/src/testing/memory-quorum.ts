@@ -4,7 +4,7 @@ import type { RaftOptions, RaftTuning } from '../options.ts'
 import { memoryLog } from './memory-log.ts'
 import { MemoryNetwork } from './memory-network.ts'
 
-/** Times that suit one process, where an answer takes less than a millisecond. */
+/** Timeouts for a single process, where a response takes less than a millisecond. */
 const tuning: RaftTuning = {
   electionTimeoutMs: 50,
   fetchTimeoutMs: 200,

@@ -16,7 +16,7 @@ export function outline(definition: Definition): Outline {
 export type JsonOutline = Readonly<Record<string, { readonly name: string; readonly kind: string }>>
 
 /**
- * Why records that were written under an older outline could not be read any more. Empty: roll out.
+ * Lists the changes that would make data written under an older outline unreadable. An empty list means that it is compatible.
  *
  *     assert.deepEqual(incompatibilities(lastRelease, definition), [])
  *

@@ -35,8 +35,8 @@ export interface TestWorld {
 }
 
 /**
- * A definition without a store: given these records, when this command runs, look at what it wrote and answered. Every
- * command starts from the same records.
+ * Tests a definition without a store: given these records, run a command and inspect its result and writes. Every command
+ * starts from the same records.
  *
  *     const { records } = given(shop, [{ type: 'orders', set: order }]).when.ship({ id: order.id })
  *

@@ -18,7 +18,7 @@ const apis = [
 
 /** Where bodies are described that are written by hand. */
 const descriptions: Readonly<Record<string, string>> = {
-  Fetch: '[formats.md](../formats/raft.md#fetch-version-0)',
+  Fetch: '[Raft formats](../formats/raft.md)',
   Execute: '[messages.ts](../../packages/store/src/protocol/messages/command-messages.ts)',
 }
 
@@ -71,7 +71,7 @@ function section(api: Api): string {
     [
       `Version ${(api.minVersion ?? 0) + index}`,
       table(api, 'Request', request),
-      table(api, 'Answer', response),
+      table(api, 'Response', response),
     ].join('\n\n'),
   )
   return [`## ${api.name} (${api.key})`].concat(versions).join('\n\n')
@@ -79,8 +79,8 @@ function section(api: Api): string {
 
 const reference = [
   '# Requests',
-  'What nodes of a store, and their clients, ask each other, as [`@quorate/transport`](../../packages/transport/README.md#the-rpc-layer) carries it. Made from the schemas by `REWRITE=1 node packages/store/test/reference/rpc.test.ts`.',
-  'Each request goes out in the highest version that both sides know. Fields that a side does not know are left behind.',
+  'The requests between the nodes of a store and from their clients, carried by [`@quorate/transport`](../../packages/transport/README.md#the-rpc-layer). Generated from the schemas by `REWRITE=1 node packages/store/test/reference/rpc.test.ts`.',
+  'Each request uses the highest version that both sides support. Unknown fields are ignored.',
   ...apis.map(section),
 ].join('\n\n')
 

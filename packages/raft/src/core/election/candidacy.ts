@@ -7,7 +7,7 @@ import type { Candidate, Prospective, Transition } from '../state/roles.ts'
 import { majority } from '../voters/quorum.ts'
 
 /**
- * Prospective: asks the other voters whether it would be elected, in the epoch it is in.
+ * Prospective: requests pre-votes in its current epoch.
  *
  * | event                                  | becomes                                           |
  * |----------------------------------------|---------------------------------------------------|
@@ -22,7 +22,7 @@ export function enterProspective(replica: Replica, lostLeaderId: NodeId | undefi
 }
 
 /**
- * Candidate: asks for votes in an epoch of its own. Its vote for itself counts once it is durable.
+ * Candidate: requests votes in a new epoch. Its own vote counts once it is durable.
  *
  * | event                                  | becomes              |
  * |----------------------------------------|----------------------|
@@ -63,10 +63,10 @@ export function sendVoteRequests(replica: Replica, preVote: boolean, to = replic
   }
 }
 
-/** What became of a request for a vote; `silent`: no answer came, and none will. */
+/** The result of a vote request; `silent` means that it failed without a response. */
 export type VoteAnswer = 'granted' | 'rejected' | 'silent'
 
-/** Counts one voter's answer, or its silence. Answers to an earlier election do not count. */
+/** Counts one voter's response or failure. Responses to an earlier election are ignored. */
 export function countVote(
   replica: Replica,
   role: Prospective | Candidate,
@@ -83,7 +83,7 @@ export function countVote(
   } else if (!role.granted.has(voter)) {
     role.rejected.add(voter)
   }
-  // The vote is split, or another log is longer. A voter that answers neither way must not keep both from trying again.
+  // The vote is split, or another log is longer. An unresponsive voter must not delay the retry.
   if (answer === 'rejected' && role.name === 'candidate') {
     const pauseMs = replica.config.electionJitterMs + replica.electionBackoff()
     role.deadlineMs = Math.min(role.deadlineMs, replica.now + pauseMs)
@@ -91,8 +91,8 @@ export function countVote(
 }
 
 /**
- * Whether this node would begin a quorum while there may be one. A majority may vote for a log in which nothing was ever
- * committed because all of them lost their disks: then a voter that was not heard yet may have everything.
+ * Whether this node would bootstrap a quorum although one may exist. A majority that lost its disks can vote for an empty log,
+ * while a voter that has not responded yet holds all the data.
  */
 function mayBeginSecondQuorum(replica: Replica, role: Prospective | Candidate): boolean {
   const hasQuorum = replica.quorumId !== undefined
@@ -101,7 +101,7 @@ function mayBeginSecondQuorum(replica: Replica, role: Prospective | Candidate): 
   )
 }
 
-/** What became of the election so far; called after everything that can decide it. */
+/** Evaluates the election; called after every event that can decide it. */
 export function tickElection(replica: Replica, role: Prospective | Candidate): Transition | undefined {
   const { voters } = replica
   if (!replica.mayStand) return { to: 'unattached', epoch: replica.epoch }

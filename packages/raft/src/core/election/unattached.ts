@@ -12,7 +12,7 @@ import type { Transition, Unattached } from '../state/roles.ts'
  * | a higher epoch is heard of, or a vote is given  | unattached  |
  * | voter: the wait is over                         | prospective |
  *
- * @param delayMs - how long to wait before standing; the election timeout unless given
+ * @param delayMs - the delay before an election; the election timeout by default
  */
 export function enterUnattached(replica: Replica, delayMs: number | undefined): Unattached {
   const { electionTimeoutMs } = replica.config
@@ -21,7 +21,7 @@ export function enterUnattached(replica: Replica, delayMs: number | undefined): 
   return { name: 'unattached', deadlineMs: replica.mayStand ? standMs : replica.now, probe: undefined }
 }
 
-/** A voter stands; an observer asks some voter who leads, with a fetch: so not while something is on its way to the disk. */
+/** A voter starts an election. An observer probes a voter for the leader with a fetch, so it first waits for pending writes. */
 export function tickUnattached(replica: Replica, role: Unattached): Transition | undefined {
   if (replica.now < role.deadlineMs) return undefined
   if (replica.mayStand) return { to: 'prospective' }
@@ -36,7 +36,7 @@ export function tickUnattached(replica: Replica, role: Unattached): Transition |
   return undefined
 }
 
-/** The voters it knows, and those it was told of: after a long absence either may be gone. */
+/** The known voters and the configured contacts: after a long absence either may be outdated. */
 function contactsOf(replica: Replica): readonly NodeId[] {
   const { id, contacts } = replica.config
   const voters = replica.otherVoters().map((voter) => voter.id)
@@ -46,9 +46,9 @@ function contactsOf(replica: Replica): readonly NodeId[] {
 }
 
 /**
- * An observer's question was answered or failed, and no leader came of it: ask another voter, after a pause.
+ * An observer's probe found no leader: try another voter after a pause.
  *
- * @param silentPeer - who was asked, if it did not answer
+ * @param silentPeer - the probed node, if it did not respond
  */
 export function probeEnded(
   replica: Replica,

@@ -4,11 +4,11 @@ import type { Role, Transition } from '../state/roles.ts'
 import { sendVoteRequests } from './candidacy.ts'
 
 /**
- * Decides on a vote that another node asks for (Raft §5.2, §5.4.1; KIP-996 for pre-votes). Whether the candidate is a voter
- * is not asked: the newest set of voters may not have come here yet, and its log says whether it may lead.
+ * Decides a vote request (Raft §5.2, §5.4.1; KIP-996 for pre-votes). It does not check that the candidate is a voter: this node
+ * may lack the latest voter set, and the candidate's own log decides whether it may lead.
  *
- * A pre-vote is refused by a leader, and by a follower that has no reason to doubt its leader: a node that was cut off
- * and comes back must not replace a leader that the others hear.
+ * A leader rejects pre-votes, and so does a follower that has no reason to doubt its leader: a node that returns from a
+ * partition must not replace a healthy leader.
  */
 export function decideVote(
   replica: Replica,
@@ -30,16 +30,16 @@ export function decideVote(
 }
 
 /**
- * Whether this node votes at all. The candidate's log may know a set of voters that this one has not heard of, so that a
- * candidate that names this very disk is believed; one that only knows ids is answered by those who are voters themselves.
+ * Whether this node may vote at all. The candidate may know a newer voter set, so a request that names this directory is
+ * accepted. A request that names only an id is accepted only if this node knows itself to be a voter.
  */
 function isAsked(replica: Replica, request: VoteRequest): boolean {
   return replica.isVoter || request.voterDirectoryId === replica.config.directoryId
 }
 
 /**
- * Whether this node leads, or hears its leader. Followers lose a silent leader within moments of each other; the first that
- * stands must not be turned away by those that are about to.
+ * Whether this node leads, or has a live leader. Followers time out on a silent leader almost together, and those about to time
+ * out must not reject the first one.
  */
 export function hearsLeader(replica: Replica, role: Role): boolean {
   if (role.name !== 'follower') return role.name === 'leader'
@@ -48,8 +48,8 @@ export function hearsLeader(replica: Replica, role: Role): boolean {
 }
 
 /**
- * Whether this node stands itself and has priority: of two with equal logs that ask each other at the same time, only the one
- * with the lower id may win, or both would stand and split the vote.
+ * Whether this node is in an election itself and has priority. Of two simultaneous candidates with equal logs only the lower id
+ * may win; otherwise they would split the vote.
  */
 function hasPriority(replica: Replica, role: Role, request: VoteRequest): boolean {
   const { lastEpoch, endOffset } = replica.log
@@ -57,7 +57,7 @@ function hasPriority(replica: Replica, role: Role, request: VoteRequest): boolea
   return role.name === 'prospective' && equalLogs && replica.config.id < request.candidateId
 }
 
-/** Whoever was just told that it would win must not meet a second candidate, which this node was about to become. */
+/** After granting a pre-vote, this node delays its own election, so that it does not compete with that candidate. */
 function postponeOwnElection(replica: Replica, role: Role): void {
   if (role.name !== 'follower' && role.name !== 'unattached') return
   const pauseMs = replica.config.electionJitterMs + replica.electionBackoff()
@@ -65,8 +65,8 @@ function postponeOwnElection(replica: Replica, role: Role): void {
 }
 
 /**
- * A candidate with less of the log than this node does not get its vote. Where most voters have more it never wins, so that one
- * of them stands soon. A leader that stops may name the wrong successor: it knows only what the others had at their last fetch.
+ * This node rejects a candidate with a shorter log. If most voters do, that candidate never wins, so one of them starts an
+ * election soon. A resigning leader may name the wrong successor, because it knows only the last fetch offsets.
  */
 function standInstead(replica: Replica, role: Role): void {
   if (role.name !== 'unattached' || !replica.mayStand) return
@@ -74,7 +74,7 @@ function standInstead(replica: Replica, role: Role): void {
   role.deadlineMs = Math.min(role.deadlineMs, freeMs + replica.electionBackoff())
 }
 
-/** A voter that refused this node heard its leader then. It asks for votes itself, so it does not any more. */
+/** Retries a voter that rejected this node because it had a leader, and is now requesting votes itself. */
 function askAgain(replica: Replica, role: Role, voter: NodeId): void {
   if (role.name !== 'prospective' || !role.rejected.delete(voter)) return
   sendVoteRequests(

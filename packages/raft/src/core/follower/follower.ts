@@ -15,18 +15,18 @@ import { abandonPull, askForChunk, beginPull } from './snapshot-pull.ts'
 const maxEmptyResponses = 8
 
 /**
- * Follower: pulls batches from the leader of its epoch; each fetch acknowledges what the last one brought. Where the
- * leader's log begins too late for that, it pulls a snapshot first.
+ * Follower: fetches batches from the leader of its epoch; each fetch acknowledges the previous response. If the leader has
+ * compacted records that it needs, it fetches a snapshot first.
  *
  * | event                                              | becomes                |
  * |----------------------------------------------------|------------------------|
  * | nothing from the leader within the fetch timeout   | prospective (voter), unattached (observer) |
- * | the leader's process is gone, or it gave up        | the same, after a short random pause |
- * | the leader gave up, and named this node its successor | candidate           |
+ * | the leader's process is gone, or it resigned| the same, after a short random pause |
+ * | the leader resigned and named this node its successor | candidate           |
  * | a higher epoch is heard of                         | follower, unattached   |
  *
- * @param inDoubt - it fell silent before; until it answers, a pre-vote against it is granted. Otherwise voters that lose
- *   their leader at different times would refuse each other for ever (KIP-996, `hasFetchedFromLeader`)
+ * @param inDoubt - the leader timed out before; until it responds, pre-votes are granted. Otherwise voters that lose their leader
+ * at different times would reject each other forever (KIP-996, `hasFetchedFromLeader`)
  */
 export function enterFollower(replica: Replica, leaderId: NodeId, inDoubt = false): Follower {
   return {
@@ -50,7 +50,7 @@ export function leaveFollower({ evidence, voters }: Replica, role: Follower): vo
   if (leader !== undefined) evidence.noteStored(leader, role.leaderHighWatermark)
 }
 
-/** Sends the next fetch when there is none under way and everything of the last one is durable. */
+/** Sends the next fetch when none is in flight and the previous response is durable. */
 export function tickFollower(replica: Replica, role: Follower): Transition | undefined {
   if (replica.now >= role.deadlineMs) {
     if (!replica.mayStand) {
@@ -66,7 +66,7 @@ export function tickFollower(replica: Replica, role: Follower): Transition | und
       return undefined
     }
     const { fetchMaxWaitMs, requestTimeoutMs } = replica.config
-    // A leader in doubt is asked for any answer at all.
+    // A leader in doubt must respond immediately, to prove that it is alive.
     const maxWaitMs = role.leaderGone ? 0 : fetchMaxWaitMs
     const request = fetchRequest(replica, maxWaitMs, role.readRound)
     role.fetch = replica.outbox.send(role.leaderId, request, maxWaitMs + requestTimeoutMs)
@@ -76,12 +76,12 @@ export function tickFollower(replica: Replica, role: Follower): Transition | und
 
 /** The next deadline of {@link tickFollower}. */
 export function followerDeadline(replica: Replica, role: Follower): number {
-  // A fetch that waits for a write is sent when that is reported, not at a time.
+  // A fetch that waits for a write is triggered by the `written` event, not by a deadline.
   const waitsForRetry = role.fetch === undefined && replica.now < role.retryMs
   return waitsForRetry ? Math.min(role.deadlineMs, role.retryMs) : role.deadlineMs
 }
 
-/** Takes in what the leader sent. Its epoch and leader were compared with ours before. */
+/** Processes a fetch response whose epoch and leader have been checked. */
 export function onFetchResponse(
   replica: Replica,
   role: Follower,
@@ -115,7 +115,7 @@ export function onFetchResponse(
   const last = response.batches.at(-1)
   const endOffset = last === undefined ? replica.log.endOffset : nextOffset(last)
   role.leaderHighWatermark = Math.max(role.leaderHighWatermark, Math.min(response.highWatermark, endOffset))
-  // Now, so that it is written with the batches.
+  // Commit first, so that the high watermark is written with the batches.
   replica.commit(role.leaderHighWatermark)
   if (response.batches.length > 0) replica.append(response.batches)
 }
@@ -136,8 +136,8 @@ function paceFetches(replica: Replica, role: Follower, response: FetchResponse):
 }
 
 /**
- * A fetch got no answer. A broken connection is tried again at once: what the next attempt meets tells more. If that breaks
- * too, within the backoff, there is a pause: a peer that hangs up on everybody must not keep this node busy.
+ * Handles a failed fetch. A broken connection is retried immediately, because a refusal would show that the leader is dead. If
+ * it breaks again within the backoff, the follower pauses, so that a peer that drops every connection cannot keep it busy.
  */
 export function onFetchFailure(
   replica: Replica,
@@ -154,13 +154,13 @@ export function onFetchFailure(
 }
 
 /**
- * The leader gives up. The first successor that it names stands at once, the others a little later.
+ * The leader resigns. Its first named successor starts an election immediately, and the others a little later.
  *
- * The successor asks for no pre-votes: they protect a leader that others still hear, and this one said itself that it
- * gave up. Those that have not heard of that yet would only refuse them.
+ * The successor skips the pre-vote. Pre-votes protect a live leader, and voters that have not seen the resignation yet would
+ * only reject them.
  */
 export function onLeaderLeaving(replica: Replica, role: Follower, request: EndQuorumEpochRequest): void {
-  // A voter that lost its disk is still named. It has to ask the others first, or it would begin a second quorum.
+  // A voter that lost its disk is still named. It must contact the others first, or it would bootstrap a second quorum.
   const hasQuorum = replica.voterHistory.quorumId !== undefined
   role.isSuccessor = hasQuorum && request.preferredSuccessors[0] === replica.config.id
   const pauseMs = role.isSuccessor ? 0 : replica.config.electionJitterMs + replica.electionBackoff()

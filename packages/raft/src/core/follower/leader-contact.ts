@@ -3,7 +3,7 @@ import { isVotePromised, endVotePromise } from './vote-promise.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Follower } from '../state/roles.ts'
 
-/** The leader answered: it is alive. */
+/** The leader responded, so it is alive. */
 export function heardLeader(replica: Replica, role: Follower): void {
   role.deadlineMs = replica.now + replica.config.fetchTimeoutMs
   role.leaderGone = false
@@ -14,18 +14,18 @@ export function heardLeader(replica: Replica, role: Follower): void {
 /** The leader refused a request. */
 export function onRefusal(replica: Replica, role: Follower, error: RaftRefusal): void {
   role.retryMs = replica.now + replica.config.retryBackoffMs
-  // The leader itself says that it leads this epoch no more: it restarted, resigned or stops.
+  // The leader reports that it no longer leads this epoch: it restarted, resigned or is stopping.
   const gaveUp = error === 'NOT_LEADER' || error === 'SHUTTING_DOWN'
   if (gaveUp) onLeaderGaveUp(replica, role, replica.electionBackoff())
 }
 
-/** The leader gave its epoch up: nothing that was promised to it holds any more. */
+/** The leader resigned, which ends the lease promised to it. */
 export function onLeaderGaveUp(replica: Replica, role: Follower, standAfterMs: number): void {
   endVotePromise(replica)
   onLeaderGone(replica, role, standAfterMs)
 }
 
-/** This node stands soon, but not before it may vote. */
+/** Schedules an election soon, but not before this node may vote. */
 export function onLeaderGone(replica: Replica, role: Follower, standAfterMs: number): void {
   const freeMs = isVotePromised(replica) ? replica.promisedUntilMs : replica.now
   role.leaderGone = true

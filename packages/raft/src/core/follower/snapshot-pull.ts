@@ -6,13 +6,16 @@ import type { Replica, SnapshotPull } from '../state/replica.ts'
 import type { Follower } from '../state/roles.ts'
 import { heardLeader, onRefusal } from './leader-contact.ts'
 
-/** Parts are asked for so that the pause between two is at most this share of the fetch timeout: silence is absence. */
+/**
+ * The pause between two chunk requests is at most this share of the fetch timeout, so that the leader still counts this node as
+ * alive.
+ */
 const pauseShare = 0.25
 
 /**
- * The leader named a snapshot that this node must have before it can fetch on.
+ * The leader named a snapshot that this node needs before it can resume fetching.
  *
- * What is here of the same snapshot already is kept, whoever it came from.
+ * Chunks of the same snapshot that are already stored are kept, even from another leader.
  */
 export function beginPull(replica: Replica, role: Follower, snapshotId: SnapshotId): void {
   assertInvariant(
@@ -25,7 +28,7 @@ export function beginPull(replica: Replica, role: Follower, snapshotId: Snapshot
   replica.outbox.emit({ type: 'receive-snapshot', snapshotId })
 }
 
-/** Asks for the next part, unless the last one is still being stored. */
+/** Requests the next chunk, unless the previous one is still being stored. */
 export function askForChunk(replica: Replica, role: Follower): void {
   const { pull, config } = replica
   assertInvariant(pull !== undefined, 'a follower that fetches a snapshot knows its id')
@@ -42,7 +45,7 @@ export function askForChunk(replica: Replica, role: Follower): void {
   })
 }
 
-/** Takes in a part. Its epoch and leader were compared with ours before. */
+/** Processes a chunk whose epoch and leader have been checked. */
 export function onChunkResponse(
   replica: Replica,
   role: Follower,
@@ -53,7 +56,7 @@ export function onChunkResponse(
   role.fetch = undefined
   if (error !== undefined) {
     onRefusal(replica, role, error)
-    // The leader dropped it, or has another one under its name: what it has now, the next fetch tells.
+    // The leader deleted or replaced the snapshot. The next fetch names the current one.
     if (error === 'SNAPSHOT_NOT_FOUND' || error === 'POSITION_OUT_OF_RANGE') startOver(replica, role)
     return
   }
@@ -66,7 +69,7 @@ export function onChunkResponse(
   replica.outbox.emit({ type: 'store-chunk', chunk })
 }
 
-/** A part was stored. */
+/** A chunk was stored. */
 export function onStored(replica: Replica, snapshotId: SnapshotId, position: number): void {
   const { pull } = replica
   if (pull === undefined || !isSame(pull.snapshotId, snapshotId)) return
@@ -75,9 +78,9 @@ export function onStored(replica: Replica, snapshotId: SnapshotId, position: num
 }
 
 /**
- * The snapshot is whole and durable. A follower that still waits for it installs it.
+ * The snapshot is complete and durable. A follower that still needs it installs it.
  *
- * On a node that does something else by now it is a snapshot as good as one of its own.
+ * In any other role, the node treats it as one of its own snapshots.
  */
 export function onComplete(
   replica: Replica,
@@ -93,7 +96,7 @@ export function onComplete(
   replica.install(snapshotId, named)
 }
 
-/** It came damaged, or the disk did not take it. The leader is asked again. */
+/** The snapshot was corrupt or could not be stored. The follower requests it again. */
 export function onRefused(replica: Replica, role: Follower | undefined, snapshotId: SnapshotId): void {
   const { pull } = replica
   if (pull === undefined || !isSame(pull.snapshotId, snapshotId)) return
@@ -103,7 +106,7 @@ export function onRefused(replica: Replica, role: Follower | undefined, snapshot
   role.retryMs = replica.now + replica.config.retryBackoffMs
 }
 
-/** Gives up what is being pulled, if anything: the leader has no need of it, or has another. */
+/** Abandons the snapshot transfer, if any: the leader no longer requires it, or names another. */
 export function abandonPull(replica: Replica): void {
   if (replica.pull === undefined) return
   replica.pull = undefined
@@ -115,7 +118,7 @@ function startOver(replica: Replica, role: Follower): void {
   abandonPull(replica)
 }
 
-/** Whether `chunk` goes on where `pull` is, and is of the same bytes: two nodes may write one snapshot differently. */
+/** Whether `chunk` continues `pull` and belongs to the same bytes: two nodes may serialize one snapshot differently. */
 function fits({ snapshotId, position, whole }: SnapshotPull, chunk: SnapshotChunk): boolean {
   return (
     isSame(snapshotId, chunk.snapshotId) &&
@@ -133,7 +136,7 @@ function isSame(a: SnapshotId, b: SnapshotId): boolean {
   return a.endOffset === b.endOffset && a.epoch === b.epoch
 }
 
-/** Bytes to ask for: what the limit of bytes a second allows in a part of the fetch timeout. */
+/** The chunk size to request: what the rate limit allows in a fraction of the fetch timeout. */
 function chunkBytes({ config }: Replica): number {
   const { snapshotFetchMaxBytes, snapshotFetchBytesPerSecond: rate, fetchTimeoutMs } = config
   if (rate === undefined) return snapshotFetchMaxBytes
@@ -141,7 +144,7 @@ function chunkBytes({ config }: Replica): number {
   return Math.max(1, Math.min(snapshotFetchMaxBytes, affordable))
 }
 
-/** How long to wait after so many bytes, to stay within the limit of bytes a second. */
+/** The pause after this many bytes that keeps the transfer within the rate limit. */
 function pauseMs({ config }: Replica, bytes: number): number {
   const { snapshotFetchBytesPerSecond: rate } = config
   return rate === undefined ? 0 : (bytes / rate) * 1_000

@@ -1,16 +1,14 @@
 import type { Replica } from '../state/replica.ts'
 
 /**
- * Read leases: a leader answers reads at once while a majority of voters has promised to elect nobody else.
+ * Read leases: a leader serves reads locally while a majority of voters has promised not to elect another node.
  *
- * A follower that takes in a response of its leader promises, on its own clock, not to vote and not to stand for
- * `durationMs`. Its next fetch tells the leader so, by echoing the round that the response named. The leader knows when it
- * named that round first: the promise began after that. So it holds for that long from then on, made shorter by the
- * most that the clocks may drift apart. Only differences of one clock are ever used.
+ * A follower that receives a response from its leader promises not to vote or start an election for `durationMs` on its own
+ * clock. Its next fetch reports that by echoing the response's round. The promise began after the leader first sent that round,
+ * so the leader counts the lease from then, shortened by the maximum clock drift. Times of different clocks are never compared.
  *
- * A promise is not broken for a connection that is refused: that is evidence, and good enough to ask for pre-votes, but
- * whoever sends packets back may be a firewall. A node that starts does not know what it promised: it keeps its vote to
- * itself for as long as it could have. A leader that gives up its epoch ends the promises of its followers.
+ * A refused connection does not end a promise: it justifies a pre-vote, but may come from a firewall. A starting node does not
+ * know what it promised, so it withholds its vote for a full duration. A leader that resigns releases its followers.
  */
 export function extendVotePromise(replica: Replica): void {
   const { readLease } = replica.config
@@ -18,12 +16,12 @@ export function extendVotePromise(replica: Replica): void {
   replica.promisedUntilMs = Math.max(replica.promisedUntilMs, replica.now + readLease.durationMs)
 }
 
-/** Whether this node promised a leader not to vote yet. */
+/** Whether this node's promise not to vote is still in force. */
 export function isVotePromised(replica: Replica): boolean {
   return replica.now < replica.promisedUntilMs
 }
 
-/** The leader that this node promised its vote to said that it leads no more. */
+/** The leader resigned, which releases this node from its promise. */
 export function endVotePromise(replica: Replica): void {
   replica.promisedUntilMs = -Infinity
 }

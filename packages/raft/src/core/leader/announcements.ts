@@ -4,7 +4,7 @@ import type { Replica } from '../state/replica.ts'
 import type { Leader } from '../state/roles.ts'
 import { progressOfVoter } from './progress.ts'
 
-/** Tells the voters that do not fetch who leads this epoch (KIP-595). */
+/** Announces this epoch's leader to the voters that are not fetching (KIP-595). */
 export function announce(replica: Replica, role: Leader): void {
   const { fetchTimeoutMs } = replica.config
   for (const voter of replica.otherVoters()) {
@@ -28,7 +28,7 @@ export function announcement(replica: Replica, voter: Voter): BeginQuorumEpochRe
   }
 }
 
-/** An announcement failed: the voter may be just starting, so it is told again soon. */
+/** An announcement failed. The voter may be starting, so it is retried soon. */
 export function onAnnounceFailure(replica: Replica, role: Leader, voter: NodeId): void {
   if (role.progress.has(voter)) return
   role.announceMs = Math.min(role.announceMs, replica.now + replica.config.retryBackoffMs * 10)

@@ -7,7 +7,7 @@ export function checkQuorumTimeoutMs(replica: Replica): number {
   return replica.config.fetchTimeoutMs * 1.5
 }
 
-/** Whether a majority fetched within the timeout; if so, looks again when the first of them would have been silent as long. */
+/** Whether a majority fetched within the timeout. If so, schedules the next check for when the first of them would time out. */
 export function extendQuorum(replica: Replica, role: Leader): boolean {
   const { voters } = replica
   const majorityFetchedMs = heldByMajority(

@@ -8,7 +8,7 @@ import { leaseEnd } from './read-lease.ts'
 /** Observers that have not fetched for this long are forgotten. */
 const observerExpiryMs = 300_000
 
-/** Observers a leader keeps account of; further ones are served all the same. */
+/** The number of observers that a leader tracks; further ones are still served. */
 const maxTrackedObservers = 10_000
 
 export function recordProgress(replica: Replica, role: Leader, request: FetchRequest): void {
@@ -27,7 +27,7 @@ export function recordProgress(replica: Replica, role: Leader, request: FetchReq
   progress.leaderEndOffset = log.endOffset
 }
 
-/** A replica showed that it is there. @returns what is known of it; nothing of an observer too many */
+/** Records a request from a replica. @returns its progress; nothing for an observer beyond the limit */
 export function recordContact(
   replica: Replica,
   role: Leader,
@@ -44,7 +44,7 @@ export function recordContact(
     }
     return known
   }
-  // A disk that takes the place of another one comes when that is gone.
+  // A replacement disk appears only after the old one has stopped fetching.
   if (known !== undefined && now - known.lastFetchMs < config.retryBackoffMs + config.fetchMaxWaitMs)
     warnOfNamesakes(replica, replicaId, [known.directoryId, replicaDirectoryId].toSorted())
   const disk = { directoryId: replicaDirectoryId, isJoiner: isJoiner === true }
@@ -58,7 +58,7 @@ export function recordContact(
     endOffset: 0,
     readRound: 0,
     lastFetchMs: now,
-    // Nothing was told it yet, so it has caught up with nothing.
+    // Nothing was sent to it yet, so it has not caught up.
     leaseEndMs: -Infinity,
     leaderEndOffset: Infinity,
     lastCaughtUpMs: -Infinity,
@@ -75,7 +75,7 @@ export function forgetObservers(replica: Replica, role: Leader): void {
   }
 }
 
-/** For `status`: what the leader knows of every replica it has heard from. */
+/** The progress of every replica that has contacted this leader, for `status`. */
 export function progressOf(role: Leader): readonly ReplicaProgress[] {
   return [...role.progress.values()]
 }

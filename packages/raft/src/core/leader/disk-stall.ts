@@ -3,10 +3,10 @@ import type { Leader } from '../state/roles.ts'
 import { progressOfVoter } from './progress.ts'
 
 /**
- * Whether this leader gives up, now that a write has been the next to finish for `diskStallTimeoutMs`.
+ * Whether this leader resigns because its oldest pending write has taken `diskStallTimeoutMs`.
  *
- * It commits only what is on its own disk, so that it holds up everybody although the others could go on. If too few of
- * them fetch to go on without it, giving up would gain nothing: then it looks again later.
+ * It commits only what is on its own disk, so it blocks the quorum. If too few voters are fetching to form a majority without
+ * it, resigning gains nothing, and it checks again later.
  */
 export function givesUpForDisk(replica: Replica, role: Leader): boolean {
   if (canOthersGoOn(replica, role)) return true

@@ -6,7 +6,10 @@ import { recordContact, recordProgress } from './contact.ts'
 import { advanceHighWatermark } from './high-watermark.ts'
 import { markRound } from './read-lease.ts'
 
-/** Serves a fetch of this epoch: a snapshot to pull first, a divergence or batches at once, otherwise when there is something new or its time is up. */
+/**
+ * Serves a fetch of this epoch. A snapshot id, a divergence or batches are sent immediately; otherwise the fetch is held until
+ * there is new data or it times out.
+ */
 export function onFetch(replica: Replica, role: Leader, requestId: number, request: FetchRequest): void {
   if (replica.log.isBeyond(request.fetchOffset, request.lastFetchedEpoch)) {
     const { latestSnapshot: snapshotId } = replica
@@ -26,7 +29,7 @@ export function onFetch(replica: Replica, role: Leader, requestId: number, reque
   advanceHighWatermark(replica, role)
 }
 
-/** Serves a part of a snapshot: any that this node has, also one that it would not name any more. */
+/** Serves a chunk of any snapshot that this node has, even one that is no longer the latest. */
 export function onFetchSnapshot(
   replica: Replica,
   role: Leader,
@@ -38,7 +41,7 @@ export function onFetchSnapshot(
   replica.outbox.replyChunk(requestId, response, request)
 }
 
-/** A fetch waits until there is something for it, which may be at once. */
+/** Holds a fetch until there is data for it, which may be immediately. */
 function park(
   replica: Replica,
   role: Leader,
@@ -52,7 +55,7 @@ function park(
   role.parkedMs = mayBeDue ? replica.now : Math.min(role.parkedMs, deadlineMs)
 }
 
-/** A replica has one fetch under way. An older one that is still parked was given up by its sender. */
+/** A replica has one fetch in flight, so its sender has abandoned any older one that is still parked. */
 function answerOlderFetches(replica: Replica, role: Leader, replicaId: NodeId): void {
   if (replicaId < 0) return
   const stale = role.parked.filter((fetch) => fetch.replicaId === replicaId)
@@ -61,7 +64,7 @@ function answerOlderFetches(replica: Replica, role: Leader, replicaId: NodeId): 
   for (const fetch of stale) replica.outbox.reply(fetch.requestId, fetchResponse(replica, role))
 }
 
-/** Answers every parked fetch that there are batches or a read for, or whose time is up. */
+/** Completes every parked fetch that has batches or a read round to receive, or has timed out. */
 export function answerParked(replica: Replica, role: Leader): void {
   answerWhere(
     replica,
@@ -71,8 +74,8 @@ export function answerParked(replica: Replica, role: Leader): void {
 }
 
 /**
- * Tells those that wait of the newest commit. Not done at once: what a commit sets off is often the next proposal, and
- * a follower that was just answered would have to come back before it could be given that one.
+ * Sends the latest high watermark to parked fetches. This is deferred because a commit often triggers the next proposal, and a
+ * follower that was just answered would need another round trip to receive it.
  */
 export function tellCommits(replica: Replica, role: Leader): void {
   answerWhere(replica, role, (fetch) => fetch.highWatermark < replica.highWatermark)
@@ -94,7 +97,7 @@ function answerWhere(replica: Replica, role: Leader, isDue: (fetch: ParkedFetch)
   role.parked = waiting
 }
 
-/** Whether reads wait for a round that this voter has not heard of. */
+/** Whether reads are waiting for a round that this voter has not seen. */
 function isAskedToConfirm(replica: Replica, role: Leader, fetch: ParkedFetch): boolean {
   const newest = role.reads.at(-1)
   if (newest === undefined || fetch.readRound >= newest.round) return false

@@ -28,8 +28,8 @@ import {
  * |---------------------------------------------------------|------------|
  * | no majority fetched within 1.5 times the fetch timeout (check-quorum) | resigned |
  * | its disk stalls, and the others can go on without it    | resigned   |
- * | asked to give up                                        | resigned   |
- * | it is no voter any more, and that is committed          | resigned   |
+ * | asked to resign                                         | resigned   |
+ * | its removal from the voters is committed                | resigned   |
  * | a higher epoch is heard of                              | follower, unattached |
  */
 export function enterLeader(replica: Replica, grantedBy: readonly NodeId[]): Leader {
@@ -70,7 +70,7 @@ export function enterLeader(replica: Replica, grantedBy: readonly NodeId[]): Lea
   }
 }
 
-/** Answers reads and fetches whose time has come, and makes sure that there still is a quorum. */
+/** Completes reads and fetches that are due, and runs the check-quorum. */
 export function tickLeader(replica: Replica, role: Leader): Transition | undefined {
   if (role.change !== undefined || !replica.areDirectoriesKnown) tickVoterChange(replica, role)
   if (role.reads.length > 0) answerReads(replica, role)
@@ -121,7 +121,7 @@ export function onWritten(replica: Replica, role: Leader): void {
   advanceHighWatermark(replica, role)
 }
 
-/** Fetches and reads that wait when leadership ends are told so at once. */
+/** Fails the parked fetches and pending reads when leadership ends. */
 export function leaveLeader(replica: Replica, role: Leader, leaderId: NodeId | undefined): void {
   keepEvidence(replica, role)
   failReads(replica, role, leaderId)

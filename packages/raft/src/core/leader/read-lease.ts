@@ -3,13 +3,13 @@ import type { Replica } from '../state/replica.ts'
 import type { Leader } from '../state/roles.ts'
 import { progressOfVoter } from './progress.ts'
 
-/** How many marks fit into a lease: a lease is confirmed this much later than it could be, at worst. */
+/** Marks per lease duration. At worst, a lease is confirmed one mark interval later than it could be. */
 const marksPerLease = 8
 
-/** Marks that are kept while nobody echoes them. */
+/** The maximum number of marks that no follower has echoed. */
 const maxMarks = 2 * marksPerLease
 
-/** A response leaves: it may name a new round, so that its echo makes leases longer. */
+/** Called for each outgoing response. It may start a new round, whose echo extends the lease. */
 export function markRound(role: Leader, { durationMs }: ReadLease, now: number): void {
   const lastMs = role.marks.at(-1)?.sentMs ?? -Infinity
   if (now - lastMs < durationMs / marksPerLease) return
@@ -18,7 +18,7 @@ export function markRound(role: Leader, { durationMs }: ReadLease, now: number):
   if (role.marks.length > maxMarks) role.marks.shift()
 }
 
-/** Until when the promise of a replica holds that echoed `readRound`, on the leader's clock; `-Infinity` for none. */
+/** When the promise of a replica that echoed `readRound` expires, on the leader's clock; `-Infinity` for none. */
 export function leaseEnd(replica: Replica, role: Leader, readRound: number, leaseMs: number): number {
   const { readLease } = replica.config
   if (readLease === undefined) return -Infinity
@@ -26,7 +26,7 @@ export function leaseEnd(replica: Replica, role: Leader, readRound: number, leas
   return mark === undefined ? -Infinity : mark.sentMs + leaseMs / (1 + readLease.maxClockDriftRatio)
 }
 
-/** Whether a majority of voters, this one among them, elects nobody else before the present moment is over. */
+/** Whether a majority of voters, including this one, is currently bound not to elect another node. */
 export function hasLease(replica: Replica, role: Leader): boolean {
   if (replica.config.readLease === undefined) return false
   const { voters, now } = replica

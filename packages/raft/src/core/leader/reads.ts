@@ -6,23 +6,23 @@ import { heldByMajority } from '../voters/quorum.ts'
 import { hasLease } from './read-lease.ts'
 
 /**
- * Reads by read-index (Raft §6.4), in a protocol where followers pull.
+ * Read-index reads (Raft §6.4) in a protocol where followers pull.
  *
- * Each read belongs to a round. Responses to fetches carry the number of the newest round, and a follower's next fetch
- * echoes it: so that fetch was sent in this epoch after the read came. When a majority has echoed it, no other leader
- * can have committed anything before the read came, and everything committed is below this leader's high watermark.
- * With a lease nobody has to be asked: see `read-lease.ts`.
+ * Each read belongs to a round. Fetch responses carry the latest round, and a follower's next fetch echoes it, which proves
+ * that the fetch was sent in this epoch after the read arrived. Once a majority has echoed it, no other leader can have
+ * committed before the read, so everything committed is below this leader's high watermark. A lease skips the round: see
+ * `read-lease.ts`.
  */
 export function onRead(replica: Replica, role: Leader, reader: Reader): void {
-  // Everything that asks before the next response leaves shares a round.
+  // All reads that arrive before the next response is sent share a round.
   if (role.roundSent) role.round += 1
   role.roundSent = false
   role.reads.push({ reader, round: role.round })
-  // Followers that wait are asked to confirm it.
+  // Release the parked fetches, so that followers confirm the round.
   role.parkedMs = replica.now
 }
 
-/** Lets the reads go ahead whose round a majority has confirmed. */
+/** Completes the reads whose round a majority has confirmed. */
 export function answerReads(replica: Replica, role: Leader): void {
   // Until a record of its own epoch is committed, a leader does not know where its predecessors' commits end.
   if (role.reads.length === 0 || replica.highWatermark <= role.epochStart) return
@@ -33,7 +33,7 @@ export function answerReads(replica: Replica, role: Leader): void {
   }
 }
 
-/** Leadership ended: nobody can say any more what these reads would have had to see. */
+/** Leadership ended, so the read index of these reads cannot be determined. */
 export function failReads(replica: Replica, role: Leader, leaderId: NodeId | undefined): void {
   for (const { reader } of role.reads) {
     if (reader.local) replica.outbox.emit({ type: 'read-failed', readId: reader.readId })

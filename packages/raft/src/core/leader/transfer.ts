@@ -4,10 +4,7 @@ import type { Replica } from '../state/replica.ts'
 import type { Leader, Transition } from '../state/roles.ts'
 import { progressOfVoter } from './progress.ts'
 
-/**
- * The order in which the other voters should stand when this leader goes: the one that was chosen, then the one with the
- * most of the log.
- */
+/** The order in which the other voters should start elections: the transfer target, then by log length. */
 export function preferredSuccessors(replica: Replica, role: Leader, chosen: NodeId | undefined): NodeId[] {
   const endOffset = (voter: Voter): Offset =>
     voter.id === chosen ? Infinity : (progressOfVoter(role, voter)?.endOffset ?? 0)
@@ -18,10 +15,10 @@ export function preferredSuccessors(replica: Replica, role: Leader, chosen: Node
 }
 
 /**
- * Begins to hand leadership to another voter (Raft §3.10 of the dissertation).
+ * Starts a leadership transfer (§3.10 of the Raft dissertation).
  *
- * From now on nothing is appended. Once everything is committed and the other holds it, this leader resigns and names it
- * as the first to stand. If that takes longer than an election, the leader goes on as before.
+ * Nothing is appended from now on. Once everything is committed and the target holds it, this leader resigns and names it as
+ * the first successor. If that takes longer than an election timeout, the transfer is cancelled.
  */
 export function beginTransfer(replica: Replica, role: Leader, to: NodeId): void {
   assertInvariant(
@@ -31,7 +28,7 @@ export function beginTransfer(replica: Replica, role: Leader, to: NodeId): void 
   role.transfer = { to, deadlineMs: replica.now + replica.config.electionTimeoutMs }
 }
 
-/** Finishes the transfer or takes it back, when it is time for either. */
+/** Completes or cancels the transfer when it is due. */
 export function tickTransfer(replica: Replica, role: Leader): Transition | undefined {
   const { transfer } = role
   if (transfer === undefined) return undefined

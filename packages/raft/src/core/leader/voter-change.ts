@@ -9,7 +9,7 @@ import { inDirectory, withoutVoter, withVoter } from '../voters/quorum.ts'
 import { maxVoters } from '../voters/voter-schema.ts'
 import { progressOfVoter } from './progress.ts'
 
-/** Begins a change, or refuses it at once if it can be seen already that it makes no sense. */
+/** Starts a change, or refuses it immediately if it is invalid. */
 export function beginVoterChange(replica: Replica, role: Leader, request: VoterChangeRequest): void {
   const { changeId, kind, voter, timeoutMs } = request
   const planned = plan(replica.voters, kind, voter)
@@ -18,17 +18,17 @@ export function beginVoterChange(replica: Replica, role: Leader, request: VoterC
   role.change = { changeId, kind, voter, deadlineMs: replica.now + timeoutMs, recordOffset: undefined }
 }
 
-/** The caller does not want it any more. What is appended stays. */
+/** The caller cancelled the change. An appended record stays. */
 export function cancelVoterChange(role: Leader, changeId: number): void {
   if (role.change?.changeId === changeId && role.change.recordOffset === undefined) role.change = undefined
 }
 
 /**
- * Carries on with what concerns the voters: the change under way, and the directories that are not known yet.
+ * Advances the voter change in progress, and records directories that have become known.
  *
- * One set of voters follows the other only when that one is committed, and none is appended before the leader has committed
- * something of its own epoch: until then an earlier leader's change may still come back, and two sets that each differ by
- * one voter from the same set need not have a majority in common (Ongaro, raft-dev 2015).
+ * A voter set is appended only after the previous one is committed, and after the leader has committed a record of its own
+ * epoch. Until then an earlier leader's change may resurface, and two sets that each differ by one voter from the same set may
+ * have disjoint majorities (Ongaro, raft-dev 2015).
  */
 export function tickVoterChange(replica: Replica, role: Leader): void {
   const { change } = role
@@ -61,7 +61,7 @@ export function voterChangeDeadline({ recordOffset, deadlineMs }: VoterChange): 
   return recordOffset === undefined ? deadlineMs : Infinity
 }
 
-/** Leadership ended: whoever waits for a change is told what is known of it. */
+/** Leadership ended: reports the outcome of the pending change, as far as it is known. */
 export function failVoterChange(replica: Replica, role: Leader): void {
   const { change } = role
   if (change === undefined) return
@@ -69,12 +69,12 @@ export function failVoterChange(replica: Replica, role: Leader): void {
   end(replica, change.changeId, change.recordOffset === undefined ? 'not-leader' : 'unknown')
 }
 
-/** Whether this leader was removed, and that is committed: it leads no longer. */
+/** Whether this leader's removal from the voters is committed, so that it must resign. */
 export function isRemoved(replica: Replica): boolean {
   return !replica.isVoter && replica.highWatermark > replica.voterHistory.offset
 }
 
-/** The voters that the quorum begins with, as its first leader records them: from then on the log says who they are. */
+/** The bootstrap voters, as the first leader records them. From then on the log defines the voters. */
 export function firstVoters(replica: Replica): readonly Voter[] {
   const { directoryId } = replica.config
   return replica.voters.map((voter) => (replica.isSelf(voter) ? inDirectory(voter, directoryId) : voter))
@@ -92,7 +92,7 @@ function plan(
     return voters.length === 1 ? 'last-voter' : withoutVoter(voters, voter.id)
   }
   if (known !== undefined) {
-    // Its directory is filled in when its node fetches, and by nobody who only believes to know it.
+    // Its directory is recorded only from that node's own fetch, never from a caller's claim.
     if (isOther || known.directoryId === undefined) return 'duplicate'
     return withVoter(withoutVoter(voters, voter.id), { ...known, ...voter })
   }
@@ -106,7 +106,7 @@ function mayAppendVoters(replica: Replica, role: Leader): boolean {
   return ownEpochCommitted && isCommitted && role.transfer === undefined
 }
 
-/** A new voter counts at once, so it must be one that keeps up, or it stands in the way of every commit. */
+/** A new voter counts immediately, so it must have caught up; otherwise it could delay every commit. */
 function isReady(replica: Replica, role: Leader, { kind, voter }: VoterChange): boolean {
   if (kind === 'remove' || replica.voters.some(({ id }) => id === voter.id)) return true
   const progress = role.progress.get(voter.id)
@@ -114,7 +114,7 @@ function isReady(replica: Replica, role: Leader, { kind, voter }: VoterChange): 
   return replica.now - progress.lastCaughtUpMs <= replica.config.electionTimeoutMs
 }
 
-/** A quorum that began with ids alone learns the directories as the nodes are heard of. */
+/** A quorum that was bootstrapped with ids alone records each directory when its node fetches. */
 function recordDirectories(replica: Replica, role: Leader): void {
   const { voters } = replica
   if (voters.every(({ directoryId }) => directoryId !== undefined)) return

@@ -9,7 +9,7 @@ import {
 import type { DivergingEpoch } from '../../messages.ts'
 import type { WriteId } from '../effects.ts'
 
-/** A write under way and where the log will end durably once it is done. */
+/** A write in flight, and the durable end offset once it completes. */
 interface PendingWrite {
   readonly id: WriteId
   endOffset: Offset
@@ -25,12 +25,12 @@ export interface LogStart {
 }
 
 /**
- * What the core knows about its log: where it begins and ends, where it is durable up to, and which epoch begins where.
+ * The core's view of its log: start, end, durable end, and the start of each epoch.
  *
- * A log that does not begin at 0 begins where a snapshot ends, so that the epoch before its first batch is known: logs
- * are compared there as anywhere else. What the disk still has before that is nobody's concern.
+ * A log starts at 0 or at the end of a snapshot, so the epoch before its first batch is always known and logs can be compared
+ * there. Older records that remain on disk are ignored.
  *
- * It runs ahead of the disk: `endOffset` counts what was appended, `durableEndOffset` what was reported as written.
+ * It runs ahead of the disk: `endOffset` counts what was appended, and `durableEndOffset` what was reported as written.
  */
 export class LogView {
   #startOffset: Offset
@@ -62,7 +62,7 @@ export class LogView {
     return this.#durableEndOffset
   }
 
-  /** Epoch of the last batch there ever was, 0 if there was none. */
+  /** Epoch of the last batch, even if it is compacted; 0 if there was none. */
   get lastEpoch(): Epoch {
     return this.#epochs.at(-1)?.epoch ?? this.#startEpoch
   }
@@ -72,7 +72,7 @@ export class LogView {
     return this.#lastWritten
   }
 
-  /** Whether no write is under way. */
+  /** Whether no write is in flight. */
   get isDurable(): boolean {
     return this.#pending.length === 0
   }
@@ -82,7 +82,7 @@ export class LogView {
     return this.#epochs.findLast((start) => start.startOffset < offset)?.epoch ?? this.#startEpoch
   }
 
-  /** Whether a log that ends at `endOffset` in epoch `lastEpoch` cannot go on from this one, which begins behind it. */
+  /** Whether a log that ends at `endOffset` in epoch `lastEpoch` needs records that this one has compacted. */
   isBeyond(endOffset: Offset, lastEpoch: Epoch): boolean {
     return endOffset < this.#startOffset || lastEpoch < this.#startEpoch
   }
@@ -100,9 +100,9 @@ export class LogView {
   }
 
   /**
-   * Takes account of the fact that the log is emptied and goes on where `snapshot` ends.
+   * Records that the log is reset to the end of `snapshot`.
    *
-   * The snapshot is durable, and takes the place of the log if the node dies first. So nothing here waits for the disk.
+   * The snapshot is durable and replaces the log after a crash, so nothing here waits for the disk.
    *
    * @returns the id of the write
    */
@@ -121,7 +121,7 @@ export class LogView {
     return offset >= this.#startOffset && offset < this.#endOffset ? this.epochBefore(offset + 1) : 0
   }
 
-  /** Takes account of a write that was just given to the driver. @returns its id */
+  /** Records a write that was just given to the driver. @returns its id */
   push(write: { readonly truncateTo?: Offset; readonly batches?: readonly Batch[] }): WriteId {
     if (write.truncateTo !== undefined) this.#truncate(write.truncateTo)
     for (const batch of write.batches ?? []) this.#append(batch)
@@ -130,7 +130,7 @@ export class LogView {
     return this.#lastWriteId
   }
 
-  /** Takes account of the fact that write `id` and all before it are durable. */
+  /** Records that write `id` and all before it are durable. */
   written(id: WriteId): void {
     assertInvariant(id <= this.#lastWriteId, 'only requested writes are reported')
     assertInvariant(id >= this.#lastWritten, 'writes are reported in order')
@@ -154,7 +154,7 @@ export class LogView {
     }
   }
 
-  /** Where a log that ends at `endOffset` in epoch `lastEpoch` leaves this one; `undefined` if it is a prefix of it. */
+  /** Where a log that ends at `endOffset` in epoch `lastEpoch` diverges from this one; `undefined` if it is a prefix. */
   divergence(endOffset: Offset, lastEpoch: Epoch): DivergingEpoch | undefined {
     const common = this.endOffsetForEpoch(lastEpoch)
     const matches = common.epoch === lastEpoch && endOffset <= common.endOffset
@@ -162,18 +162,18 @@ export class LogView {
   }
 
   /**
-   * Where this log parts from one in which `epoch` ends at `endOffset`, as the leader told of a divergence; `undefined` if
-   * that is before this log begins.
+   * Where this log diverges from the leader's, in which `epoch` ends at `endOffset`; `undefined` if that is before this log's
+   * start.
    */
   commonEnd({ epoch, endOffset }: DivergingEpoch): Offset | undefined {
     if (epoch < this.#startEpoch) return undefined
     const own = this.endOffsetForEpoch(epoch)
-    // Offsets compare within an epoch. In an earlier one of its own, that of the leader may lie inside a batch.
+    // Offsets are comparable only within an epoch. In an earlier epoch of this log, the leader's offset may lie inside a batch.
     const common = own.epoch === epoch ? Math.min(endOffset, own.endOffset) : own.endOffset
     return common < this.#startOffset ? undefined : common
   }
 
-  /** Whether a log that ends so may lead: it is not behind this one (Raft §5.4.1). */
+  /** Whether a log with this end is at least as up to date as this one (Raft §5.4.1). */
   isUpToDate(lastEpoch: Epoch, endOffset: Offset): boolean {
     return lastEpoch > this.lastEpoch || (lastEpoch === this.lastEpoch && endOffset >= this.#endOffset)
   }
@@ -195,7 +195,7 @@ export class LogView {
     this.#epochs = this.#epochs.filter((start) => start.startOffset < endOffset)
     this.#endOffset = endOffset
     this.#durableEndOffset = Math.min(this.#durableEndOffset, endOffset)
-    // What earlier writes put beyond the cut will not be there: it must never be taken for the new suffix.
+    // Earlier writes beyond the truncation point will be removed, and must not count as the new suffix.
     for (const pending of this.#pending) pending.endOffset = Math.min(pending.endOffset, endOffset)
   }
 }

@@ -9,7 +9,7 @@ import type {
 import type { CoreConfig } from '../config.ts'
 import type { Effect, SnapshotPart, WriteId } from '../effects.ts'
 
-/** Who was asked what, kept until the answer comes. */
+/** A sent request, kept until its response arrives. */
 export interface SentRequest {
   readonly to: NodeId
   readonly request: RaftRequest
@@ -34,9 +34,9 @@ export interface Confirmation extends Pick<HeldRequest, 'incarnation'> {
 /** Incoming requests that can be held at once. */
 const maxHeld = 128
 
-/** The effects of the step under way, in order, and the requests that have no answer yet. */
+/** The effects of the current step, in order, and the requests that await a response. */
 export class Outbox {
-  /** The write of the epoch and the vote that this node is in: no message leaves before that is durable. */
+  /** The write of this node's current epoch and vote. No message is sent before it is durable. */
   hardStateWrite: WriteId = 0
   readonly #config: CoreConfig
   #effects: Effect[] = []
@@ -80,17 +80,17 @@ export class Outbox {
     this.#effects.push({ type: 'reply', requestId, response, after: this.hardStateWrite })
   }
 
-  /** Answers a fetch with what is in the log from `from` on. */
+  /** Responds to a fetch with the batches from offset `from`. */
   replyBatches(requestId: number, response: FetchResponse, from: Offset): void {
     this.#effects.push({ type: 'reply-batches', requestId, response, from, after: this.hardStateWrite })
   }
 
-  /** Answers with a part of a snapshot. */
+  /** Responds with a snapshot chunk. */
   replyChunk(requestId: number, response: FetchSnapshotResponse, part: SnapshotPart): void {
     this.#effects.push({ type: 'reply-chunk', requestId, response, part, after: this.hardStateWrite })
   }
 
-  /** The request that an answer or a failure belongs to; each can be taken once. */
+  /** Removes and returns the request that a response or failure belongs to. */
   takeSent(correlationId: number): SentRequest | undefined {
     const sent = this.#sent.get(correlationId)
     this.#sent.delete(correlationId)

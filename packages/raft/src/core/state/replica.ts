@@ -31,9 +31,9 @@ export interface ReplicaStart {
 }
 
 /**
- * What a node has whatever its role: epoch, vote, log, voters, high watermark.
+ * The state that all roles share: epoch, vote, log, voters and high watermark.
  *
- * Roles read it and change it through its methods, which hold the rules that every role shares.
+ * Roles change it through its methods, which enforce the common rules.
  */
 export class Replica {
   readonly config: CoreConfig
@@ -43,32 +43,32 @@ export class Replica {
   readonly evidence = new VoterEvidence()
   /** The current run of fetch responses that would stop this node. See `fatal-responses.ts`. */
   fatalResponses: { count: number; readonly sinceMs: number } | undefined
-  /** Elections this node lost, or could not win, since it last heard a leader: its pauses grow with them. */
+  /** Elections lost since this node last had a leader. The backoff grows with them. */
   lostElections = 0
   /** The time of the last response from a leader. */
   leaderHeardMs = -Infinity
   /** The newest snapshot on this node's disk. */
   latestSnapshot: SnapshotId | undefined
-  /** The snapshot that is being pulled. It outlives the leader it comes from: the next one may have the same. */
+  /** The snapshot transfer in progress. It survives a leader change, because the next leader may have the same snapshot. */
   pull: SnapshotPull | undefined
-  /** This node keeps its vote to itself until then: a leader counts on it. See `read-lease.ts`. */
+  /** This node withholds its vote until then, for a leader's lease. See `read-lease.ts`. */
   promisedUntilMs = -Infinity
-  /** Until then no quorum begins before all of its first voters were heard. */
+  /** Until then, a quorum is bootstrapped only if all bootstrap voters have responded. */
   bootstrapMs = Infinity
-  /** Time of the step under way, in milliseconds on the driver's monotonic clock. */
+  /** Time of the current step, in milliseconds on the driver's monotonic clock. */
   now = 0
-  /** Wall-clock milliseconds of the step under way, for the timestamps of batches. */
+  /** Wall-clock milliseconds of the current step, for the timestamps of batches. */
   wallTime = 0
   #epoch: Epoch
   #vote: Vote | undefined
   #quorumId: string | undefined
   #highWatermark: Offset
-  /** The disk does not know all of the four above. */
+  /** One of the four fields above is not persisted yet. */
   #isHardStateNew = false
-  /** Who kept this observer waiting last, and until when others are asked who leads. */
+  /** The node that last timed out on this observer, and until when it is avoided. */
   #silent: { readonly peer: NodeId; readonly untilMs: number } | undefined
   #voterHistory: VoterHistory
-  /** This node among the voters in effect, if it is one with the disk it has. */
+  /** This node's entry in the current voters, if its directory matches. */
   #self: Voter | undefined
   #areDirectoriesKnown = true
   readonly random: Random
@@ -106,14 +106,14 @@ export class Replica {
   }
 
   /**
-   * The quorum that this node belongs to, for good: the one that its log named when something of it was first known to be
-   * committed. Until then a log may be another quorum's that came to nothing.
+   * The quorum that this node permanently belongs to: the one that its log named when a record was first known to be committed.
+   * Until then the log may belong to a quorum that never committed anything.
    */
   get quorumId(): string | undefined {
     return this.#quorumId
   }
 
-  /** Whether the epoch this node is in, and its vote in it, are on disk. What leaves it before waits for that. */
+  /** Whether this node's epoch and vote are on disk. Outgoing messages wait for that. */
   get isHardStateDurable(): boolean {
     return this.log.lastWritten >= this.outbox.hardStateWrite
   }
@@ -123,7 +123,7 @@ export class Replica {
     return from + this.random() * (to - from)
   }
 
-  /** A random pause that doubles with every election lost, so that candidates stop meeting each other. */
+  /** A random pause that doubles with every lost election, so that candidates stop colliding. */
   electionBackoff(): number {
     const { electionJitterMs, electionBackoffMaxMs } = this.config
     const window = Math.min(electionBackoffMaxMs, electionJitterMs * 2 ** this.lostElections)
@@ -140,7 +140,7 @@ export class Replica {
     return this.#voterHistory
   }
 
-  /** Whether this node, with the disk it has, is one of the voters in effect. */
+  /** Whether this node and its directory are among the current voters. */
   get isVoter(): boolean {
     return this.#self !== undefined
   }
@@ -156,8 +156,9 @@ export class Replica {
   }
 
   /**
-   * Whether this node may stand for election, which takes a log of its quorum: a voter may, and so may one that a record removes which, for all it knows, is
-   * not committed yet. Nobody else may have that record, and then nobody else can be elected (dissertation §4.2.2).
+   * Whether this node may start an election, which requires a log of its quorum. A voter may, and so may a node whose removal
+   * is not known to be committed: it may be the only one with that record, and then no other node can be elected (dissertation
+   * §4.2.2).
    */
   get mayStand(): boolean {
     if (this.#quorumId !== undefined && this.#quorumId !== this.#voterHistory.quorumId) return false
@@ -171,12 +172,12 @@ export class Replica {
     return voter?.id === this.config.id && isDiskOf(voter, this.config)
   }
 
-  /** The other nodes among the voters. One that has this node's id on another disk is not there to be talked to. */
+  /** The other voters. A voter with this node's id and another directory cannot be reached, and is excluded. */
   otherVoters(): readonly Voter[] {
     return this.voters.filter(({ id }) => id !== this.config.id)
   }
 
-  /** What the log names, and the snapshot before it. */
+  /** Sets the initial voter history, from the snapshot and the log. */
   beginWith(history: VoterHistoryStart): void {
     this.#voterHistory = new VoterHistory(history)
     this.#tellVoters()
@@ -203,7 +204,7 @@ export class Replica {
     this.outbox.emit({ type: 'voters', voters: this.voters })
   }
 
-  /** Enters `epoch`, with `vote` given in it, and has both written. Epochs never fall, and a vote is never changed. */
+  /** Enters `epoch` with `vote`, and persists both. Epochs never decrease, and a vote is never changed. */
   enterEpoch(epoch: Epoch, vote: Vote | undefined): void {
     assertInvariant(epoch >= this.#epoch, 'a node never returns to an earlier epoch')
     assertInvariant(epoch > this.#epoch || this.#vote === undefined, 'a node votes once in an epoch')
@@ -230,7 +231,7 @@ export class Replica {
     return id
   }
 
-  /** Cuts the log. What is committed stays (Raft §5.3: leader completeness makes anything else a bug). */
+  /** Truncates the log. Committed records stay (Raft §5.3: by leader completeness, anything else is a bug). */
   truncate(endOffset: Offset): WriteId {
     assertInvariant(endOffset >= this.#highWatermark, 'committed records are never truncated')
     const id = this.#write({ truncateTo: endOffset })
@@ -239,9 +240,9 @@ export class Replica {
   }
 
   /**
-   * Puts a snapshot, which is complete on this node's disk, in the place of the log and the state machine's state.
+   * Replaces the log and the state machine's state with a snapshot that is complete on this node's disk.
    *
-   * If the node dies before the log is emptied, it does the same when it opens.
+   * After a crash before the log is reset, opening completes the install.
    *
    * @param named - the quorum and its voters at the end of the snapshot; absent if no record ever named them
    */
@@ -257,7 +258,7 @@ export class Replica {
     this.beginWith({ base, isRecorded: named !== undefined, quorumId: named?.quorumId, records: [] })
   }
 
-  /** Whatever is written takes along what else the disk should know: no commit costs a write of its own. */
+  /** Every write also carries any changed hard state, so a commit needs no write of its own. */
   #write(write: Omit<LogWrite, 'hardState'>): WriteId {
     const id = this.log.push(write)
     const whole = this.#isHardStateNew ? Object.assign(write, { hardState: this.#hardState }) : write
@@ -276,12 +277,12 @@ export class Replica {
     return state
   }
 
-  /** Has this observer ask others who leads, for as long as they may take to elect another: `peer` kept it waiting. */
+  /** `peer` timed out, so this observer probes other nodes for as long as an election may take. */
   avoid(peer: NodeId): void {
     this.#silent = { peer, untilMs: this.now + 2 * this.config.fetchTimeoutMs }
   }
 
-  /** Whoever was silent is asked again later: it may lead again, and nobody else know. */
+  /** A silent node is avoided only for a while: it may lead again, and the others may not know. */
   isAvoided(peer: NodeId): boolean {
     return this.#silent?.peer === peer && this.now < this.#silent.untilMs
   }
@@ -297,13 +298,13 @@ export class Replica {
   }
 }
 
-/** A snapshot on its way here, part by part. */
+/** A snapshot transfer in progress. */
 export interface SnapshotPull {
   readonly snapshotId: SnapshotId
-  /** Everything before it is stored here; in bytes. */
+  /** The number of bytes that are stored. */
   position: number
-  /** What the first part said the whole must come to. */
+  /** The size and checksum of the whole snapshot, from the first chunk. */
   whole: Pick<SnapshotChunk, 'totalBytes' | 'checksum' | 'timestampMs'> | undefined
-  /** The driver is storing a part, or preparing to: nothing is asked for meanwhile. */
+  /** The driver is storing a chunk or preparing to; no chunk is requested meanwhile. */
   isStoring: boolean
 }

@@ -2,46 +2,46 @@ import type { Epoch, Offset, Vote } from '@quorate/base'
 import type { NamedVoter, NodeId } from '../../messages.ts'
 import type { Disk } from '../voters/quorum.ts'
 
-/** A round of reads, and when a response named it first or later. */
+/** A read round, and a time no later than the first response that named it or a later round. */
 interface RoundMark {
   readonly round: number
   readonly sentMs: number
 }
 
-/** Who is told that a read may go ahead: a call on this node, or a request of another. */
+/** The origin of a read: a local call, or a request from another node. */
 export type Reader =
   | { readonly local: true; readonly readId: number }
   | { readonly local: false; readonly requestId: number }
 
-/** A read that waits until it is certain that this node led after it came. */
+/** A read that waits for proof that this node was still the leader after it arrived. */
 export interface PendingRead {
   readonly reader: Reader
   /** Confirmed once a majority has echoed this round. */
   readonly round: number
 }
 
-/** No leader is known. A voter waits for one, or for its time to stand; an observer looks for one. */
+/** No leader is known. A voter waits for one or for its election timeout; an observer looks for one. */
 export interface Unattached {
   readonly name: 'unattached'
-  /** Voters stand at this time, observers ask the next voter who leads. */
+  /** When a voter starts an election, or an observer probes the next voter. */
   deadlineMs: number
-  /** An observer's question under way. */
+  /** An observer's probe in flight. */
   probe: number | undefined
 }
 
-/** Asks whether it would be elected, before it disturbs anyone with a new epoch (KIP-996). */
+/** Requests pre-votes before it disrupts the quorum with a new epoch (KIP-996). */
 export interface Prospective {
   readonly name: 'prospective'
-  /** The leader it lost touch with; if the others still hear it, it is followed again. */
+  /** The leader that it lost contact with. It follows that leader again if the others still do. */
   readonly lostLeaderId: NodeId | undefined
-  /** Voters that have not answered yet. */
+  /** Voters that have not responded yet. */
   readonly unheard: Set<NodeId>
   readonly granted: Set<NodeId>
   readonly rejected: Set<NodeId>
   readonly deadlineMs: number
 }
 
-/** Stands in an epoch of its own making. */
+/** Requests votes in a new epoch. */
 export interface Candidate {
   readonly name: 'candidate'
   readonly granted: Set<NodeId>
@@ -80,15 +80,15 @@ export interface ParkedFetch {
   readonly deadlineMs: number
 }
 
-/** Appends, counts what a majority holds, and tells. */
+/** Appends records, and commits those that a majority holds. */
 export interface Leader {
   readonly name: 'leader'
   /** Offset of the leader change record, the first of this epoch. */
   readonly epochStart: Offset
-  /** Everyone who fetched in this epoch, by id. */
+  /** Every replica that fetched in this epoch, by id. */
   readonly progress: Map<NodeId, ReplicaProgress>
   parked: ParkedFetch[]
-  /** When to look at the parked fetches: one has waited long enough then, or there is something for them. */
+  /** When a parked fetch next times out or has data to receive. */
   parkedMs: number
   /** Reads that wait for their round, the oldest first. */
   reads: PendingRead[]
@@ -97,52 +97,52 @@ export interface Leader {
   roundSent: boolean
   /** When rounds were sent, the oldest first; what leases are counted from. */
   readonly marks: RoundMark[]
-  /** When the write that is the next to finish takes too long; `Infinity` while nothing is being written. */
+  /** When the oldest pending write counts as stalled; `Infinity` if there is none. */
   diskStallMs: number
   transfer: Transfer | undefined
   change: VoterChange | undefined
-  /** Voters that have not answered the announcement nor fetched yet are told again at this time. */
+  /** When the announcement is repeated to voters that have neither responded nor fetched. */
   announceMs: number
   /** Without fetches from a majority by this time, it resigns. */
   checkQuorumMs: number
-  /** The earliest of all times at which it has something to do. */
+  /** The earliest of its deadlines. */
   deadlineMs: number
 }
 
-/** Pulls from the leader. */
+/** Fetches from the leader. */
 export interface Follower {
   readonly name: 'follower'
   readonly leaderId: NodeId
-  /** Without an answer from the leader by this time, it stands (a voter) or looks for a leader (an observer). */
+  /** Without a response from the leader by this time, a voter starts an election and an observer looks for a leader. */
   deadlineMs: number
-  /** The leader is known to be gone, or was not heard again since it was lost: pre-votes against it are granted. */
+  /** The leader is known to be gone, or has not responded since it timed out, so pre-votes are granted. */
   leaderGone: boolean
-  /** The leader, which gave up, named this node first among those that should stand: it stands without a pre-vote. */
+  /** The resigning leader named this node as its first successor, so it skips the pre-vote. */
   isSuccessor: boolean
-  /** The fetch under way. */
+  /** The fetch in flight. */
   fetch: number | undefined
-  /** Not before this time is the next fetch sent. */
+  /** The earliest time for the next fetch. */
   retryMs: number
   /** Responses in a row that came early and brought nothing. */
   emptyResponses: number
   /** What the leader said is committed, up to the end of the same response; some of it may not be durable yet. */
   leaderHighWatermark: Offset
-  /** The leader named the snapshot that is being pulled; the next request asks for a part of it. */
+  /** The leader named the snapshot that is being transferred; the next request is for a chunk of it. */
   pulling: boolean
   /** Newest round of reads that the leader named; the next fetch echoes it. */
   readRound: number
 }
 
-/** Was leader of this epoch and gave up. It never leads it again, so that an offset and an epoch name one record. */
+/** Resigned as the leader of this epoch. It never leads it again, so that an offset and an epoch identify one record. */
 interface Resigned {
   readonly name: 'resigned'
   readonly deadlineMs: number
 }
 
-/** The part a node plays, with what it needs to remember while it plays it. */
+/** A node's role, with the state of that role. */
 export type Role = Unattached | Prospective | Candidate | Leader | Follower | Resigned
 
-/** What a role wants to become. Roles return it; `role-machine.ts` alone carries it out, by the table there. */
+/** A requested role change. Roles return it, and only `role-machine.ts` performs it. */
 export type Transition =
   | { readonly to: 'unattached'; readonly epoch: Epoch; readonly vote?: Vote; readonly delayMs?: number }
   | { readonly to: 'prospective'; readonly lostLeaderId?: NodeId }
@@ -152,19 +152,19 @@ export type Transition =
       readonly to: 'follower'
       readonly epoch: Epoch
       readonly leaderId: NodeId
-      /** It was silent before, and is followed for want of anyone better. */
+      /** The leader timed out before, and is followed only because no other is known. */
       readonly inDoubt?: boolean
     }
   | { readonly to: 'resigned'; readonly successor?: NodeId }
 
-/** Leadership on its way to another voter. */
+/** A leadership transfer in progress. */
 interface Transfer {
   readonly to: NodeId
-  /** Taken back unless the other has caught up by then. */
+  /** The transfer is cancelled unless the target has caught up by then. */
   readonly deadlineMs: number
 }
 
-/** A change of the voters under way, of which there is one at most. */
+/** The voter change in progress; there is at most one. */
 export interface VoterChange {
   readonly changeId: number
   readonly kind: 'add' | 'remove'

@@ -2,7 +2,7 @@ import type { Random } from '@quorate/base'
 
 const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789'
 
-/** Draws the id of a quorum that begins: 131 random bits in 22 letters, so that no other quorum ever has it. */
+/** Generates the id of a new quorum: 131 random bits in 22 characters. */
 export function drawQuorumId(random: Random): string {
   return Array.from({ length: 22 }, () => letters[Math.floor(random() * letters.length)]).join('')
 }

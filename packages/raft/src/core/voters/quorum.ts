@@ -1,8 +1,8 @@
 import type { NodeId, Voter } from '../../messages.ts'
 
 /**
- * What a majority of `voters` has reached: the value that it and every lower one has. `own` is that of the voter `self`, `of`
- * tells it for a replica that fetches, and `none` is that of a voter nothing is known of.
+ * The highest value that a majority of `voters` has reached. `own` is the value of the voter `self`, `of` returns that of a
+ * fetching replica, and `none` is used for a voter without progress.
  */
 export function heldByMajority<Progress extends Disk>(
   voters: readonly Voter[],
@@ -24,14 +24,13 @@ export function heldByMajority<Progress extends Disk>(
 /** The disk that a node runs on. */
 export interface Disk {
   readonly directoryId: string
-  /** It was made to join a quorum that was there already. */
+  /** It was formatted to join an existing quorum. */
   readonly isJoiner: boolean
 }
 
 /**
- * Whether `disk` is that of `voter`. A voter whose directory is not known goes by its id alone, since the quorum began with
- * it. A disk that joined later may have its id all the same: in the place of the one that was there from the beginning, of
- * whose promises it knows nothing.
+ * Whether `disk` belongs to `voter`. A bootstrap voter whose directory is unknown is matched by id alone. A disk that joined
+ * later does not match it: it replaces the original disk, and does not know that disk's votes.
  */
 export function isDiskOf(voter: Voter, { directoryId, isJoiner }: Disk): boolean {
   return voter.directoryId === undefined ? !isJoiner : voter.directoryId === directoryId

@@ -1,7 +1,7 @@
 import { assertInvariant, type Offset } from '@quorate/base'
 import type { Voter } from '../../messages.ts'
 
-/** What a record of voters says, and what a snapshot keeps of it. */
+/** The content of a voters record, which a snapshot also stores. */
 export interface NamedQuorum {
   readonly voters: readonly Voter[]
   /** Absent in logs of quorums that began without one. */
@@ -27,10 +27,10 @@ export interface VoterHistoryStart {
 }
 
 /**
- * The sets of voters that a log names, the newest of which is in effect (Raft §6, KIP-853).
+ * The voter sets in a log, of which the latest is in effect (Raft §6, KIP-853).
  *
- * A set counts from the moment its record is appended, long before that is committed, and stops counting when the record is
- * cut off. So the node always knows all sets of its log, up to the end of it.
+ * A set takes effect when its record is appended, before it is committed, and is undone if the record is truncated. The node
+ * therefore tracks every set in its log.
  */
 export class VoterHistory {
   #base: readonly Voter[]
@@ -56,7 +56,7 @@ export class VoterHistory {
     return this.#records.at(-2)?.voters ?? this.#base
   }
 
-  /** Offset of the record that is in effect, -1 if it is in no log that this node has. */
+  /** Offset of the record in effect; -1 if it is not in this node's log. */
   get offset(): Offset {
     return this.#records.at(-1)?.offset ?? -1
   }
@@ -71,7 +71,7 @@ export class VoterHistory {
     return this.#isBaseRecorded || this.#records.length > 0
   }
 
-  /** The set that everything before `offset` leaves in effect, as a snapshot that ends there must name it. */
+  /** The set in effect before `offset`, for a snapshot that ends there. */
   at(offset: Offset): VoterHistoryStart {
     const last = this.#records.findLast((record) => record.offset < offset)
     return {
@@ -87,7 +87,7 @@ export class VoterHistory {
     this.#records.push(record)
   }
 
-  /** The log was cut: what it named from `endOffset` on is in effect no more. @returns whether another set is, now */
+  /** Discards the sets from `endOffset` on, after a truncation. @returns whether the set in effect changed */
   truncate(endOffset: Offset): boolean {
     const before = this.#records.length
     this.#records = this.#records.filter(({ offset }) => offset < endOffset)

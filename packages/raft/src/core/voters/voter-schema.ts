@@ -1,22 +1,22 @@
 import { type Check, fields, integer, list, optional, record, text } from '@quorate/base'
 import { maxNodeId, type Voter } from '../../messages.ts'
 
-/** Voters a quorum can have. Beyond seven or so each further one only makes commits slower. */
+/** The maximum number of voters. Beyond about seven, each further one only slows commits. */
 export const maxVoters = 99
 
-/** What a cluster, a directory or a listener can be called. */
+/** A valid cluster id, directory id or listener name. */
 export const nameSchema = text(64)
 
 const endpointsSchema = record(nameSchema, text(255), 8)
 
-/** A voter as it stands in options and in the log. */
+/** A voter in options and in the log. */
 const voterSchema = fields({
   id: integer(0, maxNodeId),
   directoryId: optional(nameSchema),
   endpoints: optional(endpointsSchema),
 })
 
-/** A voter as changes name it: on one disk and no other. */
+/** A voter with a known directory, as voter changes require. */
 export const namedVoterSchema = fields({
   id: integer(0, maxNodeId),
   directoryId: nameSchema,

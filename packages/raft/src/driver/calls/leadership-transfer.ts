@@ -5,7 +5,7 @@ import type { NodeId } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { CoreLoop } from '../core-loop.ts'
 
-/** Hands leadership to another voter. One transfer at a time. */
+/** Transfers leadership to another voter, one transfer at a time. */
 export class LeadershipTransfer {
   readonly #options: NodeOptions
   readonly #loop: CoreLoop
@@ -41,7 +41,7 @@ export class LeadershipTransfer {
     return call.promise
   }
 
-  /** A node leads. If it is another one, the transfer succeeded, whoever it is. */
+  /** A leader is known. If it is any other node, the transfer succeeded. */
   leads(leaderId: NodeId | undefined): void {
     if (leaderId !== undefined && leaderId !== this.#options.id) this.#settle()?.resolve(leaderId)
   }
@@ -58,7 +58,7 @@ export class LeadershipTransfer {
   }
 }
 
-/** The voter among `voters` that holds the most of the log; one that never fetched does not count. */
+/** The voter with the longest log, among those that have fetched. */
 function mostCaughtUp(progress: readonly ReplicaProgress[], voters: readonly NodeId[]): NodeId | undefined {
   const fetching = progress.filter(({ id }) => voters.includes(id))
   return fetching.toSorted((a, b) => b.endOffset - a.endOffset)[0]?.id

@@ -4,12 +4,12 @@ import type { NodeOptions } from '../../options.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import type { Peers } from '../peers/peers.ts'
 
-/** Finds out from which offset on a linearizable read may go ahead (Raft §6.4). */
+/** Determines the read index of a linearizable read (Raft §6.4). */
 export class LinearizableReads {
   readonly #options: NodeOptions
   readonly #loop: CoreLoop
   readonly #peers: Peers
-  /** Reads that were asked of this node while it leads, until the core answers. */
+  /** Reads on this leader that wait for the core. */
   readonly #reads = new Map<number, PromiseWithResolvers<Offset>>()
   #nextId = 1
 
@@ -33,7 +33,7 @@ export class LinearizableReads {
     this.#reads.delete(readId)
   }
 
-  /** Leadership ended before the read could go ahead. */
+  /** Leadership ended before the read was confirmed. */
   failed(readId: number): void {
     this.#reads.get(readId)?.reject(this.#loop.notLeader(this.#loop.core.leaderId))
     this.#reads.delete(readId)

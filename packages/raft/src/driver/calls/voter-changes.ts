@@ -14,7 +14,7 @@ interface Call {
   readonly result: PromiseWithResolvers<void>
 }
 
-/** Changes of the voters that callers wait for. The core has one at a time under way and refuses the others at once. */
+/** Voter changes that callers are waiting for. The core runs one at a time and refuses the others immediately. */
 export class VoterChanges {
   readonly #options: NodeOptions
   readonly #loop: CoreLoop
@@ -29,8 +29,8 @@ export class VoterChanges {
   /**
    * Adds or removes a voter. Resolves when that is committed.
    *
-   * @throws RAFT_OPTIONS_INVALID, RAFT_NOT_LEADER, the errors of the table below, or the signal's reason: then the core is
-   *   told that nobody waits any more
+   * @throws RAFT_OPTIONS_INVALID, RAFT_NOT_LEADER, the errors of the table below, or the signal's reason, which cancels the
+   *   change in the core
    */
   async request(kind: 'add' | 'remove', named: NamedVoter, options: ChangeVotersOptions): Promise<void> {
     const { signal, timeoutMs: wantedMs = this.#options.voterChangeTimeoutMs } = options
@@ -51,7 +51,7 @@ export class VoterChanges {
     }
   }
 
-  /** The core says how a change ended. */
+  /** Reports the outcome of a change. */
   settle(changeId: number, outcome: VoterChangeOutcome): void {
     const call = this.#calls.get(changeId)
     this.#calls.delete(changeId)
@@ -60,7 +60,7 @@ export class VoterChanges {
     else call.result.reject(errorOf(outcome, call.voter))
   }
 
-  /** The node stopped: a change whose record was appended may survive that. */
+  /** The node stopped. A change whose record was appended may still be committed. */
   stop(error: RaftError): void {
     for (const { result } of this.#calls.values()) result.reject(error)
     this.#calls.clear()

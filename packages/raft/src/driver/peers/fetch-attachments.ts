@@ -16,7 +16,7 @@ interface Waiting {
   readonly cancelTimer: Cancel
 }
 
-/** A fetch of the core's, which gets one answer however often it is sent. */
+/** A fetch of the core, which gets one response however often it is sent. */
 interface Fetch {
   readonly to: NodeId
   readonly request: FetchRequest
@@ -26,11 +26,11 @@ interface Fetch {
   carried: Waiting | undefined
 }
 
-/** Puts attachments into fetches and their answers. The core sees a network that repeats some messages, and delays others. */
+/** Adds attachments to fetches and their responses. To the core this looks like a network that duplicates and delays messages. */
 export class FetchAttachments implements Attachments {
   readonly #options: Pick<NodeOptions, 'clock' | 'fetchTimeoutMs' | 'logger'>
   readonly #waiting = new Set<Waiting>()
-  /** The newest fetch, until it is answered. */
+  /** The latest fetch, until its response arrives. */
   #open: Fetch | undefined
   #handler: AttachmentHandler | undefined
   #stopError: Error | undefined
@@ -52,7 +52,7 @@ export class FetchAttachments implements Attachments {
     )
     const waiting: Waiting = { to, bytes: new Uint8Array(attachment), resolve, reject, cancelTimer }
     this.#waiting.add(waiting)
-    // The leader may hold that one for long, and lets go of it when it comes again.
+    // The leader may be holding that fetch, and releases it when it is sent again.
     if (this.#open?.to === to && this.#open.carried === undefined) this.#transmit(this.#open)
     return promise
   }
@@ -61,7 +61,7 @@ export class FetchAttachments implements Attachments {
     this.#handler = handler
   }
 
-  /** Has `send` take a fetch to a node, with an attachment if one waits or comes meanwhile. */
+  /** Sends a fetch with `send`, adding an attachment that is waiting or arrives meanwhile. */
   fetch(to: NodeId, request: FetchRequest, send: Fetch['send']): Promise<RaftResponse> {
     return new Promise((resolve, reject) => {
       this.#open = { to, request, send, resolve, reject, carried: undefined }
@@ -69,7 +69,10 @@ export class FetchAttachments implements Attachments {
     })
   }
 
-  /** Answers a fetch that has an attachment. The core comes first: it knows whether this node leads, and the sender belongs here. */
+  /**
+   * Handles a fetch that has an attachment. The core goes first: it checks that this node leads and that the sender belongs to
+   * the quorum.
+   */
   async answer(
     { attachment, ...request }: FetchRequest,
     sender: Sender | undefined,
@@ -79,7 +82,7 @@ export class FetchAttachments implements Attachments {
     if (response.type !== 'fetch' || response.error !== undefined || attachment === undefined) return response
     const { clock, logger } = this.#options
     const late = Promise.withResolvers<undefined>()
-    // Its sender may have waited for it once already, and must not take the leader for gone.
+    // The sender may already have waited for this fetch once, and must not time out on the leader.
     const cancel = clock.setTimer(request.maxWaitMs / 2, () => late.resolve(undefined))
     try {
       const answer = await Promise.race([this.#handler?.(attachment, sender), late.promise])

@@ -14,14 +14,14 @@ interface Pending {
   readonly resolve: (response: RaftResponse) => void
 }
 
-/** What other nodes ask: hands it to the core, and sends what the core answers. */
+/** Passes requests from other nodes to the core, and sends its responses. */
 export class IncomingRequests {
   readonly #loop: CoreLoop
   readonly #storage: LogStorage
   readonly #warnings: WarningLog
   readonly #pending = new Map<number, Pending>()
   #nextId = 1
-  /** Fetches to be answered with all the batches there are when the turn ends, not when that was decided. */
+  /** Fetches that are completed at the end of the tick, so that they include every batch appended until then. */
   #fetches: ReplyBatches[] = []
 
   constructor(loop: CoreLoop, storage: LogStorage, warnings: WarningLog) {
@@ -30,7 +30,7 @@ export class IncomingRequests {
     this.#storage = storage
   }
 
-  /** Resolves with the answer to `request`. Never rejects. */
+  /** Resolves with the response to `request`. Never rejects. */
   serve(request: RaftRequest): Promise<RaftResponse> {
     if (!this.#loop.isOpen) return Promise.resolve(this.#shuttingDown(request))
     const problem = malformedRequest(request)
@@ -52,12 +52,12 @@ export class IncomingRequests {
     this.#pending.delete(requestId)
   }
 
-  /** Answers a fetch with batches, with the next {@link sendBatches}. */
+  /** Queues a fetch for the next {@link sendBatches}. */
   answerWithBatches(effect: ReplyBatches): void {
     this.#fetches.push(effect)
   }
 
-  /** @returns how many fetches are answered */
+  /** @returns the number of completed fetches */
   sendBatches(): number {
     if (this.#fetches.length === 0) return 0
     const fetches = this.#fetches
@@ -66,7 +66,7 @@ export class IncomingRequests {
     return fetches.length
   }
 
-  /** The node stopped: whoever waits is told so. */
+  /** The node stopped: refuses all pending requests. */
   refuseAll(): void {
     for (const { request, resolve } of this.#pending.values()) resolve(this.#shuttingDown(request))
     this.#pending.clear()
@@ -78,7 +78,7 @@ export class IncomingRequests {
     batches.then(
       (read) => this.#send(requestId, response, read),
       (error: unknown) => {
-        // The log was cut for a snapshot meanwhile: with nothing to go on, the follower asks again and is told.
+        // The log was compacted meanwhile. After an empty response the follower fetches again and is sent the snapshot id.
         const isCut = errorCode(error) === 'LOG_OFFSET_OUT_OF_RANGE'
         if (isCut && from < this.#loop.core.startOffset) return this.#send(requestId, response, [], from)
         this.#loop.fail(error as Error)
@@ -90,8 +90,8 @@ export class IncomingRequests {
   #send(requestId: number, decided: FetchResponse, batches: readonly Batch[], limit = Infinity): void {
     const { role, epoch } = this.#loop.core
     const highWatermark = Math.min(this.#loop.core.highWatermark, limit)
-    // Since this was decided, the node may have lost its epoch, and the suffix it read with it. Then it speaks of the epoch
-    // it lost, which is durable; the one it is in may not be yet.
+    // The node may have lost its epoch since, and with it the suffix that it read. The response then names the lost epoch,
+    // which is durable; the current one may not be yet.
     const stillLeads = role === 'leader' && epoch === decided.epoch
     if (stillLeads) return this.answer(requestId, { ...decided, highWatermark, batches })
     const lost = { error: 'NOT_LEADER', epoch: decided.epoch } as const

@@ -8,7 +8,7 @@ import { malformedResponse } from './message-shape.ts'
 import type { WarningLog } from '../warning-log.ts'
 import type { QuorumLog } from './quorum-log.ts'
 
-/** The other nodes: sends what the core asks of them, tells it of every answer or its absence, and says where they are. */
+/** Sends the core's requests to other nodes, reports each response or failure, and tracks their addresses. */
 export class Peers {
   readonly attachments: FetchAttachments
   readonly #options: NodeOptions
@@ -49,7 +49,7 @@ export class Peers {
     void answered.finally(() => this.#resignations.delete(answered))
   }
 
-  /** Resolves with the answer of the node `to`. @throws DeliveryError */
+  /** Resolves with the response of node `to`. @throws DeliveryError */
   ask(to: NodeId, request: RaftRequest, timeoutMs: number): Promise<RaftResponse> {
     try {
       const asked = this.#options.transport.request(to, request, { timeoutMs })
@@ -59,7 +59,7 @@ export class Peers {
     }
   }
 
-  /** From now on `handler` answers what others ask, until {@link stop}. */
+  /** Serves incoming requests with `handler` until {@link stop}. */
   serve(handler: RaftRequestHandler): void {
     this.#stopServing = this.#options.transport.serve((request, sender) =>
       request.type === 'fetch' && request.attachment !== undefined
@@ -68,7 +68,7 @@ export class Peers {
     )
   }
 
-  /** A voter is reached there. */
+  /** Passes a voter's endpoints to the transport. */
   meet({ id, endpoints }: Pick<Voter, 'id' | 'endpoints'>): void {
     const { transport, logger } = this.#options
     if (endpoints === undefined || id === this.#options.id) return
@@ -80,7 +80,7 @@ export class Peers {
     }
   }
 
-  /** Resolves when every other node that was told that this one resigned has answered, or could not be reached. */
+  /** Resolves when every node that was sent this leader's resignation has responded or failed. */
   async heardResignation(): Promise<void> {
     await Promise.all(this.#resignations)
   }

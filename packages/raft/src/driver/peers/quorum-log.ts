@@ -8,17 +8,17 @@ import type { CoreLoop } from '../core-loop.ts'
 const repeatMs = 10_000
 
 /**
- * What the log says of the quorum: who leads; and if none is found for `fetchTimeoutMs`, and then every ten seconds, what came
- * of asking each of the other nodes.
+ * Logs the state of the quorum: the leader or, after `fetchTimeoutMs` without one and then every ten seconds, the result of
+ * contacting each node.
  */
 export class QuorumLog {
   readonly #options: NodeOptions
   readonly #loop: CoreLoop
   #leaderId: NodeId | undefined
   #writtenEpoch: Epoch | undefined
-  /** When it was written last that a node leads that epoch, or nobody. */
+  /** When a leader of that epoch, or the lack of one, was last logged. */
   readonly #writtenMs = new Map<NodeId | undefined, number>()
-  /** What came of the last request to each node, while this one looks for a quorum. */
+  /** The result of the last request to each node, while this one looks for a quorum. */
   readonly #outcomes = new Map<NodeId, string>()
   #nextSearchLineMs = 0
 
@@ -27,10 +27,7 @@ export class QuorumLog {
     this.#loop = loop
   }
 
-  /**
-   * Leadership changed. That nobody leads is written once, however many epochs pass; a leader that is lost and found again and
-   * again, every ten seconds.
-   */
+  /** Leadership changed. The lack of a leader is logged once, however many epochs pass; a flapping leader, every ten seconds. */
   leadership({ epoch, leaderId }: Leadership): void {
     if (leaderId === undefined && this.#leaderId === undefined) return
     this.#leaderId = leaderId
@@ -42,7 +39,7 @@ export class QuorumLog {
     this.#options.logger.info({ epoch, leaderId, role: this.#loop.core.role }, 'leadership')
   }
 
-  /** The node `id` answered. */
+  /** Node `id` responded. */
   answered(id: NodeId, response: Pick<RaftResponse, 'error' | 'leaderId'>): void {
     const { role, leaderId } = this.#loop.core
     if (role === 'leader' || leaderId === id) this.#outcomes.clear()
@@ -53,13 +50,13 @@ export class QuorumLog {
     const { id } = this.#options
     if (error === 'INCONSISTENT_CLUSTER_ID') return 'it belongs to another cluster'
     if (leaderId === undefined) return 'it responds, but knows no leader'
-    // A leader that has just started again is taken for one for a moment.
+    // Peers briefly still name a leader that has just restarted.
     return leaderId === id
       ? `it follows another node with id ${id}: the id is used twice, or this node has just restarted`
       : `it follows node ${leaderId}`
   }
 
-  /** The node `id` did not answer, because of `error`. */
+  /** A request to node `id` failed with `error`. */
   failed(id: NodeId, error: unknown): void {
     const { role, leaderId } = this.#loop.core
     // A follower whose leader is silent names it until there is another.
@@ -79,7 +76,7 @@ export class QuorumLog {
   }
 }
 
-/** Why a request got no answer, in the words of whoever noticed it. */
+/** The message of the error that explains why a request failed. */
 function reasonOf(error: unknown): string {
   const { cause = error } = error as { readonly cause?: unknown }
   return cause instanceof Error ? cause.message : String(cause)

@@ -2,7 +2,7 @@ import { assertInvariant, type Batch, BatchAttribute } from '@quorate/base'
 import type { NewPayload } from '../../core/events.ts'
 import { hasWholeHeader } from '../sessions/session-header.ts'
 
-/** Bit of `Batch.attributes`: the payload holds several proposals. docs/formats.md describes it. */
+/** Bit of `Batch.attributes`: the payload holds several proposals. See docs/formats/raft.md. */
 export const bundled = 2
 
 /** Bytes in front of each proposal in a bundle. */
@@ -11,11 +11,10 @@ export const bundleHeaderBytes = 20
 const at = { payloadBytes: 0, count: 4, attributes: 8, timestampMs: 12 } as const
 
 /**
- * Writes what stands in front of a proposal in a bundle: several proposals as one batch of the log, which costs one header, one checksum
- * and one place in every table.
+ * Writes the header of a proposal in a bundle. A bundle stores several proposals as one batch, with one batch header, one
+ * checksum and one index entry.
  *
- * Nothing else changes for whoever proposed them: each keeps its offsets, in the order given. They are written, sent,
- * committed and cut off together.
+ * Each proposal keeps its offsets and its order. They are written, sent, committed and truncated together.
  */
 export function writeBundleHeader(into: DataView, position: number, proposal: NewPayload): void {
   into.setUint32(position + at.payloadBytes, proposal.payload.byteLength)

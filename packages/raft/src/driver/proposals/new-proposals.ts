@@ -2,16 +2,16 @@ import { assertInvariant } from '@quorate/base'
 import type { NewPayload } from '../../core/events.ts'
 import { bundled, bundleHeaderBytes, writeBundleHeader } from './bundle.ts'
 
-/** Bytes that are set aside at least for the copies of proposals. */
+/** The minimum size of a block that holds copies of proposals. */
 const minBlockBytes = 16_384
 
-/** How much less is expected to come together than came the last time: a full batch is often followed by a small rest. */
+/** The decay of the expected bundle size. It is gradual, because a full batch is often followed by a small remainder. */
 const fading = 7 / 8
 
 /**
- * The proposals that the core does not know of yet. They go into the log as one batch.
+ * The proposals that have not been passed to the core yet. They are appended as one batch.
  *
- * Each is copied when it is made, so that its buffer is its owner's again, and right to where it stands in the batch.
+ * Each is copied directly to its place in the batch, so that the caller can reuse its buffer.
  */
 export class NewProposals {
   #block: Uint8Array<ArrayBuffer> = new Uint8Array(0)
@@ -19,13 +19,13 @@ export class NewProposals {
   /** Where the proposals begin and end in the block, headers included. */
   #start = 0
   #end = 0
-  /** Bytes that are expected to come together. */
+  /** The expected size of the bundle. */
   #expectedBytes = 0
   #last: NewPayload | undefined
   #count = 0
   readonly #maxBytes: number
 
-  /** @param maxBytes - what they may take in the log together; a single larger one is a batch of its own */
+  /** @param maxBytes - the size limit of a bundle; a single larger proposal is a batch of its own */
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes
   }
@@ -40,7 +40,7 @@ export class NewProposals {
     return this.#end - this.#start
   }
 
-  /** Whether another one belongs into the same batch. */
+  /** Whether another proposal fits into this batch. */
   hasRoomFor({ payload }: NewPayload): boolean {
     return this.bytes + bundleHeaderBytes + payload.byteLength <= this.#maxBytes
   }
@@ -55,7 +55,7 @@ export class NewProposals {
     this.#last = proposal
   }
 
-  /** All of them, of which there is one at least, as one batch. They are the core's to append. */
+  /** Removes all proposals, at least one, and returns them as one batch for the core to append. */
   take(): NewPayload {
     const last = this.#last
     assertInvariant(last !== undefined, 'there is a proposal to append')
@@ -77,7 +77,7 @@ export class NewProposals {
 
   #moveToBlockFor(bytes: number): void {
     const needed = Math.max(minBlockBytes, 2 * this.bytes + bytes, Math.ceil(this.#expectedBytes))
-    // Not zeroed: nobody is given what was not written.
+    // Not zeroed: unwritten bytes are never exposed.
     const block = Buffer.allocUnsafeSlow(needed)
     block.set(this.#block.subarray(this.#start, this.#end))
     this.#end -= this.#start

@@ -9,34 +9,34 @@ interface Wait {
 }
 
 /**
- * Tells what became of proposals.
+ * Reports the outcomes of proposals.
  *
- * Nothing is kept of a proposal that nobody asks about: whether it was committed is in the log. What was applied at its
- * offset is either it or, in another epoch, the proof that it never will be.
+ * It keeps no state for a proposal until its outcome is requested, because the log has the answer: the batch applied at its
+ * offset is either the proposal or, if it has another epoch, proof that the proposal will never be committed.
  */
 export class Outcomes {
   readonly #clock: Clock
   readonly #timeoutMs: number
   readonly #core: Pick<Core, 'epochAt'>
-  /** Everything before it is committed, and was given to the state machine. */
+  /** Everything before it is committed and applied. */
   #appliedOffset: Offset = 0
   /** Ascending by offset. */
   #waits: Wait[] = []
-  /** Proposals of this epoch and before are given up if they are not settled. */
+  /** Unsettled proposals up to this epoch have the outcome `unknown`. */
   #abandonedEpoch: Epoch = 0
   /** The epoch that this node leads. */
   #ledEpoch: Epoch | undefined
   readonly #timers = new Set<Cancel>()
   #end: RaftError | undefined
 
-  /** @param timeoutMs - how long the proposals of an epoch may wait once this node does not lead it any more */
+  /** @param timeoutMs - how long the proposals of an epoch may stay unsettled after this node stops leading it */
   constructor(clock: Clock, timeoutMs: number, core: Pick<Core, 'epochAt'>) {
     this.#clock = clock
     this.#timeoutMs = timeoutMs
     this.#core = core
   }
 
-  /** What becomes of the proposal at `position`. */
+  /** The outcome of the proposal at `position`. */
   of(position: ProposalPosition): Promise<Outcome> {
     const settled = this.#settled(position) ?? this.#abandoned(position)
     if (settled !== undefined) return Promise.resolve(settled)
@@ -60,13 +60,13 @@ export class Outcomes {
     if (count > 0) this.#waits = this.#waits.slice(count)
   }
 
-  /** This node leads `epoch`, or no epoch. What it proposed before and the next leader does not settle in time is unknown. */
+  /** This node leads `epoch`, or none. Earlier proposals that the next leader does not settle in time become unknown. */
   leads(epoch: Epoch | undefined): void {
     if (this.#ledEpoch !== undefined) this.#giveUpLater(this.#ledEpoch)
     this.#ledEpoch = epoch
   }
 
-  /** The node stops: whatever is not settled is unknown, because of `error`. */
+  /** The node stops: every unsettled proposal becomes unknown, with `error`. */
   stop(error: RaftError): void {
     this.#end = error
     for (const cancel of this.#timers) cancel()
@@ -114,7 +114,7 @@ function unknown(why: string, position: ProposalPosition): Outcome {
   return { status: 'unknown', error: new RaftError('RAFT_OUTCOME_UNKNOWN', why, { ...position }) }
 }
 
-/** A proposal whose outcome is watched from the first time somebody asks. */
+/** A proposal whose outcome is tracked from its first access. */
 export class WatchedProposal implements Proposal {
   readonly epoch: Epoch
   readonly baseOffset: Offset
@@ -122,7 +122,7 @@ export class WatchedProposal implements Proposal {
   readonly #outcomes: Outcomes
   #outcome: Promise<Outcome> | undefined
 
-  /** @param isCommitted - that it is committed is known, also if the log does not reach back to it */
+  /** @param isCommitted - it is known to be committed, even if its offset is compacted */
   constructor(outcomes: Outcomes, { epoch, baseOffset, lastOffset }: ProposalPosition, isCommitted = false) {
     this.epoch = epoch
     this.baseOffset = baseOffset

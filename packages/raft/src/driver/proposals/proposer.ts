@@ -10,7 +10,7 @@ import type { Delivery } from '../state-machine/delivery.ts'
 import type { LogStorage } from '../storage/log-storage.ts'
 import { type Outcomes, WatchedProposal } from './outcomes.ts'
 
-/** What proposing takes. */
+/** Dependencies of a {@link Proposer}. */
 export interface ProposerOptions {
   readonly options: NodeOptions
   readonly loop: CoreLoop
@@ -20,7 +20,7 @@ export interface ProposerOptions {
   readonly sessions: Sessions
 }
 
-/** Takes proposals of a node that leads, within the limits, and gives them to the loop. */
+/** Checks the leader's proposals against the limits, and passes them to the loop. */
 export class Proposer {
   readonly #options: ProposerOptions
 
@@ -81,7 +81,7 @@ export class Proposer {
   }
 }
 
-/** What is wrong here would stop every node that has it in its log. @throws RAFT_OPTIONS_INVALID, RAFT_BATCH_TOO_LARGE */
+/** An invalid batch would stop every node that has it in its log. @throws RAFT_OPTIONS_INVALID, RAFT_BATCH_TOO_LARGE */
 function checkProposal(
   payload: Uint8Array,
   { count = 1, timestampMs = 0 }: ProposeOptions,

@@ -1,13 +1,13 @@
 import { type Batch, BatchAttribute } from '@quorate/base'
 import type { SessionSequence } from '../../proposal.ts'
 
-/** Bit of `Batch.attributes`: the payload begins with a session header. docs/formats.md describes it. */
+/** Bit of `Batch.attributes`: the payload begins with a session header. See docs/formats/raft.md. */
 export const inSession = 4
 
 /** Bytes of the header. */
 const headerBytes = 16
 
-/** The payload with its place in a session in front. */
+/** Prefixes the payload with its session id and sequence. */
 export function withHeader({ id, sequence }: SessionSequence, payload: Uint8Array): Uint8Array {
   const bytes = Buffer.allocUnsafe(headerBytes + payload.byteLength)
   bytes.writeBigUInt64BE(BigInt(id), 0)
@@ -16,12 +16,12 @@ export function withHeader({ id, sequence }: SessionSequence, payload: Uint8Arra
   return bytes
 }
 
-/** The payload of a batch that opens a session, and closes older ones if there are more than `maxSessions` then. */
+/** The payload of a batch that opens a session, and evicts older ones beyond `maxSessions`. */
 export function openingPayload(maxSessions: number): Uint8Array {
   return withHeader({ id: maxSessions, sequence: 0 }, new Uint8Array(0))
 }
 
-/** What a session header says. */
+/** A decoded session header. */
 export type SessionHeader =
   | { readonly opens: true; readonly maxSessions: number }
   | ({ readonly opens: false } & SessionSequence)
@@ -44,7 +44,7 @@ export function hasHeader({ attributes }: Batch): boolean {
   return (attributes & inSession) !== 0
 }
 
-/** `batch` as it was proposed. One that opens a session is a batch of the consensus layer: nobody proposed it. */
+/** `batch` as it was proposed. A batch that opens a session becomes a control batch. */
 export function withoutHeader(batch: Batch): Batch {
   if (!hasHeader(batch)) return batch
   const attributes = (batch.attributes & ~inSession) | (headerOf(batch).opens ? BatchAttribute.control : 0)

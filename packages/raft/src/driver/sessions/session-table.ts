@@ -13,13 +13,13 @@ import type { ProposalPosition } from '../../proposal.ts'
 import { headerOf } from './session-header.ts'
 import { type SessionId, type SessionSequence } from '../../proposal.ts'
 
-/** Proposals of a session whose places are remembered, the newest ones. As many may wait for their outcome. */
+/** The number of recent proposals whose positions a session remembers, and so the limit of those in flight. */
 export const sessionWindow = 16
 
 /** What is known of a session. */
 interface Session {
   readonly lastSequence: number
-  /** Where the newest proposals are, the last of them last. */
+  /** The positions of the latest proposals, oldest first. */
   readonly recent: readonly ProposalPosition[]
 }
 
@@ -38,11 +38,10 @@ export const sessionsSchema: Check<SessionData> = list(
 )
 
 /**
- * Who proposed what last: a function of the committed log, the same on every node that has applied as much of it.
+ * The latest proposals of each session. It is derived from the committed log, so it is equal on all nodes at the same offset.
  *
- * It never holds more sessions than the batch that opened the newest of them allowed; the one that was not used for longest
- * goes first, counted in the log and not by any clock. A session that went is never taken for a new one, because its id is
- * the offset at which it was opened.
+ * The batch that opened the newest session sets the limit. The least recently used session, in log order, is evicted first. An
+ * evicted session is never mistaken for a new one, because its id is the offset at which it was opened.
  */
 export class SessionTable {
   /** Least recently used first. */
@@ -57,20 +56,20 @@ export class SessionTable {
     return this.#sessions.get(id)?.lastSequence
   }
 
-  /** Where a proposal is; `undefined` if it is not known, or not any more. */
+  /** The position of a proposal; `undefined` if it is unknown or forgotten. */
   find({ id, sequence }: SessionSequence): ProposalPosition | undefined {
     const session = this.#sessions.get(id)
     if (session === undefined || sequence > session.lastSequence) return undefined
     return session.recent.at(sequence - session.lastSequence - 1)
   }
 
-  /** Takes account of a committed batch that has a session header. */
+  /** Applies a committed batch that has a session header. */
   apply(batch: Batch): void {
     const header = headerOf(batch)
     if (header.opens) return this.#open(batch.baseOffset, header.maxSessions)
     const { id, sequence } = header
     const session = this.#sessions.get(id)
-    // It was accepted while its session was there. It counts, and nobody can repeat it.
+    // The session was evicted after this proposal was accepted. It is applied, and cannot be repeated.
     if (session === undefined) return
     assertInvariant(
       sequence === session.lastSequence + 1,

@@ -11,18 +11,18 @@ interface LedEpoch {
   readonly epochStart: Offset
 }
 
-/** What is asked of a proposal before it is appended. */
+/** The state against which a proposal is checked before it is appended. */
 export interface SessionContext {
-  /** The epoch that is led. */
+  /** The epoch that this node leads. */
   readonly epoch: Epoch
   readonly appliedOffset: Offset
 }
 
 /**
- * Has every proposal of a session applied once, however often it is proposed.
+ * Deduplicates the proposals of sessions.
  *
- * A leader knows all that is in its log: what is committed from the table, and what it appended itself since. So a
- * proposal that is repeated is found, and never appended again: no log ever holds it twice.
+ * A leader knows its whole log: the committed part from the table, and the rest from its own appends. It therefore finds a
+ * repeated proposal and never appends it again.
  */
 export class Sessions {
   readonly table = new SessionTable()
@@ -30,20 +30,20 @@ export class Sessions {
   readonly #inFlight = new Map<SessionId, SessionProposal[]>()
   #led: LedEpoch | undefined
 
-  /** This node leads an epoch, which begins at `epochStart`; without that, somebody else does, or nobody. */
+  /** This node leads an epoch that begins at `epochStart`; without an argument, it does not lead. */
   leads({ epoch, epochStart }: { readonly epoch: Epoch; readonly epochStart?: Offset }): void {
     this.#led = epochStart === undefined ? undefined : { epoch, epochStart }
     this.#inFlight.clear()
   }
 
   /**
-   * Where the proposal already is, if it is one that is repeated.
+   * The position of the proposal, if it is a repeat.
    *
-   * A leader that was replaced and does not know it yet does not know either what was committed since: the errors that
-   * speak of the session say in which epoch this node leads. Whoever was told of a later one asks elsewhere.
+   * A deposed leader may not know what was committed since. Session errors therefore carry this node's epoch, so that a client
+   * that has seen a later one can ask another node.
    *
-   * @throws RAFT_NOT_LEADER (not everything before its epoch is applied, so that nobody knows yet), RAFT_SESSION_EXPIRED,
-   *   RAFT_SEQUENCE_OUT_OF_ORDER, RAFT_OVERLOADED
+   * @throws RAFT_NOT_LEADER (earlier epochs are not applied yet), RAFT_SESSION_EXPIRED, RAFT_SEQUENCE_OUT_OF_ORDER,
+   *   RAFT_OVERLOADED
    */
   find(place: SessionSequence, context: SessionContext): SessionProposal | undefined {
     const { id, sequence } = place
@@ -73,7 +73,7 @@ export class Sessions {
     throw new RaftError('RAFT_SEQUENCE_OUT_OF_ORDER', message, { ...details, lastSequence: last })
   }
 
-  /** A leader that has just been elected learns what is in its log as it applies it. @throws RAFT_NOT_LEADER */
+  /** A new leader knows its sessions only after applying its log. @throws RAFT_NOT_LEADER */
   assertReady({ epoch, appliedOffset }: SessionContext): void {
     if (this.#led?.epoch === epoch && appliedOffset > this.#led.epochStart) return
     throw new RaftError(
@@ -89,7 +89,7 @@ export class Sessions {
     this.#inFlight.set(id, inFlight)
   }
 
-  /** Takes account of committed proposals. */
+  /** Applies committed proposals. */
   apply(batches: readonly Batch[]): void {
     for (const batch of batches) {
       if (!hasHeader(batch)) continue

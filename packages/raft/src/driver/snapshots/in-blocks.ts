@@ -2,14 +2,14 @@ import { raceSignal } from '@quorate/base'
 import { RaftError } from '../../errors.ts'
 import type { StateMachine } from '../../ports.ts'
 
-/** What a state machine gives as its state. */
+/** The serialized state of a state machine. */
 type Pieces = Iterable<Uint8Array> | AsyncIterable<Uint8Array>
 
 /**
- * The state of a state machine as it is now, piece by piece.
+ * The current state of a state machine, in pieces.
  *
- * @throws RAFT_STATE_MACHINE_INVALID for anything but an iterable: `undefined` would count as an empty state, in whose favour
- *   the log is cut
+ * @throws RAFT_STATE_MACHINE_INVALID for anything but an iterable: `undefined` would count as an empty state, and the log would
+ *   be compacted
  */
 export function piecesOf(stateMachine: StateMachine): Pieces {
   const pieces: unknown = stateMachine.snapshot?.()
@@ -22,9 +22,9 @@ export function piecesOf(stateMachine: StateMachine): Pieces {
 }
 
 /**
- * Joins `pieces` to blocks of at least `minBytes`, but for the last one: fewer and larger writes.
+ * Joins `pieces` into blocks of at least `minBytes`, except the last, for fewer and larger writes.
  *
- * @throws RAFT_STATE_MACHINE_INVALID for a piece that is no Uint8Array
+ * @throws RAFT_STATE_MACHINE_INVALID for a piece that is not a Uint8Array
  */
 export async function* inBlocks(
   pieces: Pieces,
@@ -34,7 +34,7 @@ export async function* inBlocks(
   let bytes = 0
   for await (const piece of pieces) {
     if (!(piece instanceof Uint8Array)) throw invalid(`pieces that are Uint8Arrays, not ${typeOf(piece)}`)
-    // Whoever makes the pieces may use its buffer again. `slice` of a Buffer would not copy.
+    // The producer may reuse its buffer. `slice` of a Buffer would not copy.
     waiting.push(new Uint8Array(piece))
     bytes += piece.byteLength
     if (bytes < minBytes) continue

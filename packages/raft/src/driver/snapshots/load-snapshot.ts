@@ -6,7 +6,7 @@ import { readPreamble, type SnapshotPreamble } from './preamble.ts'
 import { beginning, type Position } from '../state-machine/delivery.ts'
 import type { StartPoint } from '../storage/start-point.ts'
 
-/** What loading takes. */
+/** Dependencies of {@link loadSnapshot}. */
 export interface LoadOptions {
   readonly snapshots: Snapshots
   readonly load: NonNullable<StateMachine['load']>
@@ -15,14 +15,14 @@ export interface LoadOptions {
   readonly signal: AbortSignal
 }
 
-/** What was loaded: where the state machine is, and what Raft itself kept. */
+/** The position of the loaded snapshot, and Raft's own data in it. */
 export interface Loaded {
   readonly position: Position
   readonly preamble: SnapshotPreamble
 }
 
 /**
- * Has the state machine load one snapshot.
+ * Loads one snapshot into the state machine.
  *
  * @throws LOG_SNAPSHOT_CORRUPT, LOG_IO, RAFT_SNAPSHOT_UNREADABLE, the signal's reason, and what the state machine throws
  */
@@ -35,10 +35,9 @@ export async function loadSnapshot(options: LoadOptions, snapshot: SnapshotInfo)
 }
 
 /**
- * Has the state machine begin where its node does: with the newest snapshot that is not damaged. Those that are are
- * deleted, so that nobody is given them.
+ * Loads the newest intact snapshot into the state machine. Damaged ones are deleted, so that they are never served.
  *
- * @throws what {@link loadSnapshot} throws; LOG_SNAPSHOT_CORRUPT only if there is nothing else to begin with
+ * @throws what {@link loadSnapshot} throws; LOG_SNAPSHOT_CORRUPT only if there is no fallback
  */
 export async function loadNewest(
   options: LoadOptions,

@@ -13,7 +13,7 @@ import { SnapshotKeeper } from './snapshot-keeper.ts'
 import { SnapshotReceiver } from './snapshot-receiver.ts'
 import { findSnapshot } from './stored-snapshots.ts'
 
-/** What the snapshots of a node work with. */
+/** Dependencies of {@link NodeSnapshots}. */
 export interface NodeSnapshotsOptions {
   readonly options: NodeOptions
   readonly loop: CoreLoop
@@ -22,14 +22,14 @@ export interface NodeSnapshotsOptions {
   readonly requests: IncomingRequests
 }
 
-/** Everything that a node whose options name `snapshots` does with them. */
+/** The parts that exist only on a node that was opened with `snapshots`. */
 interface Parts {
   readonly keeper: SnapshotKeeper
   readonly receiver: SnapshotReceiver
   readonly loading: LoadOptions
 }
 
-/** The snapshots of one node: made, served, pulled, installed; or refused, where it keeps none. */
+/** Takes, serves, fetches and installs a node's snapshots, or refuses if it has no snapshot storage. */
 export class NodeSnapshots {
   readonly answers: SnapshotAnswers
   readonly #options: NodeSnapshotsOptions
@@ -50,7 +50,7 @@ export class NodeSnapshots {
     }
   }
 
-  /** Has the state machine begin where the node does, and empties a log that an install left behind. */
+  /** Loads the initial state, and completes an interrupted install by resetting the log. */
   async load(start: StartPoint): Promise<Loaded> {
     const { loading } = this.#enabled()
     const loaded = await this.#replaceState(() => loadNewest(loading, start))
@@ -59,18 +59,18 @@ export class NodeSnapshots {
     return loaded
   }
 
-  /** The node takes part from now on. */
+  /** The node has started. */
   begin(): void {
     const { loop, delivery } = this.#options
     const { offset: endOffset, epoch } = delivery.position
-    // The core took the newest snapshot for whole, and an older one had to stand in for it.
+    // The core assumed that the newest snapshot was intact, but an older one had to be loaded.
     const isOlder = endOffset > 0 && endOffset < (loop.core.latestSnapshot?.endOffset ?? 0)
     const snapshotId = { endOffset, epoch }
     if (isOlder) loop.step({ type: 'snapshot-made', snapshotId, oldest: snapshotId })
     this.#parts?.keeper.begin()
   }
 
-  /** The state machine was given so many bytes of the log. */
+  /** The state machine applied this many bytes of the log. */
   applied(bytes: number): void {
     this.#parts?.keeper.applied(bytes)
   }
@@ -88,7 +88,7 @@ export class NodeSnapshots {
     this.#enabled().receiver.drop()
   }
 
-  /** The log is being emptied in favour of a snapshot: the state machine loads it. */
+  /** The log is being reset to a snapshot, which the state machine loads. */
   install(snapshot: SnapshotId): void {
     const { loop, options } = this.#options
     const { keeper, loading } = this.#enabled()
@@ -109,7 +109,7 @@ export class NodeSnapshots {
     return keeper.make()
   }
 
-  /** Stops at once what is under way; the promise is for whoever closes the ports next. */
+  /** Cancels the work in progress. The promise resolves when the ports can be closed. */
   async stop(): Promise<void> {
     this.#stopped.abort(new RaftError('RAFT_CLOSED', 'the node stopped'))
     const { keeper, receiver } = this.#parts ?? {}
@@ -134,7 +134,7 @@ export class NodeSnapshots {
   }
 }
 
-/** What an install that a crash interrupted had yet to do. */
+/** Completes an install that a crash interrupted. */
 async function emptyLog({ log }: NodeOptions, { endOffset, epoch }: SnapshotId): Promise<void> {
   if (log.endOffset > log.startOffset) await log.write({ truncateTo: log.startOffset })
   await log.reset(endOffset, epoch)

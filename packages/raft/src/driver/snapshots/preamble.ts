@@ -28,7 +28,7 @@ export interface SnapshotContents {
 const version = 0
 const lengthBytes = 4
 
-/** Longest preamble that is written or read, in bytes. A longer one is not a preamble. */
+/** The size limit of a preamble, for writing and reading. */
 export const maxPreambleBytes = 64 * 1024 * 1024
 
 const schema = fields({
@@ -39,9 +39,9 @@ const schema = fields({
 })
 
 /**
- * The first bytes of a snapshot: a length and JSON, as docs/formats.md describes.
+ * The first bytes of a snapshot: a length and JSON. See docs/formats/raft.md.
  *
- * @throws RAFT_SNAPSHOT_UNREADABLE, if it is longer than {@link maxPreambleBytes}
+ * @throws RAFT_SNAPSHOT_UNREADABLE if it is longer than {@link maxPreambleBytes}
  */
 export function encodePreamble(preamble: SnapshotPreamble): Uint8Array {
   const text = Buffer.from(JSON.stringify({ version, ...preamble }))

@@ -8,18 +8,18 @@ import { findSnapshot } from './stored-snapshots.ts'
 
 type ReplyChunk = Effect & { readonly type: 'reply-chunk' }
 
-/** What the log says about a range that is not there, and what that is called between nodes. */
+/** Maps the log's errors for a missing range to protocol errors. */
 const refusals: Readonly<Record<string, RaftRefusal>> = {
   LOG_SNAPSHOT_NOT_FOUND: 'SNAPSHOT_NOT_FOUND',
   LOG_POSITION_OUT_OF_RANGE: 'POSITION_OUT_OF_RANGE',
 }
 
-/** Answers with parts of snapshots, and knows which of them somebody is pulling. */
+/** Serves snapshot chunks, and tracks which snapshots are being fetched. */
 export class SnapshotAnswers {
   readonly #options: NodeOptions
   readonly #loop: CoreLoop
   readonly #requests: IncomingRequests
-  /** When a part of a snapshot was last asked for, by its end offset; of different epochs the last counts. */
+  /** When a chunk of each snapshot was last requested, by end offset. Of different epochs the last counts. */
   readonly #askedMs = new Map<number, number>()
 
   constructor(options: NodeOptions, loop: CoreLoop, requests: IncomingRequests) {
@@ -28,10 +28,10 @@ export class SnapshotAnswers {
     this.#requests = requests
   }
 
-  /** Whether somebody may ask for the next part: it must not be deleted, nor the log after it. */
+  /** Whether a follower may still request the next chunk. The snapshot and the log after it must then be retained. */
   isInUse({ endOffset }: SnapshotId): boolean {
     const { clock, fetchTimeoutMs } = this.#options
-    // The follower asks for parts at least this often: see `chunkBytes` in core/follower/snapshot-pull.ts.
+    // The follower requests chunks at least this often: see `chunkBytes` in core/follower/snapshot-pull.ts.
     const holdMs = 2 * fetchTimeoutMs
     for (const [offset, ms] of this.#askedMs) if (clock.now() - ms > holdMs) this.#askedMs.delete(offset)
     return this.#askedMs.has(endOffset)
@@ -63,7 +63,7 @@ export class SnapshotAnswers {
 
   #answer(requestId: number, decided: FetchSnapshotResponse): void {
     const { core } = this.#loop
-    // As with batches: a node that lost its epoch meanwhile speaks of that one, which is durable.
+    // As with batches, a node that lost its epoch meanwhile responds with that epoch, which is durable.
     const stillLeads = core.role === 'leader' && core.epoch === decided.epoch
     const { type, epoch } = decided
     this.#requests.answer(requestId, stillLeads ? decided : { type, epoch, error: 'NOT_LEADER' })

@@ -9,10 +9,10 @@ import { encodePreamble, type SnapshotPreamble } from './preamble.ts'
 import type { SnapshotAnswers } from './snapshot-answers.ts'
 import { createSnapshot, findSnapshot, nameOf } from './stored-snapshots.ts'
 
-/** Bytes that are written to a snapshot at once, at least. */
+/** The minimum size of a write to a snapshot. */
 const blockBytes = 65_536
 
-/** What keeping snapshots takes. */
+/** Dependencies of a {@link SnapshotKeeper}. */
 export interface SnapshotKeeperOptions {
   readonly options: NodeOptions
   readonly snapshots: Snapshots
@@ -23,11 +23,11 @@ export interface SnapshotKeeperOptions {
 }
 
 /**
- * Makes snapshots: after so many bytes of the log, after so much time, or when asked.
+ * Takes snapshots by size, by time and on request.
  *
- * The order is: snapshot durable, the core told of it, older snapshots deleted, log cut where the oldest one that is
- * kept ends. So at every moment the log begins at or before the end of a snapshot that is whole. What fails before the
- * log is cut costs only this snapshot: the next interval brings another attempt.
+ * The order is: make the snapshot durable, tell the core, delete older snapshots, compact the log up to the oldest retained
+ * one. The log therefore always starts at or before the end of a complete snapshot. A failure before the compaction loses only
+ * this snapshot, and the next interval tries again.
  */
 export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions
@@ -40,7 +40,7 @@ export class SnapshotKeeper {
     this.#options = options
   }
 
-  /** Begins to watch the time. */
+  /** Starts the interval timer. */
   begin(): void {
     const { clock, snapshotIntervalMs } = this.#options.options
     this.#cancelTimer = clock.setTimer(snapshotIntervalMs, () => {
@@ -49,32 +49,32 @@ export class SnapshotKeeper {
     })
   }
 
-  /** The state machine was given so many bytes more of the log, and is not doing anything. */
+  /** The state machine applied this many more bytes, and is idle. */
   applied(bytes: number): void {
     this.#bytesSince += bytes
     if (this.#bytesSince >= this.#options.options.snapshotIntervalBytes) this.#makeUnasked()
   }
 
-  /** The state was replaced by a snapshot: nothing of the log came since. */
+  /** A snapshot replaced the state, and nothing was applied since. */
   replaced(): void {
     this.#bytesSince = 0
   }
 
   /**
-   * A snapshot of everything that is applied now, or of more; the last one if nothing came since.
+   * Takes a snapshot of at least the currently applied state, or returns the last one if nothing was applied since.
    *
-   * @returns when it is durable and the log is cut; `undefined` if nothing was ever applied
+   * @returns when it is durable and the log is compacted; `undefined` if nothing was ever applied
    * @throws what the state machine's iteration throws, LOG_SNAPSHOT_TOO_LARGE, LOG_IO, LOG_CLOSED
    */
   async make(): Promise<SnapshotInfo | undefined> {
-    // The one that is being made may be older than the call.
+    // A snapshot in progress may be older than this call.
     while (this.#making !== undefined) await this.#making.catch(() => undefined)
     const position = this.#options.delivery.position
     if (position.offset === 0) return undefined
     return this.#existing(position) ?? this.#begin(position)
   }
 
-  /** Begins no other snapshot and gives up the one under way. */
+  /** Abandons the snapshot in progress, and starts no other. */
   async stop(): Promise<void> {
     this.#stopped.abort(new RaftError('RAFT_CLOSED', 'the node has stopped; the snapshot was abandoned'))
     this.#cancelTimer?.()
@@ -110,7 +110,7 @@ export class SnapshotKeeper {
 
   async #write({ offset, epoch, timestampMs }: Position): Promise<SnapshotInfo> {
     const { snapshots, options } = this.#options
-    // Asked before anything is waited for, so that the state is that of the position.
+    // Captured before the first await, so that the state matches the position.
     const header = encodePreamble(this.#preamble(offset))
     const pieces = piecesOf(options.stateMachine)
     const writer = await createSnapshot(snapshots, { endOffset: offset, epoch, timestampMs })
@@ -129,7 +129,7 @@ export class SnapshotKeeper {
     }
   }
 
-  /** Drops the snapshots that are too many, and the log before the oldest one that is left. */
+  /** Deletes surplus snapshots, and the log before the oldest remaining one. */
   async #retain(made: SnapshotInfo): Promise<void> {
     const { snapshots, loop, delivery, answers, options } = this.#options
     // A snapshot from the leader may have overtaken this one, or may be there without being installed.
@@ -146,7 +146,7 @@ export class SnapshotKeeper {
     await options.log.deleteBefore(oldest.endOffset).catch((error: unknown) => loop.fail(error as Error))
   }
 
-  /** What Raft itself keeps in a snapshot that ends at `offset`. */
+  /** Raft's own data for a snapshot that ends at `offset`. */
   #preamble(offset: Offset): SnapshotPreamble {
     const { loop, sessions } = this.#options
     const { base, isRecorded, quorumId } = loop.core.voterHistory.at(offset)

@@ -4,15 +4,15 @@ import type { CoreLoop } from '../core-loop.ts'
 import { createSnapshot, findSnapshot, votersOf } from './stored-snapshots.ts'
 
 /**
- * Stores the snapshot that a follower pulls, part by part, and reports how far it is. One at a time; what is begun stays
- * while the connection or the leader changes, and is gone with the process.
+ * Stores the chunks of one incoming snapshot and reports the progress. A partial snapshot survives a change of connection or
+ * leader, but not a restart.
  */
 export class SnapshotReceiver {
   readonly #snapshots: Snapshots
   readonly #logger: Logger
   readonly #loop: CoreLoop
   #writer: SnapshotWriter | undefined
-  /** Everything that was asked for, in order; the end of it settles this promise. */
+  /** The queue of operations. It settles after the last one. */
   #work: Promise<void> = Promise.resolve()
   #isStopped = false
 
@@ -31,7 +31,7 @@ export class SnapshotReceiver {
     })
   }
 
-  /** Stores a part, and completes the snapshot if it is the last. The whole is verified before it is complete. */
+  /** Stores a chunk. After the last one, it verifies and completes the snapshot. */
   store({ snapshotId, bytes, totalBytes, checksum, timestampMs }: SnapshotChunk): void {
     this.#enqueue(snapshotId, async () => {
       this.#writer ??= await createSnapshot(this.#snapshots, { ...snapshotId, timestampMs })
@@ -44,19 +44,19 @@ export class SnapshotReceiver {
     })
   }
 
-  /** Gives up what is being received. */
+  /** Discards the incoming snapshot. */
   drop(): void {
     this.#work = this.#work.then(() => this.#giveUp())
   }
 
-  /** Gives up what is being received, and waits until that is done. */
+  /** Discards the incoming snapshot, and waits for that. */
   stop(): Promise<void> {
     this.#isStopped = true
     this.drop()
     return this.#work
   }
 
-  /** The voters that a snapshot names are in effect as soon as it takes the place of the log. */
+  /** A snapshot's voters take effect as soon as it replaces the log. */
   async #complete(snapshotId: SnapshotId): Promise<void> {
     this.#loop.step({
       type: 'snapshot-complete',

@@ -9,7 +9,7 @@ import {
 import type { NamedQuorum } from '../../core/voters/voter-history.ts'
 import { readPreamble } from './preamble.ts'
 
-/** What names a snapshot, without the rest of what is known of it: this is what goes to other nodes. */
+/** The id of a snapshot without its other fields, as it is sent to other nodes. */
 export function nameOf({ endOffset, epoch }: SnapshotId): SnapshotId {
   return { endOffset, epoch }
 }
@@ -20,7 +20,7 @@ export function findSnapshot(snapshots: Snapshots, id: SnapshotId): SnapshotInfo
 }
 
 /**
- * Begins a snapshot that is not there yet. What is left of a damaged one of its name is removed first.
+ * Creates a new snapshot, after deleting any damaged file with its name.
  *
  * @throws LOG_IO, LOG_CLOSED, LOG_SNAPSHOT_EXISTS while the same snapshot is being written
  */
@@ -43,7 +43,7 @@ export async function createSnapshot(snapshots: Snapshots, snapshot: NewSnapshot
  */
 export async function votersOf(snapshots: Snapshots, id: SnapshotId): Promise<NamedQuorum | undefined> {
   const { preamble, body } = await readPreamble(snapshots.contents(id))
-  // Only the beginning is wanted.
+  // Only the preamble is needed.
   for await (const _piece of body) break
   const { quorumId, voters } = preamble
   return voters && { quorumId, voters }

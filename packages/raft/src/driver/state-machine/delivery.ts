@@ -18,7 +18,7 @@ import type { Sessions } from '../sessions/sessions.ts'
 import type { LogStorage } from '../storage/log-storage.ts'
 import { OffsetWaits } from './offset-waits.ts'
 
-/** How far a state machine is: it was given everything before `offset`. */
+/** The progress of a state machine: it has applied everything before `offset`. */
 export interface Position {
   readonly offset: Offset
   /** Epoch and time of the last batch before `offset`; 0 at the beginning. */
@@ -26,16 +26,16 @@ export interface Position {
   readonly timestampMs: number
 }
 
-/** Bytes of the log that a state machine is given in one call, unless a single batch has more. */
+/** Bytes of the log per `apply` call, unless a single batch is larger. */
 const pieceBytes = 131_072
 
-/** Milliseconds after which others have their turn: a node that starts may have millions of records to hand over. */
+/** Milliseconds after which delivery yields to the event loop: a starting node may replay millions of records. */
 const sliceMs = 5
 
-/** Where every history begins. */
+/** The position of an empty state machine. */
 export const beginning: Position = { offset: 0, epoch: 0, timestampMs: 0 }
 
-/** What a delivery works with. */
+/** Dependencies of a {@link Delivery}. */
 export interface DeliveryOptions {
   readonly stateMachine: StateMachine
   readonly clock: Clock
@@ -43,26 +43,26 @@ export interface DeliveryOptions {
   readonly storage: LogStorage
   readonly sessions: Sessions
   readonly outcomes: Outcomes
-  /** The state machine was given so many bytes of the log. */
+  /** The state machine applied this many bytes of the log. */
   readonly onApplied: (bytes: number) => void
 }
 
 /**
- * Hands the committed log to the state machine: in order, without gaps, one call at a time. A snapshot may take the place
- * of everything before its end.
+ * Delivers the committed log to the state machine in order, without gaps, one call at a time. A snapshot may replace everything
+ * before its end.
  *
- * That this node leads is told only after everything before its epoch was handed over.
+ * This node's leadership is reported only after everything before its epoch is delivered.
  */
 export class Delivery {
   readonly #options: DeliveryOptions
   #position = beginning
   #committedOffset: Offset = 0
-  /** What was read. It is of use only if it begins where the state machine is. */
+  /** The read-ahead. It is usable only if it starts at the state machine's position. */
   #read: readonly Batch[] = []
   #leadership: { readonly leadership: Leadership; readonly epochStart: Offset | undefined } | undefined
   readonly #waits = new OffsetWaits()
   #isBusy = false
-  /** Replacements of the state asked for and not done yet; the last of them settles this promise. */
+  /** The number of pending state replacements; the last of them settles this promise. */
   #replacements = 0
   #replaced: Promise<void> = Promise.resolve()
   #isStopped = false
@@ -80,35 +80,34 @@ export class Delivery {
     return this.#position.offset
   }
 
-  /** Whether the state is being replaced: nothing is handed over meanwhile. */
+  /** Whether the state is being replaced. Nothing is delivered meanwhile. */
   get isReplacing(): boolean {
     return this.#replacements > 0
   }
 
-  /** Settles when no replacement is under way. */
+  /** Settles when no replacement is in progress. */
   get replaced(): Promise<void> {
     return this.#replaced
   }
 
-  /** Everything before `highWatermark` may be handed over. */
+  /** Everything before `highWatermark` may be delivered. */
   commit(highWatermark: Offset): void {
     this.#committedOffset = highWatermark
     this.#run()
-    // What waits for a state machine that is not loading a snapshot is about to be read.
+    // Unless the state machine is loading a snapshot, it is about to read the pending batches.
     this.#options.storage.evict(this.isReplacing ? Infinity : this.appliedOffset)
   }
 
-  /** Leadership changed; `epochStart` is set if it came to this node. */
+  /** Leadership changed; `epochStart` is set if this node leads. */
   leadership({ epoch, leaderId }: Leadership, epochStart: Offset | undefined): void {
     this.#leadership = { leadership: { epoch, leaderId }, epochStart }
     this.#run()
   }
 
   /**
-   * Has the state machine's whole state replaced by `load`, after any replacement under way, and goes on from where that
-   * leads.
+   * Replaces the whole state with `load`, after any replacement in progress, and resumes from the position that it returns.
    *
-   * @throws what `load` throws; nothing more is handed over then
+   * @throws what `load` throws; nothing more is delivered then
    */
   replace(load: () => Promise<Position>): Promise<void> {
     this.#replacements += 1
@@ -126,13 +125,13 @@ export class Delivery {
     return replaced
   }
 
-  /** Resolves once everything before `offset` was handed over. Rejects with the signal's reason, or what `close` gives. */
+  /** Resolves once everything before `offset` is applied. Rejects with the signal's reason, or when delivery stops. */
   async applied(offset: Offset, signal: AbortSignal | undefined): Promise<void> {
     signal?.throwIfAborted()
     if (this.appliedOffset < offset) await this.#waits.wait(offset, signal)
   }
 
-  /** Hands over nothing more. Those who wait are given `error`. */
+  /** Stops delivering, and rejects pending waits with `error`. */
   stop(error: Error): void {
     this.#isStopped = true
     this.#waits.end(error)
@@ -169,7 +168,7 @@ export class Delivery {
   async #takeLater(reading: Promise<readonly Batch[]>): Promise<void> {
     const from = this.appliedOffset
     const to = this.#committedOffset
-    // A snapshot may have come in between: then what was read is history, and may not even be there any more.
+    // A snapshot may have been installed meanwhile. The read is then obsolete, and its batches may be gone.
     const isWanted = (): boolean => !this.#isStopped && !this.isReplacing && this.appliedOffset === from
     try {
       const batches = await reading
@@ -185,7 +184,7 @@ export class Delivery {
     this.#read = batches
   }
 
-  /** Hands over as much of what was read as a state machine is given in one call. */
+  /** Delivers one call's worth of the read-ahead. */
   #applyPiece(): void {
     let count = 0
     let bytes = 0
@@ -227,7 +226,7 @@ export class Delivery {
   }
 }
 
-/** A method that is `async` may have done nothing when it returns, and nobody would hear of its errors. */
+/** An `async` method may not have done its work when it returns, and its errors would go unnoticed. */
 function assertDone(method: string, returned: unknown): void {
   if (!(returned instanceof Promise)) return
   returned.catch(() => undefined)

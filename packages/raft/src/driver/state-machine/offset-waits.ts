@@ -6,10 +6,10 @@ interface Wait {
   readonly reject: (error: Error) => void
 }
 
-/** Those who wait for what is applied to reach an offset of theirs. */
+/** Callers that wait for the applied offset to reach a target. */
 export class OffsetWaits {
   #waits: Wait[] = []
-  /** Why nothing more is reached. */
+  /** The error that ended all waits. */
   #ended: Error | undefined
 
   /** Resolves once `reached` was called with `offset` or more. Rejects with the signal's reason, or what `end` says. */

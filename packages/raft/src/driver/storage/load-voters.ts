@@ -6,13 +6,12 @@ import type { VoterHistoryStart, VotersAt } from '../../core/voters/voter-histor
 const readBytes = 4 * 1_048_576
 
 /**
- * Finds every set of voters that `log` names from `from` on, by reading it, and gives them to `begin`: at once if there is
- * nothing to read.
+ * Scans `log` from `from` for voter sets and passes them to `begin`, synchronously if there is nothing to read.
  *
- * Any of them may come to be in effect: a cut takes back the newest.
+ * Any of them may take effect again, because a truncation undoes the latest.
  *
- * @param base - the set at `from`: a snapshot's, or the one that the quorum began with
- * @throws what `log.read` and `begin` throw; InvariantError for a record of voters that cannot be understood
+ * @param base - the set at `from`: a snapshot's, or the bootstrap voters
+ * @throws what `log.read` and `begin` throw; InvariantError for an unreadable voters record
  */
 export async function loadVoters(
   log: RaftLog,

@@ -10,9 +10,9 @@ const lossCondition =
   "this is normal after a failover, but if a voter's directory was copied or restored, acknowledged writes may be lost"
 
 /**
- * The node's log: what the core appended last is read from memory, the rest from disk.
+ * The node's log. Recent batches are read from memory, and the rest from disk.
  *
- * Writes are given to the disk in order, those of a turn together.
+ * Writes reach the disk in order, those of one event-loop tick together.
  */
 export class LogStorage {
   readonly #log: RaftLog
@@ -48,7 +48,7 @@ export class LogStorage {
     return this.#cache.bytesFrom(this.#loop.core.highWatermark)
   }
 
-  /** Takes a write, which is given to the disk with the next `flush`. A `written` event follows. */
+  /** Queues a write for the next `flush`. A `written` event follows. */
   write({ id, write }: Effect & { readonly type: 'write' }): void {
     if (write.truncateTo !== undefined) {
       this.#logTruncation(write.truncateTo)
@@ -62,7 +62,7 @@ export class LogStorage {
     this.#waiting.push({ id, write })
   }
 
-  /** Empties the log, after everything that waits, so that it goes on where the snapshot ends. */
+  /** Resets the log to the end of the snapshot, after all queued writes. */
   install({ id, snapshot, historyEnd }: Effect & { readonly type: 'install-snapshot' }): void {
     if (this.#endsWithOwnBatch) {
       const what = `replacing the log that this node wrote as leader with a snapshot, which cannot be compared with it`
@@ -98,13 +98,13 @@ export class LogStorage {
     this.#cancelCheckpoint?.()
   }
 
-  /** Gives what waits to the disk. */
+  /** Sends the queued writes to the disk. */
   flush(): void {
     if (this.#waiting.length === 0) return
     const writes = mergeWrites(this.#waiting)
     this.#waiting = []
     for (const { id, write: merged } of writes) {
-      // Followers and the state machine are given the same payloads, and nobody may change them.
+      // Followers and the state machine share these payloads, so they must not be modified.
       const write = { givesPayloads: true, ...merged }
       this.#report(id, this.#log.write(write))
     }
@@ -115,7 +115,7 @@ export class LogStorage {
     return this.#cache.read(from, to, this.#options.fetchMaxBytes) ?? this.#readDisk(from, to)
   }
 
-  /** Forgets old batches that the disk has, but nothing from `needed` on. */
+  /** Evicts old durable batches from the cache, but nothing from `needed` on. */
   evict(needed: Offset): void {
     this.#cache.evict(Math.min(this.#loop.core.durableEndOffset, needed))
   }
@@ -138,7 +138,7 @@ export class LogStorage {
   #report(id: WriteId, written: Promise<void>): void {
     written.then(
       () => {
-        // A reset takes a few promise jobs longer to say so than the write behind it, which has reported it too.
+        // A reset resolves a few promise jobs later than the write after it, which has already reported it.
         if (id <= this.#lastReported) return
         this.#lastReported = id
         this.#loop.written(id)

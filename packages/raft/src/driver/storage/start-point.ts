@@ -2,26 +2,25 @@ import type { Epoch, Offset, RaftLog, SnapshotInfo, Snapshots } from '@quorate/b
 import type { LogStart } from '../../core/state/log-view.ts'
 import { RaftError } from '../../errors.ts'
 
-/** What a node begins with, as its disk has it. */
+/** The initial state of a node, from its disk. */
 export interface StartPoint {
   /** The log as the core is to see it. It begins at 0 or at the end of a snapshot. */
   readonly log: LogStart
-  /** Snapshots to begin with, the one to try first in front; the others stand in for it if it is damaged. */
+  /** Snapshots to load, in order of preference. The later ones are fallbacks for a damaged one. */
   readonly snapshots: readonly SnapshotInfo[]
-  /** Whether the state machine may begin with nothing: the log reaches back to 0. */
+  /** Whether the log starts at 0, so that the state machine can start empty. */
   readonly isLogWhole: boolean
-  /** The node died while it installed the first of them: the log is older, and has to be emptied. */
+  /** The node crashed while installing the first snapshot, so the log is older and must be reset. */
   readonly isLogBehind: boolean
 }
 
 /**
- * Decides where a node begins that finds `log` and `snapshots` on its disk.
+ * Chooses the start of a node from its `log` and `snapshots`.
  *
- * The newest snapshot is where the state machine begins. If the log does not lead up to it, or has another history
- * there, the node died between making an installed snapshot durable and emptying the log: then the snapshot counts, since it
- * is committed.
+ * The state machine starts from the newest snapshot. If the log does not reach it or diverges there, the node crashed between
+ * storing an installed snapshot and resetting the log. The snapshot then applies, because it is committed.
  *
- * @throws RAFT_SNAPSHOT_MISSING: the log begins behind everything that the snapshots stand for
+ * @throws RAFT_SNAPSHOT_MISSING: the log starts after the end of every snapshot
  */
 export function startPoint(log: RaftLog, snapshots: Snapshots | undefined): StartPoint {
   const { startOffset, endOffset, epochs } = log

@@ -1,22 +1,22 @@
 import { assertInvariant, type Batch, nextOffset, type Offset } from '@quorate/base'
 
-/** Bytes a batch is taken to weigh beside its payload. */
+/** The estimated memory overhead of a batch, beside its payload. */
 const batchOverheadBytes = 100
 
 interface Entry {
   readonly batch: Batch
-  /** Weight of everything appended before it since the cache was made. */
+  /** Total size of everything appended before it since the cache was created. */
   readonly position: number
 }
 
 /**
- * The newest batches of the log in memory: those that are not durable or not applied yet, which the disk could not
- * give, and as many older ones as fit, which followers are about to ask for.
+ * The latest batches of the log in memory: all that are not yet durable or applied, and as many older ones as fit, which
+ * followers are about to fetch.
  */
 export class TailCache {
   readonly #maxBytes: number
   #entries: Entry[] = []
-  /** Index of the first entry that counts; what is before it was evicted. */
+  /** Index of the first live entry; earlier ones are evicted. */
   #first = 0
   #endPosition = 0
   #endOffset: Offset
@@ -50,14 +50,14 @@ export class TailCache {
     this.#endOffset = endOffset
   }
 
-  /** Forgets everything: the log goes on, empty, at `endOffset`. */
+  /** Empties the cache, which continues at `endOffset`. */
   restart(endOffset: Offset): void {
     this.#entries = []
     this.#first = 0
     this.#endOffset = endOffset
   }
 
-  /** Forgets the oldest batches while there are too many bytes, but nothing at or after `needed`. */
+  /** Evicts the oldest batches while the cache is too large, but nothing at or after `needed`. */
   evict(needed: Offset): void {
     let entry = this.#entries[this.#first]
     while (
@@ -75,16 +75,16 @@ export class TailCache {
     }
   }
 
-  /** Weight of what is held from `offset` on. */
+  /** Total size of the cached batches from `offset` on. */
   bytesFrom(offset: Offset): number {
     const entry = this.#entries[this.#indexOf(offset)]
     return entry === undefined ? 0 : this.#endPosition - entry.position
   }
 
   /**
-   * Batches from `from` up to `to`, at least one if there is one, else within `maxBytes`.
+   * Batches from `from` up to `to`, within `maxBytes` but at least one if there is one.
    *
-   * @returns `undefined` if `from` lies before what is held: ask the log
+   * @returns `undefined` if `from` is before the cache, so that the log must be read
    */
   read(from: Offset, to: Offset, maxBytes: number): readonly Batch[] | undefined {
     if (from < this.startOffset) return undefined

@@ -7,9 +7,7 @@ export interface MergedWrite {
   readonly write: LogWrite
 }
 
-/**
- * Joins writes that follow each other into as few as the log can take atomically: within one, a cut comes first.
- */
+/** Merges consecutive writes into as few atomic log writes as possible. Within one, the truncation comes first. */
 export function mergeWrites(writes: readonly MergedWrite[]): readonly MergedWrite[] {
   if (writes.length <= 1) return writes
   const merged: {

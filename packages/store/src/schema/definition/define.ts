@@ -77,8 +77,8 @@ export function value<T extends z.ZodType>(id: number, schema: T, initial: z.out
 }
 
 /**
- * Something that happened. Alone it changes nothing, and is there for who reads the log; with `changes`, tables follow
- * from it and need no records of their own.
+ * Declares an event: a record of something that happened. By itself it changes nothing and is visible only to readers of the
+ * log. With `changes`, it derives table writes that need no records of their own.
  *
  *     const OrderShipped = event(3, { id: z.string() }).changes({ orders }, (tx, { id }) =>
  *       tx.orders.patch(id, { shipped: true }),

@@ -24,12 +24,12 @@ export class Again {
 export const again = new Again()
 
 /**
- * A function over a transaction: which parts it uses, what it is given, what it does. It is synchronous and has no effects
- * but what it writes to `tx`: all of it or, if it throws or refuses, nothing.
+ * Declares a command from the parts that it uses, its input schema and its function. It must be synchronous, with no effects
+ * other than its writes to `tx`. These are atomic: if it throws or refuses, nothing is written.
  *
  *     const remove = command({ flags }, { name: z.string() }, (tx, { name }) => tx.flags.delete(name))
  *
- * It can be called by other commands, with their `tx`.
+ * Other commands can call it with their `tx`.
  */
 export function command<U extends Uses, I extends Fields, Answer extends Synchronous | void>(
   uses: U,

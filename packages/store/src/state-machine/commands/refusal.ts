@@ -20,7 +20,7 @@ export class Refusal<Code extends string = string, Details = unknown> extends Er
 let made: Refusal[] | undefined
 
 /**
- * Says no. Return what it gives from the command, or from the function that the command returns from.
+ * Creates a refusal. The command must return it, and then writes nothing.
  *
  *     if (balance < amount) return refuse('insufficient-funds', { balance })
  */

@@ -2,12 +2,12 @@ import type { Key, KeyPart } from '../../schema/definition/parts.ts'
 import { compareKeys, type Edge, isBelow, type Span } from './key-order.ts'
 
 /**
- * A node is one array, because every object more is a wait for memory:
+ * A node is one array, because each extra object costs a cache miss:
  *
  *     [owner, entries below, key, item, hint, key, item, hint, ...]
  *
- * In a leaf the items are the values. In a branch they are nodes, each behind a key that is not above any in it. A hint
- * most often says already which of two keys comes first, as the text of a key lies elsewhere in memory.
+ * In a leaf the items are the values. In a branch they are child nodes, each after a lower bound of its keys. A hint usually
+ * orders two keys without reading their strings, which lie elsewhere in memory.
  */
 export type Node = unknown[]
 
