@@ -24,7 +24,7 @@ const workloads = [
 ]
 
 /** Three JVMs on two cores need minutes to compile Kafka's hot code. Kafka runs first, so it also warms the client. */
-const warmUpSeconds = { kafka: 170, quorate: 20 }
+const warmUpSeconds = { kafka: 150, quorate: 20 }
 
 export const benchmark: Benchmark = async function* ({ runs, gigabytes }) {
   const hasKafka = prepareKafkaJars()
@@ -61,7 +61,7 @@ async function* compare(tools: PerformanceTools, program: string, scale: number)
     return results
   }
   const warmAndMeasure = async (name: string, system: System, seconds: number): Promise<Speeds[]> => {
-    const shapes = shapesOf(scale / 3)
+    const shapes = shapesOf(scale / 2)
     const endMs = performance.now() + seconds * scale * 1_000
     for (let turn = 0; performance.now() < endMs; turn++)
       await measure(`${name}, warming up`, system, [shapes[turn % shapes.length]!])

@@ -51,10 +51,15 @@ export async function withTopic<Result>(
 export function throughput(tools: PerformanceTools, system: System, shape: Shape): Promise<Speeds> {
   return withTopic(system, shape, async (load) => {
     const gigabytes = (load.records * load.bytes) / 1e9
+    // Kafka's followers need a second or two to begin fetching a new topic. These records reach every partition first.
+    const primer = 10 * shape.partitions
+    await tools.produce({ ...load, records: primer }, { properties: 'batch.size=1' })
     const start = cpuSeconds(system)
     const { recordsPerSecond } = await tools.produce(load)
     const produced = cpuSeconds(system)
-    const fetchedPerSecond = shape.flushes ? NaN : await tools.consume(load)
+    const fetchedPerSecond = shape.flushes
+      ? NaN
+      : await tools.consume({ ...load, records: primer + load.records })
     const end = cpuSeconds(system)
     const compiling = end.compiling - start.compiling
     return {
