@@ -71,13 +71,15 @@ function handleAsLeader(
     const problem = fetchRequestProblem(replica, role, request)
     if (problem !== undefined) return invalid(replica, request.replicaId, problem)
     const verdict = checkIdentity(replica, role, request, confirmation)
+    const receivedMs = confirmation?.receivedMs ?? replica.now
     if (typeof verdict === 'object') {
-      const held = { requestId, request, incarnation: role.progress.get(request.replicaId)?.incarnation }
+      const { incarnation } = role.progress.get(request.replicaId) ?? {}
+      const held = { requestId, request, incarnation, receivedMs }
       const isHeld = replica.outbox.hold(held, verdict.ask.id, announcement(replica, verdict.ask))
       return isHeld ? undefined : unconfirmed(replica, request.replicaId, request)
     }
     if (verdict !== 'serve') return verdict
-    onFetch(replica, role, requestId, request)
+    onFetch(replica, role, requestId, request, receivedMs)
   }
   return undefined
 }
@@ -104,7 +106,7 @@ function handleElection(
     // ReadIndex changes nothing at its receiver, and every response to it carries the receiver's epoch and leader.
     const question = { type: 'read-index', ...envelopeOfFollower(replica) } as const
     const mayAsk = confirmation === undefined && sender !== config.id
-    const isHeld = mayAsk && outbox.hold({ requestId, request }, sender, question)
+    const isHeld = mayAsk && outbox.hold({ requestId, request, receivedMs: replica.now }, sender, question)
     return isHeld ? undefined : unconfirmed(replica, sender, request)
   }
   machine.learn(request.epoch, request.type === 'vote' ? undefined : request.leaderId)

@@ -52,7 +52,8 @@ function takeEnvelope(machine: RoleMachine, sent: SentRequest, response: RaftRes
 /** Handles the incoming request that waited for `sent`, if there is one. */
 function release(machine: RoleMachine, { held }: SentRequest, response: RaftResponse | undefined): void {
   if (held === undefined) return
-  onRequest(machine, held.requestId, held.request, { response, incarnation: held.incarnation })
+  const { requestId, request, incarnation, receivedMs } = held
+  onRequest(machine, requestId, request, { response, incarnation, receivedMs })
 }
 
 function onValidResponse(

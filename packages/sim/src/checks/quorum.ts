@@ -48,8 +48,7 @@ export class QuorumCheck {
   readonly #leaderships = new Map<number, Leadership>()
 
   constructor(options: QuorumCheckOptions) {
-    // A fetch from a restarted voter counts only once the leader has checked it, up to a quarter of a fetch timeout later.
-    this.#limitMs = (1.75 * options.fetchTimeoutMs + 1) / options.minClockRate + slackMs
+    this.#limitMs = (1.5 * options.fetchTimeoutMs + 1) / options.minClockRate + slackMs
   }
 
   /** A fetch of `epoch` reached the process that may lead it. */

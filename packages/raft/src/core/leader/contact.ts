@@ -11,11 +11,16 @@ const observerExpiryMs = 300_000
 /** The number of observers that a leader tracks; further ones are still served. */
 const maxTrackedObservers = 10_000
 
-export function recordProgress(replica: Replica, role: Leader, request: FetchRequest): void {
+export function recordProgress(
+  replica: Replica,
+  role: Leader,
+  request: FetchRequest,
+  receivedMs: number,
+): void {
   const { log, now } = replica
   const known = role.progress.get(request.replicaId)
   const before = known?.directoryId === request.replicaDirectoryId ? known.lastFetchMs : -Infinity
-  const progress = recordContact(replica, role, request)
+  const progress = recordContact(replica, role, request, receivedMs)
   if (progress === undefined) return
   if (request.fetchOffset >= log.endOffset) progress.lastCaughtUpMs = now
   else if (request.fetchOffset >= progress.leaderEndOffset) progress.lastCaughtUpMs = before
@@ -27,17 +32,22 @@ export function recordProgress(replica: Replica, role: Leader, request: FetchReq
   progress.leaderEndOffset = log.endOffset
 }
 
-/** Records a request from a replica. @returns its progress; nothing for an observer beyond the limit */
+/**
+ * Records that a replica was alive at `receivedMs`, which is earlier than now for a request that was held.
+ *
+ * @returns its progress; `undefined` for an observer beyond the limit
+ */
 export function recordContact(
   replica: Replica,
   role: Leader,
   request: FetchRequest | FetchSnapshotRequest,
+  receivedMs: number,
 ): ReplicaProgress | undefined {
   const { replicaId, replicaDirectoryId, isJoiner } = request
   const { now, voters, config } = replica
   const known = role.progress.get(replicaId)
   if (known?.directoryId === replicaDirectoryId) {
-    known.lastFetchMs = now
+    known.lastFetchMs = Math.max(known.lastFetchMs, receivedMs)
     if (request.type === 'fetch' && request.incarnation !== known.incarnation) {
       // `endOffset` is always what the process named here acknowledged.
       Object.assign(known, { incarnation: request.incarnation, isSuperseded: false, endOffset: 0 })
@@ -57,7 +67,7 @@ export function recordContact(
     isSuperseded: false,
     endOffset: 0,
     readRound: 0,
-    lastFetchMs: now,
+    lastFetchMs: receivedMs,
     // Nothing was sent to it yet, so it has not caught up.
     leaseEndMs: -Infinity,
     leaderEndOffset: Infinity,

@@ -10,21 +10,27 @@ import { markRound } from './read-lease.ts'
  * Serves a fetch of this epoch. A snapshot id, a divergence or batches are sent immediately; otherwise the fetch is held until
  * there is new data or it times out.
  */
-export function onFetch(replica: Replica, role: Leader, requestId: number, request: FetchRequest): void {
+export function onFetch(
+  replica: Replica,
+  role: Leader,
+  requestId: number,
+  request: FetchRequest,
+  receivedMs: number,
+): void {
   if (replica.log.isBeyond(request.fetchOffset, request.lastFetchedEpoch)) {
     const { latestSnapshot: snapshotId } = replica
     assertInvariant(snapshotId !== undefined, 'a log begins at 0 or at the end of a snapshot')
-    recordContact(replica, role, request)
+    recordContact(replica, role, request, receivedMs)
     replica.outbox.reply(requestId, { ...fetchResponse(replica, role), snapshotId })
     return
   }
   const divergingEpoch = replica.log.divergence(request.fetchOffset, request.lastFetchedEpoch)
   if (divergingEpoch !== undefined) {
-    recordContact(replica, role, request)
+    recordContact(replica, role, request, receivedMs)
     replica.outbox.reply(requestId, { ...fetchResponse(replica, role), divergingEpoch })
     return
   }
-  recordProgress(replica, role, request)
+  recordProgress(replica, role, request, receivedMs)
   park(replica, role, requestId, request)
   advanceHighWatermark(replica, role)
 }
@@ -36,7 +42,7 @@ export function onFetchSnapshot(
   requestId: number,
   request: FetchSnapshotRequest,
 ): void {
-  recordContact(replica, role, request)
+  recordContact(replica, role, request, replica.now)
   const response = { type: 'fetch-snapshot', epoch: replica.epoch, leaderId: replica.config.id } as const
   replica.outbox.replyChunk(requestId, response, request)
 }

@@ -21,12 +21,13 @@ export interface SentRequest {
 export interface HeldRequest {
   readonly requestId: number
   readonly request: RaftRequest
+  readonly receivedMs: number
   /** For a fetch: the incarnation that the leader knew for the voter when it asked. */
   readonly incarnation?: number | undefined
 }
 
 /** The result of that check. */
-export interface Confirmation extends Pick<HeldRequest, 'incarnation'> {
+export interface Confirmation extends Pick<HeldRequest, 'incarnation' | 'receivedMs'> {
   /** `undefined` if no valid response came. */
   readonly response: RaftResponse | undefined
 }

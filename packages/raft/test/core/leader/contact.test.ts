@@ -29,3 +29,17 @@ t.test(
     t.same(warnings(leader, 'newest'), [])
   },
 )
+
+t.test('a fetch that the leader held for an identity check counts from its arrival', async (t) => {
+  const leader = new CoreHarness()
+  leader.lead()
+  const { epoch, highWatermark } = leader.core
+  const request = { ...fetch, epoch, highWatermark, replicaDirectoryId: 'd2', maxWaitMs: 0, readRound: 0 }
+  leader.request({ ...request, incarnation: 1 })
+  leader.at(leader.nowMs + 10)
+  const arrivedMs = leader.nowMs
+  const held = leader.request({ ...request, incarnation: 2 })
+  leader.at(arrivedMs + 100)
+  leader.answer(held, 2, { type: 'begin-quorum-epoch', epoch, leaderId: 1, incarnation: 2 })
+  t.match(leader.core.progress, [{ id: 2, incarnation: 2, lastFetchMs: arrivedMs }])
+})
