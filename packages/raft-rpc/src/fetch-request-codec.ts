@@ -1,7 +1,8 @@
 import type { BodyCodec } from '@quorate/transport'
 import type { FetchRequest } from '@quorate/raft'
 import { attachmentBytes, readAttachment, writeAttachment } from './attachment-field.ts'
-import { assertHeader, readOffset, readText, viewOf, writeOffset } from './fields.ts'
+import { assertHeader, readOffset, viewOf, writeOffset } from './fields.ts'
+import { nameBytes, readName } from './names.ts'
 
 const at = {
   epoch: 0,
@@ -25,17 +26,17 @@ const maxNameLength = 64
 const longestWaitMs = 60_000
 const longestLeaseMs = 3_600_000
 
-/** The body of a Fetch request, version 0. docs/formats.md describes its bytes. */
+/** The body of a Fetch request, version 0. docs/formats/raft.md describes its bytes. */
 export const fetchRequestCodec: BodyCodec<FetchRequest> = {
   byteLength: ({ clusterId, replicaDirectoryId, quorumId = '', attachment }) =>
     headerBytes +
-    Buffer.byteLength(clusterId) +
-    Buffer.byteLength(replicaDirectoryId) +
-    Buffer.byteLength(quorumId) +
+    nameBytes(clusterId).length +
+    nameBytes(replicaDirectoryId).length +
+    nameBytes(quorumId).length +
     attachmentBytes(attachment),
 
   write(request, into, from) {
-    const view = viewOf(into.subarray(from))
+    const view = viewOf(into, from)
     view.setUint32(at.epoch, request.epoch)
     view.setInt32(at.replicaId, request.replicaId)
     writeOffset(view, at.fetchOffset, request.fetchOffset)
@@ -44,16 +45,19 @@ export const fetchRequestCodec: BodyCodec<FetchRequest> = {
     view.setFloat64(at.maxWaitMs, request.maxWaitMs)
     writeOffset(view, at.readRound, request.readRound)
     view.setFloat64(at.leaseMs, request.leaseMs ?? 0)
-    const text = Buffer.from(into.buffer, into.byteOffset + from + headerBytes)
-    const clusterIdBytes = text.write(request.clusterId)
-    const directoryIdBytes = text.write(request.replicaDirectoryId, clusterIdBytes)
-    const quorumIdBytes = text.write(request.quorumId ?? '', clusterIdBytes + directoryIdBytes)
-    view.setUint16(at.clusterIdBytes, clusterIdBytes)
-    view.setUint16(at.directoryIdBytes, directoryIdBytes)
+    let end = from + headerBytes
+    const writeName = (name: string): number => {
+      const bytes = nameBytes(name)
+      into.set(bytes, end)
+      end += bytes.length
+      return bytes.length
+    }
+    view.setUint16(at.clusterIdBytes, writeName(request.clusterId))
+    view.setUint16(at.directoryIdBytes, writeName(request.replicaDirectoryId))
+    view.setUint8(at.quorumIdBytes, writeName(request.quorumId ?? ''))
     const { isJoiner, attachment } = request
     view.setUint8(at.flags, (isJoiner ? flag.isJoiner : 0) | (attachment ? flag.hasAttachment : 0))
-    writeAttachment(attachment, text, clusterIdBytes + directoryIdBytes + quorumIdBytes)
-    view.setUint8(at.quorumIdBytes, quorumIdBytes)
+    writeAttachment(attachment, into, end)
   },
 
   read(bytes) {
@@ -70,10 +74,10 @@ export const fetchRequestCodec: BodyCodec<FetchRequest> = {
     const leaseMs = view.getFloat64(at.leaseMs)
     const request: { -readonly [Key in keyof FetchRequest]: FetchRequest[Key] } = {
       type: 'fetch',
-      clusterId: checkedName('clusterId', readText(view, headerBytes, clusterIdEnd)),
+      clusterId: checkedName('clusterId', readName(bytes, headerBytes, clusterIdEnd)),
       epoch: view.getUint32(at.epoch),
       replicaId: view.getInt32(at.replicaId),
-      replicaDirectoryId: checkedName('replicaDirectoryId', readText(view, clusterIdEnd, directoryIdEnd)),
+      replicaDirectoryId: checkedName('replicaDirectoryId', readName(bytes, clusterIdEnd, directoryIdEnd)),
       fetchOffset: readOffset(view, at.fetchOffset),
       lastFetchedEpoch: view.getUint32(at.lastFetchedEpoch),
       highWatermark: readOffset(view, at.highWatermark),
@@ -83,7 +87,7 @@ export const fetchRequestCodec: BodyCodec<FetchRequest> = {
     if (request.replicaId < -1) throw new Error(`replicaId ${request.replicaId} is below -1`)
     if (attachment !== undefined) request.attachment = attachment
     if (flags & flag.isJoiner) request.isJoiner = true
-    if (end > directoryIdEnd) request.quorumId = checkedName('quorumId', readText(view, directoryIdEnd, end))
+    if (end > directoryIdEnd) request.quorumId = checkedName('quorumId', readName(bytes, directoryIdEnd, end))
     if (leaseMs !== 0) request.leaseMs = checkedMs('leaseMs', leaseMs, longestLeaseMs)
     return request
   },

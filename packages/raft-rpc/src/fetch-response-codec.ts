@@ -5,6 +5,7 @@ import { endpointsSchema } from './endpoints.ts'
 import type { Endpoints, FetchResponse } from '@quorate/raft'
 import { attachmentBytes, readAttachment, writeAttachment } from './attachment-field.ts'
 import { assertHeader, readOffset, readText, viewOf, writeOffset } from './fields.ts'
+import { nameBytes, readName } from './names.ts'
 import { refusals } from './refusals.ts'
 
 const at = {
@@ -29,12 +30,12 @@ const fewestBytesInPieces = 16 * 1024
 
 const has = { leaderId: 1, readRound: 2, divergingEpoch: 4, snapshotId: 8, attachment: 16 } as const
 
-/** The body of a Fetch response, version 0. docs/formats.md describes its bytes. */
+/** The body of a Fetch response, version 0. docs/formats/raft.md describes its bytes. */
 export const fetchResponseCodec: BodyCodec<FetchResponse> = {
   byteLength: ({ batches, leaderEndpoints, quorumId = '', attachment }) =>
     headerBytes +
     endpointsText(leaderEndpoints).byteLength +
-    Buffer.byteLength(quorumId) +
+    nameBytes(quorumId).length +
     attachmentBytes(attachment) +
     encodedBytes(batches),
 
@@ -49,7 +50,7 @@ export const fetchResponseCodec: BodyCodec<FetchResponse> = {
 
   write(response, into, from) {
     const { error, leaderId, readRound, divergingEpoch, snapshotId, attachment, batches } = response
-    const view = viewOf(into.subarray(from))
+    const view = viewOf(into, from)
     view.setUint8(
       at.fields,
       (leaderId === undefined ? 0 : has.leaderId) |
@@ -68,7 +69,7 @@ export const fetchResponseCodec: BodyCodec<FetchResponse> = {
     view.setUint32(at.snapshotEpoch, snapshotId?.epoch ?? 0)
     writeOffset(view, at.snapshotEndOffset, snapshotId?.endOffset ?? 0)
     const endpoints = endpointsText(response.leaderEndpoints)
-    const quorumId = Buffer.from(response.quorumId ?? '')
+    const quorumId = nameBytes(response.quorumId ?? '')
     view.setUint16(at.endpointsBytes, endpoints.byteLength)
     view.setUint8(at.quorumIdBytes, quorumId.byteLength)
     into.set(endpoints, from + headerBytes)
@@ -109,7 +110,7 @@ export const fetchResponseCodec: BodyCodec<FetchResponse> = {
     }
     if (endpointsBytes > 0) response.leaderEndpoints = endpointsOf(readText(view, headerBytes, endpointsEnd))
     if (attachment !== undefined) response.attachment = attachment
-    if (namesEnd > endpointsEnd) response.quorumId = readText(view, endpointsEnd, namesEnd)
+    if (namesEnd > endpointsEnd) response.quorumId = readName(bytes, endpointsEnd, namesEnd)
     return response
   },
 }

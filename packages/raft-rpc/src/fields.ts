@@ -1,9 +1,9 @@
-/** Fields of messages that are written by hand, big-endian, as docs/formats.md describes them. */
+/** Fields of messages that are written by hand, big-endian, as docs/formats/raft.md describes them. */
 const two32 = 2 ** 32
 
 /** `bytes` as what fields are written to and read from. */
-export function viewOf(bytes: Uint8Array): DataView {
-  return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+export function viewOf(bytes: Uint8Array, from = 0): DataView {
+  return new DataView(bytes.buffer, bytes.byteOffset + from, bytes.byteLength - from)
 }
 
 /** Writes an integer from 0 to 2^53 - 1 as eight bytes. */

@@ -17,6 +17,19 @@ export function crc32c(bytes: Uint8Array): number {
   return (addon ?? load())(bytes)
 }
 
+const table = Int32Array.from({ length: 256 }, (_, byte) => {
+  let value = byte
+  for (let bit = 0; bit < 8; bit++) value = (value >>> 1) ^ (value & 1 ? 0x82f6_3b78 : 0)
+  return value
+})
+
+/** {@link crc32c} of a header of a few dozen bytes, for which calling the addon costs more than computing it. */
+export function headerCrc32c(bytes: Uint8Array, start: number, end: number): number {
+  let value = -1
+  for (let at = start; at < end; at++) value = (value >>> 8) ^ table[(value ^ bytes[at]!) & 0xff]!
+  return ~value >>> 0
+}
+
 /** CRC32C of the bytes that have `checksum` followed by `bytes`; `checksum` is 0 where there are none. */
 export function continueCrc32c(checksum: number, bytes: Uint8Array): number {
   return (addon ?? load())(bytes, checksum)

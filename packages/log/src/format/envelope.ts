@@ -1,7 +1,7 @@
 import { readSafeInteger, writeSafeInteger } from '@quorate/base'
 import { encodeTarget } from './batch-codec.ts'
 import type { EncodeTarget } from './batch-codec.ts'
-import { crc32c } from './checksum.ts'
+import { crc32c, headerCrc32c } from './checksum.ts'
 import type { Address } from './keys.ts'
 
 /** Bytes in front of the body of every record. See docs/formats/log.md. */
@@ -43,7 +43,7 @@ export function writeEnvelope(
   view.setUint32(start + at.log, fields.log)
   view.setUint32(start + at.run, fields.run)
   writeSafeInteger(view, start + at.end, fields.end)
-  view.setUint32(start, crc32c(bytes.subarray(start + at.magic, start + envelopeBytes)))
+  view.setUint32(start, headerCrc32c(bytes, start + at.magic, start + envelopeBytes))
 }
 
 /** A record with a copy of `body`. */
@@ -102,7 +102,7 @@ function verifiedHeader(value: Uint8Array): DataView | undefined {
   const view = new DataView(value.buffer, value.byteOffset, envelopeBytes)
   const isValid =
     view.getUint16(at.magic) === magic &&
-    view.getUint32(at.headerChecksum) === crc32c(value.subarray(at.magic, envelopeBytes))
+    view.getUint32(at.headerChecksum) === headerCrc32c(value, at.magic, envelopeBytes)
   return isValid ? view : undefined
 }
 
