@@ -14,7 +14,7 @@ export interface Clock {
 /** Randomness as a port: uniform in [0, 1). */
 export type Random = () => number
 
-/** The longest that `setTimeout` waits; beyond it, it does not wait at all. */
+/** The longest delay of `setTimeout`; a longer one fires immediately. */
 const longestTimeoutMs = 2 ** 31 - 1
 
 /** The system clock. */
@@ -34,9 +34,9 @@ function machineClock({ keepsProcess }: { readonly keepsProcess: boolean }): Clo
         })
         return () => cancel()
       }
-      // An immediate that keeps no process does not wake one either: it would wait for whatever happens next.
+      // An unreferenced immediate does not wake the event loop, so it would wait for the next unrelated event.
       if (delayMs <= 0 && keepsProcess) {
-        // setTimeout waits a millisecond at least: long, for work in slices between which others have their turn.
+        // setTimeout waits at least a millisecond, which is too long for work that only yields between steps.
         const turn = setImmediate(callback)
         return () => clearImmediate(turn)
       }

@@ -33,8 +33,8 @@ export async function replaceFile(path: string, bytes: Uint8Array): Promise<void
 export async function makeDirectory(path: string): Promise<string | undefined> {
   const topmost = await mkdir(path, { recursive: true, mode: 0o700 })
   if (topmost === undefined) return undefined
-  // A new directory is on disk once the one above it was synced. Windows writes `topmost` as \\?\C:\..., which is never met
-  // on the way up, so the way ends at the root at the latest.
+  // A new directory is durable once its parent is synced. Windows reports `topmost` as \\?\C:\..., which never matches on the
+  // way up, so the loop also ends at the root.
   for (let directory = resolve(path); ; directory = dirname(directory)) {
     const above = dirname(directory)
     await syncDirectory(above)

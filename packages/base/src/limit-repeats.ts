@@ -7,7 +7,7 @@ const INTERVAL_MS = 60_000
 
 interface Kind {
   readonly writtenMs: number
-  /** Lines that were left out since. */
+  /** Lines that were skipped since. */
   readonly repeated: number
 }
 

@@ -28,7 +28,7 @@ export function childLogger(parent: Logger, fields: object = {}): Logger {
       try {
         parent[level]({ ...fields, ...more }, message)
       } catch {
-        // There is nobody to tell it to.
+        // There is nowhere to report a failure of the logger.
       }
     }
   return { debug: write('debug'), info: write('info'), warn: write('warn'), error: write('error') }

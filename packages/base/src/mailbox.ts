@@ -1,4 +1,4 @@
-/** Ends a wait: the waiting side's iteration is over. */
+/** Ends a wait because the reader's iteration is over. */
 const ended = Symbol('ended')
 
 /**

@@ -1,4 +1,4 @@
-/** The oldest Node.js that the packages run on, as the `engines` of each say. */
+/** The oldest supported Node.js, as in the `engines` of each package. */
 const oldest = [22, 18] as const
 
 /** The running Node.js is too old. The message names the required version. */

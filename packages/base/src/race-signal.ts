@@ -5,7 +5,7 @@ export function raceSignal<Value>(promise: Promise<Value>, signal: AbortSignal |
 
 async function race<Value>(promise: Promise<Value>, signal: AbortSignal): Promise<Value> {
   if (signal.aborted) {
-    // Nobody waits for it, and it may yet reject.
+    // It is no longer awaited, and may still reject.
     promise.catch(() => undefined)
     throw signal.reason as Error
   }

@@ -28,8 +28,8 @@ export class Turn {
 
 /** Calls `action` after the responses that are ready now have been passed to their sockets. */
 export function afterSending(action: () => void): void {
-  // All ticks run before the next promise job, so the first of these jobs and ticks only wait for the answers' own: the
-  // last of their jobs asks for the tick in which sockets are written, which comes before the second tick here.
+  // All ticks run before the next promise job, so the first of these jobs and ticks only wait for those of the responses. The
+  // last of their jobs queues the tick that writes the sockets, which runs before the second tick here.
   queueMicrotask(() => process.nextTick(() => process.nextTick(action)))
 }
 

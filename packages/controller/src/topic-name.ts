@@ -1,4 +1,4 @@
-/** Longest topic name, in characters: a directory named after a partition must fit the file systems there are. */
+/** The maximum length of a topic name, so that a directory named after a partition fits common file systems. */
 const longestName = 249
 
 /** Returns why a topic name is invalid by Kafka's rules, or undefined if it is valid. */

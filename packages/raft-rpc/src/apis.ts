@@ -21,7 +21,7 @@ import { fetchResponseCodec } from './fetch-response-codec.ts'
 import { fetchRequestCodecV1, fetchResponseCodecV1 } from './fetch-v1-codecs.ts'
 import { refusals } from './refusals.ts'
 
-/** More than any request here has: the longest names all voters. */
+/** Above the size of any request here; the largest lists all voters. */
 const maxValues = 1_000
 
 const nodeId = z.int().min(-1).max(maxNodeId)
@@ -39,7 +39,7 @@ const answer = {
   leaderEndpoints: endpointsSchema.exactOptional(),
   quorumId: name.exactOptional(),
 }
-/** Whom a request is meant for: the node and the disk. */
+/** The addressed node and its directory. */
 const addressee = { voterId, voterDirectoryId: name.exactOptional() }
 
 /** A vote or a pre-vote; Kafka's key. */
@@ -87,7 +87,7 @@ export const beginQuorumEpochApi = defineApi<BeginQuorumEpochRequest, BeginQuoru
   ],
 })
 
-/** A leader gives up; Kafka's key. */
+/** A leader resigns; Kafka's key. */
 export const endQuorumEpochApi = defineApi<EndQuorumEpochRequest, EndQuorumEpochResponse>({
   key: 54,
   name: 'EndQuorumEpoch',
@@ -105,7 +105,7 @@ export const endQuorumEpochApi = defineApi<EndQuorumEpochRequest, EndQuorumEpoch
   ],
 })
 
-/** From which offset on a read may go ahead; a key of ours, Kafka has none. */
+/** Requests a read index. Kafka has no such API, so the key is ours. */
 export const readIndexApi = defineApi<ReadIndexRequest, ReadIndexResponse>({
   key: 1_020,
   name: 'ReadIndex',
@@ -131,7 +131,7 @@ export const fetchApi = defineApi<FetchRequest, FetchResponse>({
   ],
 })
 
-/** A part of a snapshot; Kafka's key. */
+/** A snapshot chunk; Kafka's key. */
 export const fetchSnapshotApi = defineApi<FetchSnapshotRequest, FetchSnapshotResponse>({
   key: 59,
   name: 'FetchSnapshot',

@@ -2,7 +2,7 @@ import { viewOf } from './fields.ts'
 
 const lengthBytes = 2
 
-/** What an attachment takes in a Fetch, with its length; nothing if there is none. */
+/** The size of an attachment in a Fetch, including its length; 0 if there is none. */
 export function attachmentBytes(attachment: Uint8Array | undefined): number {
   return attachment === undefined ? 0 : lengthBytes + attachment.length
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 
-/** Where a node listens, by the name of a listener: what a transport needs to reach it, in its own form. */
+/** The addresses of a node by listener name, in the transport's format. */
 export const endpointsSchema = z
   .record(z.string().min(1).max(64), z.string().min(1).max(255))
   .refine((endpoints) => Object.keys(endpoints).length <= 8, 'a node may have at most eight endpoints')

@@ -99,7 +99,7 @@ function checkedName(field: string, name: string): string {
 }
 
 function checkedMs(field: string, value: number, max: number): number {
-  // Not a number is in no range.
+  // NaN fails this check too.
   if (value >= 0 && value <= max) return value
   throw new Error(`${field} ${value} is not from 0 to ${max}`)
 }

@@ -25,7 +25,7 @@ const at = {
 } as const
 const headerBytes = 53
 
-/** Batches of fewer bytes are copied sooner than they are sent piece by piece. */
+/** Below this size, copying the batches is faster than sending them in pieces. */
 const fewestBytesInPieces = 16 * 1024
 
 const has = { leaderId: 1, readRound: 2, divergingEpoch: 4, snapshotId: 8, attachment: 16 } as const

@@ -1,7 +1,7 @@
 /** Fields of messages that are written by hand, big-endian, as docs/formats/raft.md describes them. */
 const two32 = 2 ** 32
 
-/** `bytes` as what fields are written to and read from. */
+/** A DataView of `bytes`. */
 export function viewOf(bytes: Uint8Array, from = 0): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset + from, bytes.byteLength - from)
 }

@@ -1,6 +1,6 @@
 import type { RaftRefusal } from '@quorate/raft'
 
-/** All there are. Their places are numbers on the wire: new ones go to the end, and none ever goes away. */
+/** All error codes. Their positions are their numbers on the wire: append new ones, and never remove one. */
 export const refusals = [
   'FENCED_LEADER_EPOCH',
   'INCONSISTENT_CLUSTER_ID',

@@ -26,7 +26,7 @@ import {
 } from './apis.ts'
 import { Senders } from './senders.ts'
 
-/** Nodes whose address is learned; voters are fewer. */
+/** The limit of learned addresses, which is above the limit of voters. */
 const maxMetNodes = 1_000
 
 /** Options of {@link rpcTransport}. */
@@ -67,7 +67,7 @@ class Rpc implements RpcRaftTransport {
   readonly handlers: readonly HandledApi[]
   readonly #options: RpcTransportOptions
   readonly #clients = new Map<NodeId, { readonly address: Address; readonly client: RpcClient }>()
-  /** Where nodes that are not among `peers` listen, as the quorum says. */
+  /** The learned addresses of nodes that are not in `peers`. */
   readonly #met = new Map<NodeId, Address>()
   readonly #senders: Senders
   #handler: RaftRequestHandler | undefined
@@ -136,7 +136,7 @@ class Rpc implements RpcRaftTransport {
     if (address === undefined) throw new Error(`no address is configured for node ${to}`)
     const known = this.#clients.get(to)
     if (known?.address === address) return known.client
-    // It moved: who waits for an answer from where it was is told that the connection is gone.
+    // The address changed. Requests in flight to the old one fail as disconnected.
     void known?.client.close()
     const client = this.#options.connect(address)
     this.#clients.set(to, { address, client })

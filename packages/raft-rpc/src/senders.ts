@@ -1,24 +1,24 @@
 import type { NodeId, RaftRequest } from '@quorate/raft'
 import { anonymous, type Peer, type Principal, type RpcContext, RpcError } from '@quorate/transport'
 
-/** Whom a request speaks for. */
+/** The claimed sender of a request. */
 interface Sender {
   readonly nodeId: NodeId
   /** Leaders do not name their disk. */
   readonly directoryId: string | undefined
 }
 
-/** Holds those who have said who they are to the node and the disk that their connection spoke for first. */
+/** Binds each authenticated connection to the first node and directory that it claimed. */
 export class Senders {
   readonly #nodeOf: ((principal: Principal) => NodeId | undefined) | undefined
   readonly #bound = new WeakMap<Peer, Sender>()
 
-  /** @param nodeOf - the node that a principal is, if that is known */
+  /** @param nodeOf - maps a principal to its node id, if known */
   constructor(nodeOf: ((principal: Principal) => NodeId | undefined) | undefined) {
     this.#nodeOf = nodeOf
   }
 
-  /** @throws RPC_NOT_AUTHORIZED if the request speaks for somebody else */
+  /** @throws RPC_NOT_AUTHORIZED if the request claims another sender */
   check(request: RaftRequest, { peer, principal }: RpcContext): void {
     if (principal === anonymous && this.#nodeOf === undefined) return
     const sender = senderOf(request)
@@ -41,7 +41,7 @@ function isSame(a: Sender, b: Sender): boolean {
   return a.nodeId === b.nodeId && !isOtherDisk
 }
 
-/** Nothing if a request speaks for no node. */
+/** Nothing if a request names no sender. */
 function senderOf(request: RaftRequest): Sender | undefined {
   switch (request.type) {
     case 'vote':

@@ -30,7 +30,7 @@ interface Options {
 const print = (line: string): void => void process.stdout.write(`${line}\n`)
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  // The reader has seen enough, as in `pnpm sim --seed 7 | head`.
+  // The reader closed the pipe, as in `pnpm sim --seed 7 | head`.
   if (error.code === 'EPIPE') process.exit(0)
   throw error
 })
@@ -83,7 +83,7 @@ const program = new Command('sim')
     process.exitCode = isSound ? 0 : 1
   })
 
-/** What runs on the nodes, whatever happens to it. */
+/** The kind of application that runs on the nodes. */
 function kindOf({ cluster, coordination, liar, records, store }: Options): keyof typeof reachNames {
   if (records) return 'records'
   if (liar) return 'liar'

@@ -1,5 +1,5 @@
 /**
- * Whole clusters of the real code under virtual time, with faults and checkers.
+ * Deterministic simulation of whole clusters, with fault injection and invariant checks.
  *
  * @packageDocumentation
  */

@@ -1,7 +1,7 @@
 /**
- * Proof that a campaign reached what it set out to test: how often each thing happened.
+ * Coverage counters, which show that a campaign reached the situations that it should test.
  *
- * A checker that is silent about truncations says nothing if there were none.
+ * A checker that reports nothing about truncations proves nothing if there were none.
  */
 const commonReachNames = [
   'elections',
@@ -184,7 +184,7 @@ type ReachName = (typeof allNames)[number]
 /** How often each thing happened. */
 export type Reach = Record<ReachName, number>
 
-/** Nothing happened yet. */
+/** All counters at zero. */
 export function noReach(): Reach {
   return Object.fromEntries(allNames.map((name) => [name, 0])) as Reach
 }

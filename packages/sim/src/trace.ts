@@ -35,9 +35,9 @@ const kindNumbers = new Map<TraceKind, number>(traceKinds.map((kind, index) => [
 export const traceHeading = '     time ms  node  event         peer  epoch  offset  detail'
 
 /**
- * What happened in a run, one line an event in fixed columns, and a hash over all of it.
+ * The events of a run, one per line in fixed columns, and a hash of all of them.
  *
- * Two runs with the same hash did the same things at the same times. Lines are only made when somebody reads them.
+ * Two runs with the same hash did the same things at the same times. Lines are formatted only if they are printed.
  */
 export class Trace {
   #hash = 0x811c9dc5
@@ -57,7 +57,7 @@ export class Trace {
     return (this.#hash >>> 0).toString(16).padStart(8, '0')
   }
 
-  /** Takes down one event. `peer`, `epoch` and `offset` are -1 where they mean nothing. */
+  /** Records one event. `peer`, `epoch` and `offset` are -1 where they do not apply. */
   add(
     timeMs: number,
     node: number,

@@ -11,15 +11,15 @@ import type { Inspector } from './inspector.ts'
 import type { Links } from './links.ts'
 import { MemoryLink } from './memory-link.ts'
 
-/** What a host needs of the network around it. */
+/** The network operations that a host needs. */
 export interface HostNetwork {
   readonly links: Links
   readonly inspector: Inspector
   readonly maxFrameBytes: number
   readonly maxPendingRequests: number
-  /** Connects to whoever listens at `address`. @throws see `Transport.connect` */
+  /** Connects to the listener at `address`. @throws see `Transport.connect` */
   connectFrom(from: Host, address: Address, signal: AbortSignal | undefined): Promise<Connection>
-  /** Makes `listener` the one that answers at its address. @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
+  /** Binds `listener` to its address. @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
   bind(address: Address, listener: MemoryListener): Address
   unbind(listener: MemoryListener): void
 }

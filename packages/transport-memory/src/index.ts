@@ -1,5 +1,5 @@
 /**
- * Quorate's transport inside one process, with latency, faults, partitions, killed processes, and a look at what is sent.
+ * Quorate's in-process transport, with latency, faults, partitions, killed processes and traffic inspection.
  *
  * @packageDocumentation
  */

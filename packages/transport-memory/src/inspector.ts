@@ -43,11 +43,11 @@ interface Line {
   lost: boolean
 }
 
-/** Tells those who look what is sent. */
+/** Reports sent frames to the active inspections. */
 export class Inspector {
   readonly #watching = new Set<(sent: SentFrame) => (() => void) | undefined>()
 
-  /** @returns what is to be called if the frame is lost; nothing while nobody looks */
+  /** @returns a function to call if the frame is lost; nothing without an inspection */
   sent(sent: SentFrame): (() => void) | undefined {
     if (this.#watching.size === 0) return undefined
     const lost = Array.from(this.#watching, (watch) => watch(sent))
@@ -91,7 +91,7 @@ function diagram(lines: readonly Line[]): string {
   ].join('\n')
 }
 
-/** Text without what mermaid would read as the end of a line, or of the text. */
+/** Removes the characters that Mermaid would read as the end of a line or label. */
 function plain(text: string): string {
   return text.replaceAll(/[;#\n\r]/g, ' ')
 }

@@ -21,27 +21,27 @@ export interface LinksOptions {
   readonly bytesPerSecond: number
 }
 
-/** One thing on its way from host to host. */
+/** One message in transit between two hosts. */
 export interface Passage {
   readonly from: string
   readonly to: string
-  /** What it weighs where the bandwidth has a limit. */
+  /** Its size, for the bandwidth limit. */
   readonly bytes: number
   readonly deliver: () => void
-  /** Called when it is to arrive once more: makes what delivers it. Without, it is never repeated. */
+  /** Creates the delivery of a duplicate. Without it, the message is never duplicated. */
   readonly repeat?: () => () => void
-  /** Called in the place of `deliver` when it is lost in mode `reset`. Without, it is lost in silence. */
+  /** Called instead of `deliver` when it is lost in mode `reset`. Without it, the loss is silent. */
   readonly reset?: () => void
-  /** Called when it is lost, whichever way. */
+  /** Called when it is lost, in either mode. */
   readonly lost?: () => void
 }
 
-/** Carries frames between hosts: late, twice, in another order, or not at all. */
+/** Carries frames between hosts, with delay, duplication, reordering and loss. */
 export class Links {
   readonly #options: LinksOptions
   /** `from` to the hosts it cannot reach. */
   readonly #blocked = new Map<string, Set<string>>()
-  /** When everything before has left, by direction, where the bandwidth has a limit. */
+  /** When each direction of a bandwidth-limited link is next free. */
   readonly #freeAtMs = new Map<string, number>()
 
   constructor(options: LinksOptions) {
@@ -49,8 +49,8 @@ export class Links {
   }
 
   /**
-   * Delivers after the latency of the link: in a microtask if there is none, never synchronously. A blocked link is asked when
-   * the frame leaves and again when it arrives.
+   * Delivers after the latency of the link: in a microtask if there is none, never synchronously. Blocks are checked at
+   * departure and again at arrival.
    */
   carry(passage: Passage): void {
     const { from, to, bytes, deliver, repeat, reset, lost } = passage
@@ -93,7 +93,7 @@ export class Links {
     })
   }
 
-  /** Asks for no random number where nothing is left to chance, so that other faults stay as they were. */
+  /** Draws no random number for a certain outcome, so that the other faults of a seed stay the same. */
   #happens(rate: number): boolean {
     return rate > 0 && this.#options.random() < rate
   }
@@ -105,7 +105,7 @@ export class Links {
     return heldBackMs + latencyMs.minMs - Math.log(1 - random()) * (latencyMs.meanMs - latencyMs.minMs)
   }
 
-  /** Milliseconds until the last byte has left, behind everything before it. */
+  /** Milliseconds until the last byte is sent, after everything queued before it. */
   #queuedMs(from: string, to: string, bytes: number): number {
     const { bytesPerSecond, clock } = this.#options
     if (bytesPerSecond === Infinity) return 0

@@ -26,7 +26,7 @@ export class MemoryLink implements FrameLink {
   #other: MemoryLink | undefined
   #receiver: FrameReceiver | undefined
   #ended = false
-  /** Ids of frames that arrive twice: nobody waits for the answers. */
+  /** Ids for duplicated frames, whose responses are discarded. */
   #repeatedId = 0xffff_ffff
   readonly #reset = (): void => {
     this.end(brokenBy(this.#settings.to))
@@ -50,7 +50,7 @@ export class MemoryLink implements FrameLink {
     return this.#ended
   }
 
-  /** Joins it to the other end, and says who gets what arrives. Called once, before anything else. */
+  /** Connects it to the other end and sets the receiver. Called once, first. */
   join(other: MemoryLink, receiver: FrameReceiver): void {
     this.#other = other
     this.#receiver = receiver
@@ -68,7 +68,7 @@ export class MemoryLink implements FrameLink {
       ...(lost && { lost }),
       ...(kind === FrameKind.request && {
         repeat: () => {
-          // The first one belongs to its handler by the time this one arrives.
+          // The first copy belongs to its handler by the time this one arrives.
           const again = new Uint8Array(frame)
           return () => this.#other?.arrive(kind, this.#repeatedId--, again)
         },
@@ -90,14 +90,14 @@ export class MemoryLink implements FrameLink {
 
   /** A frame from the other end. */
   arrive(kind: FrameKind, id: number, frame: Uint8Array): void {
-    // The other end has not heard yet that this one is gone.
+    // The other end does not know yet that this one is closed.
     if (this.#ended) return this.#tellOther()
     if (frame.byteLength > this.#maxReceivedBytes)
       return this.fail(tooLarge(frame.byteLength, this.#maxReceivedBytes))
     this.#receiver?.receive(kind, id, frame)
   }
 
-  /** This end is gone from now on. The other one does not know yet. */
+  /** Closes this end. The other one does not know yet. */
   end(reason: Error | undefined): void {
     if (this.#ended) return
     this.#ended = true

@@ -4,11 +4,11 @@ import { ServerConnection, type ServerSettings } from './server-connection.ts'
 import { peerIdentity } from './tls/identity.ts'
 import { secureListener } from './tls/secure-listener.ts'
 
-/** Takes in the sockets of one listener: within its limits, and over TLS if it is configured. */
+/** Accepts the sockets of one listener, within its limits and over TLS if configured. */
 export class Acceptor {
   readonly #settings: ServerSettings
   readonly #secure: ((socket: Socket) => void) | undefined
-  /** Every socket, also those whose TLS handshake is under way. */
+  /** Every socket, including those in their TLS handshake. */
   readonly #sockets = new Set<Socket>()
   readonly #countByAddress = new Map<string, number>()
   readonly #connections = new AcceptedConnections()
@@ -34,7 +34,7 @@ export class Acceptor {
     const { remoteAddress } = socket
     const count = this.#countByAddress.get(remoteAddress ?? '') ?? 0
     if (remoteAddress === undefined || count >= maxConnectionsPerAddress) {
-      // Without an address it is gone already.
+      // A socket without an address is already closed.
       if (remoteAddress !== undefined) {
         logger.warn({ remoteAddress, maxConnectionsPerAddress }, 'a connection over the limit was closed')
       }
@@ -58,7 +58,7 @@ export class Acceptor {
     return this.#connections.drain(signal)
   }
 
-  /** Closes every connection, and every socket that is not one yet. Resolves when the connections are gone. */
+  /** Closes every connection and every socket that is still in its handshake. Resolves when the connections are closed. */
   async close(): Promise<void> {
     this.#closed = true
     await this.#connections.close()

@@ -3,13 +3,13 @@ import { TransportError } from '@quorate/transport'
 /** A connection that holds memory. */
 export interface BufferingConnection {
   readonly bufferedBytes: number
-  /** Closes it, and gives its memory back. */
+  /** Closes it and releases its memory. */
   fail(reason: Error): void
 }
 
 /**
- * What the connections of one listener hold together. Limits of each connection are no limit for thousands of them: beyond the common
- * one, the connection that holds most is closed, so that whoever sends little is served on.
+ * The memory that all connections of a listener buffer. Per-connection limits do not bound thousands of them, so above this
+ * shared limit the connection that buffers the most is closed, and light clients keep working.
  */
 export class BufferedBytes {
   readonly #maxBytes: number
@@ -24,12 +24,12 @@ export class BufferedBytes {
     this.#connections.add(connection)
   }
 
-  /** `connection` has ended: it gives back what it holds with a last {@link BufferedBytes.change}. */
+  /** `connection` has ended. It releases its bytes with a last {@link BufferedBytes.change}. */
   delete(connection: BufferingConnection): void {
     this.#connections.delete(connection)
   }
 
-  /** Some connection holds so many bytes more, or fewer. */
+  /** Records a change in a connection's buffered bytes. */
   change(bytes: number): void {
     this.#bytes += bytes
     while (this.#bytes > this.#maxBytes && this.#connections.size > 0) this.#closeLargest()

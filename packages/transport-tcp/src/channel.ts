@@ -8,18 +8,18 @@ import type { ResolvedTcpOptions } from './options.ts'
 import { PREAMBLE, PreambleReader } from './preamble.ts'
 import { ProgressWatch } from './progress-watch.ts'
 
-/** What the two kinds of connection do with their channel. */
+/** The events of a channel, for client and server connections. */
 export interface ChannelEvents {
-  /** The peer's preamble was right. */
+  /** The peer's preamble was valid. */
   readonly onReady: () => void
   readonly onFrame: (kind: FrameKind, id: number, payload: Uint8Array) => void
-  /** Bytes that waited have been handed to the operating system. */
+  /** Queued bytes have been passed to the operating system. */
   readonly onSent?: () => void
-  /** The channel is of no use any more; `reason` is absent if this side closed it. Called once. */
+  /** The channel has ended; `reason` is absent if this side closed it. Called once. */
   readonly onEnd: (reason: Error | undefined) => void
 }
 
-/** What is different from channel to channel. */
+/** The settings of one channel. */
 export interface ChannelSettings {
   readonly remoteAddress: Address
   /** The buffer passed to {@link Channel.receive} is reused after the call returns. */
@@ -28,11 +28,11 @@ export interface ChannelSettings {
   readonly maxStrangerFrameBytes?: number | undefined
 }
 
-/** A socket that carries frames: preamble, parser, writer, deadlines and the end of it all. */
+/** A socket that carries frames, with its preamble, parser, writer, deadlines and shutdown. */
 export class Channel implements FrameLink {
   readonly remoteAddress: Address
   readonly gone: Promise<void>
-  /** Set once the peer has shown a certificate that is good. */
+  /** Set once the peer has presented a valid certificate. */
   identity: PeerIdentity | undefined
   readonly #socket: Socket
   readonly #options: ResolvedTcpOptions
@@ -46,7 +46,7 @@ export class Channel implements FrameLink {
   #preamble: PreambleReader | undefined
   #ended = false
   #paused = false
-  /** What had been read already when reading was paused: the rest of a chunk. */
+  /** The rest of the chunk that was being parsed when reading was paused. */
   #unread: Uint8Array[] = []
   #resumes = 0
   #trusted = false
@@ -103,7 +103,7 @@ export class Channel implements FrameLink {
     return this.#writer.queuedBytes
   }
 
-  /** The same, and what has arrived and was not delivered yet. */
+  /** Queued bytes, plus received bytes that are not delivered yet. */
   get bufferedBytes(): number {
     let bytes = this.#writer.queuedBytes + this.#parser.bufferedBytes
     for (const chunk of this.#unread) bytes += chunk.byteLength

@@ -10,13 +10,13 @@ import type { SecureConnector } from './tls/secure-connector.ts'
 
 const RECEIVE_BYTES = 128 * 1024
 
-/** Looks at a connection without requests so often, as a share of `idleTimeoutMs`: it is closed before the second look is over. */
+/** The interval of the idle check, as a fraction of `idleTimeoutMs`. An idle connection is closed by the second check. */
 const IDLE_SHARE = 0.4
 
 /** Settings of {@link openConnection}. */
 export interface ConnectSettings {
   readonly options: ResolvedTcpOptions
-  /** Absent where nothing is encrypted. */
+  /** Absent without TLS. */
   readonly secure: SecureConnector | undefined
   readonly signal: AbortSignal | undefined
 }
@@ -33,7 +33,7 @@ export async function openConnection(
 ): Promise<Connection> {
   const { clock, connectTimeoutMs, idleTimeoutMs, maxPendingRequests } = options
   const ready = Promise.withResolvers<void>()
-  // Answers can be large, and every buffer of its own that they arrive in brings the next collection of garbage nearer.
+  // Responses can be large, and a new buffer for each would cause more garbage collections.
   const buffer = Buffer.allocUnsafeSlow(RECEIVE_BYTES)
   const callback = (bytes: number): boolean => {
     channel.receive(buffer.subarray(0, bytes))
@@ -62,7 +62,7 @@ export async function openConnection(
   const idle = new ProgressWatch(clock, {
     timeoutMs: idleTimeoutMs * IDLE_SHARE,
     pending: () => idleTimeoutMs > 0 && !channel.ended,
-    // While an answer is waited for this differs from itself.
+    // While a response is pending this is NaN, which always counts as progress.
     progress: () => (end.waiting > 0 ? Number.NaN : channel.receivedFrames),
     onStall: () => void channel.close(),
   })

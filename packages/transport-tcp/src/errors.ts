@@ -2,10 +2,10 @@ import { TransportError } from '@quorate/transport'
 import type { Address, TransportErrorCode } from '@quorate/transport'
 
 /**
- * What it says about the peer that a connection ended before it was ready. Only a refusal proves anything, and only if
- * every address behind a name refused.
+ * Classifies a connection that ended before it was ready. Only a refusal proves that the peer is down, and only if every
+ * address of its name refused.
  *
- * @param reason the error of this package that ended it; its cause is what Node.js reported
+ * @param reason the error of this package that ended it; its cause is Node.js's error
  */
 export function connectError(address: Address, reason: Error): Error {
   if (!(reason instanceof TransportError) || reason.code !== 'TRANSPORT_DISCONNECTED') return reason
@@ -30,14 +30,14 @@ export function connectError(address: Address, reason: Error): Error {
   return new TransportError('TRANSPORT_UNREACHABLE', `cannot connect to ${address}: ${why}`, { cause })
 }
 
-/** What an error of `server.listen` says about the address. */
+/** Classifies an error of `server.listen`. */
 export function listenError(address: Address, error: Error): TransportError {
   const code: TransportErrorCode =
     codeOf(error) === 'EADDRINUSE' ? 'TRANSPORT_ADDRESS_IN_USE' : 'TRANSPORT_ADDRESS_INVALID'
   return new TransportError(code, `cannot listen at ${address}: ${error.message}`, { cause: error })
 }
 
-/** Why a connection that had been established is gone. */
+/** The error for an established connection that was lost. */
 export function disconnected(address: Address, cause?: Error): TransportError {
   const why = cause === undefined ? 'the peer closed it' : cause.message
   return new TransportError('TRANSPORT_DISCONNECTED', `the connection to ${address} was lost: ${why}`, {

@@ -6,15 +6,14 @@ const NOTHING = new Uint8Array(0)
 /** Called for every complete frame. The payload belongs to the callee. */
 export type OnFrame = (kind: FrameKind, id: number, payload: Uint8Array) => void
 
-// Room for the rest of a payload is made for at most so many times what of it has arrived.
+// The payload buffer is at most this many times the size of what has arrived.
 const GROWTH = 4
 
 /**
- * Cuts a stream of bytes into frames.
+ * Splits a byte stream into frames.
  *
- * The length is checked from the four bytes that carry it, and little is allocated on its promise: at most four times
- * what has arrived. A payload within one chunk is a view on it, unless the chunk's memory is used again; one that spans
- * several is copied.
+ * The length is checked as soon as its four bytes arrive, and is not trusted for allocation: at most four times the received
+ * bytes are allocated. A payload within one chunk is a view of it, unless chunks are reused; one that spans several is copied.
  */
 export class FrameParser {
   /** Largest payload from now on. */
@@ -27,13 +26,13 @@ export class FrameParser {
   #kind: FrameKind = FrameKind.request
   #id = 0
   #payloadBytes = 0
-  /** The part of the payload that has arrived is at its beginning. */
+  /** The payload buffer; the received part is at its start. */
   #payload = NOTHING
   #arrivedBytes = 0
   #completed = 0
   #halted = false
 
-  /** @param chunksAreReused what is pushed changes once {@link push} returned */
+  /** @param chunksAreReused whether a chunk may change after {@link push} returns */
   constructor(
     maxFrameBytes: number,
     onFrame: OnFrame,
@@ -56,7 +55,7 @@ export class FrameParser {
     return this.#headerBytes > 0
   }
 
-  /** Memory that is taken for a frame which has not arrived in full. */
+  /** Memory held for an incomplete frame. */
   get bufferedBytes(): number {
     return this.#payload.byteLength
   }
@@ -84,7 +83,7 @@ export class FrameParser {
 
   #readHeader(chunk: Uint8Array, from: number): number {
     if (this.#framing === 'size-prefixed') return this.#readSizePrefix(chunk, from)
-    // Nearly every header is in one chunk: then there is nothing to put together.
+    // Almost every header lies within one chunk, and needs no assembly.
     if (this.#headerBytes === 0 && chunk.length - from >= HEADER_BYTES) {
       this.#checkLength(readUint32(chunk, from))
       this.#endHeader(chunk[from + 4]!, readUint32(chunk, from + 5))
@@ -139,7 +138,7 @@ export class FrameParser {
     return position + bytes
   }
 
-  /** Puts a part of the payload behind those before it. */
+  /** Appends a part of the payload. */
   #assemble(part: Uint8Array): void {
     const arrived = this.#arrivedBytes + part.length
     if (this.#payload.length < arrived) {

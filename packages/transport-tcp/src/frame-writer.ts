@@ -3,13 +3,13 @@ import type { FrameKind, OutgoingFrame } from '@quorate/transport'
 import { COVERED_HEADER_BYTES, HEADER_BYTES, LENGTH_BYTES } from './frame.ts'
 
 const BLOCK_BYTES = 16 * 1024
-/** Larger payloads are handed to the socket as they are instead of being copied. */
+/** Larger payloads are passed to the socket without a copy. */
 const MAX_COPIED_BYTES = 4 * 1024
 
 /**
- * Writes frames to a socket. Everything written before the event loop's next turn leaves in one system call.
+ * Writes frames to a socket. Everything written in one event-loop tick is sent in one system call.
  *
- * Small payloads are copied; a large one must not change until the peer has answered.
+ * Small payloads are copied; a large one must not change until the peer has responded.
  */
 export class FrameWriter {
   readonly #socket: Writable
@@ -100,7 +100,7 @@ export class FrameWriter {
   #schedule(): void {
     if (this.#scheduled) return
     this.#scheduled = true
-    // After the promise jobs under way, so that answers that are ready together leave together.
+    // After the pending promise jobs, so that responses that are ready together are sent together.
     process.nextTick(() => {
       this.#scheduled = false
       this.flush()

@@ -50,7 +50,7 @@ class TcpListener implements Listener {
     return this.close()
   }
 
-  /** Accepts nothing any more. Resolves when every socket is gone. */
+  /** Stops accepting. Resolves when every socket is closed. */
   #stop(): Promise<void> {
     this.#stopped ??= new Promise<void>((resolve) => {
       this.#server.close(() => resolve())

@@ -114,5 +114,5 @@ export const tcpOptions = refined(
   'maxWriteQueueBytes must be at least maxFrameBytes, and maxBufferedBytes at least maxWriteQueueBytes',
 )
 
-/** Options after validation: every field is there. */
+/** The validated options, with defaults. */
 export type ResolvedTcpOptions = Checked<typeof tcpOptions>

@@ -23,10 +23,10 @@ export class PreambleReader {
   #count = 0
 
   /**
-   * Takes the bytes it needs.
+   * Consumes the bytes of the preamble.
    *
-   * @returns what follows the preamble in `chunk`, or `undefined` while it is not complete
-   * @throws TRANSPORT_PROTOCOL at the first byte that cannot be right
+   * @returns what follows the preamble in `chunk`, or `undefined` while it is incomplete
+   * @throws TRANSPORT_PROTOCOL at the first wrong byte
    */
   push(chunk: Uint8Array): Uint8Array | undefined {
     let taken = 0

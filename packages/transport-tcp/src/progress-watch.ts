@@ -2,16 +2,16 @@ import type { Cancel, Clock } from '@quorate/base'
 
 /** The connection state that a {@link ProgressWatch} monitors. */
 export interface Watched {
-  /** How long it may stand still. */
+  /** How long a stall may last. */
   readonly timeoutMs: number
-  /** Whether there is anything that should go on. */
+  /** Whether progress is expected. */
   readonly pending: () => boolean
-  /** Any number that differs once it went on. */
+  /** Any number that changes with progress. */
   readonly progress: () => number
   readonly onStall: () => void
 }
 
-/** Notices what stands still for its time, and less than twice that. One timer at a time, however much goes on meanwhile. */
+/** Detects a stall after one to two times its timeout. It uses one timer, however much progress there is. */
 export class ProgressWatch {
   readonly #clock: Clock
   readonly #watched: Watched
@@ -22,7 +22,7 @@ export class ProgressWatch {
     this.#watched = watched
   }
 
-  /** Something may be pending from now on. Costs nothing while the timer runs. */
+  /** Starts watching. It is free while the timer is running. */
   look(): void {
     const { timeoutMs, pending, progress, onStall } = this.#watched
     if (this.#cancel !== undefined || !pending()) return

@@ -8,7 +8,7 @@ import { disconnected } from './errors.ts'
 import type { ResolvedTcpOptions } from './options.ts'
 import { ProgressWatch } from './progress-watch.ts'
 
-/** What the connections of a listener have in common. */
+/** The settings that all connections of a listener share. */
 export interface ServerSettings {
   readonly handler: RequestHandler
   readonly options: ResolvedTcpOptions
@@ -27,7 +27,7 @@ export class ServerConnection implements BufferingConnection {
   #bufferedBytes = 0
   #closesWhenIdle = false
 
-  /** @param identity - who the peer has proved to be, if it was asked */
+  /** @param identity - the peer's verified identity, if any */
   constructor(socket: Socket, identity: PeerIdentity | undefined, settings: ServerSettings) {
     const { handler, options, listenOptions, buffered } = settings
     const { clock, handshakeTimeoutMs, strangerTimeoutMs, idleTimeoutMs } = options
@@ -68,7 +68,7 @@ export class ServerConnection implements BufferingConnection {
     const idle = new ProgressWatch(clock, {
       timeoutMs: idleTimeoutMs,
       pending: () => idleTimeoutMs > 0 && !this.#channel.ended,
-      // While a handler runs this differs from itself.
+      // While a handler runs this is NaN, which always counts as progress.
       progress: () => (this.#end.running > 0 ? Number.NaN : this.#channel.receivedFrames),
       onStall: () =>
         this.#channel.fail(disconnected(remoteAddress, new Error('the connection was idle for too long'))),
@@ -109,7 +109,7 @@ export class ServerConnection implements BufferingConnection {
     this.#channel.fail(new TransportError('TRANSPORT_PROTOCOL', message))
   }
 
-  /** Reads on only while there is room for what reading brings: handlers that run, answers that wait to be sent. */
+  /** Applies backpressure: reads only while running handlers and queued responses are within their limits. */
   #regulate(): void {
     this.#count()
     if (this.#closesWhenIdle && this.#end.running === 0) return void this.close()
@@ -121,7 +121,7 @@ export class ServerConnection implements BufferingConnection {
     else this.#channel.resume()
   }
 
-  /** Says how much more it holds than before. A connection that has ended gives back all. */
+  /** Reports the change in its buffered bytes. An ended connection releases all of them. */
   #count(): void {
     const bytes = this.#channel.ended ? 0 : this.#end.runningBytes + this.#channel.bufferedBytes
     const change = bytes - this.#bufferedBytes
@@ -129,7 +129,7 @@ export class ServerConnection implements BufferingConnection {
     if (change !== 0) this.#buffered.change(change)
   }
 
-  /** A peer that breaks the rules is worth a warning; one that goes away is not. */
+  /** A protocol violation is logged as a warning; a disconnect is not. */
   #report(reason: Error, remoteAddress: Address): void {
     const wentAway = reason instanceof TransportError && reason.code === 'TRANSPORT_DISCONNECTED'
     const level = wentAway ? 'debug' : 'warn'

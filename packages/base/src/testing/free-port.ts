@@ -5,7 +5,7 @@ import { createServer } from 'node:net'
 import { errorCode } from '../coded-error.ts'
 
 const host = '127.0.0.1'
-/** Below those that the system gives to whoever connects, or listens at port 0. */
+/** Below the system's range of ephemeral ports. */
 const ports = { from: 12_000, below: 20_000 }
 
 /**

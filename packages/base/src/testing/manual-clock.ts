@@ -19,7 +19,7 @@ export interface ManualClock extends Clock {
   readonly pendingTimers: number
 }
 
-/** Milliseconds after which `settle` looks whether it is done. */
+/** Milliseconds by which `settle` advances between checks. */
 const stepMs = 10
 
 interface Timer {
@@ -42,7 +42,7 @@ export function manualClock({ wallTime = Date.UTC(2026, 0) }: ManualClockOptions
 
   const clock: ManualClock = {
     now: () => now,
-    // A wall clock shows whole milliseconds, however finely the time goes on.
+    // Wall time is in whole milliseconds, even if the clock advances by fractions.
     wallTime: () => Math.floor(wallTime + now),
     setTimer(delayMs, callback): Cancel {
       const timer = { at: now + Math.max(0, delayMs), callback }

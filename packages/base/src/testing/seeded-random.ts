@@ -37,7 +37,7 @@ export function seededRandom(seed: number): SeededRandom {
     bLow = (high << 5) ^ (low >>> 27)
     return (sum >>> 0) / 2 ** 32
   }
-  // Neighbouring seeds begin alike; some numbers later they have nothing in common.
+  // Neighbouring seeds start with similar output, so discard the first numbers.
   for (let skipped = 0; skipped < 32; skipped += 1) next()
   const between = (from: number, to: number): number => from + next() * (to - from)
   const upTo = (limit: number): number => Math.floor(next() * limit)

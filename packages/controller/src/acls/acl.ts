@@ -50,7 +50,7 @@ export const Permission = {
   allow: 3,
 } as const
 
-/** An entry of an access control list, as KRaft's AccessControlEntryRecord has it. */
+/** The fields of an ACL, as in KRaft's AccessControlEntryRecord. */
 export const aclFields = {
   /** One of `ResourceType`. */
   resourceType: z.int(),
@@ -66,7 +66,7 @@ export const aclFields = {
   /** One of `Permission`. */
   permissionType: z.int(),
 }
-/** An entry of the access control lists, without its id. */
+/** An ACL without its id. */
 export type Acl = Row<typeof aclFields>
 
 /** The resource name that matches every name. */

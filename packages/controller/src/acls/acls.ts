@@ -16,5 +16,5 @@ export const acls = table(
   },
 )
 
-/** The entries of an image, or what a running operation has made of them. */
+/** The ACLs of an image or of a transaction. */
 export type AclsImage = Image<{ readonly acls: typeof acls }>

@@ -25,14 +25,14 @@ export interface AuthorizerOptions {
   readonly allowIfNoAcl?: boolean
 }
 
-/** Resources whose entries are remembered, by principal. */
+/** The number of resources whose ACLs are cached, by principal. */
 const mostRemembered = 10_000
 
 /** Evaluates the ACLs of committed images as Kafka's StandardAuthorizer does. */
 export class Authorizer {
   readonly #superUsers: ReadonlySet<string>
   readonly #allowIfNoAcl: boolean
-  /** What was asked for before is mostly asked for again, until entries change. */
+  /** A cache of lookups, valid until the ACLs change. */
   readonly #remembered = new Map<string, readonly AclRow[]>()
   #acls: AclsImage['acls'] | undefined
 
@@ -96,7 +96,7 @@ export class Authorizer {
   }
 }
 
-/** Whether an entry speaks of an operation. Only what is allowed includes more than it says. */
+/** Whether an ACL covers an operation. Only allow ACLs imply other operations. */
 function covers({ operation, permissionType }: AclRow, wanted: number): boolean {
   if (operation === AclOperation.all || operation === wanted) return true
   return permissionType === Permission.allow && included.get(operation) === wanted
@@ -110,7 +110,7 @@ const included: ReadonlyMap<number, number> = new Map([
   [AclOperation.alterConfigs, AclOperation.describeConfigs],
 ])
 
-/** Whether all that an entry allows is denied by others, given as the type and name of their patterns. */
+/** Whether everything that an ACL allows is denied by others, given as the types and names of their patterns. */
 function isDenied({ patternType, resourceName }: AclRow, denied: ReadonlySet<string>): boolean {
   const { literal, prefixed } = PatternType
   if (patternType === literal && resourceName === wildcard) return false

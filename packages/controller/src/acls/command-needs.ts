@@ -14,7 +14,7 @@ interface AclNeed {
 
 type TopicsImage = Pick<Image<Controller>, 'topics'>
 type CommandName = keyof Execute<Controller>
-/** The same for every call, or by what is asked, and by whom. */
+/** The required permissions: constant, or a function of the input and the caller. */
 type Needs<Name extends CommandName> =
   | readonly AclNeed[]
   | ((input: Row<Controller[Name]['fields']>, principal: string, image: TopicsImage) => readonly AclNeed[])
@@ -30,7 +30,7 @@ const onTopic = (operation: AclNeed['operation'], resourceName: string): AclNeed
   resourceName,
 })
 
-/** For what brokers and controllers do. */
+/** For requests of brokers and controllers. */
 const clusterAction = [onCluster('clusterAction')]
 const alter = [onCluster('alter')]
 const describe = [onCluster('describe')]
@@ -39,7 +39,7 @@ const describe = [onCluster('describe')]
 const describeTopics = ({ topics }: { readonly topics: readonly string[] | null }): readonly AclNeed[] =>
   topics?.map((name) => onTopic('describe', name)) ?? describe
 
-/** Configs of topics and groups are theirs, and all others the cluster's. */
+/** Topic and group configs need a permission on that resource, and all others one on the cluster. */
 const onConfigs =
   (operation: AclNeed['operation']) =>
   ({
@@ -58,7 +58,7 @@ const onConfigs =
 const asRequester = ({ requester }: { readonly requester: string }, principal: string): readonly AclNeed[] =>
   requester === principal ? [] : clusterAction
 
-/** What each command needs, as Kafka's brokers and controllers have it. */
+/** The required permissions of each command, as in Kafka. */
 const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   registerBroker: clusterAction,
   heartbeat: clusterAction,
@@ -67,7 +67,7 @@ const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   allocateProducerIds: clusterAction,
   alterPartition: clusterAction,
   assignReplicasToDirectories: clusterAction,
-  // The leader runs these by itself.
+  // The leader runs these periodically.
   fenceSilentBrokers: clusterAction,
   balanceLeaders: clusterAction,
   electUncleanLeaders: clusterAction,

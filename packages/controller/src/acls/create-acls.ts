@@ -5,7 +5,7 @@ import { randomUuid } from '../random-uuid.ts'
 import { type Acl, AclOperation, aclFields, PatternType, Permission, ResourceType } from './acl.ts'
 import { acls } from './acls.ts'
 
-/** Entries that one request may create or delete: Kafka's records in a batch. */
+/** ACLs that one request may create or delete: Kafka's limit of records per batch. */
 export const mostAcls = 10_000
 
 /** Creates ACLs. An existing ACL is kept, and an invalid one has a failure at its position in the result. */

@@ -4,7 +4,7 @@ import { acls } from './acls.ts'
 import { mostAcls } from './create-acls.ts'
 import { aclFilter, type AclRow, filterFault, findAcls } from './find-acls.ts'
 
-/** Entries that are looked at for one request: some tens of milliseconds. */
+/** ACLs that one request may scan: tens of milliseconds of work. */
 const mostLooks = 300_000
 
 /**

@@ -16,7 +16,7 @@ export const aclFilter = z.object({
 })
 /** Selects ACLs. A field that is null or `any` matches everything. */
 export type AclFilter = z.output<typeof aclFilter>
-/** An entry as it is kept. */
+/** A stored ACL. */
 export type AclRow = Row<typeof acls.fields>
 
 /** Returns why a filter is invalid, if it is. */
@@ -46,7 +46,7 @@ export function* findAcls(
   }
 }
 
-/** As much of a filter as an index of the table knows. */
+/** The part of a filter that an index can serve. */
 function indexed({ resourceType, resourceName, patternType, principal }: AclFilter): Partial<AclRow> {
   const own = principal === null ? {} : { principal }
   if (resourceType === ResourceType.any) return own
@@ -54,7 +54,7 @@ function indexed({ resourceType, resourceName, patternType, principal }: AclFilt
   return { ...own, resourceType, patternType, ...(resourceName === null ? {} : { resourceName }) }
 }
 
-/** Whether a filter means an entry. */
+/** Whether an ACL matches a filter. */
 export function isMeant(acl: AclRow, filter: AclFilter): boolean {
   const { resourceType, principal, host, operation, permissionType } = filter
   return (
@@ -67,7 +67,7 @@ export function isMeant(acl: AclRow, filter: AclFilter): boolean {
   )
 }
 
-/** Whether an entry is for the resources that a filter names. */
+/** Whether an ACL's resource pattern matches a filter. */
 function isFor(acl: AclRow, { patternType, resourceName: name }: AclFilter): boolean {
   const { any, match, prefixed } = PatternType
   if (patternType !== any && patternType !== match && patternType !== acl.patternType) return false

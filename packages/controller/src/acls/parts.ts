@@ -2,5 +2,5 @@ import { acls } from './acls.ts'
 import { createAcls } from './create-acls.ts'
 import { deleteAcls } from './delete-acls.ts'
 
-/** Access control lists, and what changes them. */
+/** The ACL table and its commands. */
 export const aclParts = { acls, createAcls, deleteAcls }

@@ -8,9 +8,9 @@ import { sweeping } from './sweeps.ts'
 
 const parts = { ...cluster, heartbeats, sweeping }
 
-/** Looks for silent brokers in a session's time: what a leader counts between the last one and its end, nobody counts. */
+/** Checks for expired brokers per session timeout. Time between a leader's last check and the end of its term is not counted. */
 const looksInSession = 40
-/** The part of a session in which those who are there answer a new leader, which asks them when it looks for the first time. */
+/** The fraction of a session in which live brokers respond to a new leader, which prompts them at its first check. */
 const answeredWithin = 1 / looksInSession + 0.1
 
 /**
@@ -56,7 +56,7 @@ export const fenceSilentBrokers = ({ sessionTimeoutMs, partitionsInTurn }: Setti
     { every: sessionTimeoutMs / looksInSession },
   )
 
-/** A sweep that has not moved since the last look has lost its request: that was told to ask again, and its caller is gone. */
+/** Resumes sweeps that have not advanced since the last check: their caller did not retry, and is presumably gone. */
 function takeOverSweeps({ sweeps, sweeping: { own, seen } }: Tx<typeof parts>): void {
   for (const { brokerId, topicId, partitionId } of seen) {
     const now = sweeps.get(brokerId)
@@ -65,15 +65,15 @@ function takeOverSweeps({ sweeps, sweeping: { own, seen } }: Tx<typeof parts>): 
 }
 
 /**
- * Writes down who has been silent for how long, for the leaders to come. In a quiet cluster that is nothing: a new leader writes
- * it for a moment, until it has heard everybody, and every leader does for those who die.
+ * Records the missed time of overdue brokers for later leaders. A healthy cluster writes nothing, except briefly after a
+ * failover, until every broker has sent a heartbeat.
  */
 function noteSilences(tx: Tx<typeof parts>, up: number, sessionTimeoutMs: number): undefined {
   for (const [brokerId, { atMs, isOwn }] of tx.heartbeats) {
     // An unfenced broker is fenced before its silence exceeds the session and the time to respond.
     const limitMs = tx.brokers.get(brokerId)?.fenced === false ? Infinity : sessionTimeoutMs
     const silentMs = Math.min(Math.floor(up - atMs), limitMs)
-    // Everybody is silent between two heartbeats.
+    // A gap of one heartbeat interval is normal.
     if (isOwn && silentMs < sessionTimeoutMs / 2) continue
     const notedMs = tx.silences.get(brokerId)?.silentMs ?? 0
     if (silentMs > notedMs) tx.silences.set({ brokerId, silentMs })

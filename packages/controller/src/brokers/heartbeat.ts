@@ -18,7 +18,7 @@ const request = {
   offlineLogDirs: z.array(z.string()).max(1_000).default([]),
 }
 
-/** Gone: it may end its process. */
+/** Gone: the broker may exit. */
 type State = 'fenced' | 'unfenced' | 'leaving' | 'gone'
 
 /**
@@ -41,7 +41,7 @@ export const heartbeat = ({ partitionsInTurn }: Settings) =>
       const isSwept = tx.sweeps.get(brokerId) !== undefined
       const heard = { ...(tx.heartbeats.get(brokerId) ?? unheard), atMs: at.up, isOwn: true }
       tx.heartbeats.set(brokerId, heard)
-      // Later leaders must not count that silence any more.
+      // Later leaders must not count that missed time.
       tx.silences.delete(brokerId)
       if (goOn(tx, brokerId, partitionsInTurn)) return again
       const failed = broker.logDirs.filter((id) => asked.offlineLogDirs.includes(id))
@@ -59,11 +59,11 @@ export const heartbeat = ({ partitionsInTurn }: Settings) =>
         tx.heartbeats.set(brokerId, { ...heard, shutdownOffset })
         const change = next === 'leaving' ? { inControlledShutdown: true } : { fenced: isFenced }
         tx.BrokerRegistrationChange({ brokerId, brokerEpoch, ...change })
-        // Who is fenced and told to go has followed up to here, if it was swept.
+        // A broker that is fenced and told to shut down has been swept up to here.
         const cause = next === 'unfenced' ? 'back' : state === 'fenced' && isSwept ? undefined : 'away'
         if (cause !== undefined && sweep(tx, { brokerId, cause }, partitionsInTurn)) return again
       }
-      // Its last partition has followed in what was just written, or before.
+      // Its last partition was updated in this transaction or an earlier one.
       if (shutdownOffset === Infinity) shutdownOffset = at.offset - 1
       tx.heartbeats.set(brokerId, {
         ...heard,
@@ -82,7 +82,7 @@ export const heartbeat = ({ partitionsInTurn }: Settings) =>
 const unheard: Omit<Heard, 'atMs' | 'isOwn'> = { readOffset: -1, shutdownOffset: undefined }
 
 function stateOf({ fenced }: Broker, { shutdownOffset }: Heard): State {
-  // It was told to go, but for its last partitions.
+  // It may shut down once its last partitions have moved.
   if (shutdownOffset !== undefined) return fenced ? 'gone' : 'leaving'
   return fenced ? 'fenced' : 'unfenced'
 }

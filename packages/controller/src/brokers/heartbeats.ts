@@ -15,19 +15,22 @@ export const silences = table(
   { key: 'brokerId' },
 )
 
-/** What the leader has heard from a broker. */
+/** The last heartbeat of a broker, as the leader knows it. */
 export interface Heard {
-  /** When that was, in milliseconds of its leadership; below 0 if it was before, by what the log says of the silence. */
+  /** Its time, in milliseconds of this leadership; negative if it is derived from the missed time in the log. */
   readonly atMs: number
-  /** Whether it was this leader that heard it. */
+  /** Whether this leader received it. */
   readonly isOwn: boolean
-  /** Metadata that the broker had read; -1 if its registration has changed since. */
+  /** The broker's metadata offset; -1 if its registration has changed since. */
   readonly readOffset: number
-  /** What others must have read before it may go; undefined unless it is about to. Infinity: that is not certain yet. */
+  /**
+   * The offset that other brokers must reach before it may shut down; undefined unless it is shutting down, and Infinity until
+   * that offset is known.
+   */
   readonly shutdownOffset: number | undefined
 }
 
-/** The heartbeats of brokers, by their ids. They are in no log: a thousand brokers would write five hundred records a second. */
+/** Heartbeats by broker id. They are not logged: a thousand brokers would write five hundred records a second. */
 export const heartbeats = memory(
   { brokers, silences },
   (tx) =>

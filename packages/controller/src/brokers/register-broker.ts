@@ -90,7 +90,7 @@ function runningAt({ endPoints: [place] }: Broker): string {
   return `${where}, or its session has not expired yet; each broker needs a unique id`
 }
 
-/** Whether a process that has ended leaves its place to the next one as it is: that has all it had, and no other broker is there. */
+/** Whether a restarted process inherits the state of the previous one: it has all its data, and is the only live broker. */
 function isReplaceable(
   tx: Cluster,
   old: Broker,
@@ -105,7 +105,7 @@ function isReplaceable(
   )
 }
 
-/** KRaft keeps a hundred ids for directories that are none. */
+/** KRaft reserves the first hundred directory ids. */
 const isReserved = (directory: string): boolean =>
   /^A{20}/.test(directory) && Buffer.from(directory, 'base64url')[15]! < 100
 

@@ -43,13 +43,13 @@ export function sweep(
   return next !== undefined
 }
 
-/** Goes on with the sweep of a broker, if there is one. @returns whether there is more to do */
+/** Continues the sweep of a broker, if there is one. @returns whether there is more to do */
 export function goOn(tx: Cluster, brokerId: number, most: number): boolean {
   const begun = tx.sweeps.get(brokerId)
   return begun !== undefined && sweep(tx, begun, most)
 }
 
-/** A partition without what a broker had of it. */
+/** The change of a partition that loses a broker's replica. */
 function changeWithout(
   partition: Partition,
   { brokerId, cause, failed }: Pick<Sweep, 'brokerId' | 'cause' | 'failed'>,

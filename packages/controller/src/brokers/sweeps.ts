@@ -22,13 +22,13 @@ export const sweeps = table(
   },
   { key: 'brokerId' },
 )
-/** How far the partitions of a broker have followed it. */
+/** The progress of updating a broker's partitions. */
 export type Sweep = Row<typeof sweeps.fields>
 
-/** What the leader remembers of sweeps. Those that earlier leaders began count as seen, so that its first look takes them over. */
+/** The leader's view of sweeps. Those of earlier leaders count as seen, so that its first check resumes them. */
 export const sweeping = memory({ sweeps }, (tx) => ({
-  /** Brokers whose sweeps it goes on with by itself. */
+  /** Brokers whose sweeps the leader continues itself. */
   own: new Set<number>(),
-  /** All sweeps, as they were at its last look. */
+  /** All sweeps at the last check. */
   seen: Array.from(tx.sweeps),
 }))

@@ -14,7 +14,7 @@ import { turns } from '../topics/turns.ts'
 /** The cluster id. Brokers of another cluster are refused. KRaft keeps it in a file on each node instead. */
 const clusterId = value(100, z.string(), '')
 
-/** What operations on brokers, topics and partitions work with. */
+/** The parts that operations on brokers, topics and partitions use. */
 export const cluster = {
   clusterId,
   topics,
@@ -33,5 +33,5 @@ export const cluster = {
   turns,
 }
 
-/** A cluster, with what the running operation wrote. */
+/** Those parts within a transaction. */
 export type Cluster = Tx<typeof cluster>

@@ -4,13 +4,13 @@ import type { Settings } from '../settings.ts'
 import { configsFault, type Resource, resourceFault } from './check-configs.ts'
 import { ConfigResource, type ConfigsImage } from './configs.ts'
 
-/** What becomes of configs, by their names; null: they go. */
+/** New config values by name; null deletes one. */
 export type ConfigChanges = ReadonlyMap<string, string | null>
 
-/** Characters of a value. */
+/** The maximum length of a value. */
 const longestValue = 32_767
 
-/** The configs that a resource has of its own. */
+/** The configs that are set on the resource itself. */
 export function ownConfigs(
   { configs }: ConfigsImage,
   { resourceType, resourceName }: Resource,
@@ -20,9 +20,9 @@ export function ownConfigs(
 }
 
 /**
- * Says why configs of a resource cannot change so, as Kafka does.
+ * Returns why the changes to a resource's configs are invalid, as Kafka does.
  *
- * @param isNew - the resource is made by the same operation
+ * @param isNew - the same operation creates the resource
  */
 export function changesFault(
   tx: Cluster,
@@ -46,7 +46,7 @@ export function changesFault(
   )
 }
 
-/** Says why the cluster's own policy refuses changes that nothing else is wrong with. */
+/** Returns why the cluster's policy refuses otherwise valid changes. */
 export function policyFault(
   { alterConfigPolicy }: Settings,
   { resourceType, resourceName }: Resource,
@@ -57,17 +57,17 @@ export function policyFault(
   return violation === undefined ? undefined : failure('POLICY_VIOLATION', violation)
 }
 
-/** Writes changes that nothing is wrong with. */
+/** Writes validated changes. */
 export function writeChanges(tx: Cluster, resource: Resource, changes: ConfigChanges): void {
   if (changes.size === 0) return
   const { resourceType, resourceName } = resource
   const own = ownConfigs(tx, resource)
   for (const [name, value] of changes) {
-    // Brokers load again what is written again: that is how they learn that a file it names has changed.
+    // An unchanged broker config is written again, which tells brokers to reload the file that it names.
     if (resourceType !== ConfigResource.broker && value === (own.get(name) ?? null)) continue
     if (value === null) tx.configs.delete([resourceType, resourceName, name])
     else tx.configs.set({ resourceType, resourceName, name, value })
-    // Who had everything when it took fewer replicas to commit may not have it now.
+    // Replicas that were eligible under the previous minimum may not have every committed record now.
     if (name === minimum && hasEligibleLeaders(tx))
       tx.ClearElr({ topicName: resourceType === ConfigResource.topic ? resourceName : '' })
   }
@@ -79,7 +79,7 @@ function hasEligibleLeaders({ features }: Pick<Cluster, 'features'>): boolean {
   return (features.get('eligible.leader.replicas.version')?.featureLevel ?? 0) > 0
 }
 
-/** With eligible leaders, all must agree on how many replicas it takes to commit: no broker has its own, and the cluster one. */
+/** With eligible leader replicas, `min.insync.replicas` must be set for the cluster and for no single broker. */
 function minimumFault(
   tx: Cluster,
   { resourceType, resourceName }: Resource,

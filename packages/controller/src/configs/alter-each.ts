@@ -5,7 +5,7 @@ import type { Settings } from '../settings.ts'
 import { changesFault, type ConfigChanges, policyFault, writeChanges } from './alter-configs.ts'
 import { definitionsOf, type Resource, resourceFault } from './check-configs.ts'
 
-/** Configs that one request may name: Kafka's records in a batch. */
+/** Configs that one request may name: Kafka's limit of records per batch. */
 const mostConfigs = 10_000
 
 interface Altered extends Resource {
@@ -17,7 +17,7 @@ interface Request<R extends Altered> {
   readonly validateOnly: boolean
 }
 
-/** Changes each resource as a whole, or answers why not. `changesOf` says what is asked for. */
+/** Changes each resource atomically, or returns its failure. `changesOf` gives the requested changes. */
 export function alterEach<R extends Altered>(
   tx: Cluster,
   settings: Settings,

@@ -10,13 +10,13 @@ import {
 } from './config-type.ts'
 import { longest, topicConfigs } from './topic-configs.ts'
 
-/** What topics follow is of the same kind for brokers. */
+/** A broker config has the type of the topic config that inherits it. */
 const followed = [...topicConfigs.values()].flatMap((definition): [string, ConfigDefinition][] => {
   const [strongest] = definition.synonyms
   return strongest === undefined ? [] : [[strongest[0], { ...definition, synonyms: [] }]]
 })
 
-/** The configs of brokers that can be changed while they run, as Kafka 4.1 has them, and those that controllers read. */
+/** Kafka 4.1's dynamic broker configs, and those that controllers read. */
 export const brokerConfigs: ConfigDefinitions = new Map([
   ...followed,
   ['background.threads', whole('INT', 10, 1)],

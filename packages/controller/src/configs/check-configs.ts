@@ -7,7 +7,7 @@ import { topicDefault } from './effective.ts'
 import { clientMetricsConfigs, groupConfigs } from './group-configs.ts'
 import { topicConfigs } from './topic-configs.ts'
 
-/** The configs that each kind of resource may have. Brokers may have others, for what is plugged into them. */
+/** The known configs of each resource type. Brokers may have others, for plugins. */
 export const definitionsOf: ReadonlyMap<number, ConfigDefinitions> = new Map([
   [ConfigResource.topic, topicConfigs],
   [ConfigResource.broker, brokerConfigs],
@@ -15,7 +15,7 @@ export const definitionsOf: ReadonlyMap<number, ConfigDefinitions> = new Map([
   [ConfigResource.group, groupConfigs],
 ])
 
-/** What configs belong to. */
+/** A resource that has configs. */
 export interface Resource {
   /** One of `ConfigResource`. */
   readonly resourceType: number
@@ -23,7 +23,7 @@ export interface Resource {
   readonly resourceName: string
 }
 
-/** Says what is wrong with the name of a resource. */
+/** Returns why the name of a resource is invalid. */
 export function resourceFault({ resourceType, resourceName }: Resource): Failure | undefined {
   switch (resourceType) {
     case ConfigResource.topic: {
@@ -48,7 +48,7 @@ export function resourceFault({ resourceType, resourceName }: Resource): Failure
   }
 }
 
-/** Says what is wrong with all the configs that a resource is to have. */
+/** Returns why the resulting configs of a resource are invalid. */
 export function configsFault(
   tx: ConfigsImage,
   { resourceType }: Resource,
@@ -65,19 +65,19 @@ export function configsFault(
     const value = configs.get(name)
     const wrong = value === undefined ? undefined : check(value)
     if (wrong === undefined) continue
-    // Kafka has it so: the interval of metrics is checked as part of the request, unless it is no number at all.
+    // As in Kafka, an out-of-range metrics interval is an invalid request, and a non-numeric one an invalid config.
     const isInterval = name === 'interval.ms' && wholeNumber(value!) !== undefined
     return failure(isInterval ? 'INVALID_REQUEST' : 'INVALID_CONFIG', `${name} ${wrong}`)
   }
   return resourceType === ConfigResource.topic ? lagFault(tx, configs) : undefined
 }
 
-/** A record that must not be compacted yet cannot have to be already. */
+/** The minimum compaction lag must not exceed the maximum. */
 function lagFault(tx: ConfigsImage, configs: ReadonlyMap<string, string>): Failure | undefined {
   const lag = (name: 'max.compaction.lag.ms' | 'min.compaction.lag.ms'): string =>
     configs.get(name) ?? topicDefault(tx, name)
   const least = lag('min.compaction.lag.ms')
-  // So it is for most topics, and the most is never below.
+  // True for most topics, and the maximum cannot be lower.
   if (least === '0' || wholeNumber(least)! <= wholeNumber(lag('max.compaction.lag.ms'))!) return undefined
   return failure('INVALID_CONFIG', 'min.compaction.lag.ms is above max.compaction.lag.ms')
 }

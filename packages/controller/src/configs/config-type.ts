@@ -1,4 +1,4 @@
-/** What a config's values are. Kafka's names. */
+/** Kafka's config types. */
 export type ConfigType =
   | 'BOOLEAN'
   | 'CLASS'
@@ -15,11 +15,11 @@ export interface ConfigDefinition {
   readonly type: ConfigType
   /** The default value; null if there is none. */
   readonly default: string | null
-  /** What its values may be, for people. */
+  /** A description of its valid values. */
   readonly values: string
-  /** Says what is wrong with a value, and nothing of one that is right. */
+  /** Returns why a value is invalid; nothing for a valid one. */
   readonly check: (value: string) => string | undefined
-  /** Configs of brokers that a topic's follows, the strongest first, each with what its values are multiplied by. */
+  /** The broker configs that a topic config inherits, highest precedence first, each with its unit factor. */
   readonly synonyms: readonly (readonly [name: string, factor: number])[]
 }
 
@@ -28,7 +28,7 @@ export type ConfigDefinitions = ReadonlyMap<string, ConfigDefinition>
 
 const mostBits = { SHORT: 16, INT: 32, LONG: 64 } as const
 
-/** Whole numbers from `min` to `max`, within what the type holds. */
+/** Integers from `min` to `max`, within the range of the type. */
 export function whole(
   type: keyof typeof mostBits,
   fallback: bigint | number | null,
@@ -43,7 +43,7 @@ export function whole(
   })
 }
 
-/** The whole number that a config's value is, if it is one. */
+/** Parses a config value as an integer, if it is one. */
 export function wholeNumber(value: string): bigint | undefined {
   const digits = value.trim().replace(/^\+(?=\d)/, '')
   return /^-?\d{1,40}$/.test(digits) ? BigInt(digits) : undefined
@@ -73,7 +73,7 @@ export function text(fallback: string | null, allowed?: readonly string[]): Conf
   )
 }
 
-/** A list with commas; of `allowed`, if that is given. */
+/** A comma-separated list, of `allowed` if that is given. */
 export function list(fallback: string, allowed?: readonly string[]): ConfigDefinition {
   return defined('LIST', fallback, allowed?.join(', ') ?? 'any', (value) => notAmong(itemsOf(value), allowed))
 }
@@ -89,7 +89,7 @@ export function itemsOf(value: string): string[] {
   return trimmed === '' ? [] : trimmed.split(/\s*,\s*/)
 }
 
-/** A value as it is read, of all the ways in which it can be written: `TRUE` is `true`. */
+/** The normalized form of a value: `TRUE` is `true`. */
 export function asRead(type: ConfigType, value: string): string {
   const trimmed = value.trim()
   switch (type) {
@@ -100,7 +100,7 @@ export function asRead(type: ConfigType, value: string): string {
     case 'SHORT':
       return String(wholeNumber(trimmed))
     case 'DOUBLE':
-      // As Java has it.
+      // Formatted as in Java.
       return Number.isInteger(Number(trimmed)) ? Number(trimmed).toFixed(1) : String(Number(trimmed))
     case 'LIST':
       return itemsOf(trimmed).join(',')
@@ -109,7 +109,7 @@ export function asRead(type: ConfigType, value: string): string {
   }
 }
 
-/** `definition` for topics, with the configs of brokers that it follows. */
+/** `definition` for topics, with the broker configs that it inherits. */
 export function following(
   definition: ConfigDefinition,
   ...synonyms: readonly (string | readonly [name: string, factor: number])[]

@@ -14,5 +14,5 @@ export const configs = table(
   { key: ['resourceType', 'resourceName', 'name'] },
 )
 
-/** The configs of an image, or what a running operation has made of them. */
+/** The configs of an image or of a transaction. */
 export type ConfigsImage = Image<{ readonly configs: typeof configs }>

@@ -93,7 +93,7 @@ function describe(
   const isFollowed = own === undefined && resourceType === ConfigResource.topic
   return {
     name,
-    // What brokers have in hours, topics have in milliseconds.
+    // Convert units: a broker config in hours is a topic config in milliseconds.
     value: isFollowed ? shown(topicDefault(image, name)) : synonyms[0]!.value,
     source: synonyms[0]!.source,
     type: definition?.type,

@@ -19,7 +19,7 @@ export function configByTopic(tx: ConfigsImage, name: string): (topic: string) =
   }
 }
 
-/** A config as it is for topics that do not say: what all brokers have, by the strongest of its names, or Kafka's default. */
+/** The default of a topic config: the cluster-wide broker config with the highest precedence, or Kafka's default. */
 export function topicDefault({ configs }: ConfigsImage, name: string): string {
   const definition = topicConfigs.get(name)!
   for (const [synonym, factor] of definition.synonyms) {

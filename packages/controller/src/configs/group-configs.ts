@@ -3,7 +3,7 @@ import { type ConfigDefinition, type ConfigDefinitions, itemsOf, list, text, who
 const session = whole('INT', 45_000, 45_000, 60_000)
 const heartbeat = whole('INT', 5_000, 5_000, 15_000)
 
-/** Where a group begins to read: `by_duration:` is followed by how long ago, in the way of ISO 8601. */
+/** Where a group starts reading. `by_duration:` is followed by an ISO 8601 duration. */
 const offsetReset: ConfigDefinition = {
   ...text('latest'),
   values: 'earliest, latest, by_duration:PnDTnHnMn.nS',
@@ -15,7 +15,7 @@ const offsetReset: ConfigDefinition = {
       : `must be earliest, latest or by_duration:PnDTnHnMn.nS, got '${value}'`,
 }
 
-/** The configs of groups, as Kafka 4.1 has them, within the bounds that its brokers have unless told otherwise. */
+/** Kafka 4.1's group configs, within the default bounds of its brokers. */
 export const groupConfigs: ConfigDefinitions = new Map([
   ['consumer.heartbeat.interval.ms', heartbeat],
   ['consumer.session.timeout.ms', session],
@@ -52,7 +52,7 @@ function isMatch(item: string): boolean {
   }
 }
 
-/** The configs of a subscription to the metrics of clients (KIP-714). */
+/** The configs of a client metrics subscription (KIP-714). */
 export const clientMetricsConfigs: ConfigDefinitions = new Map([
   ['interval.ms', whole('INT', 300_000, 100, 3_600_000)],
   ['match', match],

@@ -38,7 +38,7 @@ export const incrementalAlterConfigs = (settings: Settings) =>
       alterEach(tx, settings, request, (resource) => changesOf(tx, resource, resource.configs)),
   )
 
-/** What `configs` come to where they are done to what a resource has. */
+/** The changes that result from applying `configs` to a resource's current values. */
 function changesOf(tx: ConfigsImage, resource: Resource, configs: readonly Asked[]): ConfigChanges | Failure {
   const own = ownConfigs(tx, resource)
   const changes = new Map<string, string | null>()
@@ -69,7 +69,7 @@ function changedList(
   if (!isList) return failure('INVALID_CONFIG', `${name} is not a list`)
   if (value === null) return failure('INVALID_REQUEST', `${name}: append and subtract need a value`)
   const items = (current ?? definition.default ?? '').split(',').filter((item) => item !== '')
-  // As in Java, commas at the end say nothing.
+  // As in Java, trailing commas are ignored.
   const given = value.replace(/,+$/, '').split(',')
   if (configOperation === append) return [...new Set([...items, ...given])].join(',')
   return items.filter((item) => !given.includes(item)).join(',')

@@ -2,7 +2,7 @@ import type { Settings } from '../settings.ts'
 import { incrementalAlterConfigs } from './incremental-alter-configs.ts'
 import { legacyAlterConfigs } from './legacy-alter-configs.ts'
 
-/** What changes configs. */
+/** The commands that change configs. */
 export const configOperations = (settings: Settings) => ({
   incrementalAlterConfigs: incrementalAlterConfigs(settings),
   legacyAlterConfigs: legacyAlterConfigs(settings),

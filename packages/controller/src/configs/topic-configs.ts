@@ -10,7 +10,7 @@ import {
   whole,
 } from './config-type.ts'
 
-/** The most that 64 bits hold. */
+/** The largest signed 64-bit integer. */
 export const longest = 2n ** 63n - 1n
 const minute = 60_000
 const hour = 60 * minute
@@ -26,7 +26,7 @@ const throttled: ConfigDefinition = {
       : `must be '*' or a list of partition:broker, got '${value}'`,
 }
 
-/** Kafka has it off unless the whole cluster has tiered storage, which no broker here has. */
+/** Kafka allows it only if the cluster has tiered storage, which Quorate does not support. */
 const notTiered: ConfigDefinition = {
   ...truth(false),
   values: 'false: there is no tiered storage',
@@ -35,7 +35,7 @@ const notTiered: ConfigDefinition = {
     (value.trim().toLowerCase() === 'true' ? 'must be false: tiered storage is not supported' : undefined),
 }
 
-/** The configs of topics, as Kafka 4.1 has them. */
+/** Kafka 4.1's topic configs. */
 export const topicConfigs: ConfigDefinitions = new Map([
   ['cleanup.policy', following(list('delete', ['compact', 'delete']), 'log.cleanup.policy')],
   ['compression.gzip.level', following(gzipLevel(), 'compression.gzip.level')],
@@ -89,7 +89,7 @@ export const topicConfigs: ConfigDefinitions = new Map([
   ['unclean.leader.election.enable', following(truth(false), 'unclean.leader.election.enable')],
 ])
 
-/** From 1 to 9, or -1 for what the library has. */
+/** From 1 to 9, or -1 for the library's default. */
 function gzipLevel(): ConfigDefinition {
   const level = whole('INT', -1, -1, 9)
   return {

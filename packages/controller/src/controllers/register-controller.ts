@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { endPoint, supportedFeature } from '../brokers/brokers.ts'
 import { cluster } from '../cluster/cluster.ts'
 
-/** The metadata.version from which on controllers are in the log. */
+/** The first metadata.version with controller registrations. */
 const registeredSince = 15
 
 /**

@@ -21,7 +21,7 @@ const mostUsers = 1_000
 const fewestIterations = 4_096
 const mostIterations = 16_384
 const mostBytes = 1_024
-/** The metadata.version from which on there are credentials. */
+/** The first metadata.version with SCRAM credentials. */
 const knownSince = 11
 
 /**
@@ -82,7 +82,7 @@ function upsertionFault({
     : undefined
 }
 
-/** What a server keeps to check a password, and to prove that it does. */
+/** Derives the keys with which a server verifies a password and authenticates itself. */
 function rowOf({ saltedPassword, ...rest }: Upsertion): Row<typeof credentials.fields> {
   const hash = rest.mechanism === ScramMechanism.sha256 ? 'sha256' : 'sha512'
   const keyed = (text: string) => new Uint8Array(createHmac(hash, saltedPassword).update(text).digest())

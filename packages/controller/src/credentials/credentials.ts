@@ -27,5 +27,5 @@ export const credentials = table(
 /** A user's stored SCRAM credential. */
 export type Credential = Row<typeof credentials.fields>
 
-/** The credentials of an image, or what a running operation has made of them. */
+/** The credentials of an image or of a transaction. */
 export type CredentialsImage = Image<{ readonly credentials: typeof credentials }>

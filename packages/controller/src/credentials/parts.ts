@@ -1,5 +1,5 @@
 import { alterUserScramCredentials } from './alter-user-scram-credentials.ts'
 import { credentials } from './credentials.ts'
 
-/** Credentials of users, and what changes them. */
+/** The credential table and its commands. */
 export const credentialParts = { credentials, alterUserScramCredentials }

@@ -2,7 +2,7 @@ import { command } from '@quorate/store'
 import { z } from 'zod'
 import { cluster } from '../cluster/cluster.ts'
 
-/** Partitions that are looked at before others have their turn: a few milliseconds. */
+/** Partitions scanned for one page: a few milliseconds of work. */
 const partitionsInPage = 10_000
 
 /**

@@ -6,7 +6,7 @@ import { knownFeatures } from '../features/known-features.ts'
 export const describeFeatures = command(cluster, {}, (tx) =>
   Array.from(knownFeatures, ([name, { min, max }]) => ({
     name,
-    // No log of a cluster decides which one it is.
+    // Its level is fixed, and is not stored in the log.
     level: name === 'kraft.version' ? max : (tx.features.get(name)?.featureLevel ?? 0),
     min,
     max,

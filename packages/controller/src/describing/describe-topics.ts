@@ -18,7 +18,7 @@ export interface DescribedTopic extends Topic {
   readonly configs: readonly { readonly name: string; readonly value: string }[]
 }
 
-/** Partitions that are looked at for one page: a few milliseconds. */
+/** Partitions scanned for one page: a few milliseconds of work. */
 const partitionsInPage = 10_000
 
 /**

@@ -8,9 +8,9 @@ import type { Topic } from '../topics/topics.ts'
 export const wantedNames = z.array(z.string().max(1_000)).max(1_000).nullable().default(null)
 
 /**
- * The topics with these names, or all, in the order of their names: from `first` on.
+ * The topics with these names, or all, in name order from `first` on.
  *
- * Refuses with UNKNOWN_TOPIC_OR_PARTITION if there is none of a name.
+ * Refuses with UNKNOWN_TOPIC_OR_PARTITION for an unknown name.
  */
 export function inNameOrder(
   tx: Pick<Cluster, 'topics'>,

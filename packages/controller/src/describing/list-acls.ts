@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { acls } from '../acls/acls.ts'
 import { aclFilter, type AclRow, filterFault, isMeant } from '../acls/find-acls.ts'
 
-/** Rows that are looked at for one page: some milliseconds of work. */
+/** Rows scanned for one page: a few milliseconds of work. */
 const rowsInPage = 5_000
 
 /**

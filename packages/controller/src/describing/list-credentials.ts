@@ -2,7 +2,7 @@ import { command } from '@quorate/store'
 import { z } from 'zod'
 import { credentials } from '../credentials/credentials.ts'
 
-/** Rows that are looked at for one page: some milliseconds of work. */
+/** Rows scanned for one page: a few milliseconds of work. */
 const rowsInPage = 5_000
 
 /** Returns a page of users' credentials, without secrets, after the given one. */

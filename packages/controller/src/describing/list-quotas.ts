@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { describeClientQuotas } from '../quotas/describe-client-quotas.ts'
 import { quotas } from '../quotas/quotas.ts'
 
-/** Rows that are looked at for one page: some milliseconds of work. */
+/** Rows scanned for one page: a few milliseconds of work. */
 const rowsInPage = 5_000
 
 const component = z.object({ entityType: z.string(), matchType: z.int(), match: z.string().nullable() })

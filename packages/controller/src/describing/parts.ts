@@ -11,8 +11,8 @@ import { listReassignments } from './list-reassignments.ts'
 import { listConfigured, readConfigs } from './resource-configs.ts'
 
 /**
- * What tells of a cluster, and changes nothing: any node can answer it. What there may be much of comes in pages: `next` is what to
- * ask for then, or null behind the last one.
+ * Read-only commands, which any node can serve. Large results are paged: `next` is the input for the next page, or null after
+ * the last.
  */
 export const descriptions = {
   describeCluster,

@@ -7,7 +7,7 @@ import type { Failure } from '../failure.ts'
 
 const mostNames = 1_000
 
-/** A resource with its configs, or with why there are none. */
+/** A resource with its configs, or with an error. */
 type DescribedResource = Resource & { readonly configs: readonly DescribedConfig[] } & Partial<Failure>
 
 /** Describes the configs of resources as `describeConfigs` does: all of them, or the named ones. */

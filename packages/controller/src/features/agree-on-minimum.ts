@@ -4,7 +4,7 @@ import { clusterConfig } from '../configs/effective.ts'
 
 const minimum = 'min.insync.replicas'
 
-/** With eligible leaders, all must agree on how many replicas it takes to commit: the cluster says so, and no broker otherwise. */
+/** With eligible leader replicas, `min.insync.replicas` must be set for the cluster and for no single broker. */
 export function agreeOnMinimum(tx: Cluster): void {
   const { broker } = ConfigResource
   if (tx.configs.get([broker, '', minimum]) === undefined)

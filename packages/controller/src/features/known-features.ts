@@ -1,8 +1,8 @@
-/** A feature that a cluster may use, at one of some levels. */
+/** A feature and its supported levels. */
 export interface KnownFeature {
   readonly min: number
   readonly max: number
-  /** By level: the metadata.version from which on new clusters begin with it. */
+  /** By level: the first metadata.version at which it is the default of new clusters. */
   readonly since: Readonly<Record<number, number>>
   /** By level: the metadata.version that it needs. */
   readonly needs: Readonly<Record<number, number>>
@@ -11,10 +11,10 @@ export interface KnownFeature {
 const metadataMin = 7
 const metadataMax = 27
 
-/** What these controllers know: the features of Apache Kafka 4.1. */
+/** The supported features: those of Apache Kafka 4.1. */
 export const knownFeatures: ReadonlyMap<string, KnownFeature> = new Map([
   ['metadata.version', { min: metadataMin, max: metadataMax, since: {}, needs: {} }],
-  // Voters can always be changed here, which is level 1 of Kafka's. It is nothing that the log of a cluster decides.
+  // Voters can always be changed, which is Kafka's level 1. The level is not stored in the log.
   ['kraft.version', { min: 1, max: 1, since: {}, needs: {} }],
   ['eligible.leader.replicas.version', { min: 0, max: 1, since: { 1: 26 }, needs: { 1: 23 } }],
   ['group.version', { min: 0, max: 1, since: { 1: 22 }, needs: {} }],
@@ -33,10 +33,10 @@ export const supportedFeatures: readonly {
   maxSupportedVersion: max,
 }))
 
-/** Levels of metadata.version from which on records hold what older programs do not know. */
+/** The levels of metadata.version that changed the record formats. */
 const changesOfRecords = [7, 8, 11, 13, 14, 15, 17, 23]
 
-/** Whether something that is written at one metadata.version could not be written at a lower one. */
+/** Whether a downgrade between two metadata.versions would lose metadata. */
 export function losesMetadata(from: number, to: number): boolean {
   return changesOfRecords.some((level) => level > to && level <= from)
 }

@@ -1,5 +1,5 @@
 import { beginCluster } from './begin-cluster.ts'
 import { updateFeatures } from './update-features.ts'
 
-/** What changes the features that a cluster uses. */
+/** The commands that change feature levels. */
 export const featureOperations = { beginCluster, updateFeatures }

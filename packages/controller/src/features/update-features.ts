@@ -74,7 +74,7 @@ function updateFault(
   return proposed.get('metadata.version')! < needed ? `it needs metadata.version ${needed}` : undefined
 }
 
-/** A broker or controller that does not know a level of a feature. */
+/** A broker or controller that does not support a feature level. */
 function nodeWithout({ brokers, controllers }: Cluster, feature: string, level: number): string | undefined {
   const knows = ({ features }: Pick<Broker, 'features'>): boolean => {
     const range = features.find(({ name }) => name === feature)

@@ -5,14 +5,14 @@ import { entityKey, entityOf, type EntityPart } from '../quotas/quotas.ts'
 /** The fields of a record, by name. */
 export type Data = Readonly<Record<string, unknown>>
 
-/** One kind of record of ours, and the record of KRaft's that says the same. */
+/** A record type of ours, and its equivalent in KRaft. */
 export interface Translation {
   /** KRaft's name. */
   readonly type: string
   readonly part: RecordOf<Controller>['type']
   /** A row is set, a row is deleted, or an event has data. */
   readonly action: 'set' | 'delete' | 'data'
-  /** Where one type of KRaft's both sets and deletes: whether a record is of this kind. The first that fits counts. */
+  /** For a KRaft type that both sets and deletes: whether a record is of this kind. The first match applies. */
   readonly fits?: (theirs: Data) => boolean
   /** @default the same fields */
   readonly ours?: (theirs: Data, offset: number) => unknown
@@ -20,7 +20,7 @@ export interface Translation {
   readonly theirs?: (ours: never) => Data
 }
 
-/** Every record of KRaft's that changes the metadata, but for those that it has replaced itself. */
+/** Every KRaft record that changes the metadata, except obsolete ones. */
 export const translations: readonly Translation[] = [
   {
     type: 'RegisterBrokerRecord',
@@ -38,7 +38,7 @@ export const translations: readonly Translation[] = [
     type: 'BrokerRegistrationChangeRecord',
     part: 'BrokerRegistrationChange',
     action: 'data',
-    // KRaft has 1 for yes, -1 for no, and 0 or an empty list for what stays.
+    // KRaft uses 1 for true, -1 for false, and 0 or an empty list for no change.
     ours: (change) =>
       mapped(change, (value, name) => {
         if (name === 'fenced' || name === 'inControlledShutdown') return value === 0 ? undefined : value === 1
@@ -62,7 +62,7 @@ export const translations: readonly Translation[] = [
     ours: (partition) => mapped(partition, (value) => value ?? undefined),
     theirs: ({ eligibleLeaderReplicas, lastKnownElr, leaderRecoveryState, ...partition }: Data) => ({
       ...partition,
-      // Tagged fields are left out where they say nothing.
+      // Tagged fields with default values are omitted.
       ...mapped({ eligibleLeaderReplicas, lastKnownElr, leaderRecoveryState }, (value) =>
         value === 0 || isEmpty(value) ? undefined : value,
       ),
@@ -113,7 +113,7 @@ export const translations: readonly Translation[] = [
   { type: 'ProducerIdsRecord', part: 'producerIds', action: 'set' },
 ]
 
-/** What a PartitionChangeRecord has for a field that stays, where that is not null. */
+/** The values other than null that mean "unchanged" in a PartitionChangeRecord. */
 const unchanged: Data = { leader: -2, leaderRecoveryState: -1 }
 
 /** A record that names a row by the fields of its key, and has `mark` beside them. */
@@ -129,7 +129,7 @@ function deleting(key: string | readonly string[], mark: Data = {}): Omit<Transl
   }
 }
 
-/** What `change` makes of each field, without those of which it makes nothing. */
+/** Maps each field with `change`, and omits those that become undefined. */
 function mapped(data: Data, change: (value: unknown, name: string) => unknown): Data {
   const entries = Object.entries(data).map(([name, value]) => [name, change(value, name)] as const)
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined))

@@ -24,7 +24,7 @@ const wanted = {
 }
 type Wanted = Row<typeof wanted>
 
-/** A partition as its leader is told that it is. */
+/** The partition state that is returned to its leader. */
 type Altered = Pick<Partition, 'leaderEpoch' | 'isr' | 'leaderRecoveryState' | 'partitionEpoch'> & {
   readonly leaderId: number
 }

@@ -5,7 +5,7 @@ import { type Election, partitionChange } from './partition-change.ts'
 import { beforeAll, type PartitionSlice } from './partition-rows.ts'
 import { rulesByTopic, type TopicRules } from './rules.ts'
 
-/** The partitions up to which the leader has looked. If they are lost, it looks again from the start. */
+/** The cursors of the periodic scans. A new leader starts from the beginning. */
 export const looking = memory({}, () => ({ misled: beforeAll, leaderless: beforeAll }))
 
 /** Moves partition leadership back to the preferred replicas. The active controller runs it periodically. */

@@ -3,22 +3,22 @@ import { z } from 'zod'
 import type { Cluster } from '../cluster/cluster.ts'
 import { inTurns } from '../topics/in-turns.ts'
 
-/** Topics and partitions that a request may name: the log keeps what it is answered for them. */
+/** Topics and partitions that a request may name. The log stores the results for them. */
 const mostNamed = 5_000
 
 type Named = readonly { readonly partitions: readonly unknown[] }[]
 
-/** Whether topics and their partitions are no more than a request may name. */
+/** Whether a request is within that limit. */
 export const areFew = (topics: Named): boolean =>
   topics.reduce((count, { partitions }) => count + 1 + partitions.length, 0) <= 2 * mostNamed
-/** What is wrong if they are not. */
+/** The message for a request that is not. */
 export const areMany = { error: `may name at most ${mostNamed} partitions` }
 
 /** Topics with some of their partitions, as requests name them. */
 export const topicList = <Topic extends z.ZodType<Named[number]>>(topic: Topic) =>
   z.array(topic).refine(areFew, areMany)
 
-/** Answers for the partitions that a request names, in as many turns as it takes. */
+/** Processes the partitions that a request names, in as many steps as needed. */
 export function eachPartition<Partition, Topic extends { readonly partitions: readonly Partition[] }, Answer>(
   tx: Pick<Cluster, 'turns' | 'partitions'>,
   at: CommandAt,

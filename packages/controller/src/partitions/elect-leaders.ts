@@ -15,10 +15,10 @@ import { type RulesByTopic, rulesByTopic, type TopicRules } from './rules.ts'
 const election = z.enum(['preferred', 'unclean'])
 type Election = z.output<typeof election>
 
-/** What came of a partition; without `error`, it has the leader that was wanted. */
+/** The result for a partition; without `error`, it has the requested leader. */
 type Elected = { readonly partitionId: number } & Partial<Failure>
 
-/** Partitions that are told of when leaders were elected for all there are. */
+/** The number of partitions that an election for all partitions lists. */
 const mostTold = 2_000
 
 /**
@@ -65,11 +65,11 @@ function electNamed(
     : { partitionId, ...elect(tx, partition, election, rulesOf(partition.topicId)) }
 }
 
-/** What a turn over all partitions came to. */
+/** The result of one step of an election for all partitions. */
 interface Turn {
   readonly next: PartitionSlice['next']
   readonly told: readonly { readonly topic: string; readonly partition: Elected }[]
-  /** With those of the turns before. */
+  /** Including those of earlier steps. */
   readonly needed: number
 }
 
@@ -100,7 +100,7 @@ function electAll(tx: Cluster, election: Election, at: CommandAt, most: number) 
   return { topics, untold: turn.needed - all.length }
 }
 
-/** @returns why it is not led as it should be */
+/** @returns why the election failed */
 function elect(
   tx: Cluster,
   partition: Partition,

@@ -4,7 +4,7 @@ import { topicNamed } from '../topics/find-topic.ts'
 import { beforeAll } from './partition-rows.ts'
 import type { Partition, PartitionKey } from './partition.ts'
 
-/** Where a topic's partitions are asked for. */
+/** Selects partitions of a topic. */
 export interface TopicPartitions {
   readonly name: string
   readonly partitionIndexes: readonly number[]

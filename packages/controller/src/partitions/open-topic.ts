@@ -5,7 +5,7 @@ import { PartitionBuffer } from './partition-buffer.ts'
 /** Packs one partition. */
 export type Pack = (into: PartitionBuffer) => PartitionSummary
 
-// Partitions come one after the other, so that there is one buffer for those that are in no string yet, and one topic whose they are.
+// Partitions are added sequentially, so one shared buffer holds those that are not in a string yet, for one topic at a time.
 const added = new PartitionBuffer()
 let adding: OpenTopic | undefined
 const changed = new PartitionBuffer()
@@ -14,7 +14,7 @@ const reader = new PackedReader()
 /** A topic that is being written. */
 export class OpenTopic {
   readonly topicId: string
-  /** But for the last one if partitions are being added to it. */
+  /** Excludes the last string while partitions are being added to it. */
   readonly #strings: string[]
   /** Computed on first use. */
   #count: number | undefined
@@ -33,19 +33,19 @@ export class OpenTopic {
     return (this.#count ??= partitionCount(this.packed))
   }
 
-  /** What it has become, to be read before it is written again; undefined: it has no partitions. */
+  /** Its packed form, valid until the next write; undefined if it has no partitions. */
   get packed(): PackedTopic | undefined {
     this.#gather()
     return this.#strings.length > 1 ? this.#strings : this.#strings[0]
   }
 
-  /** What is counted of a partition; undefined if there is none. */
+  /** The summary of a partition; undefined if there is none. */
   summary(partitionId: number): PartitionSummary | undefined {
-    // Who adds partitions asks this of each, and is answered without looking.
+    // This is asked for every added partition, so answer without unpacking.
     return partitionId === this.#count ? undefined : summaryIn(this.packed, partitionId)
   }
 
-  /** Adds a partition behind the last one. */
+  /** Appends a partition. */
   add(pack: Pack): PartitionSummary {
     const { count } = this
     if (adding !== this || count % inString === 0) {
@@ -59,7 +59,7 @@ export class OpenTopic {
     return summary
   }
 
-  /** Packs a partition that it has anew; `old` is at what it was. */
+  /** Repacks an existing partition; `old` is positioned at its previous state. */
   change(
     partitionId: number,
     pack: (into: PartitionBuffer, old: PackedReader) => PartitionSummary,
@@ -71,12 +71,12 @@ export class OpenTopic {
     const end = reader.at(text, start).number() + reader.position
     changed.clear()
     const summary = pack(changed, reader)
-    // Joined, it is one string; added, it would be a tree that keeps the old one in memory.
+    // `join` gives a flat string; `+` would give a rope that retains the old one.
     this.#strings[place] = [text.slice(0, start), changed.text, text.slice(end)].join('')
     return summary
   }
 
-  /** Takes away the last partition. */
+  /** Removes the last partition. */
   removeLast(): void {
     this.#gather()
     const count = this.count - 1
@@ -85,7 +85,7 @@ export class OpenTopic {
     this.#count = count
   }
 
-  /** Makes a string of what was added. */
+  /** Turns the added partitions into a string. */
   #gather(): void {
     if (adding !== this) return
     adding = undefined

@@ -3,9 +3,9 @@ import type { DirectoryNumbers } from './directory-numbers.ts'
 import type { Partition } from './partition.ts'
 
 /**
- * The bits that a packed partition begins with: what it has beside the plain case, in which all replicas are in sync and nothing is
- * moved. The rest stands behind them in the order of a record, in varints of seven bits a byte, but for what the bits say is
- * not there. Most partitions of three replicas take twelve bytes.
+ * The flag bits at the start of a packed partition. They mark how it differs from the common case, in which all replicas are in
+ * the ISR and there is no reassignment. The present fields follow in record order, as varints. Most partitions of three
+ * replicas take twelve bytes.
  */
 export const has = {
   isr: 1,
@@ -17,23 +17,23 @@ export const has = {
   recovering: 64,
 } as const
 
-/** What is counted of partitions. */
+/** The properties of a partition that are counted. */
 export interface PartitionSummary {
   readonly leader: number
-  /** Whether its replicas are being moved. */
+  /** Whether a reassignment is in progress. */
   readonly isReassigning: boolean
-  /** Whether its preferred replica does not lead it. */
+  /** Whether its leader is not the preferred replica. */
   readonly isMisled: boolean
-  /** Whether it knows who has everything without being in sync, or who led last. Most do not. */
+  /** Whether it has eligible leader replicas or a last known leader. Most do not. */
   readonly isRemembering: boolean
   /** Whether its ISR is smaller than its replica set. */
   readonly isUnderReplicated: boolean
 }
 
-/** What a broker has to do with a partition of which it has a replica. */
+/** A broker's replica of a partition. */
 export interface ReplicaSummary {
   readonly isLeader: boolean
-  /** Whether all replicas of the partition are in sync, and its leader has nothing to recover. */
+  /** Whether all replicas are in the ISR, and the leader is not recovering. */
   readonly isComplete: boolean
   /** Its log directory; undefined if none is known. */
   readonly directory: string | undefined
@@ -60,24 +60,24 @@ export class PackedReader {
   #text = ''
   #at = 0
 
-  /** What is read next. */
+  /** The read position. */
   get position(): number {
     return this.#at
   }
 
-  /** Goes to a place of a string. */
+  /** Moves to a position in a string. */
   at(text: string, start: number): this {
     this.#text = text
     this.#at = start
     return this
   }
 
-  /** Goes to another place of the same string. */
+  /** Moves to another position in the same string. */
   seek(position: number): void {
     this.#at = position
   }
 
-  /** A new object, which shares nothing with the image. It is not frozen: V8 has no fast way through frozen arrays. */
+  /** A new object, which shares nothing with the image. It is not frozen, because V8 iterates frozen arrays slowly. */
   partition(topicId: string, partitionId: number, directories: DirectoryNumbers): Partition {
     const flags = this.#text.charCodeAt(this.#at++)
     const replicas = this.#numbers()
@@ -103,10 +103,10 @@ export class PackedReader {
     }
   }
 
-  /** Writes an array of the fields that a record has behind its key. `writeDirectory` is given the number of each directory. */
+  /** Writes the record fields after the key as an array. `writeDirectory` receives the number of each directory. */
   write(out: RecordWriter, writeDirectory: (number: number) => void): void {
     const flags = this.#text.charCodeAt(this.#at++)
-    // Fields at the end are left out if nothing is there.
+    // Empty trailing fields are omitted.
     const fields = 32 - Math.clz32(flags | has.isr)
     out.array(4 + fields)
     const replicas = this.#at
@@ -127,7 +127,7 @@ export class PackedReader {
     if (flags & has.recovering) out.number(1)
   }
 
-  /** Reads no more than that takes. */
+  /** Reads only the fields that it needs. */
   summary(): PartitionSummary {
     const flags = this.#text.charCodeAt(this.#at++)
     const count = this.number()
@@ -138,14 +138,14 @@ export class PackedReader {
     return summaryOf(flags, this.number() - 1, preferred, inSync < count)
   }
 
-  /** Whether `brokerId` has a replica of the partition here. Reads no more than that takes. */
+  /** Whether `brokerId` has a replica of the current partition. Reads only the fields that it needs. */
   hasReplicaOn(brokerId: number): boolean {
     this.#at += 1
     for (let left = this.number(); left > 0; left -= 1) if (this.number() === brokerId) return true
     return false
   }
 
-  /** What `brokerId` has to do with the partition here; undefined if it has no replica of it. */
+  /** The replica of `brokerId` in the current partition; undefined if it has none. */
   replicaOn(brokerId: number, directories: DirectoryNumbers): ReplicaSummary | undefined {
     const flags = this.#text.charCodeAt(this.#at++)
     const replicas = this.number()
@@ -162,7 +162,7 @@ export class PackedReader {
     return { isLeader: leader === brokerId, isComplete, directory }
   }
 
-  /** How many numbers of a list follow. */
+  /** Reads the length of a list. */
   array(): number {
     return this.number()
   }
@@ -195,7 +195,7 @@ export class PackedReader {
     for (let left = count; left > 0; left -= 1) out.number(this.number())
   }
 
-  /** Passes over so many numbers. */
+  /** Skips this many numbers. */
   skip(count: number): void {
     for (let left = count; left > 0; left -= 1) this.number()
   }

@@ -6,15 +6,15 @@ import type { Partition, PartitionKey } from './partition.ts'
 export const inString = 32
 
 /**
- * The partitions of a topic, from 0 on: strings of one character a byte, with 32 partitions each, every one behind its length.
- * Most topics are one string, which stands for itself. A string is the smallest thing that holds bytes in JavaScript, and
- * costs a tenth of a typed array to make.
+ * The partitions of a topic in order: one-byte strings of 32 length-prefixed partitions each. Most topics are a single string,
+ * without an array around it. A string is JavaScript's smallest container for bytes, and is ten times cheaper to create than a
+ * typed array.
  */
 export type PackedTopic = string | readonly string[]
 
 const reader = new PackedReader()
 
-/** How many partitions a topic has; none if it is not there. */
+/** The number of partitions of a topic; 0 if it does not exist. */
 export function partitionCount(topic: PackedTopic | undefined): number {
   if (topic === undefined) return 0
   if (typeof topic === 'string') return countIn(topic)
@@ -30,12 +30,12 @@ export function partitionIn(
   return isAt(topic, partitionId) ? reader.partition(topicId, partitionId, directories) : undefined
 }
 
-/** What is counted of a partition; undefined if there is none. */
+/** The summary of a partition; undefined if there is none. */
 export function summaryIn(topic: PackedTopic | undefined, partitionId: number): PartitionSummary | undefined {
   return isAt(topic, partitionId) ? reader.summary() : undefined
 }
 
-/** Goes to a partition, if there is one. */
+/** Moves the reader to a partition, if it exists. */
 function isAt(topic: PackedTopic | undefined, partitionId: number): boolean {
   const text = stringOf(topic, partitionId)
   if (text === undefined) return false
@@ -67,7 +67,7 @@ export function differing(older: PackedTopic | undefined, newer: PackedTopic | u
   return ids
 }
 
-/** What `read` makes of each partition, from 0 on. */
+/** Maps each partition with `read`, in order. */
 export function* eachIn<Item>(
   topic: PackedTopic,
   read: (reader: PackedReader) => Item,
@@ -87,7 +87,7 @@ export interface Wanted {
   readonly isWanted?: (reader: PackedReader) => boolean
 }
 
-/** Every partition from `from` on, in order, that `isWanted` says of what it reads at its start. */
+/** Every partition from `from` on that `isWanted` accepts, given a reader at its start. */
 export function* partitionsIn(
   topic: PackedTopic,
   topicId: string,
@@ -121,7 +121,7 @@ function stringOf(topic: PackedTopic | undefined, partitionId: number): string |
   return topic?.[Math.floor(partitionId / inString)]
 }
 
-/** Where the partition ends that begins at `start`; there, if none does. */
+/** The end of the partition that begins at `start`; `start` itself if there is none. */
 function endOf(text: string, start: number): number {
   if (start === text.length) return start
   const byte = text.charCodeAt(start)

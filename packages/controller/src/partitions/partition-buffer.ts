@@ -3,7 +3,7 @@ import type { DirectoryNumbers } from './directory-numbers.ts'
 import { has, type PackedReader, type PartitionSummary, summaryOf } from './packed-partition.ts'
 import type { Partition, PartitionPatch } from './partition.ts'
 
-/** A partition by its own, without its topic and number. */
+/** A partition without its key. */
 type PartitionState = Omit<Partition, 'topicId' | 'partitionId'>
 
 /** The longest varint: numbers are below 2^53. */
@@ -11,11 +11,11 @@ const longestNumber = 8
 /** A packed partition begins with its length, if that is below 128, and its bits. */
 const headBytes = 2
 
-/** Where partitions are packed, one behind the other, each behind its length. */
+/** A buffer of consecutive, length-prefixed packed partitions. */
 export class PartitionBuffer {
   #bytes = Buffer.allocUnsafeSlow(4_096)
   #length = 0
-  /** Of the partition that is being packed: if that fails, it is as if it had not begun. */
+  /** The end of the partition being packed. A failure leaves the buffer unchanged. */
   #end = 0
 
   /** Packs a partition. */
@@ -38,7 +38,7 @@ export class PartitionBuffer {
     return summaryOf(flags, partition.leader, partition.replicas[0], isUnderReplicated)
   }
 
-  /** Packs the partition whose record comes next: `count` fields behind the key, which stand in the order of their bits. */
+  /** Packs the partition of the next record: `count` fields after the key, in the order of their bits. */
   read(from: RecordReader, count: number, readDirectory: () => number): PartitionSummary {
     const start = this.#begin()
     const preferred = this.#copyAll(from)
@@ -55,13 +55,13 @@ export class PartitionBuffer {
       flags |= this.#unlessEmpty(list, bit)
     }
     if (count > 10 && from.number() !== 0) flags |= has.recovering
-    // What only newer programs know has no place here.
+    // Fields of newer definitions cannot be stored here.
     for (let i = 11; i < count; i += 1) from.skip()
     this.#finish(start, flags)
     return summaryOf(flags, leader, preferred, isUnderReplicated)
   }
 
-  /** Packs what `patch` makes of the partition that `old` is at, and tells `derived` its epochs. */
+  /** Packs the result of applying `patch` to the partition at `old`, and writes its epochs to `derived`. */
   patch(
     old: PackedReader,
     patch: PartitionPatch,
@@ -95,7 +95,7 @@ export class PartitionBuffer {
     return summaryOf(flags, leader, preferred, isUnderReplicated)
   }
 
-  /** Adds what is packed already. */
+  /** Appends packed bytes. */
   copy(text: string): void {
     this.#end = this.#length
     this.#copy(text)
@@ -106,7 +106,7 @@ export class PartitionBuffer {
     this.#length = 0
   }
 
-  /** What is in it, one character a byte. */
+  /** The contents, as a one-byte string. */
   get text(): string {
     return this.#bytes.toString('latin1', 0, this.#length)
   }
@@ -168,7 +168,7 @@ export class PartitionBuffer {
     return first
   }
 
-  /** Adds `values` for the list that `old` is at, or that list. @returns the first of it, if there is one */
+  /** Appends `values`, or else copies the list at `old`. @returns its first element, if there is one */
   #patchList(old: PackedReader, values: readonly number[] | undefined): number | undefined {
     if (values === undefined) return this.#copyAll(old)
     old.skip(old.array())
@@ -193,15 +193,15 @@ export class PartitionBuffer {
     return this.#unlessEmpty(start, has.directories)
   }
 
-  /** Takes back the list that began at `start` if it is empty. @returns the bit that says whether it is there */
+  /** Removes the list that began at `start` if it is empty. @returns its presence bit */
   #unlessEmpty(start: number, bit: number): number {
-    // Of an empty list there is nothing but its length.
+    // An empty list is only its length.
     if (this.#end > start + 1) return bit
     this.#end = start
     return 0
   }
 
-  /** Takes back the list that began at `start` if the one before it, from `before` on, is the same. */
+  /** Removes the list that began at `start` if it equals the previous one, which begins at `before`. */
   #unlessRepeated(before: number, start: number, bit: number): number {
     const bytes = this.#bytes
     if (this.#end - start !== start - before) return bit
@@ -217,7 +217,7 @@ export class PartitionBuffer {
 
   /** Adds a number for which there is room. */
   #add(value: number): void {
-    // The rest stands apart, so that this much is small enough to be inlined everywhere.
+    // The slow path is separate, so that this part is small enough to inline.
     if (value >= 0 && value < 128) this.#bytes[this.#end++] = value
     else this.#addLong(value)
   }

@@ -2,10 +2,10 @@ import type { NewRow } from '@quorate/store'
 import type { Partition } from './partition.ts'
 import type { PartitionChange } from './partitions.ts'
 
-/** Who leads a partition is chosen: the first replica if it can, any that has everything, or any that is there. */
+/** How a leader is elected: the preferred replica, any replica with all committed records, or any live replica. */
 export type Election = 'preferred' | 'online' | 'unclean'
 
-/** What is to become of a partition. What is absent stays as it is. */
+/** The requested state of a partition. Absent fields are unchanged. */
 export interface PartitionTarget {
   readonly isr?: readonly number[]
   readonly replicas?: readonly number[]
@@ -15,19 +15,19 @@ export interface PartitionTarget {
   readonly leaderRecoveryState?: number
   /** @default 'online' */
   readonly election?: Election
-  /** A broker that came back without what it had. */
+  /** A broker that restarted without its data. */
   readonly lostReplica?: number
 }
 
 /** What a change depends on beside the partition. */
 export interface PartitionRules {
-  /** Whether a broker may lead now what it has in `directory`. */
+  /** Whether a broker may currently lead its replica in `directory`. */
   readonly canLead: (brokerId: number, directory: string | undefined) => boolean
   /** The log directory that a new replica gets on a broker. */
   readonly directoryOf: (brokerId: number) => string
-  /** In-sync replicas without which nothing is committed. */
+  /** The ISR size below which nothing is committed. */
   readonly minInsyncReplicas: number
-  /** Whether replicas that have everything that is committed are remembered (KIP-966). */
+  /** Whether eligible leader replicas are enabled (KIP-966). */
   readonly hasEligibleLeaders: boolean
 }
 
@@ -35,9 +35,9 @@ export interface PartitionRules {
 export type Change = NewRow<typeof PartitionChange.fields>
 
 /**
- * How a partition comes to what it is to be, with the leader that follows: Kafka's `PartitionChangeBuilder`.
+ * Computes the change that takes a partition to its target, and elects its leader: Kafka's `PartitionChangeBuilder`.
  *
- * A reassignment whose new replicas are in sync ends here, whatever the change is for.
+ * Any change also completes a reassignment whose new replicas are in the ISR.
  *
  * @returns undefined if nothing changes
  */
@@ -61,7 +61,7 @@ export function partitionChange(
       : keptIsr(before, assignment, rules)
   const isRemoved = before.replicas.some((id) => !assignment.replicas.includes(id))
   return changed(before, {
-    // A replica that was removed must not go on as if it followed this leader.
+    // Start a new leader epoch, so that a removed replica stops following this leader.
     leader: leader === before.leader && !isRemoved ? undefined : leader,
     isr,
     replicas: assignment.replicas,
@@ -86,7 +86,7 @@ interface Assignment {
   readonly addingReplicas: readonly number[]
 }
 
-/** Ends a reassignment once all the replicas that are to be left are in sync. */
+/** Completes a reassignment once all target replicas are in the ISR. */
 function completed(assignment: Assignment): Assignment {
   const { removingReplicas, addingReplicas } = assignment
   if (removingReplicas.length + addingReplicas.length === 0) return assignment
@@ -97,7 +97,7 @@ function completed(assignment: Assignment): Assignment {
   return { isr, replicas, removingReplicas: [], addingReplicas: [] }
 }
 
-/** Who has everything that is committed without being in sync: those who were, since too few were left to commit more. */
+/** The replicas outside the ISR that have every committed record: those that left it when it was too small to commit more. */
 function eligibleLeaders(
   before: Partition,
   { isr, replicas }: Assignment,
@@ -156,7 +156,7 @@ function directoriesFor(
   return replicas.map((id) => directories[known.indexOf(id)] ?? rules.directoryOf(id))
 }
 
-/** What of `after` differs from the partition; a leader that is given always does. */
+/** The fields of `after` that differ from the partition. A given leader is always included. */
 function changed(
   before: Partition,
   after: Omit<Partition, `${string}Id` | `${string}Epoch` | 'leader'> & {
@@ -167,7 +167,7 @@ function changed(
     topicId: before.topicId,
     partitionId: before.partitionId,
   }
-  // Each by its name: a broker that fails brings a hundred thousand here.
+  // Fields are named explicitly for speed: a broker failure changes a hundred thousand partitions.
   const { leader, isr, replicas, removingReplicas, addingReplicas } = after
   const { eligibleLeaderReplicas: eligible, lastKnownElr, leaderRecoveryState, directories } = after
   if (leader !== undefined) change.leader = leader

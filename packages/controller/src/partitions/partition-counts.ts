@@ -10,17 +10,17 @@ interface Tally {
 /** Counts over all partitions, kept current so that no query needs a scan. A change to a published image works on a copy. */
 export class PartitionCounts {
   size = 0
-  /** Partitions whose replicas are being moved. */
+  /** Partitions with a reassignment in progress. */
   reassigning = 0
-  /** Partitions that are led by another replica than the preferred one, or by none. */
+  /** Partitions that are not led by their preferred replica. */
   misled = 0
   readonly offline: TopicTally
   readonly underReplicated: TopicTally
   /** By broker; -1 counts partitions without a leader. */
   #leaderships: OrderedMap<Tally>
-  /** Those of them that no older copy has. */
+  /** The tallies that no older copy shares. */
   #ownTallies: Map<number, Tally> | undefined
-  /** By topic: partitions that know who has everything without being in sync, or who led last. Most have none. */
+  /** By topic: partitions with eligible leader replicas or a last known leader. Most topics have none. */
   #remembering: OrderedMap<number>
 
   constructor(
@@ -58,7 +58,7 @@ export class PartitionCounts {
     return Array.from(this.#remembering.entries(), ([topicId]) => topicId as string)
   }
 
-  /** Takes note of a partition of a topic that was `before` and is `after`; undefined: there is none. */
+  /** Counts the change of a partition from `before` to `after`; undefined means that it does not exist. */
   change(
     topicId: string,
     before: PartitionSummary | undefined,

@@ -6,7 +6,7 @@ import { eachIn, inString, type PackedTopic, partitionCount, stringsOf } from '.
 /** Partitions after which a group ends: some 20 KB. */
 const inGroup = 1_024
 
-/** Partitions of one topic that follow each other. */
+/** Consecutive partitions of one topic. */
 interface Run {
   readonly topicId: string
   readonly first: number
@@ -15,8 +15,9 @@ interface Run {
 }
 
 /**
- * Partitions for a snapshot, in groups. Four fifths of a PartitionRecord are ids: a group names a topic once for up to 32 partitions,
- * and a log directory once for all. docs/formats.md describes the bytes, which do not depend on how this node numbers directories.
+ * Partitions for a snapshot, in groups. Four fifths of a PartitionRecord are ids, so a group names a topic once for up to 32
+ * partitions, and each log directory once. The bytes (docs/formats/store.md) do not depend on how this node numbers
+ * directories.
  */
 export function* groupsOf(
   topics: Iterable<readonly [unknown, PackedTopic]>,
@@ -58,9 +59,9 @@ function writerOf(runs: readonly Run[], directories: DirectoryNumbers): GroupWri
 }
 
 /**
- * Reads a group of so many runs.
+ * Reads a group of this many runs.
  *
- * @param take - is given each partition, and must call `pack` once
+ * @param take - receives each partition, and must call `pack` once
  * @throws RangeError for a directory that the group has not named, and what `from` throws
  */
 export function readGroup(

@@ -23,10 +23,10 @@ import { PartitionCounts } from './partition-counts.ts'
 import { groupsOf, readGroup } from './partition-groups.ts'
 import type { TopicCounts } from './topic-tally.ts'
 
-/** Some of the partitions of a broker. */
+/** A page of a broker's partitions. */
 export interface PartitionSlice {
   readonly partitions: readonly Partition[]
-  /** The last partition that was looked at; undefined: there are no more. */
+  /** The last scanned partition; undefined at the end. */
   readonly next: PartitionKey | undefined
 }
 
@@ -36,34 +36,34 @@ interface Replica extends ReplicaSummary {
   readonly partitionId: number
 }
 
-/** Some of the replicas of a broker. */
+/** A page of a broker's replicas. */
 export interface ReplicaSlice {
   readonly replicas: readonly Replica[]
-  /** The last topic that was looked at; undefined: there are no more. */
+  /** The last scanned topic; undefined at the end. */
   readonly next: string | undefined
 }
 
 /** Before all partitions. */
 export const beforeAll: PartitionKey = ['', -1]
 
-/** How many partitions a slice looks at: a few milliseconds. */
+/** Partitions scanned for one page: a few milliseconds of work. */
 const partitionsInSlice = 50_000
 
 /**
- * The partitions of a cluster, packed: a million take the room of thirty thousand objects.
+ * The partitions of a cluster, packed: a million take the memory of thirty thousand objects.
  *
- * Those of a topic are numbered from 0 on without a gap, come in that order, and go in the reverse one.
+ * A topic's partitions are numbered from 0 without gaps. They are added in that order, and removed in reverse.
  */
 export class PartitionRows implements Rows<PartitionKey, Partition> {
   readonly #directories: DirectoryNumbers
   readonly #counts: PartitionCounts
-  /** All topics, but for what was written to the one that is open. */
+  /** All topics, without the pending writes to the open one. */
   #topics: OrderedMap<PackedTopic>
-  /** Whose changes are made in place. */
+  /** The owner whose changes are made in place. */
   #owner: object | undefined
-  /** What is written next is most often of the same topic: it takes its place among the others when another one is written. */
+  /** The topic being written. Writes usually stay in one topic, so it is stored back only when another is written. */
   #open: OpenTopic | undefined
-  /** The topic that was looked for last: who reads a partition writes it next, or reads another one of its topic. */
+  /** The topic of the last lookup. The next access is usually to the same topic. */
   #lastId: string | undefined
   #lastTopic: PackedTopic | undefined
 
@@ -86,12 +86,12 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
     return this.#counts.leaderships(brokerId)
   }
 
-  /** Partitions whose replicas are being moved. */
+  /** Partitions with a reassignment in progress. */
   get reassigning(): number {
     return this.#counts.reassigning
   }
 
-  /** Partitions that are led by another replica than the preferred one, or by none. */
+  /** Partitions that are not led by their preferred replica. */
   get misled(): number {
     return this.#counts.misled
   }
@@ -158,7 +158,7 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
     return { replicas, next: undefined }
   }
 
-  /** Partitions of a kind, in slices as {@link on} gives them. */
+  /** Partitions of one kind, paged like {@link on}. */
   those(
     kind: 'leaderless' | 'isMisled' | 'isReassigning',
     after = beforeAll,
@@ -191,7 +191,7 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
     return rows
   }
 
-  /** Changes a partition without unpacking it, and tells `derived` its epochs. @throws RangeError if there is none */
+  /** Changes a partition without unpacking it, and writes its epochs to `derived`. @throws RangeError if there is none */
   change(patch: PartitionPatch, owner: object, derived: RecordWriter): PartitionRows {
     const { topicId, partitionId } = patch
     const rows = this.#ownedBy(owner)
@@ -203,7 +203,7 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
     return rows
   }
 
-  /** Deletes all partitions of a topic, and tells `derived` how many are left of others. */
+  /** Deletes all partitions of a topic, and writes the number of remaining partitions to `derived`. */
   deleteTopic(topicId: string, owner: object, derived: RecordWriter): PartitionRows {
     const rows = this.#ownedBy(owner)
     const { packed = [] } = rows.#opened(topicId, owner)
@@ -330,7 +330,7 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
     return this.#topics
   }
 
-  /** Puts the topic that is open in its place, which changes nothing that can be seen. */
+  /** Stores the open topic back. This has no visible effect. */
   #close(owner: object): void {
     if (this.#open === undefined) return
     const { topicId, packed } = this.#open

@@ -35,7 +35,10 @@ export type Partition = Row<typeof partitionFields>
 /** The topic's id, and the number of the partition in it. */
 export type PartitionKey = readonly [topicId: string, partitionId: number]
 
-/** What changes of a partition; what is absent stays. Its epoch grows, and the leader's too if a leader is named. */
+/**
+ * A change of a partition; absent fields are unchanged. It increments the partition epoch, and the leader epoch if a leader is
+ * named.
+ */
 export type PartitionPatch = Pick<Partition, 'topicId' | 'partitionId'> & {
   readonly [Name in Exclude<keyof Partition, `${string}Id` | `${string}Epoch`>]?: Partition[Name] | undefined
 }

@@ -1,19 +1,19 @@
 import type { PartitionTarget } from './partition-change.ts'
 import type { Partition } from './partition.ts'
 
-/** How a partition comes to other replicas: both kinds are there until those that are added have caught up. */
+/** Starts a reassignment. The partition has both the old and the new replicas until the new ones have caught up. */
 export function towards(replicas: readonly number[], before: Partition): PartitionTarget {
   const removingReplicas = before.replicas.filter((id) => !replicas.includes(id)).toSorted((a, b) => a - b)
-  // What an earlier reassignment has not finished to add still has to catch up.
+  // Replicas that an earlier reassignment was still adding must also catch up.
   const isNew = (id: number): boolean => !before.replicas.includes(id) || before.addingReplicas.includes(id)
   const addingReplicas = replicas.filter(isNew).toSorted((a, b) => a - b)
   return { replicas: [...replicas, ...removingReplicas], removingReplicas, addingReplicas }
 }
 
 /**
- * How a partition comes back to the replicas it had.
+ * Cancels a reassignment, restoring the original replicas.
  *
- * @returns `isUnclean` if none of them is in sync: the first is taken as if it were
+ * @returns `isUnclean` if none of them is in the ISR; the first is then put into it
  */
 export function back({
   replicas,

@@ -15,7 +15,7 @@ export function directoryOf({ brokers }: Pick<Cluster, 'brokers'>, brokerId: num
   return directories.length === 1 ? directories[0]! : unassignedDirectory
 }
 
-/** Whether a broker has a log directory that works; one that is not known yet may be any. */
+/** Whether a log directory of a broker is online. An unassigned one counts as online. */
 export function hasDirectory(
   { brokers }: Pick<Cluster, 'brokers'>,
   brokerId: number,
@@ -24,19 +24,19 @@ export function hasDirectory(
   return anyDirectory.includes(directory) || brokers.get(brokerId)?.logDirs.includes(directory) === true
 }
 
-/** How the partitions of a topic change now. */
+/** The current rules for changing a topic's partitions. */
 export interface TopicRules extends PartitionRules {
   readonly topicId: string
-  /** How they get another leader if theirs is lost. */
+  /** The election to use when the leader is lost. */
   readonly election: Election
 }
 
-/** Finds how the partitions of topics change, as long as neither brokers nor configs do. */
+/** Looks up the rules of a topic. It is valid while brokers and configs do not change. */
 export type RulesByTopic = (topicId: string) => TopicRules
 
 /**
- * How the partitions of topics change now: by their configs, and by who is there. What is the same for all topics is looked up once: a broker that
- * fails may be in a hundred thousand of them.
+ * The current rules for changing partitions, from topic configs and live brokers. Shared values are looked up once, because a
+ * broker failure may affect a hundred thousand topics.
  */
 export function rulesByTopic(tx: Cluster): RulesByTopic {
   /** The log directories of each broker; none if it may not lead. */
@@ -62,7 +62,7 @@ export function rulesByTopic(tx: Cluster): RulesByTopic {
       topicId,
       canLead,
       directoryOf: directory,
-      // Kafka takes the first partition for all.
+      // Kafka uses the first partition's replica count for all.
       minInsyncReplicas:
         least === 1 ? least : Math.min(least, tx.partitions.get([topicId, 0])!.replicas.length),
       hasEligibleLeaders,

@@ -25,13 +25,13 @@ interface Rack {
 }
 
 /**
- * Chooses the replicas of new partitions, the first of each being the preferred leader.
+ * Chooses the replicas of new partitions, preferred leader first.
  *
- * In this order: never two replicas of a partition on one broker, and an unfenced leader; as many racks as there are;
- * replicas and leaders spread evenly over the brokers; unfenced brokers before fenced ones of the same rack.
+ * The goals, by priority: distinct brokers and an unfenced leader; as many racks as possible; an even spread of replicas and
+ * leaders; unfenced brokers before fenced ones in a rack.
  *
- * Racks, and the brokers within each, are gone through in stripes: partition by partition the first rack moves on by
- * one, and once every rack was first, the first broker of each moves on too. Where the stripes begin is random.
+ * Racks, and the brokers within each, are striped: the first rack advances with each partition, and after every rack has been
+ * first, the first broker of each advances too. The starting point is random.
  */
 export function placePartitions({
   brokers,
@@ -84,7 +84,7 @@ function place(racks: readonly Rack[], largest: number, stripe: number, replicat
   return replicas
 }
 
-/** The broker at `index` of a rack: the unfenced ones first, and of each kind another one first in each turn. */
+/** The broker at `index` of a rack: unfenced ones first, each group rotated in each round. */
 function brokerAt(rack: Rack | undefined, turn: number, index: number): UsableBroker | undefined {
   if (rack === undefined) return undefined
   const { fenced, unfenced } = rack
@@ -93,7 +93,7 @@ function brokerAt(rack: Rack | undefined, turn: number, index: number): UsableBr
   return beyond < fenced.length ? fenced[(turn + beyond) % fenced.length] : undefined
 }
 
-/** Fisher and Yates. */
+/** A Fisher-Yates shuffle. */
 function shuffled<Item>(items: readonly Item[], random: Random): readonly Item[] {
   const rest = [...items]
   return items.map(() => rest.splice(Math.floor(random() * rest.length), 1)[0]!)

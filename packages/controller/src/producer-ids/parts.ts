@@ -1,5 +1,5 @@
 import { allocateProducerIds } from './allocate-producer-ids.ts'
 import { producerIds } from './producer-ids.ts'
 
-/** The ids of producers, and what gives them. */
+/** The producer id counter and its command. */
 export const producerIdParts = { producerIds, allocateProducerIds }

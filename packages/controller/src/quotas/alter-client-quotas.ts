@@ -12,7 +12,7 @@ const operation = z.object({
 })
 type Operation = z.output<typeof operation>
 
-/** Quotas that one request may change: Kafka's records in a batch. */
+/** Quotas that one request may change: Kafka's limit of records per batch. */
 const mostQuotas = 10_000
 
 /** Changes client quotas. Each entity changes atomically, or has a failure in the result. */
@@ -45,7 +45,7 @@ export const alterClientQuotas = command(
   },
 )
 
-/** Combinations that there are: an address has its quotas alone. */
+/** The valid entity combinations. An IP address cannot be combined with others. */
 const isKnownEntity = (types: readonly string[]): boolean =>
   types.length > 0 &&
   repeated(types).size === 0 &&
@@ -67,7 +67,7 @@ function entityFault(entity: readonly EntityPart[]): Failure | undefined {
   return undefined
 }
 
-/** The most that each quota may be. Only those without an end may be fractions. */
+/** The maximum of each quota. Only unbounded ones may be fractions. */
 const ofClients: Readonly<Record<string, number>> = {
   producer_byte_rate: 2 ** 63,
   consumer_byte_rate: 2 ** 63,

@@ -1,5 +1,5 @@
 import { alterClientQuotas } from './alter-client-quotas.ts'
 import { throttling } from './throttle.ts'
 
-/** Quotas of clients, and what changes them. */
+/** The quota table and its commands. */
 export const quotaParts = { ...throttling, alterClientQuotas }

@@ -4,14 +4,14 @@ import { entityKey, EntityType, quotas } from './quotas.ts'
 
 /** Seconds of a quota that can be saved up: Kafka's `controller.quota.window.num`, of a second each. */
 const burstSeconds = 11
-/** Beyond so many, the bucket is forgotten that was not used the longest. */
+/** Above this many buckets, the least recently used one is evicted. */
 const mostBuckets = 10_000
 
 /** What is left of a quota. */
 export interface Bucket {
-  /** Partitions that may come or go; below 0 after more than that did. */
+  /** Partition mutations that remain; negative after a burst. */
   readonly tokens: number
-  /** When that was so, in milliseconds of this leadership. */
+  /** The time of that count, in milliseconds of this leadership. */
   readonly atMs: number
 }
 
@@ -44,7 +44,7 @@ export function throttle(tx: Throttling, at: CommandAt, partitions: number): Fai
   return { ...failure('THROTTLING_QUOTA_EXCEEDED', message), throttleTimeMs }
 }
 
-/** The quota that counts, in Kafka's order. Callers have no client id, so that of those only the default applies. */
+/** The applicable quota, in Kafka's order of precedence. Callers have no client id, so only the default client id applies. */
 function quotaOf(
   tx: Throttling,
   principal: string,
@@ -54,7 +54,7 @@ function quotaOf(
   const anyClient = { entityType: EntityType.clientId, entityName: null }
   for (const entity of [[user, anyClient], [user], [anyUser, anyClient], [anyUser], [anyClient]]) {
     const rate = tx.quotas.get([entityKey(entity), 'controller_mutation_rate'])?.value
-    // Users do not share a default: each has as much.
+    // Users do not share a default quota: each gets its own bucket.
     if (rate !== undefined)
       return { rate, bucket: entityKey(entity.map((part) => (part === anyUser ? user : part))) }
   }

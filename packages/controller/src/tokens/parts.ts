@@ -4,7 +4,7 @@ import { expireDelegationToken, renewDelegationToken } from './renew-delegation-
 import { sweepExpiredTokens } from './sweep-expired-tokens.ts'
 import { tokenIds, tokens } from './tokens.ts'
 
-/** Delegation tokens, and what changes them. */
+/** The delegation token table and its commands. */
 export const tokenParts = (settings: Settings) => ({
   tokens,
   tokenIds,

@@ -2,10 +2,10 @@ import { refuse, type Tx } from '@quorate/store'
 import type { features } from '../features/features.ts'
 import type { Settings } from '../settings.ts'
 
-/** The metadata.version from which on there are tokens. */
+/** The first metadata.version with delegation tokens. */
 const knownSince = 14
 
-/** The refusal of whatever has to do with tokens where there are none. */
+/** The refusal of any token operation while tokens are unavailable. */
 export function refusalOfTokens(tx: Tx<{ features: typeof features }>, { tokenSecret }: Settings) {
   if (tokenSecret === '')
     return refuse('DELEGATION_TOKEN_AUTH_DISABLED', {

@@ -1,7 +1,7 @@
 import { again, command } from '@quorate/store'
 import { tokens } from './tokens.ts'
 
-/** Tokens that go before other commands have their turn. */
+/** Tokens deleted in one step. */
 const inTurn = 1_000
 
 /** Deletes expired tokens, which are already rejected. The active controller runs it every hour. */

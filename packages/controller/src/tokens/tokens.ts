@@ -23,15 +23,15 @@ export const tokens = table(
   },
   { key: 'tokenId', index: ['expirationTimestamp'] },
 )
-/** A delegation token, without what proves it. */
+/** A delegation token, without its HMAC. */
 export type Token = Row<typeof tokens.fields>
 
-/** What holders of a token show: HMAC-SHA-512 of its id. */
+/** The secret of a token: the HMAC-SHA-512 of its id. */
 export function tokenHmac(secret: string, tokenId: string): Uint8Array<ArrayBuffer> {
   return new Uint8Array(createHmac('sha512', secret).update(tokenId).digest())
 }
 
-/** The ids of tokens by what holders show, as far as the leader has worked it out. */
+/** The leader's cache of token ids by HMAC. */
 export const tokenIds = memory({ tokens }, () => new Map<string, string>())
 
 /** The token with this HMAC; undefined if there is none. */

@@ -29,9 +29,9 @@ const growth = {
 }
 type Growth = Row<typeof growth>
 
-/** What came of one topic. */
+/** The result for one topic. */
 interface Grown {
-  /** Partitions that it got. */
+  /** The number of added partitions. */
   readonly added: number
   readonly answer: { readonly name: string } & Partial<Failure>
 }

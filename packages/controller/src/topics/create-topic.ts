@@ -44,11 +44,11 @@ export type Topic = Row<typeof newTopic>
 export interface Creating {
   readonly settings: Settings
   readonly at: CommandAt
-  /** Whether their partitions are left out, and all else is done. */
+  /** Whether to skip creating the partitions, while doing all the rest. */
   readonly validateOnly: boolean
 }
 
-/** Creates a topic, whole or not at all. @returns its id and size, or `error` */
+/** Creates a topic atomically. @returns its id and size, or `error` */
 export function createTopic(
   tx: Cluster & Throttling,
   topic: Topic,

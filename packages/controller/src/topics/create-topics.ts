@@ -38,7 +38,7 @@ export const createTopics = (settings: Settings) => {
       return { name, ...createTopic(tx, topic, { settings, ...how }) }
     }
   }
-  /** A refusal takes back what was written. */
+  /** A refusal rolls back the writes. */
   const rehearse = command(uses, { topics }, (tx, { topics }, at) =>
     refuse('VALIDATED', { topics: topics.map(creating(tx, topics, { at, validateOnly: true })) }),
   )
@@ -51,6 +51,6 @@ export const createTopics = (settings: Settings) => {
   })
 }
 
-/** Why a request for so many partitions is refused. */
+/** The refusal of a request for too many partitions. */
 export const tooMany = (partitions: number): string =>
   `the request is for ${partitions} partitions; the limit for one request is ${mostPartitions}`

@@ -11,8 +11,8 @@ export function topicNamed({ topics }: Topics, name: string): Topic | undefined 
 }
 
 /**
- * The name of a topic that differs from `name` in `.` and `_` alone: their metrics could not be told apart. Costs a look into
- * the index for each of these characters, however many topics there are.
+ * The name of a topic that differs from `name` only in `.` and `_`, so that their metric names would collide. It costs one
+ * index lookup for each such character, however many topics there are.
  */
 export function collidingName({ topics }: Topics, name: string): string | undefined {
   const words = name.split(/[._]/)

@@ -1,19 +1,19 @@
 import { type Again, again, type CommandAt } from '@quorate/store'
 import type { Cluster } from '../cluster/cluster.ts'
 
-/** Milliseconds after which a request is given up whose caller never asked the next leader for its answer. */
+/** Milliseconds after which a request is abandoned if its caller never retried it on the next leader. */
 const givenUpAfterMs = 86_400_000
 
-/** What a request has come to in its earlier turns, in their order. */
+/** The results of a request's earlier steps, in order. */
 export function earlierTurns(
   { turns }: Pick<Cluster, 'turns'>,
   { callId }: Pick<CommandAt, 'callId'>,
 ): readonly unknown[] {
-  // Most requests take one turn, and most of the time none takes more.
+  // Most requests take one step, so the table is usually empty.
   return turns.size === 0 ? [] : Array.from(turns.prefix([callId]), ({ outcome }) => outcome)
 }
 
-/** Ends a turn of a request that has taken `turn` before: others come first. */
+/** Ends step `turn` of a request, so that other commands can run. */
 export function endTurn(
   { turns }: Pick<Cluster, 'turns'>,
   at: CommandAt,
@@ -30,16 +30,16 @@ export function endTurn(
   return again
 }
 
-/** Forgets the turns of a request that has its answer. */
+/** Deletes the steps of a completed request. */
 export function forgetTurns({ turns }: Pick<Cluster, 'turns'>, { callId }: CommandAt, count: number): void {
   for (let turn = 0; turn < count; turn += 1) turns.delete([callId, turn])
 }
 
 /**
- * Answers for one item of a request after the other, in as many turns as it takes.
+ * Processes the items of a request in order, in as many steps as needed.
  *
- * @param most - items, and partitions that come or go with them, after which others have their turn
- * @param answer - deals with an item, whole; it is given the answers before
+ * @param most - the number of items, plus partitions created or deleted with them, that ends a step
+ * @param answer - processes one item atomically; it receives the earlier results
  */
 export function inTurns<Item, Answer>(
   tx: Pick<Cluster, 'turns' | 'partitions'>,

@@ -12,7 +12,7 @@ export const mostPartitions = 10_000
 /** Replicas by partition, the preferred leader first. */
 export type Assignments = readonly (readonly number[])[]
 
-/** What differs between partitions that begin. */
+/** The fields that vary between new partitions. */
 type NewPartition = Pick<Partition, 'replicas' | 'isr' | 'leader' | 'directories'>
 
 /**
@@ -48,11 +48,11 @@ export function newPartitions(
 
 const none: readonly number[] = []
 
-/** Adds partitions behind those that a topic has. */
+/** Appends partitions to a topic. */
 export function addPartitions(tx: Cluster, topicId: string, added: readonly NewPartition[]): void {
   let partitionId = tx.partitions.rows.count(topicId)
   for (const { replicas, isr, leader, directories } of added) {
-    // All fields, though most are as they would be anyway: ten thousand are written in one turn.
+    // All fields are given, even defaults, for speed: one step writes up to ten thousand.
     tx.partitions.set({
       topicId,
       partitionId: partitionId++,
@@ -87,7 +87,7 @@ export function faultOfReplicas(
     : fault(`must number ${count}, like those of the other partitions`)
 }
 
-/** Has replicas chosen; INVALID_REPLICATION_FACTOR if there are too few brokers. */
+/** Places the replicas; INVALID_REPLICATION_FACTOR if there are too few brokers. */
 export function placed(
   tx: Cluster,
   placement: Omit<Placement, 'brokers'>,

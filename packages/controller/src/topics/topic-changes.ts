@@ -27,9 +27,9 @@ type NoTopic = Pick<Topic, 'name'> & Failure
 export class TopicChanges {
   readonly name = 'topic changes'
   readonly #most: number
-  /** By name, those that changed last at the end. */
+  /** By name, least recently changed first. */
   readonly #changedAt = new Map<string, number>()
-  /** Of what changed before, not all is remembered. */
+  /** Changes before this offset may be forgotten. */
   #rememberedFrom = 0
   #newest: Pick<Read, 'offset' | 'image'> | undefined
 
@@ -68,7 +68,7 @@ export class TopicChanges {
     const reset = after < this.#rememberedFrom
     const changed = names.filter((name) => reset || (this.#changedAt.get(name) ?? -1) > after)
     const topics = findTopicIds(image, changed).map((topic) => withPartitions(image, topic))
-    // Another node may have told the client more than this one knows.
+    // The client may have a newer offset from another node.
     return { offset: Math.max(offset, after), reset, topics }
   }
 

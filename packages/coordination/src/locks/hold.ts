@@ -14,7 +14,7 @@ const { get: isAborted } = Object.getOwnPropertyDescriptor(AbortSignal.prototype
   get: () => boolean
 }
 
-/** The signal of `controller`, which has `check` called before it says that nothing happened. */
+/** The signal of `controller`. It calls `check` before it reports that it is not aborted. */
 export function checkedSignal({ signal }: AbortController, check: () => void): AbortSignal {
   const aborted = (): boolean => {
     if (!isAborted.call(signal)) check()

@@ -25,7 +25,7 @@ interface Caller {
   isDone: boolean
 }
 
-/** Locks of every kind: each is a place in a queue. */
+/** Locks, semaphores, elections and barriers. Each is a place in a queue. */
 export class Locks {
   readonly #places: Places
   readonly #callers = new AsyncLocalStorage<Caller>()
@@ -92,7 +92,7 @@ export class Locks {
     }
   }
 
-  /** @param name - as the caller knows it */
+  /** @param name - the name that the caller gave */
   async #hold<T>(wish: Wish, name: string, work: Work<T>, signal: AbortSignal | undefined): Promise<T> {
     checkName(name)
     const outer = this.#callers.getStore()

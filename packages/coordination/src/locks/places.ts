@@ -8,21 +8,21 @@ import type { Observed, Observer } from '../observing/observer.ts'
 import { isPassing } from '../passing.ts'
 import { checkedSignal, type Hold } from './hold.ts'
 
-/** A place that is held beside `limit` others, itself included. */
+/** A request for a lock with at most `limit` holders. */
 interface LockWish {
   readonly name: string
   readonly limit: number
   readonly waits: boolean
 }
 
-/** What a place is wanted for: a lock of some kind, or a barrier. */
+/** A request for a lock or a barrier. */
 export type Wish = LockWish | { readonly name: string; readonly parties: number }
 
-/** A place in a queue, as the process that wants it knows it. */
+/** A place in a queue, as its own process tracks it. */
 export interface Place {
   readonly number: number
   readonly wish: Wish
-  /** Settles when it is this place's turn, or when there will be none. */
+  /** Settles when the place is granted, or can no longer be. */
   readonly turn: Promise<Hold>
 }
 
@@ -30,34 +30,34 @@ interface OwnPlace extends Place {
   readonly resolve: (hold: Hold) => void
   readonly reject: (reason: unknown) => void
   readonly observed: Observed
-  /** Under which session it was asked for. */
+  /** The session in which it was requested. */
   askedIn: number | undefined
-  /** Its turn has come. */
+  /** Set once it is granted. */
   held: AbortController | undefined
 }
 
 /** How many places an instance can have. */
 const maxPlaces = 10_000
 
-/** How many of them one command asks for, so that it does not write more than it may. */
+/** The number of places that one command requests, to stay within the transaction limits. */
 const maxWanted = 1_000
 
 /**
- * The places of this process in all queues.
+ * This process's places in all queues.
  *
- * The log has a place once, under the number that it has here, however often it is asked for. A place is kept until whoever
- * wanted it leaves, even if its signal fired: what runs on must not have company.
+ * The log holds each place once, under its local number, however often it is requested. A place is kept until its work ends,
+ * even after its signal aborted, so that running work stays exclusive.
  */
 export class Places {
   readonly #store: CoordinationStore
   readonly #session: Session
   readonly #observer: Observer
   readonly #places = new Map<number, OwnPlace>()
-  /** How many of them wait for their turn, by queue: most queues that change are others'. */
+  /** The number of waiting places by queue. Most changes concern other processes' queues. */
   readonly #waiting = new Map<string, number>()
-  /** What happens in a turn is one command: who gives a lock back often wants the next. */
+  /** The changes of one event-loop tick form one command, because a release is often followed by the next request. */
   readonly #turn = new Turn(() => this.#endTurn())
-  /** What was left in this turn. */
+  /** The places released in this tick. */
   #left: number[] = []
   /** Resolves when `#left` has been sent and answered. */
   #released: PromiseWithResolvers<void> | undefined
@@ -71,7 +71,7 @@ export class Places {
     this.#session = session
   }
 
-  /** Whether anybody here waits for a turn. */
+  /** Whether any local caller is waiting for a grant. */
   get isWaiting(): boolean {
     return this.#waiting.size > 0
   }
@@ -84,7 +84,7 @@ export class Places {
       throw new CoordinationError('COORDINATION_LIMIT_EXCEEDED', message, { most: maxPlaces })
     }
     const { promise: turn, resolve, reject } = Promise.withResolvers<Hold>()
-    // Whoever wanted it may have given up.
+    // The caller may have cancelled.
     turn.catch(() => undefined)
     this.#lastNumber += 1
     const place = {
@@ -121,12 +121,12 @@ export class Places {
     if (!place.held.signal.aborted) await (this.#released ??= Promise.withResolvers()).promise
   }
 
-  /** The session was renewed: what waited for that goes on, and what nobody wants any more is given back. */
+  /** The session was renewed: resumes waiting requests, and releases unwanted places. */
   renewed(): void {
     const { id } = this.#session
     if (id === undefined) return
     const { tickets } = this.#store.image
-    // A request that was late, or an answer that was lost.
+    // These come from a late request or a lost response.
     const unwanted = [...tickets.prefix([id])].filter(({ number }) => !this.#places.has(number))
     if (unwanted.length > 0) this.#giveBack(unwanted.map(({ number }) => number))
     for (const place of this.#places.values()) {
@@ -136,17 +136,17 @@ export class Places {
     }
   }
 
-  /** The session is over for this process. */
+  /** The session has expired locally. */
   expired(reason: CoordinationError): void {
     for (const { held } of this.#places.values()) held?.abort(reason)
   }
 
-  /** Whoever waits need not any longer. */
+  /** Rejects all waiting callers. */
   giveUp(reason: CoordinationError): void {
     for (const { reject } of this.#places.values()) reject(reason)
   }
 
-  /** Stops everything, for good. */
+  /** Stops everything permanently. */
   close(reason: CoordinationError): void {
     this.#closed = reason
     this.expired(reason)
@@ -184,7 +184,7 @@ export class Places {
     const asked = this.#asked
       .splice(0)
       .filter(({ place }) => place.askedIn === session && this.#places.has(place.number))
-    // With a session go its places. What is wanted still is asked for in the next one.
+    // A session's places end with it. Those still wanted are requested again in the next one.
     if (session === undefined) return released?.resolve()
     while (left.length > 0 || asked.length > 0) {
       const some = asked.splice(0, maxWanted)
@@ -196,7 +196,7 @@ export class Places {
     }
   }
 
-  /** Takes the answer to what `places` were asked for with: the numbers of those that would have had to wait. */
+  /** Handles the result of requesting `places`: the numbers of those that would have had to wait. */
   async #take(
     session: number,
     places: readonly OwnPlace[],
@@ -210,22 +210,22 @@ export class Places {
         else this.#look(wish.name)
       }
     } catch (error) {
-      // What was to be given back, the next renewal finds.
+      // The next renewal finds the places that were not released.
       for (const place of places) {
         if (!isPassing(error)) place.reject(error)
-        // It is asked for again, under the same number, when somebody answers.
+        // It is requested again, under the same number, when a leader responds.
         else if (place.askedIn === session) place.askedIn = undefined
       }
     }
   }
 
-  /** Begins what has its turn in the queue of `name`, if this process may act. */
+  /** Starts the work of granted places in the queue of `name`, if the session is valid. */
   #look(name: string): void {
     if (!this.#waiting.has(name)) return
     const { id } = this.#session
     if (!this.#session.isValid) return
     const { tickets } = this.#store.image
-    // Nothing runs here under a ticket that nobody here wants any more.
+    // No work runs under a ticket that this process no longer wants.
     const isOver = ({ session, number }: Ticket): boolean => session === id && !this.#places.has(number)
     for (const ticket of holdersOf(tickets, name, isOver)) if (ticket.session === id) this.#begin(ticket)
   }

@@ -16,7 +16,7 @@ export interface CoordinationEvents {
   readonly 'quorate:coordination:session-lost': { readonly instance: string; readonly error: Error }
 }
 
-/** What is observed of one place in a queue. */
+/** The observed state of one place in a queue. */
 export interface Observed {
   readonly name: string
   /** Since when it waits, or is held. */
@@ -29,7 +29,7 @@ const acquired = publisherOf('quorate:coordination:acquired')
 const released = publisherOf('quorate:coordination:released')
 const sessionLost = publisherOf('quorate:coordination:session-lost')
 
-/** Tells metrics and subscribers what an instance holds and waits for. */
+/** Reports an instance's held and awaited locks to metrics and subscribers. */
 export class Observer {
   readonly #instance: string
   readonly #clock: Clock

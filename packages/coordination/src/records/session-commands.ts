@@ -4,7 +4,7 @@ import { lookEveryMs, timing } from '../session/timing.ts'
 import { heard, leaders, sessions } from './sessions.ts'
 import { tickets } from './tickets.ts'
 
-/** Ends a session, and gives back all that it holds or waits for. */
+/** Ends a session and releases all its places. */
 export const close = command({ sessions, tickets, heard }, { id: z.int() }, (tx, { id }) => {
   const given = [...tx.tickets.prefix([id])]
   for (const { session, number } of given) tx.tickets.delete([session, number])
@@ -12,14 +12,14 @@ export const close = command({ sessions, tickets, heard }, { id: z.int() }, (tx,
   tx.heard.atMs.delete(id)
 })
 
-/** Opens a session for an instance, in the place of the one it had. */
+/** Opens a session for an instance, replacing its previous one. */
 export const open = command(
   { sessions, tickets, heard },
   { instance: z.string(), opening: z.int(), timeoutMs: z.int().positive(), info: z.unknown() },
   (tx, session, at) => {
     const earlier = [...tx.sessions.where({ instance: session.instance })]
     for (const { id, opening } of earlier) {
-      // A request that was under way for too long must not end what came after it.
+      // A delayed request must not end a newer session.
       if (opening >= session.opening) return refuse('late')
       close(tx, { id })
     }
@@ -30,7 +30,7 @@ export const open = command(
   },
 )
 
-/** Writes nothing, as a rule: its answer comes when a majority has confirmed the leader after this arrived. */
+/** Usually writes nothing. It returns once a majority has confirmed the leader after the request arrived. */
 export const renew = command(
   { sessions, heard },
   { id: z.int() },
@@ -38,15 +38,15 @@ export const renew = command(
     const session = tx.sessions.get(id)
     if (session === undefined) return refuse('session-over')
     tx.heard.atMs.set(id, up)
-    // Later leaders must not count that silence any more.
+    // Later leaders must not count that missed time.
     if (session.silentMs > 0) tx.sessions.patch(id, { silentMs: 0 })
     return
   },
-  // A process counts from when it asked.
+  // A process counts from when it sent the request.
   { answerDelayMs: 100 },
 )
 
-/** Changes what an instance says about itself. */
+/** Replaces the `info` of an instance. */
 export const describe = command({ sessions }, { id: z.int(), info: z.unknown() }, (tx, { id, info }) => {
   if (tx.sessions.get(id) === undefined) return refuse('session-over')
   tx.sessions.patch(id, { info })
@@ -54,24 +54,24 @@ export const describe = command({ sessions }, { id: z.int(), info: z.unknown() }
 })
 
 /**
- * Ends the sessions that have been silent for too long.
+ * Ends the sessions that were not renewed in time.
  *
- * Silence counts only while a leader is awake and heard by a majority: nobody could have renewed without one. What is
- * noted in the log counts for the next leader too, or the dead would live on where leaders change often.
+ * Time counts only while a leader is active and has a majority, because no renewal is possible otherwise. Time recorded in the
+ * log carries over to the next leader; otherwise crashed clients would keep their sessions while leaders change often.
  */
 export const endSilent = command(
   { sessions, tickets, leaders, heard },
   {},
   (tx, _, { up }) => {
     const { atMs, earlierLeaders } = tx.heard
-    // Not once for all: what a leader writes while it hands over in vain is void.
+    // Check this every time: a leader's writes during a failed leadership transfer are discarded.
     if (tx.leaders.get() === earlierLeaders) tx.leaders.set(earlierLeaders + 1)
     const all = [...tx.sessions]
     for (const { id, timeoutMs, silentMs } of all) {
       const heardMs = atMs.get(id)
-      // Whom this leader has not heard has been silent since it began.
+      // A session that this leader has not heard from is overdue since its term began.
       const newMs = up - (heardMs ?? 0)
-      // All are asked when it looks for the first time. Who was cut off before may be back, and has yet to answer.
+      // The first check prompts all sessions to renew. One that was partitioned may be back, and needs time to respond.
       if (heardMs === undefined && newMs < lookEveryMs + timing.unansweredAfter * timeoutMs) continue
       const isSilent = silentMs > 0 || heardMs === undefined
       if (silentMs + newMs >= timing.endedAfter * timeoutMs) {

@@ -3,24 +3,24 @@ import { z } from 'zod'
 
 /** How many paths may have a value. */
 const maxSettings = 100_000
-/** How many deletions are remembered, for who watches and was away. */
+/** The number of deletions that are remembered for watchers that resume. */
 const maxDeletions = 10_000
 
-/** Configuration, by path. `revision` is how many records there were with the first one of the last change. */
+/** Configuration by path. `revision` is the offset after the first record of the last change. */
 export const settings = table(
   3,
   { path: z.string(), value: z.unknown(), revision: z.int() },
   { key: 'path', index: ['revision'] },
 )
 
-/** What was deleted lately. */
+/** Recent deletions. */
 export const deletions = table(
   4,
   { path: z.string(), revision: z.int() },
   { key: 'path', index: ['revision'] },
 )
 
-/** The newest deletion that is not remembered any more: who knows less than that cannot be told what changed. */
+/** The latest forgotten deletion. A watcher with an older revision gets a reset. */
 export const forgottenRevision = value(5, z.int(), 0)
 
 const change = z.object({
@@ -31,10 +31,9 @@ const change = z.object({
 })
 
 /**
- * Makes all of the changes, or none if one of them expects another revision. 0 stands for a path without a value.
+ * Applies all changes, or none if an expected revision does not match. Revision 0 means that the path has no value.
  *
- * Where there is nothing to change it answers with a revision that is older than the next change: who watches from there on
- * misses nothing.
+ * If nothing changes, it returns a revision below that of the next change, so a watch from there misses nothing.
  */
 export const configure = command(
   { settings, deletions, forgottenRevision },

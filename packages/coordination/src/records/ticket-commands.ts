@@ -3,13 +3,13 @@ import { z } from 'zod'
 import { sessions } from './sessions.ts'
 import { isFree, queueOf, tickets } from './tickets.ts'
 
-/** What a place in a queue is asked for with. The instance repeats it until it has an answer. */
+/** A request for a place in a queue. The instance retries it until it has a result. */
 const place = { number: z.int(), name: z.string() }
 
 /**
- * Gives places back, whether they are holders' or not, and then takes others: who lets go of one lock often wants the next.
+ * Releases places, held or waiting, and then takes others: a release is often followed by the next request.
  *
- * Answers with the numbers of those that do not wait, and would have to: they have no place.
+ * Returns the numbers of requests that would have had to wait but asked not to. They get no place.
  */
 export const changePlaces = command(
   { sessions, tickets },
@@ -33,7 +33,7 @@ export const changePlaces = command(
   },
 )
 
-/** Comes to the barrier `name`, which opens for all who wait there once they are `parties`. */
+/** Arrives at the barrier `name`, which opens once `parties` callers are waiting. */
 export const arrive = command(
   { sessions, tickets },
   { session: z.int(), ...place, parties: z.int().positive() },

@@ -4,20 +4,20 @@ import { z } from 'zod'
 
 const fields = {
   session: z.int(),
-  /** What the instance calls it. */
+  /** The instance's own number for it. */
   number: z.int(),
   name: z.string(),
-  /** Where it stands in the log: the order of the queue, and what a holder shows to be told from those before it. */
+  /** Its offset in the log, which orders the queue and is the fencing token. */
   token: z.int(),
-  /** Beside how many others it may hold, itself included. */
+  /** The maximum number of holders that it accepts, including itself. */
   limit: z.int(),
   /** Milliseconds since 1970 by the leader's clock, for people to read. */
   queuedAt: z.int(),
-  /** For one who waits at a barrier: whether it is open. */
+  /** For a waiter at a barrier: whether the barrier is open. */
   isReleased: z.boolean().optional(),
 }
 
-/** Places in queues: who holds is in front. */
+/** Places in queues, with the holders first. */
 export const tickets = table(2, fields, { key: ['session', 'number'], index: [['name', 'token']] })
 
 /** A place in a queue. */
@@ -36,10 +36,10 @@ export function queueOf(all: Tickets, name: string): Iterable<Ticket> {
 }
 
 /**
- * Who holds `name`: a ticket does if fewer are ahead of it than the smallest `limit` among those and itself. That makes
- * locks, semaphores, and readers beside writers; nobody who holds ceases to by what others do.
+ * The holders of `name`. A ticket holds if fewer tickets are ahead of it than the smallest `limit` among them and itself. This
+ * rule gives locks, semaphores and read-write locks, and no other ticket can displace a holder.
  *
- * @param isOver - says of a ticket that it is on its way back: it is as if it were gone
+ * @param isOver - whether a ticket is being released, and so is ignored
  */
 export function* holdersOf(
   all: Tickets,
@@ -57,7 +57,7 @@ export function* holdersOf(
   }
 }
 
-/** Whether one more at the end of the queue of `name`, which may hold it beside `limit` others, itself included, would hold it. */
+/** Whether a new ticket with `limit` at the end of the queue of `name` would hold the lock. */
 export function isFree(all: Tickets, name: string, limit: number): boolean {
   let ahead = 0
   let most = limit

@@ -4,31 +4,31 @@ import type { CoordinationStore } from '../coordination-store.ts'
 import { CoordinationError } from '../errors.ts'
 import { timing } from './timing.ts'
 
-/** What a session is made of. */
+/** Dependencies of a session. */
 export interface SessionOptions {
   readonly store: CoordinationStore
   readonly clock: Clock
   readonly instance: string
   readonly info: unknown
-  /** Its length: the same as far as the leader is concerned. */
+  /** The session timeout, which the leader also uses. */
   readonly timeoutMs: number
 }
 
-/** Who is told of a session. */
+/** Receives the events of a session. */
 export interface SessionListener {
   /** It was opened or renewed: this process may act. */
   renewed(): void
-  /** It is over for this process: whatever hangs on it must stop, while nobody else can have it yet. */
+  /** It has expired locally. Dependent work must stop now, before another instance can get its locks. */
   expired(reason: CoordinationError): void
-  /** Nobody has answered for as long as a session lasts. */
+  /** No leader has responded for a whole session timeout. */
   unreachable(reason: CoordinationError): void
 }
 
 /**
- * The session of this process: one small request renews it, however much hangs on it.
+ * The session of this process. One small request renews it, however many locks depend on it.
  *
- * Whether it may be acted on is decided by this process's own clock: until a while after the last renewal that was answered
- * *was sent*. Renewals that are late, lost or repeated can only make that shorter.
+ * Its validity is decided on this process's own clock, counted from when the last successful renewal *was sent*. Late, lost or
+ * repeated renewals can only shorten it.
  */
 export class Session {
   readonly #options: SessionOptions
@@ -37,7 +37,7 @@ export class Session {
   #id: number | undefined
   #openings = 0
   #isOpening = false
-  /** When the last request was sent that was answered. */
+  /** When the last successful request was sent. */
   #answeredMs: number
   #validUntilMs: number
   #cancelRenewal: Cancel | undefined
@@ -51,7 +51,7 @@ export class Session {
     this.#answeredMs = this.#validUntilMs = options.clock.now()
   }
 
-  /** As the log knows it; undefined until it is opened, and once it is over. */
+  /** Its id in the log; undefined before it is opened and after it ends. */
   get id(): number | undefined {
     return this.#id
   }
@@ -61,7 +61,7 @@ export class Session {
     return this.#id !== undefined && this.#options.clock.now() < this.#validUntilMs
   }
 
-  /** Opens the session, or renews it: now, and from now on. */
+  /** Opens or renews the session now, and periodically from now on. */
   renew(): void {
     if (this.#isClosed) return
     const { clock, timeoutMs } = this.#options
@@ -70,18 +70,18 @@ export class Session {
     void this.#ask()
   }
 
-  /** Tells the listener if the time is over. Timers are late after a pause; whoever wants to know asks here. */
+  /** Notifies the listener if the session has expired. Timers are late after a pause, so callers check explicitly. */
   check(): void {
     if (!this.isValid) this.#listener.expired(lost())
   }
 
-  /** Changes what the instance says about itself, now and in later sessions. */
+  /** Replaces the instance's `info`, in this session and later ones. */
   async describe(info: unknown): Promise<void> {
     this.#info = info
     if (this.#id !== undefined) await this.#options.store.attempt.describe({ id: this.#id, info })
   }
 
-  /** The log says that the session `id` is over. */
+  /** The log reports that the session `id` has ended. */
   over(id: number): void {
     if (id !== this.#id) return
     this.#id = undefined
@@ -89,7 +89,7 @@ export class Session {
     void this.#ask()
   }
 
-  /** Gives back everything, and the session. */
+  /** Releases all places and ends the session. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#cancelRenewal?.()
@@ -114,7 +114,7 @@ export class Session {
       this.#id = id ?? (answer as number)
       this.#renewed(sentMs)
     } catch {
-      // The next renewal asks again.
+      // The next renewal retries.
       const silentMs = this.#options.clock.now() - this.#answeredMs
       if (silentMs >= this.#options.timeoutMs) this.#listener.unreachable(unreachable(silentMs))
     } finally {

@@ -1,23 +1,23 @@
 /**
- * How a session's time is divided, as parts of its length.
+ * The deadlines of a session, as fractions of its timeout.
  *
- * A process stops by its own clock before the leader gives its locks to others by another one. Both may run 10 % fast or
- * slow, so of a length the process acts on 0.7 / 0.9 = 0.78 at most, and the leader waits 0.9 / 1.1 = 0.82 at least.
+ * A process stops, by its own clock, before the leader reassigns its locks, by another. Both may run 10 % fast or slow, so the
+ * process acts for at most 0.7 / 0.9 = 0.78 of the timeout, and the leader waits at least 0.9 / 1.1 = 0.82.
  */
 export const timing = {
   /** How often a session is renewed. */
   renewedEvery: 0.2,
   /** How long a process acts on a renewal, counted from when it was sent. */
   actsFor: 0.7,
-  /** The silence after which the leader ends a session. */
+  /** The time without a renewal after which the leader ends a session. */
   endedAfter: 0.9,
-  /** The silence that the leader puts into the log for its successors: more than a process takes between two renewals. */
+  /** The missed time after which the leader records it for its successors. It exceeds the renewal interval. */
   notedAfter: 0.3,
-  /** The same for one that has not answered a new leader, which all do at once. */
+  /** The same for a session that has not responded to a new leader's prompt. */
   unansweredAfter: 0.1,
-  /** How much longer it must have become to be noted again. */
+  /** The increase after which the missed time is recorded again. */
   notedEvery: 0.05,
 } as const
 
-/** Milliseconds between two looks for sessions that are silent. */
+/** Milliseconds between two checks for overdue sessions. */
 export const lookEveryMs = 250

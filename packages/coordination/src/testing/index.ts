@@ -1,5 +1,5 @@
 /**
- * An instance without what it stands on, for those who bring store and clock: simulators do; everybody else wants `joinCluster`.
+ * An instance on a store and clock that the caller supplies, for simulators. Applications use `joinCluster`.
  *
  * @packageDocumentation
  */

@@ -5,16 +5,16 @@ import { Violation } from '../checks/violation.ts'
 import type { Host } from '../cluster/application.ts'
 import type { Shared } from './shared.ts'
 
-/** Longer than any run: a broker that has not found the controllers yet goes on. */
+/** Longer than any run, so that a broker that has not found the controllers keeps trying. */
 const neverMs = 1e9
 
 /** A broker in one process. */
 export class BrokerProcess {
   readonly host: Host
   broker: Broker | undefined
-  /** True time at which the last heartbeat was sent that was answered. */
+  /** True time at which the last successful heartbeat was sent. */
   answeredMs = -Infinity
-  /** It was told to stop in order. */
+  /** It was told to shut down gracefully. */
   isLeaving = false
   readonly #shared: Shared
 
@@ -24,7 +24,7 @@ export class BrokerProcess {
     void this.#open(store)
   }
 
-  /** Whether it is there, and gets the processor. */
+  /** Whether its process exists and is not paused. */
   get isRunning(): boolean {
     return this.host.isCurrent && !this.host.node.isStopped
   }
@@ -52,7 +52,7 @@ export class BrokerProcess {
     })
     this.broker = broker
     void broker.failed.then((error) => {
-      // Why its store fails, the node tells itself.
+      // The node itself reports why its store fails.
       if (!host.isCurrent || (error as { code?: string }).code === 'BROKER_STORE_FAILED') return
       monitor.report(
         new Violation('a node stops only after a disk failure', `broker ${id}: ${error.message}`),
@@ -66,7 +66,7 @@ export class BrokerProcess {
     }
   }
 
-  /** The store, with what is asked about the broker looked at, and overloaded now and then. */
+  /** Wraps the store to observe the broker's requests, and to inject occasional overload errors. */
   #watched(store: Store<Controller>): Store<Controller> {
     const { monitor, random } = this.#shared
     const { reach } = monitor
@@ -83,7 +83,7 @@ export class BrokerProcess {
       if (old?.fenced === false) reach.brokersReplaced += 1
       return answer
     }
-    // Otherwise it fails only with its leader or its broker, after which everything is asked for anyway.
+    // Otherwise it fails only with its leader or its broker, after which everything is requested again anyway.
     const alterPartition: typeof store.attempt.alterPartition = (input) =>
       random.chance(0.1)
         ? Promise.reject(new StoreError('STORE_OVERLOADED', 'too many commands are pending'))

@@ -10,7 +10,7 @@ import { TopicCheck } from './checks/topics.ts'
 import { ClusterMember } from './cluster-member.ts'
 import type { BrokerExtension, Shared } from './shared.ts'
 
-/** Milliseconds between two looks whether everything has settled. */
+/** Milliseconds between two checks for convergence. */
 const lookEveryMs = 100
 
 /** A simulated cluster of controllers and brokers. */
@@ -26,7 +26,7 @@ export interface ClusterOfBrokers extends Application {
 /** Controllers on the voters, and brokers on the others; in some clusters on the voters too. */
 export function brokers(options: ApplicationOptions, extension?: BrokerExtension): ClusterOfBrokers {
   const { monitor, fetchTimeoutMs, random } = options
-  // As by default: a leader is missed after two seconds, a broker after nine.
+  // The default ratio: a leader times out after two seconds, and a broker after nine.
   const sessionTimeoutMs = 4.5 * fetchTimeoutMs
   const leading = new LeadingWatch(monitor)
   const led = new LedTime(monitor, leading, sessionTimeoutMs / 8)
@@ -34,7 +34,7 @@ export function brokers(options: ApplicationOptions, extension?: BrokerExtension
   const history = new History((id, epoch) => monitor.check(() => sessions.fenced(id, epoch)))
   const shared: Shared = {
     ...options,
-    // Few at a time, so that whoever comes next has to go on.
+    // Small steps, so that a new leader often has to resume an operation.
     definition: defineController({ sessionTimeoutMs, partitionsInTurn: random.pick([2, 500]) }),
     sessionTimeoutMs,
     answered: new Set(),

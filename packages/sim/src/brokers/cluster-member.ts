@@ -15,10 +15,10 @@ const limits = {
   maxStateBytes: 10_000,
 }
 
-/** Topics that there are at a time, about. */
+/** The approximate number of topics at a time. */
 const mostTopics = 20
 
-/** One process of a cluster: a node of its store, which may decide, and perhaps a broker. */
+/** One process of a cluster: a store node, which may be the leader, and optionally a broker. */
 export class ClusterMember implements Service {
   openWrites = 0
   readonly host: Host
@@ -45,7 +45,7 @@ export class ClusterMember implements Service {
   write(key: number): void {
     const { random, history } = this.#shared
     const topics = history.image?.topics.size ?? 0
-    // A topic needs a broker; whoever has none can still write.
+    // A topic needs a broker; without one, other writes are still possible.
     const isAboutTopics = this.#shared.extension === undefined && key > 0 && random.chance(0.5)
     const work = isAboutTopics
       ? random() * mostTopics > topics
@@ -55,7 +55,7 @@ export class ClusterMember implements Service {
     this.#attempt(work)
   }
 
-  /** Somebody who looks after the cluster does something. */
+  /** Performs a random administrative operation. */
   administer(): void {
     const { random, extension } = this.#shared
     if (extension !== undefined) {
@@ -98,7 +98,7 @@ export class ClusterMember implements Service {
     await this.broker?.leave()
   }
 
-  /** Does some work. What it comes to is certain, or foretold. */
+  /** Runs an operation, which must succeed or fail with an expected error. */
   #attempt(work: () => Promise<boolean>): void {
     this.host.enter(() => {
       this.openWrites += 1
@@ -162,7 +162,7 @@ export class ClusterMember implements Service {
     return true
   }
 
-  /** Gives a partition other replicas. */
+  /** Reassigns a partition. */
   async #reassign(fewestReplicas: number): Promise<boolean> {
     const { random, monitor } = this.#shared
     const { partitions, topics, brokers } = this.#store.image
@@ -182,12 +182,12 @@ export class ClusterMember implements Service {
     return true
   }
 
-  /** Forgets a broker, which registers again if it runs. */
+  /** Unregisters a broker, which registers again if it is running. */
   async #unregister(): Promise<boolean> {
     const { random, monitor } = this.#shared
     const all = [...this.#store.image.brokers]
     if (all.length === 0 || random.chance(0.7)) return false
-    // Another may be faster.
+    // Another client may be faster.
     await this.#store.attempt.unregisterBroker({ brokerId: random.pick(all).brokerId })
     monitor.reach.brokersUnregistered += 1
     return true
@@ -201,7 +201,7 @@ export class ClusterMember implements Service {
     }
   }
 
-  /** A sweep lasts for milliseconds: by chance alone, hardly any would have two leaders. */
+  /** A sweep takes milliseconds, so random faults would almost never change the leader during one. */
   #interruptSweep(): void {
     const { node, isCurrent } = this.host
     const { monitor, random } = this.#shared
@@ -213,7 +213,7 @@ export class ClusterMember implements Service {
     })
   }
 
-  /** Whoever comes first begins the cluster. */
+  /** The first node to get here initializes the cluster. */
   async #begin(): Promise<void> {
     const { fetchTimeoutMs } = this.#shared
     while (this.host.isCurrent && this.#store.image.clusterId === '') {

@@ -1,27 +1,24 @@
 import type { NodeId } from '@quorate/raft'
 
-/** Who is there to be parted. */
+/** The nodes to partition. */
 interface Parties {
-  /** Nodes that are brokers alone. The first is the one that is cut off, if one is. */
+  /** Nodes that are only brokers. If one is isolated, it is the first. */
   readonly brokers: readonly NodeId[]
   readonly controllers: readonly NodeId[]
   readonly activeController: NodeId
 }
 
-/** A way in which the network of a cluster can be parted. */
+/** A kind of network partition. */
 export interface NetworkPartition {
   /** Pairs of nodes that do not reach each other. */
   readonly cuts: (parties: Parties) => readonly (readonly [NodeId, NodeId])[]
-  /** Whether the first broker has to leave the cluster, and to notice itself. */
+  /** Whether the first broker must be fenced, and must fence itself. */
   readonly fencesFirst: boolean
 }
 
-/**
- * The network partitions of a cluster whose metadata are a log: what becomes of brokers that do not reach each other, the store
- * of the metadata, or who decides.
- */
+/** The network partitions of KIP-500: brokers that cannot reach each other, the controllers, or the active controller. */
 export const networkPartitions = {
-  /** A broker reaches nobody. */
+  /** A broker reaches no other node. */
   'lone-broker': {
     cuts: ({ brokers: [lone = 0, ...others], controllers }) =>
       [...others, ...controllers].map((id) => [lone, id]),
@@ -32,12 +29,12 @@ export const networkPartitions = {
     cuts: ({ brokers }) => brokers.flatMap((one, index) => brokers.slice(index + 1).map((id) => [one, id])),
     fencesFirst: false,
   },
-  /** A broker serves on, and reaches none of those who keep the metadata: a zombie. */
+  /** A broker keeps running, but reaches no controller: a zombie. */
   'from-controllers': {
     cuts: ({ brokers: [zombie = 0], controllers }) => controllers.map((id) => [zombie, id]),
     fencesFirst: true,
   },
-  /** A broker reaches all but the one that decides. */
+  /** A broker reaches every node except the active controller. */
   'from-active-controller': {
     cuts: ({ brokers: [first = 0], activeController }) => [[first, activeController]],
     fencesFirst: true,

@@ -5,17 +5,17 @@ import type { ApplicationFactory, ApplicationOptions, Stage, StagedNode } from '
 import { brokers, type ClusterOfBrokers } from './brokers.ts'
 import { type NetworkPartition, type NetworkPartitionName, networkPartitions } from './network-partitions.ts'
 
-/** What a run works with. */
+/** Dependencies of a run. */
 interface Run {
   readonly partition: NetworkPartition
   readonly cluster: ClusterOfBrokers
   readonly stage: Stage
   readonly random: SeededRandom
-  /** Milliseconds in which whoever has to leave is fenced on both sides. */
+  /** Milliseconds in which an isolated broker must be fenced, by the controller and by itself. */
   readonly limitMs: number
 }
 
-/** Controllers and brokers whose network is parted in one way while they are written to, and healed. */
+/** Controllers and brokers under writes, whose network is partitioned in one way and then healed. */
 export const parted =
   (
     name: NetworkPartitionName,
@@ -24,7 +24,7 @@ export const parted =
   (options) => {
     options.monitor.mustKeepLeader = true
     const cluster = open(options)
-    // By the slowest clock. Controllers look forty times in a session, and write what they find.
+    // By the slowest clock. Controllers check forty times per session, and then commit the result.
     const limitMs = (cluster.sessionTimeoutMs * (1 + 1 / 40)) / options.minClockRate + 300
     const partition = networkPartitions[name]
     return { ...cluster, play: (stage, random) => play({ partition, cluster, stage, random, limitMs }) }
@@ -44,7 +44,7 @@ async function play(run: Run): Promise<void> {
   )
   const { leaving, dead } = part(run, leader)
   await stage.run(limitMs, () => leaving.every((id) => isFenced(run, id) && !serves(run, id)))
-  // Nobody else is fenced, and nobody comes back, however long it lasts.
+  // No other broker is fenced, and none is unfenced, however long the partition lasts.
   await work(run, 1 + random.upTo(40), () => {
     for (const { id } of stage.nodes) checkBroker(run, id, leaving.includes(id))
     check(stage.leader === leader, 'a leader with a quorum stays', () => `node ${leader.id} lost leadership`)
@@ -56,7 +56,7 @@ async function play(run: Run): Promise<void> {
   await settle(run)
 }
 
-/** Parts the network. In some clusters another broker dies at the same moment. @returns who has to leave the cluster */
+/** Partitions the network. In some clusters another broker crashes at the same moment. @returns the brokers that must be fenced */
 function part(
   { partition, stage, random }: Run,
   leader: StagedNode,
@@ -79,7 +79,7 @@ function part(
   return { leaving, dead }
 }
 
-/** Writes to the metadata again and again, and looks at the cluster before each time. */
+/** Writes to the metadata repeatedly, and checks the cluster before each write. */
 async function work({ cluster, stage, random }: Run, times: number, look: () => void): Promise<void> {
   for (let time = 0; time < times; time += 1) {
     look()
@@ -98,9 +98,9 @@ async function settle({ cluster, stage, limitMs }: Run): Promise<void> {
   )
 }
 
-/** @param isLeaving - whether it has to be fenced on both sides, or on none @throws Violation */
+/** @param isLeaving - whether it must be fenced on both sides, or on neither @throws Violation */
 function checkBroker(run: Run, id: NodeId, isLeaving: boolean): void {
-  // Some controllers are no brokers.
+  // Some controllers are not brokers.
   if (run.cluster.history.image?.brokers.get(id) === undefined) return
   check(
     isFenced(run, id) === isLeaving,

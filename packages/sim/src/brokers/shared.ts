@@ -22,7 +22,7 @@ export interface BrokerExtension {
   missing(image: ControllerImage): string | undefined
 }
 
-/** What the processes of a cluster share: time, and what everybody knows who sees all of them at once. */
+/** The state that the processes of a cluster share: time, and the checkers' global view. */
 export interface Shared extends ApplicationOptions {
   readonly definition: Controller
   /** Milliseconds after which a silent broker is fenced. */

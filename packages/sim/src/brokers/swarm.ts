@@ -2,7 +2,7 @@ import { swarmOfSessions } from '../coordination/swarm.ts'
 import type { Profile } from '../scenario/profiles.ts'
 import type { SwarmConfiguration } from '../scenario/swarm.ts'
 
-/** The kinds of runs, each as often as it is listed: brokers are to notice nothing of what happens to disks and voters either. */
+/** The run profiles, weighted by repetition. Disk and voter faults must not affect brokers either. */
 const profiles: readonly Profile[] = [
   ...Array.from({ length: 6 }, () => 'sessions' as const),
   ...Array.from({ length: 4 }, () => 'disks' as const),
@@ -15,22 +15,25 @@ const profiles: readonly Profile[] = [
   'joining',
 ]
 
-/** What `seed` decides for controllers and brokers: as for instances of a service, whose sessions are theirs; with more that only follow. */
+/**
+ * The configuration of `seed` for controllers and brokers: like that for coordination, which also has sessions, but with more
+ * observers.
+ */
 export function swarmOfBrokers(seed: number): SwarmConfiguration {
   const { cluster, crashes, faults, ...configuration } = swarmOfSessions(seed, profiles)
-  // Snapshots in many pieces, so that faults meet those who pull them.
+  // Snapshots in many chunks, so that faults hit their transfers.
   const tuning = seed % 2 === 0 ? { ...cluster.tuning, snapshotFetchMaxBytes: 300 } : cluster.tuning
   const isOfDisks = configuration.profile === 'disks'
   return {
     ...configuration,
-    // Few pull a snapshot or read old batches here, so that more of them have to fail at it.
+    // Few nodes fetch a snapshot or old batches here, so a larger share of them must crash.
     crashes: isOfDisks ? { ...crashes, snapshotRate: 0.15 } : crashes,
     faults: isOfDisks ? [...faults, 'misdirect'] : faults,
     cluster: { ...cluster, tuning, observers: 2 + (seed % 3) },
   }
 }
 
-/** What `seed` decides for a run about one partition of the network: nothing else fails by chance. */
+/** The configuration of `seed` for a run with one network partition and no random faults. */
 export function swarmOfParted(seed: number): SwarmConfiguration {
   const { cluster, ...configuration } = swarmOfSessions(seed, ['parted'])
   return { ...configuration, cluster: { ...cluster, voters: 3, observers: 2 + (seed % 3) } }

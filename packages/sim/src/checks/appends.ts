@@ -11,11 +11,11 @@ interface Append {
 }
 
 /**
- * The exact check of a log from its clients' side. It needs no search: offsets and unique values say it all.
+ * Checks a log exactly from its clients' side. Offsets and unique values make a search unnecessary.
  *
- * One value an offset and one offset a value; an append made after another was acknowledged or read lies behind it; a read
- * sees all of that; what is acknowledged is committed by then; what was refused or overwritten never is. Since offsets
- * put all operations in one order, this is linearizability.
+ * Each offset has one value and each value one offset. An append made after another was acknowledged or read comes after it. A
+ * read sees all of that. An acknowledged append is committed, and a refused or overwritten one never is. Offsets order all
+ * operations, so this is linearizability.
  */
 export class AppendHistory {
   readonly #offsets = new Map<number, Offset>()
@@ -29,7 +29,7 @@ export class AppendHistory {
     return this.#acknowledgements
   }
 
-  /** A value that nobody has used yet. */
+  /** An unused value. */
   newValue(): number {
     this.#nextValue += 1
     return this.#nextValue
@@ -40,7 +40,7 @@ export class AppendHistory {
     return { value, proposal, after: this.#knownOffset }
   }
 
-  /** `value` was refused, so it is nowhere. */
+  /** `value` was refused, so it must never be committed. */
   refused(value: number): void {
     this.#absent.add(value)
   }
@@ -61,7 +61,7 @@ export class AppendHistory {
     )
   }
 
-  /** The node that took `append` says that it is committed. */
+  /** The node that accepted `append` reports it as committed. */
   acknowledged({ value, proposal, after }: Append): void {
     check(
       this.#offsets.get(value) === proposal.baseOffset,
@@ -94,7 +94,7 @@ export class AppendHistory {
     this.#knownOffset = Math.max(this.#knownOffset, appliedOffset)
   }
 
-  /** The node that took `append` says that it is nowhere. */
+  /** The node that accepted `append` reports it as rejected. */
   lost({ value }: Append): void {
     this.#absent.add(value)
     check(
@@ -105,5 +105,5 @@ export class AppendHistory {
   }
 }
 
-/** A proposal under way, as {@link AppendHistory} follows it. */
+/** A proposal in flight, as {@link AppendHistory} tracks it. */
 export type { Append }

@@ -6,7 +6,7 @@ import { isMember } from './voters.ts'
 /** What the checks see of a node: its disk from outside, and which of its processes runs. */
 export interface CheckedNode {
   readonly id: NodeId
-  /** Of the disk that it has now. */
+  /** The id of its current disk. */
   readonly directoryId: string
   /** How many processes were started on the node. */
   readonly starts: number
@@ -32,7 +32,7 @@ export interface LostDisk {
   readonly durable: ExpectedLog
 }
 
-/** Whether `voter` is a node on the disk that it has. */
+/** Whether `voter` is this node with its current disk. */
 export function isSame(voter: Voter, { id, directoryId }: Pick<CheckedNode, 'id' | 'directoryId'>): boolean {
   return isMember([voter], id, directoryId)
 }

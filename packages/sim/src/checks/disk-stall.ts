@@ -12,33 +12,33 @@ export interface DiskStallCheckOptions {
   readonly minClockRate: number
 }
 
-/** A leader as it was seen. */
+/** An observed leader. */
 interface SeenLeader {
   readonly id: NodeId
   /** The voters that it counts on. */
   readonly voters: readonly Voter[]
   readonly nowMs: number
-  /** Since when its disk has worked on the write that is next, on the clock of the run; `undefined` if on none. */
+  /** Since when its disk has worked on the oldest pending write, on the run's clock; `undefined` if there is none. */
   readonly writingSinceMs: number | undefined
   /** When its process last began to run. */
   readonly runningSinceMs: number
   readonly fetchedMs: ReadonlyMap<NodeId, number>
 }
 
-/** Fetches of a voter that followed each other without a silence in which the leader had to count it as absent. */
+/** A run of a voter's fetches without a gap long enough for the leader to count it as absent. */
 interface Presence {
   readonly sinceMs: number
   readonly lastMs: number
 }
 
 /**
- * A leader whose disk stalls while a majority fetches without it holds everybody up for nothing.
+ * A leader whose disk stalls, while a majority without it is fetching, must resign.
  *
- * Both have to last: the disk has its timeout, and the leader looks again half a fetch timeout after it had to stay.
+ * Both conditions must last: the disk has its timeout, and a leader that had to stay checks again after half a fetch timeout.
  */
 export class DiskStallCheck {
   readonly #options: DiskStallCheckOptions
-  /** Since when the others could go on without each leader, as far as was seen. */
+  /** Since when each leader was seen to have a majority without itself. */
   readonly #othersReadySinceMs = new Map<NodeId, number>()
   /** By leader and voter. */
   readonly #presences = new Map<NodeId, Map<NodeId, Presence>>()
@@ -59,7 +59,7 @@ export class DiskStallCheck {
     }
     const sinceMs = this.#othersReadySinceMs.get(id) ?? nowMs
     this.#othersReadySinceMs.set(id, sinceMs)
-    // It may have looked in a silence that is over by now: the one that ended last counts.
+    // The leader may have checked during a gap that has ended since, so the latest gap counts.
     const silentMs = Math.max(...fetching.map((voter) => presences.get(voter.id)?.sinceMs ?? nowMs))
     const begunMs = Math.max(writingSinceMs, sinceMs, silentMs, runningSinceMs)
     const limitMs = (diskStallTimeoutMs + fetchTimeoutMs / 2) / minClockRate + slackMs
@@ -70,7 +70,7 @@ export class DiskStallCheck {
     )
   }
 
-  /** What is known of the voters that fetch from `leader`, now that each did so last at the time in `fetchedMs`. */
+  /** Updates the presence of the voters that fetch from `leader`, from their last fetch times in `fetchedMs`. */
   #presencesOf(
     leader: NodeId,
     fetchedMs: ReadonlyMap<NodeId, number>,

@@ -8,7 +8,7 @@ interface Link {
   readonly epoch: Epoch
   readonly chain: number
   readonly voters: readonly Voter[]
-  /** End of the batch that names them, 0 for the firstVoters. */
+  /** End of the batch that names them; 0 for the bootstrap voters. */
   readonly votersEnd: Offset
 }
 
@@ -16,9 +16,9 @@ interface Link {
 const emptyChain = 0x5bd1e995
 
 /**
- * What a log should hold, as hashes: the chain hash at an offset stands for everything before it.
+ * The expected contents of a log, as hashes. The chain hash at an offset covers everything before it.
  *
- * Two logs with the same chain hash at an offset are the same up to there, so that whole logs are compared in one step.
+ * Two logs with the same chain hash at an offset are equal up to there, so whole logs are compared in one step.
  */
 export class ExpectedLog {
   readonly #links: Link[] = []
@@ -34,7 +34,7 @@ export class ExpectedLog {
     return this.#links.at(-1)?.voters ?? this.#firstVoters
   }
 
-  /** Where the batch ends that names them, 0 for the firstVoters. */
+  /** End of the batch that names them; 0 for the bootstrap voters. */
   get votersEnd(): Offset {
     return this.#links.at(-1)?.votersEnd ?? 0
   }
@@ -72,7 +72,7 @@ export class ExpectedLog {
     return this.#links[this.#indexAfter(offset)]?.endOffset
   }
 
-  /** Takes in a batch of the log, or one proposal of it: both come to the same, so that logs and state machines compare. */
+  /** Appends a batch of the log, or one proposal of it. Both give the same hash, so logs and state machines can be compared. */
   append(batch: Batch): void {
     for (const proposal of proposalsIn(batch)) {
       const chain = chainHash(this.chain, proposal)
@@ -88,7 +88,7 @@ export class ExpectedLog {
     while (this.endOffset > endOffset) this.#links.pop()
   }
 
-  /** Takes over what `other` has beyond this one's end, up to `endOffset`. */
+  /** Copies the part of `other` after this log's end, up to `endOffset`. */
   extendFrom(other: ExpectedLog, endOffset: Offset): void {
     let index = other.#indexAfter(this.endOffset)
     for (let link = other.#links[index]; link !== undefined && link.endOffset <= endOffset;) {
@@ -98,13 +98,13 @@ export class ExpectedLog {
     }
   }
 
-  /** Forgets everything and takes over what `other` has before `endOffset`: what a snapshot stands for. */
+  /** Replaces the contents with those of `other` before `endOffset`, as a snapshot does. */
   restart(other: ExpectedLog, endOffset: Offset): void {
     this.#links.length = 0
     this.extendFrom(other, endOffset)
   }
 
-  /** A copy that goes its own way. */
+  /** An independent copy. */
   clone(): ExpectedLog {
     const copy = new ExpectedLog(this.#firstVoters)
     copy.#links.push(...this.#links)

@@ -3,14 +3,14 @@ import type { NodeId } from '@quorate/raft'
 import type { CheckedNode } from './checked-node.ts'
 import { check } from './violation.ts'
 
-/** A batch that is on its way to the disk. */
+/** A batch that is being written. */
 interface Write {
   readonly endOffset: Offset
   /** The high watermark that its node had before the event in which it was written. */
   readonly known: Offset
 }
 
-/** Whatever a node writes takes along what it knew to be committed. */
+/** Checks that every write also persists the high watermark that the node knew. */
 export class KnownCommitsCheck {
   readonly #memories = new Map<NodeId, { known: Offset; writes: Write[] }>()
 
@@ -30,7 +30,7 @@ export class KnownCommitsCheck {
     const memory = this.#memories.get(id)
     if (memory === undefined) return
     const { endOffset } = disk.appended
-    // What a cut took back is not written any more.
+    // A truncated batch is no longer written.
     const writes = memory.writes.filter((write) => write.endOffset < endOffset)
     memory.writes = [...writes, { endOffset, known: memory.known }]
   }

@@ -1,10 +1,10 @@
 /** What a register holds; `undefined` is nothing. */
 export type RegisterValue = string | number | undefined
 
-/** What was done to one register, as its client saw it. What failed for certain did nothing: leave it out. */
+/** An operation on one register, as its client saw it. Leave out operations that certainly failed. */
 export interface RegisterOperation {
   readonly key: string | number
-  /** A compare-and-set is one that succeeded, or whose outcome is unknown; one that failed is a read of what stood in its way. */
+  /** A compare-and-set is one that succeeded or has an unknown outcome. Record a failed one as a read of the conflicting value. */
   readonly type: 'write' | 'read' | 'compare-and-set'
   /** What was written or read. Written values are unique within a key, but for `undefined`, which deletes. */
   readonly value: RegisterValue
@@ -15,19 +15,19 @@ export interface RegisterOperation {
   readonly returnedAt?: number
 }
 
-/** What a check came to. `unknown`: the search was given up, which proves nothing either way. */
+/** The result of a check. `unknown` means that the search was abandoned, which proves nothing. */
 export type Linearizability = 'linearizable' | 'not linearizable' | 'unknown'
 
-/** Steps of the search that a key is worth. */
+/** The default limit of search steps per key. */
 const defaultMaxSteps = 5_000_000
 
 /**
- * Whether `history` could have happened on registers that do one thing at a time.
+ * Whether `history` is linearizable.
  *
- * Registers are independent, so each key is searched alone (P-compositionality, Horn and Kroening 2015). The search is
- * Wing and Gong's with Lowe's memory of configurations: which operations took effect, and what the register held then.
+ * Registers are independent, so each key is searched alone (P-compositionality, Horn and Kroening 2015). The search is Wing and
+ * Gong's, with Lowe's cache of configurations: which operations took effect, and the register's value then.
  *
- * @param maxSteps - steps after which the search of a key is given up. @default 5_000_000
+ * @param maxSteps - steps after which the search of a key is abandoned. @default 5_000_000
  */
 export function checkLinearizability(
   history: readonly RegisterOperation[],
@@ -47,10 +47,11 @@ export function checkLinearizability(
 type Closed = RegisterOperation & { readonly returnedAt: number }
 
 /**
- * Closes or drops operations without an outcome where that changes nothing, since every one that stays makes the search longer.
+ * Closes or drops operations without an outcome where that cannot change the result, because each open one lengthens the
+ * search.
  *
- * A written value is unique. So a change that somebody saw took effect before the first who did returned, and one that nobody
- * saw may as well never have happened. Deletes look all alike, and stay open.
+ * Written values are unique. So an observed write took effect before its first observer returned, and an unobserved one can be
+ * treated as never having happened. Deletes are indistinguishable, and stay open.
  */
 function settle(operations: readonly RegisterOperation[]): {
   readonly closed: readonly Closed[]
@@ -66,7 +67,7 @@ function settle(operations: readonly RegisterOperation[]): {
     seenAt.set(seen, Math.min(returnedAt, seenAt.get(seen) ?? Infinity))
   }
   for (const operation of closed) see(operation)
-  // One that was seen may be a compare-and-set, which saw something itself.
+  // An observed write may be a compare-and-set, which itself observed a value.
   for (;;) {
     const isSettled = ({ value }: RegisterOperation): boolean => value === undefined || seenAt.has(value)
     const settled = unsettled.filter(isSettled)
@@ -81,12 +82,12 @@ function settle(operations: readonly RegisterOperation[]): {
   }
 }
 
-/** A choice that was made, and what takes it back. */
+/** A choice, with the state needed to undo it. */
 interface Step {
   readonly choice: Choice
   /** What the register held before. */
   readonly before: RegisterValue
-  /** What else there was to choose, the best last. */
+  /** The remaining alternatives, the best last. */
   readonly rest: Choice[]
 }
 
@@ -150,7 +151,7 @@ class Search {
     return 'unknown'
   }
 
-  /** What may take effect next: whatever was called before the first return that is still to come. Open ones only in need. */
+  /** The candidates to take effect next: those invoked before the earliest outstanding return. Open ones only when needed. */
   #choices(): Choice[] {
     const choices: Choice[] = []
     let firstReturnAt = Infinity
@@ -202,12 +203,15 @@ class Search {
     if (type !== 'write' && seen !== undefined) this.#awaited.set(seen, (this.#awaited.get(seen) ?? 0) + by)
   }
 
-  /** Whether `value` is gone though somebody has yet to see it. It never comes back; a client that was stopped would show that late. */
+  /**
+   * Whether `value` was overwritten although an operation has yet to observe it. It never returns, and a paused client would
+   * reveal that only late in the search.
+   */
   #isLost(value: RegisterValue): boolean {
     return value !== this.#register && (this.#awaited.get(value) ?? 0) > 0
   }
 
-  /** Whether the search was never where it is now. */
+  /** Whether the search has not visited this configuration. */
   #isNew(): boolean {
     let configuration = `${JSON.stringify(this.#register)} ${this.#groups.map(({ used }) => used).join()} ${this.#frontier}`
     const returnedAt = this.#closed[this.#frontier]?.returnedAt ?? 0

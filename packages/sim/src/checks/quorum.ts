@@ -6,8 +6,8 @@ import { areSame } from './voters.ts'
 const slackMs = 5
 
 /**
- * Whether the process with this `status` may count a fetch of node `from` for its quorum: it leads, and the fetch is from no
- * other disk than the voter's of that id. One that is no voter yet may become one.
+ * Whether the process with this `status` may count a fetch of node `from` for its quorum: it is the leader, and the fetch does
+ * not come from a different disk than that voter's. A non-voter may still become a voter.
  */
 export function mayCount(
   status: Pick<RaftStatus, 'role' | 'epoch' | 'voters'> | undefined,
@@ -38,9 +38,9 @@ interface Leadership {
 }
 
 /**
- * Check-quorum from outside: a leader that no majority of voters fetches from has 1.5 fetch timeouts to notice.
+ * Verifies check-quorum: a leader without fetches from a majority must resign within 1.5 fetch timeouts.
  *
- * A leader that stays longer keeps its clients waiting, and keeps others from electing one that could serve them.
+ * A leader that stays longer keeps its clients waiting, and delays the election of one that could serve them.
  */
 export class QuorumCheck {
   readonly #limitMs: number
@@ -82,7 +82,7 @@ export class QuorumCheck {
     const heard = voters
       .map(({ id }) => (id === status.id ? nowMs : (leadership.fetchedMs.get(id) ?? leadership.sinceMs)))
       .toSorted((a, b) => b - a)
-    // A leader whose quorum changed learns of its loss when it looks next.
+    // A leader whose voters changed notices the loss of its quorum at its next check.
     const majorityHeardMs = Math.max(heard[Math.floor(voters.length / 2)] ?? nowMs, leadership.votersSinceMs)
     const silentMs = nowMs - majorityHeardMs
     check(

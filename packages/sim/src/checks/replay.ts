@@ -5,9 +5,9 @@ import { ExpectedLog } from './expected-log.ts'
 import { check } from './violation.ts'
 
 /**
- * What each state machine was given: all that is committed, in order, once, or a snapshot in its place.
+ * Checks that each state machine receives all committed batches, in order and once, or a snapshot in their place.
  *
- * Every method throws a `Violation` where a rule is broken.
+ * Every method throws a `Violation` if a rule is broken.
  */
 export class ReplayCheck {
   readonly #committed: ExpectedLog
@@ -30,7 +30,7 @@ export class ReplayCheck {
     return this.#appliedOn(node).endOffset
   }
 
-  /** The state machine of `node` took over a snapshot that ends at `endOffset`. */
+  /** The state machine of `node` loaded a snapshot that ends at `endOffset`. */
   onLoad(node: CheckedNode, endOffset: Offset): void {
     const applied = this.#appliedOn(node)
     check(

@@ -14,7 +14,7 @@ interface Memory {
   highWatermark: Offset
 }
 
-/** Who leads an epoch: a node, and which of the processes that were started there. */
+/** The leader of an epoch: a node, and which of its processes. */
 interface Leader {
   readonly leaderId: NodeId
   readonly starts: number
@@ -69,7 +69,7 @@ export class SafetyChecker {
     this.replay.onStart(node)
   }
 
-  /** `node` has an empty disk now, under another directory id: what the old one promised does not bind it. */
+  /** `node` has an empty disk with a new directory id, and is not bound by the old disk's votes. */
   onReplaced(node: CheckedNode, lost: LostDisk): void {
     this.#lost.push(lost)
     this.#memories.delete(node.id)
@@ -93,17 +93,17 @@ export class SafetyChecker {
   }
 
   /**
-   * `node` is about to cut its log, as the leader of its epoch told it to.
+   * `node` is about to truncate its log, as the leader of its epoch told it to.
    *
-   * That leader has everything that was committed up to its epoch. What a later leader committed since, with a majority that
-   * has left this epoch, it may lack, and so may those that have heard of no later one.
+   * That leader has everything committed up to its epoch. It may lack what a later leader has committed since, and so may nodes
+   * that have not seen the later epoch.
    */
   onCut(node: CheckedNode, truncateTo: Offset): void {
     const { appended, hardState } = node.disk
     const committedEnd = this.#committedBefore((hardState?.epoch ?? 0) + 1)
     const firstCut = appended.endAfter(truncateTo)
     if (firstCut === undefined || firstCut > committedEnd) return
-    // What a snapshot on the same disk stands for is not lost with the log.
+    // Records that a snapshot on the same disk covers are not lost with the log.
     const snapshotEnd = node.disk.snapshots.latest?.endOffset ?? 0
     const kept = Math.max(truncateTo, Math.min(snapshotEnd, appended.endOffset))
     const firstLost = appended.endAfter(kept)
@@ -116,14 +116,14 @@ export class SafetyChecker {
     )
   }
 
-  /** `node` is about to empty its log in favour of a snapshot that ends at `endOffset`; no status while it starts. */
+  /** `node` is about to reset its log to a snapshot that ends at `endOffset`. It has no status while it starts. */
   onInstall(node: CheckedNode, endOffset: Offset, status: RaftStatus | undefined): void {
     check(
       endOffset <= this.committed.endOffset,
       'a snapshot is of what is committed',
       () => `node ${node.id} installs up to ${endOffset}, and ${this.committed.endOffset} is committed`,
     )
-    // There may be a newer one too: it was whole only when nobody waited for it any more, and is loaded after a crash.
+    // There may also be a newer snapshot, which completed after its transfer was abandoned and is loaded after a crash.
     check(
       endOffset <= (node.disk.snapshots.latest?.endOffset ?? 0),
       'a log begins before the end of a snapshot',
@@ -154,7 +154,7 @@ export class SafetyChecker {
 
   /** `request` leaves `node`. */
   onRequest(node: CheckedNode, request: RaftRequest): void {
-    // Nobody learns an epoch from a question about reads: it is answered in that epoch or refused.
+    // No node adopts an epoch from a read index request: it is answered in that epoch or refused.
     if (request.type !== 'read-index') this.#onEpochSent(node, request.epoch)
     if (request.type === 'vote' && !request.preVote) {
       this.#votes.onVote(node, request.epoch, node.id)
@@ -172,7 +172,7 @@ export class SafetyChecker {
 
   /** `response` to `request` leaves `node`. */
   onResponse(node: CheckedNode, request: RaftRequest, response: RaftResponse): void {
-    // A process on its way out answers what it knows; nobody counts on it.
+    // A stopping process responds with what it knows, and no node relies on that.
     if (response.error !== 'SHUTTING_DOWN') this.#onEpochSent(node, response.epoch)
     check(
       request.type !== 'fetch' || response.error !== undefined || response.epoch === request.epoch,
@@ -211,7 +211,7 @@ export class SafetyChecker {
     }
   }
 
-  /** `node` has done what there was to do: what it decided is in its log. */
+  /** `node` has performed all its effects, so its decisions are in its log. */
   onSettled(node: CheckedNode, { voters, role, highWatermark }: RaftStatus): void {
     const { appended } = node.disk
     // A node that has not read its log yet knows no voters.
@@ -287,7 +287,7 @@ export class SafetyChecker {
     )
   }
 
-  /** `node` takes everything before `highWatermark` for committed. */
+  /** `node` considers everything before `highWatermark` committed. */
   #onCommit(node: CheckedNode, status: RaftStatus): void {
     const { highWatermark } = status
     const { appended } = node.disk
@@ -298,7 +298,7 @@ export class SafetyChecker {
       () => `node ${node.id} commits different records before ${known} than other nodes`,
     )
     if (highWatermark <= this.committed.endOffset) return
-    // It is the first to say so: then it must lead, or have led until this moment.
+    // It is the first to report this commit, so it must be the leader, or have been until now.
     const epoch = appended.lastEpoch
     const leader = this.#leaders.get(epoch)
     check(
@@ -330,7 +330,7 @@ export class SafetyChecker {
     return this.#commits.findLast((commit) => commit.epoch < epoch)?.endOffset ?? 0
   }
 
-  /** Whether a majority of `voters` holds `log` before `endOffset`, on the disks that are theirs. */
+  /** Whether a majority of `voters` holds `log` before `endOffset`, each on its own disk. */
   #isHeldByMajority(voters: readonly Voter[], log: ExpectedLog, endOffset: Offset): boolean {
     const chain = log.chainAt(endOffset)
     const holders = voters.filter((voter) => {
@@ -355,8 +355,8 @@ function keyOf(offset: number, epoch: Epoch): number {
 }
 
 /**
- * The voters that a majority may be one of. The record that names them is committed by themselves alone; what is before it
- * may have been committed by those before, in the moment before the record was appended.
+ * The voter sets in which a majority may be counted. A voters record is committed by the new set alone. Earlier records may
+ * have been committed by the previous set, just before the record was appended.
  */
 function countingSets(log: ExpectedLog, { voters, highWatermark }: RaftStatus): (readonly Voter[])[] {
   if (!areSame(voters, log.voters)) return [voters, log.voters]

@@ -1,4 +1,4 @@
-/** What a run can be found to break. Numbers in docs/testing.md. */
+/** The invariants that a run checks. docs/testing.md summarizes them. */
 export type Rule =
   | 'one leader per epoch'
   | 'an epoch is led by one process'

@@ -1,9 +1,9 @@
 import type { Batch } from '@quorate/base'
 import { ControlRecordType, isControlBatch, type NodeId, type Voter } from '@quorate/raft'
 
-/** The voters that `batch` names, read without the help of what is tested. */
+/** The voters that `batch` names, decoded without the code under test. */
 export function votersNamedBy(batch: Batch): readonly Voter[] | undefined {
-  // A batch that opens a session says nothing.
+  // A batch that opens a session names no voters.
   if (!isControlBatch(batch) || batch.payload.byteLength === 0) return undefined
   const record = JSON.parse(new TextDecoder().decode(batch.payload)) as {
     readonly type: number
@@ -12,7 +12,7 @@ export function votersNamedBy(batch: Batch): readonly Voter[] | undefined {
   return record.type === ControlRecordType.voters ? record.voters : undefined
 }
 
-/** Whether the node `id` with this directory is among `voters`. A voter without a directory is its id's whatever the disk. */
+/** Whether the node `id` with this directory is among `voters`. A voter without a directory matches any disk. */
 export function isMember(voters: readonly Voter[], id: NodeId, directoryId: string): boolean {
   return voters.some(
     (voter) => voter.id === id && (voter.directoryId === undefined || voter.directoryId === directoryId),
@@ -27,7 +27,10 @@ export function areSame(a: readonly Voter[], b: readonly Voter[]): boolean {
   )
 }
 
-/** How many voters were added or removed between two sets. One whose directory became known is the same; another disk is both. */
+/**
+ * The number of voters added or removed between two sets. A directory that became known is no change; a replaced disk counts
+ * twice.
+ */
 export function changesBetween(before: readonly Voter[], after: readonly Voter[]): number {
   const isIn = (voters: readonly Voter[], { id, directoryId }: Voter): boolean =>
     voters.some(

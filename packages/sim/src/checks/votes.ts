@@ -3,12 +3,12 @@ import type { NodeId, Voter, VoteRequest } from '@quorate/raft'
 import { type CheckedNode, isSame, nameOf, namesOf } from './checked-node.ts'
 import { check } from './violation.ts'
 
-/** Who voted for whom, as it left each node. Every method throws a `Violation` where a rule is broken. */
+/** Checks the votes that each node sends. Every method throws a `Violation` if a rule is broken. */
 export class VoteCheck {
   /** Candidate that each voter voted for, by epoch and then by node and directory. */
   readonly #votes = new Map<Epoch, Map<string, NodeId>>()
 
-  /** `node` tells whoever sent `request` that it has its vote, or would have it. */
+  /** `node` grants the vote or pre-vote of `request`. */
   onGranted(node: CheckedNode, request: VoteRequest): void {
     check(
       request.voterId === node.id && (request.voterDirectoryId ?? node.directoryId) === node.directoryId,

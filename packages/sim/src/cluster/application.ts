@@ -9,25 +9,25 @@ import type { Monitor, MonitoredNode } from './monitor.ts'
  * it can compare what clients were told with what happened.
  */
 export interface Application {
-  /** Begins in a new process. */
+  /** Starts the application in a new process. */
   start(host: Host): Service
-  /** A client that works on one thing after the other, with whatever nodes there are, for the whole run. */
+  /** A client that runs one operation at a time, on any nodes, for the whole run. */
   openClient(random: SeededRandom): Client
-  /** Looks at all there is, after every event. */
+  /** Checks the global state after every event. */
   afterEvent?(): void
-  /** What has not settled yet where nothing fails any more; undefined if all has. */
+  /** What has not converged after the faults end; undefined if everything has. */
   missing?(): string | undefined
-  /** The whole run, in the place of the faults that its seed decides and of what comes after them. @throws Violation */
+  /** Replaces the whole run, including the seed's faults and the recovery. @throws Violation */
   play?(stage: Stage, random: SeededRandom): Promise<void>
 }
 
-/** The cluster, as far as an application may decide what happens to it. */
+/** The part of the cluster that an application may control. */
 export interface Stage {
   readonly nodes: readonly StagedNode[]
   /** The leader of the latest epoch. */
   readonly leader: StagedNode | undefined
   readonly network: Pick<SimulatedNetwork, 'block' | 'heal'>
-  /** Lets `durationMs` go by, or less if `done` holds before. @returns whether it did @throws Violation */
+  /** Runs for `durationMs`, or until `done` holds. @returns whether it held @throws Violation */
   run(durationMs: number, done?: () => boolean): Promise<boolean>
   /** Writes a fault into the trace that concerns `node`, or 0 for all. */
   traceFault(node: NodeId, detail: string): void
@@ -38,7 +38,7 @@ export interface StagedNode {
   readonly id: NodeId
   /** A client writes something that `key` decides. */
   write(key: number): void
-  /** The process dies at once. */
+  /** Crashes the process. */
   kill(): void
   start(): Promise<void>
 }
@@ -50,9 +50,9 @@ export type ApplicationFactory = (cluster: ApplicationOptions) => Application
 export interface ApplicationOptions {
   readonly monitor: Monitor
   readonly random: SeededRandom
-  /** Milliseconds after which nodes take a silent leader for lost. */
+  /** Milliseconds after which nodes time out on a silent leader. */
   readonly fetchTimeoutMs: number
-  /** Bytes that a snapshot carries beside the state: one of a few bytes is over before anything can happen to it. */
+  /** Padding added to each snapshot. A snapshot of a few bytes would complete before any fault could hit it. */
   readonly snapshotPaddingBytes: number
   /** How slow the slowest clock runs; the fastest is as much faster. */
   readonly minClockRate: number
@@ -64,22 +64,22 @@ export interface ApplicationOptions {
 export interface Host {
   readonly node: MonitoredNode
   readonly clock: Clock
-  /** Whether it is the process of its node still. What one that is gone does reaches nobody. */
+  /** Whether it is still the current process of its node. The actions of a dead one have no effect. */
   readonly isCurrent: boolean
-  /** What the Raft node of this process is opened with, but for the state machine. */
+  /** The options of this process's Raft node, except the state machine. */
   readonly raftOptions: Omit<RaftOptions, 'stateMachine'>
   /**
-   * Opens that node. To be called once, before `start` returns.
+   * Opens that node. Call it once, before `start` returns.
    *
-   * @param stateHash - of the state as it is now: the same on all nodes that are at the same offset
+   * @param stateHash - the hash of the current state, equal on all nodes at the same offset
    * @throws what `openRaft` throws
    */
   openRaft(stateMachine: Required<StateMachine>, stateHash: () => number): RaftNode
   /** Requests of the application's own between its processes, on the same network as those of Raft. */
   openChannel<Request, Response>(name: string): Channel<Request, Response>
   /**
-   * Calls `happening` in the process: now, or when it goes on after a stop, or never if it is gone by then. Who asks anything
-   * of the Raft node there has the monitor `touch` the node, since nothing else may show it.
+   * Calls `happening` in the process: now, when it resumes from a pause, or never if it is dead by then. A caller that uses the
+   * Raft node there must have the monitor `touch` the node, because the change may not be visible otherwise.
    */
   enter(happening: () => void): void
 }
@@ -90,14 +90,14 @@ export interface Service {
   write(key: number, count: number): void
   /** A linearizable read. */
   read(): void
-  /** Writes that it took, and whose outcome it has not told. */
+  /** Accepted writes whose outcome it has not reported. */
   readonly openWrites: number
-  /** Ends what it does in order, while its node still runs. */
+  /** Shuts down gracefully, while its node still runs. */
   leave?(): Promise<void>
 }
 
 /** A client of the whole cluster. */
 export interface Client {
-  /** Does what is next, or once more what it has no answer to. */
+  /** Starts the next operation, or retries the one that has no response. */
   step(): void
 }

@@ -10,7 +10,7 @@ export interface ClusterOptions {
   readonly observers: number
   /** What runs on the nodes. */
   readonly application: ApplicationFactory
-  /** Whether the nodes are told the directories of the first voters, or their ids alone. */
+  /** Whether the nodes are given the directories of the bootstrap voters, or only their ids. */
   readonly namesDirectories: boolean
   readonly tuning: RaftTuning & { readonly fetchTimeoutMs: number }
   readonly network: MessageFaults
@@ -22,6 +22,6 @@ export interface ClusterOptions {
   readonly snapshotPaddingBytes: number
   /** One node sends false messages, and a voter's directory is copied in the end. */
   readonly hasLiar?: boolean
-  /** Gets one line an event. */
+  /** Receives one line per event. */
   readonly print?: (line: string) => void
 }

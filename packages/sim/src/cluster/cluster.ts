@@ -70,7 +70,7 @@ export class Cluster implements ClusterContext {
     return this.safety.committed.voters.map(({ id }) => id)
   }
 
-  /** The leader of the latest epoch among those who take themselves for one. */
+  /** Among the nodes that consider themselves leader, the one with the latest epoch. */
   get leader(): SimulatedNode | undefined {
     let latest: SimulatedNode | undefined
     for (const node of this.nodes) {
@@ -79,7 +79,7 @@ export class Cluster implements ClusterContext {
     return latest
   }
 
-  /** Lets `durationMs` go by, or less if `done` holds before. @throws Violation */
+  /** Runs for `durationMs`, or until `done` holds. @throws Violation */
   run(durationMs: number, done?: () => boolean): Promise<boolean> {
     const afterEvent = (): void => {
       this.application.afterEvent?.()

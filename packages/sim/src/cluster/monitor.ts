@@ -24,12 +24,12 @@ import { Trace, type TraceKind } from '../trace.ts'
 /** A node as the monitor sees it. */
 export interface MonitoredNode extends CheckedNode {
   readonly disk: Disk
-  /** What its process says of itself; `undefined` while it takes no part. */
+  /** The status of its process; `undefined` while it is not serving. */
   readonly status: RaftStatus | undefined
   readonly isStopped: boolean
   /** True time at which its process last began to run, in milliseconds. */
   readonly runningSinceMs: number
-  /** It was asked to give up leadership, so that a resignation proves nothing about the quorum. */
+  /** It was asked to resign, so its resignation proves nothing about the quorum. */
   isResigning: boolean
 }
 
@@ -38,11 +38,11 @@ export interface MonitorOptions extends QuorumCheckOptions {
   readonly time: VirtualTime
   readonly firstVoters: readonly Voter[]
   readonly diskStallTimeoutMs: number
-  /** Gets one line an event. */
+  /** Receives one line per event. */
   readonly print?: ((line: string) => void) | undefined
 }
 
-/** Is told what nodes did, once it was checked. */
+/** Receives the actions of nodes after they are checked. */
 export interface Listener {
   /** `node` sent a request, or the `response` to one. */
   onSent(node: NodeId, request: RaftRequest, response?: RaftResponse): void
@@ -56,17 +56,17 @@ interface Memory {
   status?: Pick<RaftStatus, 'role' | 'epoch' | 'highWatermark'> | undefined
   /** The epoch that it led before, and when it was found not to lead it any more. */
   lastLed?: { readonly epoch: number; readonly endedMs: number } | undefined
-  /** The snapshot it asked for last, and whom. */
+  /** The snapshot that it requested last, and from which node. */
   lastPull?: { readonly endOffset: Offset; readonly from: NodeId }
 }
 
 /**
- * Sees everything that passes through the ports of the nodes: writes it into the trace, counts it, and has it checked.
+ * Observes everything that passes through the ports of the nodes, and traces, counts and checks it.
  *
- * Checks run inside those ports, which must not see them throw. The first violation is thrown after the event under way.
+ * Checks run inside those ports, so they must not throw there. The first violation is thrown after the current event.
  */
 export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
-  /** The run is about a leader that stays: no application may have it hand over. */
+  /** The run requires a stable leader, so no application may transfer leadership. */
   mustKeepLeader = false
   readonly reach: Reach = noReach()
   readonly events: Trace
@@ -99,12 +99,12 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
     this.events.add(this.nowMs, node, kind, peer, epoch, offset, detail)
   }
 
-  /** From here on anything may happen: the quorum lost more than it can. */
+  /** Stops checking: the quorum has lost more than it can tolerate. */
   endChecks(): void {
     this.#hasEnded = true
   }
 
-  /** Runs `checks` where nobody may see them throw. */
+  /** Runs `checks`, and defers any violation to the end of the event. */
   check(checks: () => void): void {
     if (this.#hasEnded) return
     try {
@@ -115,12 +115,12 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
     }
   }
 
-  /** The run ends after the event under way. The first violation counts, the others follow from it. */
+  /** Ends the run after the current event. Only the first violation counts, because later ones follow from it. */
   report(violation: Violation): void {
     if (!this.#hasEnded) this.#violation ??= violation
   }
 
-  /** Looks at `node` after the event under way. */
+  /** Schedules a check of `node` after the current event. */
   touch(node: MonitoredNode): void {
     this.#touched.add(node)
   }
@@ -180,7 +180,7 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
     this.#knownCommits.onAppended(node)
   }
 
-  /** `node` puts a snapshot that ends at `endOffset` in the place of its log. @returns what is committed */
+  /** `node` replaces its log with a snapshot that ends at `endOffset`. @returns what is committed */
   onInstall(node: MonitoredNode, endOffset: Offset): ExpectedLog {
     this.reach.snapshotsInstalled += 1
     if (node.status === undefined) this.reach.installsResumed += 1
@@ -211,7 +211,7 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
   /** `node` is about to apply `batch`. */
   onApply(node: MonitoredNode, batch: Batch): void {
     this.trace(node.id, 'apply', -1, batch.epoch, batch.baseOffset)
-    // The commit itself is seen with the status, so the node is looked at first.
+    // The commit is observed through the status, so check the node first.
     this.look(node)
     this.check(() => this.safety.replay.onApply(node, batch))
   }

@@ -8,18 +8,18 @@ import { type ClockFault, NodeClock } from '../machine/node-clock.ts'
 import type { MonitoredNode } from './monitor.ts'
 import { type ClusterContext, type Machine, SimulatedProcess } from './process.ts'
 
-/** Errors of the log that a node answers by stopping, because its disk is full or damaged. */
+/** Log errors that stop a node because its disk is full or damaged. */
 const diskErrors = new Set(['LOG_FAILED', 'LOG_CORRUPT', 'LOG_DAMAGED'])
 
-/** Errors of a node whose snapshots are damaged, and nothing else can stand in for them. */
+/** Errors of a node whose snapshots are damaged and have no fallback. */
 const snapshotErrors = new Set(['LOG_SNAPSHOT_CORRUPT', 'RAFT_SNAPSHOT_MISSING'])
 
-/** Names the disk that `count` disks make the newest of node `id`. */
+/** The directory id of disk number `count` of node `id`. */
 export function directoryOf(id: NodeId, count: number): string {
   return `disk-${id}-${count}`
 }
 
-/** One node: its disk and its clock's faults stay, its process comes and goes. */
+/** One node. Its disk and clock faults outlive its processes. */
 export class SimulatedNode implements MonitoredNode {
   readonly id: NodeId
   disk: Disk
@@ -28,9 +28,9 @@ export class SimulatedNode implements MonitoredNode {
   starts = 0
   /** How many disks it has had. */
   #disks = 1
-  /** It was set up to join a quorum that is there already. */
+  /** It was configured to join an existing quorum. */
   #joins = false
-  /** Its disk lost something that only a new disk can bring back. */
+  /** Its disk lost data, and must be replaced. */
   isDamaged = false
   /** Never to be started again. */
   staysDown = false
@@ -66,7 +66,7 @@ export class SimulatedNode implements MonitoredNode {
     })
   }
 
-  /** Of the disk that it has now. */
+  /** The id of its current disk. */
   get directoryId(): string {
     return directoryOf(this.id, this.#disks)
   }
@@ -76,12 +76,12 @@ export class SimulatedNode implements MonitoredNode {
     return this.#disks > 1
   }
 
-  /** Whether it is a voter by what is committed, with the disk that it has. */
+  /** Whether it is a voter, with its current disk, in the committed voter set. */
   get isVoter(): boolean {
     return isMember(this.#cluster.monitor.safety.committed.voters, this.id, this.directoryId)
   }
 
-  /** The process that runs on it, or is stopped on it. */
+  /** Its running or paused process. */
   get process(): SimulatedProcess | undefined {
     return this.#process
   }
@@ -111,7 +111,7 @@ export class SimulatedNode implements MonitoredNode {
     return this.#process?.appliedOffset ?? 0
   }
 
-  /** Writes that its process took, and whose outcome it has not told. */
+  /** Writes that its process accepted, and whose outcome it has not reported. */
   get openWrites(): number {
     return this.#process?.service.openWrites ?? 0
   }
@@ -151,7 +151,7 @@ export class SimulatedNode implements MonitoredNode {
     monitor.touch(this)
   }
 
-  /** Runs a process, unless the disk lost too much for that. */
+  /** Runs a process, unless the disk is too damaged. */
   #run(machine: Machine): SimulatedProcess | undefined {
     try {
       return new SimulatedProcess(this, this.#cluster, machine)
@@ -162,7 +162,7 @@ export class SimulatedNode implements MonitoredNode {
     }
   }
 
-  /** The process dies at once, and with `isMachineDown` the network of its machine too. */
+  /** Crashes the process and, with `isMachineDown`, takes its machine off the network. */
   kill(isMachineDown = false): void {
     const process = this.#process
     if (process === undefined) return
@@ -173,7 +173,7 @@ export class SimulatedNode implements MonitoredNode {
     this.#drop(process, isMachineDown)
   }
 
-  /** The process ends in order, and another starts in its place. */
+  /** Stops the process gracefully, and starts another. */
   restart(): void {
     const process = this.#process
     if (process === undefined || this.#isBusy || process.clock.isStopped) return
@@ -212,9 +212,9 @@ export class SimulatedNode implements MonitoredNode {
   }
 
   /**
-   * The machine gets an empty disk, under a directory id of its own. Its process is dead by then.
+   * Gives the machine an empty disk with a new directory id. Its process must be dead.
    *
-   * @param joins - whether the node is set up to join the quorum; else as in the beginning
+   * @param joins - whether the node is configured to join the quorum; otherwise it keeps its original configuration
    */
   replaceDisk({ joins = true } = {}): void {
     this.#cluster.network.forget(this.id)

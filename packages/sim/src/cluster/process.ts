@@ -18,7 +18,7 @@ import type { Application, Host, Service } from './application.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 import type { Monitor, MonitoredNode } from './monitor.ts'
 
-/** What a node warns of that cannot be, as long as a majority of voters keeps its disks. */
+/** Warnings that must not occur while a majority of voters keeps its disks. */
 const impossibleWarnings: ReadonlySet<string | undefined> = new Set([
   'INVALID_REQUEST',
   'INVALID_RESPONSE',
@@ -30,12 +30,12 @@ const impossibleWarnings: ReadonlySet<string | undefined> = new Set([
 export interface ClusterContext {
   readonly options: ClusterOptions
   readonly time: VirtualTime
-  /** What everything in the cluster draws from. */
+  /** The random source of the whole cluster. */
   readonly random: SeededRandom
   readonly network: SimulatedNetwork
   readonly monitor: Monitor
   readonly application: Application
-  /** The voters that the quorum begins with. */
+  /** The bootstrap voters. */
   readonly firstVoters: readonly Voter[]
 }
 
@@ -57,13 +57,13 @@ export class SimulatedProcess implements Host {
   isCurrent = true
   /** Everything before it was given to the state machine. */
   appliedOffset: Offset = 0
-  /** The sets of voters there will be if what it was asked for comes to pass. */
+  /** The voter sets that would result from the changes requested of it. */
   readonly plannedVoters = new Set<readonly Voter[]>()
   readonly #cluster: ClusterContext
   #raft: RaftNode | undefined
   /** Why the Raft node does not open on this disk. */
   #refusal: Error | undefined
-  /** It has read what its disk has, and takes part. */
+  /** It has loaded its disk and joined the protocol. */
   #isServing = false
 
   /** @throws what `openRaft` throws */
@@ -83,7 +83,7 @@ export class SimulatedProcess implements Host {
       logger: { ...silentLogger, warn: (fields, message) => this.#onWarning(fields, message) },
     }
     this.service = cluster.application.start(this)
-    // An application that opens the node in a promise has nobody else hear of it.
+    // An application that opens the node inside a promise would hide this error.
     if (this.#refusal !== undefined) throw this.#refusal
   }
 
@@ -128,7 +128,7 @@ export class SimulatedProcess implements Host {
     }
   }
 
-  /** `stateMachine`, with whatever it is given and comes to checked. */
+  /** Wraps `stateMachine` to check its inputs and its state. */
   #watched(stateMachine: Required<StateMachine>, stateHash: () => number): StateMachine {
     const { node } = this
     const { monitor } = this.#cluster

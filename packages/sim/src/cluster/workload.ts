@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@quorate/base/testing'
 import type { Cluster } from './cluster.ts'
 
-/** Every node that takes itself for the leader is written to: also those that are none any more. */
+/** Writes to every node that considers itself leader, including deposed ones. */
 export function writeSome({ nodes }: Cluster, random: SeededRandom, atMost: number): void {
   for (const node of nodes) {
     if (!node.isLeader) continue
@@ -11,7 +11,7 @@ export function writeSome({ nodes }: Cluster, random: SeededRandom, atMost: numb
   }
 }
 
-/** Every node that takes itself for the leader is read from: where a lease is trusted too long, it shows here. */
+/** Reads from every node that considers itself leader, which exposes a lease that is trusted too long. */
 export function readFromLeaders({ nodes }: Cluster): void {
   for (const node of nodes) if (node.isLeader) node.read()
 }

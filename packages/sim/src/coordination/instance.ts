@@ -41,7 +41,7 @@ export class Instance implements Service {
       info: {},
       schemas: {},
       sessionTimeoutMs: shared.sessionTimeoutMs,
-      // The node closes what the store stands on by itself, and is looked at until then.
+      // The node closes the store's ports itself, and is monitored until then.
       release: async () => undefined,
     })
     void this.#follow()
@@ -52,7 +52,7 @@ export class Instance implements Service {
     return this.host.isCurrent
   }
 
-  /** What `call` comes to; undefined if it fails in a way that is foretold. */
+  /** The result of `call`; undefined if it fails with an expected error. */
   async attempt<T>(call: () => Promise<T>): Promise<T | undefined> {
     try {
       return await call()
@@ -107,7 +107,7 @@ export class Instance implements Service {
     await this.cluster.close()
   }
 
-  /** The store, with what is asked about sessions looked at. */
+  /** Wraps the store to observe session commands. */
   #watched(): CoordinationStore {
     const store = this.#store
     const { monitor, sessions } = this.#shared

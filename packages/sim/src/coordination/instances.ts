@@ -17,7 +17,7 @@ import { Watcher } from './activities/watcher.ts'
 /** Instances of a service on the nodes, which lock, lead, configure, and share runs. */
 export const instances: ApplicationFactory = (options) => {
   const { monitor, fetchTimeoutMs } = options
-  // As by default: a leader is missed after two seconds, a process after ten.
+  // The default ratio: a leader times out after two seconds, and a session after ten.
   const sessionTimeoutMs = 5 * fetchTimeoutMs
   const leading = new LeadingWatch(monitor)
   const sessions = new SessionCheck({ ...options, leading, timeoutMs: sessionTimeoutMs })

@@ -1,7 +1,7 @@
 import type { Reach } from '../reach.ts'
 import { check } from '../checks/violation.ts'
 
-/** What locks are for: something that takes writes with tokens, by name, and refuses those of earlier holders. */
+/** A resource that locks protect. It accepts writes with fencing tokens, by name, and refuses those of earlier holders. */
 export class Resource {
   readonly #reach: Reach
   readonly #tokens = new Map<string, number>()
@@ -10,7 +10,7 @@ export class Resource {
     this.#reach = reach
   }
 
-  /** A write of whoever looked at its signal right before: nobody may have written after it. */
+  /** A write by a holder that has just checked its signal. No later holder may have written yet. */
   write(name: string, token: number): void {
     const newest = this.#tokens.get(name) ?? 0
     check(
@@ -21,7 +21,7 @@ export class Resource {
     this.#tokens.set(name, token)
   }
 
-  /** A write that was on its way while anything may have happened. */
+  /** A delayed write, which may arrive after the lock has moved on. */
   writeLate(name: string, token: number): void {
     if (token < (this.#tokens.get(name) ?? 0)) this.#reach.lateWritesRefused += 1
     else this.#tokens.set(name, token)

@@ -6,7 +6,7 @@ import type { SessionCheck } from './checks/sessions.ts'
 import type { SettingCheck } from './checks/settings.ts'
 import type { Resource } from './resource.ts'
 
-/** What the instances of a cluster share: time, and what everybody knows who sees all of them at once. */
+/** The state that the instances of a cluster share: time, and the checkers' global view. */
 export interface Shared extends ApplicationOptions {
   /** Milliseconds that a session lasts. */
   readonly sessionTimeoutMs: number
@@ -17,6 +17,6 @@ export interface Shared extends ApplicationOptions {
   readonly holds: HoldCheck
   readonly settings: SettingCheck
   readonly resource: Resource
-  /** Runs that somebody was told to make: the task and when it was due. */
+  /** The runs that were granted: the task and its due time. */
   readonly claimed: Set<string>
 }

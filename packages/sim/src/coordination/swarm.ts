@@ -2,46 +2,46 @@ import { messageFaults } from '../faults/message-faults.ts'
 import type { Profile } from '../scenario/profiles.ts'
 import { type SwarmConfiguration, swarm } from '../scenario/swarm.ts'
 
-/** What sessions are made for: clocks that drift by a tenth, and leaders that are missed long before a session ends. */
+/** The assumptions of sessions: clock drift up to a tenth, and a leader timeout well below the session timeout. */
 const limits = {
   profiles: [...Array.from({ length: 8 }, () => 'sessions' as const), 'swarm', 'flapping'],
   electionTimeoutsMs: [150, 1_000, 1_000],
   minClockRate: 0.9,
 } as const
 
-/** What `seed` decides for instances of a service. */
+/** The configuration of `seed` for coordination. */
 export function swarmOfInstances(seed: number): SwarmConfiguration {
   return seed % 10 === 3 ? supplantedLeaders(seed) : swarmOfSessions(seed)
 }
 
-/** What `seed` decides for whatever has sessions: runs that are about them, and not about disks. */
+/** The configuration of `seed` for applications with sessions. Its faults target sessions, not disks. */
 export function swarmOfSessions(
   seed: number,
   profiles: readonly Profile[] = limits.profiles,
 ): SwarmConfiguration {
   const { cluster, crashes, ...configuration } = swarm(seed, { ...limits, profiles })
-  // A leader that may write no more can end no sessions either.
+  // A leader that cannot write cannot end sessions either.
   const { maxUncommittedBytes: _, snapshotIntervalBytes, ...tuning } = cluster.tuning
-  // A cable flaps between several.
+  // A flapping link needs several nodes.
   const isAlone = seed % 7 === 0 && configuration.profile !== 'flapping'
   return {
     ...configuration,
-    // What comes of most faults is seen after a session, if it is not the next fault's doing by then.
+    // Most faults show their effect only after a session timeout, so leave time before the next one.
     faultRate: configuration.faultRate / (seed % 2 === 0 || isAlone ? 1 : 5),
-    // Whoever dies every second holds nothing.
+    // A process that crashes every second never holds a lock.
     crashes: { ...crashes, rate: crashes.rate / 10, snapshotRate: crashes.snapshotRate / 10 },
     cluster: {
       ...cluster,
-      // Some have one node that keeps the records: nobody takes its place while it is stopped.
+      // Some clusters have a single voter, which no other node replaces while it is paused.
       voters: isAlone ? 1 : cluster.voters,
       observers: Math.max(1, cluster.observers),
       minClockRate: 0.9,
-      // What is a little too long is seen where one is as slow as it may be, and the other as fast.
+      // A slightly too long timeout shows only with one clock at the slow limit and the other at the fast one.
       clocks: seed % 3 === 0 ? 'between' : 'extreme',
       tuning: {
         ...tuning,
         ...(snapshotIntervalBytes === undefined ? {} : { snapshotIntervalBytes: 20 * snapshotIntervalBytes }),
-        // Whoever is behind for longer than a session has none.
+        // A node that lags for longer than a session timeout has no session.
         fetchMaxBytes: 10_000,
         snapshotFetchMaxBytes: 10_000,
         snapshotFetchBytesPerSecond: 1_000_000,
@@ -54,8 +54,8 @@ export function swarmOfSessions(
 }
 
 /**
- * Runs in which leaders lead on for a while after others have taken their place, and nothing else fails: what they tell their own
- * instance then, it acts on when the next leader ends its session.
+ * Runs in which a deposed leader keeps acting for a while, and nothing else fails. Its own instance may then rely on a renewal
+ * while the next leader ends its session.
  */
 function supplantedLeaders(seed: number): SwarmConfiguration {
   const electionTimeoutMs = 1_000

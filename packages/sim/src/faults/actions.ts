@@ -17,7 +17,7 @@ import { electRival } from './rival-leader.ts'
 
 type Action = (context: FaultContext) => void
 
-/** Parts the cluster in one of the known ways, on top of how it is parted already. */
+/** Adds one of the known partition shapes to any existing partition. */
 function partition({ cluster, random }: FaultContext, shape: PartitionShape): void {
   const nodes = cluster.nodes.map(({ id }) => id)
   const leader = cluster.leader?.id ?? random.pick(cluster.voterIds)
@@ -51,7 +51,7 @@ function killAndStart({ cluster, random, electionTimeoutMs }: FaultContext, node
   cluster.time.setTimer(random() * random() * electionTimeoutMs, () => void node.start())
 }
 
-/** Damages one batch on the disk of a voter, as long as a majority of disks stays whole; observers may all be hit. */
+/** Corrupts one batch on a voter's disk, provided that a majority of disks stays intact. Any observer may be hit. */
 function damage({ cluster, random }: FaultContext): void {
   const node = random.pick(cluster.nodes)
   if ((!node.isDamaged && !isExpendable(cluster, node)) || !node.disk.damage()) return
@@ -90,7 +90,7 @@ function slowDisk({ cluster, random, electionTimeoutMs }: FaultContext): void {
   })
 }
 
-/** The disk of the leader stops for longer than a leader may wait for it. */
+/** Stalls the leader's disk for longer than its timeout. */
 function stallDisk({ cluster, random, electionTimeoutMs }: FaultContext): void {
   const { leader } = cluster
   if (leader === undefined) return
@@ -110,7 +110,7 @@ function pause({ cluster, random, electionTimeoutMs }: FaultContext): void {
   cluster.time.setTimer(random() * random() * 20 * electionTimeoutMs, () => node.resume())
 }
 
-/** A process that does not get the processor for a moment; what arrives meanwhile is handled in one turn. */
+/** Pauses a process briefly. What arrives meanwhile is handled in one event-loop tick. */
 function pauseBriefly({ cluster, random, electionTimeoutMs }: FaultContext): void {
   const node = random.pick(cluster.nodes)
   node.stop()
@@ -124,7 +124,7 @@ function jumpClock({ cluster, random }: FaultContext): void {
   node.clockFault.wallOffsetMs += random.between(-3_600_000, 3_600_000)
 }
 
-/** One node after the other is stopped in order and started again, as an upgrade does. */
+/** Restarts the nodes gracefully, one at a time, as an upgrade does. */
 function rollingRestart({ cluster, random, electionTimeoutMs }: FaultContext): void {
   cluster.traceFault(0, 'rolling restart')
   let delayMs = 0
@@ -135,8 +135,8 @@ function rollingRestart({ cluster, random, electionTimeoutMs }: FaultContext): v
 }
 
 /**
- * The leader is cut off with what it has just been asked to write, while the others elect another; then the first one comes
- * back, and the second may fail. What Figure 8 of the Raft paper draws.
+ * Figure 8 of the Raft paper: the leader is partitioned with uncommitted writes while the others elect another; then it
+ * returns, and the second leader may fail.
  */
 function figure8(context: FaultContext): void {
   const { cluster, random, electionTimeoutMs } = context
@@ -157,7 +157,7 @@ function figure8(context: FaultContext): void {
   })
 }
 
-/** Everything that can be done to a cluster. */
+/** Every fault that can be injected. */
 export const faultActions = {
   killAndStart: (context) => killAndStart(context, context.random.pick(context.cluster.nodes)),
   killAndStartLeader: (context) => {

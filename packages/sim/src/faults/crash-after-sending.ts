@@ -6,20 +6,20 @@ import type { SimulatedNode } from '../cluster/node.ts'
 /** Kinds of messages that a process may die right after sending. */
 export type SentKind = 'anything' | 'vote-request' | 'granted-vote' | 'fetch' | 'batches'
 
-/** How often processes die of what they do. */
+/** How often processes crash after an action. */
 export interface CrashOptions {
   readonly after: SentKind
   /** Share of such messages whose sender dies. */
   readonly rate: number
   /** Share of the snapshots whose completion the process does not survive. */
   readonly snapshotRate: number
-  /** Milliseconds that a process stays away, at most. */
+  /** The longest downtime, in milliseconds. */
   readonly absenceMs: number
 }
 
 /**
- * Has processes die right after they sent something, or finished a snapshot: the moment at which forgetting it hurts most.
- * Another process starts soon.
+ * Crashes processes right after they send a message or complete a snapshot, when losing state does the most harm. Another
+ * process starts soon.
  */
 export function crashAfterSending(cluster: Cluster, options: CrashOptions): Listener {
   const { after, rate, snapshotRate } = options
@@ -45,7 +45,7 @@ function kindOf(request: RaftRequest, response: RaftResponse | undefined): SentK
   return response.type === 'fetch' && response.batches.length > 0 ? 'batches' : 'anything'
 }
 
-/** At a chance of `rate`, the process of node `id` dies before anything else happens. */
+/** With probability `rate`, crashes the process of node `id` before the next event. */
 function mayCrash(cluster: Cluster, id: number, rate: number, { absenceMs }: CrashOptions): boolean {
   const { random, time, nodes } = cluster
   if (rate === 0 || !random.chance(rate)) return false

@@ -1,10 +1,10 @@
 import type { SeededRandom } from '@quorate/base/testing'
 import type { Cluster } from '../cluster/cluster.ts'
 
-/** What faults work on. */
+/** Dependencies of the faults. */
 export interface FaultContext {
   readonly cluster: Cluster
-  /** Chance of its own, so that a fault more does not change what the cluster draws. */
+  /** A separate random source, so that adding a fault does not change the cluster's random numbers. */
   readonly random: SeededRandom
   readonly electionTimeoutMs: number
 }

@@ -2,19 +2,19 @@ import { check } from '../checks/violation.ts'
 import { writeSome } from '../cluster/workload.ts'
 import type { FaultContext } from './fault-context.ts'
 
-/** How long a cable flaps, and what is written meanwhile. */
+/** How long a link flaps, and what is written meanwhile. */
 export interface FlappingOptions {
   readonly steps: number
   /** Writes a step makes at most. */
   readonly maxWrites: number
 }
 
-/** The ways in which one node's cable can be loose. */
+/** The ways in which one node's link can flap. */
 const looseCables = ['both ways', 'inbound traffic is dropped', 'outbound traffic is dropped'] as const
 
 /**
- * The network is fine but for one voter's cable, which is loose: in, out, or both. A leader that the others hear must
- * not be unseated by it (pre-vote, KIP-996; the outage of Cloudflare in 2020).
+ * Only one voter's link flaps: inbound, outbound or both. That must not depose a leader that the others can reach (pre-vote,
+ * KIP-996; Cloudflare's outage of 2020).
  */
 export async function flap(context: FaultContext, { steps, maxWrites }: FlappingOptions): Promise<void> {
   const { cluster, random, electionTimeoutMs } = context

@@ -4,8 +4,8 @@ import type { FaultContext } from './fault-context.ts'
 import { isReplaceable, logOf } from './membership.ts'
 
 /**
- * A quorum begins while some of its first voters hear of nothing, as many as the others can do without. As soon as a committed
- * record names the disk of a follower, that disk is lost: {@link joinHalfway} brings its node together with those voters.
+ * Bootstraps a quorum while the largest tolerable minority of bootstrap voters is isolated. As soon as a committed record names
+ * a follower's disk, that disk is lost, and {@link joinHalfway} connects its node to the isolated voters.
  */
 export async function beginWithoutSome(context: FaultContext): Promise<void> {
   const { cluster, random, electionTimeoutMs } = context
@@ -27,9 +27,9 @@ function keepAway({ cluster, random }: FaultContext): void {
 }
 
 /**
- * A voter comes back on an empty disk and joins again. When it has read of any voters, it is cut off from everyone whose log is
- * longer, and is left with those who know as little. If that record names voters by id alone, it may take itself for the voter
- * that it was, and has nothing of what its lost disk acknowledged.
+ * A voter returns on an empty disk and rejoins. Once it has read a voters record, it is partitioned from every node with a
+ * longer log. If that record names voters by id alone, it may mistake itself for its former self, without the records that its
+ * lost disk acknowledged.
  */
 export function joinHalfway(context: FaultContext): void {
   const { cluster, random, electionTimeoutMs } = context
@@ -38,12 +38,12 @@ export function joinHalfway(context: FaultContext): void {
   if (replaceable.length === 0) return
   const joining = random.pick(replaceable)
   joining.replaceDisk()
-  // Before the leader gives up for want of the disk that is lost.
+  // Before the leader resigns because of the lost disk.
   time.setTimer(random() * 0.5 * electionTimeoutMs, () => void joining.start())
   cutOffHalfway(context, joining, time.nowMs + 4 * electionTimeoutMs)
 }
 
-/** Those but the leader whose disk may be lost, or has been; none if nobody leads. */
+/** The followers whose disk may be lost, or has been; none if there is no leader. */
 function replaceableVoters(cluster: Cluster): SimulatedNode[] {
   const { leader, voterIds } = cluster
   if (leader === undefined) return []
@@ -52,7 +52,7 @@ function replaceableVoters(cluster: Cluster): SimulatedNode[] {
   )
 }
 
-/** Cuts `joining` off from the others when it knows voters, unless it is `deadlineMs` before that. */
+/** Partitions `joining` from the others once it knows voters, unless `deadlineMs` passes first. */
 function cutOffHalfway(context: FaultContext, joining: SimulatedNode, deadlineMs: number): void {
   const { cluster, random, electionTimeoutMs } = context
   const { network, reach, time } = cluster

@@ -1,7 +1,7 @@
 import type { SimulatedNode } from '../cluster/node.ts'
 import type { FaultContext } from './fault-context.ts'
 
-/** A process is stopped for as long as others wait for one that has a session, or longer. */
+/** Pauses a process for a session timeout or longer. */
 export function pauseForLong(context: FaultContext): void {
   const node = chooseNode(context)
   if (node === undefined) return
@@ -9,16 +9,19 @@ export function pauseForLong(context: FaultContext): void {
   context.cluster.time.setTimer(absenceMs(context), () => node.resume())
 }
 
-/** A process runs on for as long, and reaches nobody. Half of them are behind a firewall that answers for them. */
+/** Isolates a running process for as long. In half of the cases a firewall refuses connections to it. */
 export function cutOffForLong(context: FaultContext): void {
   const node = chooseNode(context)
   if (node !== undefined) cutOff(context, node, context.random.chance(0.5))
 }
 
-/** The leader is behind such a firewall: the others have another one at once, while it leads on until it misses them. */
+/**
+ * Puts the leader behind such a firewall. The others elect a new one immediately, while it keeps leading until its check-quorum
+ * fails.
+ */
 export function supplantLeader(context: FaultContext): void {
   const { cluster, random, electionTimeoutMs } = context
-  // Not at once: what was just written keeps a leader from answering until it is committed.
+  // Not immediately: a leader does not respond until its latest writes are committed.
   cluster.time.setTimer(random.between(0.3, 1) * electionTimeoutMs, () => {
     const { leader } = cluster
     if (leader !== undefined) cutOff(context, leader, true)
@@ -34,7 +37,7 @@ function cutOff(context: FaultContext, node: SimulatedNode, isRefused: boolean):
   const others = cluster.nodes.filter((other) => other !== node)
   if (isRefused) network.reset(node.id)
   for (const { id } of others) network[isRefused ? 'refuse' : 'block'](id, node.id)
-  // Those who are refused must hear of it first.
+  // The refused nodes must notice first.
   time.setTimer(isRefused ? 2 * network.faults.maxDelayMs : 0, () => {
     for (const { id } of others) network.block(node.id, id)
   })

@@ -3,10 +3,10 @@ import type { SimulatedNode } from '../cluster/node.ts'
 import type { FaultContext } from './fault-context.ts'
 
 /**
- * All first voters but one lose their disks together, and are set up as in the beginning: they are a majority of empty logs. The
- * one that is left runs, starts with them, or comes back when they have waited for it in vain.
+ * All bootstrap voters but one lose their disks together, and restart with their original configuration as a majority of empty
+ * logs. The survivor keeps running, starts with them, or returns after they have stopped waiting for it.
  *
- * This is the end of a run: what the old quorum promised cannot be kept, and two may go on side by side.
+ * This ends a run: the old quorum's guarantees cannot be kept, and two quorums may coexist.
  */
 export async function loseMajority({ cluster, random, electionTimeoutMs }: FaultContext): Promise<void> {
   const { monitor, time, firstVoters } = cluster
@@ -33,7 +33,7 @@ export async function loseMajority({ cluster, random, electionTimeoutMs }: Fault
   const leads = (node: SimulatedNode): boolean => node.isLeader
   const hasSecondQuorum = await cluster.run(40 * electionTimeoutMs, () => empty.some(leads))
   if (hasSecondQuorum) monitor.reach.secondQuorums += 1
-  // What is left may be misread on its way back: then it stops, and is as good as away.
+  // The survivor may hit a misdirected read while it restarts. It then stops, which counts as being absent.
   check(
     !hasSecondQuorum || absence === 'long' || !survivor.isUp,
     'no second quorum is bootstrapped while a log exists',

@@ -5,10 +5,7 @@ import type { SimulatedNode } from '../cluster/node.ts'
 import type { FaultContext } from './fault-context.ts'
 import { changeVoters } from './operators.ts'
 
-/**
- * Every set of voters that may be in effect, or come to be: the committed one, later ones in any log, and what operators
- * have asked for.
- */
+/** Every voter set that is or may come into effect: the committed one, later ones in any log, and requested ones. */
 export function votersInPlay(cluster: Cluster): (readonly Voter[])[] {
   return [
     ...votersInLogs(cluster),
@@ -35,7 +32,7 @@ export function hasMajority(voters: readonly Voter[], nodes: Iterable<SimulatedN
   return whole.length * 2 > voters.length
 }
 
-/** Whether `node` is among `voters` and holds all that it ever acknowledged. */
+/** Whether `node` is among `voters` and still has everything that it acknowledged. */
 export function isWholeVoter(voters: readonly Voter[], node: SimulatedNode): boolean {
   const voter = voters.find(({ id }) => id === node.id)
   if (voter === undefined || node.isDamaged) return false
@@ -51,8 +48,8 @@ export function isExpendable(cluster: Cluster, node: SimulatedNode): boolean {
 /**
  * Whether one of `nodes` has a log with which the others would elect it.
  *
- * A majority of every set of voters is not enough. The only voter that is not behind may have a set in its log that was never
- * committed, with an observer in it that is ahead: it refuses its vote, and does not stand since it knows of no such set.
+ * A majority of every voter set is not enough. The only up-to-date voter may have an uncommitted set in its log that includes
+ * an observer which is further ahead. That observer refuses its vote, and starts no election because it does not know the set.
  */
 export function canElect(nodes: Iterable<SimulatedNode>): boolean {
   const all = [...nodes]
@@ -111,7 +108,7 @@ function remove({ cluster, random, electionTimeoutMs }: FaultContext, id: NodeId
   changeVoters(cluster, { kind: 'remove', voter, planned, timeoutMs })
 }
 
-/** A leader that hears nobody is asked to change the voters: what it appends then may be all that anyone knows of it. */
+/** Asks an isolated leader to change the voters, so that only its own log may have the record. */
 export function changeCutOff(context: FaultContext): void {
   const { cluster, random } = context
   const { leader } = cluster
@@ -126,7 +123,7 @@ export function changeCutOff(context: FaultContext): void {
   else removeVoter(context)
 }
 
-/** Whether the disk of `node` may be lost for good: a majority can do without it, and whoever counts voters knows it. */
+/** Whether the disk of `node` may be lost permanently: every voter set keeps a majority without it. */
 export function isReplaceable(cluster: Cluster, node: SimulatedNode): boolean {
   const isNamed = votersInPlay(cluster).every((voters) =>
     voters.every(({ id, directoryId }) => id !== node.id || directoryId !== undefined),
@@ -134,7 +131,7 @@ export function isReplaceable(cluster: Cluster, node: SimulatedNode): boolean {
   return isNamed && isExpendable(cluster, node)
 }
 
-/** A disk dies for good, and the node comes back with an empty one. */
+/** A disk is lost permanently, and the node returns with an empty one. */
 export function replaceDisk({ cluster, random, electionTimeoutMs }: FaultContext): void {
   const node = random.pick(cluster.nodes)
   if (!isReplaceable(cluster, node)) return
@@ -143,8 +140,8 @@ export function replaceDisk({ cluster, random, electionTimeoutMs }: FaultContext
 }
 
 /**
- * A disk dies for good, and its node is set up as in the beginning, as if the quorum did not exist. That is safe once every log
- * names the disk: a log that names the voter alone would take the new disk for it.
+ * A disk is lost permanently, and its node restarts with its bootstrap configuration. That is safe once every log names the old
+ * disk; a log that names only the id would accept the new disk as that voter.
  */
 export function formatVoter({ cluster, random, electionTimeoutMs }: FaultContext): void {
   const node = random.pick(cluster.voters)
@@ -157,14 +154,17 @@ export function formatVoter({ cluster, random, electionTimeoutMs }: FaultContext
   cluster.time.setTimer(random() * 3 * electionTimeoutMs, () => void node.start())
 }
 
-/** Nodes that a later leader can be found through: who knows none of them stays alone, and is no loss. */
+/**
+ * Whether a node knows a peer through which it can find a later leader. One that does not stays isolated, which is not a
+ * violation.
+ */
 export function canFindQuorum(
   cluster: Cluster,
   node: SimulatedNode,
   alive: ReadonlySet<SimulatedNode>,
 ): boolean {
   const log = logOf(node)
-  // It takes itself for a voter and nobody else does: it asks those it knows, and they may all be gone.
+  // Only it considers itself a voter. It contacts the nodes that it knows, and they may all be gone.
   if (isWholeVoter(log.voters, node)) return false
   const known = new Set([...log.voters, ...cluster.firstVoters].map(({ id }) => id))
   return [...alive].some((other) => other !== node && known.has(other.id))

@@ -2,7 +2,7 @@ import type { SeededRandom } from '@quorate/base/testing'
 import type { FetchSnapshotResponse } from '@quorate/raft'
 import type { MessageFaults } from '../machine/network.ts'
 
-/** How bad a network is. What is left out does not happen. */
+/** The fault rates of a network. An omitted fault does not occur. */
 export interface MessageFaultRates {
   readonly minDelayMs: number
   readonly maxDelayMs: number
@@ -13,11 +13,11 @@ export interface MessageFaultRates {
   readonly lossRate?: number
   /** Share of requests delivered twice. */
   readonly duplicationRate?: number
-  /** Share of the parts of snapshots in which a bit is wrong. */
+  /** Share of snapshot chunks with a flipped bit. */
   readonly corruptionRate?: number
 }
 
-/** Has messages delayed, lost, repeated and damaged at these rates. */
+/** Delays, drops, duplicates and corrupts messages at these rates. */
 export function messageFaults({
   minDelayMs,
   maxDelayMs,

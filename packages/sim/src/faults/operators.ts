@@ -3,7 +3,7 @@ import { type NamedVoter, RaftError, type RaftNode, type Voter } from '@quorate/
 import type { Cluster } from '../cluster/cluster.ts'
 import type { SimulatedNode } from '../cluster/node.ts'
 
-/** Has the leader give up leadership. */
+/** Makes the leader resign. */
 export function resign(cluster: Cluster): void {
   askLeader(cluster, (raft, leader) => {
     leader.isResigning = true
@@ -12,7 +12,7 @@ export function resign(cluster: Cluster): void {
   })
 }
 
-/** Has the leader hand leadership to another voter. */
+/** Makes the leader transfer leadership to another voter. */
 export function transferLeadership(cluster: Cluster): void {
   askLeader(cluster, (raft, leader) => {
     leader.isResigning = true
@@ -25,7 +25,7 @@ export function transferLeadership(cluster: Cluster): void {
   })
 }
 
-/** Has `node` make a snapshot. */
+/** Makes `node` take a snapshot. */
 export function makeSnapshot({ process, isStopped }: SimulatedNode): void {
   if (process === undefined || isStopped) return
   process.raft.snapshot().catch((error: unknown) => {
@@ -37,12 +37,12 @@ export function makeSnapshot({ process, isStopped }: SimulatedNode): void {
 export interface VoterChange {
   readonly kind: 'add' | 'remove'
   readonly voter: NamedVoter
-  /** The voters that there will be. */
+  /** The resulting voters. */
   readonly planned: readonly Voter[]
   readonly timeoutMs: number
 }
 
-/** Has the leader add or remove a voter. */
+/** Makes the leader add or remove a voter. */
 export function changeVoters(cluster: Cluster, { kind, voter, planned, timeoutMs }: VoterChange): void {
   const { reach, monitor } = cluster
   askLeader(cluster, (raft, leader) => {
@@ -67,7 +67,7 @@ export function changeVoters(cluster: Cluster, { kind, voter, planned, timeoutMs
   })
 }
 
-/** Asks the leader, if there is one. Nobody answers while its process is stopped. */
+/** Calls the leader, if there is one. A paused process does not respond. */
 function askLeader({ leader, monitor }: Cluster, ask: (raft: RaftNode, leader: SimulatedNode) => void): void {
   if (leader?.process === undefined || leader.isStopped) return
   ask(leader.process.raft, leader)

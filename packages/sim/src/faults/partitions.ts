@@ -4,14 +4,14 @@ import type { NodeId } from '@quorate/raft'
 /** A direction in which nothing passes. */
 export type BlockedLink = readonly [from: NodeId, to: NodeId]
 
-/** Who is there to be parted. `leader` is whoever leads, or any node when nobody does. */
+/** The nodes to partition. `leader` is the current leader, or any node if there is none. */
 interface Members {
   readonly nodes: readonly NodeId[]
   readonly voters: readonly NodeId[]
   readonly leader: NodeId
 }
 
-/** A way to part a cluster: the links it cuts. */
+/** A partition shape: the links that it cuts. */
 type Shape = (members: Members, random: SeededRandom) => BlockedLink[]
 
 function both(a: NodeId, b: NodeId): BlockedLink[] {
@@ -29,7 +29,7 @@ function isolate(nodes: readonly NodeId[], node: NodeId): BlockedLink[] {
   return others(nodes, node).flatMap((other) => both(node, other))
 }
 
-/** Everyone is cut off from everyone but `hub`. */
+/** Each node reaches only `hub`. */
 function star(nodes: readonly NodeId[], hub: NodeId): BlockedLink[] {
   const spokes = others(nodes, hub)
   return spokes.flatMap((from) => others(spokes, from).map((to): BlockedLink => [from, to]))
@@ -59,18 +59,18 @@ export const partitionShapes = {
   },
   oneLink: ({ nodes }, random) => both(random.pick(nodes), random.pick(nodes)),
   oneWay: ({ nodes }, random) => [[random.pick(nodes), random.pick(nodes)]],
-  /** One node is heard by all and hears nobody. */
+  /** One node can send but not receive. */
   sendOnly: ({ nodes }, random) => {
     const node = random.pick(nodes)
     return others(nodes, node).map((other): BlockedLink => [other, node])
   },
-  /** One node hears all and is heard by nobody. */
+  /** One node can receive but not send. */
   receiveOnly: ({ nodes }, random) => {
     const node = random.pick(nodes)
     return others(nodes, node).map((other): BlockedLink => [node, other])
   },
   leaderSendsOnly: ({ nodes, leader }) => others(nodes, leader).map((other): BlockedLink => [other, leader]),
-  /** Everyone reaches one node that does not lead, and nobody else. */
+  /** Each node reaches only one node, which is not the leader. */
   quorumLoss: ({ nodes, voters, leader }, random) =>
     star(nodes, random.pick(voters.length > 1 ? others(voters, leader) : voters)),
   /** The leader is gone, and only one node reaches all the others; its log may be behind. */

@@ -3,7 +3,7 @@ import type { SimulatedNode } from '../cluster/node.ts'
 import { readFromLeaders } from '../cluster/workload.ts'
 import type { FaultContext } from './fault-context.ts'
 
-/** Whom it is about: the old leader, the voters whose promises its lease needs, and everybody but the leader. */
+/** The participants: the old leader, the voters whose promises its lease needs, and all nodes but the leader. */
 interface Roles {
   readonly leader: SimulatedNode
   readonly promised: readonly SimulatedNode[]
@@ -13,11 +13,11 @@ interface Roles {
 type Way = (context: FaultContext, roles: Roles) => void
 
 /**
- * Another leader comes as early as it can, while the old one runs on and trusts its lease for as long as it may; both are
- * written to and read from all the while. This is what a read lease is wrong about, if it is wrong.
+ * Elects a new leader as early as possible, while the old one trusts its lease for as long as it may. Both get writes and reads
+ * throughout, which exposes any error in the lease.
  *
- * The leader loses all voters but those its lease needs. Whoever is cut off is bound by nothing soon, so that it is up to the
- * promises of these few, and to how long each side takes them to last.
+ * The leader loses all voters except those that its lease needs. The promises of the others soon expire, so safety depends on
+ * these few promises, and on how long each side assumes that they last.
  */
 export function electRival(context: FaultContext): void {
   const { cluster, random, electionTimeoutMs } = context
@@ -29,13 +29,13 @@ export function electRival(context: FaultContext): void {
   cluster.reach.rivalLeaders += 1
   network.heal()
   const promised = followers.slice(0, Math.floor(cluster.voters.length / 2))
-  // Not at once: who is to win without those who promised must have what was just written.
+  // Not immediately: a candidate that is to win without the promising voters must have the latest writes.
   time.setTimer(random() * electionTimeoutMs, () => {
     for (const voter of followers) if (!promised.includes(voter)) cutOff(cluster, voter, leader)
   })
   const others = cluster.nodes.filter((node) => node !== leader)
   const { fetchTimeoutMs } = cluster.options.tuning
-  // With writes those who promised get ahead of the others, and promise again all the time; without, anyone may win.
+  // With writes, the promising voters get ahead of the others and keep renewing their promises. Without, any node may win.
   const isBusy = random.chance(0.6)
   time.setTimer(random.between(0.5, 1.8) * fetchTimeoutMs, () => {
     const delayMs = random() * electionTimeoutMs
@@ -52,17 +52,17 @@ export function electRival(context: FaultContext): void {
 }
 
 const ways = {
-  /** A firewall turns away whoever wants to reach the leader, as if its process were gone. That is evidence, and wrong. */
+  /** A firewall refuses connections to the leader, which falsely suggests that its process is dead. */
   firewall: ({ cluster, random }, { leader, others }) => {
     if (random.chance(0.7)) cluster.network.reset(leader.id)
     turnAway(cluster, leader, others)
-    // Only once the others were told is the leader kept from hearing of what they do.
+    // Block the leader's inbound traffic only after the others have been refused.
     cluster.time.setTimer(2 * cluster.network.faults.maxDelayMs, () => {
       if (random.chance(0.3)) return
       for (const { id } of others) cluster.network.block(leader.id, id)
     })
   },
-  /** Those who promised die behind a firewall, and are back before the lease is over: they do not know what they promised. */
+  /** The promising voters crash behind a firewall and restart before the lease expires, having forgotten their promises. */
   restart: ({ cluster, random, electionTimeoutMs }, { leader, promised, others }) => {
     turnAway(cluster, leader, others)
     for (const voter of promised) {
@@ -71,8 +71,8 @@ const ways = {
     }
   },
   /**
-   * The leader's process is stopped with the promises that answer its latest fetches in its sockets, and is kept from
-   * everything the others say later. When it goes on, these promises are news to it, and old.
+   * Pauses the leader with the latest promises still in its sockets, and blocks all later messages. When it resumes, it
+   * receives promises that look new but are old.
    */
   pause: ({ cluster, random, electionTimeoutMs }, { leader, others }) => {
     const { time, network, options } = cluster
@@ -93,7 +93,7 @@ function cutOff({ network }: Cluster, node: SimulatedNode, other: SimulatedNode)
   network.block(other.id, node.id)
 }
 
-/** For `durationMs` the latest leader is written to, and every node that takes itself for the leader is read from. */
+/** For `durationMs`, writes to the latest leader and reads from every node that considers itself leader. */
 function writeAndRead({ cluster, random, electionTimeoutMs }: FaultContext, durationMs: number): void {
   const pauseMs = electionTimeoutMs / 16
   for (let delayMs = 0; delayMs < durationMs; delayMs += pauseMs) {

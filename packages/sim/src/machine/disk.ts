@@ -20,20 +20,20 @@ import { SnapshotDisk } from './snapshot-disk.ts'
 
 /** What a disk tells the rest of the simulation. */
 interface DiskWatch {
-  /** `appended` is about to be cut. */
+  /** `appended` is about to be truncated. */
   onCut(truncateTo: Offset): void
   /** `batch` is now the last of `appended`. */
   onAppended(batch: Batch): void
   /** `durable` holds one more write. */
   onDurable(): void
-  /** The log is about to be emptied, to go on at `endOffset` behind a snapshot. @returns what is committed */
+  /** The log is about to be reset to a snapshot that ends at `endOffset`. @returns what is committed */
   onInstall(endOffset: Offset): ExpectedLog
   onViolation(violation: Violation): void
   /** A snapshot is complete. */
   onSnapshot(): void
 }
 
-/** What the disk is made with. */
+/** Options of the disk. */
 export interface DiskOptions {
   readonly random: SeededRandom
   readonly reach: Reach
@@ -45,20 +45,20 @@ export interface DiskOptions {
   readonly firstVoters: readonly Voter[]
 }
 
-/** A change of the log under way. */
+/** A log change in flight. */
 type Change =
   | LogWrite
   | { readonly restartAt: Offset; readonly history: ExpectedLog }
   | { readonly deleteBefore: Offset }
 
 /**
- * A node's disk: the log in memory, with everything that disks do to logs, and beside it what it must hold.
+ * A node's disk: an in-memory log with injected faults, and a model of what it must hold.
  *
- * That is kept from what passes through the port, so that a log which forgets, or a node that trusts what is not there, is
- * found out.
+ * The model is built from the calls to the port, so it detects a log that loses data and a node that relies on data that is not
+ * there.
  */
 export class Disk {
-  /** What the process believes to have written. */
+  /** What the process has appended, durable or not. */
   appended: ExpectedLog
   /** What a crash leaves. */
   readonly durable: ExpectedLog
@@ -68,7 +68,7 @@ export class Disk {
   readonly #damaged = new Set<number>()
   #pending: Change[] = []
   #log: MemoryLog | undefined
-  /** Since when it has worked on the write that is next; `undefined` while there is none. */
+  /** Since when it has worked on the oldest pending write; `undefined` if there is none. */
   writingSinceMs: number | undefined
   #plannedFailure: 'lost' | 'persisted' | undefined
 
@@ -154,7 +154,7 @@ export class Disk {
     this.#options.watch.onViolation(new Violation('acknowledged appends stay', what))
   }
 
-  /** The process ends in order: what it wrote is synced. */
+  /** The process stops gracefully, so its writes are synced. */
   async close(): Promise<void> {
     const log = this.#log
     this.#log = undefined
@@ -162,7 +162,7 @@ export class Disk {
     await this.snapshots.close()
   }
 
-  /** The next write fails, as on a full disk. Whether it got there all the same is for the next open to find out. */
+  /** The next write fails, as on a full disk. Only the next open shows whether it was stored. */
   failNextWrite(): void {
     const { random } = this.#options
     const persisted = random.chance(0.5)
@@ -215,7 +215,7 @@ export class Disk {
     // Attached first, so that the checks know before the node does.
     done.then(
       () => {
-        // What is durable takes with it all that was asked before: a reset only takes longer to say so.
+        // A durable write implies all earlier ones; a reset only takes longer to report.
         const count = this.#pending.indexOf(change) + 1
         for (const earlier of this.#pending.splice(0, count)) this.#nowDurable(earlier)
         this.writingSinceMs = this.#pending.some(isAwaited) ? this.#options.nowMs() : undefined
@@ -296,7 +296,7 @@ export class Disk {
   }
 }
 
-/** Whether the node cannot go on without it. Nothing waits for the end of a cut. */
+/** Whether the node waits for it. Nothing waits for a compaction. */
 function isAwaited(change: Change): boolean {
   return !('deleteBefore' in change)
 }

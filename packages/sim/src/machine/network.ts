@@ -10,7 +10,7 @@ import type { Reach } from '../reach.ts'
 import type { NodeClock } from './node-clock.ts'
 import type { VirtualTime } from './virtual-time.ts'
 
-/** What the network asks about each message. */
+/** Decides the fate of each message. */
 export interface MessageFaults {
   /** Milliseconds that an ordinary message takes at least. */
   readonly minDelayMs: number
@@ -34,7 +34,7 @@ export interface Channel<Request, Response> {
   serve(handler: (request: Request) => Promise<Response>): () => void
 }
 
-/** Sees the messages of a channel: what is sent at the moment it leaves its sender. */
+/** Observes the messages of a channel when they are sent. */
 export interface ChannelWatch<Request, Response> {
   onRequest(from: NodeId, to: NodeId, request: Request): void
   onDelivered(from: NodeId, to: NodeId, request: Request): void
@@ -49,7 +49,7 @@ export interface Tampering {
   alter(from: NodeId, to: NodeId, request: RaftRequest, response: RaftResponse): RaftResponse
 }
 
-/** What a network is made with. */
+/** Options of a network. */
 export interface NetworkOptions {
   readonly time: VirtualTime
   readonly random: SeededRandom
@@ -62,11 +62,11 @@ type Handler = (request: unknown) => Promise<unknown>
 
 interface Process {
   readonly clock: NodeClock
-  /** Who answers in each channel. */
+  /** The handler of each channel. */
   readonly handlers: Map<string, Handler>
   /** Breaks the connections of requests that it has not answered yet. */
   readonly unanswered: Set<() => void>
-  /** What it sent and has not arrived yet never does. */
+  /** Its messages in flight are never delivered. */
   isForgotten: boolean
 }
 
@@ -79,14 +79,14 @@ interface Delivery {
   readonly watch: ChannelWatch<unknown, unknown> | undefined
 }
 
-/** A network that loses, delays, repeats and reorders whole messages, and can be cut anywhere in either direction. */
+/** A network that drops, delays, duplicates and reorders messages, and can block any link in either direction. */
 export class SimulatedNetwork {
   faults: MessageFaults
   tampering: Tampering | undefined
   readonly #options: NetworkOptions
   /** The process that runs on each node; what an earlier one still tries to send goes nowhere. */
   readonly #processes = new Map<NodeId, Process>()
-  /** Machines that are down: nobody there refuses a connection. */
+  /** Machines that are down, and so do not even refuse connections. */
   readonly #machinesDown = new Set<NodeId>()
   readonly #blocked = new Set<number>()
   readonly #refusing = new Set<number>()
@@ -129,10 +129,7 @@ export class SimulatedNetwork {
     return process
   }
 
-  /**
-   * The process of `id` is gone: it neither answers nor sends any more. Its machine tells those who wait for an answer,
-   * unless that is down too.
-   */
+  /** The process of `id` is dead. Its machine resets the connections of pending requests, unless it is down too. */
   disconnect(id: NodeId, isMachineDown: boolean): void {
     const process = this.#processes.get(id)
     this.#processes.delete(id)
@@ -140,7 +137,7 @@ export class SimulatedNetwork {
     else for (const breakOff of process?.unanswered ?? []) breakOff()
   }
 
-  /** Requests of `id` that are under way are lost. Else a commit could count on a disk that was destroyed meanwhile. */
+  /** Drops the requests of `id` that are in flight. Otherwise a commit could count a disk that was destroyed meanwhile. */
   forget(id: NodeId): void {
     const process = this.#processes.get(id)
     if (process !== undefined) process.isForgotten = true
@@ -151,13 +148,13 @@ export class SimulatedNetwork {
     this.#blocked.add(linkOf(from, to))
   }
 
-  /** As {@link block}, and whoever asks is told that nobody listens: as a firewall may answer for a process that runs. */
+  /** Like {@link block}, but connections are refused, as by a firewall in front of a running process. */
   refuse(from: NodeId, to: NodeId): void {
     this.block(from, to)
     this.#refusing.add(linkOf(from, to))
   }
 
-  /** Breaks the connections of everyone who waits for an answer of `id`, whose process runs on. */
+  /** Resets the connections of all pending requests to `id`, whose process keeps running. */
   reset(id: NodeId): void {
     for (const breakOff of this.#processes.get(id)?.unanswered ?? []) breakOff()
   }

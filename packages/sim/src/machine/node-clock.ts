@@ -13,8 +13,8 @@ export interface ClockFault {
 }
 
 /**
- * A process's clock. Everything reaches the process through it: while the process is stopped nothing happens to
- * it, although time goes on, and once it died nothing ever does.
+ * A process's clock, through which all events reach it. A paused process receives none although time advances, and a dead one
+ * never does.
  */
 export class NodeClock implements Clock {
   readonly #time: VirtualTime
@@ -67,18 +67,19 @@ export class NodeClock implements Clock {
     if (this.#state === 'running') this.#state = 'stopped'
   }
 
-  /** As SIGCONT does: everything that came in meanwhile happens now, one after the other. */
+  /** As SIGCONT does: the events that arrived meanwhile are delivered now, in order. */
   resume(): void {
     if (this.#state !== 'stopped') return
     this.#state = 'running'
     this.runningSinceMs = this.#time.nowMs
     const backlog = this.#backlog
     this.#backlog = []
-    // Node.js runs the promise jobs of one before the next: work that slept may go on before the timer fires that would stop it.
+    // Node.js runs the promise jobs of one event before the next, so work that slept may resume before the timer that would
+    // stop it.
     for (const happening of backlog) this.#time.setTimer(0, () => this.enter(happening))
   }
 
-  /** The process is gone, and with it what it had not seen. */
+  /** Kills the process and discards its undelivered events. */
   kill(): void {
     this.#state = 'dead'
     this.#backlog = []

@@ -5,7 +5,7 @@ import { createMemorySnapshotDirectory, openMemorySnapshots } from '@quorate/log
 import type { DiskSpeed } from './disk-speed.ts'
 import type { NodeClock } from './node-clock.ts'
 
-/** What a disk for snapshots is made with. */
+/** Options of a snapshot disk. */
 export interface SnapshotDiskOptions {
   readonly random: SeededRandom
   readonly speed: () => DiskSpeed
@@ -84,7 +84,7 @@ export class SnapshotDisk {
     this.#directory.crash({ keepUnsynced: this.#options.random.chance(0.3) })
   }
 
-  /** The process ends in order. */
+  /** The process stops gracefully. */
   async close(): Promise<void> {
     const store = this.#open
     this.#left = store?.latest
@@ -92,13 +92,13 @@ export class SnapshotDisk {
     await store?.close()
   }
 
-  /** Flips a bit of a complete snapshot, or cuts it. @returns whether there was one */
+  /** Flips a bit of a complete snapshot, or truncates it. @returns whether there was one */
   damage(): boolean {
     const { random } = this.#options
     const all = this.#open?.all ?? []
     if (all.length === 0) return false
     const snapshot = random.pick(all)
-    // Behind 32 bytes of header.
+    // After the 32-byte header.
     const position = 32 + random.upTo(snapshot.bytes)
     if (random.chance(0.5)) this.#directory.corrupt(snapshot, position)
     else this.#directory.cut(snapshot, position)

@@ -1,7 +1,7 @@
 import type { Cancel } from '@quorate/base'
 import { check } from '../checks/violation.ts'
 
-/** Timers that may be called in one moment. A node that sets a timer for now, again and again, would never be done. */
+/** The limit of timers at one instant. It detects a node that keeps setting a timer for the current time. */
 const maxTimersInMoment = 100_000
 
 interface Timer {
@@ -10,7 +10,7 @@ interface Timer {
   callback: (() => void) | undefined
 }
 
-/** Time that stands still until it is told to run, and then runs as fast as the machine can. */
+/** Time that advances only when it is run, and then as fast as the machine allows. */
 export class VirtualTime {
   #nowMs = 0
   #sequence = 0
@@ -33,11 +33,10 @@ export class VirtualTime {
   }
 
   /**
-   * Calls timers in order for `durationMs`, or until `done` holds; after each, every promise job that is ready runs and
-   * then `afterEvent`.
+   * Fires timers in order for `durationMs`, or until `done` holds. After each, pending promise jobs run and then `afterEvent`.
    *
    * @returns whether `done` held in the end
-   * @throws Violation, if so many timers are called in one moment that there is no end of it to be seen
+   * @throws Violation if the timers of one instant never end
    */
   async run(durationMs: number, afterEvent: () => void, done: () => boolean = () => false): Promise<boolean> {
     const endMs = this.#nowMs + durationMs

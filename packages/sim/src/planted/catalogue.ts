@@ -13,7 +13,7 @@ import { storeBugs } from './bugs/stores.ts'
 import { voterBugs } from './bugs/voters.ts'
 import type { PlantedBug } from './planted-bug.ts'
 
-/** The mistakes that the simulator must find, each within a thousand seeds; what found them is in docs/testing.md. */
+/** The injected bugs that the simulator must find, each within a thousand seeds. */
 export const plantedBugs: readonly PlantedBug[] = [
   ...electionBugs,
   ...replicationBugs,

@@ -3,7 +3,7 @@ import { registerHooks } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import type { Edit, PlantedBug } from './planted-bug.ts'
 
-/** Where the file of `edit` lies. */
+/** The URL of the file that `edit` changes. */
 function urlOf({ package: name = 'raft' }: PlantedBug, edit: Edit): URL {
   return new URL(edit.file, import.meta.resolve(`@quorate/${name}`))
 }
@@ -21,9 +21,9 @@ export function checkEdits(bug: PlantedBug): void {
 }
 
 /**
- * From now on its package is loaded with `bug` in it, in this thread only.
+ * Loads the package with `bug` from now on, in this thread only.
  *
- * The code that ships knows nothing of planted bugs: the edits are made on the way from the disk to the engine.
+ * The shipped code has no hooks for this: the edits are applied while the modules load.
  */
 export function plant(bug: PlantedBug): void {
   const edits = new Map<string, Edit[]>()

@@ -9,7 +9,7 @@ export interface Edit {
   readonly replace: string
 }
 
-/** A mistake that someone could make, as edits of the source of one package. */
+/** A plausible bug, as edits to the source of one package. */
 export interface PlantedBug {
   readonly name: string
   /** @default 'raft' */

@@ -2,13 +2,13 @@ import { Worker } from 'node:worker_threads'
 import { plantedBugs } from './catalogue.ts'
 import type { SearchRequest, SearchResult } from './search-thread.ts'
 
-/** What a search for a planted bug came to. */
+/** The result of a search for an injected bug. */
 export interface BugSearch extends SearchResult {
   readonly bug: string
   readonly seconds: number
 }
 
-/** Plants every bug that `isWanted` names, one at a time, each in a thread of its own, and tries seeds until it shows. */
+/** Injects each bug that `isWanted` selects, one at a time in its own thread, and runs seeds until it is found. */
 export async function* searchAll(
   seeds: number,
   now: () => number,
@@ -22,7 +22,7 @@ export async function* searchAll(
   }
 }
 
-/** Plants one bug in a thread of its own and tries seeds. Rejects if the bug does not fit the source any more. */
+/** Injects one bug in its own thread and runs seeds. Rejects if the bug no longer applies to the source. */
 export function searchFor(workerData: SearchRequest): Promise<SearchResult> {
   return new Promise((resolve, reject) => {
     const worker = new Worker(new URL('./search-thread.ts', import.meta.url), { workerData })

@@ -22,10 +22,10 @@ function decodeWrite({ buffer, byteOffset, byteLength }: Uint8Array): RegisterWr
   return { key: view.getUint32(0), value: view.getUint32(4) }
 }
 
-/** What a register machine is made with. */
+/** Options of a register machine. */
 export interface RegisterMachineOptions {
   readonly snapshotPaddingBytes: number
-  /** `value` was applied, and stands in `batch`. */
+  /** `value` was applied, as part of `batch`. */
   readonly onWrite: (value: number, batch: Batch) => void
 }
 
@@ -45,7 +45,7 @@ export class RegisterMachine implements Required<StateMachine> {
     return this.#appliedOffset
   }
 
-  /** Depends on the registers and on the offset, and not on the way there. */
+  /** Depends only on the registers and the offset, not on their history. */
   get stateHash(): number {
     return mix(this.#hash, this.#appliedOffset)
   }
@@ -71,7 +71,7 @@ export class RegisterMachine implements Required<StateMachine> {
   }
 
   snapshotMade(): void {
-    // The disk is looked at, not what it is said to have.
+    // The checks inspect the disk itself, not this notification.
   }
 
   async load(contents: AsyncIterable<Uint8Array>, { endOffset }: SnapshotId): Promise<void> {

@@ -10,7 +10,7 @@ import type { Append, AppendHistory } from '../checks/appends.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
 import { encodeWrite, RegisterMachine, type RegisterWrite } from './register-machine.ts'
 
-/** The registers of one process. A stopped process finds the writes of its clients when it goes on; one that died tells nobody anything. */
+/** The registers of one process. A paused process handles its clients' writes when it resumes; a dead one reports no outcomes. */
 export class RegisterService implements Service {
   readonly #host: Host
   readonly #monitor: ApplicationOptions['monitor']
@@ -30,7 +30,7 @@ export class RegisterService implements Service {
     this.#raft = host.openRaft(this.#machine, () => this.#machine.stateHash)
   }
 
-  /** Whether it runs on a node that takes itself for the leader. */
+  /** Whether its node considers itself leader. */
   get leads(): boolean {
     return this.#host.isCurrent && this.#host.node.status?.role === 'leader'
   }
@@ -39,14 +39,14 @@ export class RegisterService implements Service {
     return this.#open.size
   }
 
-  /** To a node that takes itself for the leader. */
+  /** Only on a node that considers itself leader. */
   write(key: number, count: number): void {
     this.#host.enter(() => {
       if (this.leads) this.#writeNow({ key, value: this.#history.newValue() }, count)
     })
   }
 
-  /** Opens a session, or is not heard of again. */
+  /** Opens a session, or never calls back. */
   openSession(onOpened: (id: SessionId) => void): void {
     this.#host.enter(() => {
       this.#monitor.touch(this.#host.node)
@@ -125,7 +125,7 @@ export class RegisterService implements Service {
     return proposal
   }
 
-  /** The client that made `append` is told what became of it. */
+  /** Reports the outcome of `append` to its client. */
   #onOutcome(append: Append, outcome: Outcome): void {
     this.#open.delete(append)
     if (!this.#host.isCurrent) return

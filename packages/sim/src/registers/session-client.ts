@@ -8,12 +8,12 @@ import type { Monitor } from '../cluster/monitor.ts'
 import type { RegisterWrite } from './register-machine.ts'
 import type { RegisterService } from './register-service.ts'
 
-/** What a session client works with. */
+/** Dependencies of a session client. */
 export interface SessionClientOptions {
   readonly random: SeededRandom
   readonly monitor: Monitor
   readonly history: AppendHistory
-  /** The services on the nodes that take themselves for the leader. */
+  /** The services on the nodes that consider themselves leader. */
   readonly leaders: () => readonly RegisterService[]
 }
 
@@ -24,17 +24,17 @@ interface OpenWrite extends RegisterWrite {
 }
 
 /**
- * A client that writes one value after the other, and proposes each again, in the same place of its session, until it hears that it
- * is committed: on whoever takes itself for the leader, and also while an earlier attempt is under way.
+ * A client that writes one value at a time, and retries each with the same sequence until it is reported as committed. It uses
+ * any node that considers itself leader, even while an earlier attempt is in flight.
  *
- * That no value is committed twice is checked with all others.
+ * The common checks verify that no value is committed twice.
  */
 export class SessionClient implements Client {
   readonly #options: SessionClientOptions
   #session: SessionId | undefined
   #isOpening = false
   #sequence = 1
-  /** Of what it knows to be committed. A leader of an earlier one was replaced, and knows less than this client. */
+  /** The epoch of its last known commit. A leader of an earlier epoch is stale. */
   #lastEpoch: Epoch = 0
   #write: OpenWrite | undefined
 
@@ -60,7 +60,7 @@ export class SessionClient implements Client {
       monitor.reach.sessionRetries += 1
     }
     const [write, sequence] = [this.#write, this.#sequence]
-    // A connection that breaks has some clients ask again before the first attempt has got anywhere.
+    // After a broken connection, some clients retry before the first attempt has made any progress.
     for (let attempts = random.chance(0.3) ? 2 : 1; attempts > 0; attempts -= 1) {
       service.writeInSession(write, { id: session, sequence }, (outcome) => this.#onOutcome(write, outcome))
     }
@@ -90,11 +90,11 @@ export class SessionClient implements Client {
     if (!(outcome.error instanceof RaftError)) return
     const { code, details, message } = outcome.error
     if (Number(details['epoch']) < this.#lastEpoch) return
-    // It leaves out no sequence.
+    // It skips no sequence.
     if (code === 'RAFT_SEQUENCE_OUT_OF_ORDER')
       monitor.report(new Violation('sessions survive a leader change', message))
     if (code !== 'RAFT_SESSION_EXPIRED') return
-    // What became of the open write, nobody can say any more.
+    // The outcome of the open write can no longer be determined.
     monitor.reach.sessionsExpired += 1
     this.#session = undefined
     this.#isOpening = false

@@ -2,17 +2,17 @@ import { addReach, noReach, type Reach } from '../reach.ts'
 import { RunThread } from './run-thread.ts'
 import { type ApplicationName, type FailedSeed, type RunResult, runSeed } from './run.ts'
 
-/** How much to run: a number of seeds, or seeds until so much time has gone by in the clusters. */
+/** The length of a campaign: a number of seeds, or an amount of simulated time. */
 export type CampaignGoal = { readonly firstSeed: number } & (
   | { readonly seeds: number }
   | { readonly hours: number }
 )
 
-/** What a campaign came to. */
+/** The result of a campaign. */
 export interface CampaignResult {
   readonly seeds: number
   readonly events: number
-  /** Time that went by in the clusters. */
+  /** Simulated time. */
   readonly hours: number
   readonly violations: number
   readonly reach: Reach
@@ -21,10 +21,10 @@ export interface CampaignResult {
 const hourMs = 3_600_000
 
 /**
- * Runs seed after seed. A seed that fails is told to `onFailure`, and the campaign goes on.
+ * Runs seeds in order. A failing seed is passed to `onFailure`, and the campaign continues.
  *
- * @param jobs - seeds at the same time, each in a thread of its own; a single one needs none. What they come to does not
- *   depend on it, but with a goal of hours a few more of them may be run.
+ * @param jobs - seeds to run in parallel, each in its own thread; a single job needs none. Results do not depend on it, but a
+ *   goal in hours may run a few more seeds.
  */
 export async function runCampaign(
   goal: CampaignGoal,

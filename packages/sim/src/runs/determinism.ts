@@ -1,7 +1,7 @@
 import { type ApplicationName, applications } from './run.ts'
 import { runScenario } from '../scenario/scenario.ts'
 
-/** A seed that did not do the same thing twice. */
+/** A seed whose two runs differed. */
 export interface Differing {
   readonly seed: number
   readonly hashes: readonly string[]

@@ -1,4 +1,4 @@
-/** The other side of `RunThread`: is told seeds, and answers with what came of each. */
+/** The worker of `RunThread`: receives seeds, and returns the result of each. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { type ApplicationName, runSeed } from './run.ts'
 

@@ -37,12 +37,12 @@ export const applications = {
 /** One of {@link applications}. */
 export type ApplicationName = keyof typeof applications
 
-/** What came of the run of one seed. */
+/** The result of one seed. */
 export type RunResult =
   | {
       readonly seed: number
       readonly events: number
-      /** Time that went by in the cluster. */
+      /** Simulated time. */
       readonly virtualMs: number
       readonly reach: Reach
     }

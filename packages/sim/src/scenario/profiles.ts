@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@quorate/base/testing'
 import { type FaultName, faultActions } from '../faults/actions.ts'
 
-/** The kinds of runs there are, each as often as it is listed: the seed is the number of one. */
+/** The run profiles, weighted by repetition. The seed selects one. */
 export const profiles = [
   'swarm',
   'swarm',
@@ -16,15 +16,15 @@ export const profiles = [
   'joining',
 ] as const
 
-/** What a run is about. `sessions` are for applications that have some, and `parted` for those that decide themselves what happens. */
+/** The theme of a run. `sessions` is for applications with sessions, and `parted` for those that script their own faults. */
 export type Profile = (typeof profiles)[number] | 'sessions' | 'parted'
 
-/** What belongs to every run, so that it goes on after a fault. */
+/** The repair actions that every run has, so that it continues after a fault. */
 const repairs: readonly FaultName[] = ['startAll', 'start', 'heal', 'heal']
 
-/** The faults of the runs that are about one thing. */
+/** The faults of each themed run. */
 const themes: Readonly<Record<Exclude<Profile, 'swarm'>, readonly FaultName[]>> = {
-  /** Two leaders at a time, who know different things. */
+  /** Two leaders at once, with different logs. */
   'two-leaders': [
     'figure8',
     'figure8',
@@ -38,7 +38,7 @@ const themes: Readonly<Record<Exclude<Profile, 'swarm'>, readonly FaultName[]>> 
     'pause',
     ...repairs,
   ],
-  /** Whoever sends a message may die right after, and has to remember what it said. */
+  /** A node may crash right after sending a message, and must remember what it promised. */
   crashes: ['killAndStart', 'killAndStartLeader', 'killAll', 'resign', 'pauseBriefly', ...repairs],
   /** The voters change all the time. */
   membership: [
@@ -57,11 +57,11 @@ const themes: Readonly<Record<Exclude<Profile, 'swarm'>, readonly FaultName[]>> 
     'transfer',
     ...repairs,
   ],
-  /** Nothing fails but one cable, which is loose. */
+  /** Only one link flaps. */
   flapping: [],
-  /** Nothing fails by chance. */
+  /** No random faults. */
   parted: [],
-  /** Leaders that answer by a lease, and others that would take their place; on clocks as far apart as is allowed. */
+  /** Leaders that serve lease reads, and rivals that replace them, with the maximum clock drift. */
   leases: [
     'electRival',
     'electRival',
@@ -90,7 +90,7 @@ const themes: Readonly<Record<Exclude<Profile, 'swarm'>, readonly FaultName[]>> 
     'transfer',
     ...repairs,
   ],
-  /** Disks that join late, in a quorum that not all of its first voters have heard of. */
+  /** Disks that join late, in a quorum that some bootstrap voters do not know. */
   joining: [
     'joinHalfway',
     'joinHalfway',
@@ -129,10 +129,13 @@ const themes: Readonly<Record<Exclude<Profile, 'swarm'>, readonly FaultName[]>> 
   ],
 }
 
-/** Only who has a session notices them. */
+/** Only applications with sessions notice these. */
 const longAbsences: ReadonlySet<FaultName> = new Set(['pauseForLong', 'cutOffForLong', 'supplantLeader'])
 
-/** The faults of a run, each as often as it is listed. The swarm draws a random half of all there are, but for what only sessions notice. */
+/**
+ * The faults of a run, weighted by repetition. The swarm draws a random half of all faults, except those that only sessions
+ * notice.
+ */
 export function chooseFaults(profile: Profile, random: SeededRandom): readonly FaultName[] {
   if (profile !== 'swarm') return themes[profile]
   const all = (Object.keys(faultActions) as FaultName[]).filter((name) => !longAbsences.has(name))

@@ -32,7 +32,7 @@ export interface ScenarioReport {
   readonly profile: Profile
   readonly voters: number
   readonly observers: number
-  /** Time that went by in the cluster. */
+  /** Simulated time. */
   readonly virtualMs: number
   readonly events: number
   readonly traceHash: string
@@ -41,11 +41,11 @@ export interface ScenarioReport {
 
 /** How to run a seed. */
 export interface ScenarioOptions {
-  /** Gets one line an event, under `traceHeading`. */
+  /** Receives one line per event, under `traceHeading`. */
   readonly print?: (line: string) => void
   /** What runs on the nodes. @default registers */
   readonly application?: ApplicationFactory
-  /** What a seed decides. @default swarm */
+  /** Derives the configuration from a seed. @default swarm */
   readonly configure?: (seed: number) => SwarmConfiguration
 }
 
@@ -103,7 +103,7 @@ async function injectFaults(context: FaultContext, configuration: SwarmConfigura
   }
 }
 
-/** A random majority of voters with whole disks is repaired, and makes progress; everyone else is gone for good. */
+/** Repairs a random majority of voters with intact disks, which must make progress. All other nodes stay down. */
 async function recover(context: FaultContext): Promise<void> {
   const { cluster, electionTimeoutMs } = context
   const { reach, network, nodes } = cluster
@@ -119,7 +119,7 @@ async function recover(context: FaultContext): Promise<void> {
   if (survivors.size < nodes.length) reach.deadMinorities += 1
   network.heal()
   network.faults = messageFaults({ minDelayMs: 0.1, maxDelayMs: 2 })
-  // Graceful restarts, slow disks, pauses and firewalls under way come to their end first.
+  // First let the graceful restarts, slow disks, pauses and firewalls in progress end.
   await cluster.run(30 * electionTimeoutMs + 1_000)
   network.heal()
   for (const node of survivors) {
@@ -144,7 +144,7 @@ function chooseSurvivors({ cluster, random }: FaultContext): Set<SimulatedNode> 
     const isObserver = !node.isDamaged && canFindQuorum(cluster, node, survivors)
     if (isObserver && random.chance(0.5)) survivors.add(node)
   }
-  // Who was to become a voter, and knows nobody who could make it one, never does.
+  // A pending voter that knows no node which could promote it never becomes one.
   const inEffect = votersInLogs(cluster)
   for (const node of survivors) {
     const isVoter = inEffect.some((voters) => isWholeVoter(voters, node))
@@ -166,7 +166,7 @@ async function makeProgress(
 ): Promise<void> {
   const limitMs = 100 * electionTimeoutMs + 5_000 + catchUpMs * cluster.safety.committed.endOffset
   const isAgreed = (): boolean => {
-    // What earlier leaders left behind may fill the buffer of this one: it takes writes once that is committed.
+    // Uncommitted records of earlier leaders may fill this leader's buffer. It accepts writes once they are committed.
     const { highWatermark, endOffset } = cluster.leader?.status ?? {}
     if (highWatermark === undefined || highWatermark !== endOffset) return false
     const leaders = new Set(survivors.map((node) => node.status?.leaderId))
@@ -177,7 +177,7 @@ async function makeProgress(
   const expect = async (isReached: () => boolean, what: () => string): Promise<void> => {
     let isInTime = false
     for (let part = 0; part < limitParts && !isInTime; part += 1) {
-      // A disk that is full or misread may only show it now; whoever stopped for that is started once more.
+      // A full disk or a misdirected read may show only now. A node that stopped for it is restarted once more.
       for (const node of survivors) if (!node.isUp) await node.start()
       isInTime = await cluster.run(limitMs / limitParts, isReached)
     }
@@ -188,7 +188,7 @@ async function makeProgress(
   await expect(
     () => {
       if (cluster.reach.proposalsAcknowledged > before) return true
-      // A leader may have to refuse one, or stop for it: then the client asks again.
+      // A leader may refuse a write or stop because of it; the client then retries.
       if (survivors.every((node) => node.openWrites === 0)) cluster.leader?.write(0)
       return false
     },

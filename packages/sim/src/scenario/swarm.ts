@@ -11,7 +11,7 @@ export interface SwarmConfiguration {
   readonly profile: Profile
   readonly cluster: Omit<ClusterOptions, 'application' | 'print'>
   readonly crashes: CrashOptions
-  /** What may be done to the cluster, each as often as it is listed. */
+  /** The faults that may be injected, weighted by repetition. */
   readonly faults: readonly FaultName[]
   /** Share of steps that begin with a fault. */
   readonly faultRate: number
@@ -21,11 +21,11 @@ export interface SwarmConfiguration {
   /** Writes a step makes at most. */
   readonly maxWrites: number
   readonly electionTimeoutMs: number
-  /** Whether most of the first voters lose their disks in the end. */
+  /** Whether a majority of the bootstrap voters lose their disks at the end. */
   readonly losesMajority: boolean
 }
 
-/** What an application needs of its cluster, beside what chance decides. */
+/** An application's constraints on the random configuration. */
 interface SwarmLimits {
   readonly profiles: readonly Profile[]
   readonly electionTimeoutsMs: readonly number[]
@@ -70,7 +70,7 @@ export function swarmOfLiar(seed: number): SwarmConfiguration {
   return { ...configuration, cluster, steps: Math.ceil(configuration.steps / 2), losesMajority: false }
 }
 
-/** Faults that need time to come to their point get it: fewer and longer steps. */
+/** Faults that need time to take effect get fewer and longer steps. */
 function chooseSteps(
   profile: Profile,
   electionTimeoutMs: number,
@@ -85,7 +85,7 @@ function chooseSteps(
   return { steps: 80 + random.upTo(150), stepMs: electionTimeoutMs * random.pick(factors) }
 }
 
-/** A lease that trusts the clocks exactly as far as they can be trusted. */
+/** A lease whose drift bound equals the actual clock drift. */
 function chooseLease(
   profile: Profile,
   electionTimeoutMs: number,
@@ -102,7 +102,7 @@ function chooseClockRate(profile: Profile, random: SeededRandom): number {
   return profile === 'swarm' && random.chance(0.4) ? 0.8 : 1
 }
 
-/** A process that dies of one message in four, whatever it says, does nothing else any more: the rate is lower then. */
+/** A process that crashes after every fourth message of any kind makes no progress, so the rate is lower then. */
 function chooseCrashes(profile: Profile, electionTimeoutMs: number, random: SeededRandom): CrashOptions {
   const kinds = ['granted-vote', 'vote-request', 'fetch', 'batches'] as const
   const after: SentKind = random.pick(profile === 'crashes' ? kinds : ['anything', ...kinds])
@@ -125,8 +125,8 @@ function chooseCluster(
   const isSwarm = profile === 'swarm'
   const isLeased = profile === 'leases'
   const isJoining = profile === 'joining'
-  // A sync is fast, or as slow as an election: then what is not durable yet meets what others decide. A lease is shorter
-  // than that: who wants to be elected while it lasts must be quick.
+  // A sync is either fast or as slow as an election, so that undurable state races with other nodes' decisions. A lease is
+  // shorter than that, so an election during it needs fast syncs.
   const shares = isLeased ? [0.005, 0.02] : [0.005, 0.05, 0.5]
   const maxSyncMs = electionTimeoutMs * random.pick(shares)
   const maxDelayMs = electionTimeoutMs * Math.min(0.3, random.pick(shares))
@@ -135,7 +135,7 @@ function chooseCluster(
   return {
     seed: seed + 1,
     voters: isSwarm ? 1 + random.upTo(7) : random.pick([3, 3, 5]),
-    // Who is to be taken for somebody else must go by its id.
+    // A disk can be mistaken for another only if voters are named by id alone.
     namesDirectories: !isJoining && random.chance(0.5),
     observers:
       profile === 'membership'
@@ -178,7 +178,7 @@ function chooseCluster(
   }
 }
 
-/** Most clusters make snapshots all the time, so that whoever was away finds the log cut. */
+/** Most clusters take snapshots constantly, so that a returning node finds the log compacted. */
 function chooseSnapshots(electionTimeoutMs: number, random: SeededRandom): Partial<RaftTuning> {
   if (random.chance(0.3)) return {}
   return {

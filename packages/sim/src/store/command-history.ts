@@ -6,16 +6,14 @@ import type { newer } from './ledger.ts'
 /** A command as its caller knows it. */
 export interface IssuedCommand {
   readonly id: number
-  /** Records before this offset were known to somebody when it was issued: it comes behind them. */
+  /** Some client knew the records before this offset when the command was issued, so it must come after them. */
   readonly after: Offset
 }
 
-/**
- * What clients of a store were told, and what the log says of it. Every method throws a `Violation` where they do not fit.
- */
+/** Compares the results that a store's clients received with the log. Every method throws a `Violation` on a mismatch. */
 export class CommandHistory {
   readonly #issued: IssuedCommand[] = []
-  /** Where each command was carried out, by its id. */
+  /** The offset at which each command was executed, by its id. */
   readonly #offsets = new Map<number, Offset>()
   readonly #notDone = new Set<number>()
   readonly #counts = new Map<string, number>()
@@ -39,7 +37,7 @@ export class CommandHistory {
       if (record.type === 'done' || record.type === 'counted') this.carriedOut(record.data.id, offset + index)
   }
 
-  /** By the record at `offset` the command `id` is done. */
+  /** The record at `offset` shows that command `id` was executed. */
   carriedOut(id: number, offset: Offset): void {
     const known = this.#offsets.get(id)
     check(
@@ -61,14 +59,14 @@ export class CommandHistory {
     this.#offsets.set(id, offset)
   }
 
-  /** The caller of `id` was told that it is done. */
+  /** The caller of `id` was told that it was executed. */
   acknowledged({ id }: IssuedCommand): void {
     const offset = this.#offsets.get(id)
     check(offset !== undefined, 'what is acknowledged is committed', () => `command ${id} is in no log`)
     this.#knownEnd = Math.max(this.#knownEnd, (offset ?? 0) + 1)
   }
 
-  /** The caller of `id` was told that nothing was done. */
+  /** The caller of `id` was told that it was not executed. */
   notDone({ id }: IssuedCommand): void {
     const offset = this.#offsets.get(id)
     check(
@@ -79,7 +77,7 @@ export class CommandHistory {
     this.#notDone.add(id)
   }
 
-  /** The caller of `id` was told that it made `count` of the counter `key`. */
+  /** The caller of `id` received the value `count` of the counter `key`. */
   counted({ id }: IssuedCommand, key: number, count: number): void {
     const name = `${key}: ${count}`
     const other = this.#counts.get(name)

@@ -8,7 +8,7 @@ export interface CommandLinkOptions {
   readonly reach: Reach
   /** Commands that were answered to another node, to see when one of them is answered again. */
   readonly answered: Set<string>
-  /** Milliseconds until a message without an answer is taken for lost. */
+  /** Milliseconds after which a message without a response counts as lost. */
   readonly timeoutMs: number
 }
 
@@ -26,7 +26,7 @@ export function commandLink(host: Host, { reach, answered, timeoutMs }: CommandL
       const message = { request, hasArrived: false }
       const answer = await channel.request(to, message, { timeoutMs }).catch((error: unknown) => {
         const isRefused = error instanceof DeliveryError && error.reason === 'refused'
-        // As a transport says it.
+        // The same error as a real transport's.
         throw isRefused ? Object.assign(new Error('refused'), { code: 'TRANSPORT_REFUSED' }) : error
       })
       reach.commandsForwarded += 1

@@ -10,11 +10,11 @@ export interface CommittedChange {
   readonly records: readonly RecordOf<typeof newer>[]
   /** Of the first record. */
   readonly offset: Offset
-  /** The programs that nodes run from here on, as they said. */
+  /** The definitions that nodes announced with this change. */
   readonly announced: ReturnType<typeof readBatch>['announced']
 }
 
-/** Puts changes that took several batches together. Counts them, and those whose leader was gone before the last one. */
+/** Reassembles multi-batch transactions. Counts them, and those whose leader was lost before the last batch. */
 export class CommittedChanges {
   readonly #reach: Reach
   readonly #onChange: (change: CommittedChange) => void
@@ -23,7 +23,7 @@ export class CommittedChanges {
   #count = 0
   #unfinished: Uint8Array[] = []
 
-  /** @param onChange - is told of each change once, in order */
+  /** @param onChange - receives each change once, in order */
   constructor(reach: Reach, onChange: (change: CommittedChange) => void) {
     this.#reach = reach
     this.#onChange = onChange

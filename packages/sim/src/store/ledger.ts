@@ -8,7 +8,7 @@ const request = { id: z.int(), key: z.int() }
 
 /** Cells that a large change writes: all of them in one command. */
 const cellCount = 12
-/** Runs that a command in slices takes. */
+/** The number of steps of a multi-step command. */
 const sliceCount = 3
 
 const registers = table(1, { key: z.int(), id: z.int() }, { key: 'key' })
@@ -17,13 +17,13 @@ const cells = table(3, { cell: z.int(), id: z.int() }, { key: 'cell' })
 const slices = table(4, { id: z.int(), left: z.int() }, { key: 'id' })
 const last = value(5, z.int(), 0)
 
-/** The command `id` was carried out. Whatever else a command writes, it writes one of these or a `counted`. */
+/** Marks command `id` as executed. Every command writes one of these or a `counted`. */
 const done = event(6, { id: z.int() })
 const counted = event(7, request).changes({ counters }, (tx, { key }) => {
   tx.counters.set({ key, count: (tx.counters.get(key)?.count ?? 0) + 1 })
 })
 
-/** Puts `id` in the place of `expected`, which its caller read somewhere. */
+/** Replaces `expected`, which its caller has read, with `id`. */
 const swap = command({ registers, done }, { ...request, expected: z.int() }, (tx, { id, key, expected }) => {
   const found = tx.registers.get(key)?.id ?? 0
   if (found !== expected) return refuse('changed', { found })
@@ -32,7 +32,7 @@ const swap = command({ registers, done }, { ...request, expected: z.int() }, (tx
   return id
 })
 
-/** Counts one more. No two callers may ever be told the same. */
+/** Increments a counter. No two callers may receive the same value. */
 const count = command({ counters, counted }, request, (tx, { id, key }) => {
   tx.counted({ id, key })
   return tx.counters.get(key)?.count ?? 0
@@ -46,7 +46,7 @@ const fill = command({ cells, last, done }, request, (tx, { id }) => {
   return id
 })
 
-/** Takes several runs, with whatever others do in between. */
+/** Takes several steps, with other commands in between. */
 const inSlices = command({ slices, done }, request, (tx, { id }) => {
   const left = tx.slices.get(id)?.left ?? sliceCount - 1
   if (left > 0) {
@@ -58,12 +58,12 @@ const inSlices = command({ slices, done }, request, (tx, { id }) => {
   return id
 })
 
-/** Every kind of part and of command whose mistakes can be seen from outside. */
+/** Every kind of part and command whose bugs are observable. */
 const parts = { registers, counters, cells, slices, last, done, counted, swap, count, fill, inSlices }
 
 const olderMarks = table(8, { key: z.int(), id: z.int() }, { key: 'key' })
 
-/** What the stores of a simulated cluster hold, as the last release has it. */
+/** The definition of the previous release. */
 export const older = {
   ...parts,
   marks: olderMarks,
@@ -79,22 +79,22 @@ export const older = {
   }),
 }
 
-/** Has a field more, which older programs must hand on when they write the rest. */
+/** Has an extra field, which the older definition must preserve when it writes the others. */
 const marks = table(8, { key: z.int(), id: z.int(), note: z.int().default(0) }, { key: 'key' })
 const notes = table(9, { key: z.int(), id: z.int() }, { key: 'key' })
-/** Older programs do not know what follows from it. */
+/** The older definition does not know its effects. */
 const cleared = event(10, { key: z.int() }).changes({ registers, marks, notes }, (tx, { key }) => {
   tx.notes.delete(key)
   tx.registers.delete(witnessOf(key))
   if (tx.marks.get(key) !== undefined) tx.marks.edit(key).note = 0
 })
 
-/** The register, which both programs know, that says what the note of `key` is. No other command writes it. */
+/** The register, known to both definitions, that mirrors the note of `key`. No other command writes it. */
 function witnessOf(key: number): number {
   return -1 - key
 }
 
-/** The same with a field, a table, an event and a command more. */
+/** The same with an extra field, table, event and command. */
 export const newer = {
   ...parts,
   marks,
@@ -125,7 +125,7 @@ export const ledgers = { older, newer }
 /** One of {@link ledgers}. */
 export type Release = keyof typeof ledgers
 
-/** Makes sure that older programs kept what they do not know. @throws Violation */
+/** Checks that the older definition preserved the data that it does not know. @throws Violation */
 export function checkNotes(offset: Offset, { registers, marks, notes }: Image<typeof newer>): void {
   for (const { key, id } of registers.range({ to: 0 })) {
     const [note, row] = [marks.get(witnessOf(key))?.note, notes.get(witnessOf(key))?.id]

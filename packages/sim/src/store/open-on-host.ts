@@ -7,7 +7,7 @@ import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import { mix } from '../trace.ts'
 import { commandLink } from './command-link.ts'
 
-/** What a store on a simulated node is made of. */
+/** Options of a store on a simulated node. */
 export interface HostedStoreOptions<D extends Definition> extends ApplicationOptions {
   readonly engine: StoreNodeOptions<D>['engine']
   readonly limits: StoreNodeOptions<D>['limits']
@@ -15,7 +15,7 @@ export interface HostedStoreOptions<D extends Definition> extends ApplicationOpt
   readonly answered: Set<string>
   /** Sees what is committed before the store does. */
   readonly onCommitted?: (batch: Parameters<StateMachine['apply']>[0][number]) => void
-  /** A snapshot has taken the place of its image. */
+  /** A snapshot replaced its image. */
   readonly onLoaded?: () => void
   /** It was certain that this node leads, at `askedMs` of true time. */
   readonly onConfirmed?: (askedMs: number) => void
@@ -42,10 +42,10 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
   }
   const ports = { clock: host.clock, random, logger: silentLogger }
   const store = new StoreNode<D>({ engine, ordering, ...ports, commandTimeoutMs, limits })
-  // Why it does not open, the process has seen itself. A real one would end, and answer nobody.
+  // The process has already seen why it does not open. A real one would exit.
   store.open().catch(() => link.serve(() => new Promise(() => undefined)))
   void store.failed.then((error) => {
-    // Of a failed disk the node tells itself.
+    // The node itself reports a failed disk.
     if (host.isCurrent && error instanceof StoreError)
       monitor.report(new Violation('a node stops only after a disk failure', error.message))
   })

@@ -5,7 +5,7 @@ import { Violation } from '../checks/violation.ts'
 import type { CommandHistory } from './command-history.ts'
 import type { ledgers } from './ledger.ts'
 
-/** The stores that run, whichever program. */
+/** A running store, with either definition. */
 interface PastStore {
   readonly offset: number
   history(options: {
@@ -17,10 +17,10 @@ interface PastStore {
 /** Records that are read at once. */
 const count = 20
 
-/** Reads some of the past again on one node: it must be where it was, or known to be gone. */
+/** Reads part of the history on one node. It must be unchanged, or reported as compacted. */
 export async function readAgain(store: PastStore, commands: CommandHistory, monitor: Monitor): Promise<void> {
   const { reach } = monitor
-  // Now here, now there.
+  // Vary the starting point.
   const after = Math.floor((store.offset * (store.offset % 10)) / 10)
   try {
     for await (const { offset, record } of store.history({ after, until: after + count })) {

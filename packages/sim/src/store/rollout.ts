@@ -9,20 +9,20 @@ import { older, type Release } from './ledger.ts'
 const outlineOfOlder = JSON.stringify(engineOf(older).outline)
 
 /**
- * Upgrades the nodes of a cluster one after the other, each when a process of it starts, and takes some of them back.
+ * Upgrades the nodes of a cluster one at a time, each at a restart, and rolls some of them back.
  *
- * One node is upgraded last. Until then nothing may be written that the older program cannot fold, so that any other node can
- * go back to it.
+ * One node is upgraded last. Until then nothing may be written that the older definition cannot fold, so that any other node
+ * can be rolled back.
  */
 export class Rollout {
   readonly #random: SeededRandom
   readonly #reach: Reach
   readonly #running = new Map<NodeId, Release>()
-  /** What the log says of who runs what. */
+  /** The definition that each node has announced in the log. */
   readonly #outlines = new Map<NodeId, string>()
-  /** It is upgraded last. Nobody is before the log says that it runs the older program. */
+  /** The node that is upgraded last. No node is upgraded before this one has announced the older definition. */
   #last: NodeId | undefined
-  /** No node is taken back any more. */
+  /** No node is rolled back any more. */
   #isEnding = false
 
   constructor(random: SeededRandom, reach: Reach) {
@@ -49,7 +49,7 @@ export class Rollout {
     }
     if (!records.some(({ type }) => type === 'cleared')) return
     this.#reach.newerEvents += 1
-    // A change does not tell which of its records were decided before a node said that it runs another program, and which after.
+    // A change does not show which of its records were written before a node's announcement, and which after.
     const still = this.#thoseBehind().find((node) => behind.includes(node))
     check(
       still === undefined,

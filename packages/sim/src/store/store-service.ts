@@ -34,10 +34,10 @@ const maxBatchBytes = 40
 const keptSteps = { maxSteps: Infinity, maxBytes: Infinity, maxStateBytes: Infinity }
 const limits = { maxPendingCommands: 100, maxBatchBytes, ...keptSteps }
 
-/** Errors by which nothing was done. */
+/** Errors that guarantee that the command was not executed. */
 const notDone = new Set(['STORE_NO_LEADER', 'STORE_OVERLOADED', 'STORE_UPGRADE_PENDING'])
 
-/** The store of one process, and those who call commands there. */
+/** The store of one process, and its callers. */
 export class StoreService implements Service {
   openWrites = 0
   readonly #host: Host
@@ -127,7 +127,7 @@ export class StoreService implements Service {
     return attempt.note({ id, key })
   }
 
-  /** The caller hears of it when all who follow the store have seen what it shows. */
+  /** The caller gets the result after all subscribers have seen the store's image. */
   #tell(onOutcome: () => void, outcome: () => void): void {
     this.#host.clock.setTimer(0, () => {
       this.openWrites -= 1

@@ -33,7 +33,7 @@ export const stores: ApplicationFactory = (options) => {
   }
 }
 
-/** Calls one command after the other, each wherever it likes. */
+/** Calls one command at a time, each on a random node. */
 class StoreClient implements Client {
   readonly #random: SeededRandom
   readonly #services: () => readonly StoreService[]

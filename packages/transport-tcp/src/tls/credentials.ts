@@ -20,12 +20,12 @@ export interface TlsCredentials {
  */
 export type TlsCredentialsSource = TlsCredentials | (() => TlsCredentials)
 
-/** What a source has now. @throws whatever its function throws */
+/** The current credentials of a source. @throws whatever its function throws */
 export function currentCredentials(source: TlsCredentialsSource): TlsCredentials {
   return typeof source === 'function' ? source() : source
 }
 
-/** Credentials in Node.js's terms. Nothing older than TLS 1.3 is spoken. */
+/** Credentials as Node.js's TLS options. The minimum version is TLS 1.3. */
 export function contextOptions({
   certificate,
   key,
@@ -41,7 +41,7 @@ export function contextOptions({
   }
 }
 
-/** What is wrong with credentials, if they cannot be used: no PEM, or a key of another certificate. */
+/** Why credentials are unusable, if they are: invalid PEM, or a key that does not match the certificate. */
 export function credentialsFault(credentials: TlsCredentials): string | undefined {
   if ((credentials.certificate === undefined) !== (credentials.key === undefined))
     return 'a certificate needs its key, and a key its certificate'

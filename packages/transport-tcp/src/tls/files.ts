@@ -34,7 +34,7 @@ export function tlsFiles(
     ...Object.fromEntries(paths.map(([name, path]) => [name, readPem(name, path, passphrase)])),
     ...(passphrase !== undefined && { passphrase }),
   })
-  /** Differs once a file was written or replaced. */
+  /** Changes when a file is written or replaced. */
   const look = (): string =>
     paths
       .map(([, path]) => statSync(path))

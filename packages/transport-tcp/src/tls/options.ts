@@ -60,5 +60,5 @@ export const tlsOptions = refined(
   'needs credentials.authorities: otherwise any certificate of a public authority would be accepted. Set requireClientCertificate to false to accept clients without a certificate',
 )
 
-/** Options after validation: every field that has a default is there. */
+/** The validated options, with defaults. */
 export type ResolvedTlsOptions = Checked<typeof tlsOptions>

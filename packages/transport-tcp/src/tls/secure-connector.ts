@@ -12,7 +12,7 @@ import { contextOptions, NewestCredentials, type TlsCredentials } from './creden
 import { peerIdentity } from './identity.ts'
 import type { ResolvedTlsOptions } from './options.ts'
 
-/** Makes TLS connections. The other side's certificate must be of a known authority, and have the name that was connected to. */
+/** Opens TLS connections. The server's certificate must come from a trusted authority and match the dialled name. */
 export class SecureConnector {
   readonly #serverName: string | undefined
   readonly #newest: NewestCredentials
@@ -23,7 +23,7 @@ export class SecureConnector {
     this.#newest = new NewestCredentials(credentials, logger)
   }
 
-  /** Begins to connect. The socket emits `secureConnect` once the other side has proved who it is. */
+  /** Starts connecting. The socket emits `secureConnect` once the server is authenticated. */
   connect(target: TcpNetConnectOpts): TLSSocket {
     const name = this.#serverName ?? target.host ?? ''
     return connect({
@@ -40,7 +40,7 @@ export class SecureConnector {
     return peerIdentity(socket as TLSSocket)
   }
 
-  /** The error, if it was for its certificate, or for ours, that `socket` did not connect. */
+  /** The error for a `socket` that failed because of either side's certificate, if it did. */
   refusal(socket: Socket, address: Address): TransportError | undefined {
     // Node.js has a text here, whatever its types say.
     const why = (socket as TLSSocket).authorizationError as unknown as string | null | undefined

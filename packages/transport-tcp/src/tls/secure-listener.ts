@@ -13,10 +13,10 @@ export interface SecureListenerOptions {
 }
 
 /**
- * Makes TLS connections of sockets that were accepted.
+ * Upgrades accepted sockets to TLS.
  *
- * @param onSecure - gets each whose handshake is over; where certificates are required, it has shown one that is good
- * @returns what is to be called with each socket. One that fails, or takes too long, is closed
+ * @param onSecure - receives each socket after its handshake, with a valid certificate if one is required
+ * @returns a function to call with each socket. A socket that fails or times out is closed
  */
 export function secureListener(
   { tls, logger, handshakeTimeoutMs }: SecureListenerOptions,
@@ -26,10 +26,10 @@ export function secureListener(
   let credentials = newest.get()
   if (tls.requireClientCertificate && credentials.authorities === undefined)
     throw new TypeError('mutual TLS requires tls.credentials.authorities')
-  // It never listens: sockets are handed to it, so that limits hold before the first byte is decrypted.
+  // It never listens. Sockets are passed to it, so that limits apply before the first byte is decrypted.
   const server = createServer({
     ...contextOptions(credentials),
-    // Without authorities of its own, Node.js would believe every public one.
+    // Without explicit authorities, Node.js would trust every public one.
     requestCert: credentials.authorities !== undefined,
     rejectUnauthorized: tls.requireClientCertificate,
     handshakeTimeout: handshakeTimeoutMs,

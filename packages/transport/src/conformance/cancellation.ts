@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { aborted, echo, observed, rejectsWith, silence } from './harness.ts'
 import type { Scenario } from './harness.ts'
 
-/** AbortSignals, and what they reach. */
+/** Cancellation through AbortSignals. */
 export const cancellationScenarios: readonly Scenario[] = [
   {
     name: 'a request with an aborted signal rejects with its reason and is not sent',

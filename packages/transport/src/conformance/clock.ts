@@ -22,7 +22,7 @@ export interface RandomConformanceOptions {
   readonly create: () => Random
 }
 
-/** Timers of Node.js count whole milliseconds, so that one may be called this much early by a finer clock. */
+/** Node.js timers have millisecond resolution, so one may fire this much early by a finer clock. */
 const toleranceMs = 1
 
 const clockScenarios: Readonly<Record<string, (underTest: ClockUnderTest) => Promise<void>>> = {
@@ -138,7 +138,7 @@ export function randomConformance({ test, create }: RandomConformanceOptions): v
       const tenth = Math.floor(random() * 10)
       counts[tenth] = (counts[tenth] ?? 0) + 1
     }
-    // Ten standard deviations wide: chance alone fails no run that anybody will see.
+    // The bound is ten standard deviations, so a correct generator practically never fails.
     for (const count of counts) assert.ok(Math.abs(count - draws / 10) < 300, counts.join(' '))
   })
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { aborted, echo, observed, rejectsWith, silence } from './harness.ts'
 import type { Scenario } from './harness.ts'
 
-/** What the network does to connections, and what both of their ends make of it. */
+/** Network faults, and how both ends of a connection handle them. */
 export const faultScenarios: readonly Scenario[] = [
   {
     name: 'a broken connection rejects pending requests, aborts its handlers, and can be reopened',
@@ -16,7 +16,7 @@ export const faultScenarios: readonly Scenario[] = [
       const request = rejectsWith('TRANSPORT_DISCONNECTED', connection.request(Uint8Array.of(1)))
       const signal = await called
       await faults?.reset()
-      // A network that says nothing by itself says so when something is sent.
+      // A network that does not report the reset by itself reports it at the next send.
       await assert.rejects(connection.request(Uint8Array.of(2)))
       await request
       await aborted(signal)
@@ -43,7 +43,7 @@ export const faultScenarios: readonly Scenario[] = [
       controller.abort(reason)
       for (const outcome of await outcomes) {
         assert.equal(outcome.status, 'rejected')
-        // A listener that drains refuses connections; whoever hears of that may say so instead.
+        // A draining listener refuses connections, so that error is acceptable too.
         if (outcome.reason !== reason) assert.equal(outcome.reason.code, 'TRANSPORT_REFUSED')
       }
       await draining

@@ -79,10 +79,10 @@ export class Harness {
   }
 }
 
-/** Answers with what it was asked. */
+/** Responds with the request. */
 export const echo: RequestHandler = async (frame) => frame
 
-/** Never answers; stops when nobody waits any more. */
+/** Never responds, and stops when its signal aborts. */
 export const silence: RequestHandler = (_, { signal }) =>
   new Promise((_, reject) => {
     const abort = (): void => reject(signal.reason as Error)
@@ -90,7 +90,7 @@ export const silence: RequestHandler = (_, { signal }) =>
     signal.addEventListener('abort', abort, { once: true })
   })
 
-/** A handler with `answer`, and a promise of the first time it is called. */
+/** A handler that calls `answer`, and a promise of its first call. */
 export function observed(answer: RequestHandler): { handler: RequestHandler; called: Promise<AbortSignal> } {
   const { promise, resolve } = Promise.withResolvers<AbortSignal>()
   return {
@@ -119,7 +119,7 @@ export function aborted(signal: AbortSignal): Promise<void> {
   })
 }
 
-/** Lets everything happen that needs no more than the event loop's next turns. */
+/** Lets the event loop run for a few ticks. */
 export async function turns(count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
     await new Promise((resolve) => {
@@ -128,7 +128,7 @@ export async function turns(count: number): Promise<void> {
   }
 }
 
-/** Bytes that differ from place to place, so that a mix-up shows. */
+/** Bytes that vary by position, so that reordering is detected. */
 export function pattern(length: number, seed = 0): Uint8Array {
   const bytes = new Uint8Array(length)
   for (let i = 0; i < length; i++) bytes[i] = (i * 31 + (i >>> 8) + seed) & 0xff

@@ -1,5 +1,5 @@
 /**
- * What every transport, clock and source of randomness must do, as suites any test runner can run.
+ * Conformance suites for transports, clocks and random sources, for any test runner.
  *
  * @packageDocumentation
  */

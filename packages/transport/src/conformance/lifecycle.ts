@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { aborted, echo, observed, rejectsWith, silence, turns } from './harness.ts'
 import type { Scenario } from './harness.ts'
 
-/** Listening, connecting and the many ways to end. */
+/** Listening, connecting and closing. */
 export const lifecycleScenarios: readonly Scenario[] = [
   {
     name: 'a connect to an address without a listener is refused',

@@ -3,7 +3,7 @@ import type { Peer, RequestHandler } from '../transport.ts'
 import { echo, rejectsWith } from './harness.ts'
 import type { Scenario } from './harness.ts'
 
-/** What a handler is told of who asks, and can do about it. */
+/** The peer object that a handler receives. */
 export const peerScenarios: readonly Scenario[] = [
   {
     name: 'a handler receives the remote address',

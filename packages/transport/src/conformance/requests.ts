@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { echo, pattern } from './harness.ts'
 import type { Scenario } from './harness.ts'
 
-/** Frames there and back. */
+/** Requests and responses. */
 export const requestScenarios: readonly Scenario[] = [
   {
     name: 'a request receives the response of the handler',

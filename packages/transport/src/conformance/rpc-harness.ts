@@ -9,7 +9,7 @@ import type { RpcServer, RpcServerOptions } from '../rpc/server.ts'
 import type { Transport } from '../transport.ts'
 import type { TransportUnderTest } from './harness.ts'
 
-/** An API to ask for. */
+/** The API of the scenarios. */
 export const greet = defineApi({
   key: 1_000,
   name: 'greet',
@@ -19,7 +19,7 @@ export const greet = defineApi({
 /** Answers {@link greet}. */
 export const hello = handle(greet, ({ name }) => ({ text: `hello ${name}` }))
 
-/** A server and a client of it, and a way to make more. */
+/** A server and a client, with factories for more. */
 class RpcHarness {
   readonly underTest: TransportUnderTest
   readonly #opened: AsyncDisposable[] = []
@@ -55,7 +55,7 @@ export interface RpcScenario {
   run(harness: RpcHarness): Promise<void>
 }
 
-/** A transport that counts what was connected through it. */
+/** A transport that counts its connections. */
 export function counted(transport: Transport): { transport: Transport; connects: () => number } {
   let count = 0
   return {

@@ -16,7 +16,7 @@ const carry = defineApi({
   versions: [{ request: fields({ payload: bytes }), response: fields({ payload: bytes }) }],
 })
 
-/** Requests, answers, errors, versions and time-outs, end to end. */
+/** Requests, responses, errors, versions and timeouts, end to end. */
 export const rpcScenarios: readonly RpcScenario[] = [
   {
     name: 'a request reaches its handler, and the response returns',
@@ -184,7 +184,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
       assert.equal(isOutcomeUnknown(refused), false)
       assert.equal(connects(), 2)
 
-      // While it backs off it does not try again: it says what it knows.
+      // During the backoff the client does not reconnect, and reports the last failure.
       assert.equal(await failure(client.request(greet, { name: 'you' })), refused)
       assert.equal(connects(), 2)
 
@@ -215,7 +215,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
       const first = failure(modest.request(greet, { name: 'you' }))
       await called
       await rejectsWithCode('RPC_OVERLOADED', modest.request(greet, { name: 'you' }))
-      // The exchange of versions is a request too, and has to find room.
+      // The version exchange is a request too, and counts against the limit.
       const both = [eager.request(greet, { name: 'you' }), eager.request(greet, { name: 'you' })].map(failure)
       const overloaded = (await Promise.race(both)) as RpcError
       assert.equal(overloaded.code, 'RPC_OVERLOADED')
@@ -247,7 +247,7 @@ export const rpcScenarios: readonly RpcScenario[] = [
   },
 ]
 
-/** A handler of `greet` that never answers, and the signal it was given. */
+/** A handler of `greet` that never responds, and the signal that it received. */
 function stuck(): { handler: ReturnType<typeof handle>; called: Promise<AbortSignal> } {
   const { promise, resolve } = Promise.withResolvers<AbortSignal>()
   const handler = handle(greet, async (_, { signal }) => {

@@ -25,7 +25,7 @@ function knowsAlice(more: Partial<Authentication> = {}): Authentication {
 
 const asAlice = scramLogin({ user: 'alice', password: 'wonderland', mechanism })
 
-/** Who asks, whether that is true, and what they may do, end to end. */
+/** Authentication and authorization, end to end. */
 export const securityScenarios: readonly RpcScenario[] = [
   {
     name: 'a client that has logged in is served, and the handler receives its principal',

@@ -4,7 +4,7 @@ export const FrameKind = {
   response: 2,
   /** The request with this id gets no response: its caller gave up, or its handler returned an invalid one. No payload. */
   cancel: 3,
-  /** The side that listened takes no more requests on this connection, and answers those that it has. Id 0, no payload. */
+  /** The server accepts no more requests on this connection, and completes those in flight. Id 0, no payload. */
   drain: 4,
 } as const
 

@@ -3,20 +3,18 @@ import type { OutgoingFrame, Peer, RequestContext, RequestHandler } from '../tra
 
 /** Dependencies of {@link IncomingRequests}. */
 export interface IncomingRequestsOptions {
-  /** Whom the handler is told it answers. */
+  /** The peer that handlers receive. */
   readonly peer: Peer
   readonly handler: RequestHandler
-  /** Sends the answer to request `id`. What it throws goes to `fail`. */
+  /** Sends the response to request `id`. Its errors go to `fail`. */
   readonly respond: (id: number, frame: OutgoingFrame) => void
-  /** The handler rejected, or its answer cannot be sent: the connection has to be closed. */
+  /** The handler rejected, or its response cannot be sent. The connection must be closed. */
   readonly fail: (error: Error) => void
-  /** A handler settled, and what came of it was passed on: {@link IncomingRequests.running} has gone down. */
+  /** A handler settled and its result was passed on, so {@link IncomingRequests.running} has decreased. */
   readonly settled?: () => void
 }
 
-/**
- * The requests of one connection that are being answered: what every transport needs on the side that listened.
- */
+/** The requests in progress on the server side of one connection. */
 export class IncomingRequests {
   readonly #options: IncomingRequestsOptions
   readonly #calls = new Map<number, Call>()
@@ -37,7 +35,7 @@ export class IncomingRequests {
     return this.#runningBytes
   }
 
-  /** Request `id` arrived: runs the handler. An id that is in use already is the peer's mistake and fails. */
+  /** Runs the handler for request `id`. A duplicate id is a protocol error. */
   accept(id: number, frame: Uint8Array): void {
     const { peer, fail } = this.#options
     if (this.#calls.has(id)) {
@@ -50,14 +48,14 @@ export class IncomingRequests {
     void this.#run(id, frame, call)
   }
 
-  /** Nobody waits for the answer to request `id` any more: aborts its signal. */
+  /** Aborts the signal of request `id`, which its caller cancelled. */
   cancel(id: number): void {
     const call = this.#calls.get(id)
     this.#calls.delete(id)
     call?.abort(new TransportError('TRANSPORT_DISCONNECTED', 'the caller cancelled the request'))
   }
 
-  /** Nobody waits for any answer any more. */
+  /** Aborts all requests. */
   cancelAll(reason: Error): void {
     const calls = [...this.#calls.values()]
     this.#calls.clear()
@@ -66,7 +64,7 @@ export class IncomingRequests {
 
   async #run(id: number, frame: Uint8Array, call: Call): Promise<void> {
     const { handler, respond, fail, settled } = this.#options
-    // The handler may give the frame away, to another thread for one.
+    // The handler may transfer the frame, for example to another thread.
     const { byteLength } = frame
     this.#running++
     this.#runningBytes += byteLength
@@ -79,7 +77,7 @@ export class IncomingRequests {
     }
     this.#running--
     this.#runningBytes -= byteLength
-    // Once nobody waits, answering is pointless and rejecting is how a handler stops.
+    // After a cancellation no response is needed, and a rejection is how a handler stops.
     if (this.#calls.get(id) === call) {
       this.#calls.delete(id)
       try {
@@ -96,7 +94,7 @@ function asError(error: unknown): Error {
   return error instanceof Error ? error : new Error(String(error))
 }
 
-/** What a handler is told. The signal is made when somebody asks for it: most handlers never do. */
+/** The context of a handler. The signal is created lazily, because most handlers never use it. */
 class Call implements RequestContext {
   readonly peer: Peer
   #controller: AbortController | undefined

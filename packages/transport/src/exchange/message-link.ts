@@ -82,7 +82,7 @@ export class MessageLink implements FrameLink {
     const bytes = message.byteLength - HEADER_BYTES
     if (bytes > this.#maxReceivedBytes) return this.fail(tooLarge(bytes, this.#maxReceivedBytes))
     const view = new DataView(message.buffer, message.byteOffset)
-    // A plain Uint8Array also when the message is a Buffer, as the port wants it.
+    // The port requires a plain Uint8Array, even if the message is a Buffer.
     const payload = new Uint8Array(message.buffer, message.byteOffset + HEADER_BYTES, bytes)
     this.#receiver?.receive(kind, view.getUint32(1), payload)
   }

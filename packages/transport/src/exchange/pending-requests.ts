@@ -14,18 +14,18 @@ interface Pending {
 
 /** Dependencies of {@link PendingRequests}. */
 export interface PendingRequestsOptions {
-  /** How many may wait at the same time. */
+  /** The limit of requests in flight. */
   readonly maxPendingRequests: number
   /** Sends request `id`. If it throws, nothing was sent. */
   readonly send: (id: number, frame: OutgoingFrame) => void
-  /** Tells the peer that nobody waits for request `id` any more. */
+  /** Tells the peer that request `id` is cancelled. */
   readonly cancel: (id: number) => void
 }
 
 /**
- * The requests of one connection that wait for their answers: what every transport needs on the side that connected.
+ * The requests in flight on the client side of one connection.
  *
- * Ids are unsigned 32-bit numbers, given out in order; after the last one they begin again and skip those still in use.
+ * Ids are sequential unsigned 32-bit numbers. They wrap around, and skip those still in use.
  */
 export class PendingRequests {
   readonly #options: PendingRequestsOptions
@@ -37,15 +37,15 @@ export class PendingRequests {
     this.#options = options
   }
 
-  /** Requests that wait. */
+  /** The number of requests in flight. */
   get size(): number {
     return this.#pending.size
   }
 
   /**
-   * Takes no more requests: the peer answers those that it has, and no others.
+   * Accepts no more requests; the peer completes those in flight.
    *
-   * @param onFinished called once none waits any more; at once if none does
+   * @param onFinished called when none is left, immediately if there is none
    */
   finish(onFinished: () => void): void {
     this.#onFinished = onFinished
@@ -53,12 +53,13 @@ export class PendingRequests {
   }
 
   /**
-   * Sends `frame` as a request and waits for its answer. If sending throws, nothing waits.
+   * Sends `frame` as a request and waits for its response. If sending throws, nothing stays pending.
    *
-   * @throws TRANSPORT_OVERLOADED, or TRANSPORT_CLOSED after {@link finish} (not sent), what sending throws, or the reason of `signal`
+   * @throws TRANSPORT_OVERLOADED, or TRANSPORT_CLOSED after {@link finish} (not sent), what sending throws, or the reason of
+   *   `signal`
    */
   wait(frame: OutgoingFrame, signal: CancelSignal | undefined): Promise<Uint8Array> {
-    // One promise a request, and nothing made for a signal that is not there: this is most of what a small request costs.
+    // One promise per request, and no allocation for an absent signal: this dominates the cost of a small request.
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted()
       if (!isFrame(frame))
@@ -72,7 +73,7 @@ export class PendingRequests {
     })
   }
 
-  /** The answer to request `id` is there. An id nobody waits for is ignored: its caller gave up. */
+  /** Resolves request `id`. An unknown id is ignored, because its caller cancelled it. */
   resolve(id: number, frame: Uint8Array): void {
     this.#take(id)?.resolve(frame)
     this.#lookWhetherFinished()
@@ -84,7 +85,7 @@ export class PendingRequests {
     this.#lookWhetherFinished()
   }
 
-  /** No answer will come any more, for any of them. */
+  /** Rejects all requests in flight. */
   rejectAll(reason: Error): void {
     for (const id of this.#pending.keys()) this.#take(id)?.reject(reason)
   }

@@ -85,7 +85,7 @@ export class RequestingEnd implements Connection, FrameReceiver {
     try {
       if (!this.#link.ended) this.#link.send(FrameKind.cancel, id, NOTHING)
     } catch {
-      // The queue is full. The peer answers a request nobody waits for, which is only a waste.
+      // The queue is full, so the cancellation is not sent. The peer only wastes a response.
     }
   }
 }

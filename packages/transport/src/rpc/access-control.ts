@@ -16,14 +16,14 @@ export interface AccessOptions {
   readonly logger: Logger
 }
 
-/** Knows who asks, and what they may do. Without options it lets everybody do everything. */
+/** Authenticates and authorizes requests. Without options it allows everything. */
 export class AccessControl {
   readonly openApis: readonly HandledApi[]
   readonly #openKeys: ReadonlySet<number>
   readonly #logins: Logins | undefined
   readonly #authorization: Authorization | undefined
 
-  /** @param openApisOf - makes what has to be answered before anybody knows who asks */
+  /** @param openApisOf - creates the APIs that are served before authentication */
   constructor(
     { authentication, authorization, clock, logger }: AccessOptions,
     openApisOf: (logIn: LogIn | undefined) => readonly HandledApi[],
@@ -34,7 +34,7 @@ export class AccessControl {
     this.#openKeys = new Set(this.openApis.map(({ api }) => api.key))
   }
 
-  /** @throws TypeError for an API that the authorization says nothing of */
+  /** @throws TypeError for an API without required permissions */
   assertComplete(apis: Iterable<Api>): void {
     for (const { key, name } of apis) {
       if (
@@ -46,7 +46,7 @@ export class AccessControl {
     }
   }
 
-  /** Who asks for `api`. @throws RPC_NOT_AUTHENTICATED if nobody knows, and `api` is not for finding out */
+  /** The principal that calls `api`. @throws RPC_NOT_AUTHENTICATED if there is none and `api` requires one */
   principalOf(peer: Peer, api: Api): Principal {
     if (this.#logins === undefined) return anonymous
     const principal = this.#logins.principalOf(peer)
@@ -58,7 +58,7 @@ export class AccessControl {
     )
   }
 
-  /** @throws RPC_NOT_AUTHORIZED if `principal` may not ask for this */
+  /** @throws RPC_NOT_AUTHORIZED if `principal` lacks a required permission */
   authorize({ key, name }: Api, request: unknown, { remoteAddress }: Peer, principal: Principal): void {
     if (this.#authorization === undefined || this.#openKeys.has(key)) return
     const needs = this.#authorization.needs.get(key)?.(request) ?? []

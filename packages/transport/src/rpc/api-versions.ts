@@ -29,16 +29,16 @@ export const apiVersions = defineApi({
   ],
 })
 
-/** The range of `api` as this program knows it. */
+/** The versions of `api` that this side supports. */
 export function rangeOf(api: Api): VersionRange {
   const min = api.minVersion ?? 0
   return { key: api.key, min, max: min + api.versions.length - 1 }
 }
 
 /**
- * The highest version both sides know.
+ * The highest version that both sides support.
  *
- * @param theirs what the peer serves under the key of `api`, if anything
+ * @param theirs the peer's range for the key of `api`, if any
  * @throws RPC_UNKNOWN_API, RPC_UNSUPPORTED_VERSION
  */
 export function commonVersion(api: Api, theirs: VersionRange | undefined): number {

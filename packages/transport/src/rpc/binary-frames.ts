@@ -1,6 +1,6 @@
 /**
- * Frames whose body is binary, which are written and taken apart without a MessagePack library. What is written here is
- * MessagePack all the same, with lengths of four bytes throughout.
+ * Frames with a binary body, encoded and decoded without a MessagePack library. They are still valid MessagePack, with
+ * four-byte lengths throughout.
  */
 import { frameByteLength } from '../exchange/outgoing-frame.ts'
 import type { OutgoingFrame } from '../transport.ts'
@@ -36,7 +36,7 @@ export function encodeBinaryRequest<Body>(
   return frame
 }
 
-/** Takes apart what {@link encodeBinaryRequest} made. @returns nothing for any other frame */
+/** Decodes the output of {@link encodeBinaryRequest}. @returns nothing for any other frame */
 export function decodeBinaryRequest(
   frame: Uint8Array,
 ): { readonly apiKey: number; readonly version: number; readonly body: Uint8Array } | undefined {
@@ -55,7 +55,7 @@ export function decodeBinaryRequest(
   }
 }
 
-/** Encodes the answer `[0, body]`. */
+/** Encodes the response `[0, body]`. */
 export function encodeBinaryAnswer<Body>(codec: BodyCodec<Body>, body: Body): OutgoingFrame {
   const pieces = codec.pieces?.(body)
   if (pieces !== undefined) return [answerHeader(0, frameByteLength(pieces)), ...pieces]
@@ -65,7 +65,7 @@ export function encodeBinaryAnswer<Body>(codec: BodyCodec<Body>, body: Body): Ou
   return frame
 }
 
-/** The beginning of an answer whose body has `bodyBytes`, with room for `room` bytes behind it. */
+/** The header of a response whose body has `bodyBytes`, with `room` spare bytes after it. */
 function answerHeader(room: number, bodyBytes: number): Buffer {
   const frame = Buffer.allocUnsafe(answerHeaderBytes + room)
   frame[0] = array2
@@ -75,7 +75,7 @@ function answerHeader(room: number, bodyBytes: number): Buffer {
   return frame
 }
 
-/** The body in what {@link encodeBinaryAnswer} made. @returns nothing for any other frame */
+/** The body of a frame from {@link encodeBinaryAnswer}. @returns nothing for any other frame */
 export function decodeBinaryAnswer(frame: Uint8Array): Uint8Array | undefined {
   const isOne =
     frame.length >= answerHeaderBytes &&

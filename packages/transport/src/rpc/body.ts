@@ -46,9 +46,9 @@ export function isCodec<Body>(format: BodyFormat<Body>): format is BodyCodec<Bod
 }
 
 /**
- * The body that `encoded` stands for: what a frame holds in the place of the body.
+ * Decodes and validates the body field of a frame.
  *
- * @param refuse - makes the error of what is wrong with it
+ * @param refuse - builds the error for an invalid body
  */
 export function readBody<Body>(
   format: BodyFormat<Body>,

@@ -119,7 +119,7 @@ class Client implements RpcClient {
   readonly #closing = new AbortController()
   readonly #deadlines: Deadlines
   #session: Session | undefined
-  /** Every session that is open, also those whose server takes no more requests. */
+  /** Every open session, including those whose server is draining. */
   readonly #open = new Set<Session>()
   #connecting: Promise<Session> | undefined
   #inFlight = 0
@@ -161,7 +161,7 @@ class Client implements RpcClient {
         try {
           return await session.request(api, body, deadline)
         } catch (error) {
-          // The connection was gone before the request left: whoever waits for the next one has lost nothing.
+          // The connection closed before the request was sent, so it is safe to use the next one.
           if (!(error instanceof TransportError && error.code === 'TRANSPORT_CLOSED')) throw error
           this.#throwIfClosed()
           this.#lost(session, error)
@@ -192,7 +192,7 @@ class Client implements RpcClient {
     try {
       return await abortable(this.#connecting, deadline)
     } catch (error) {
-      // Nothing was sent yet, so this is not the time-out whose outcome is unknown.
+      // Nothing was sent yet, so the outcome of this timeout is known.
       if (deadline.passed && error === deadline.reason)
         throw unreachable(this.address, deadline.timeoutMs, error)
       throw error
@@ -205,8 +205,8 @@ class Client implements RpcClient {
     const signal = deadline.toAbortSignal()
     try {
       const session = await openSession(this.#options, signal).catch((error: unknown) => {
-        // A process that dies still accepts connections for a moment, and closes them. Whether somebody listens is
-        // what the next attempt tells; it is made once, since a peer may close every connection.
+        // A dying process briefly accepts connections and closes them. A retry shows whether it still listens; there is only
+        // one, because a peer may close every connection.
         if (!isUnreachable(error)) throw error
         return openSession(this.#options, signal)
       })

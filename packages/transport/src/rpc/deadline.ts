@@ -3,7 +3,7 @@ import type { Clock } from '@quorate/base'
 import { EarliestTimer } from '@quorate/base'
 import { RpcError } from './errors.ts'
 
-/** The deadlines of one client, which share a timer: most of them never come. */
+/** The deadlines of one client. They share a timer, because most never expire. */
 export class Deadlines {
   readonly #clock: Clock
   readonly #open = new Set<Deadline>()
@@ -14,14 +14,14 @@ export class Deadlines {
     this.#timer = new EarliestTimer(clock, () => this.#expire())
   }
 
-  /** A deadline `timeoutMs` from now, or when `callerSignal` aborts. Dispose of it when what it guards is over. */
+  /** A deadline `timeoutMs` from now, or when `callerSignal` aborts. Dispose of it when its operation ends. */
   open(timeoutMs: number, callerSignal: AbortSignal | undefined): Deadline {
     const deadline = new Deadline(this.#clock.now() + timeoutMs, timeoutMs, callerSignal, this.#open)
     this.#timer.arm(deadline.dueMs)
     return deadline
   }
 
-  /** No deadline is opened from now on, and none of those that are comes. */
+  /** Cancels all deadlines, and opens no more. */
   close(): void {
     this.#timer.cancel()
   }
@@ -39,7 +39,7 @@ export class Deadlines {
 
 /** One signal for the two reasons to stop waiting: the caller's own signal, and RPC_TIMEOUT after `timeoutMs`. */
 export class Deadline implements CancelSignal, Disposable {
-  /** When it comes, on the clock of its client. */
+  /** When it expires, on the clock of its client. */
   readonly dueMs: number
   readonly timeoutMs: number
   readonly #callerSignal: AbortSignal | undefined
@@ -59,7 +59,7 @@ export class Deadline implements CancelSignal, Disposable {
     callerSignal.addEventListener('abort', this.#onCallerAbort, { once: true })
   }
 
-  /** `timeoutMs` went by before anything else happened. */
+  /** Whether it expired before the caller aborted. */
   get passed(): boolean {
     return this.#timeout !== undefined
   }
@@ -72,7 +72,7 @@ export class Deadline implements CancelSignal, Disposable {
     return this.#timeout ?? this.#callerSignal?.reason
   }
 
-  /** The same, where it has to be an AbortSignal. */
+  /** This deadline as a real AbortSignal. */
   toAbortSignal(): AbortSignal {
     const controller = new AbortController()
     if (this.aborted) controller.abort(this.reason)
@@ -93,7 +93,7 @@ export class Deadline implements CancelSignal, Disposable {
     if (index >= 0) this.#listeners.splice(index, 1)
   }
 
-  /** The time has come. */
+  /** Aborts with the timeout. */
   expire(): void {
     this.#open.delete(this)
     if (this.aborted) return
@@ -116,7 +116,7 @@ export class Deadline implements CancelSignal, Disposable {
   }
 }
 
-/** Settles like `promise`, unless `signal` aborts first: then rejects with its reason, and `promise` goes unwatched. */
+/** Settles like `promise`, or rejects with the reason of `signal` if that aborts first. `promise` is then ignored. */
 export function abortable<T>(promise: Promise<T>, signal: CancelSignal): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = (): void => reject(signal.reason)

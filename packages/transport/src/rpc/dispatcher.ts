@@ -36,7 +36,7 @@ export class Dispatcher {
   readonly #newest = new WeakMap<Peer, Progress>()
   #inFlight = 0
 
-  /** @throws TypeError for two APIs with one key, or one that the authorization says nothing of */
+  /** @throws TypeError for a duplicate API key, or an API without required permissions */
   constructor(options: DispatcherOptions) {
     const served = (): readonly Api[] => Array.from(this.#handlers.values(), ({ api }) => api)
     this.#format = options.format
@@ -47,7 +47,7 @@ export class Dispatcher {
     this.#maxInFlightRequests = options.maxInFlightRequests
   }
 
-  /** Rejects only with a refusal that the format cannot send: the transport closes the connection then. */
+  /** Rejects only with an error that the format cannot encode. The transport then closes the connection. */
   answer(frame: Uint8Array, context: RequestContext): Promise<OutgoingFrame> {
     if (this.#inFlight >= this.#maxInFlightRequests) return this.#refuseOverloaded()
     return this.#format.isOrdered === true
@@ -146,7 +146,7 @@ export class Dispatcher {
   }
 }
 
-/** What a handler is told. The signal is fetched only by handlers that look at it: making one costs. */
+/** The context of a handler. The signal is created lazily, because that is expensive. */
 class Call implements RpcContext {
   readonly version: number
   readonly principal: Principal

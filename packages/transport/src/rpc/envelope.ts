@@ -1,4 +1,4 @@
-// Without the addon for large frames full of text, which takes longer to load than all the rest of this package.
+// This entry point skips the native addon, which helps only with large strings and loads slower than the rest of this package.
 import { Packr } from 'msgpackr/pack'
 import { decodeBinaryAnswer, decodeBinaryRequest } from './binary-frames.ts'
 import { MAX_REQUEST_VALUES, messagePackFault } from './message-pack-guard.ts'
@@ -13,15 +13,15 @@ export interface RequestEnvelope {
   readonly body: unknown
 }
 
-/** First element of a response: `[0, body]` is an answer, `[1, code, message, details, retriable, throttleTimeMs]` a refusal. */
+/** First element of a response: `[0, body]` is a result, and `[1, code, message, details, retriable, throttleTimeMs]` an error. */
 const ANSWERED = 0
 const REFUSED = 1
 
-/** The longest that a peer can ask anybody to wait. */
+/** The largest throttle time that a peer can impose. */
 const maxThrottleTimeMs = 300_000
 
-// Without records every frame stands alone: nothing a peer sends changes how its next frame is read. Binary fields are
-// decoded as views on the frame, which the port gives away for good.
+// Without msgpackr's records each frame is self-contained, so a peer cannot affect how its next frame is decoded. Binary fields
+// are views of the frame, which the receiver owns.
 const messagePack = new Packr({ useRecords: false, copyBuffers: false })
 
 /** Encodes one request. @throws RPC_INVALID_REQUEST if the body is not plain data */
@@ -39,9 +39,9 @@ export function encodeRequest({ apiKey, version, body }: RequestEnvelope): Uint8
 }
 
 /**
- * Decodes one request; elements a newer peer adds at the end are ignored.
+ * Decodes one request. Trailing elements from a newer peer are ignored.
  *
- * @param maxValues - of everything in it together
+ * @param maxValues - the limit for the whole frame
  * @throws RPC_INVALID_REQUEST
  */
 export function decodeRequest(frame: Uint8Array, maxValues = MAX_REQUEST_VALUES): RequestEnvelope {
@@ -52,7 +52,7 @@ export function decodeRequest(frame: Uint8Array, maxValues = MAX_REQUEST_VALUES)
   return { apiKey, version, body }
 }
 
-/** Encodes the answer of a handler. @throws whatever msgpackr throws if it is not plain data */
+/** Encodes the result of a handler. @throws msgpackr's error if it is not plain data */
 export function encodeAnswer(body: unknown): Uint8Array {
   return messagePack.pack([ANSWERED, body])
 }
@@ -62,7 +62,7 @@ export function encodeRefusal({ code, message, details, retriable, throttleTimeM
   return messagePack.pack([REFUSED, code, message, details, retriable, throttleTimeMs])
 }
 
-/** Decodes one response to the body of the answer. @throws the peer's RpcError, or RPC_INVALID_RESPONSE */
+/** Decodes one response and returns its body. @throws the peer's RpcError, or RPC_INVALID_RESPONSE */
 export function decodeResponse(frame: Uint8Array): unknown {
   const binary = decodeBinaryAnswer(frame)
   if (binary !== undefined) return binary

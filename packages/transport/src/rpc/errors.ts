@@ -46,14 +46,14 @@ export class RpcError extends Error {
 }
 
 /**
- * What is wrong with a frame that came from outside. It has no stack: that would say nothing of whoever sent the frame, and cost more than
- * a request that is answered.
+ * The error for an invalid incoming frame. It has no stack, which would say nothing about the sender and cost more than a valid
+ * request.
  */
 export function refusal(code: RpcErrorCode, message: string, details?: RpcErrorDetails): RpcError {
   return withoutStack(() => new RpcError(code, message, details))
 }
 
-/** The request left this process, and no answer says what became of it. */
+/** The request was sent, and no response reports its outcome. */
 const UNKNOWN_OUTCOME: ReadonlySet<string> = new Set<RpcErrorCode>([
   'RPC_INTERNAL',
   'RPC_INVALID_RESPONSE',

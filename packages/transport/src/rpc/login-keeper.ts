@@ -6,10 +6,10 @@ import { RpcError } from './errors.ts'
 type LoginRequest = RequestOf<typeof authenticateApi>
 type LoginResponse = ResponseOf<typeof authenticateApi>
 
-/** Messages of a login, either way, that are too many for any mechanism. */
+/** A limit on the messages of a login that no mechanism reaches. */
 const mostMessages = 10
 
-/** Shares of a login's lifetime: it is renewed from the first on, and nothing is sent on its word from the second on. */
+/** Fractions of a login's lifetime. Renewal starts at the first; from the second on, requests wait for it. */
 const renewedAfter = 0.8
 const expiredAfter = 0.98
 
@@ -33,10 +33,10 @@ export class LoginKeeper {
   }
 
   /**
-   * Logs in, if it is time.
+   * Logs in if the login is due for renewal.
    *
-   * @returns what a request has to wait for; nothing while the login before holds
-   * @throws RPC_LOGIN_FAILED, or what the request for it throws
+   * @returns a promise that a request must wait for; nothing while the previous login is valid
+   * @throws RPC_LOGIN_FAILED, or the error of the login request
    */
   ensure(): Promise<void> | undefined {
     const nowMs = this.#clock.now()
@@ -45,7 +45,7 @@ export class LoginKeeper {
       this.#underWay = undefined
     })
     if (nowMs >= this.#expiresAtMs) return this.#underWay
-    // If it fails, the next request tries again, and has to wait once the login before has expired.
+    // After a failure the next request retries, and waits if the previous login has expired.
     this.#underWay.catch(() => undefined)
     return undefined
   }
@@ -62,7 +62,7 @@ export class LoginKeeper {
       const answer = await this.#ask({ mechanism, message })
       message = await step(answer.message)
       if (!answer.isOver) continue
-      // The server has to have proved itself with its last message.
+      // The server's last message must have authenticated it.
       if (message !== undefined) break
       const { lifetimeMs = Infinity } = answer
       this.#renewAtMs = this.#clock.now() + lifetimeMs * renewedAfter

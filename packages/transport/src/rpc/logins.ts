@@ -5,21 +5,21 @@ import { RpcError } from './errors.ts'
 import type { Principal } from './principal.ts'
 import type { LogIn } from './wire-format.ts'
 
-/** What is known of a connection. */
+/** The authentication state of a connection. */
 interface Login {
-  /** Who it is, until `expiresAtMs`. */
+  /** Its principal, until `expiresAtMs`. */
   principal: Principal | undefined
   expiresAtMs: number
   /** Whether `principal` comes from a login, rather than from the certificate. */
   hasLoggedIn: boolean
-  /** A login that has begun: what takes its next message. */
+  /** The next step of a login in progress. */
   next: ((message: Uint8Array) => Promise<LoginStep>) | undefined
 }
 
 /** Delay before the response to a failed login, to slow down password guessing. */
 const failureDelayMs = 100
 
-/** Who is at the other end of each connection. */
+/** The principal of each connection. */
 export class Logins {
   readonly #authentication: Authentication
   readonly #clock: Clock
@@ -32,7 +32,7 @@ export class Logins {
     this.#logger = logger
   }
 
-  /** Who `peer` is; nothing if it has not said, or said so too long ago. */
+  /** The principal of `peer`; nothing if it is unauthenticated or its login has expired. */
   principalOf(peer: Peer): Principal | undefined {
     const { principal, expiresAtMs } = this.#loginOf(peer)
     return expiresAtMs === Infinity || this.#clock.now() < expiresAtMs ? principal : undefined
@@ -84,7 +84,7 @@ export class Logins {
   }
 
   async #fail(err: unknown, mechanism: string, { remoteAddress }: Peer): Promise<never> {
-    // Nothing is wrong with the login.
+    // This error says nothing about the credentials.
     if (err instanceof RpcError && err.retriable) throw err
     this.#logger.warn({ err, mechanism, remoteAddress }, 'a login failed')
     await sleep(this.#clock, failureDelayMs)

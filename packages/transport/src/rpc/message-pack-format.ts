@@ -14,7 +14,7 @@ export const messagePackFormat: WireFormat<RequestHeader> = {
     handle(apiVersions, () => ({ apis: served().map(rangeOf) })),
   ],
   readHeader: readRequestHeader,
-  // What a codec would refuse is not built first.
+  // Do not decode a body that the codec would refuse.
   readBody: (frame, { hasBinaryBody }, { maxValues }, body) =>
     isCodec(body) && !hasBinaryBody ? undefined : decodeRequest(frame, maxValues).body,
   writeAnswer: (answer, _, body) => (isCodec(body) ? encodeBinaryAnswer(body, answer) : encodeAnswer(answer)),

@@ -1,9 +1,9 @@
 /**
- * What a MessagePack frame may hold. A small frame can claim much: 16 MiB of empty maps are 16 million objects, and V8
- * does not survive running out of memory. So the shape is checked before anything is built from it.
+ * Limits of a MessagePack frame. A small frame can expand greatly: 16 MiB of empty maps are 16 million objects, and V8 aborts
+ * when it runs out of memory. So the shape is checked before decoding.
  */
 export const MAX_DEPTH = 32
-/** Numbers, strings, arrays, maps and so on in one answer, nested ones included. */
+/** Numbers, strings, arrays, maps and so on in one response, nested ones included. */
 export const MAX_VALUES = 1_000_000
 /** The same for a request, whose API may allow fewer. */
 export const MAX_REQUEST_VALUES = 100_000

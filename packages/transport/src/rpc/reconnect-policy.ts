@@ -4,11 +4,10 @@ import { backoffMs } from '@quorate/base'
 import type { BackoffLimits } from '@quorate/base'
 
 /**
- * Decides when a lost peer may be tried again.
+ * Decides when to reconnect to a peer.
  *
- * After a connection that had been established breaks, the next attempt is allowed at once: a refusal is then evidence
- * that the peer's process died. Every failed attempt, and every connection that breaks within `maxMs` of the last one,
- * makes the wait longer.
+ * After an established connection breaks, the next attempt is immediate, because a refusal then shows that the peer's process
+ * died. Every failed attempt, and every connection that breaks within `maxMs` of the previous one, increases the backoff.
  */
 export class ReconnectPolicy {
   readonly #clock: Clock
@@ -25,7 +24,7 @@ export class ReconnectPolicy {
     this.#limits = limits
   }
 
-  /** The last failure, while nobody may connect because of it; `undefined` once connecting is allowed. */
+  /** The last failure during the backoff; `undefined` once connecting is allowed. */
   get backoffError(): Error | undefined {
     return this.#clock.now() < this.#retryAt ? this.#lastError : undefined
   }
@@ -50,7 +49,7 @@ export class ReconnectPolicy {
       this.#failures = 1
       this.#retryAt = -Infinity
     } else {
-      // Of the requests that come now nothing is sent: they must not be told what those on the connection were.
+      // New requests are not sent, so they must not get the unknown outcome of those that were in flight.
       const what = 'connections to the peer close immediately after they are established'
       this.failed(new TransportError('TRANSPORT_UNREACHABLE', what, { cause: error }))
     }

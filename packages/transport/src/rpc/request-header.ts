@@ -1,16 +1,15 @@
 import { refusal } from './errors.ts'
 
-/** What a request begins with, and where its body is. */
+/** The header of a request, and the position of its body. */
 export interface RequestHeader {
   readonly apiKey: number
   readonly version: number
-  /** Whether the body is binary, as that of a codec has to be. */
+  /** Whether the body is binary, as a codec requires. */
   readonly hasBinaryBody: boolean
 }
 
 /**
- * Reads the api key and the version of a request, and nothing behind them: a body is work, and is for those APIs that there are, and
- * for those who may ask for them.
+ * Reads only the API key and version of a request. The body is decoded later, and only for a known API and a permitted caller.
  *
  * @throws RPC_INVALID_REQUEST if `frame` does not begin with an array of three or more, and two unsigned integers
  */

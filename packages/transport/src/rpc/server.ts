@@ -22,7 +22,7 @@ import { Dispatcher } from './dispatcher.ts'
 import { messagePackFormat } from './message-pack-format.ts'
 import type { WireFormat } from './wire-format.ts'
 
-/** Largest frame of a peer that has not logged in: enough to do so. */
+/** The frame limit before authentication: enough for a login. */
 const maxStrangerFrameBytes = 256 * 1024
 
 /** Options of {@link serveRpc}. */

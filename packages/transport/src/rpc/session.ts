@@ -12,7 +12,7 @@ import { decodeResponse, encodeRequest } from './envelope.ts'
 import { RpcError } from './errors.ts'
 import { LoginKeeper } from './login-keeper.ts'
 
-/** Where a session leads, and who it says it is. */
+/** The address and credentials of a session. */
 export interface SessionOptions {
   readonly transport: Transport
   readonly address: Address
@@ -22,10 +22,10 @@ export interface SessionOptions {
 }
 
 /**
- * Connects to `address`, asks which APIs are served there, in which versions, and logs in, if there are credentials.
+ * Connects to `address`, negotiates API versions, and logs in if there are credentials.
  *
- * @throws the errors of `Transport.connect`; RPC_LOGIN_FAILED; TRANSPORT_UNREACHABLE if the peer closed the connection before it
- *   answered; TRANSPORT_PROTOCOL if it did not answer as an RPC server does; the reason of `signal`
+ * @throws the errors of `Transport.connect`; RPC_LOGIN_FAILED; TRANSPORT_UNREACHABLE if the peer closed the connection before
+ *   it responded; TRANSPORT_PROTOCOL if it is not an RPC server; the reason of `signal`
  */
 export async function openSession(
   { transport, address, clock, credentials }: SessionOptions,
@@ -40,7 +40,7 @@ export async function openSession(
   } catch (error) {
     await connection.close()
     signal.throwIfAborted()
-    // No request of a caller was on this connection, so nothing is unknown but the peer itself.
+    // No caller's request was sent on this connection, so no outcome is unknown.
     if (error instanceof TransportError) {
       throw new TransportError(
         'TRANSPORT_UNREACHABLE',
@@ -61,7 +61,7 @@ export async function openSession(
   }
 }
 
-/** A connection whose peer said what it serves. */
+/** A connection with negotiated API versions. */
 export class Session {
   /** Resolves when the connection is gone, with the reason unless this side closed it. */
   readonly closed: Promise<Error | undefined>
@@ -87,7 +87,7 @@ export class Session {
     return ask(this.#connection, api, this.#versionOf(api as Api), body, signal)
   }
 
-  /** Says who this side is, and sees to it that the peer knows from now on. @throws RPC_LOGIN_FAILED */
+  /** Logs in, and renews the login from then on. @throws RPC_LOGIN_FAILED */
   async logIn(credentials: LoginCredentials, clock: Clock): Promise<void> {
     if (!this.#ranges.has(authenticateApi.key))
       throw new RpcError('RPC_LOGIN_FAILED', `${this.#connection.remoteAddress} does not accept logins`)

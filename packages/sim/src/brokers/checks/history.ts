@@ -4,18 +4,18 @@ import { check } from '../../checks/violation.ts'
 
 type Partition = NonNullable<ReturnType<Image<Controller>['partitions']['get']>>
 
-/** The committed metadata, as soon as one node shows it. */
+/** The committed metadata, as soon as any node shows it. */
 export class History {
   readonly #onFenced: (brokerId: number, brokerEpoch: number) => void
   #end = 0
   #image: Image<Controller> | undefined
 
-  /** @param onFenced - called when a broker that was let in is fenced */
+  /** @param onFenced - called when an unfenced broker is fenced */
   constructor(onFenced: (brokerId: number, brokerEpoch: number) => void) {
     this.#onFenced = onFenced
   }
 
-  /** The newest there is. */
+  /** The latest image. */
   get image(): Image<Controller> | undefined {
     return this.#image
   }
@@ -38,7 +38,7 @@ export class History {
   }
 }
 
-/** Who is fenced, or not there, has no part in a partition, once its partitions have followed. @throws Violation */
+/** A fenced or unregistered broker has no role in a partition once its sweep is complete. @throws Violation */
 function checkPartition({ brokers, sweeps }: Image<Controller>, partition: Partition): void {
   const { topicId, partitionId, leader, isr, replicas } = partition
   const isThere = (id: number): boolean => brokers.get(id)?.fenced === false || sweeps.get(id) !== undefined
@@ -49,7 +49,10 @@ function checkPartition({ brokers, sweeps }: Image<Controller>, partition: Parti
   )
 }
 
-/** A replica whose directory is gone is not taken for complete, and has another one before its broker is let in. @throws Violation */
+/**
+ * A replica whose directory is lost does not count as complete, and gets a new directory before its broker is unfenced. @throws
+ * Violation
+ */
 function checkDirectories({ brokers, sweeps }: Image<Controller>, partition: Partition): void {
   const { topicId, partitionId, replicas, directories, eligibleLeaderReplicas } = partition
   for (const [index, id] of replicas.entries()) {

@@ -1,7 +1,7 @@
 import type { LeadingWatch } from '../../coordination/checks/leading.ts'
 import type { Monitor } from '../../cluster/monitor.ts'
 
-/** How long somebody has led, whoever it was: only then can silence be noticed. */
+/** The total time with a leader. Missed heartbeats can be detected only during that time. */
 export class LedTime {
   readonly #monitor: Monitor
   readonly #leading: LeadingWatch
@@ -9,19 +9,19 @@ export class LedTime {
   #lookedMs = 0
   #ledMs = 0
 
-  /** @param settlingMs - the begin of each leadership that does not count */
+  /** @param settlingMs - the initial part of each term that does not count */
   constructor(monitor: Monitor, leading: LeadingWatch, settlingMs: number) {
     this.#monitor = monitor
     this.#leading = leading
     this.#settlingMs = settlingMs
   }
 
-  /** Milliseconds until the last look. */
+  /** Milliseconds up to the last sample. */
   get ms(): number {
     return this.#ledMs
   }
 
-  /** To be called often. */
+  /** Takes a sample. Call it often. */
   look(): void {
     const { nowMs } = this.#monitor
     const sinceMs = (this.#leading.sinceMs ?? nowMs) + this.#settlingMs

@@ -6,37 +6,37 @@ import type { BrokerProcess } from '../broker-process.ts'
 import type { LedTime } from './led-time.ts'
 import type { History } from './history.ts'
 
-/** Sessions for which a broker has to have been well, before it must not be fenced. */
+/** Session timeouts for which a broker must have been healthy before fencing it is a violation. */
 const wellFor = 1.5
-/** Sessions after which the dead are fenced, while somebody leads. */
+/** Session timeouts with a leader after which a crashed broker must be fenced. */
 const deadFor = 2
-/** Milliseconds beside that: a commit on a slow disk. */
+/** Extra milliseconds, for a commit on a slow disk. */
 const slackMs = 1_500
-/** Milliseconds between two looks. */
+/** Milliseconds between two checks. */
 const lookEveryMs = 50
 
 interface Known {
   readonly process: BrokerProcess
   readonly progress: Progress
   brokerEpoch: number | undefined
-  /** How long somebody had led when it was last seen to run. */
+  /** The total time with a leader when it was last seen running. */
   aliveLedMs: number
-  /** Since when it has been well, and how long somebody had led then. */
+  /** Since when it has been healthy, and the total time with a leader then. */
   readonly well: { sinceMs: number; ledMs: number }
 }
 
-/** What the check is made of. */
+/** Dependencies of the check. */
 export interface SessionCheckOptions extends Pick<ApplicationOptions, 'monitor' | 'minClockRate'> {
   readonly leading: LeadingWatch
   readonly led: LedTime
   readonly timeoutMs: number
 }
 
-/** When brokers are fenced: the dead in time, and the living not at all; and whether they notice themselves. */
+/** Checks that crashed brokers are fenced in time, that healthy ones are not, and that isolated ones fence themselves. */
 export class SessionCheck {
   readonly #options: SessionCheckOptions
   #known: Known[] = []
-  /** How long somebody had led when each sweep came to where it is. */
+  /** The total time with a leader when each sweep last advanced. */
   #sweepsLedMs = new Map<string, number>()
   #lookedMs = 0
 
@@ -57,7 +57,7 @@ export class SessionCheck {
     })
   }
 
-  /** The controllers have fenced a broker that was let in. */
+  /** The controllers have fenced a broker that was unfenced. */
   fenced(brokerId: number, brokerEpoch: number): void {
     const { monitor, timeoutMs } = this.#options
     const known = this.#known.find(
@@ -78,7 +78,7 @@ export class SessionCheck {
     )
   }
 
-  /** For how long a broker has been well while somebody led: a leader that is stopped hears nobody. To be asked again and again. */
+  /** How long a broker has been healthy while there was a leader; a paused leader receives no heartbeats. Call it repeatedly. */
   #wellMs({ process, progress, well }: Known): number {
     const { monitor, led } = this.#options
     const { id, runningSinceMs } = process.host.node
@@ -87,7 +87,7 @@ export class SessionCheck {
     return Math.min(led.ms - well.ledMs, monitor.nowMs - sinceMs)
   }
 
-  /** Partitions follow their broker under whoever leads, also if the broker is not there to ask for it. */
+  /** A sweep must continue under any leader, even if its broker is not there to request it. */
   #checkSweeps({ image }: History): void {
     const { ms } = this.#options.led
     const sweeps = Array.from(image?.sweeps ?? [], (sweep) => JSON.stringify(sweep))

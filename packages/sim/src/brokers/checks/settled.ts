@@ -2,7 +2,7 @@ import type { Controller } from '@quorate/controller'
 import type { Image } from '@quorate/store'
 import type { BrokerProcess } from '../broker-process.ts'
 
-/** What is still missing where nothing fails any more: undefined once all brokers and the metadata agree. */
+/** What has not converged after the faults end; undefined once all brokers agree with the metadata. */
 export function missingIn(image: Image<Controller>, running: readonly BrokerProcess[]): string | undefined {
   const isAlive = (id: number): boolean => running.some(({ host }) => host.node.id === id)
   for (const { host, broker } of running)

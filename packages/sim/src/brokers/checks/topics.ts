@@ -2,13 +2,13 @@ import type { Controller } from '@quorate/controller'
 import type { Image } from '@quorate/store'
 import { check } from '../../checks/violation.ts'
 
-/** Topics that somebody was told to be there, and nobody has asked to delete. */
+/** Topics whose creation was acknowledged, and whose deletion was not requested. */
 export class TopicCheck {
   readonly #kept = new Set<string>()
   readonly #unwanted = new Set<string>()
   #count = 0
 
-  /** All that there must be now. */
+  /** The topics that must exist now. */
   get kept(): readonly string[] {
     return [...this.#kept]
   }
@@ -19,19 +19,22 @@ export class TopicCheck {
     return `topic-${this.#count}`
   }
 
-  /** Somebody was told that `name` was created. */
+  /** The creation of `name` was acknowledged. */
   created(name: string): void {
-    // Others see it, and may delete it, before who made it is told.
+    // Other clients may see and delete it before its creator gets the response.
     if (!this.#unwanted.has(name)) this.#kept.add(name)
   }
 
-  /** Somebody asks to delete `name`: nothing is certain any more. */
+  /** The deletion of `name` was requested, so it may or may not exist. */
   deleting(name: string): void {
     this.#unwanted.add(name)
     this.#kept.delete(name)
   }
 
-  /** @param known - what was kept when somebody asked for `image` @throws Violation if one is not in it that still is */
+  /**
+   * @param known - the topics that had to exist when `image` was requested @throws Violation if one that still must exist is
+   *   missing
+   */
   check({ topics }: Image<Controller>, known = this.kept): void {
     for (const name of known)
       check(

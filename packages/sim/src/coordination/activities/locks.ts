@@ -4,7 +4,7 @@ import type { Host } from '../../cluster/application.ts'
 import type { Instance } from '../instance.ts'
 import type { Shared } from '../shared.ts'
 
-/** Somebody who always wants some lock or other, and keeps it for a while. */
+/** A client that keeps taking random locks, and holds each for a while. */
 export async function takeLocks(instance: Instance, shared: Shared): Promise<void> {
   const { random, sessionTimeoutMs, monitor } = shared
   const { cluster, host } = instance
@@ -33,7 +33,7 @@ export async function takeLocks(instance: Instance, shared: Shared): Promise<voi
   }
 }
 
-/** Somebody who keeps a lock that nobody else wants for as long as it may: what this process believes can be seen at any time. */
+/** A client that holds an uncontended lock for as long as it may, so that this process's view can be checked at any time. */
 export async function keepOwnLock(instance: Instance, { holds, monitor }: Shared): Promise<void> {
   const { cluster, host } = instance
   const own = `of node ${host.node.id}`
@@ -50,14 +50,14 @@ export async function keepOwnLock(instance: Instance, { holds, monitor }: Shared
   }
 }
 
-/** Aborts after `delayMs`: whoever waits gives up. */
+/** A signal that cancels a wait after `delayMs`. */
 function impatience({ clock }: Host, delayMs: number): AbortSignal {
   const controller = new AbortController()
   clock.setTimer(delayMs, () => controller.abort())
   return controller.signal
 }
 
-/** Works for a while, and looks at the signal before each step, as everybody should. */
+/** Works for a while, and checks the signal before each step, as applications should. */
 async function workUnder(
   { host }: Instance,
   { random, holds, resource, monitor, sessionTimeoutMs }: Shared,

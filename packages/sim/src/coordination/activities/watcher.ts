@@ -3,7 +3,7 @@ import { WatchedSettings } from '../checks/settings.ts'
 import type { Instance } from '../instance.ts'
 import type { Shared } from '../shared.ts'
 
-/** Watches settings on one instance after the other, and goes on everywhere from where it was. */
+/** Watches settings on one instance after another, each time resuming from its last revision. */
 export class Watcher implements Client {
   readonly #shared: Shared
   readonly #pick: () => Instance | undefined

@@ -9,7 +9,7 @@ export interface SettingVersion {
   readonly value: unknown
 }
 
-/** What is committed, as soon as one node shows it: sessions and places as they are, settings as they ever were. */
+/** The committed state, as soon as any node shows it: current sessions and places, and the full history of settings. */
 export class History {
   readonly #onSessionOver: (id: number) => void
   readonly #settings = new Map<string, SettingVersion[]>()
@@ -21,7 +21,7 @@ export class History {
     this.#onSessionOver = onSessionOver
   }
 
-  /** The newest there is. */
+  /** The latest image. */
   get image(): Image<Definition> | undefined {
     return this.#image
   }
@@ -36,7 +36,7 @@ export class History {
     }
     this.#end = offset
     this.#image = image
-    // Not from `rows`: whoever begins with a snapshot does not know what was there before.
+    // Not from `rows`: a node that starts from a snapshot does not know the previous rows.
     for (const id of this.#sessions) {
       if (image.sessions.get(id) !== undefined) continue
       this.#sessions.delete(id)
@@ -63,7 +63,7 @@ export class History {
   #note(path: string, { revision, value }: SettingVersion): void {
     const versions = this.#settings.get(path) ?? []
     this.#settings.set(path, versions)
-    // A node that was behind shows again what was seen on others.
+    // A lagging node repeats changes that were seen on others.
     if (revision > (versions.at(-1)?.revision ?? -1)) versions.push({ revision, value })
   }
 }

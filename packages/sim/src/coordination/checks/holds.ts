@@ -3,34 +3,34 @@ import { check } from '../../checks/violation.ts'
 import type { Host } from '../../cluster/application.ts'
 import type { History } from './history.ts'
 
-/** Work under way in some process, under something that it holds. */
+/** Work that runs in some process under a lock. */
 export interface Held extends Hold {
   readonly host: Host
   readonly name: string
-  /** Beside how many it may be, itself included. */
+  /** The maximum number of holders, including itself. */
   readonly limit: number
 }
 
-/** Who holds what, by what each process believes itself: by its `signal.aborted`. */
+/** The holders of each lock, as each process sees it through `signal.aborted`. */
 export class HoldCheck {
   readonly #history: History
   readonly #held = new Map<string, Set<Held>>()
   /** The newest token under which work began, by name. */
   readonly #newest = new Map<string, number>()
 
-  /** Work that did something in the event under way. */
+  /** Work that acted during the current event. */
   #acted: Held[] = []
 
   constructor(history: History) {
     this.#history = history
   }
 
-  /** How many work under `name` now, and believe that they may. */
+  /** The number of holders of `name` whose signal has not aborted. */
   count(name: string): number {
     return this.#believers(name).length
   }
 
-  /** Whether there is work under way, believing or not. */
+  /** Whether any work is running, aborted or not. */
   isWorking(name: string, token: number): boolean {
     return [...(this.#held.get(name) ?? [])].some((held) => held.token === token)
   }
@@ -51,12 +51,12 @@ export class HoldCheck {
     this.#newest.set(name, Math.max(token, newest))
   }
 
-  /** Work goes on, its signal being silent. */
+  /** Work continues, with its signal not aborted. */
   acts(held: Held): void {
     this.#acted.push(held)
   }
 
-  /** The session of `host` is over: it must know that by now, if it runs. */
+  /** The session of `host` has ended. If the process is running, it must already know that. */
   over(host: Host): void {
     for (const name of this.#held.keys())
       for (const held of this.#believers(name))
@@ -71,7 +71,7 @@ export class HoldCheck {
     this.#held.get(held.name)?.delete(held)
   }
 
-  /** Nobody holds what is another's. */
+  /** No lock has more holders than its limit. */
   afterEvent(): void {
     const acted = this.#acted
     this.#acted = []
@@ -99,7 +99,7 @@ export class HoldCheck {
     )
   }
 
-  /** A process that is stopped believes nothing. */
+  /** A paused process does not count as a holder. */
   #believers(name: string): Held[] {
     const all = this.#held.get(name) ?? new Set()
     for (const held of all) if (!held.host.isCurrent) all.delete(held)

@@ -1,11 +1,11 @@
-/** What a leader may take to notice that a process is gone: the one that heard it last, as a part of a session. */
+/** The fraction of a session that the leader which last heard a process may leave uncounted. */
 const unnoticedByLast = 0.3
-/** The same for every later one, and the least by which each of them notes that the silence has become longer. */
+/** The same for each later leader. It is also the step in which leaders record missed time. */
 const unnoticedByNext = 0.15
-/** Milliseconds between two looks of a leader, a commit on a slow disk, and what it takes to begin. */
+/** Milliseconds for a leader's check interval, a commit on a slow disk, and the start of a term. */
 const slackMs = 750
 
-/** How long leaders have worked since a process died, but for the time of each that may be lost to the next. */
+/** The time with a working leader since a process crashed, minus what each leader may fail to pass to the next. */
 export class LeadersTime {
   readonly #sessionTimeoutMs: number
   #ofEarlierMs = 0
@@ -18,9 +18,9 @@ export class LeadersTime {
   }
 
   /**
-   * To be called all the time.
+   * Takes a sample; call it often.
    *
-   * @param sinceMs - since when there has been a leader that works; undefined if that is not certain now
+   * @param sinceMs - since when there has been a working leader; undefined if that is uncertain
    * @returns milliseconds
    */
   at(nowMs: number, sinceMs: number | undefined): number {

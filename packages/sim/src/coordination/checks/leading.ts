@@ -5,7 +5,7 @@ const longestGapMs = 500
 /** Milliseconds in which it has committed what it wrote. */
 const longestCommitMs = 300
 
-/** Since when there has been a leader that works: awake, heard by a majority, and able to commit. */
+/** Since when there has been a working leader: running, confirmed by a majority, and able to commit. */
 export class LeadingWatch {
   readonly #monitor: Monitor
   #leader: MonitoredNode | undefined

@@ -5,10 +5,10 @@ import type { HoldCheck } from './holds.ts'
 import type { LeadingWatch } from './leading.ts'
 import type { SessionCheck } from './sessions.ts'
 
-/** Milliseconds between two looks. */
+/** Milliseconds between two checks. */
 const lookEveryMs = 250
 
-/** What the check is made of. */
+/** Dependencies of the check. */
 export interface PlaceCheckOptions {
   readonly monitor: Monitor
   readonly history: History
@@ -18,10 +18,10 @@ export interface PlaceCheckOptions {
   readonly timeoutMs: number
 }
 
-/** Nobody waits for a place that its process has forgotten, if that is well. */
+/** Checks that no caller waits behind a place that a healthy process has forgotten. */
 export class PlaceCheck {
   readonly #options: PlaceCheckOptions
-  /** Since when nobody has worked under the first place of a queue, by token. */
+  /** Since when the first place of a queue has had no work, by token. */
   #idleSince = new Map<number, number>()
   #lookedMs = 0
 

@@ -4,7 +4,7 @@ import type { LeadingWatch } from './leading.ts'
 /** Milliseconds in which a node that keeps up has what is committed. */
 const longestLagMs = 500
 
-/** Since when a node has kept up with what is committed. Who is behind knows neither who leads nor what it holds. */
+/** Since when a node has kept up with the committed log. A lagging node knows neither the leader nor its own locks. */
 export class Progress {
   readonly #monitor: Monitor
   readonly #node: MonitoredNode
@@ -20,12 +20,12 @@ export class Progress {
     this.#leading = leading
   }
 
-  /** True time, in milliseconds. To be asked again and again. */
+  /** True time, in milliseconds. Call it repeatedly. */
   get sinceMs(): number {
     const { nowMs, safety } = this.#monitor
     if ((this.#node.status?.appliedOffset ?? 0) >= this.#goal.endOffset)
       this.#goal = { endOffset: safety.committed.endOffset, atMs: nowMs }
-    // Nobody is to blame for what a leader that is stopped or gone has not sent.
+    // A node is not lagging if a paused or dead leader has not sent the records.
     else if (this.#leading !== undefined && this.#leading.sinceMs === undefined) this.#goal.atMs = nowMs
     else if (nowMs - this.#goal.atMs > longestLagMs) this.#sinceMs = nowMs
     return this.#sinceMs

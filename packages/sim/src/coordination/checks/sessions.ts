@@ -7,26 +7,28 @@ import { Progress } from './progress.ts'
 
 /** How long a process acts on a renewal, as a part of a session, by its own clock. */
 const actsFor = 0.7
-/** Milliseconds beyond a session in which a lock of the dead is free: a second, and a commit on a slow disk. */
+/**
+ * Milliseconds beyond a session timeout in which a crashed process's lock must be free: a second, plus a commit on a slow disk.
+ */
 const slackMs = 1_500
-/** Sessions that a process has to have been well for, before its own must not end. */
+/** Session timeouts for which a process must have been healthy before ending its session is a violation. */
 const wellFor = 1.5
 
-/** Milliseconds between two looks for the dead. */
+/** Milliseconds between two checks for crashed processes. */
 const lookEveryMs = 50
 
 interface Known {
   readonly id: number
   readonly host: Host
   readonly progress: Progress
-  /** True time at which the last renewal was sent that was answered. */
+  /** True time at which the last successful renewal was sent. */
   renewedMs: number
   /** The leader that answered it. */
   renewedBy: number | undefined
   dead: { readonly sinceMs: number; readonly leadersTime: LeadersTime } | undefined
 }
 
-/** What the check is made of. */
+/** Dependencies of the check. */
 export interface SessionCheckOptions extends Pick<
   ApplicationOptions,
   'monitor' | 'minClockRate' | 'maxDelayMs'
@@ -35,13 +37,13 @@ export interface SessionCheckOptions extends Pick<
   readonly timeoutMs: number
 }
 
-/** When sessions end: not too soon for the living, nor too late for the dead. */
+/** Checks that sessions end neither too early for live processes, nor too late for crashed ones. */
 export class SessionCheck {
   readonly #options: SessionCheckOptions
   readonly #reach: Reach
   readonly #known = new Map<number, Known>()
   readonly #over = new Set<number>()
-  /** Processes that give their sessions back by themselves. */
+  /** Processes that are closing their own sessions. */
   readonly #leaving = new Set<Host>()
   #lookedMs = 0
 
@@ -74,12 +76,12 @@ export class SessionCheck {
     return Math.max(this.#options.monitor.heardSinceMs(nodeId), runningSinceMs, known.progress.sinceMs)
   }
 
-  /** The process of `host` gives everything back. */
+  /** The process of `host` closes its session. */
   leaves(host: Host): void {
     this.#leaving.add(host)
   }
 
-  /** The log has ended the session `id`. @returns the process that had it, unless it gives it back by itself */
+  /** The log has ended the session `id`. @returns its process, unless that closed the session itself */
   over(id: number): Host | undefined {
     const known = this.#known.get(id)
     const wellSinceMs = this.wellSinceMs(id) ?? Infinity
@@ -116,7 +118,7 @@ export class SessionCheck {
         continue
       }
       known.dead ??= { sinceMs: nowMs, leadersTime: new LeadersTime(timeoutMs) }
-      // Its last renewal may be under way still.
+      // Its last renewal may still be in flight.
       const silentSinceMs = known.dead.sinceMs + maxDelayMs
       if (nowMs < silentSinceMs) continue
       const { sinceMs } = leading

@@ -2,7 +2,7 @@ import type { ConfigChange } from '@quorate/coordination'
 import { check } from '../../checks/violation.ts'
 import type { History } from './history.ts'
 
-/** What somebody who watches settings knows, wherever they go on. */
+/** The settings that a watcher knows, across the instances on which it resumes. */
 export class WatchedSettings {
   /** Of the last step. */
   revision: number | undefined
@@ -15,7 +15,7 @@ export class WatchedSettings {
     this.prefix = prefix
   }
 
-  /** Takes a step, after which everything must be known that was there at its revision. */
+  /** Applies a step, after which the watcher must know every setting at its revision. */
   take({ revision, isReset, settings, deleted }: ConfigChange): void {
     check(
       revision > (this.revision ?? -1),
@@ -36,17 +36,17 @@ export class WatchedSettings {
   }
 }
 
-/** What those who change settings are told. */
+/** Checks the results of setting changes. */
 export class SettingCheck {
   readonly #history: History
-  /** Of all that was acknowledged. */
+  /** The highest acknowledged revision. */
   #newest = 0
 
   constructor(history: History) {
     this.#history = history
   }
 
-  /** What a change that is asked for now must be behind. */
+  /** The revision that any change requested now must exceed. */
   get newest(): number {
     return this.#newest
   }

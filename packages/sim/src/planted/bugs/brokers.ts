@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes of controllers and brokers: who lives, who leads, and who must stop. */
+/** Bugs in controllers and brokers: liveness, leadership and fencing. */
 export const brokerBugs: readonly PlantedBug[] = [
   {
     name: 'gives every broker a new session when another controller takes over',

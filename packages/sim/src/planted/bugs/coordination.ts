@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with sessions, locks and runs, and with the time that sessions go by. */
+/** Bugs in sessions, locks, scheduled runs and session timing. */
 export const coordinationBugs: readonly PlantedBug[] = [
   {
     name: 'forgets who claimed a run',

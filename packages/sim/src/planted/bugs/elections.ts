@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with epochs, votes, and who leads. */
+/** Bugs in epochs, votes and leadership. */
 export const electionBugs: readonly PlantedBug[] = [
   {
     name: 'votes twice in an epoch',

@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with what the state machine and those who propose are told. */
+/** Bugs in delivery to the state machine and in proposal outcomes. */
 export const proposalBugs: readonly PlantedBug[] = [
   {
     name: 'applies what is committed twice',

@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with the quorum that a node belongs to, and with what it knows to be committed, when disks are lost. */
+/** Bugs in quorum identity and the persisted high watermark, which show when disks are lost. */
 export const quorumBugs: readonly PlantedBug[] = [
   {
     name: 'bootstraps a quorum before all bootstrap voters have responded',

@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with reads, and with the leases that make them fast. */
+/** Bugs in linearizable reads and read leases. */
 export const readBugs: readonly PlantedBug[] = [
   {
     name: 'serves reads without confirming its leadership',

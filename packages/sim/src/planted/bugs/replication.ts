@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with the log: what is sent, cut, acknowledged and counted as committed. */
+/** Bugs in replication: sending, truncating, acknowledging and committing. */
 export const replicationBugs: readonly PlantedBug[] = [
   {
     name: 'treats a write as durable before the sync',

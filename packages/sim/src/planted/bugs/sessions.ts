@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with sessions, which apply a proposal once however often it is made. */
+/** Bugs in sessions, which deduplicate proposals. */
 export const sessionBugs: readonly PlantedBug[] = [
   {
     name: 'knows of sessions only what was committed while it led',

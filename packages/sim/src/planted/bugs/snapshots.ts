@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with snapshots, and with a log that begins where one ends. */
+/** Bugs in snapshots and log compaction. */
 export const snapshotBugs: readonly PlantedBug[] = [
   {
     name: 'deletes records before the snapshot is durable',

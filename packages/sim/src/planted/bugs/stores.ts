@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with commands, sessions and large changes of a store. */
+/** Bugs in a store's commands, sessions and multi-batch transactions. */
 export const storeBugs: readonly PlantedBug[] = [
   {
     name: 'forgets which commands its store has executed',

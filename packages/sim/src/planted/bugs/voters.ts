@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../planted-bug.ts'
 
-/** Mistakes with voters that change. */
+/** Bugs in voter changes. */
 export const voterBugs: readonly PlantedBug[] = [
   {
     name: 'counts a voter that it removed',

@@ -32,7 +32,7 @@ const header = 'n,,'
  */
 export function scramLogin(login: ScramLogin): LoginCredentials {
   const { user, password, mechanism = 'SCRAM-SHA-512', makeNonce = randomNonce } = login
-  /** The salted password is what costs. A server has one salt for a user. */
+  /** Salting the password is expensive, and a server uses one salt per user, so cache it. */
   let salted: { readonly of: string; readonly password: Promise<Uint8Array> } | undefined
   const salting = (salt: string, iterations: number): Promise<Uint8Array> => {
     const of = `${iterations} ${salt}`

@@ -1,7 +1,7 @@
 import { createHash, createHmac, pbkdf2, randomBytes, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 
-/** The mechanisms of RFC 5802 and RFC 7677 that are spoken, with the names that Node.js has for their hashes. */
+/** The supported mechanisms of RFC 5802 and RFC 7677, with Node.js's names for their hashes. */
 const scramHashes = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-512': 'sha512' } as const
 
 /** A supported SCRAM mechanism, by its SASL name. */
@@ -15,12 +15,12 @@ export interface ScramCredential {
   readonly serverKey: Uint8Array
 }
 
-/** Iterations of the hash that make a password expensive to guess. RFC 7677 wants no fewer; more than the most would hold up whoever logs in. */
+/** The allowed range of hash iterations. RFC 7677 sets the minimum; more than the maximum would stall a login. */
 export const scramIterations = { fewest: 4_096, most: 1_000_000 } as const
 
 const derive = promisify(pbkdf2)
 
-/** What becomes of a password, `iterations` times over: from here on everything is cheap. */
+/** Derives the salted password with PBKDF2. This is the only expensive step. */
 export async function saltPassword(
   mechanism: ScramMechanism,
   password: string,
@@ -66,17 +66,17 @@ export function digest(mechanism: ScramMechanism, bytes: Uint8Array): Uint8Array
   return new Uint8Array(createHash(scramHashes[mechanism]).update(bytes).digest())
 }
 
-/** The hash of a mechanism, with a key. */
+/** The HMAC of a mechanism. */
 export function keyed(mechanism: ScramMechanism, key: Uint8Array, text: string): Uint8Array {
   return new Uint8Array(createHmac(scramHashes[mechanism], key).update(text).digest())
 }
 
-/** Both combined bit by bit; they are of one length. */
+/** The XOR of two arrays of equal length. */
 export function combined(some: Uint8Array, others: Uint8Array): Uint8Array {
   return some.map((byte, index) => byte ^ (others[index] ?? 0))
 }
 
-/** Whether both are the same, in a time that does not tell where they differ. */
+/** Compares in constant time. */
 export function isSame(some: Uint8Array, others: Uint8Array): boolean {
   return some.byteLength === others.byteLength && timingSafeEqual(some, others)
 }

@@ -1,13 +1,13 @@
-/** A message that is not one of RFC 5802, or not the one that has to come next. */
+/** A message that violates RFC 5802, or arrives out of sequence. */
 export class ScramError extends Error {
   override readonly name = 'ScramError'
 }
 
 /**
- * The values of a message, in the order in which `names` stand in it. Attributes after them are optional extensions, which
- * are ignored.
+ * The values of the attributes `names`, which must appear in that order. Later attributes are optional extensions, and are
+ * ignored.
  *
- * @throws ScramError if one is missing or empty, or stands elsewhere
+ * @throws ScramError if one is missing, empty or misplaced
  */
 export function readAttributes<const Names extends readonly string[]>(
   message: string,
@@ -24,19 +24,19 @@ export function readAttributes<const Names extends readonly string[]>(
   return Object.fromEntries(values) as { readonly [Name in Names[number]]: string }
 }
 
-/** Binary in a message. @throws ScramError if it is not base64 */
+/** Decodes a binary attribute. @throws ScramError if it is not base64 */
 export function readBase64(text: string): Uint8Array {
   const bytes = Buffer.from(text, 'base64')
   if (bytes.toString('base64') !== text) throw new ScramError('a value is not base64')
   return new Uint8Array(bytes)
 }
 
-/** Binary as it stands in a message. */
+/** Encodes a binary attribute. */
 export function toBase64(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('base64')
 }
 
-/** A name as it stands in a message, where a comma would end it. */
+/** Escapes a name for a message, in which a comma would end it. */
 export function escapeName(name: string): string {
   return name.replaceAll('=', '=3D').replaceAll(',', '=2C')
 }

@@ -60,7 +60,7 @@ export function scramMechanism(options: ScramServerOptions): LoginMechanism {
   }
 }
 
-/** What a login has come to after its first message. */
+/** The state of a login after its first message. */
 interface Challenge {
   readonly user: string
   readonly isKnown: boolean
@@ -72,7 +72,7 @@ interface Challenge {
 }
 
 function readFirst(text: string): { header: string; bare: string; user: string; nonce: string } {
-  // `y` is a client that could bind to the channel and believes that this server cannot: it is right.
+  // `y` means that the client supports channel binding and assumes that this server does not, which is correct.
   const [, header, actingFor, bare] = /^([ny],(?:a=([^,]*))?,)(.*)$/s.exec(text) ?? []
   if (header === undefined || bare === undefined)
     throw new ScramError('the first message is malformed or requires channel binding')
@@ -99,7 +99,7 @@ function answer(mechanism: ScramMechanism, challenge: Challenge, text: string): 
   const isProved =
     proof.byteLength === signature.byteLength &&
     isSame(digest(mechanism, combined(proof, signature)), credential.storedKey)
-  // Both are looked at whatever the other says, so that the time tells nothing.
+  // Both are always evaluated, so that the timing reveals nothing.
   if (!isProved || !isKnown) throw new ScramError(`wrong user or password: ${user}`)
   const verifier = toBase64(keyed(mechanism, credential.serverKey, final))
   return { message: Buffer.from(`v=${verifier}`), principal: `User:${user}` }
