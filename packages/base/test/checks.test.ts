@@ -40,7 +40,7 @@ const options = fields({
 })
 const log = { read: () => undefined }
 
-t.test('what is right comes back as a copy, with defaults, and without what nobody asked for', async (t) => {
+t.test('a valid value is returned as a copy, with defaults and without unknown fields', async (t) => {
   const nodes = [{ id: 1, colour: 'red' }]
   const value = checked(options, { id: 3, log, nodes }, (flaws) => new Error(flaws))
   t.same(value, { id: 3, timeoutMs: 500, isJoiner: false, log, nodes: [{ id: 1 }] })
@@ -106,7 +106,7 @@ t.test('a name that is misspelled is found where no others are allowed', async (
   )
 })
 
-t.test('what fields say together is looked at once each of them is right', async (t) => {
+t.test('cross-field rules are checked once each field is valid', async (t) => {
   const range = refined(
     fields({ min: integer(0), max: integer(0) }),
     ({ min, max }) => min <= max,

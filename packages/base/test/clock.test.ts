@@ -71,7 +71,7 @@ t.test('a timer of more than 24 days waits, though the machine counts no further
   cancel()
 })
 
-t.test('a manual clock goes on until a promise settles, and not for ever', async (t) => {
+t.test('a manual clock advances until a promise settles, up to a limit', async (t) => {
   const clock = manualClock()
   t.equal(await clock.settle(sleep(clock, 500).then(() => 'done')), 'done')
   t.ok(clock.now() >= 500 && clock.now() <= 520)
@@ -79,7 +79,7 @@ t.test('a manual clock goes on until a promise settles, and not for ever', async
   await t.rejects(clock.settle(new Promise(() => undefined), 1_000), { message: /1000 ms/ })
 })
 
-t.test('a timer for what nobody waits for does not keep the process from ending', async (t) => {
+t.test('a background timer does not keep the process alive', async (t) => {
   const program = `import { backgroundClock } from '${import.meta.resolve('../src/clock.ts')}'
     backgroundClock.setTimer(60_000, () => undefined)`
   const { status } = spawnSync(process.execPath, ['--input-type=module', '-e', program], { timeout: 20_000 })

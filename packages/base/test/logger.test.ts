@@ -1,7 +1,7 @@
 import t from 'tap'
 import { childLogger, type Logger } from '../src/index.ts'
 
-t.test('a child adds its fields to every line, and a line can say otherwise', async (t) => {
+t.test('a child adds its fields to every line, and a line can override them', async (t) => {
   const lines: object[] = []
   const write = (fields: object, message: string) => void lines.push({ fields, message })
   const parent: Logger = { debug: write, info: write, warn: write, error: write }

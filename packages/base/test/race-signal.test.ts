@@ -1,7 +1,7 @@
 import t from 'tap'
 import { raceSignal } from '../src/race-signal.ts'
 
-t.test('a promise that rejects after nobody waited for it ends no process', async (t) => {
+t.test('a promise that rejects after its wait was aborted does not end the process', async (t) => {
   const unhandled: unknown[] = []
   const note = (reason: unknown): void => void unhandled.push(reason)
   process.on('unhandledRejection', note)

@@ -8,7 +8,7 @@ async function answer(layers: number, write: () => void): Promise<void> {
   else process.nextTick(write)
 }
 
-t.test('what is done after sending is done when the answers of the turn have been written', async (t) => {
+t.test('afterSending runs once the responses of the tick have been written', async (t) => {
   const order: string[] = []
   const turn = new Turn(() => {
     void Promise.resolve().then(() => answer(20, () => order.push('written')))
@@ -19,7 +19,7 @@ t.test('what is done after sending is done when the answers of the turn have bee
   t.same(order, ['written', 'after'])
 })
 
-t.test('a turn ends once, behind all promise jobs that its event set off', async (t) => {
+t.test('a tick ends once, after all promise jobs that its event triggered', async (t) => {
   const order: string[] = []
   const turn = new Turn(() => order.push('end'))
   turn.touch()

@@ -57,7 +57,7 @@ t.test('a value that is none is refused, with what is wrong', async (t) => {
 })
 
 t.test(
-  'a watch misses nothing: at once, while it goes on, and from a revision on another instance',
+  'a watch misses nothing: initially, while it runs, and from a revision on another instance',
   async (t) => {
     await using service = await openService()
     const [one, two] = [await service.join(), await service.join()]
@@ -82,7 +82,7 @@ t.test(
   },
 )
 
-t.test('a watch that was away for too long begins anew', async (t) => {
+t.test('a watch that was away for too long gets a reset', async (t) => {
   await using service = await openService()
   const { config } = await service.join()
   const revision = await config.set('kept', 1)

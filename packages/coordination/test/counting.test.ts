@@ -16,7 +16,7 @@ t.test('a counter counts every call once, wherever it was made', async (t) => {
   await t.rejects(instances[0]!.count('invoices'), { code: 'COORDINATION_LIMIT_EXCEEDED' })
 })
 
-t.test('a barrier opens when enough are there, and closes behind them', async (t) => {
+t.test('a barrier opens when enough callers arrive, and closes after them', async (t) => {
   await using service = await openService()
   const [one, two] = [await service.join(), await service.join()]
   const passed: string[] = []

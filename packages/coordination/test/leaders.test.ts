@@ -1,7 +1,7 @@
 import t from 'tap'
 import { openService, sessionTimeoutMs } from './support/service.ts'
 
-t.test('one instance leads; when it ends its turn, the next does', async (t) => {
+t.test('one instance leads; when its term ends, the next does', async (t) => {
   await using service = await openService()
   const [one, two] = [await service.join(), await service.join()]
   const order: string[] = []
@@ -32,7 +32,7 @@ t.test('closing the cluster ends the loop of the instance that leads', async (t)
   t.equal(terms, 1)
 })
 
-t.test('a leader that is cut off is told, and another leads after it', async (t) => {
+t.test('the signal of an isolated leader aborts, and another leads after it', async (t) => {
   await using service = await openService()
   const [one, two] = [await service.join(), await service.join()]
   const stop = new AbortController()

@@ -52,7 +52,7 @@ t.test('what the work answers and throws comes out, and the lock is free again',
   t.equal(await service.clock.settle(one.lock('x', () => 8, { wait: false })), 8)
 })
 
-t.test('who does not wait is told that it is held', async (t) => {
+t.test('a caller that does not wait learns that the lock is held', async (t) => {
   await using service = await openService()
   const [one, two] = [await service.join(), await service.join()]
   const { promise: ending, resolve: end } = Promise.withResolvers<void>()
@@ -66,7 +66,7 @@ t.test('who does not wait is told that it is held', async (t) => {
   t.equal(await service.clock.settle(two.lock('x', () => 1, { wait: false })), 1)
 })
 
-t.test('who gives up leaves the queue', async (t) => {
+t.test('a caller that cancels leaves the queue', async (t) => {
   await using service = await openService()
   const [one, two] = [await service.join(), await service.join()]
   const { promise: ending, resolve: end } = Promise.withResolvers<void>()
@@ -92,7 +92,7 @@ t.test('a lock taken again inside itself is refused, and free to others afterwar
   t.equal(await service.clock.settle(one.lock('x', () => 1, { wait: false })), 1)
 })
 
-t.test('readers share a lock, a writer has it alone, and nobody overtakes', async (t) => {
+t.test('readers share a lock, a writer holds it alone, and no caller overtakes', async (t) => {
   await using service = await openService()
   const one = await service.join()
   const log: string[] = []
@@ -110,7 +110,7 @@ t.test('readers share a lock, a writer has it alone, and nobody overtakes', asyn
   t.same(log.slice(6, 8).toSorted(), ['+r3', '+r4'])
 })
 
-t.test('a semaphore lets as many in as it says', async (t) => {
+t.test('a semaphore admits up to its limit', async (t) => {
   await using service = await openService()
   const instances = [await service.join(), await service.join()]
   let [inside, most] = [0, 0]
@@ -126,7 +126,7 @@ t.test('a semaphore lets as many in as it says', async (t) => {
 })
 
 t.test(
-  'an instance that is cut off stops while its lock is still its own, and another goes on later',
+  'an isolated instance stops while it still holds its lock, and another takes over later',
   async (t) => {
     await using service = await openService()
     const { clock } = service
@@ -175,7 +175,7 @@ t.test('aborted is true at once after a pause, before any timer has fired', asyn
   await held
 })
 
-t.test('who waits without a majority is told in bounded time, and may ask again', async (t) => {
+t.test('a waiter without a majority is rejected in bounded time, and may retry', async (t) => {
   await using service = await openService()
   const one = await service.join()
   one.isCutOff = true
@@ -199,7 +199,7 @@ t.test('names that are none are refused before anything is done', async (t) => {
   )
 })
 
-t.test('closing tells work to stop and who waits that it is over', async (t) => {
+t.test('closing aborts running work and rejects waiters', async (t) => {
   await using service = await openService()
   const one = await service.join()
   let reason: unknown

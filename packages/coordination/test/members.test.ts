@@ -1,7 +1,7 @@
 import t from 'tap'
 import { openService, sessionTimeoutMs } from './support/service.ts'
 
-t.test('members are who is there, with what they say about themselves', async (t) => {
+t.test('members are the live instances, with their info', async (t) => {
   await using service = await openService()
   const one = await service.join({ zone: 'a' })
   const steps = one.members.changes()[Symbol.asyncIterator]()

@@ -15,7 +15,7 @@ t.test("each run is one instance's, however often and late it is asked for", asy
   for (const minute of [139, 130, 120, 101, 100, 7]) t.equal(await ask(minute), 0, `${minute} had its time`)
 })
 
-t.test('a run for which nobody answers is refused in the time that was given', async (t) => {
+t.test('a claim without a response is refused after its timeout', async (t) => {
   await using service = await openService()
   const instance = await service.join()
   instance.isCutOff = true

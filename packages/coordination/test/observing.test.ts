@@ -5,7 +5,7 @@ import t from 'tap'
 import { coordinationMetrics, joinCluster } from '../src/index.ts'
 import { openService, sessionTimeoutMs } from './support/service.ts'
 
-t.test('events say who waited and held for how long, and when a session is lost', async (t) => {
+t.test('events report wait and hold times, and lost sessions', async (t) => {
   const told: unknown[] = []
   for (const kind of ['acquired', 'released', 'session-lost'])
     subscribe(`quorate:coordination:${kind}`, (event) => told.push({ kind, ...(event as object) }))
@@ -27,7 +27,7 @@ t.test('events say who waited and held for how long, and when a session is lost'
   ])
 })
 
-t.test('gauges count what is held and waited for, also when a wait is given up', async (t) => {
+t.test('gauges count held and awaited locks, also after a cancelled wait', async (t) => {
   const values: Record<string, number> = {}
   const set = (name: string, value: number): void => void (values[name] = value)
   await using cluster = await joinCluster({ path: t.testdir(), metrics: { set, add: set, record: set } })

@@ -10,7 +10,7 @@ const before = [
 ] as const
 const wanted = { number: 2, name: 'lock/x', limit: 1, waits: false }
 
-t.test('who gives a lock back and wants it again gets it in one step, with a later token', async (t) => {
+t.test('releasing and requesting a lock again is one step, with a later token', async (t) => {
   const { answer, records } = given(coordination, before).when.changePlaces({
     session: 1,
     left: [1],
@@ -23,7 +23,7 @@ t.test('who gives a lock back and wants it again gets it in one step, with a lat
   ])
 })
 
-t.test('of those who do not wait, one gets a lock that is free, and the others are named', async (t) => {
+t.test('of several callers that do not wait, one gets a free lock and the others are reported', async (t) => {
   const { answer, records } = given(coordination, before).when.changePlaces({
     session: 1,
     left: [1],
@@ -48,7 +48,7 @@ t.test('a semaphore has room for as many as the strictest of them allows', async
   t.same(ask([1, 3, 3]), [2, 4])
 })
 
-t.test('whoever asks without a session is told so, and whoever only gives back is not', async (t) => {
+t.test('a request without a session is refused, and a release is not', async (t) => {
   const { when } = given(coordination, [])
   t.match(when.changePlaces({ session: 1, left: [], wanted: [wanted] }).answer, { code: 'session-over' })
   t.same(when.changePlaces({ session: 1, left: [1], wanted: [] }).answer, [])

@@ -5,7 +5,7 @@ import { openService } from './support/service.ts'
 
 const change = { path: 'a', value: 1, isDeletion: false }
 
-t.test('a setting that is the first record of all is not taken for none', async (t) => {
+t.test('a setting in the very first record is not mistaken for an absent one', async (t) => {
   const { answer, records } = given(coordination, []).when.configure({ changes: [change] })
   t.ok((answer as number) > 0)
   const { when } = given(coordination, records)
@@ -13,7 +13,7 @@ t.test('a setting that is the first record of all is not taken for none', async 
   t.match(when.configure({ changes: [{ ...change, isDeletion: true }] }).records[0], { delete: 'a' })
 })
 
-t.test('who deletes what is not there and watches from then on misses nothing', async (t) => {
+t.test('a watch from the revision of a no-op deletion misses nothing', async (t) => {
   await using service = await openService()
   const { config } = await service.join()
   const revision = await config.delete('nothing')

@@ -13,17 +13,17 @@ function written(up: number, silentMs: number): unknown {
   return when.endSilent().records
 }
 
-t.test('the silence that earlier leaders noted counts for the next one', async (t) => {
+t.test('missed time that earlier leaders recorded counts for the next one', async (t) => {
   t.same(written(1_250, 7_750), [asked, { type: 'sessions', delete: 1 }])
   const { when } = given(coordination, [{ type: 'sessions', set: { ...session, silentMs: 7_750 } }])
   t.same(when.renew({ id: 1 }).records, [{ type: 'sessions', set: session }], 'until it is heard again')
 })
 
-t.test('whoever was silent for long may answer a new leader before its session ends', async (t) => {
+t.test('a long overdue instance may respond to a new leader before its session ends', async (t) => {
   t.same(written(1_200, 8_990), [asked])
 })
 
-t.test('a new leader notes soon who has not told it to be there', async (t) => {
+t.test('a new leader soon records the sessions that have not renewed', async (t) => {
   t.same(written(1_200, 0), [asked])
   t.same(written(1_250, 0), [asked, { type: 'sessions', set: { ...session, silentMs: 1_250 } }])
   t.same(written(1_250, 700), [asked, { type: 'sessions', set: { ...session, silentMs: 1_950 } }])

@@ -30,7 +30,7 @@ const requests: Readonly<Record<string, RaftRequest>> = {
   },
 }
 
-t.test('nobody speaks for another node, and who is no node speaks for none', async (t) => {
+t.test('a principal may speak only for its own node, and a non-node for none', async (t) => {
   const quorum = rpcTransport({
     peers: new Map(),
     connect: () => t.fail('nobody to connect to') as never,

@@ -88,7 +88,7 @@ async function failing(create: () => RaftTransportUnderTest): Promise<string[]> 
   return failed
 }
 
-t.test('transports that are none are found out', async (t) => {
+t.test('the suite rejects faulty transports', async (t) => {
   t.same(await failing(() => direct()), [])
   t.match(await failing(() => direct({ throws: new TypeError('no') })), [
     'requests are not served before a handler is registered or after it is removed',

@@ -143,7 +143,7 @@ t.test('no bytes are read as something else than what they are, or make a reader
   )
 })
 
-t.test('a request whose names are cut short, or longer than they say, is refused', async (t) => {
+t.test('a request whose names are truncated or longer than declared is refused', async (t) => {
   const bytes = encode(fetchRequestCodec, request)
   t.throws(() => fetchRequestCodec.read(bytes.subarray(0, -1)), { message: /its names end at byte/ })
   t.throws(() => fetchRequestCodec.read(bytes.subarray(0, 20)), {
@@ -151,7 +151,7 @@ t.test('a request whose names are cut short, or longer than they say, is refused
   })
 })
 
-t.test('an attachment that is cut short is refused', async (t) => {
+t.test('a truncated attachment is refused', async (t) => {
   const attachment = new Uint8Array(3)
   const [asked, answered] = [
     encode(fetchRequestCodec, { ...request, attachment }),
@@ -194,33 +194,26 @@ t.test('errors and endpoints that make no sense are refused', async (t) => {
   t.throws(() => fetchResponseCodec.read(cut), { message: /truncated/ })
 })
 
-t.test('batches travel in the encoding of the log, behind everything else', async (t) => {
+t.test('batches use the encoding of the log, after all other fields', async (t) => {
   const bytes = encode(fetchResponseCodec, response)
   const batches = encodeBatches(response.batches)
   t.strictSame(Buffer.from(bytes.subarray(-batches.length)), Buffer.from(batches))
 })
 
-t.test(
-  'a response in pieces has the bytes of one that is whole, and the payloads are not copied',
-  async (t) => {
-    const payloads = [20_000, 3, 0, 40_000].map((length) => new Uint8Array(length).fill(length & 0xff))
-    const response: FetchResponse = {
-      type: 'fetch',
-      epoch: 3,
-      leaderId: 1,
-      highWatermark: 7,
-      batches: payloads.map((payload, index) => ({ ...batch, baseOffset: 7 + 2 * index, payload })),
-    }
-    const pieces = fetchResponseCodec.pieces?.(response) ?? []
-    t.ok(Buffer.concat(pieces).equals(encode(fetchResponseCodec, response)))
-    for (const payload of payloads) t.ok(pieces.includes(payload))
-    t.equal(
-      fetchResponseCodec.pieces?.({ ...response, batches: [] }),
-      undefined,
-      'copying a little costs less',
-    )
-  },
-)
+t.test('a response in pieces has the same bytes, and its payloads are not copied', async (t) => {
+  const payloads = [20_000, 3, 0, 40_000].map((length) => new Uint8Array(length).fill(length & 0xff))
+  const response: FetchResponse = {
+    type: 'fetch',
+    epoch: 3,
+    leaderId: 1,
+    highWatermark: 7,
+    batches: payloads.map((payload, index) => ({ ...batch, baseOffset: 7 + 2 * index, payload })),
+  }
+  const pieces = fetchResponseCodec.pieces?.(response) ?? []
+  t.ok(Buffer.concat(pieces).equals(encode(fetchResponseCodec, response)))
+  for (const payload of payloads) t.ok(pieces.includes(payload))
+  t.equal(fetchResponseCodec.pieces?.({ ...response, batches: [] }), undefined, 'copying a little costs less')
+})
 
 t.test('version 1 carries the incarnation, and detects every flipped bit outside the batches', async (t) => {
   const fetch: FetchRequest = {

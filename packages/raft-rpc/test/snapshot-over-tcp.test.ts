@@ -85,7 +85,7 @@ async function leads(raft: RaftNode, signal: AbortSignal): Promise<boolean> {
   return false
 }
 
-t.test('a node that fell behind the log of its leader gets a snapshot over TCP, in parts', async (t) => {
+t.test('a node behind the start of the leader’s log gets a snapshot over TCP, in chunks', async (t) => {
   const peers = new Map(await Promise.all(ids.map(async (id) => [id, await freeAddress()] as const)))
   const nodes = [await start(t, 1, peers), await start(t, 2, peers)]
   const elected = new AbortController()

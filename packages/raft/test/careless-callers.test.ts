@@ -29,7 +29,7 @@ async function openLeader(t: Test, overrides: Partial<RaftOptions> = {}) {
   return { raft, applied, fetch }
 }
 
-t.test('a buffer that is filled anew after its proposal is committed changes nothing', async (t) => {
+t.test('reusing a buffer after its proposal is committed changes nothing', async (t) => {
   const { raft, applied, fetch } = await openLeader(t)
   const buffer = Buffer.from('first')
   const { baseOffset } = raft.propose(buffer)
@@ -40,7 +40,7 @@ t.test('a buffer that is filled anew after its proposal is committed changes not
   t.equal(String(Buffer.from(batch!.payload)), 'first', 'a follower that was away gets the same bytes')
 })
 
-t.test('a buffer that is filled anew for each proposal of a turn is copied by each', async (t) => {
+t.test('a buffer that is reused for each proposal of a tick is copied each time', async (t) => {
   const { raft, applied } = await openLeader(t)
   const buffer = Buffer.alloc(5)
   for (const text of ['one  ', 'two  ', 'three']) {
@@ -52,7 +52,7 @@ t.test('a buffer that is filled anew for each proposal of a turn is copied by ea
   t.same(applied.slice(-3), ['one  ', 'two  ', 'three'])
 })
 
-t.test('what is no proposal is refused, and the node goes on', async (t) => {
+t.test('an invalid proposal is refused, and the node keeps running', async (t) => {
   const { raft, applied } = await openLeader(t)
   const refused = { code: 'RAFT_OPTIONS_INVALID' }
   t.throws(() => raft.propose('text' as never), refused)
@@ -100,7 +100,7 @@ t.test('a state machine that works later, by returning a promise, stops the node
   }
 })
 
-t.test('metrics that throw are left alone after that, and the node goes on', async (t) => {
+t.test('a metrics port that throws is not called again, and the node keeps running', async (t) => {
   const lines: string[] = []
   const fail = () => {
     throw new Error('no connection')

@@ -71,7 +71,7 @@ async function openPair() {
   return { raft, clock, fetch, ...collected }
 }
 
-t.test('an election and a commit are timed, and the gauges say where the node is', async (t) => {
+t.test('an election and a commit are timed, and the gauges show the state of the node', async (t) => {
   const { raft, clock, fetch, gauges, totals, values } = await openPair()
   t.equal(gauges.get('raft_current_state'), 0)
   t.equal(gauges.get('raft_current_leader'), -1)
@@ -142,7 +142,7 @@ t.test('what comes from a leader is counted as fetched', async (t) => {
   t.equal(gauges.get('raft_current_leader'), 1)
 })
 
-t.test('the time of turns with work is summed up, and idle time is not', async (t) => {
+t.test('busy time is summed, and idle time is not', async (t) => {
   const { metrics, totals } = collect()
   const manual = manualClock()
   let spentMs = 0

@@ -34,7 +34,7 @@ t.test('a proposal is applied where it was said to be', async (t) => {
   t.match(raft.status(), { role: 'leader', epoch: 1, leaderId: 1, highWatermark: 5, endOffset: 5 })
 })
 
-t.test('proposals of one turn are one batch of the log, each applied as it was proposed', async (t) => {
+t.test('proposals of one tick form one batch of the log, and are applied individually', async (t) => {
   const { raft, log, applied, leading } = await openAlone({ maxBundleBytes: 60 })
   t.teardown(() => raft.close())
   await leading
@@ -55,7 +55,7 @@ t.test('proposals of one turn are one batch of the log, each applied as it was p
   )
 })
 
-t.test('what was proposed before leadership is given up is appended first', async (t) => {
+t.test('proposals made before a resignation are appended first', async (t) => {
   const { raft, log, leading } = await openAlone()
   await leading
   const proposal = raft.propose(payload)
@@ -66,7 +66,7 @@ t.test('what was proposed before leadership is given up is appended first', asyn
   await raft.close()
 })
 
-t.test('the outcome of a proposal is told, also to somebody who asks late', async (t) => {
+t.test('the outcome of a proposal is available, even if it is requested late', async (t) => {
   const { raft, leading } = await openAlone()
   t.match(await raft.submit(payload), { status: 'rejected', error: { code: 'RAFT_NOT_LEADER' } })
   await leading
@@ -108,7 +108,7 @@ t.test('a proposal that is too large, or too many at once, is refused and not ap
   t.equal(raft.nextOffset, 3)
 })
 
-t.test('a failed write stops the node, and it says why', async (t) => {
+t.test('a failed write stops the node with the cause', async (t) => {
   const { raft, log, leading } = await openAlone()
   await leading
   log.failNextWrite(new Error('the disk is gone'))
@@ -180,7 +180,7 @@ t.test('leadership is handed to another voter only, and by the leader only', asy
   await t.rejects(raft.transferLeadership(9), { code: 'RAFT_TRANSFER_FAILED' })
 })
 
-t.test('roles are told as they change, until the node stops', async (t) => {
+t.test('role changes are reported until the node stops', async (t) => {
   const { raft } = await openAlone()
   const told = []
   for await (const change of raft.roles()) {

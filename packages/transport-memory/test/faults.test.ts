@@ -41,7 +41,7 @@ t.test('a frame that is held back is overtaken', async (t) => {
   t.strictSame(seen, [2, 1])
 })
 
-t.test('what is sent waits for what was sent before it, each way by itself', async (t) => {
+t.test('frames queue behind earlier ones, separately in each direction', async (t) => {
   const clock = manualClock()
   const network = memoryNetwork({ clock, bytesPerSecond: 1_000, latencyMs: 10 })
   const arrivedAtMs: number[] = []

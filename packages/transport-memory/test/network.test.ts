@@ -59,29 +59,32 @@ t.test('latency is paid once each way', async (t) => {
   t.strictSame(await stateOf(request), frame)
 })
 
-t.test('a blocked direction is silence: requests hang, and the connection stays', async (t) => {
-  const clock = manualClock()
-  const network = memoryNetwork({ clock })
-  let calls = 0
-  const { connection } = await pair(network, async (frame) => {
-    calls++
-    return frame
-  })
-  network.block('a', 'b')
-  const lostRequest = connection.request(frame)
-  t.equal(await stateOf(lostRequest), 'pending')
-  t.equal(calls, 0, 'the request did not arrive')
+t.test(
+  'a blocked direction drops frames silently: requests hang, and the connection stays open',
+  async (t) => {
+    const clock = manualClock()
+    const network = memoryNetwork({ clock })
+    let calls = 0
+    const { connection } = await pair(network, async (frame) => {
+      calls++
+      return frame
+    })
+    network.block('a', 'b')
+    const lostRequest = connection.request(frame)
+    t.equal(await stateOf(lostRequest), 'pending')
+    t.equal(calls, 0, 'the request did not arrive')
 
-  network.unblock('a', 'b')
-  network.block('b', 'a')
-  const lostAnswer = connection.request(frame)
-  t.equal(await stateOf(lostAnswer), 'pending')
-  t.equal(calls, 1, 'the request arrived, its answer did not')
+    network.unblock('a', 'b')
+    network.block('b', 'a')
+    const lostAnswer = connection.request(frame)
+    t.equal(await stateOf(lostAnswer), 'pending')
+    t.equal(calls, 1, 'the request arrived, its answer did not')
 
-  network.heal()
-  t.strictSame(await connection.request(frame), frame)
-  t.equal(await stateOf(lostRequest), 'pending', 'what was lost stays lost')
-})
+    network.heal()
+    t.strictSame(await connection.request(frame), frame)
+    t.equal(await stateOf(lostRequest), 'pending', 'what was lost stays lost')
+  },
+)
 
 t.test('what is on its way when a partition begins does not arrive', async (t) => {
   const clock = manualClock()
@@ -102,7 +105,7 @@ t.test('what is on its way when a partition begins does not arrive', async (t) =
 })
 
 t.test(
-  'a connect across a partition is TRANSPORT_UNREACHABLE after connectTimeoutMs, whichever way is cut',
+  'a connect across a partition is TRANSPORT_UNREACHABLE after connectTimeoutMs, in either direction',
   async (t) => {
     for (const [from, to] of [
       ['a', 'b'],
@@ -121,7 +124,7 @@ t.test(
   },
 )
 
-t.test('a partition separates its groups and nobody else', async (t) => {
+t.test('a partition separates only its groups', async (t) => {
   const network = memoryNetwork({ clock: manualClock() })
   for (const name of ['a', 'b', 'c']) await network.transport(name).listen(name, echo)
   network.partition(['a', 'b'], ['c'])
@@ -163,20 +166,17 @@ t.test('killing a host aborts what it had asked others', async (t) => {
   t.equal(await stateOf(Promise.resolve(signal.aborted)), true)
 })
 
-t.test(
-  'behind a partition nobody learns that a process was killed; after it heals, the next request does',
-  async (t) => {
-    const network = memoryNetwork()
-    const { connection } = await pair(network)
-    network.partition(['a'], ['b'])
-    network.kill('b')
-    const request = connection.request(frame)
-    t.equal(await stateOf(request), 'pending')
-    network.heal()
-    t.equal(await stateOf(connection.request(frame)), 'TRANSPORT_DISCONNECTED')
-    await t.rejects(request, { code: 'TRANSPORT_DISCONNECTED' })
-  },
-)
+t.test('a kill goes unnoticed across a partition, until the first request after it heals', async (t) => {
+  const network = memoryNetwork()
+  const { connection } = await pair(network)
+  network.partition(['a'], ['b'])
+  network.kill('b')
+  const request = connection.request(frame)
+  t.equal(await stateOf(request), 'pending')
+  network.heal()
+  t.equal(await stateOf(connection.request(frame)), 'TRANSPORT_DISCONNECTED')
+  await t.rejects(request, { code: 'TRANSPORT_DISCONNECTED' })
+})
 
 t.test('a lost frame breaks its connection, or disappears', async (t) => {
   for (const [lossMode, expected] of [

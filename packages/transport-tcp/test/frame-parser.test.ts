@@ -60,7 +60,7 @@ function same(a: readonly Frame[], b: readonly Frame[]): boolean {
   )
 }
 
-t.test('the same frames come out however the stream is cut', async () => {
+t.test('the same frames come out however the stream is split', async () => {
   const shares = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 30 })
   fc.assert(
     fc.property(fc.array(frame, { maxLength: 8 }), shares, (frames, shares) => {
@@ -90,7 +90,7 @@ t.test('a frame outlives the chunks it came in where their memory is used again'
   )
 })
 
-t.test('byte by byte is one way to cut it', async (t) => {
+t.test('the stream may be split into single bytes', async (t) => {
   const frames = [
     { kind: FrameKind.request, id: 1, payload: Uint8Array.of(1, 2, 3) },
     { kind: FrameKind.cancel, id: 1, payload: new Uint8Array(0) },

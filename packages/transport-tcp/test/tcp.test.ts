@@ -110,7 +110,7 @@ t.test(
 )
 
 t.test(
-  'a server that accepts and says nothing is TRANSPORT_UNREACHABLE after connectTimeoutMs',
+  'a server that accepts and stays silent is TRANSPORT_UNREACHABLE after connectTimeoutMs',
   async (t) => {
     const accepted = Promise.withResolvers<void>()
     const address = await foreign(t, () => accepted.resolve())
@@ -133,7 +133,7 @@ t.test('an abort while connecting rejects with the reason', async (t) => {
   await outcome
 })
 
-t.test('a client that says nothing is closed after handshakeTimeoutMs', async (t) => {
+t.test('a silent client is closed after handshakeTimeoutMs', async (t) => {
   const clock = manualClock()
   const { logger, codes } = recorder()
   const { socket, gone } = await bare(t, { clock, logger, handshakeTimeoutMs: 200 })
@@ -143,7 +143,7 @@ t.test('a client that says nothing is closed after handshakeTimeoutMs', async (t
   t.strictSame(codes, ['TRANSPORT_PROTOCOL'])
 })
 
-t.test('a frame that begins and does not go on closes its connection after frameTimeoutMs', async (t) => {
+t.test('a stalled frame closes its connection after frameTimeoutMs', async (t) => {
   const clock = manualClock()
   const { logger, codes } = recorder()
   const { socket, gone } = await bare(t, { clock, logger, frameTimeoutMs: 200 })
@@ -188,22 +188,19 @@ t.test(
   },
 )
 
-t.test(
-  'a connection that nobody uses is closed by the side that made it, and no request fails',
-  async (t) => {
-    const clock = manualClock()
-    const listener = await tcp({ clock, idleTimeoutMs: 1_000 }).listen('127.0.0.1:0', echo)
-    t.teardown(() => listener.close())
-    const connection = await tcp({ clock, idleTimeoutMs: 1_000 }).connect(listener.address)
-    for (let round = 0; round < 5; round += 1) {
-      await connection.request(new Uint8Array(1))
-      await clock.advance(399)
-    }
+t.test('an idle connection is closed by the client, and no request fails', async (t) => {
+  const clock = manualClock()
+  const listener = await tcp({ clock, idleTimeoutMs: 1_000 }).listen('127.0.0.1:0', echo)
+  t.teardown(() => listener.close())
+  const connection = await tcp({ clock, idleTimeoutMs: 1_000 }).connect(listener.address)
+  for (let round = 0; round < 5; round += 1) {
     await connection.request(new Uint8Array(1))
-    await clock.advance(800)
-    t.equal(await connection.closed, undefined, 'this side closed it')
-  },
-)
+    await clock.advance(399)
+  }
+  await connection.request(new Uint8Array(1))
+  await clock.advance(800)
+  t.equal(await connection.closed, undefined, 'this side closed it')
+})
 
 t.test('a connection whose peer asks nothing is closed after idleTimeoutMs', async (t) => {
   const clock = manualClock()
@@ -215,7 +212,7 @@ t.test('a connection whose peer asks nothing is closed after idleTimeoutMs', asy
   await gone
 })
 
-t.test('a peer that does not say who it is in time is closed, where the layer above asks', async (t) => {
+t.test('a peer that does not authenticate in time is closed, if the layer above requires it', async (t) => {
   const clock = manualClock()
   const listener = await tcp({ clock, strangerTimeoutMs: 500 }).listen(
     '127.0.0.1:0',
@@ -235,7 +232,7 @@ t.test('a peer that does not say who it is in time is closed, where the layer ab
   await known.close()
 })
 
-t.test('a peer that takes nothing for writeTimeoutMs is closed', async (t) => {
+t.test('a peer that reads nothing for writeTimeoutMs is closed', async (t) => {
   const clock = manualClock()
   const { logger, codes } = recorder()
   const answered = Promise.withResolvers<void>()
@@ -278,19 +275,22 @@ t.test(
   },
 )
 
-t.test('a peer that asks and does not read is cut off before its answers fill the memory', async (t) => {
-  const { promise: closed, resolve } = Promise.withResolvers<string>()
-  const logger: Logger = {
-    ...silentLogger,
-    warn: (fields) => resolve((fields as { err: { code: string } }).err.code),
-  }
-  const limits = { maxFrameBytes: 1024 * 1024, maxWriteQueueBytes: 4 * 1024 * 1024 }
-  const { socket } = await bare(t, { logger, ...limits }, async () => new Uint8Array(limits.maxFrameBytes))
-  socket.pause()
-  socket.write(PREAMBLE)
-  socket.write(Buffer.concat(Array.from({ length: 100 }, (_, i) => request(i, new Uint8Array(1)))))
-  t.equal(await closed, 'TRANSPORT_OVERLOADED')
-})
+t.test(
+  'a peer that sends requests and does not read is disconnected before its responses fill the memory',
+  async (t) => {
+    const { promise: closed, resolve } = Promise.withResolvers<string>()
+    const logger: Logger = {
+      ...silentLogger,
+      warn: (fields) => resolve((fields as { err: { code: string } }).err.code),
+    }
+    const limits = { maxFrameBytes: 1024 * 1024, maxWriteQueueBytes: 4 * 1024 * 1024 }
+    const { socket } = await bare(t, { logger, ...limits }, async () => new Uint8Array(limits.maxFrameBytes))
+    socket.pause()
+    socket.write(PREAMBLE)
+    socket.write(Buffer.concat(Array.from({ length: 100 }, (_, i) => request(i, new Uint8Array(1)))))
+    t.equal(await closed, 'TRANSPORT_OVERLOADED')
+  },
+)
 
 t.test('requests beyond maxPendingRequests are refused and not sent', async (t) => {
   let calls = 0
@@ -351,13 +351,10 @@ t.test('close does not wait longer than closeTimeoutMs for a peer that does not 
   await closing
 })
 
-t.test(
-  'a write queue smaller than the buffers of the socket does not stop a connection for good',
-  async (t) => {
-    const small = tcp({ maxFrameBytes: 8_000, maxWriteQueueBytes: 8_000 })
-    const listener = await small.listen('127.0.0.1:0', async () => new Uint8Array(6_000))
-    t.teardown(() => listener.close())
-    const connection = await tcp().connect(listener.address)
-    for (let i = 0; i < 5; i++) t.equal((await connection.request(new Uint8Array(1))).length, 6_000)
-  },
-)
+t.test('a write queue smaller than the socket buffers does not block a connection permanently', async (t) => {
+  const small = tcp({ maxFrameBytes: 8_000, maxWriteQueueBytes: 8_000 })
+  const listener = await small.listen('127.0.0.1:0', async () => new Uint8Array(6_000))
+  t.teardown(() => listener.close())
+  const connection = await tcp().connect(listener.address)
+  for (let i = 0; i < 5; i++) t.equal((await connection.request(new Uint8Array(1))).length, 6_000)
+})

@@ -57,7 +57,7 @@ t.test('an entry that means nothing is refused, and the others are added', async
   t.equal(image.acls.size, 1)
 })
 
-t.test('a filter means the entries with all that it says', async (t) => {
+t.test('a filter matches the ACLs that have all its fields', async (t) => {
   const { image } = given(controller, records)
   const found = (filter: Partial<AclFilter>): string =>
     Array.from(findAcls(image, { ...anything, ...filter }), ({ id }) => id)
@@ -74,7 +74,7 @@ t.test('a filter means the entries with all that it says', async (t) => {
   t.equal(found({ resourceName: 'ord', patternType: PatternType.literal }), '')
 })
 
-t.test('what filters mean is deleted, and each is told what it found', async (t) => {
+t.test('matching ACLs are deleted, and each filter reports its matches', async (t) => {
   const { when } = given(controller, records)
   const filters = [
     { ...anything, resourceType: ResourceType.group },

@@ -52,7 +52,7 @@ t.test('one entry that denies is stronger than all that allow', async (t) => {
   t.equal(may(describe), true, 'whoever may not write may still know of it')
 })
 
-t.test('somebody may write to some topic unless all they may use is denied', async (t) => {
+t.test('a principal may write to some topic unless all its grants are denied', async (t) => {
   const may = (...entries: readonly Entry[]): boolean =>
     authorizer.isAllowedSomewhere(imageOf(...entries), alice, {
       operation: write,

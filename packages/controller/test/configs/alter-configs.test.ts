@@ -112,7 +112,7 @@ t.test('a resource must be there, and have a name that it can have', async (t) =
   }
 })
 
-t.test('a resource changes as a whole or not at all, whatever becomes of the others', async (t) => {
+t.test('each resource changes atomically, independently of the others', async (t) => {
   const configs = [
     { name: 'retention.ms', configOperation: 0, value: '5' },
     { name: 'segment.ms', configOperation: 0, value: 'never' },
@@ -160,7 +160,7 @@ t.test('the legacy way replaces all configs of a resource', async (t) => {
   t.same([...image.configs], [{ ...topic, name: 'segment.ms', value: '7' }])
 })
 
-t.test('who had everything may not have it when another number of replicas commits', async (t) => {
+t.test('changing min.insync.replicas clears the eligible leader replicas', async (t) => {
   const partition = {
     topicId: 'a',
     replicas: [1, 2],

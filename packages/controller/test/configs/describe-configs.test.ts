@@ -26,7 +26,7 @@ const source: typeof ConfigSource = {
 const describe = (resourceType: number, resourceName: string, names?: readonly string[]) =>
   describeConfigs(image, { resourceType, resourceName }, names)
 
-t.test('a config is what its topic says, else what all brokers have, else the default', async (t) => {
+t.test('a config is the value of its topic, else the cluster-wide value, else the default', async (t) => {
   t.match(describe(topic, 'orders', ['cleanup.policy', 'retention.ms', 'segment.bytes']), [
     { name: 'cleanup.policy', value: 'compact,delete', source: source.topic, type: 'LIST' },
     {

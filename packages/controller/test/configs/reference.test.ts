@@ -51,6 +51,6 @@ ${tableOf(groupConfigs)}
 ${tableOf(clientMetricsConfigs)}
 `
 
-t.test('the reference of configs says what the sources say', async (t) => {
+t.test('the config reference matches the sources', async (t) => {
   assertPage(t, 'reference/configs.md', reference)
 })

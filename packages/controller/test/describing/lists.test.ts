@@ -13,7 +13,7 @@ const anyAcl = {
   permissionType: 1,
 }
 
-t.test('reassignments are listed while they go on', async (t) => {
+t.test('reassignments are listed while they are in progress', async (t) => {
   const cluster = new TestCluster()
   cluster.create('a', [[1], [2]])
   t.same(cluster.run('listReassignments'), { partitions: [], next: null })

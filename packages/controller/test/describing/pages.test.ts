@@ -54,7 +54,7 @@ t.test('partitions come in pages, in the order of the names of their topics, eac
   t.match(cluster.run('describePartitions', { topics: ['none'] }), { code: 'UNKNOWN_TOPIC_OR_PARTITION' })
 })
 
-t.test('topics say what their partitions come to', async (t) => {
+t.test('topics summarize their partitions', async (t) => {
   const cluster = exampleCluster()
   const counts = { leaderless: 0, underReplicated: 0 }
   const pages = pagesOf<Page & { topics: object[] }>(cluster, 'describeTopics', { most: 2 })

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { fromKRaft, toKRaft } from '../../src/index.ts'
 
-t.test('the values by which KRaft says that a field stays change nothing', async (t) => {
+t.test('the values that mean no change in KRaft change nothing', async (t) => {
   const partition = { topicId: 'a', partitionId: 0 }
   const data = { ...partition, isr: null, leader: -2, leaderRecoveryState: -1, addingReplicas: [] }
   t.strictSame(fromKRaft({ type: 'PartitionChangeRecord', data }, 0), {

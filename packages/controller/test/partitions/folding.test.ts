@@ -75,7 +75,7 @@ function shownIn(state: State): readonly Partition[] {
   return records.flatMap((record) => (record.type === 'partitions' && 'set' in record ? [record.set] : []))
 }
 
-t.test('a topic that takes several groups of a snapshot comes back whole', async (t) => {
+t.test('a topic that spans several groups of a snapshot is restored completely', async (t) => {
   const records = fc
     .sample(fc.record(fields), { seed: 1, numRuns: 2_500 })
     .map((some, partitionId): Record => ({

@@ -20,16 +20,19 @@ t.test('a broker whose last log directory has failed has none', async (t) => {
   t.same(cluster.image.brokers.get(1)?.logDirs, [])
 })
 
-t.test('a second reassignment goes on with what the first was adding, and keeps whom it wants', async (t) => {
-  const cluster = new TestCluster({ brokers: [1, 2, 3, 4] })
-  cluster.create('a', [[1, 2]])
-  cluster.reassign('a', 0, [3])
-  cluster.reassign('a', 0, [3, 4])
-  t.match(cluster.partition('a'), { addingReplicas: [3, 4], removingReplicas: [1, 2] })
-  cluster.reassign('a', 0, [1, 2, 3, 4])
-  t.same(cluster.partition('a').addingReplicas, [3, 4])
-  t.same(cluster.partition('a').removingReplicas, [])
-})
+t.test(
+  'a second reassignment continues what the first was adding, and keeps its target replicas',
+  async (t) => {
+    const cluster = new TestCluster({ brokers: [1, 2, 3, 4] })
+    cluster.create('a', [[1, 2]])
+    cluster.reassign('a', 0, [3])
+    cluster.reassign('a', 0, [3, 4])
+    t.match(cluster.partition('a'), { addingReplicas: [3, 4], removingReplicas: [1, 2] })
+    cluster.reassign('a', 0, [1, 2, 3, 4])
+    t.same(cluster.partition('a').addingReplicas, [3, 4])
+    t.same(cluster.partition('a').removingReplicas, [])
+  },
+)
 
 t.test('a topic that is being moved grows by partitions of the size it is to keep', async (t) => {
   const cluster = new TestCluster()
@@ -41,7 +44,7 @@ t.test('a topic that is being moved grows by partitions of the size it is to kee
 
 const minTwo = [{ name: 'min.insync.replicas', value: '2' }]
 
-t.test('who is eligible to lead stays so when a replica moves to another directory', async (t) => {
+t.test('an eligible leader stays eligible when a replica moves to another directory', async (t) => {
   const cluster = new TestCluster()
   cluster.create('a', [[1, 2]], minTwo)
   cluster.sync('a', 0, [1])
@@ -61,7 +64,7 @@ t.test('a replica that was removed is not eligible to lead when it is added agai
   t.same(cluster.partition('a').eligibleLeaderReplicas, [])
 })
 
-t.test('a broker that was told to go leads nothing until its process is another one', async (t) => {
+t.test('a broker that was told to shut down leads nothing until it restarts', async (t) => {
   const cluster = new TestCluster()
   cluster.create('a', [[1, 2]])
   cluster.beat(1, { wantShutDown: true })
@@ -127,7 +130,7 @@ t.test(
   },
 )
 
-t.test('whoever has locked the log directories of a broker takes its place at once', async (t) => {
+t.test('a process that has locked the log directories of a broker replaces it immediately', async (t) => {
   const cluster = new TestCluster()
   const refused = { code: 'DUPLICATE_BROKER_REGISTRATION' }
   t.match(cluster.register(1), refused)
@@ -138,7 +141,7 @@ t.test('whoever has locked the log directories of a broker takes its place at on
   t.equal(cluster.image.brokers.get(1)?.fenced, true)
 })
 
-t.test('the only broker that is there keeps its partitions when its process is another one', async (t) => {
+t.test('the only live broker keeps its partitions when it restarts', async (t) => {
   const cluster = new TestCluster({ brokers: [1] })
   cluster.create('a', [[1]])
   const { partitions, brokers } = cluster.image
@@ -187,27 +190,24 @@ t.test('of several silent brokers, the one that was silent the longest is fenced
   )
 })
 
-t.test(
-  'who has leaders elected everywhere is told of 2,000 partitions, and how many there are beyond',
-  async (t) => {
-    const cluster = new TestCluster()
-    cluster.create(
-      'a',
-      Array.from({ length: 2_010 }, () => [1, 2]),
-    )
-    cluster.beat(1, { wantFence: true })
-    const { topics, untold } = cluster.run('electLeaders', {
-      election: 'preferred',
-      topicPartitions: null,
-    }) as {
-      readonly topics: readonly { readonly partitions: readonly unknown[] }[]
-      readonly untold: number
-    }
-    t.same([topics[0]?.partitions.length, untold], [2_000, 10])
-  },
-)
+t.test('an election for all partitions lists 2,000 and counts the rest', async (t) => {
+  const cluster = new TestCluster()
+  cluster.create(
+    'a',
+    Array.from({ length: 2_010 }, () => [1, 2]),
+  )
+  cluster.beat(1, { wantFence: true })
+  const { topics, untold } = cluster.run('electLeaders', {
+    election: 'preferred',
+    topicPartitions: null,
+  }) as {
+    readonly topics: readonly { readonly partitions: readonly unknown[] }[]
+    readonly untold: number
+  }
+  t.same([topics[0]?.partitions.length, untold], [2_000, 10])
+})
 
-t.test('a broker that was told to go is not fenced again when its session ends', async (t) => {
+t.test('a broker that was told to shut down is not fenced again when its session ends', async (t) => {
   const cluster = new TestCluster()
   t.match(cluster.beat(1, { wantShutDown: true }), { shouldShutDown: true })
   cluster.upMs += 9_000

@@ -17,7 +17,7 @@ t.test('topics are found by name and by id', async (t) => {
   ])
 })
 
-t.test('a client that names its topics is told what has changed of them since it asked', async (t) => {
+t.test('a client that names its topics receives their changes since its last request', async (t) => {
   const cluster = new TestCluster()
   const changes = new TopicChanges(2)
   t.equal(changes.since(['a']), undefined)
@@ -78,7 +78,7 @@ t.test('names that collide are found among many that begin alike', async (t) => 
   t.equal(cluster.image.topics.size, 4, 'what is only validated is not created')
 })
 
-t.test('a topic is kept out whole if one of its partitions cannot be', async (t) => {
+t.test('a topic is refused entirely if one of its partitions is invalid', async (t) => {
   const cluster = new TestCluster()
   cluster.beat(3, { wantFence: true })
   const assignments = [[1], [2], [3]].map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
@@ -88,14 +88,14 @@ t.test('a topic is kept out whole if one of its partitions cannot be', async (t)
   t.equal(cluster.image.partitions.size, 1)
 })
 
-t.test('replicas are placed by whoever was given that task', async (t) => {
+t.test('replicas are placed by the configured placer', async (t) => {
   const cluster = new TestCluster()
   cluster.placed = (topic, partitionId) => (topic === 'a' ? [3 - partitionId] : undefined)
   cluster.run('createTopics', { topics: [{ name: 'a', numPartitions: 2, replicationFactor: 1 }] })
   t.match([cluster.partition('a', 0).replicas, cluster.partition('a', 1).replicas], [[3], [2]])
 })
 
-t.test('input that is no request is refused before anything is decided', async (t) => {
+t.test('invalid input is refused before any command runs', async (t) => {
   const cluster = new TestCluster()
   for (const [command, input] of [
     ['createTopics', { topics: [{ name: 'a', assignments: 'all' }] }],

@@ -12,7 +12,7 @@ function cluster() {
 type Cluster = ReturnType<typeof cluster>
 const led = ({ image }: Cluster, brokerId: number): number => image.partitions.rows.leaderships(brokerId)
 
-t.test('a broker that is fenced leads nothing new while its partitions follow turn by turn', async (t) => {
+t.test('a fenced broker gains no leadership while its partitions are updated in steps', async (t) => {
   const made = cluster()
   const heartbeat = made.heartbeat(1, { wantFence: true })
   t.ok(made.turn('heartbeat', heartbeat).again)
@@ -25,7 +25,7 @@ t.test('a broker that is fenced leads nothing new while its partitions follow tu
   t.equal(made.image.sweeps.size, 0)
 })
 
-t.test('whoever begins to lead finishes what the last leader had begun', async (t) => {
+t.test('a new leader finishes what the previous one began', async (t) => {
   const made = cluster()
   t.ok(made.turn('unregisterBroker', { brokerId: 1 }).again)
   made.failOver()
@@ -46,7 +46,7 @@ t.test('a broker that comes back during that finishes it first', async (t) => {
   t.equal(made.image.brokers.get(1)?.fenced, false)
 })
 
-t.test('leaderships go back to preferred replicas turn by turn', async (t) => {
+t.test('leadership returns to preferred replicas in steps', async (t) => {
   const made = cluster()
   made.beat(1, { wantFence: true })
   made.beat(1)
@@ -59,7 +59,7 @@ t.test('leaderships go back to preferred replicas turn by turn', async (t) => {
   t.equal(made.image.partitions.rows.misled, 0)
 })
 
-t.test('topics are created and deleted turn by turn, each whole, whoever leads', async (t) => {
+t.test('topics are created and deleted in steps, each atomically, across leader changes', async (t) => {
   const made = cluster()
   const created = {
     topics: ['e', 'f', 'g'].map((name) => ({ name, numPartitions: 4, replicationFactor: 1 })),
@@ -86,7 +86,7 @@ t.test('topics are created and deleted turn by turn, each whole, whoever leads',
   t.equal(made.image.turns.size, 0)
 })
 
-t.test('topics grow turn by turn, by no more partitions in all than a request may make', async (t) => {
+t.test('topics grow in steps, within the partition limit of a request', async (t) => {
   const made = cluster()
   const growing = { topics: topics.map((name) => ({ name, count: name === 'c' ? 10_000 : 6 })) }
   t.ok(made.turn('createPartitions', growing).again)
@@ -96,7 +96,7 @@ t.test('topics grow turn by turn, by no more partitions in all than a request ma
   t.equal(made.image.partitions.size, 6 + 6 + 3 + 6)
 })
 
-t.test('leaders are elected for all partitions that need one, turn by turn', async (t) => {
+t.test('leaders are elected in steps for all partitions that need one', async (t) => {
   const made = cluster()
   made.beat(1, { wantFence: true })
   const electing = { election: 'preferred', topicPartitions: null }

@@ -24,7 +24,7 @@ t.test('no two blocks of ids for producers share one', async (t) => {
   t.same(second.answer, { producerIdStart: 1_000, producerIdLen: 1_000 })
 })
 
-t.test('a broker that is registered otherwise gets none, and nobody does beyond what is exact', async (t) => {
+t.test('a broker with a stale epoch gets no ids, and none are allocated beyond 2^53', async (t) => {
   const { when } = given(controller, [registered])
   t.match(when.allocateProducerIds({ brokerId: 1, brokerEpoch: 4 }).answer, { code: 'STALE_BROKER_EPOCH' })
   t.match(when.allocateProducerIds({ brokerId: 2, brokerEpoch: 5 }).answer, { code: 'STALE_BROKER_EPOCH' })

@@ -17,7 +17,7 @@ const set = given(controller, []).when.alterClientQuotas({
   ],
 })
 
-t.test('quotas are found by the parts of whom they are for', async (t) => {
+t.test('quotas are found by the components of their entity', async (t) => {
   const found = (components: readonly QuotaFilter[], strict?: boolean) =>
     describeClientQuotas(set.image, components, strict)
   const user: QuotaFilter = { entityType: 'user', matchType: MatchType.exact, match: 'alice' }
@@ -34,7 +34,7 @@ t.test('quotas are found by the parts of whom they are for', async (t) => {
   t.match(found([{ ...user, entityType: 'colour' }]), { error: 'UNSUPPORTED_VERSION' })
 })
 
-t.test('an entity changes as a whole or not at all, whatever becomes of the others', async (t) => {
+t.test('each entity changes atomically, independently of the others', async (t) => {
   const { when } = given(controller, set.records)
   const { answer, records } = when.alterClientQuotas({
     entries: [

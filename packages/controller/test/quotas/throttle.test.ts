@@ -1,7 +1,7 @@
 import t from 'tap'
 import { TestCluster } from '../plane/cluster.ts'
 
-t.test('who is in debt is told how long to wait, and holds up nobody else', async (t) => {
+t.test('a caller over its quota gets a throttle time, and does not delay others', async (t) => {
   const cluster = new TestCluster()
   const ops = [{ key: 'controller_mutation_rate', value: 2 }]
   cluster.run('alterClientQuotas', { entries: [{ entity: [{ entityType: 'user', entityName: null }], ops }] })

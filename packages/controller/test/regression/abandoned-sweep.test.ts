@@ -2,21 +2,18 @@
 import t from 'tap'
 import { TestCluster } from '../plane/cluster.ts'
 
-t.test(
-  'the leader finishes a sweep that stands still, and leaves one that moves to its request',
-  async (t) => {
-    const cluster = new TestCluster({ partitionsInTurn: 1 })
-    for (const name of ['a', 'b', 'c', 'd']) cluster.create(name, [[1, 2, 3]])
-    const ledAfterLook = (): number => {
-      cluster.run('fenceSilentBrokers')
-      return cluster.image.partitions.rows.leaderships(1)
-    }
-    t.equal(ledAfterLook(), 4)
-    for (const left of [3, 2]) {
-      cluster.turn('unregisterBroker', { brokerId: 1 })
-      t.equal(ledAfterLook(), left)
-    }
-    t.equal(ledAfterLook(), 0)
-    t.equal(cluster.image.sweeps.size, 0)
-  },
-)
+t.test('the leader finishes a stalled sweep, and leaves an advancing one to its request', async (t) => {
+  const cluster = new TestCluster({ partitionsInTurn: 1 })
+  for (const name of ['a', 'b', 'c', 'd']) cluster.create(name, [[1, 2, 3]])
+  const ledAfterLook = (): number => {
+    cluster.run('fenceSilentBrokers')
+    return cluster.image.partitions.rows.leaderships(1)
+  }
+  t.equal(ledAfterLook(), 4)
+  for (const left of [3, 2]) {
+    cluster.turn('unregisterBroker', { brokerId: 1 })
+    t.equal(ledAfterLook(), left)
+  }
+  t.equal(ledAfterLook(), 0)
+  t.equal(cluster.image.sweeps.size, 0)
+})

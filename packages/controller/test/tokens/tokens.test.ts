@@ -29,21 +29,26 @@ t.test('what proves a token is in no record, and another secret makes it another
   t.match(answer, { code: 'DELEGATION_TOKEN_NOT_FOUND' })
 })
 
-t.test('a token lives as long as its owner or a renewer says in time, up to its end', async (t) => {
-  const renewed = (now: number, requester = 'User:bob') =>
-    at(now).renewDelegationToken({ hmac, requester, renewPeriodMs: 900 }).answer
-  t.same(renewed(6_000), { expirationTimestamp: 6_900 })
-  t.match(renewed(6_001), { code: 'DELEGATION_TOKEN_EXPIRED' })
-  t.match(renewed(6_000, 'User:carol'), { code: 'DELEGATION_TOKEN_OWNER_MISMATCH' })
-  const late = {
-    ...made.records[0],
-    set: { ...made.image.tokens.get(tokenId)!, expirationTimestamp: 14_900 },
-  }
-  const { when } = given(controller, [...begun, { ...late, type: 'tokens' }], { now: 14_800 })
-  t.same(when.renewDelegationToken({ hmac, requester: 'User:alice' }).answer, { expirationTimestamp: 15_000 })
-})
+t.test(
+  'a token lives while its owner or a renewer renews it in time, up to its maximum lifetime',
+  async (t) => {
+    const renewed = (now: number, requester = 'User:bob') =>
+      at(now).renewDelegationToken({ hmac, requester, renewPeriodMs: 900 }).answer
+    t.same(renewed(6_000), { expirationTimestamp: 6_900 })
+    t.match(renewed(6_001), { code: 'DELEGATION_TOKEN_EXPIRED' })
+    t.match(renewed(6_000, 'User:carol'), { code: 'DELEGATION_TOKEN_OWNER_MISMATCH' })
+    const late = {
+      ...made.records[0],
+      set: { ...made.image.tokens.get(tokenId)!, expirationTimestamp: 14_900 },
+    }
+    const { when } = given(controller, [...begun, { ...late, type: 'tokens' }], { now: 14_800 })
+    t.same(when.renewDelegationToken({ hmac, requester: 'User:alice' }).answer, {
+      expirationTimestamp: 15_000,
+    })
+  },
+)
 
-t.test('a token ends when it is told to, and is swept away when it has expired', async (t) => {
+t.test('a token can be expired on request, and is deleted once it has expired', async (t) => {
   const end = { hmac, requester: 'User:alice' }
   t.equal(at(5_500).expireDelegationToken(end).image.tokens.size, 0)
   t.same(at(5_500).expireDelegationToken({ ...end, expiryTimePeriodMs: 7 }).answer, {
@@ -53,7 +58,7 @@ t.test('a token ends when it is told to, and is swept away when it has expired',
   t.equal(at(6_001).sweepExpiredTokens().image.tokens.size, 0)
 })
 
-t.test('tokens are seen by those who have to do with them', async (t) => {
+t.test('tokens are visible to their owner, requester and renewers', async (t) => {
   const seen = (requester: string, options = {}): number =>
     describeDelegationTokens(made.image, requester, options).length
   t.equal(seen('User:bob'), 1)
@@ -62,7 +67,7 @@ t.test('tokens are seen by those who have to do with them', async (t) => {
   t.equal(seen('User:bob', { owners: ['User:carol'] }), 0)
 })
 
-t.test('there are no tokens without a secret, or before the metadata has a place for them', async (t) => {
+t.test('tokens require a secret and a metadata.version that supports them', async (t) => {
   const request = { requester: 'User:alice' }
   t.match(given(defineController(), begun).when.createDelegationToken(request).answer, {
     code: 'DELEGATION_TOKEN_AUTH_DISABLED',

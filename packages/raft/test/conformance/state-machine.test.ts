@@ -68,7 +68,7 @@ async function failing(create: () => ReturnType<typeof registers>): Promise<stri
   return failed
 }
 
-t.test('state machines that are none are found out', async (t) => {
+t.test('the suite rejects faulty state machines', async (t) => {
   const broken: Record<string, (registers: Registers) => Partial<StateMachine>> = {
     'the same log gives the same state, however it is split into calls': (machine) => ({
       apply: (batches) => machine.apply(batches.slice(-1)),

@@ -21,7 +21,7 @@ function assertRefused(t: Test, effects: readonly Effect[]): void {
   )
 }
 
-t.test('an epoch has one leader, whoever says that another leads it too', async (t) => {
+t.test('a claim of a second leader in an epoch is refused', async (t) => {
   const states: Readonly<Record<string, (node: CoreHarness) => unknown>> = {
     follower: (node) => node.follow(1),
     leader: (node) => node.lead(),

@@ -23,13 +23,13 @@ t.test('what is known to be committed is written with the next write, and with n
   t.match(writes(appended), [{ batches: [{ baseOffset: 1 }], hardState: { highWatermark: 1 } }])
 })
 
-t.test('a node that starts knows what was committed, and applies it before a leader is there', async (t) => {
+t.test('a starting node knows its high watermark, and applies up to it without a leader', async (t) => {
   const node = new CoreHarness({ endOffset: 5, epochs, hardState: { epoch: 1, highWatermark: 3 } })
   t.equal(node.core.highWatermark, 3)
 })
 
 for (const [what, answer] of Object.entries(answers)) {
-  t.test(`a node stops before it gives up what is committed for a ${what}`, async (t) => {
+  t.test(`a node stops instead of discarding committed records for a ${what}`, async (t) => {
     const node = new CoreHarness({ endOffset: 5, epochs, hardState: { epoch: 1, highWatermark: 3 } })
     let effects = node.answer(node.follow(2), 2, answer)
     while (types(effects).includes('warning')) effects = node.answer(node.at(node.nowMs + 100), 2, answer)
@@ -39,7 +39,7 @@ for (const [what, answer] of Object.entries(answers)) {
   })
 }
 
-t.test('what may not be committed is cut as before', async (t) => {
+t.test('uncommitted records are still truncated', async (t) => {
   const node = new CoreHarness({ endOffset: 5, epochs, hardState: { epoch: 1, highWatermark: 3 } })
   const divergingEpoch = { epoch: 1, endOffset: 3 }
   const effects = node.answer(node.follow(2), 2, { ...fetched(2, []), divergingEpoch })

@@ -29,7 +29,7 @@ t.test('a follower names its leader until it knows that the leader is gone', asy
   t.same(leaderships(noticed), [undefined], 'whoever watches is told')
 })
 
-t.test('a follower whose leader gave up names nobody', async (t) => {
+t.test('a follower whose leader resigned names no leader', async (t) => {
   const node = new CoreHarness()
   node.follow(1)
   const end = {
@@ -43,7 +43,7 @@ t.test('a follower whose leader gave up names nobody', async (t) => {
   t.equal(namedTo(node), undefined)
 })
 
-t.test('whoever says that a node leads, and refuses to be that leader, is another node', async (t) => {
+t.test('an announcer that then refuses to act as the leader is treated as a different node', async (t) => {
   const node = new CoreHarness()
   const refusal = { type: 'fetch', error: 'NOT_LEADER', highWatermark: 0, batches: [] } as const
   const effects = node.answer(node.follow(1), 2, { ...refusal, epoch: 1, leaderId: 2 })
@@ -64,7 +64,7 @@ t.test('a leader that answers again is named again', async (t) => {
   t.equal(namedTo(node), 2)
 })
 
-t.test('a node whose pre-votes come to nothing does not tell of a leader again and again', async (t) => {
+t.test('a node whose pre-votes fail does not report a leader repeatedly', async (t) => {
   const node = new CoreHarness()
   refused(node, node.follow(1))
   const told: unknown[] = []
@@ -72,7 +72,7 @@ t.test('a node whose pre-votes come to nothing does not tell of a leader again a
   t.same(told, [])
 })
 
-t.test('a leader that resigned names nobody', async (t) => {
+t.test('a leader that resigned names no leader', async (t) => {
   const node = new CoreHarness()
   node.lead()
   node.step({ type: 'resign' })

@@ -87,26 +87,23 @@ t.test('a leader serves no follower of another quorum, also before it committed 
   t.match(replies(node.request(fetch)), [{ error: 'INCONSISTENT_QUORUM_ID' }])
 })
 
-t.test(
-  'a node that is refused by another quorum says so, and goes on as if nobody had answered',
-  async (t) => {
-    const node = new CoreHarness()
-    const asked = node.at(node.core.deadlineMs)
-    const error = 'INCONSISTENT_QUORUM_ID'
-    const effects = node.answer(asked, 2, {
-      type: 'vote',
-      error,
-      epoch: 9,
-      leaderId: 2,
-      quorumId: 'other',
-      granted: false,
-    })
-    t.match(effects, [{ type: 'warning', code: error, peer: 2, message: /quorum other .* quorum q:/ }])
-    t.match(node.core, { role: 'prospective', epoch: 0, leaderId: undefined })
-  },
-)
+t.test('a node that another quorum refuses warns, and treats it as no response', async (t) => {
+  const node = new CoreHarness()
+  const asked = node.at(node.core.deadlineMs)
+  const error = 'INCONSISTENT_QUORUM_ID'
+  const effects = node.answer(asked, 2, {
+    type: 'vote',
+    error,
+    epoch: 9,
+    leaderId: 2,
+    quorumId: 'other',
+    granted: false,
+  })
+  t.match(effects, [{ type: 'warning', code: error, peer: 2, message: /quorum other .* quorum q:/ }])
+  t.match(node.core, { role: 'prospective', epoch: 0, leaderId: undefined })
+})
 
-t.test('a late refusal by the quorum that a node has joined since is no news', async (t) => {
+t.test('a late refusal by the quorum that a node has since joined is ignored', async (t) => {
   const node = new CoreHarness()
   const asked = node.at(node.core.deadlineMs)
   const refusal = { type: 'vote', error: 'INCONSISTENT_QUORUM_ID', epoch: 9, granted: false } as const
@@ -128,7 +125,7 @@ t.test('a node belongs to the quorum of its log from its first commit on, and re
   t.equal(restarted.core.quorumId, 'a')
 })
 
-t.test('a log whose quorum came to nothing gives way to the one that began', async (t) => {
+t.test('a log whose quorum never committed yields to the established quorum', async (t) => {
   const records = [{ offset: 1, quorumId: 'a', voters: namedVoters(1, 2, 3) }]
   const epochs = [{ epoch: 1, startOffset: 0 }]
   const node = new CoreHarness({
@@ -147,7 +144,7 @@ t.test('a log whose quorum came to nothing gives way to the one that began', asy
   t.equal(node.core.quorumId, 'b')
 })
 
-t.test('a snapshot tells which quorum it is of', async (t) => {
+t.test('a snapshot records its quorum', async (t) => {
   const snapshot = { endOffset: 5, epoch: 3 }
   const node = new CoreHarness({
     snapshot,

@@ -16,7 +16,7 @@ t.test('§5.1: a server with a smaller term adopts the larger one', async (t) =>
   t.match(writes(effects)[0], { hardState: { epoch: 7 } })
 })
 
-t.test('§5.1: a leader that hears of a larger term gives up', async (t) => {
+t.test('§5.1: a leader that sees a larger term steps down', async (t) => {
   const node = new CoreHarness()
   node.lead()
   node.confirmed({ ...voteRequest, epoch: 9 })
@@ -88,7 +88,7 @@ t.test('§5.2: a candidate that hears of a leader of its term follows it', async
   t.equal(node.core.leaderId, 3)
 })
 
-t.test('§5.2: a candidate whose vote is split stands again', async (t) => {
+t.test('§5.2: a candidate whose vote is split starts another election', async (t) => {
   const node = new CoreHarness()
   const stood = node.answer(node.at(node.core.deadlineMs), 2, { type: 'vote', epoch: 0, granted: true })
   const durable = node.written(stood)
@@ -111,19 +111,16 @@ t.test('§5.3: a leader never overwrites or deletes entries of its own log, it o
   t.match(writes(node.step({ type: 'propose', payload })), [{ batches: [{ baseOffset: 3, epoch: 2 }] }])
 })
 
-t.test(
-  '§5.3: the consistency check: a log that differs before the offset is told where, and given nothing',
-  async (t) => {
-    const node = new CoreHarness({
-      endOffset: 4,
-      epochs: [{ epoch: 1, startOffset: 0 }],
-      hardState: { epoch: 1 },
-    })
-    node.lead()
-    const [answer] = replies(node.fetchFrom(2, 6, 1))
-    t.match(answer, { divergingEpoch: {}, batches: [] })
-  },
-)
+t.test('§5.3: the consistency check: a diverging log gets the divergence and no entries', async (t) => {
+  const node = new CoreHarness({
+    endOffset: 4,
+    epochs: [{ epoch: 1, startOffset: 0 }],
+    hardState: { epoch: 1 },
+  })
+  node.lead()
+  const [answer] = replies(node.fetchFrom(2, 6, 1))
+  t.match(answer, { divergingEpoch: {}, batches: [] })
+})
 
 t.test('§5.3: a follower removes what conflicts with its leader, and nothing before it', async (t) => {
   const node = new CoreHarness({

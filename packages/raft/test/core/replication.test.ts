@@ -4,7 +4,7 @@ import { batch, CoreHarness, fetched, replies, requests, writes } from './harnes
 
 const payload = { payload: new Uint8Array([1]), count: 1, attributes: 0, timestampMs: 0 }
 
-t.test('a majority decides, with those who are heard of on the disk that is theirs', async (t) => {
+t.test('a majority counts only voters that fetch from their own disk', async (t) => {
   const voters = [1, 2, 3, 4].map((id) => ({ id, directoryId: `d${id}` }))
   const at = (ends: readonly number[]) =>
     new Map(ends.map((end, index) => [index + 2, { directoryId: `d${index + 2}`, isJoiner: false, end }]))
@@ -58,7 +58,7 @@ t.test('a fetch is answered when there is something new, or its time is up', asy
   t.match(replies(node.at(node.nowMs + 500)), [{ type: 'fetch', batches: [] }])
 })
 
-t.test('a fetch from a log that differs is told where the two part', async (t) => {
+t.test('a fetch from a diverging log gets the point of divergence', async (t) => {
   const epochs = [
     { epoch: 1, startOffset: 0 },
     { epoch: 3, startOffset: 4 },
@@ -102,7 +102,7 @@ t.test('a follower acknowledges a batch only after it is durable', async (t) => 
   t.equal(node.core.highWatermark, 1)
 })
 
-t.test('a follower cuts what the leader does not have, and asks again from there', async (t) => {
+t.test('a follower truncates what the leader lacks, and fetches from there', async (t) => {
   const epochs = [
     { epoch: 1, startOffset: 0 },
     { epoch: 2, startOffset: 3 },
@@ -116,7 +116,7 @@ t.test('a follower cuts what the leader does not have, and asks again from there
   t.match(requests(node.written(cut)), [{ request: { fetchOffset: 3, lastFetchedEpoch: 1 } }])
 })
 
-t.test('a leader that no majority fetches from resigns and says so', async (t) => {
+t.test('a leader without fetches from a majority resigns and announces it', async (t) => {
   const node = new CoreHarness()
   node.lead()
   const ledSinceMs = node.nowMs
@@ -132,7 +132,7 @@ t.test('a leader that no majority fetches from resigns and says so', async (t) =
   ])
 })
 
-t.test('a follower that is told where its log is another one is there all the same', async (t) => {
+t.test('a diverging follower still counts for check-quorum', async (t) => {
   const node = new CoreHarness({ hardState: { epoch: 1 } })
   node.lead()
   const ledSinceMs = node.nowMs

@@ -51,14 +51,17 @@ t.test('a log that ends where the snapshot does is compared with the epoch of th
   t.match(reply, { divergingEpoch: { epoch: 3, endOffset: 12 } }, 'an epoch the leader does not have')
 })
 
-t.test('an empty log that begins at a snapshot fetches and stands with the snapshot’s epoch', async (t) => {
-  const harness = new CoreHarness({ hardState: { epoch: 4 }, snapshot: id })
-  const [{ request } = { request: undefined }] = requests(harness.follow(5))
-  t.match(request, { type: 'fetch', fetchOffset: 10, lastFetchedEpoch: 3 })
-  t.equal(harness.core.highWatermark, 10)
-})
+t.test(
+  'an empty log that starts at a snapshot fetches and campaigns with the snapshot’s epoch',
+  async (t) => {
+    const harness = new CoreHarness({ hardState: { epoch: 4 }, snapshot: id })
+    const [{ request } = { request: undefined }] = requests(harness.follow(5))
+    t.match(request, { type: 'fetch', fetchOffset: 10, lastFetchedEpoch: 3 })
+    t.equal(harness.core.highWatermark, 10)
+  },
+)
 
-t.test('who asks for a part of a snapshot shows that it is there, and acknowledges nothing', async (t) => {
+t.test('a snapshot chunk request shows liveness, and acknowledges nothing', async (t) => {
   const harness = cutLeader()
   const before = harness.core.highWatermark
   const effects = harness.request({
@@ -76,7 +79,7 @@ t.test('who asks for a part of a snapshot shows that it is there, and acknowledg
   t.match(harness.core.progress, [{ id: 2, lastFetchMs: harness.nowMs }])
 })
 
-t.test('a follower pulls part after part, and goes on from what is stored', async (t) => {
+t.test('a follower fetches chunk after chunk, and resumes from what is stored', async (t) => {
   const { harness, effects } = pulling()
   t.match(requests(effects), [{ to: 2, request: { type: 'fetch-snapshot', position: 0, maxBytes: 100 } }])
   const stored = harness.answer(effects, 2, { type: 'fetch-snapshot', epoch: 5, chunk: chunk(0, 4, 6) })
@@ -115,7 +118,7 @@ t.test('the voters that a snapshot names are in effect once it is installed', as
   t.same(harness.core.voterHistory.voters, voters)
 })
 
-t.test('the next leader goes on with the same snapshot where the last one stopped', async (t) => {
+t.test('a snapshot transfer resumes from the next leader', async (t) => {
   const { harness, effects } = pulling()
   harness.answer(effects, 2, { type: 'fetch-snapshot', epoch: 5, chunk: chunk(0, 4, 6) })
   harness.step({ type: 'snapshot-stored', snapshotId: id, position: 4 })
@@ -139,7 +142,7 @@ t.test('parts of other bytes under the same name are not mixed', async (t) => {
   t.match(other, [{ type: 'drop-received' }, { type: 'request', request: { type: 'fetch' } }])
 })
 
-t.test('a leader that can do without the snapshot ends the pull', async (t) => {
+t.test('a leader that no longer requires the snapshot ends the transfer', async (t) => {
   const { harness, effects } = pulling()
   const gone = harness.answer(effects, 2, { type: 'fetch-snapshot', epoch: 5, error: 'SNAPSHOT_NOT_FOUND' })
   t.match(gone, [{ type: 'drop-received' }])
@@ -149,7 +152,7 @@ t.test('a leader that can do without the snapshot ends the pull', async (t) => {
   t.same(late, [], 'what was given up is not installed')
 })
 
-t.test('a pull within a limit of bytes a second asks for small parts, with pauses', async (t) => {
+t.test('a rate-limited transfer requests small chunks, with pauses', async (t) => {
   const harness = new CoreHarness({ config: { snapshotFetchBytesPerSecond: 40 } })
   const following = harness.follow(5)
   harness.answer(following, 2, { ...fetched(5, []), snapshotId: id })

@@ -21,7 +21,7 @@ t.test('no state within a few events of the beginning breaks a rule', async (t) 
   t.ok(result.reached.crashes > 0, 'processes crashed')
 })
 
-t.test('a copy of a core goes its own way, and is told apart by its fingerprint', async (t) => {
+t.test('a copy of a core is independent, and has its own fingerprint', async (t) => {
   const makeCore = await loadOpenCore()
   const node = NodeModel.create(1, makeCore)
   const before = fingerprint(node.core)
@@ -34,7 +34,7 @@ t.test('a copy of a core goes its own way, and is told apart by its fingerprint'
   t.not(fingerprint(copy), before)
 })
 
-t.test('logs that part and meet again are found out', async (t) => {
+t.test('logs that diverge and match again are detected', async (t) => {
   const makeCore = await loadOpenCore()
   const nodes = [1, 2, 3].map((id) => NodeModel.create(id, makeCore))
   const log = (...epochs: number[]) =>
@@ -55,7 +55,7 @@ t.test('logs that part and meet again are found out', async (t) => {
   t.throws(() => checkNodes(nodes, empty), { code: 'INVARIANT_BROKEN' })
 })
 
-t.test('a commit that is gone from a majority of disks is found out', async (t) => {
+t.test('a commit that a majority of disks has lost is detected', async (t) => {
   const makeCore = await loadOpenCore()
   const nodes = [1, 2, 3].map((id) => NodeModel.create(id, makeCore))
   t.throws(() => checkNodes(nodes, { ...empty, committed: [1] }), { code: 'INVARIANT_BROKEN' })

@@ -4,7 +4,7 @@ import t from 'tap'
 import { openRaft } from '../../src/index.ts'
 import { memoryQuorum } from '../../src/testing/index.ts'
 
-t.test('a node whose disk is full stops, says so, and leaves the outcome open', async (t) => {
+t.test('a node whose disk is full stops with the cause, and the outcome is unknown', async (t) => {
   const log = await openMemoryLog()
   const write = log.write.bind(log)
   const disk = { isFull: false }

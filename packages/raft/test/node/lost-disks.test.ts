@@ -70,7 +70,7 @@ function leaderOf(nodes: readonly Node[]): number | undefined {
 }
 
 t.test(
-  'two disks of three are lost beside a node that has everything: nobody leads without it',
+  'two of three disks are lost while a complete node runs: no leader is elected without it',
   async (t) => {
     const { clock, open, openAnew } = await committedWords(t)
     const empty = [openAnew(2), openAnew(3)]
@@ -102,7 +102,7 @@ t.test(
   },
 )
 
-t.test('they are lost while it is down: it comes back, follows nobody, and keeps everything', async (t) => {
+t.test('they are lost while it is down: it returns, follows no leader, and keeps its data', async (t) => {
   const { clock, open, openAnew } = await committedWords(t)
   const empty = [openAnew(2), openAnew(3)]
   await clock.advance(5_000)

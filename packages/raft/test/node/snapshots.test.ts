@@ -109,7 +109,7 @@ t.test('snapshots are made after so many bytes, and the log never grows beyond s
   )
 })
 
-t.test('a damaged snapshot is passed over where an older one and the log can stand in for it', async (t) => {
+t.test('a damaged snapshot is skipped if an older one and the log can replace it', async (t) => {
   const { run, directory } = disk()
   const made: SnapshotInfo[] = []
   await run(async ({ raft, machine }) => {
@@ -149,19 +149,22 @@ t.test('a state machine hears of its snapshots when they are on disk, and of no 
   })
 })
 
-t.test('a state machine that cannot say what it holds costs the snapshot, not the node', async (t) => {
-  const { run } = disk()
-  await run(async ({ raft, machine, snapshots }) => {
-    await machine.leads
-    machine.snapshot = () => {
-      throw new Error('out of words')
-    }
-    await t.rejects(raft.snapshot(), { message: 'out of words' })
-    t.equal(snapshots.latest, undefined)
-    await write(raft, 'a')
-    t.same(machine.state, ['a'])
-  })
-})
+t.test(
+  'a state machine that fails to serialize loses the snapshot, and the node keeps running',
+  async (t) => {
+    const { run } = disk()
+    await run(async ({ raft, machine, snapshots }) => {
+      await machine.leads
+      machine.snapshot = () => {
+        throw new Error('out of words')
+      }
+      await t.rejects(raft.snapshot(), { message: 'out of words' })
+      t.equal(snapshots.latest, undefined)
+      await write(raft, 'a')
+      t.same(machine.state, ['a'])
+    })
+  },
+)
 
 t.test('a state machine whose snapshot is nothing keeps its log, and loses nothing', async (t) => {
   const { run } = disk()
@@ -211,7 +214,7 @@ t.test('a snapshot that comes in one buffer again and again is stored as it came
   })
 })
 
-t.test('a node that closes gives up the snapshot that it is making', async (t) => {
+t.test('a closing node abandons the snapshot in progress', async (t) => {
   const { run } = disk()
   await run(async ({ raft, machine, snapshots }) => {
     await machine.leads

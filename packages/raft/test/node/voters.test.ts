@@ -63,7 +63,7 @@ t.test('a node that joins is made a voter, and then it can lead without the firs
   t.match(second.status(), { voters: [{ id: 2, directoryId: 'd2' }] })
 })
 
-t.test('after a restart the log says who votes, whatever the options say', async (t) => {
+t.test('after a restart the log defines the voters, regardless of the options', async (t) => {
   const { open } = network(t)
   const log = await openMemoryLog()
   const raft = open(1, log)
@@ -83,7 +83,7 @@ t.test('a node whose disk was replaced neither votes nor leads, though the optio
   await t.rejects(raft.addVoter({ id: 1, directoryId: 'new' }), { code: 'RAFT_NOT_LEADER' })
 })
 
-t.test('changes that cannot be are refused with a code that says why', async (t) => {
+t.test('invalid changes are refused with a specific code', async (t) => {
   const { open } = network(t)
   const raft = open(1, await openMemoryLog())
   await leads(raft)
@@ -96,7 +96,7 @@ t.test('changes that cannot be are refused with a code that says why', async (t)
   await t.rejects(raft.addVoter(voter(2), { timeoutMs: 1 }), { code: 'RAFT_VOTER_BEHIND' })
 })
 
-t.test('whoever waits for a change can give it up, and then it does not happen', async (t) => {
+t.test('a caller can cancel a pending change, which then does not happen', async (t) => {
   const { open } = network(t)
   const raft = open(1, await openMemoryLog())
   await leads(raft)

@@ -49,7 +49,7 @@ t.test('a survivor that is made the only voter leads alone, with all that its lo
   t.match(raft.status(), { role: 'leader', epoch: 1_000_006, voters: [survivor] })
 })
 
-t.test('the log tells of the recovery, and why', async (t) => {
+t.test('the log records the recovery and its reason', async (t) => {
   const log = await leftOver()
   await recoverAsSingleVoter({ log, voter: survivor, ...confirmed })
   const [batch] = await log.read(2)

@@ -5,7 +5,7 @@ import { CoreHarness, requests, writes } from '../core/harness.ts'
  * A follower that has batches of epochs 6 and 9, and a leader whose log ends in epoch 8 before its own: where that ends
  * says nothing about epoch 6, and may lie inside a batch of it. The log refused that cut, and the node stopped.
  */
-t.test('a follower without the epoch that the leader names cuts at the end of its own', async (t) => {
+t.test('a follower without the epoch that the leader names truncates at the end of its own', async (t) => {
   const epochs = [
     { epoch: 6, startOffset: 10 },
     { epoch: 9, startOffset: 68 },

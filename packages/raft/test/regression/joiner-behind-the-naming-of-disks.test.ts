@@ -24,7 +24,7 @@ const fetch = {
   readRound: 0,
 } as const
 
-t.test('a disk that joined later is no voter of a record that does not know its disk', async (t) => {
+t.test('a disk that joined later is not a voter of a record that does not name its directory', async (t) => {
   const firstVoter = new CoreHarness({ history: first })
   t.ok(requests(firstVoter.at(10_000)).length > 0, 'one that was there from the beginning stands')
 
@@ -33,7 +33,7 @@ t.test('a disk that joined later is no voter of a record that does not know its 
   t.equal(joiner.core.role, 'unattached')
 })
 
-t.test('and votes for nobody who takes it for that voter', async (t) => {
+t.test('it also grants no vote to a candidate that mistakes it for that voter', async (t) => {
   const joiner = new CoreHarness({ history: first, config: { isJoiner: true } })
   t.match(replies(joiner.request(voteRequest)), [{ error: 'INVALID_VOTER_KEY' }])
 })

@@ -30,35 +30,29 @@ function prospective(id: number): CoreHarness {
   return node
 }
 
-t.test(
-  'of two that stand at the same time with equal logs, only the one with the lower id may win',
-  async (t) => {
-    t.notOk(isGranted(prospective(1).request(preVote(3))))
-    t.ok(isGranted(prospective(3).request(preVote(1))))
-  },
-)
+t.test('of two simultaneous candidates with equal logs, only the lower id may win', async (t) => {
+  t.notOk(isGranted(prospective(1).request(preVote(3))))
+  t.ok(isGranted(prospective(3).request(preVote(1))))
+})
 
-t.test('one that stands gives way to a longer log, whatever the ids', async (t) => {
+t.test('a candidate yields to a longer log, regardless of the ids', async (t) => {
   t.ok(isGranted(prospective(1).request(preVote(3, { lastEpoch: 1, endOffset: 1 }))))
 })
 
-t.test(
-  'a follower that is about to give its leader up grants a pre-vote, and stands back for a while',
-  async (t) => {
-    const node = new CoreHarness()
-    node.follow(1)
-    node.at(1_400)
-    t.notOk(isGranted(node.request(preVote(3))), 'it has heard its leader lately')
-    node.at(1_990)
-    t.ok(isGranted(node.request(preVote(3))))
-    node.at(2_030)
-    t.equal(node.core.role, 'follower', 'the other one has a head start')
-    node.at(2_100)
-    t.equal(node.core.role, 'prospective')
-  },
-)
+t.test('a follower that is about to time out grants a pre-vote, and delays its own election', async (t) => {
+  const node = new CoreHarness()
+  node.follow(1)
+  node.at(1_400)
+  t.notOk(isGranted(node.request(preVote(3))), 'it has heard its leader lately')
+  node.at(1_990)
+  t.ok(isGranted(node.request(preVote(3))))
+  node.at(2_030)
+  t.equal(node.core.role, 'follower', 'the other one has a head start')
+  node.at(2_100)
+  t.equal(node.core.role, 'prospective')
+})
 
-t.test('a voter that refused and then stands itself is asked again', async (t) => {
+t.test('a voter that refused and then campaigns itself is asked again', async (t) => {
   const node = new CoreHarness({ endOffset: 1, epochs: [{ epoch: 1, startOffset: 0 }] })
   node.follow(1)
   const asked = node.at(2_000)
@@ -70,7 +64,7 @@ t.test('a voter that refused and then stands itself is asked again', async (t) =
   t.equal(node.core.role, 'candidate')
 })
 
-t.test('a candidate that was turned down does not wait for a voter that says nothing', async (t) => {
+t.test('a rejected candidate does not wait for an unresponsive voter', async (t) => {
   const node = new CoreHarness()
   const asked = node.at(node.core.deadlineMs)
   const stood = node.answer(asked, 3, { type: 'vote', epoch: 0, granted: true })

@@ -35,7 +35,7 @@ function openQuorum(t: Test) {
   return { clock, network, nodes, open, leader }
 }
 
-t.test('what is committed while a node is cut off reaches it when it is back', async (t) => {
+t.test('records committed while a node is isolated reach it when it returns', async (t) => {
   const { clock, network, nodes, leader } = openQuorum(t)
   await clock.advance(1_000)
   const lost = leader()
@@ -50,7 +50,7 @@ t.test('what is committed while a node is cut off reaches it when it is back', a
   for (const { applied } of nodes) t.same(applied, ['kept'])
 })
 
-t.test('a node that is opened again goes on with its log', async (t) => {
+t.test('a reopened node continues with its log', async (t) => {
   const { clock, nodes, open, leader } = openQuorum(t)
   await clock.advance(1_000)
   await clock.settle(leader().submit(Buffer.from('kept')))

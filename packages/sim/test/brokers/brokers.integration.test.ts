@@ -15,14 +15,14 @@ t.test('a seed gives the same trace with brokers, too', async (t) => {
   t.same(await checkDeterminism(3, 1, 'brokers'), [])
 })
 
-t.test('a broker that serves on when it is cut off is found out within a few seeds', async (t) => {
+t.test('a broker that keeps serving while isolated is detected within a few seeds', async (t) => {
   const bug = 'keeps serving when no controller responds'
   const { seed, message } = await searchFor({ bug, firstSeed: 1, seeds: 10 })
   t.ok(seed)
   t.comment(message)
 })
 
-t.test('each partition of the network fences whom it should, on both sides, and nobody else', async (t) => {
+t.test('each network partition fences exactly the expected brokers, on both sides', async (t) => {
   for (const name of Object.keys(networkPartitions) as NetworkPartitionName[]) {
     const { reach } = await runScenario(2, applications[name])
     t.equal(reach.brokersFencedThemselves > 0, networkPartitions[name].fencesFirst, name)

@@ -19,19 +19,19 @@ t.test('a history in which everything is as it should be passes', async (t) => {
   t.equal(history.acknowledgements, 1)
 })
 
-t.test('an acknowledged append that is nowhere is found out', async (t) => {
+t.test('a missing acknowledged append is detected', async (t) => {
   const history = new AppendHistory()
   const append = history.proposed(1, at(0))
   t.throws(() => history.acknowledged(append), /^what is acknowledged is committed/)
 })
 
-t.test('a value in two places is found out', async (t) => {
+t.test('a value in two places is detected', async (t) => {
   const history = new AppendHistory()
   history.committed(1, batch(0))
   t.throws(() => history.committed(1, batch(1)), /^one offset per record/)
 })
 
-t.test('an append that lies before one acknowledged earlier is found out', async (t) => {
+t.test('an append ordered before one that was acknowledged earlier is detected', async (t) => {
   const history = new AppendHistory()
   const early = history.proposed(1, at(5))
   history.committed(1, batch(5))
@@ -41,7 +41,7 @@ t.test('an append that lies before one acknowledged earlier is found out', async
   t.throws(() => history.acknowledged(late), /^appends in real-time order/)
 })
 
-t.test('a refused append that is there, and a lost one, are found out', async (t) => {
+t.test('a refused or lost append that is committed is detected', async (t) => {
   const history = new AppendHistory()
   history.refused(1)
   t.throws(() => history.committed(1, batch(0)), /^refused and lost appends are absent/)
@@ -50,7 +50,7 @@ t.test('a refused append that is there, and a lost one, are found out', async (t
   t.throws(() => history.lost(append), /^refused and lost appends are absent/)
 })
 
-t.test('a read that misses what was acknowledged or read before it is found out', async (t) => {
+t.test('a read that misses what was acknowledged or read before it is detected', async (t) => {
   const history = new AppendHistory()
   history.committed(1, batch(0))
   history.acknowledged(history.proposed(1, at(0)))

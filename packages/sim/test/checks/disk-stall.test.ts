@@ -13,11 +13,11 @@ function watch(...fetches: readonly (readonly [number, number])[]): void {
   }
 }
 
-t.test('a leader that stays although its disk stalls and the others fetch is found out', async (t) => {
+t.test('a leader that stays although its disk stalls and the others fetch is detected', async (t) => {
   const fetches = [0, 400, 800, 1_200, 1_600].flatMap((ms) => [[2, ms] as const, [3, ms] as const])
   t.throws(() => watch(...fetches), /^a leader whose disk stalls resigns/)
 })
 
-t.test('a leader may stay as long as it cannot know that the others go on without it', async () => {
+t.test('a leader may stay while it cannot know that there is a majority without it', async () => {
   watch([2, 0], [3, 0], [2, 700], [3, 1_250], [2, 1_300], [3, 1_700], [2, 1_700])
 })

@@ -3,7 +3,7 @@ import type { CheckedNode } from '../../src/checks/checked-node.ts'
 import { ExpectedLog } from '../../src/checks/expected-log.ts'
 import { KnownCommitsCheck } from '../../src/checks/known-commits.ts'
 
-t.test('a write that leaves out what its node knew to be committed is found out', async (t) => {
+t.test('a write that leaves out what its node knew to be committed is detected', async (t) => {
   const batch = {
     baseOffset: 0,
     count: 1,

@@ -174,7 +174,7 @@ t.test('accepts whatever a real register does', async (t) => {
   t.pass()
 })
 
-t.test('refuses a real history with one read of what nobody wrote', async (t) => {
+t.test('refuses a real history with one read of a value that was never written', async (t) => {
   fc.assert(
     fc.property(realHistories, fc.integer({ min: 0, max: 200 }), (history, at) => {
       return checkLinearizability([...history, read(-1, at, at + 1)]) === 'not linearizable'

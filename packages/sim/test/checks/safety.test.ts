@@ -93,13 +93,13 @@ function setup() {
   return { checker, a, b, c, append, lead }
 }
 
-t.test('two leaders in an epoch are found out', async (t) => {
+t.test('two leaders in an epoch are detected', async (t) => {
   const { a, b, lead } = setup()
   lead(a, 1)
   t.throws(() => lead(b, 1), /^one leader per epoch/)
 })
 
-t.test('an epoch that is led on after a restart is found out', async (t) => {
+t.test('an epoch that is led again after a restart is detected', async (t) => {
   const { checker, a, lead } = setup()
   lead(a, 1)
   a.starts = 2
@@ -107,14 +107,14 @@ t.test('an epoch that is led on after a restart is found out', async (t) => {
   t.throws(() => lead(a, 1), /^an epoch is led by one process/)
 })
 
-t.test('another log before the same offset and epoch is found out', async (t) => {
+t.test('another log before the same offset and epoch is detected', async (t) => {
   const { a, b, append } = setup()
   append(a, batch(0, 1, 1), batch(1, 1, 2))
   append(b, batch(0, 1, 1))
   t.throws(() => append(b, batch(1, 1, 3)), /^log matching/)
 })
 
-t.test('a commit that no majority holds durably is found out', async (t) => {
+t.test('a commit that no majority holds durably is detected', async (t) => {
   const { a, b, append, lead } = setup()
   append(a, batch(0, 1))
   lead(a, 1)
@@ -123,7 +123,7 @@ t.test('a commit that no majority holds durably is found out', async (t) => {
   t.throws(() => lead(a, 1, 0), /^high watermarks never decrease/)
 })
 
-t.test('a commit of an earlier epoch by counting is found out (Figure 8)', async (t) => {
+t.test('a commit of an earlier epoch by counting is detected (Figure 8)', async (t) => {
   const { a, b, append, lead } = setup()
   append(a, batch(0, 1), batch(1, 2))
   append(b, batch(0, 1))
@@ -131,7 +131,7 @@ t.test('a commit of an earlier epoch by counting is found out (Figure 8)', async
   t.throws(() => lead(a, 2, 1), /^a leader commits its own epoch first/)
 })
 
-t.test('a leader that lacks what was committed is found out', async (t) => {
+t.test('a leader that lacks what was committed is detected', async (t) => {
   const { a, b, c, append, lead } = setup()
   append(a, batch(0, 1))
   append(b, batch(0, 1))
@@ -140,7 +140,7 @@ t.test('a leader that lacks what was committed is found out', async (t) => {
   t.throws(() => lead(c, 2), /^leader completeness/)
 })
 
-t.test('a cut of something committed is found out, a cut of something else is not', async (t) => {
+t.test('truncating committed records is detected, and truncating others is allowed', async (t) => {
   const { checker, a, b, c, append, lead } = setup()
   append(a, batch(0, 1))
   append(b, batch(0, 1))
@@ -151,7 +151,7 @@ t.test('a cut of something committed is found out, a cut of something else is no
   t.throws(() => checker.onCut(b, 0), /^committed records are never truncated/)
 })
 
-t.test('a node that has not heard of an epoch may cut what only that one committed', async (t) => {
+t.test('a node that has not seen an epoch may truncate what only that epoch committed', async (t) => {
   const { checker, a, b, c, append, lead } = setup()
   for (const node of [a, b, c]) append(node, batch(0, 1))
   for (const node of [a, b]) append(node, batch(1, 3))
@@ -171,18 +171,18 @@ function naming(baseOffset: number, epoch: number, ...ids: number[]): Batch {
   return { ...batch(baseOffset, epoch), attributes: 1, payload }
 }
 
-t.test('two voters that change at once are found out', async (t) => {
+t.test('two voters that change at once are detected', async (t) => {
   const { a, append } = setup()
   t.throws(() => append(a, naming(0, 1, 1)), /^one voter at a time/)
 })
 
-t.test('voters that change before anything of the epoch is committed are found out', async (t) => {
+t.test('voters that change before anything of the epoch is committed are detected', async (t) => {
   const { a, append } = setup()
   append(a, batch(0, 1))
   t.throws(() => append(a, naming(1, 1, 1, 2)), /^a set of voters is committed before the next/)
 })
 
-t.test('a node that counts others than its log names is found out', async (t) => {
+t.test('a node that counts other voters than its log names is detected', async (t) => {
   const { checker, a, b, append, lead } = setup()
   append(a, batch(0, 1))
   append(b, batch(0, 1))
@@ -195,7 +195,7 @@ t.test('a node that counts others than its log names is found out', async (t) =>
   )
 })
 
-t.test('a vote in the name of another disk is found out', async (t) => {
+t.test('a vote in the name of another disk is detected', async (t) => {
   const { checker, a } = setup()
   const asked = { voterId: 1, voterDirectoryId: 'a lost disk', lastEpoch: 0, endOffset: 0, candidateId: 2 }
   const vote = { type: 'vote', clusterId: 'c', epoch: 1, candidateDirectoryId: 'd2', preVote: false } as const
@@ -205,7 +205,7 @@ t.test('a vote in the name of another disk is found out', async (t) => {
   )
 })
 
-t.test('two votes in an epoch are found out, also with a restart between them', async (t) => {
+t.test('two votes in an epoch are detected, also with a restart between them', async (t) => {
   const { checker, a } = setup()
   const vote = {
     type: 'vote',
@@ -225,7 +225,7 @@ t.test('two votes in an epoch are found out, also with a restart between them', 
   t.throws(() => checker.onResponse(a, { ...vote, ...log, candidateId: 3 }, granted), /^one vote per epoch/)
 })
 
-t.test('a vote that is not on disk when it leaves is found out', async (t) => {
+t.test('a vote that is not on disk when it leaves is detected', async (t) => {
   const { checker, a } = setup()
   const vote = {
     type: 'vote',
@@ -242,7 +242,7 @@ t.test('a vote that is not on disk when it leaves is found out', async (t) => {
   )
 })
 
-t.test('an epoch that falls over a restart is found out', async (t) => {
+t.test('an epoch that decreases across a restart is detected', async (t) => {
   const { checker, a } = setup()
   a.disk.hardState = { epoch: 4 }
   checker.onRequest(a, { type: 'begin-quorum-epoch', clusterId: 'c', epoch: 4, leaderId: 1, voterId: 1 })
@@ -250,7 +250,7 @@ t.test('an epoch that falls over a restart is found out', async (t) => {
   t.throws(() => checker.onStatus(a, status(1, 'unattached', 3, 0)), /^epochs never decrease/)
 })
 
-t.test('a batch applied twice, and one that nobody committed, are found out', async (t) => {
+t.test('a batch applied twice, and an uncommitted one, are detected', async (t) => {
   const { checker, a, b, append, lead } = setup()
   append(a, batch(0, 1))
   append(b, batch(0, 1))
@@ -261,7 +261,7 @@ t.test('a batch applied twice, and one that nobody committed, are found out', as
   t.throws(() => checker.replay.onApply(a, batch(0, 1)), /^applied in order/)
 })
 
-t.test('different states at the same offset are found out', async (t) => {
+t.test('different states at the same offset are detected', async (t) => {
   const { checker, a, b } = setup()
   checker.replay.onState(a, 1, 7)
   checker.replay.onState(b, 1, 7)

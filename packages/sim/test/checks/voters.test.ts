@@ -27,21 +27,24 @@ t.test('a voter is a node and its disk, or a node alone until its disk is known'
   t.notOk(areSame(on('1a'), on('1b')))
 })
 
-t.test('an expected log knows the voters at every offset, and takes them back when it is cut', async (t) => {
-  const log = new ExpectedLog(on('1a'))
-  log.append(naming(0, on('1a', '2a')))
-  log.append(naming(1, on('1a', '2a', '3a')))
-  t.same(log.voters, on('1a', '2a', '3a'))
-  t.equal(log.votersEnd, 2)
-  t.same(log.votersBefore(1), { ...log.votersBefore(1), voters: on('1a', '2a'), votersEnd: 1 })
-  log.truncate(1)
-  t.same(log.voters, on('1a', '2a'))
-  log.truncate(0)
-  t.same(log.voters, on('1a'))
-  t.equal(log.votersEnd, 0)
-  t.equal(
-    votersNamedBy({ ...naming(0, on('1a')), attributes: 0 }),
-    undefined,
-    'a record of a client names nobody',
-  )
-})
+t.test(
+  'an expected log knows the voters at every offset, and undoes them when it is truncated',
+  async (t) => {
+    const log = new ExpectedLog(on('1a'))
+    log.append(naming(0, on('1a', '2a')))
+    log.append(naming(1, on('1a', '2a', '3a')))
+    t.same(log.voters, on('1a', '2a', '3a'))
+    t.equal(log.votersEnd, 2)
+    t.same(log.votersBefore(1), { ...log.votersBefore(1), voters: on('1a', '2a'), votersEnd: 1 })
+    log.truncate(1)
+    t.same(log.voters, on('1a', '2a'))
+    log.truncate(0)
+    t.same(log.voters, on('1a'))
+    t.equal(log.votersEnd, 0)
+    t.equal(
+      votersNamedBy({ ...naming(0, on('1a')), attributes: 0 }),
+      undefined,
+      'a record of a client names nobody',
+    )
+  },
+)

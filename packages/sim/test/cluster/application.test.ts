@@ -60,7 +60,7 @@ const forwardingCounter: ApplicationFactory = ({ monitor: { reach } }) => ({
   openClient: () => ({ step: () => undefined }),
 })
 
-t.test('what an application sends between its processes passes the network that faults cut', async (t) => {
+t.test('application messages pass through the faulty network', async (t) => {
   const cluster = new Cluster({ ...noFaults, application: forwardingCounter })
   for (const node of cluster.nodes) await node.start()
   const follower = cluster.nodes.at(-1)!
@@ -83,7 +83,7 @@ t.test('any application goes through the faults and checks of a seed', async (t)
   }
 })
 
-t.test('a Raft node that does not open is noticed, also if its application says nothing', async (t) => {
+t.test('a Raft node that does not open is noticed, even if its application hides the error', async (t) => {
   const silent: ApplicationFactory = () => ({
     start: (host) => {
       void (async () => host.openRaft(new Counter(), () => 0))().catch(() => undefined)

@@ -28,28 +28,23 @@ t.test(
   },
 )
 
-t.test(
-  'a leader cut off from everyone gives up, and what it appended alone is cut when it returns',
-  async (t) => {
-    const cluster = await led()
-    const old = cluster.leader
-    for (const { id } of cluster.nodes) {
-      cluster.network.block(old?.id ?? 0, id)
-      cluster.network.block(id, old?.id ?? 0)
-    }
-    old?.write(1)
-    t.ok(await cluster.run(10_000, () => cluster.leader !== undefined && cluster.leader !== old))
-    t.ok(await cluster.run(10_000, () => old?.isLeader === false), 'it gave up by itself')
-    cluster.leader?.write(2)
-    cluster.network.heal()
-    t.ok(
-      await cluster.run(10_000, () => cluster.reach.truncations === 1 && cluster.reach.proposalsLost === 1),
-    )
-    t.equal(cluster.reach.proposalsAcknowledged, 1)
-  },
-)
+t.test('an isolated leader resigns, and its uncommitted records are truncated when it returns', async (t) => {
+  const cluster = await led()
+  const old = cluster.leader
+  for (const { id } of cluster.nodes) {
+    cluster.network.block(old?.id ?? 0, id)
+    cluster.network.block(id, old?.id ?? 0)
+  }
+  old?.write(1)
+  t.ok(await cluster.run(10_000, () => cluster.leader !== undefined && cluster.leader !== old))
+  t.ok(await cluster.run(10_000, () => old?.isLeader === false), 'it gave up by itself')
+  cluster.leader?.write(2)
+  cluster.network.heal()
+  t.ok(await cluster.run(10_000, () => cluster.reach.truncations === 1 && cluster.reach.proposalsLost === 1))
+  t.equal(cluster.reach.proposalsAcknowledged, 1)
+})
 
-t.test('a stopped leader acknowledges nothing, and follows when it goes on', async (t) => {
+t.test('a paused leader acknowledges nothing, and follows when it resumes', async (t) => {
   const cluster = await led()
   const old = cluster.leader
   old?.stop()

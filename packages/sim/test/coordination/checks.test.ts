@@ -12,7 +12,7 @@ const held = (token: number, limit: number, signal = new AbortController().signa
   return { ...hold, host, name: 'x', limit }
 }
 
-t.test('a lock that two believe to hold is found out, and one that was lost is not', async (t) => {
+t.test('two holders of a lock are detected, and a holder that lost it is not counted', async (t) => {
   const holds = new HoldCheck(new History(() => undefined))
   const lost = new AbortController()
   holds.begins(held(1, 1, lost.signal))
@@ -24,14 +24,14 @@ t.test('a lock that two believe to hold is found out, and one that was lost is n
   t.throws(() => holds.afterEvent(), /allows 1 holders, but has node 1 with token 2, node 1 with token 3/)
 })
 
-t.test('a token that does not grow, and work after the signal, are found out', async (t) => {
+t.test('a token that does not grow, and work after the signal, are detected', async (t) => {
   const holds = new HoldCheck(new History(() => undefined))
   holds.begins(held(5, 1))
   t.throws(() => holds.begins(held(5, 1)), /tokens grow/)
   t.throws(() => holds.begins(held(6, 1, AbortSignal.abort())), /no work begins/)
 })
 
-t.test('a write that is late is refused, and one that should not be is found out', async (t) => {
+t.test('a late write is refused, and a wrongly refused one is detected', async (t) => {
   const reach = noReach()
   const resource = new Resource(reach)
   resource.write('x', 7)

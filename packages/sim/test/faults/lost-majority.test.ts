@@ -4,7 +4,7 @@ import { Cluster } from '../../src/cluster/cluster.ts'
 import { loseMajority } from '../../src/faults/lost-majority.ts'
 import { noFaults } from '../no-faults.ts'
 
-t.test('two disks of three are lost: the third log stays whole, whether its node runs or not', async (t) => {
+t.test('two of three disks are lost: the third log stays intact, whether or not its node runs', async (t) => {
   let secondQuorums = 0
   for (let seed = 1; seed <= 8; seed += 1) {
     const cluster = new Cluster({ ...noFaults, namesDirectories: false })

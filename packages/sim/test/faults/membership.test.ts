@@ -4,7 +4,7 @@ import type { SimulatedNode } from '../../src/cluster/node.ts'
 import { canElect, logOf } from '../../src/faults/membership.ts'
 import { noFaults } from '../no-faults.ts'
 
-t.test('a majority elects nobody whose voters were never committed, if one of them is ahead', async (t) => {
+t.test('a candidate with uncommitted voters is not elected if one of them is ahead', async (t) => {
   const cluster = new Cluster(noFaults)
   for (const node of cluster.nodes) await node.start()
   const cutOff = (node: SimulatedNode): void => {

@@ -17,7 +17,7 @@ t.test(
   },
 )
 
-t.test('whoever sets timers for the same moment without end is found out', async (t) => {
+t.test('an endless loop of timers at one instant is detected', async (t) => {
   const time = new VirtualTime()
   const again = (): void => void time.setTimer(0, again)
   again()

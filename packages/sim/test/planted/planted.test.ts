@@ -21,7 +21,7 @@ for (const bug of [
   'commits an earlier epoch by counting',
   'acknowledges before it is durable',
 ]) {
-  t.test(`a node that ${bug} is found out within a few seeds`, async (t) => {
+  t.test(`a node that ${bug} is detected within a few seeds`, async (t) => {
     const { seed, message } = await searchFor({ bug, firstSeed: 1, seeds: 10 })
     t.ok(seed)
     t.comment(message)

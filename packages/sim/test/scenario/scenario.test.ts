@@ -14,7 +14,7 @@ t.test('a run prints one line an event, in the columns of the heading', async (t
   t.ok(lines.every((line) => /^[a-z]+ /.test(line.slice(eventColumn))))
 })
 
-t.test('what a run does does not depend on whether somebody reads it', async (t) => {
+t.test('printing the trace does not change a run', async (t) => {
   const read = await runScenario(12, { print: () => undefined })
   const unread = await runScenario(12)
   t.equal(read.traceHash, unread.traceHash)

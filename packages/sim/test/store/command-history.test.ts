@@ -1,7 +1,7 @@
 import t from 'tap'
 import { CommandHistory } from '../../src/store/command-history.ts'
 
-t.test('a command that is done at two offsets was carried out twice', async (t) => {
+t.test('a command that appears at two offsets was executed twice', async (t) => {
   const history = new CommandHistory()
   const { id } = history.issue()
   history.carriedOut(id, 3)
@@ -24,7 +24,7 @@ t.test('a command that was refused is never done, before or after', async (t) =>
   t.throws(() => history.notDone(second), { message: /^refused and lost appends are absent/ })
 })
 
-t.test('a command comes behind what was acknowledged before it was issued', async (t) => {
+t.test('a command comes after everything acknowledged before it was issued', async (t) => {
   const history = new CommandHistory()
   const first = history.issue()
   history.carriedOut(first.id, 7)
@@ -34,7 +34,7 @@ t.test('a command comes behind what was acknowledged before it was issued', asyn
   t.throws(() => history.carriedOut(second.id, 6), { message: /^appends in real-time order/ })
 })
 
-t.test('two callers are never told the same number of a counter', async (t) => {
+t.test('two callers never receive the same counter value', async (t) => {
   const history = new CommandHistory()
   history.counted(history.issue(), 1, 4)
   history.counted(history.issue(), 2, 4)

@@ -33,10 +33,15 @@ t.test(
   },
 )
 
-t.test('a record that a member cannot fold breaks a rule, until it says that it was upgraded', async (t) => {
-  const rollout = new Rollout(seededRandom(1), noReach())
-  rollout.onCommitted(says(2, 'older'))
-  t.throws(() => rollout.onCommitted(clearing), { message: /^nothing is written that a member cannot fold/ })
-  rollout.onCommitted(says(2, 'newer'))
-  rollout.onCommitted(clearing)
-})
+t.test(
+  'a record that a member cannot fold is a violation until the member announces its upgrade',
+  async (t) => {
+    const rollout = new Rollout(seededRandom(1), noReach())
+    rollout.onCommitted(says(2, 'older'))
+    t.throws(() => rollout.onCommitted(clearing), {
+      message: /^nothing is written that a member cannot fold/,
+    })
+    rollout.onCommitted(says(2, 'newer'))
+    rollout.onCommitted(clearing)
+  },
+)

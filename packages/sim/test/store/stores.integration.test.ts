@@ -3,7 +3,7 @@ import { checkDeterminism } from '../../src/runs/determinism.ts'
 import { runScenario, type ScenarioReport } from '../../src/scenario/scenario.ts'
 import { stores } from '../../src/store/stores.ts'
 
-t.test('stores lose and repeat nothing, whatever happens to their nodes and programs', async (t) => {
+t.test('stores lose and repeat nothing under node faults and upgrades', async (t) => {
   const runs: ScenarioReport[] = []
   for (const seed of [4, 5, 6, 38]) runs.push(await runScenario(seed, { application: stores }))
   const nodes = [

@@ -27,7 +27,7 @@ async function listen(
   return listener
 }
 
-t.test('a handler is told the names in the certificate of who asks', async (t) => {
+t.test('a handler receives the names in the certificate of the client', async (t) => {
   const listener = await listen(t, { credentials: server }, async (_, { peer }) =>
     Buffer.from(JSON.stringify(peer.identity)),
   )
@@ -40,7 +40,7 @@ t.test('a handler is told the names in the certificate of who asks', async (t) =
   t.equal(connection.identity?.subject, 'CN=server,O=Example')
 })
 
-t.test('where no certificate is needed, a good one is known all the same, and no other', async (t) => {
+t.test('an optional client certificate identifies the client only if it is valid', async (t) => {
   const listener = await listen(t, { credentials: server, ...anyClient }, async (_, { peer }) =>
     Buffer.from(peer.identity?.subject ?? 'nobody'),
   )
@@ -85,7 +85,7 @@ t.test('a client without a certificate, or with one of another authority, does n
   t.equal(calls, 0)
 })
 
-t.test('a name in the certificate can stand for the address', async (t) => {
+t.test('serverName replaces the address in the certificate check', async (t) => {
   const credentials = await authority.issue({ name: 'server', addresses: [] })
   const listener = await listen(t, { credentials, ...anyClient })
   const tls = { credentials: client, serverName: 'server.example' }
@@ -93,7 +93,7 @@ t.test('a name in the certificate can stand for the address', async (t) => {
   t.equal((await connection.request(Uint8Array.of(7)))[0], 7)
 })
 
-t.test('TLS and no TLS do not understand each other, and say so', async (t) => {
+t.test('a TLS mismatch is reported on both sides', async (t) => {
   const secure = await listen(t, { credentials: server, ...anyClient })
   await t.rejects(tcp().connect(secure.address), {
     code: 'TRANSPORT_UNREACHABLE',
@@ -143,7 +143,7 @@ t.test('new certificates are used for new connections, and the old connections s
   t.equal((await before.request(Uint8Array.of(7)))[0], 7)
 })
 
-t.test('a TLS handshake that does not go on is closed after handshakeTimeoutMs', async (t) => {
+t.test('a stalled TLS handshake is closed after handshakeTimeoutMs', async (t) => {
   const listener = await tcp({
     handshakeTimeoutMs: 50,
     tls: { credentials: server },
@@ -155,7 +155,7 @@ t.test('a TLS handshake that does not go on is closed after handshakeTimeoutMs',
   await once(socket.resume(), 'close')
 })
 
-t.test('credentials that cannot be used are a TypeError that says why, without the key', async (t) => {
+t.test('unusable credentials are a TypeError that gives the reason and omits the key', async (t) => {
   const mismatched = { ...server, key: client.key }
   const halfOf = { certificate: server.certificate, authorities: server.authorities }
   for (const [credentials, message] of [

@@ -48,7 +48,7 @@ function broken(change: (clock: ReturnType<typeof manualClock>) => Partial<Clock
   )
 }
 
-t.test('clocks that are none are found out', async (t) => {
+t.test('the suite rejects faulty clocks', async (t) => {
   t.same(await broken(() => ({})), [])
   t.match(await broken((clock) => ({ now: () => -clock.now() })), [
     'monotonic time never decreases',
@@ -84,7 +84,7 @@ t.test('clocks that are none are found out', async (t) => {
   )
 })
 
-t.test('numbers that are not random are found out', async (t) => {
+t.test('the suite rejects numbers that are not random', async (t) => {
   const failed = (random: () => number): Promise<string[]> =>
     failing((test) => randomConformance({ test, create: () => random }))
   let count = 0

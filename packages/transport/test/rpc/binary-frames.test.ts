@@ -46,7 +46,7 @@ t.test('what a codec cannot read is refused, with what is wrong', async (t) => {
   t.throws(() => readBody(text, new Uint8Array(0), refuse), { message: 'refused: it is empty' })
 })
 
-t.test('a frame whose binary body is cut short, or has bytes behind it, is refused', async (t) => {
+t.test('a frame whose binary body is truncated or has trailing bytes is refused', async (t) => {
   const request = encodeBinaryRequest(1, 0, text, 'body')
   const answer = arrived(encodeBinaryAnswer(text, 'body'))
   for (const frame of [request.subarray(0, -1), Buffer.concat([request, Buffer.of(0)])])
@@ -55,7 +55,7 @@ t.test('a frame whose binary body is cut short, or has bytes behind it, is refus
     t.throws(() => decodeResponse(frame), { code: 'RPC_INVALID_RESPONSE' })
 })
 
-t.test('an answer in pieces arrives as one that is whole', async (t) => {
+t.test('a response in pieces arrives as one frame', async (t) => {
   const inPieces: BodyCodec<string> = { ...text, pieces: (body) => [Buffer.from(body), Buffer.from('!')] }
   t.same(arrived(encodeBinaryAnswer(inPieces, 'body')), arrived(encodeBinaryAnswer(text, 'body!')))
   const never: BodyCodec<string> = { ...text, pieces: () => undefined }

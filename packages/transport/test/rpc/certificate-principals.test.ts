@@ -17,7 +17,7 @@ t.test('the first rule that fits names the principal, by the subject or another 
   t.equal(identify({ ...broker, subject: 'CN=other' }), 'User:spiffe-b1')
 })
 
-t.test('a rule has to fit the whole name: what only looks like a broker is nobody', async (t) => {
+t.test('a rule must match the whole name: a lookalike of a broker gets no principal', async (t) => {
   const identify = certificatePrincipals([{ pattern: /CN=([^,]+),OU=brokers/g, name: '$1' }])
   for (const subject of ['CN=x,OU=brokers,O=Elsewhere', 'CN=mallory\\,CN=x,OU=brokers2'])
     t.equal(identify({ subject, alternativeNames: [] }), undefined, subject)

@@ -38,7 +38,7 @@ t.test('a deadline that was disposed of never comes', async (t) => {
   t.equal(told.length, 0)
 })
 
-t.test('the signal of the caller comes first or not at all, and listeners are told once', async (t) => {
+t.test('the signal of the caller aborts first or not at all, and listeners are called once', async (t) => {
   const clock = manualClock()
   const deadlines = new Deadlines(clock)
   const controller = new AbortController()
@@ -55,7 +55,7 @@ t.test('the signal of the caller comes first or not at all, and listeners are to
   t.throws(() => deadline.throwIfAborted(), reason)
 })
 
-t.test('a listener that was taken back is not told', async (t) => {
+t.test('a removed listener is not called', async (t) => {
   const clock = manualClock()
   const deadline = new Deadlines(clock).open(100, undefined)
   const listener = (): void => void t.fail('it was told')

@@ -58,7 +58,7 @@ t.test('a field that is undefined stays so', async (t) => {
   t.strictSame(decodeResponse(encodeAnswer({ a: undefined, b: 1 })), { a: undefined, b: 1 })
 })
 
-t.test('a refusal is thrown with everything it says', async (t) => {
+t.test('a refusal is thrown with all its fields', async (t) => {
   const refusal = new RpcError('A_CODE', 'a message', { a: [1, 2] }, { retriable: true })
   t.throws(() => decodeResponse(encodeRefusal(refusal)), {
     code: 'A_CODE',
@@ -76,7 +76,7 @@ t.test('elements that a newer peer adds to the envelope are ignored', async (t) 
   })
 })
 
-t.test('frames that are no envelope are refused with a code', async (t) => {
+t.test('frames that are not an envelope are refused with a code', async (t) => {
   for (const value of [null, 7, 'text', {}, [], ['key', 0, null], [1, -1, null], [1.5, 0, null]]) {
     t.throws(() => decodeRequest(pack(value)), { code: 'RPC_INVALID_REQUEST' })
   }
@@ -141,7 +141,7 @@ t.test('extension types, which can name classes and define records, are refused'
   t.match(messagePackFault(Uint8Array.of(0xd4, 0x72, 0x40, 0x91, 0xa1, 0x61, 0x01)), /not allowed/)
 })
 
-t.test('a refusal says how long to wait, within limits', async (t) => {
+t.test('a refusal carries a bounded throttle time', async (t) => {
   for (const [said, heard] of [
     [250, 250],
     [-1, 0],

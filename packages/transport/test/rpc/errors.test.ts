@@ -2,7 +2,7 @@ import t from 'tap'
 import { isOutcomeUnknown, RpcError, TransportError } from '../../src/index.ts'
 import type { RpcErrorCode, TransportErrorCode } from '../../src/index.ts'
 
-t.test('each code of the transport says whether the request may have been carried out', async (t) => {
+t.test('each transport code says whether the request may have been executed', async (t) => {
   const unknown: Readonly<Record<TransportErrorCode, boolean>> = {
     TRANSPORT_ADDRESS_IN_USE: false,
     TRANSPORT_ADDRESS_INVALID: false,
@@ -21,7 +21,7 @@ t.test('each code of the transport says whether the request may have been carrie
   }
 })
 
-t.test('each code of the RPC layer says whether the request may have been carried out', async (t) => {
+t.test('each RPC code says whether the request may have been executed', async (t) => {
   const unknown: Readonly<Record<RpcErrorCode, boolean>> = {
     RPC_CLOSED: false,
     RPC_INTERNAL: true,

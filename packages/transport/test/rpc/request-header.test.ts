@@ -7,7 +7,7 @@ import { readRequestHeader } from '../../src/rpc/request-header.ts'
 
 const uint32 = fc.nat({ max: 2 ** 32 - 1 })
 
-t.test('the header has what the whole request has, however it is written', async () => {
+t.test('the header matches the decoded request, in any encoding', async () => {
   fc.assert(
     fc.property(uint32, uint32, fc.boolean(), (apiKey, version, isBinary) => {
       const body = isBinary ? new Uint8Array(9) : { name: 'you' }

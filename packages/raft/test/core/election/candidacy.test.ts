@@ -33,7 +33,7 @@ t.test('a voter without a leader asks for pre-votes in the epoch it is in, and w
   t.same(writes(effects), [])
 })
 
-t.test('a candidate writes its new epoch and its vote for itself before it asks anyone', async (t) => {
+t.test('a candidate persists its new epoch and its own vote before it requests votes', async (t) => {
   const node = new CoreHarness()
   const asked = node.at(node.core.deadlineMs)
   const stood = node.answer(asked, 2, { type: 'vote', epoch: 0, granted: true })
@@ -92,20 +92,17 @@ t.test('a voter votes once in an epoch, also after a restart', async (t) => {
   t.ok(granted(restarted.request(vote())))
 })
 
-t.test(
-  'a voter refuses a candidate whose log is behind its own, and adopts its epoch all the same',
-  async (t) => {
-    const start = { endOffset: 5, epochs: [{ epoch: 2, startOffset: 0 }] }
-    const node = new CoreHarness(start)
-    t.notOk(granted(node.request(vote({ epoch: 7, lastEpoch: 2, endOffset: 4 }))), 'shorter')
-    t.notOk(granted(node.request(vote({ epoch: 7, lastEpoch: 1, endOffset: 9 }))), 'older')
-    t.equal(node.core.epoch, 7)
-    t.ok(granted(node.request(vote({ epoch: 7, lastEpoch: 2, endOffset: 5 }))))
-  },
-)
+t.test('a voter refuses a candidate with a shorter log, but adopts its epoch', async (t) => {
+  const start = { endOffset: 5, epochs: [{ epoch: 2, startOffset: 0 }] }
+  const node = new CoreHarness(start)
+  t.notOk(granted(node.request(vote({ epoch: 7, lastEpoch: 2, endOffset: 4 }))), 'shorter')
+  t.notOk(granted(node.request(vote({ epoch: 7, lastEpoch: 1, endOffset: 9 }))), 'older')
+  t.equal(node.core.epoch, 7)
+  t.ok(granted(node.request(vote({ epoch: 7, lastEpoch: 2, endOffset: 5 }))))
+})
 
 t.test(
-  'a voter without a leader that refuses a candidate with less of the log stands within the jitter',
+  'a leaderless voter that refuses a candidate with a shorter log starts an election within the jitter',
   async (t) => {
     const node = new CoreHarness({ endOffset: 5, epochs: [{ epoch: 2, startOffset: 0 }] })
     node.request(vote({ epoch: 7, lastEpoch: 2, endOffset: 4 }))
@@ -168,7 +165,7 @@ t.test('a node that led does not lead the same epoch again after a restart', asy
 })
 
 t.test(
-  'an observer does not stand, and votes only for who knows it as a voter on the disk it has',
+  'an observer starts no election, and votes only for a candidate that names its directory as a voter',
   async (t) => {
     const observer = new CoreHarness({ config: { id: 7, directoryId: 'd7' } })
     const { voterDirectoryId: _, ...byId } = vote({ voterId: 7 })

@@ -50,7 +50,7 @@ t.test('a log that is not empty is elected by a majority, whether the others ans
   t.equal(node.core.role, 'candidate')
 })
 
-t.test('a voter with an empty log that meets a quorum begins no other, and says so', async (t) => {
+t.test('a voter with an empty log that meets a quorum does not bootstrap another, and warns', async (t) => {
   const node = emptyVoter()
   const asked = stand(node)
   node.answer(asked, 2, granted)

@@ -2,7 +2,7 @@ import t from 'tap'
 import { seededRandom } from '../../../src/testing/index.ts'
 import { CoreHarness } from '../harness.ts'
 
-t.test('an observer whose leader is silent asks everybody else first who leads', async (t) => {
+t.test('an observer whose leader is silent probes all other nodes first', async (t) => {
   const nobody = { type: 'fetch', error: 'NOT_LEADER', epoch: 1, highWatermark: 0, batches: [] } as const
   for (const chance of [0, 0.4, 0.8]) {
     const observer = new CoreHarness({ config: { id: 7, directoryId: 'd7' }, random: () => chance })
@@ -20,7 +20,7 @@ t.test('an observer whose leader is silent asks everybody else first who leads',
   }
 })
 
-t.test('an observer asks a leader again that was silent, when nobody else knows one', async (t) => {
+t.test('an observer probes a silent leader again if no other node knows a leader', async (t) => {
   const nobody = { type: 'fetch', error: 'NOT_LEADER', epoch: 1, highWatermark: 0, batches: [] } as const
   const observer = new CoreHarness({ config: { id: 7, directoryId: 'd7' }, random: seededRandom(1) })
   observer.at(20)

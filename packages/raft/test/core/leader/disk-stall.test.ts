@@ -16,7 +16,7 @@ function othersFetch(node: CoreHarness): void {
   node.fetchFrom(3, 2, 1)
 }
 
-t.test('a leader whose write does not finish in time gives up in favour of who holds the most', async (t) => {
+t.test('a leader whose write stalls resigns in favour of the longest log', async (t) => {
   const node = leader()
   node.step({ type: 'propose', payload })
   othersFetch(node)
@@ -29,7 +29,7 @@ t.test('a leader whose write does not finish in time gives up in favour of who h
   t.match(requests(effects)[0]?.request, { type: 'end-quorum-epoch', preferredSuccessors: [3, 2] })
 })
 
-t.test('a disk that is slow but goes on is none that stalls', async (t) => {
+t.test('a slow disk that makes progress is not stalled', async (t) => {
   const node = leader()
   const first = node.step({ type: 'propose', payload })
   const began = node.nowMs
@@ -45,7 +45,7 @@ t.test('a disk that is slow but goes on is none that stalls', async (t) => {
   t.equal(node.core.role, 'leader')
 })
 
-t.test('a leader whose disk stalls stays while the others could not go on without it', async (t) => {
+t.test('a leader whose disk stalls stays if there is no majority without it', async (t) => {
   const node = leader()
   node.step({ type: 'propose', payload })
   const began = node.nowMs

@@ -113,14 +113,14 @@ const voteFor = (node: CoreHarness, epoch: number, preVote: boolean): Effect[] =
     preVote,
   })
 
-t.test('a follower tells its leader in every fetch what it promises', async (t) => {
+t.test('a follower sends its lease promise in every fetch', async (t) => {
   const node = new CoreHarness({ config: { readLease } })
   t.match(requests(node.follow(1)), [{ request: { type: 'fetch', leaseMs: 500 } }])
   const without = new CoreHarness()
   t.notOk('leaseMs' in (requests(without.follow(1))[0]?.request ?? {}))
 })
 
-t.test('a bound follower votes for nobody, and does not enter the epoch of who asks', async (t) => {
+t.test('a bound follower grants no vote, and does not adopt the epoch of the candidate', async (t) => {
   const node = bound()
   node.nowMs = 1_499
   t.match(replies(voteFor(node, 7, false)), [{ granted: false, epoch: 1, leaderId: 2 }])
@@ -131,7 +131,7 @@ t.test('a bound follower votes for nobody, and does not enter the epoch of who a
   t.match(replies(effects), [{ granted: true, epoch: 7 }])
 })
 
-t.test('a refused connection does not end a promise: the node stands when it is over', async (t) => {
+t.test('a refused connection does not end a promise: the election starts when it expires', async (t) => {
   const node = bound()
   const fetch = node.at(1_000).findLast((effect) => effect.type === 'request')
   const correlationId = fetch?.type === 'request' ? fetch.correlationId : 2
@@ -142,7 +142,7 @@ t.test('a refused connection does not end a promise: the node stands when it is 
   t.equal(node.core.role, 'prospective')
 })
 
-t.test('a leader that gives up ends the promises of its followers', async (t) => {
+t.test('a leader that resigns ends the promises of its followers', async (t) => {
   const node = bound()
   node.confirmed({
     type: 'end-quorum-epoch',

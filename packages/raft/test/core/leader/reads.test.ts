@@ -94,7 +94,7 @@ t.test('reads that wait when leadership ends fail, here and elsewhere', async (t
   )
 })
 
-t.test('a node that does not lead refuses, and says who does', async (t) => {
+t.test('a node that is not the leader refuses, and names the leader', async (t) => {
   const node = new CoreHarness()
   node.follow(1)
   t.match(replies(node.request(readIndex)), [{ type: 'read-index', error: 'NOT_LEADER', leaderId: 2 }])

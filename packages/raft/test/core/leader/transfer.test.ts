@@ -30,7 +30,7 @@ t.test(
   },
 )
 
-t.test('a transfer to a voter that does not catch up is taken back, and the leader goes on', async (t) => {
+t.test('a transfer to a voter that does not catch up is cancelled, and the leader stays', async (t) => {
   const node = new CoreHarness()
   node.lead()
   node.step({ type: 'transfer', to: 3 })
@@ -45,7 +45,7 @@ t.test('a transfer to a voter that does not catch up is taken back, and the lead
   )
 })
 
-t.test('the successor that the leader names first stands at once, without pre-votes', async (t) => {
+t.test('the first named successor starts an election immediately, without pre-votes', async (t) => {
   const node = new CoreHarness()
   node.follow(1)
   const effects = node.confirmed(endQuorumEpoch([1, 3]))
@@ -72,7 +72,7 @@ t.test('the other voters leave the successor a head start, and ask for pre-votes
   t.equal(node.core.role, 'prospective')
 })
 
-t.test('a leader that gave up is not heard when another one is followed', async (t) => {
+t.test('the resignation of an old leader is ignored while another is followed', async (t) => {
   const node = new CoreHarness()
   node.follow(2)
   const effects = node.request(endQuorumEpoch([1, 3]))

@@ -3,7 +3,7 @@ import { CoreHarness, replies } from '../harness.ts'
 
 const payload = { payload: new Uint8Array([1]), count: 1, attributes: 0, timestampMs: 0 }
 
-t.test('a follower is told of a commit once nothing was proposed because of it', async (t) => {
+t.test('a follower receives a commit once that has triggered no proposal', async (t) => {
   const node = new CoreHarness()
   node.lead()
   t.notOk(node.core.hasUntoldCommits)
@@ -15,11 +15,14 @@ t.test('a follower is told of a commit once nothing was proposed because of it',
   t.notOk(node.core.hasUntoldCommits)
 })
 
-t.test('a proposal that a commit set off tells of it, and needs no answer of its own', async (t) => {
-  const node = new CoreHarness()
-  node.lead()
-  node.fetchFrom(2, 1, 1)
-  t.match(replies(node.step({ type: 'propose', payload })), [{ highWatermark: 1 }])
-  t.notOk(node.core.hasUntoldCommits)
-  t.same(replies(node.step({ type: 'settled' })), [])
-})
+t.test(
+  'a proposal that a commit triggered carries the high watermark, without an extra response',
+  async (t) => {
+    const node = new CoreHarness()
+    node.lead()
+    node.fetchFrom(2, 1, 1)
+    t.match(replies(node.step({ type: 'propose', payload })), [{ highWatermark: 1 }])
+    t.notOk(node.core.hasUntoldCommits)
+    t.same(replies(node.step({ type: 'settled' })), [])
+  },
+)

@@ -27,7 +27,7 @@ function settled(): CoreHarness {
 }
 
 t.test(
-  'a voter is added once it has caught up, counts from then on, and is told of when that is committed',
+  'a voter is added once it has caught up, counts from then on, and is reported when committed',
   async (t) => {
     const node = settled()
     t.same(outcomes(change(node, 'add', 4)), [])
@@ -180,7 +180,7 @@ t.test('a change whose record was appended has an unknown outcome when leadershi
   t.same(outcomes(other.step({ type: 'resign' })), ['not-leader'], 'nothing was appended')
 })
 
-t.test('a change that nobody waits for any more is dropped, unless it is in the log', async (t) => {
+t.test('a cancelled change is dropped, unless it is in the log', async (t) => {
   const node = settled()
   change(node, 'add', 4)
   node.step({ type: 'cancel-voter-change', changeId: 1 })

@@ -9,7 +9,7 @@ const votersBatch = (offset: number, epoch: number, voters: readonly Voter[]) =>
   controlBatch({ type: ControlRecordType.voters, version: 0, voters }, offset, epoch, 0)
 const idsOf = (node: CoreHarness): number[] => node.core.voterHistory.voters.map(({ id }) => id)
 
-t.test('a set of voters is in effect when it is appended, and taken back when it is cut off', async (t) => {
+t.test('a voter set takes effect when it is appended, and is undone when it is truncated', async (t) => {
   const node = new CoreHarness()
   const fetching = node.follow(1)
   const appended = node.answer(fetching, 2, fetched(1, [votersBatch(0, 1, namedVoters(1, 2, 3, 4))]))
@@ -23,7 +23,7 @@ t.test('a set of voters is in effect when it is appended, and taken back when it
   t.same(idsOf(node), [1, 2, 3])
 })
 
-t.test('a node that was removed does not stand once it knows that this is committed', async (t) => {
+t.test('a removed node starts no election once it knows that the removal is committed', async (t) => {
   const node = new CoreHarness()
   const fetching = node.follow(1)
   const appended = node.answer(fetching, 2, fetched(1, [votersBatch(0, 1, namedVoters(2, 3))]))
@@ -96,7 +96,7 @@ t.test('votes are asked of the disks that the log names', async (t) => {
   ])
 })
 
-t.test('a node that joins knows no voters, and asks those it was told of', async (t) => {
+t.test('a joining node knows no voters, and probes its contacts', async (t) => {
   const node = new CoreHarness({ history: { base: [], isRecorded: false, records: [] } })
   const asked = node.at(0)
   t.equal(node.core.role, 'unattached')
@@ -105,7 +105,7 @@ t.test('a node that joins knows no voters, and asks those it was told of', async
   t.ok([2, 3].includes(question?.to ?? 0))
 })
 
-t.test('a refusal says where the leader listens, if the voters say so', async (t) => {
+t.test('a refusal carries the endpoints of the leader, if the voters have them', async (t) => {
   const base = [1, 2, 3].map((id) => ({ id, directoryId: `d${id}`, endpoints: { quorum: `host:${id}` } }))
   const node = new CoreHarness({ history: { base, isRecorded: true, records: [] } })
   node.follow(1)

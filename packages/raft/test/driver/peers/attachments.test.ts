@@ -68,7 +68,7 @@ t.test(
 )
 
 t.test(
-  'nobody is heard who does not follow: cut off, of another cluster, or of another leader',
+  'attachments are handled only from followers, not from isolated nodes, other clusters or other leaders',
   async (t) => {
     const { clock, quorum, open, heard, send } = await openPair(t)
     await t.rejects(clock.settle(open(3, 'other').attachments.send(1, Uint8Array.of(1))), unanswered)

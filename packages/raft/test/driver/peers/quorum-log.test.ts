@@ -49,24 +49,21 @@ const unreachable: RaftTransport['request'] = async (to) => {
   throw new DeliveryError(reason, `no answer from node ${to}`, { cause: new Error(why) })
 }
 
-t.test(
-  'a node that finds no quorum says so after a while, and why, and then every ten seconds',
-  async (t) => {
-    const { clock, saying } = await openNode(t, unreachable)
-    await clock.advance(1_900)
-    t.same(saying('looking for a quorum'), [])
-    await clock.advance(3_000)
-    t.match(saying('looking for a quorum'), [
-      {
-        level: 'warn',
-        fields: { epoch: 0, others: { 2: 'nobody listens at b:9093', 3: 'getaddrinfo ENOTFOUND c' } },
-      },
-    ])
-    await clock.advance(60_000)
-    const { length } = saying('looking for a quorum')
-    t.ok(length >= 6 && length <= 7, `${length} lines in a minute`)
-  },
-)
+t.test('a node that finds no quorum logs why after a while, and then every ten seconds', async (t) => {
+  const { clock, saying } = await openNode(t, unreachable)
+  await clock.advance(1_900)
+  t.same(saying('looking for a quorum'), [])
+  await clock.advance(3_000)
+  t.match(saying('looking for a quorum'), [
+    {
+      level: 'warn',
+      fields: { epoch: 0, others: { 2: 'nobody listens at b:9093', 3: 'getaddrinfo ENOTFOUND c' } },
+    },
+  ])
+  await clock.advance(60_000)
+  const { length } = saying('looking for a quorum')
+  t.ok(length >= 6 && length <= 7, `${length} lines in a minute`)
+})
 
 t.test('a follower that loses its leader and finds no majority writes that once', async (t) => {
   const { clock, saying, serve } = await openNode(t, unreachable)
@@ -82,7 +79,7 @@ t.test('a follower that loses its leader and finds no majority writes that once'
   t.equal(saying('looking for a quorum').length, 2)
 })
 
-t.test('a node with the id of the leader is told why it finds none', async (t) => {
+t.test('a node with the id of the leader logs why it finds no quorum', async (t) => {
   const refusal = { epoch: 1, error: 'NOT_LEADER', leaderId: 1 } as const
   const { clock, saying } = await openNode(t, async (_, { type }) =>
     type === 'fetch'

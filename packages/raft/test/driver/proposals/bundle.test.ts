@@ -38,7 +38,7 @@ t.test('a bundle gives back its proposals, at the offsets that they were promise
   )
 })
 
-t.test('a batch that is no bundle is left as it is', async (t) => {
+t.test('a batch that is not a bundle is left unchanged', async (t) => {
   const batch: Batch = { ...proposal('x', 1, 0), baseOffset: 0, epoch: 1 }
   t.equal(unbundle(batch)[0], batch)
   const batches = [batch]
@@ -46,7 +46,7 @@ t.test('a batch that is no bundle is left as it is', async (t) => {
   t.equal(unbundleAll([batch, appended([proposal('a', 1, 0), proposal('b', 1, 0)], 1)]).length, 3)
 })
 
-t.test('a bundle that does not add up stops whoever reads it', async (t) => {
+t.test('a malformed bundle stops its reader', async (t) => {
   const batch = appended([proposal('one', 1, 0), proposal('two', 1, 0)], 0)
   t.throws(() => unbundle({ ...batch, count: 3 }), { code: 'INVARIANT_BROKEN' })
   t.throws(() => unbundle({ ...batch, payload: batch.payload.subarray(0, -1) }), { code: 'INVARIANT_BROKEN' })

@@ -38,7 +38,7 @@ t.test('a proposal is rejected once another epoch is applied at its offset', asy
   t.match(await outcome, { status: 'rejected', error: { code: 'RAFT_OVERWRITTEN' } })
 })
 
-t.test('who asks late is told the same, from the log', async (t) => {
+t.test('a late request for an outcome gets the same result, from the log', async (t) => {
   const { apply, propose } = world()
   const [early, late] = [propose(1, 0), propose(1, 1)]
   apply(1, 3)
@@ -75,7 +75,7 @@ t.test('proposals that are asked about in any order are settled in the order of 
   t.equal(await now(third), 'open')
 })
 
-t.test('a node that stops leaves what is open unknown, and says why', async (t) => {
+t.test('a stopping node makes pending outcomes unknown, with the cause', async (t) => {
   const { outcomes, apply, propose } = world()
   const { outcome } = propose(1, 1)
   apply(1)

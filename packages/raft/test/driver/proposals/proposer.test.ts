@@ -71,7 +71,7 @@ async function leader(t: Test, tuning: RaftTuning = {}) {
   return { raft, clock, log, atTheLastMoment, serve: () => handler! }
 }
 
-t.test('a proposal that waits when leadership is lost is appended all the same, and unknown', async (t) => {
+t.test('a pending proposal is still appended when leadership is lost, with an unknown outcome', async (t) => {
   const { raft, clock, log, atTheLastMoment } = await leader(t)
   const proposals: Proposal[] = []
   await atTheLastMoment(() => proposals.push(raft.propose(payload), raft.propose(payload)))

@@ -84,7 +84,7 @@ t.test('a leader takes no proposals of sessions before it has applied what came 
   t.throws(() => sessions.find({ id: 3, sequence: 1 }, { epoch: 3, appliedOffset: 9 }), refused)
 })
 
-t.test('what is on its way when leadership ends is forgotten: the log decides', async (t) => {
+t.test('proposals in flight are forgotten when leadership ends; the log determines their fate', async (t) => {
   const { sessions, context } = leader(opening(3))
   sessions.appended({ id: 3, sequence: 1 }, { epoch: 2, baseOffset: 9, lastOffset: 9 })
   sessions.leads({ epoch: 2, epochStart: 3 })

@@ -35,7 +35,7 @@ t.test('an empty preamble has no parts, and the state may be empty too', async (
   t.equal(await text(body), '')
 })
 
-t.test('what is no preamble, or one of a newer program, is refused', async (t) => {
+t.test('an invalid preamble, or one of a newer version, is refused', async (t) => {
   const refused = { code: 'RAFT_SNAPSHOT_UNREADABLE' }
   const framed = (json: string): Buffer => {
     const length = Buffer.alloc(4)
@@ -55,7 +55,7 @@ t.test('what is no preamble, or one of a newer program, is refused', async (t) =
     await t.rejects(readPreamble(inPieces(bytes, 10)), refused)
 })
 
-t.test('whoever stops reading the state lets go of the snapshot', async (t) => {
+t.test('a reader that stops early releases the snapshot', async (t) => {
   let isReleased = false
   async function* pieces(): AsyncGenerator<Uint8Array> {
     try {

@@ -41,7 +41,7 @@ function world(count: number) {
 
 const othersTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-t.test('a long log is handed over in pieces, and others have their turn in between', async (t) => {
+t.test('a long log is delivered in pieces, yielding to the event loop', async (t) => {
   const { delivery, applied, failed } = world(5)
   delivery.commit(5)
   t.same(applied, [[0], [1]], 'no more than some milliseconds')
@@ -69,7 +69,7 @@ t.test('nothing is handed over after the end, although it was read', async (t) =
   t.equal(applied.length, 2)
 })
 
-t.test('whoever waits for an offset is told of the end, before it and after it', async (t) => {
+t.test('waits for an offset reject when delivery stops, whether they began before or after', async (t) => {
   const { delivery } = world(1)
   const before = delivery.applied(1, undefined)
   delivery.stop(new Error('closed'))

@@ -32,28 +32,25 @@ const installed = {
 
 const jobs = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-t.test(
-  'a reset that says later than the write behind it that it is done is not reported again',
-  async (t) => {
-    const { storage, calls, written } = world()
-    storage.install({ ...installed, id: 1 })
-    storage.write({ type: 'write', id: 2, write: { hardState: { epoch: 4 } } })
-    storage.flush()
-    t.same(
-      calls.map(({ what }) => what),
-      [{ truncateTo: 10 }, 100, { hardState: { epoch: 4 }, givesPayloads: true }],
-      'in this order',
-    )
-    const [cut, reset, write] = calls
-    cut?.call.resolve()
-    write?.call.resolve()
-    await jobs()
-    t.same(written, [2], 'which stands for the reset before it too')
-    reset?.call.resolve()
-    await jobs()
-    t.same(written, [2])
-  },
-)
+t.test('a reset that resolves after the following write is not reported twice', async (t) => {
+  const { storage, calls, written } = world()
+  storage.install({ ...installed, id: 1 })
+  storage.write({ type: 'write', id: 2, write: { hardState: { epoch: 4 } } })
+  storage.flush()
+  t.same(
+    calls.map(({ what }) => what),
+    [{ truncateTo: 10 }, 100, { hardState: { epoch: 4 }, givesPayloads: true }],
+    'in this order',
+  )
+  const [cut, reset, write] = calls
+  cut?.call.resolve()
+  write?.call.resolve()
+  await jobs()
+  t.same(written, [2], 'which stands for the reset before it too')
+  reset?.call.resolve()
+  await jobs()
+  t.same(written, [2])
+})
 
 t.test('a reset comes after everything that waited, and before what comes later', async (t) => {
   const { storage, calls, written } = world()
@@ -68,7 +65,7 @@ t.test('a reset comes after everything that waited, and before what comes later'
   t.same(written, [1, 2])
 })
 
-t.test('a reset that fails is reported once, and nothing behind it as written', async (t) => {
+t.test('a failed reset is reported once, and no later write is reported as written', async (t) => {
   const { storage, calls, written, failed } = world()
   storage.install({ ...installed, id: 1 })
   const error = new Error('the disk is gone')

@@ -17,7 +17,7 @@ async function snapshots(...ids: [number, number][]) {
   return store
 }
 
-t.test('a log that was never cut begins at 0, with or without snapshots', async (t) => {
+t.test('a log that was never compacted starts at 0, with or without snapshots', async (t) => {
   t.match(startPoint(log(0, 5, [1, 0]), undefined), {
     log: { startOffset: 0 },
     snapshots: [],
@@ -31,7 +31,7 @@ t.test('a log that was never cut begins at 0, with or without snapshots', async 
   })
 })
 
-t.test('a log that was cut begins at the end of the oldest snapshot that it leads up to', async (t) => {
+t.test('a compacted log starts at the end of the oldest snapshot that it reaches', async (t) => {
   const start = startPoint(log(3, 9, [2, 3], [4, 7]), await snapshots([2, 1], [6, 2], [8, 4]))
   t.match(start.log, { startOffset: 6, startEpoch: 2, endOffset: 9 })
   t.match(start.snapshots, [{ endOffset: 8 }, { endOffset: 6 }])
@@ -48,7 +48,7 @@ t.test('an install that was interrupted is finished', async (t) => {
   t.match(between, { log: { startOffset: 8, startEpoch: 3 }, isLogBehind: false }, 'after the last step')
 })
 
-t.test('a log that begins behind every snapshot is refused', async (t) => {
+t.test('a log that starts after every snapshot is refused', async (t) => {
   t.throws(() => startPoint(log(3, 9, [2, 3]), undefined), { code: 'RAFT_SNAPSHOT_MISSING' })
   const older = await snapshots([2, 1])
   t.throws(() => startPoint(log(3, 9, [2, 3]), older), { code: 'RAFT_SNAPSHOT_MISSING' })

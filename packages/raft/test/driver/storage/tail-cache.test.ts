@@ -5,7 +5,7 @@ import { batch } from '../../core/harness.ts'
 const offsets = (batches: readonly { baseOffset: number }[] | undefined) =>
   batches?.map(({ baseOffset }) => baseOffset)
 
-t.test('it gives what it holds, and says where to ask the log instead', async (t) => {
+t.test('it returns cached batches, and defers to the log for older ones', async (t) => {
   const cache = new TailCache(5, 1_000)
   t.same(cache.read(5, Infinity, 1_000), [], 'the end of the log holds nothing yet')
   t.equal(cache.read(4, Infinity, 1_000), undefined)
@@ -15,7 +15,7 @@ t.test('it gives what it holds, and says where to ask the log instead', async (t
   t.same(offsets(cache.read(5, Infinity, 1)), [5], 'one batch at least')
 })
 
-t.test('a cut takes the suffix away, and appending goes on from there', async (t) => {
+t.test('a truncation removes the suffix, and appending continues from there', async (t) => {
   const cache = new TailCache(0, 1_000)
   cache.append([batch(0, 1), batch(1, 1), batch(2, 1)])
   cache.truncate(1)

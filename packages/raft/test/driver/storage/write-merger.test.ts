@@ -14,7 +14,7 @@ t.test(
   },
 )
 
-t.test('a cut begins a new write, because within one it comes first', async (t) => {
+t.test('a truncation begins a new write, because it comes first within one', async (t) => {
   const merged = mergeWrites([
     { id: 1, write: { batches: [batch(0, 1)] } },
     { id: 2, write: { truncateTo: 0 } },

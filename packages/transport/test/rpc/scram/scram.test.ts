@@ -62,7 +62,7 @@ for (const conversation of conversations) {
   const { mechanism, clientNonce, messages } = conversation
   const [first = '', challenge = '', proof = '', verifier = ''] = messages
 
-  t.test(`both sides of ${mechanism} say what others say`, async (t) => {
+  t.test(`both sides of ${mechanism} match the reference messages`, async (t) => {
     const login = scramLogin({ user: 'user', password: 'pencil', mechanism, makeNonce: () => clientNonce })
     const client = login.begin()
     t.equal(text(await client(undefined)), first)
@@ -125,7 +125,7 @@ t.test('a user there is none of is challenged like any other, the same each time
   t.not(await ask('nobody'), await ask('somebody'))
 })
 
-t.test('names may have commas and equals signs, and nobody acts for another', async (t) => {
+t.test('names may have commas and equals signs, and no user acts for another', async (t) => {
   const [conversation] = conversations as [Conversation]
   const asked: string[] = []
   const server = scramMechanism({
