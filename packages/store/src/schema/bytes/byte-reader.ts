@@ -172,11 +172,22 @@ export class ByteReader {
   }
 
   string(): string {
-    const byte = this.next
-    this.at++
-    const size = (byte & 0xe0) === 0xa0 ? byte & 0x1f : this.#size(0xd9, byte, 'a string')
+    const size = this.#stringSize()
     const start = this.#take(size)
     return size <= 12 ? this.#shortString(start, size) : this.#text(start, size)
+  }
+
+  /** A string that becomes a property key. V8 interns each new string that is used as one, so the cache returns the same. */
+  propertyName(): string {
+    const size = this.#stringSize()
+    const start = this.#take(size)
+    return size < 4 ? this.#shortString(start, size) : this.#text(start, size)
+  }
+
+  #stringSize(): number {
+    const byte = this.next
+    this.at++
+    return (byte & 0xe0) === 0xa0 ? byte & 0x1f : this.#size(0xd9, byte, 'a string')
   }
 
   /** A copy: bytes of a log or a connection are somebody else's. */
