@@ -21,10 +21,10 @@ export const nameSchema = z
   .string()
   .refine((name) => Buffer.byteLength(name) <= 254, 'must not be longer than 254 bytes')
 
-/** What says where logs are: a directory of their own, or a database that the caller opened and closes. */
+/** The location of logs: their own directory, or a database that the caller opens and closes. */
 export const placeShape = { path: z.string().min(1).optional(), database: database.optional() }
 
-/** What says where a log is: a directory of its own, or a database that the caller opened and closes. */
+/** The location of a log: its own directory, or a database that the caller opens and closes. */
 const location = {
   ...placeShape,
   name: nameSchema.default('log'),
@@ -220,7 +220,7 @@ export function parseOpenOptions(options: OpenLogOptions): z.output<typeof openS
   return parse(openSchema, options)
 }
 
-/** Parses `options`, and says in one message all that is wrong with them. @throws TypeError */
+/** Parses `options`, and reports all problems in one message. @throws TypeError */
 export function parse<Schema extends z.ZodType>(schema: Schema, options: unknown): z.output<Schema> {
   const parsed = schema.safeParse(options)
   if (parsed.success) return parsed.data

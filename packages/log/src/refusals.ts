@@ -8,7 +8,7 @@ export function failedError(cause: unknown): LogError {
   return new LogError('LOG_FAILED', message, {}, { cause })
 }
 
-/** For whatever is asked of a log, or of something else, after `close`. */
+/** The error for any call after `close`. */
 export function closedError(what = 'the log'): LogError {
   return new LogError('LOG_CLOSED', `${what} is closed`)
 }

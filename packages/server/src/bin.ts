@@ -20,10 +20,10 @@ const { runProgram } = await import('./cli/program.ts')
 const { askSecret } = await import('./cli/ask-secret.ts')
 
 const stop = new AbortController()
-/** Back to the start of the line, and nothing behind it. */
+/** Returns to the start of the line and clears it. */
 const clearLine = '\r\u001B[K'
 
-/** The first signal asks the program to end in an orderly way; the second ends it. */
+/** The first signal starts a graceful shutdown; the second ends the process. */
 function onSignal(signal: 'SIGINT' | 'SIGTERM', number: number): void {
   process.on(signal, () => {
     if (stop.signal.aborted) process.exit(128 + number)
@@ -38,7 +38,7 @@ process.stderr.on('error', () => undefined)
 
 let isReporting = false
 
-/** Says on a line of its own how far something is; whatever is written next takes its place. */
+/** Shows progress on a line that the next output replaces. */
 function report(text: string): void {
   process.stderr.write(`${clearLine}${text}`)
   isReporting = true
@@ -49,7 +49,7 @@ function endReport(): void {
   isReporting = false
 }
 
-/** What was printed in this turn: it is written together, as a write costs more than most lines. */
+/** The output of this tick. It is written together, because a write costs more than most lines. */
 let printed = ''
 
 /** Standard output of a command. Not touched by a node, whose log has its own way of writing there. */

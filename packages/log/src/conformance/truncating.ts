@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { batch, contents, rejects, scenario } from './fixture.ts'
 import type { Scenario } from './fixture.ts'
 
-/** Promises of `truncate`, and of a cut inside a write. */
+/** The guarantees of `truncate`, and of a truncation inside a write. */
 export const truncating: readonly Scenario[] = [
   scenario('truncate removes the suffix and its epochs', async (log) => {
     await log.write({ batches: [batch(0, 'a', { epoch: 1 }), batch(1, 'b', { epoch: 1 })] })

@@ -19,7 +19,7 @@ export interface Admission {
   admit(bytes: number): void
   /** Checks now that `bytes` are free for temporary use, which may include `minFreeBytes`. @throws LOG_DISK_FULL */
   require(bytes: number, purpose: string): Promise<void>
-  /** Asks again how much room there is, if the last answer is old. For once a write: reading the clock costs too. */
+  /** Checks the free space again if the last result is old. Call it once per write, because reading the clock has a cost too. */
   refresh(): void
 }
 
@@ -27,7 +27,7 @@ export interface Admission {
 const storedTimes = 2
 const checkIntervalMs = 1_000
 
-/** What a gauge keeps free, and what it asks. */
+/** The reserve of a gauge, and its source of free space. */
 interface DiskGaugeOptions {
   readonly space: DiskSpace
   readonly minFreeBytes: number
@@ -74,7 +74,7 @@ class DiskGauge implements Admission {
     if (this.#options.clock.now() >= this.#checkedAtMs + checkIntervalMs) void this.check()
   }
 
-  /** Asks now how much room there is. */
+  /** Checks the free space now. */
   check(): Promise<void> {
     this.#checking ??= this.#check()
     return this.#checking
@@ -85,7 +85,7 @@ class DiskGauge implements Admission {
     try {
       this.#freeBytes = await this.#options.space.freeBytes()
       this.#roomBytes = Math.max(0, this.#freeBytes - this.#options.minFreeBytes)
-      // What was given away while the question was out may or may not be in the answer.
+      // Space that was granted during the check may or may not be reflected in its result.
       this.#givenBytes -= givenBefore
     } catch {
       // Unknown is not full. A write that finds the disk full fails the log, as ever.

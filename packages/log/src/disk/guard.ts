@@ -10,11 +10,11 @@ export interface Guard {
 }
 
 /**
- * Takes the directory that the guard file `path` stands for, for this one opener; makes the file if it is missing.
+ * Locks the directory of the guard file `path`, and creates the file if it is missing.
  *
- * The lock belongs to the open file, so it keeps two threads of one process apart as well as two processes, and the
- * kernel releases it however the process ends. LevelDB's own lock does neither: it is a POSIX record lock, which
- * belongs to the process and is dropped, without a word, when anything in the process opens and closes the same file.
+ * The lock belongs to the open file, so it excludes other threads as well as other processes, and the kernel releases it
+ * however the process ends. LevelDB's own lock is a POSIX record lock, which belongs to the process and is silently dropped
+ * when any code in the process opens and closes that file.
  *
  * The process id in the file is used only in the error message.
  *

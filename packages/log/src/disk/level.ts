@@ -22,13 +22,13 @@ export interface LevelDatabase {
 /**
  * Opens the LevelDB in `directory`.
  *
- * @throws what LevelDB says, wrapped by abstract-level
+ * @throws LevelDB's error, wrapped by abstract-level
  */
 export function openLevel(directory: string): Promise<LevelDatabase> {
   return open(directory, { createIfMissing: false })
 }
 
-/** Makes a LevelDB in `directory` and opens it. @throws what LevelDB says, wrapped by abstract-level */
+/** Creates a LevelDB in `directory` and opens it. @throws LevelDB's error, wrapped by abstract-level */
 export function createLevel(directory: string): Promise<LevelDatabase> {
   return open(directory, { createIfMissing: true })
 }

@@ -174,7 +174,7 @@ export function* findBatches(bytes: Uint8Array): Generator<Batch> {
   }
 }
 
-/** The checksum that the batch at `position` says its predecessor has. It must have been decoded before. */
+/** The previous checksum stored in the batch at `position`, which must have been decoded before. */
 export function previousChecksumAt(bytes: Uint8Array, position: number): number {
   return viewOf(bytes).getUint32(position + at.previousChecksum)
 }

@@ -10,7 +10,7 @@ const firstHeaderBytes = 16
 const maxNameBytes = 255
 const maxUint32 = 0xffff_ffff
 
-/** Which of the fields that may be absent are there: a bit each. */
+/** One bit for each optional field that is present. */
 const has = { vote: 1, highWatermark: 2, quorumId: 4 } as const
 
 /**

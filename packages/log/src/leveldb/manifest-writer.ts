@@ -5,10 +5,7 @@ import { blockBytes, fragment, fragmentHeaderBytes } from './record-log.ts'
 
 const comparator = 'leveldb.BytewiseComparator'
 
-/**
- * The bytes of a manifest, for a file with the number `manifest.nextFileNumber`, which says that the database consists of
- * `tables`, and is in all else as `manifest` says.
- */
+/** Encodes a manifest with the file number `manifest.nextFileNumber`. It lists `tables`, and otherwise equals `manifest`. */
 export function encodeManifest(manifest: Manifest, tables: readonly TableFile[]): Uint8Array {
   const edit = [
     ...varints(editField.comparator),

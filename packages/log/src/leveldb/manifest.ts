@@ -28,7 +28,7 @@ export interface TableFile {
   readonly largest: Uint8Array
 }
 
-/** What the manifest says the database consists of. */
+/** The files of a database, according to its manifest. */
 export interface Manifest {
   readonly name: string
   readonly tables: readonly TableFile[]
@@ -50,8 +50,8 @@ export type ManifestAudit =
 /**
  * Reads the manifest that CURRENT names, as LevelDB will.
  *
- * A last record that is cut short is what a crash leaves, and is ignored, as LevelDB does. That the manifest was cut
- * back further shows elsewhere: a table or a write-ahead log that it still names is gone.
+ * A truncated last record is the result of a crash, and is ignored, as LevelDB does. A manifest that lost more is detected
+ * elsewhere: a table or write-ahead log that it still names is missing.
  */
 export async function auditManifest(directory: string): Promise<ManifestAudit> {
   const current = await readFile(join(directory, 'CURRENT'), 'latin1')

@@ -1,7 +1,7 @@
 import type { FileHandle } from 'node:fs/promises'
 import { maskedChecksum } from './coding.ts'
 
-/** LevelDB cuts its write-ahead logs and manifests into blocks of this size. */
+/** LevelDB divides its write-ahead logs and manifests into blocks of this size. */
 export const blockBytes = 32 * 1024
 
 /** Every fragment of a record begins with a checksum (4), a length (2) and a type (1). */
@@ -27,9 +27,9 @@ export interface RecordLogScan {
   readonly badAt: number | undefined
 }
 
-/** Who looks at the records of a scan. */
+/** Receives the records of a scan. */
 export interface RecordVisitor {
-  /** Bytes to keep of each record; what is longer is cut off, so that memory stays bounded. */
+  /** Bytes to retain of each record. Longer ones are truncated, so that memory stays bounded. */
   readonly maxKeptBytes: number
   /** Called for every whole record before the first bad one. */
   record(kept: Uint8Array, position: number): void
@@ -41,12 +41,12 @@ export interface RecordVisitor {
 }
 
 /**
- * Reads a file of LevelDB's records (doc/log_format.md of LevelDB), in pieces of 1 MiB. LevelDB itself skips what is
- * damaged in a write-ahead log without a word, so this must be asked before LevelDB opens it.
+ * Reads a file of LevelDB's records (its doc/log_format.md) in pieces of 1 MiB. LevelDB silently skips damage in a write-ahead
+ * log, so this must run before LevelDB opens it.
  *
- * The rule that tells damage from a torn last write: a record is begun only after the one before it was synced. So bad
- * bytes that are followed by the beginning of a whole record are damage, and so is a bad record that ends, by its own
- * header, before the file does: something was written after it. Other bad bytes may be either, and are reported as torn.
+ * A record is begun only after the previous one was synced, which distinguishes damage from a torn last write. Bad bytes before
+ * the start of a whole record are damage, and so is a bad record whose header says that it ends before the file does. Other bad
+ * bytes may be either, and are reported as torn.
  */
 export async function scanRecordLog(file: FileHandle, visitor: RecordVisitor): Promise<RecordLogScan> {
   const scanner = new RecordScanner(visitor)
@@ -110,7 +110,7 @@ class RecordScanner {
         at = found.end
       }
     }
-    // Less than a header at the end of a whole block is padding; at the end of the file it is a header cut short.
+    // Less than a header is padding at the end of a whole block, and a truncated header at the end of the file.
     if (at < bytes.length && bytes.length < blockBytes) this.#bad(position + at)
   }
 
@@ -132,7 +132,7 @@ class RecordScanner {
     return isLast && isItself ? position + end : undefined
   }
 
-  /** The first place from `from` on where a fragment stands; its length may be what is bad, so every place is tried. */
+  /** The position of the first valid fragment from `from` on. The bad field may be a length, so every position is tried. */
   #resume(bytes: Buffer, from: number): number {
     for (let at = from; bytes.length - at >= fragmentHeaderBytes; at += 1)
       if (fragmentAt(bytes, at) !== undefined) return at
@@ -143,7 +143,7 @@ class RecordScanner {
     const continues = type === fragment.middle || type === fragment.last
     if (continues !== (this.#open !== undefined)) {
       this.#bad(position)
-      // A record that begins inside another was begun after the other had been given up.
+      // A record that begins inside another was written after the other was abandoned.
       if (!continues) this.#damaged = this.#visitor.follows(data)
       return
     }

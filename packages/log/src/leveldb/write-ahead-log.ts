@@ -52,7 +52,7 @@ export async function auditWriteAheadLogs(logs: WriteAheadLogs): Promise<WriteAh
           expected = sequence + count
         },
         follows(kept) {
-          // Too short to tell: taken for what it seems, because refusing too much is the lesser evil.
+          // Too short to verify. Count it as a later record: wrongly reporting damage is safer than missing it.
           if (kept.length < batchHeaderBytes) return true
           const ahead = batchHeader(kept).sequence - (expected ?? logs.lastSequence + 1)
           return expected === undefined

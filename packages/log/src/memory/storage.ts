@@ -143,7 +143,7 @@ export class MemoryStorage {
       })
   }
 
-  /** A batch carries its offset, and the checksum covers it: one that stands elsewhere is not taken for another. */
+  /** A batch carries its offset under its checksum, so a misplaced one is detected. */
   #verifyPlace(batches: readonly Batch[]): void {
     const offset = this.#misdirected
     if (!batches.some(({ baseOffset }) => baseOffset === offset)) return

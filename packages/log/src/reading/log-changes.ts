@@ -12,7 +12,7 @@ export interface ChangeWatch {
   unwatch(): void
 }
 
-/** What became of the log's writer: it may go on, it was closed, or it failed and said why. */
+/** The state of the log's writer: open, closed, or failed with an error. */
 export type WriterState = 'open' | 'closed' | { readonly failure: Error }
 
 class Watch implements ChangeWatch {
@@ -71,8 +71,8 @@ export class LogChanges {
   }
 
   /**
-   * A write became durable. Call it in the same turn in which the log's getters change, so that no reader sees the end
-   * of the log after a truncation without knowing of it.
+   * A write became durable. Call it in the same tick in which the log's getters change, so that no reader sees the end offset
+   * after a truncation without being notified.
    */
   written(truncateTo: Offset = Infinity): void {
     for (const watch of this.#watches) watch.notify(truncateTo)

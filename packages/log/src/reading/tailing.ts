@@ -18,7 +18,7 @@ const schema = z.strictObject({
 
 type ReadableLog = Pick<RaftLog, 'startOffset' | 'endOffset' | 'read'>
 
-/** `Log.tail`, for any log that says what `changes`. @throws TypeError for invalid options */
+/** `Log.tail`, for any log that reports its `changes`. @throws TypeError for invalid options */
 export function tailOf(
   log: ReadableLog,
   changes: LogChanges,

@@ -17,13 +17,13 @@ export interface TablesToAudit {
 /** What was found. */
 export interface TablesAudit {
   readonly findings: readonly Finding[]
-  /** The tables that are there and have their length, and of those that were read, are as they were written. */
+  /** The tables that exist with the right length and, if they were read, passed their checksums. */
   readonly good: readonly TableFile[]
   readonly verified: number
   readonly verifiedBytes: number
 }
 
-/** Makes sure that LevelDB's tables are there and have their length, and verifies the newest of them, block by block. */
+/** Checks that LevelDB's tables exist with the right length, and verifies the newest block by block. */
 export async function auditTables(audit: TablesToAudit): Promise<TablesAudit> {
   const bad = new Map<TableFile, Finding>()
   findMissing(audit, bad)

@@ -5,7 +5,7 @@ import { auditWriteAheadLogs } from '../leveldb/write-ahead-log.ts'
 import type { Finding, RecoveryReport } from '../recovery-report.ts'
 import { auditTables } from './audit-tables.ts'
 
-/** What LevelDB's files say by themselves: `torn` may turn out to be damage. */
+/** The result of checking LevelDB's files alone. `torn` may still turn out to be damage. */
 export interface DirectoryAudit {
   readonly report: Omit<RecoveryReport, 'mark'>
   /** What LevelDB may be shown; `undefined` if the manifest cannot be read. */

@@ -1,7 +1,7 @@
 import { sleep } from '@quorate/base'
 import type { Clock } from '@quorate/base'
 
-/** Lets work go on at a set rate, measured from when it began: what is slow is not made up for in a burst. */
+/** Limits work to a fixed rate, measured from its start. Lost time is not made up in a burst. */
 export class Pace {
   readonly #clock: Clock
   readonly #bytesPerSecond: number

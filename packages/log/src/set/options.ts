@@ -53,7 +53,7 @@ export function parseOpenSetOptions(options: OpenLogSetOptions): z.output<typeof
   return parse(openSchema, options)
 }
 
-/** The limits of one log of a set: those of the set, but for what `options` say. @throws TypeError */
+/** The limits of one log of a set: those of the set, overridden by `options`. @throws TypeError */
 export function parseLogOptions(set: LogLimits, options: LogLimitOptions): LogLimits {
   return parse(logSchema, { ...set, ...options })
 }

@@ -11,7 +11,7 @@ export interface SnapshotFile {
 /** The directory that a store keeps its snapshots in. Names are plain file names. */
 export interface SnapshotFiles {
   list(): Promise<readonly { readonly name: string; readonly bytes: number }[]>
-  /** Makes an empty file, also in place of one that is there. */
+  /** Creates an empty file, replacing any existing one. */
   create(name: string): Promise<SnapshotFile>
   /** Bytes of a file from `position` on: `length`, or fewer where the file ends before. */
   read(name: string, position: number, length: number): Promise<Uint8Array>

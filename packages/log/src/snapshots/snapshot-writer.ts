@@ -11,7 +11,7 @@ import { snapshotName } from './snapshot-name.ts'
 export interface SnapshotTarget {
   readonly file: SnapshotFile
   readonly maxSnapshotBytes: number
-  /** The file has been synced and closed: gives it its name, for good. */
+  /** Renames the synced and closed file to its final name, durably. */
   readonly publish: (snapshot: SnapshotInfo, trailer: Trailer) => Promise<void>
   /** Removes the file, which has been closed. Called once, instead of or after a failed `publish`. */
   readonly discard: () => Promise<void>
@@ -24,7 +24,7 @@ export class PendingSnapshot implements SnapshotWriter {
   readonly #checksums: BodyChecksums
   #running: Promise<unknown> | undefined
   #piece = Buffer.alloc(0)
-  // No more calls are taken; and nothing is left to be given up.
+  // No more calls are accepted, and nothing is left to discard.
   #closed = false
   #over = false
 
@@ -38,7 +38,7 @@ export class PendingSnapshot implements SnapshotWriter {
     return this.#checksums.bytes
   }
 
-  /** Writes what stands before the body. Comes first. */
+  /** Writes the header. Called first. */
   begin(): Promise<void> {
     return this.#perform(() => this.#target.file.append(encodeHeader(this.#snapshot)))
   }

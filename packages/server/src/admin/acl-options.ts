@@ -2,7 +2,7 @@ import { type AclFilter, AclOperation, PatternType, Permission, ResourceType } f
 import { ServerError } from '../errors.ts'
 import { numberOf } from './names.ts'
 
-/** How people say which entries of access control lists they mean: the options of Kafka's `kafka-acls.sh`. */
+/** Options that select ACLs, as in Kafka's `kafka-acls.sh`. */
 export interface AclOptions {
   readonly topic?: readonly string[]
   readonly group?: readonly string[]
@@ -37,7 +37,7 @@ interface Resource {
 /** The cluster has one name. */
 const cluster: Resource = { resourceType: ResourceType.cluster, resourceName: 'kafka-cluster' }
 
-/** The entries that options stand for. @throws USAGE */
+/** The ACLs that the options describe. @throws USAGE */
 export function aclsFrom(options: AclOptions): readonly NewAcl[] {
   const patternType = patternTypeOf(options, PatternType.literal)
   const granted = grantsOf(options)
@@ -52,7 +52,10 @@ export function aclsFrom(options: AclOptions): readonly NewAcl[] {
   )
 }
 
-/** The filters that options stand for: all entries of the resources that are named, or those of the principals and operations that are. @throws USAGE */
+/**
+ * The filters that the options describe: all ACLs of the named resources, or those of the named principals and operations.
+ * @throws USAGE
+ */
 export function filtersFrom(options: AclOptions, defaultPattern: number): readonly AclFilter[] {
   const patternType = patternTypeOf(options, defaultPattern)
   const resources = resourcesOf(options)

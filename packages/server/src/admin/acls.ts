@@ -45,7 +45,7 @@ export async function listAcls({ read }: Controllers, options: AclOptions): Prom
   return inOrder(Array.from(found.values(), shown))
 }
 
-/** Adds the entries that options stand for; those that are there already stay. @throws USAGE */
+/** Adds the ACLs that the options describe. Existing ones are kept. @throws USAGE */
 export async function addAcls({ execute }: Controllers, options: AclOptions): Promise<readonly ShownAcl[]> {
   const creations = aclsFrom(options)
   const outcomes = await execute.createAcls({ creations })

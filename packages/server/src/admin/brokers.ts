@@ -5,7 +5,7 @@ import type { Controllers } from './controllers.ts'
 export const unregisteredOutput = z.strictObject({ brokerId: z.int() })
 
 /**
- * Forgets a broker that is gone for good. Its replicas stay assigned to it: `reassign` gives them to others.
+ * Unregisters a permanently removed broker. Its replicas stay assigned to it until `reassign` moves them.
  *
  * @throws BROKER_ID_NOT_REGISTERED
  */

@@ -8,7 +8,7 @@ import type { Controllers } from './controllers.ts'
 import { nameOf } from './names.ts'
 import { refusalFields, refusalOf } from './outcome.ts'
 
-/** What has configs. `cluster` stands for all brokers together. */
+/** The kinds of resource that have configs. `cluster` is the default for all brokers. */
 const configKinds = {
   topic: ConfigResource.topic,
   broker: ConfigResource.broker,
@@ -34,9 +34,9 @@ export const configsOutput = z.array(
     configs: z.array(
       z.strictObject({
         name: z.string(),
-        /** Null: nobody may read it, or it is nothing. */
+        /** Null if it is sensitive or unset. */
         value: z.string().nullable(),
-        /** Who says so: the resource itself, the cluster, or nobody (`default`). */
+        /** The source of the value: the resource itself, the cluster, or the built-in `default`. */
         source: z.enum(Object.keys(ConfigSource) as (keyof typeof ConfigSource)[]),
         isSensitive: z.boolean(),
       }),
@@ -57,9 +57,9 @@ export const configChangesOutput = z.array(
 )
 
 /**
- * The configs of some resources of a kind; of all that have some, if none is named.
+ * The configs of resources of one kind; without names, of all that have configs.
  *
- * @param options.all - with those that nobody sets
+ * @param options.all - include default values
  */
 export async function describeConfigs(
   { read }: Controllers,
@@ -99,7 +99,7 @@ async function configured({ read }: Pick<Controllers, 'read'>, kind: ConfigKind)
   return names.filter((name) => name !== '')
 }
 
-/** What becomes of the configs of one resource. */
+/** The changes to the configs of one resource. */
 export interface ConfigChanges extends ConfigTarget {
   readonly set: ReadonlyMap<string, string>
   readonly unset: readonly string[]
@@ -139,9 +139,9 @@ function resourceOf({ kind, name, set, unset }: ConfigChanges) {
 }
 
 /**
- * The kind that a word stands for; Kafka's tools use the plural.
+ * Parses a resource kind, also in the plural that Kafka's tools use.
  *
- * @throws USAGE, also for what has its settings elsewhere here
+ * @throws USAGE, also for kinds that other commands manage
  */
 export function configKindOf(word: string): ConfigKind {
   const kind = Object.keys(configKinds).find((known) => word === known || word === `${known}s`)

@@ -5,23 +5,20 @@ import { parseBootstrap } from '../client/bootstrap.ts'
 import { type ClusterAccess, readAccess } from '../client/cluster-access.ts'
 import type { ClusterClient } from '../client/pages.ts'
 
-/**
- * What most admin commands need: `execute` takes an operation to the active controller, `read` asks any node, also when nobody
- * leads.
- */
+/** The client of most admin commands: `execute` runs on the active controller, and `read` on any node, even without a leader. */
 export type Controllers = Pick<ClusterClient, 'execute' | 'read'>
 
-/** Where a command finds its cluster, and what says how. */
+/** The addresses of a command's cluster, and its client settings. */
 export interface ConnectionOptions {
   /** `host:port,host:port` of some nodes. */
   readonly bootstrap: string
-  /** File that says how they are reached. @default the variables of `readAccess` */
+  /** The file with the client settings. @default the variables of `readAccess` */
   readonly commandConfig?: string
 }
 
 /** A cluster that a command is connected to. */
 export interface ConnectedCluster extends ClusterClient {
-  /** For those who connect to it in other ways too. */
+  /** For callers that open further connections. */
   readonly access: ClusterAccess
 }
 

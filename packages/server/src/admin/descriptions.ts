@@ -4,7 +4,7 @@ const brokers = z.array(z.int())
 const feature = { name: z.string(), minSupportedVersion: z.int(), maxSupportedVersion: z.int() }
 const endPoint = { name: z.string(), host: z.string(), port: z.int(), securityProtocol: z.int() }
 
-/** What a node says when it starts. */
+/** The output of a starting node. */
 const node = {
   /** One for each start of its process. */
   incarnationId: z.string(),
@@ -35,7 +35,7 @@ const broker = z.strictObject({
 /** What `describe brokers --json` prints. */
 export const brokersOutput = z.array(broker)
 
-/** What `describe quorum --json` prints: what the leader knows or, if that does not answer, the node that was asked. */
+/** The output of `describe quorum --json`: the leader's view or, if it does not respond, that of the queried node. */
 export const quorumOutput = z.strictObject({
   nodeId: z.int(),
   directoryId: z.string(),
@@ -130,7 +130,7 @@ export const partitionsOutput = z.array(
     partitionId: z.int(),
     replicas: brokers,
     isr: brokers,
-    /** -1: nobody leads. */
+    /** -1 if there is no leader. */
     leader: z.int(),
     leaderEpoch: z.int(),
     partitionEpoch: z.int(),

@@ -21,14 +21,14 @@ type DumpedRecord = z.output<typeof dumpOutput>
 
 /** What is to be dumped. */
 export interface DumpOptions {
-  /** The rows of the newest snapshot, in the place of the log. @default whether there is no log */
+  /** The rows of the newest snapshot instead of the log. @default whether there is no log */
   readonly snapshot?: boolean
 }
 
 /**
- * The metadata records on the disk of a node that does not run, one after the other: it takes the memory of one change.
+ * Streams the metadata records from the disk of a stopped node. It holds one transaction in memory.
  *
- * @param directory - the data directory of the node, the store in it, or the log or the snapshots of that alone
+ * @param directory - the node's data directory, its store, or only the store's log or snapshots
  * @throws USAGE: there is no snapshot; what `openStopped` throws
  */
 export async function* dumpRecords(

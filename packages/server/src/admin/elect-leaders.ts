@@ -6,7 +6,7 @@ import { pages } from '../client/pages.ts'
 import type { Controllers } from './controllers.ts'
 import { refusalFields, refusalOf } from './outcome.ts'
 
-/** What `elect-leaders --json` prints: the partitions that were asked for; of all, those that have another leader now. */
+/** The output of `elect-leaders --json`: the requested partitions or, for all partitions, those whose leader changed. */
 export const electionsOutput = z.array(
   z.strictObject({ topic: z.string(), partition: z.int(), isElected: z.boolean(), ...refusalFields }),
 )
@@ -14,7 +14,7 @@ type Elections = z.output<typeof electionsOutput>
 
 /** Which leaders are to be elected. */
 export interface ElectOptions {
-  /** `preferred`: the first replica. `unclean`: any that is there, for partitions that nobody leads: records may be lost. */
+  /** `preferred`: the first replica. `unclean`: any live replica, for leaderless partitions; records may be lost. */
   readonly electionType: 'preferred' | 'unclean'
   /** @default all topics */
   readonly topics?: readonly string[]
@@ -22,7 +22,7 @@ export interface ElectOptions {
   readonly partitions?: readonly number[]
 }
 
-/** Partitions that are asked for at once. */
+/** Partitions per request. */
 const atOnce = 10_000
 const notNeeded = 'ELECTION_NOT_NEEDED'
 
@@ -71,7 +71,7 @@ async function* partitionsOf(
   }
 }
 
-/** All partitions of a topic, in slices that one request takes. */
+/** All partitions of a topic, in groups that fit one request. */
 function slicesOf(topic: string, count: number): readonly TopicPartitions[] {
   const ids = Array.from({ length: count }, (_, id) => id)
   return Array.from({ length: Math.ceil(count / atOnce) }, (_, slice) => ({

@@ -24,7 +24,7 @@ export async function listFeatures({ read }: Controllers): Promise<Features> {
 
 /** How features are to change. */
 export interface FeatureOptions {
-  /** The direction, so that nobody goes the other way by mistake. */
+  /** The direction, which prevents an accidental change the other way. */
   readonly direction: 'upgrade' | 'downgrade'
   /** Metadata that the lower level does not know may be lost. */
   readonly unsafe?: boolean
@@ -33,9 +33,9 @@ export interface FeatureOptions {
 }
 
 /**
- * Changes levels of features: all of them, or none.
+ * Changes feature levels atomically.
  *
- * @throws USAGE: a level is no number; INVALID_UPDATE_VERSION: it is not possible, and why
+ * @throws USAGE: a level is not a number; INVALID_UPDATE_VERSION with the reason
  */
 export async function changeFeatures(
   { execute }: Controllers,

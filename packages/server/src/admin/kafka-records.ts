@@ -1,7 +1,7 @@
 import { type Controller, isSecret, type KRaftRecord, toKRaft } from '@quorate/controller'
 import type { RecordOf } from '@quorate/store'
 
-/** Stands for what nobody may read. */
+/** The placeholder for a sensitive value. */
 const hidden = '(hidden)'
 
 /**

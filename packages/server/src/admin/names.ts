@@ -3,9 +3,9 @@ import { ServerError } from '../errors.ts'
 type Numbers = Readonly<Record<string, number>>
 
 /**
- * The number that goes by a name, however it is written: `describeConfigs`, `DescribeConfigs`, `DESCRIBE_CONFIGS`.
+ * The number for a name in any spelling: `describeConfigs`, `DescribeConfigs`, `DESCRIBE_CONFIGS`.
  *
- * @param what - what it is a name of, for the message
+ * @param what - the kind of name, for the message
  * @throws USAGE that lists the names
  */
 export function numberOf(numbers: Numbers, name: string, what: string): number {
@@ -14,7 +14,7 @@ export function numberOf(numbers: Numbers, name: string, what: string): number {
   throw new ServerError('USAGE', `unknown ${what} "${name}"`, `Use one of ${Object.keys(numbers).join(', ')}`)
 }
 
-/** The name that a number goes by; the number itself if only newer programs know it. */
+/** The name of a number; the number itself if only newer versions know it. */
 export function nameOf(numbers: Numbers, number: number): string {
   return Object.entries(numbers).find(([, known]) => known === number)?.[0] ?? String(number)
 }

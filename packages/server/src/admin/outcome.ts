@@ -1,10 +1,10 @@
 import { z } from 'zod'
 import { RefusedError } from '../errors.ts'
 
-/** What stands beside one thing that was asked for, if it was refused: Kafka's code, and why. */
+/** The fields of a refused item: Kafka's code and a message. */
 export const refusalFields = { error: z.string().optional(), message: z.string().optional() }
 
-/** One of several things that were asked for. */
+/** The outcome of one item of a request. */
 export interface Outcome {
   readonly error?: string | undefined
   readonly message?: string | undefined
@@ -24,7 +24,7 @@ export function failIfRefused(outcomes: readonly Outcome[]): void {
   throw new RefusedError(first.error, `${first.message ?? first.error}${more}`)
 }
 
-/** What an item of an answer says of a refusal, with `where` before it; nothing if there was none. */
+/** The refusal in a result item, with `where` before its message; nothing if there was none. */
 export function refusalOf(where: string, item: object): Outcome {
   const { error, message }: Outcome = item
   return error === undefined ? {} : { error, message: `${where}: ${message ?? error}` }

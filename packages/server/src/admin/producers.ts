@@ -6,7 +6,7 @@ import type { Controllers } from './controllers.ts'
 export const producersOutput = z.strictObject({
   /** Where the next block of ids begins: so many were given to brokers. */
   nextProducerId: z.int(),
-  /** Who got the last block; null: nobody yet. */
+  /** The broker that got the last block; null if none has. */
   lastBroker: z.strictObject({ id: z.int(), epoch: z.int() }).nullable(),
 })
 

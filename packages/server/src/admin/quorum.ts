@@ -4,7 +4,7 @@ import { renderTable } from '../render/table.ts'
 import type { ClusterClient } from '../client/pages.ts'
 import type { Waiting } from './waiting.ts'
 
-/** What the commands of `quorum` print with `--json`: who keeps the metadata now. */
+/** The `--json` output of the `quorum` commands: the current members. */
 export const quorumMembersOutput = z.array(
   z.strictObject({
     id: z.int(),
@@ -29,9 +29,9 @@ export interface NewVoter {
 const retryMs = 250
 
 /**
- * Makes a controller a voter that runs and follows, and waits until it is one.
+ * Promotes a running controller to voter, and waits for that.
  *
- * @throws what kept it from becoming one for as long as `timeoutMs`: the message says what
+ * @throws the error that prevented it until `timeoutMs`
  */
 export async function addVoter(
   quorum: Quorum,

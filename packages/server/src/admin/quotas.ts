@@ -16,7 +16,7 @@ export interface QuotaOptions {
   readonly ipDefault?: boolean
 }
 
-/** By kind: `user`, `client-id` or `ip`; null stands for all that have no quota of their own. */
+/** By kind: `user`, `client-id` or `ip`. Null is the default entity. */
 const entity = z.partialRecord(z.enum(Object.values(EntityType)), z.string().nullable())
 
 /** What the commands of `quotas` print with `--json`: for `set` and `remove`, what the entity was given or lost. */
@@ -25,7 +25,7 @@ export const quotasOutput = z.array(
 )
 type ShownQuotas = z.output<typeof quotasOutput>
 
-/** The quotas of those that options mean; all, if they name nobody. */
+/** The quotas of the entities that the options select; all if they name none. */
 export async function listQuotas({ read }: Controllers, options: QuotaOptions): Promise<ShownQuotas> {
   const components: readonly QuotaFilter[] = partsOf(options).map(({ entityType, entityName }) => ({
     entityType,
@@ -38,13 +38,13 @@ export async function listQuotas({ read }: Controllers, options: QuotaOptions): 
   return found
 }
 
-/** What becomes of quotas. */
+/** The changes to an entity's quotas. */
 export interface QuotaChanges {
   readonly set?: ReadonlyMap<string, string>
   readonly remove?: readonly string[]
 }
 
-/** Changes quotas of one entity, all or none. @throws USAGE: nobody is named, or a value is no number */
+/** Changes the quotas of one entity atomically. @throws USAGE: no entity is named, or a value is not a number */
 export async function changeQuotas(
   { execute }: Controllers,
   options: QuotaOptions,

@@ -26,7 +26,7 @@ export const grownOutput = z.array(
   z.strictObject({ name: z.string(), partitions: z.int(), ...refusalFields }),
 )
 
-/** The names of all topics, in order. `quorate describe topics` says more of each. */
+/** The names of all topics, in order. `quorate describe topics` has the details. */
 export async function listTopics(client: Controllers): Promise<z.output<typeof topicNamesOutput>> {
   const names: string[] = []
   for await (const page of topicPages(client)) for (const { name } of page) names.push(name)
@@ -47,7 +47,7 @@ export async function createTopic(
   })
 }
 
-/** Deletes topics: those that are there, whatever the others are. */
+/** Deletes the topics that exist, regardless of the others. */
 export async function deleteTopics(
   { execute }: Controllers,
   names: readonly string[],

@@ -30,7 +30,7 @@ export const usersOutput = z.array(
 /** What `users set` and `users remove` print with `--json`. */
 export const userChangeOutput = z.strictObject({ name: z.string(), mechanism, ...refusalFields })
 
-/** Who can prove a password, and how. Nothing that is secret is known of it. */
+/** The users that have SCRAM credentials, and their mechanisms, without secrets. */
 export async function listUsers({ read }: Controllers): Promise<z.output<typeof usersOutput>> {
   const users = new Map<string, { mechanism: Mechanism; iterations: number }[]>()
   for await (const { credentials } of pages((input) => read.listCredentials(input), {})) {

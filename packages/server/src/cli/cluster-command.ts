@@ -11,7 +11,7 @@ import {
 import { failIfRefused, type Outcome } from '../admin/outcome.ts'
 import type { Waiting } from '../admin/waiting.ts'
 
-/** The options of every command that asks a cluster. */
+/** The options of every command that contacts a cluster. */
 export interface ClusterCommandOptions extends ConnectionOptions {
   /** One JSON document in the place of a table. */
   readonly json?: true
@@ -39,18 +39,18 @@ export function withBootstrap(command: Command, { isOptional = false } = {}): Co
     )
 }
 
-/** How an answer is shown. */
+/** How a result is shown. */
 export interface ResultView<Result> {
   readonly view: (result: Result) => string
-  /** What of it may have been refused. @default the answer, or what is in it if it is a list */
+  /** The items that may have been refused. @default the result, or its elements if it is a list */
   readonly outcomes?: (result: Result) => readonly Outcome[]
   /** Throws if the printed result is a failure. */
   readonly check?: (result: Result) => void
 }
 
 /**
- * Makes the action of a command, which is given its arguments and options: it asks the cluster, and prints the answer. Whatever was
- * refused ends it with an error, once everything is printed.
+ * Creates the action of a command, which sends a request to the cluster and prints the result. If any item was refused, it
+ * fails after printing everything.
  */
 export function requestAction<Result>(
   terminal: Terminal,

@@ -16,7 +16,7 @@ interface Place {
   readonly words: readonly Word[]
 }
 
-/** A script that has a shell complete the commands and options of `program`. */
+/** A shell completion script for the commands and options of `program`. */
 export function completionScript(shell: Shell, program: Command): string {
   const name = program.name()
   return scripts[shell](name, placesIn(program, name))

@@ -5,9 +5,9 @@ import { ServerError } from '../errors.ts'
 import { escapeControls } from '../render/escape.ts'
 import { adviceFor } from './advice.ts'
 
-/** What the program prints and how it ends when a command failed. */
+/** The output and exit code of a failed command. */
 export interface Failure {
-  /** One line, `error CODE: what. What to do.`; empty when there is nothing to say, as after --help. */
+  /** One line, `error CODE: what. What to do.`; empty if there is nothing to print, as after --help. */
   readonly line: string
   /** 0 after --help and --version, 2 for a usage error, 130 when interrupted, 1 otherwise. */
   readonly exitCode: number
@@ -57,7 +57,7 @@ function usageFailure(error: CommanderError): Failure {
 }
 
 function codeAndMessage(error: unknown): { readonly code: string; readonly message: string } {
-  // What the controllers refuse with says it in words.
+  // The controller's refusals carry a message.
   if (error instanceof Refusal) {
     const { message = error.code } = error.details as { readonly message?: string }
     return { code: error.code, message }

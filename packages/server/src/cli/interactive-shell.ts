@@ -11,9 +11,9 @@ export interface ShellStreams {
 }
 
 /**
- * Reads lines and does what they say, until `exit` or the end of the input.
+ * Reads and executes lines until `exit` or the end of the input.
  *
- * @param root - asked for each line: what is live has changed since the last one
+ * @param root - called for each line, because live metadata may have changed
  */
 export async function runShell(
   root: () => Directory,
@@ -54,7 +54,7 @@ export async function runShell(
   }
 }
 
-/** Prints what `run` answers, or why it failed. @returns where one is then */
+/** Prints the output of `run`, or its error. @returns the new position */
 function print(run: () => Answer, output: NodeJS.WritableStream): readonly string[] | undefined {
   try {
     const { lines, path } = run()

@@ -1,4 +1,4 @@
-/** What the scripts of Kafka say with an option is a command here, by group and option. */
+/** Maps the action options of Kafka's scripts to our commands, by group and option. */
 const commands: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   topics: {
     '--list': 'topics list',
@@ -19,8 +19,8 @@ const commands: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 }
 
 /**
- * Arguments as this program has them, where they were given as Kafka's scripts take them: `topics --create --topic orders` is
- * `topics create orders`. All others stay as they are.
+ * Translates arguments in the style of Kafka's scripts: `topics --create --topic orders` becomes `topics create orders`. Others
+ * are unchanged.
  */
 export function fromKafkaHabits(argv: readonly string[]): readonly string[] {
   const [group = '', ...rest] = argv

@@ -4,7 +4,7 @@ import { isatty } from 'node:tty'
 
 /** The destination of a node's log. A slow reader never blocks the node. */
 export interface LogOutput {
-  /** Writes `text`, or throws at once if that is not possible now: a disk is full, or nobody reads. */
+  /** Writes `text`, or throws immediately if the disk is full or the reader is not reading. */
   write(text: string): void
   /** Gives the reader one second for what is queued. Idempotent. */
   close(): Promise<void>

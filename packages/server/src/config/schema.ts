@@ -5,7 +5,7 @@ import { splitAddress } from './address.ts'
 const port = z.int().min(0).max(65_535)
 const milliseconds = z.int().min(1).max(3_600_000)
 
-/** `host:port`; an IPv6 host stands in brackets. */
+/** `host:port`, with an IPv6 host in brackets. */
 export const address = z
   .string()
   .regex(/^(?:\[[0-9a-fA-F:.]+\]|[^\s:[\]]+):\d{1,5}$/, 'expected host:port, an IPv6 host in brackets')

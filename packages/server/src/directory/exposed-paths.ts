@@ -11,8 +11,8 @@ export interface ExposedPath {
 }
 
 /**
- * The data directory and the keys of a node, where others than its user may read or write them. On Windows, where access is not told by
- * a mode, nothing is found.
+ * The data directory and key files of a node that other users can read or write. On Windows, where modes do not control access,
+ * it finds none.
  */
 export async function exposedPaths({
   clientListeners,
@@ -25,7 +25,7 @@ export async function exposedPaths({
   const wanted = new Map([[dataDirectory, '700'], ...keys.map((key) => [key, '600'] as const)])
   const found: ExposedPath[] = []
   for (const [path, mode] of wanted) {
-    // What is missing is said by whoever needs it.
+    // A missing path is reported by the code that needs it.
     const stats = await stat(path).catch(() => undefined)
     if (stats !== undefined && (stats.mode & 0o077) !== 0)
       found.push({ path, mode: (stats.mode & 0o777).toString(8), wanted: mode })

@@ -10,7 +10,7 @@ import { isKeptOut, notWritable } from './not-writable.ts'
 /** Letters, digits, `_` and `-`; 64 at most. */
 export const clusterId = z.string().regex(/^[A-Za-z0-9_-]{1,64}$/)
 
-/** What the store of the metadata does not say itself. */
+/** The part of the identity that the metadata store does not hold. */
 const identitySchema = z.strictObject({ version: z.literal(1), clusterId })
 
 /** Release ef621f8 kept the whole identity in this file, under the same version number. */
@@ -26,9 +26,9 @@ export interface Identity extends StoreIdentity {
 }
 
 /**
- * Reads the identity of `directory`; `undefined` when there is none.
+ * Reads the identity of `directory`; `undefined` if there is none.
  *
- * @throws DIRECTORY_NOT_WRITABLE if access is denied; DIRECTORY_DAMAGED when it is there and cannot be understood, or the store that it proves is not there
+ * @throws DIRECTORY_NOT_WRITABLE if access is denied; DIRECTORY_DAMAGED if it is corrupt, or its store is missing
  */
 export async function readIdentity(directory: string): Promise<Identity | undefined> {
   const { identity: path, metadata } = layoutOf(directory)
@@ -59,7 +59,7 @@ export async function readIdentity(directory: string): Promise<Identity | undefi
   return { clusterId: identity.data.clusterId, ...store }
 }
 
-/** Writes which cluster `directory` belongs to, all of it or nothing. Resolves when it survives a power cut. */
+/** Records the cluster of `directory`, atomically and durably. */
 export function writeClusterId(directory: string, id: string): Promise<void> {
   const text = `${JSON.stringify({ version: 1, clusterId: id }, undefined, 2)}\n`
   return replaceFile(layoutOf(directory).identity, Buffer.from(text))

@@ -6,18 +6,18 @@ import { layoutOf } from './layout.ts'
 import { isKeptOut, notWritable } from './not-writable.ts'
 
 /**
- * What a data directory is:
+ * The state of a data directory:
  *
- * - `absent` or `empty`: free to be formatted;
- * - `formatted`: belongs to a node;
- * - `half-formatted`: parts of a node without an identity, from a format that was cut short or a lost file;
- * - `other`: somebody else's files.
+ * - `absent` or `empty`: it can be formatted;
+ * - `formatted`: it belongs to a node;
+ * - `half-formatted`: parts of a node without an identity, after an interrupted format or a lost file;
+ * - `other`: it holds unrelated files.
  */
 export type DirectoryState =
   | { readonly is: 'absent' | 'empty' | 'half-formatted' | 'other' }
   | { readonly is: 'formatted'; readonly identity: Identity }
 
-/** What the root of a freshly made file system holds, and nobody's data. */
+/** Entries in the root of a new file system, which are not data. */
 const ignoredEntries = new Set(['lost+found'])
 
 /**

@@ -8,7 +8,7 @@ export interface DirectoryLayout {
   readonly identityAside: string
   /** The initial SCRAM credentials; exists only after `format --add-scram`. */
   readonly users: string
-  /** The guard file. It stands outside the store's directory and is never opened by anything else. */
+  /** The guard file. It is outside the store's directory, and nothing else opens it. */
   readonly guard: string
   /** The store of the metadata, which knows whose node it is. */
   readonly metadata: string

@@ -10,7 +10,7 @@ export function notWritable(path: string, cause: unknown): ServerError {
   )
 }
 
-/** Whether `code` says that this process is kept out of a directory which is somebody else's. */
+/** Whether `code` means that access to another user's directory was denied. */
 export function isKeptOut(code: string | undefined): boolean {
   return code === 'EACCES' || code === 'EPERM'
 }

@@ -103,7 +103,7 @@ function otherAttributes({ attributes }: Batch): string {
   return attributes === 0 ? '' : `0x${attributes.toString(16).padStart(4, '0')}`
 }
 
-/** A time beyond what a date can say is printed as the number it is. */
+/** A time outside the range of a Date is printed as a number. */
 function timeText(timestampMs: number): string {
   const time = new Date(timestampMs)
   return (Number.isNaN(time.getTime()) ? String(timestampMs) : time.toISOString()).padEnd(24)

@@ -21,9 +21,9 @@ const names: Readonly<Partial<Record<MetadataRecord['type'], readonly [set: stri
 }
 
 /**
- * One metadata record as a line for people: its type, and what it says.
+ * One metadata record as a readable line: its type and its fields.
  *
- * @param images where topic ids get their names from: the image after the record, and the one before it
+ * @param images the images after and before the record, which resolve topic ids to names
  */
 export function recordLine(record: MetadataRecord, images: readonly Topics[]): string {
   const [set = record.type, deleted = record.type] = names[record.type] ?? []
@@ -39,7 +39,7 @@ export function recordLine(record: MetadataRecord, images: readonly Topics[]): s
   return `${set.padEnd(30)} ${shown.join(' ')}`
 }
 
-/** Values of configs that are secret are shown to nobody. */
+/** Sensitive config values are hidden. */
 function shownRow(record: Extract<MetadataRecord, { readonly set: unknown }>): unknown {
   if (record.type !== 'configs' || !isSecret(record.set.resourceType, record.set.name)) return record.set
   return { ...record.set, value: '(hidden)' }
@@ -53,13 +53,13 @@ function topicText(topicId: string, images: readonly Topics[]): string {
   return `topic=${topicId}`
 }
 
-/** Most fields say nothing most of the time. */
+/** Most fields are usually empty. */
 function isEmpty(value: unknown): boolean {
   return value === undefined || value === null || (Array.isArray(value) && value.length === 0)
 }
 
 function valueText(value: unknown): string {
-  // Salts and keys are nobody's business.
+  // Salts and keys are secret.
   if (value instanceof Uint8Array) return `(${value.length} bytes)`
   if (Array.isArray(value)) return `[${value.map(valueText).join(' ')}]`
   return typeof value === 'string' ? value : JSON.stringify(value)

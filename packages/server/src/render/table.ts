@@ -34,7 +34,7 @@ export function renderTable(
   return layOut(columns, [titles, ...rows])
 }
 
-/** Lines of names and what they stand for, without titles. */
+/** Lines of names and values, without titles. */
 export function renderPairs(pairs: readonly (readonly [name: string, value: string | number])[]): string {
   return layOut([{ title: 'name' }, { title: 'value' }], pairs)
 }

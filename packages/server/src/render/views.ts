@@ -62,16 +62,14 @@ export function quorumView(quorum: QuorumDescription): string {
   return [title, ...limitsOf(quorum), table].join('\n')
 }
 
-/** Why a node that does not lead cannot say more. */
+/** Why a node that is not the leader cannot report more. */
 function limitsOf({ leaderFailure, leaderId, nodeId }: QuorumDescription): readonly string[] {
   if (nodeId === leaderId) return []
   const why = leaderFailure === undefined ? [] : [`The leader does not respond: ${leaderFailure}.`]
   return [...why, `Node ${nodeId} is not the leader, so it cannot report replication lag.`]
 }
 
-/**
- * That what a node says may be old, and since when; `undefined` if it hears of the leader as it should.
- */
+/** A warning that a node's data may be stale, and since when; `undefined` if it is in contact with the leader. */
 export function ageView({
   leaderId,
   leaderSilentMs,

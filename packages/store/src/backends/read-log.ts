@@ -1,7 +1,7 @@
 import { type Batch, nextOffset, type Offset, type RaftLog } from '@quorate/base'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 
-/** What is read at once, if a batch is not larger: some milliseconds of work for whoever decodes it. */
+/** Bytes per read, unless a batch is larger: a few milliseconds of decoding. */
 const readBytes = 262_144
 
 /** A batch of a log, for a store. */
@@ -9,7 +9,10 @@ export function orderedBatch({ baseOffset, payload }: Batch): OrderedBatch {
   return { position: baseOffset, bytes: payload }
 }
 
-/** Whole batches of `log`, some at a time, from the one that holds `from` up to `end`. What is dropped meanwhile is passed over. */
+/**
+ * Whole batches of `log`, a few at a time, from the one that holds `from` up to `end`. Batches that are compacted meanwhile are
+ * skipped.
+ */
 export async function* readLog(
   log: Pick<RaftLog, 'startOffset' | 'read'>,
   from: Offset,

@@ -22,7 +22,7 @@ export interface OrderingConformanceOptions {
     readonly reopening: boolean
     /** `snapshot` makes one. */
     readonly snapshots: boolean
-    /** `read` is there. */
+    /** The backend implements `read`. */
     readonly history: boolean
   }
 }
@@ -103,7 +103,7 @@ const scenarios: readonly Scenario[] = [
       const nodes = [await open(), await open()]
       const texts = (name: string): string[] => Array.from({ length: 20 }, (_, index) => `${name}${index}`)
       const writing = nodes.map(async ({ ordering, recorder }, index) => {
-        // Where one node decides for all, the others have nothing to append.
+        // With a single leader, the other nodes have nothing to append.
         await Promise.race([
           recorder.until(() => recorder.leads?.isOwn === true),
           recorder.until(() => recorder.batches.length >= 20),
@@ -195,7 +195,7 @@ async function textsOf(read: ReturnType<NonNullable<Ordering['read']>> | undefin
   return texts
 }
 
-/** Who leads may change: then it is asked again, as whoever reads would do. */
+/** The leader may change; then retry, as a reader would. */
 async function confirmed(ordering: Ordering): Promise<void> {
   for (let tries = 0; ; tries++) {
     try {

@@ -52,9 +52,7 @@ export class Recorder implements Follower {
   }
 }
 
-/**
- * Appends `texts`, each until it is there: what another batch came instead of is appended again, as a store would do.
- */
+/** Appends `texts`, retrying each one that another batch displaced, as a store would. */
 export async function appendAll(
   ordering: Ordering,
   recorder: Recorder,

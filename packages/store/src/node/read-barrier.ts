@@ -7,15 +7,15 @@ export interface ConfirmOptions {
   readonly clock: Clock
   readonly timeoutMs: number
   readonly signal: AbortSignal | undefined
-  /** Throws what those are told who wait for a store that has ended. */
+  /** Throws if the store has ended. */
   readonly assertOpen: () => void
 }
 
-/** Milliseconds before somebody is asked again who decides. */
+/** Milliseconds between two attempts to reach a leader. */
 const retryMs = 20
 
 /**
- * Resolves once the follower of `ordering` has everything that was ordered anywhere before the call.
+ * Resolves once the follower of `ordering` has everything that was committed anywhere before the call.
  *
  * @throws STORE_NO_LEADER after `timeoutMs`, what `assertOpen` throws, or the signal's reason
  */
@@ -38,7 +38,7 @@ export async function confirmed(
         signal?.throwIfAborted()
         assertOpen()
         if (either.signal.aborted) throw noLeaderError(cause)
-        // Who decides may be about to change.
+        // The leader may be about to change.
         await sleep(clock, retryMs, signal)
       }
     }

@@ -6,10 +6,10 @@ import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { PeerSchema } from '../schema/evolution/peer-schema.ts'
 import type { Outline } from '../schema/codecs/shape.ts'
 
-/** The command by which a member says which program it runs. No definition can have one of this name. */
+/** The command with which a member announces its definition. No definition can have a command of this name. */
 export const announceCommand = '.announce'
 
-/** The command that ends a store which goes on elsewhere. */
+/** The command that ends a store which has moved. */
 export const endCommand = '.end'
 
 /** Not a node: the announcement under this id is the schema that the data was written with. Node ids are below 2^31. */
@@ -44,7 +44,7 @@ export function decodeAnnouncement(bytes: Uint8Array): Announcement {
   return { nodeId: reader.varint(), outline: Buffer.from(reader.take(reader.varint())).toString() }
 }
 
-/** The programs among `programs` that are others than that of `engine`: usually none. */
+/** The definitions among `programs` that differ from that of `engine`; usually none. */
 export function peerSchemasOf(engine: Machine, programs: ReadonlyMap<number, string>): readonly PeerSchema[] {
   const own = JSON.stringify(engine.outline)
   const others = new Set(

@@ -2,9 +2,9 @@ import { errorCode } from '@quorate/base'
 import { StoreError } from '../errors.ts'
 
 /**
- * Ends the search for a node that answers: all refuse whoever may not ask.
+ * Ends the search for a responding node, because every node refuses an unauthorized caller.
  *
- * @throws STORE_NOT_AUTHORIZED if `error` says that
+ * @throws STORE_NOT_AUTHORIZED if `error` is such a refusal
  */
 export function assertAuthorized(error: unknown): void {
   if (errorCode(error) !== 'RPC_NOT_AUTHORIZED') return

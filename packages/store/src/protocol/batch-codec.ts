@@ -2,51 +2,51 @@ import type { Offset } from '@quorate/base'
 import type { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { VarintReader, writeVarint } from './varint.ts'
 
-/** Drawn at random by whoever writes a batch, so that it knows its own again. */
+/** Chosen at random by the writer of a batch, so that it recognizes its own. */
 export type BatchId = number
 
 /** The id before the first batch. */
 export const noBatch: BatchId = 0
 
-/** The id of the last batch of a store that goes on elsewhere: nothing follows it. */
+/** The id of the last batch of a store that has moved. Nothing follows it. */
 export const finalBatch: BatchId = Number.MAX_SAFE_INTEGER
 
 /**
- * Commands come from sessions: one for each opened store, so that a command that is sent twice is carried out once.
+ * Each open store has a session, so that a command that is sent twice is executed once.
  *
- * Its id is drawn at random by whoever opens it; `bornAt` is how far its store was then.
+ * Its owner chooses the id at random; `bornAt` is the offset of its store at that time.
  */
 export interface SessionName {
   readonly id: number
   readonly bornAt: Offset
 }
 
-/** A command of a session that wrote something, and what it answered. */
+/** A session's command that wrote, and its result. */
 export interface Answered {
   readonly session: SessionName
   readonly sequence: number
-  /** Answers before it have arrived. */
+  /** The caller has received the results before it. */
   readonly acknowledged: number
   readonly answer: Uint8Array
 }
 
-/** Which program a member runs, so that nothing is written that it cannot fold. */
+/** The definition that a member runs, so that nothing is written that it cannot fold. */
 export interface Announcement {
   readonly nodeId: number
-  /** The outline of its definition, as JSON. Empty: there is no such member any more. */
+  /** The outline of its definition, as JSON. Empty if the member has left. */
   readonly outline: string
 }
 
-/** What stands before the records of a batch. */
+/** The header of a batch. */
 export interface BatchHeader {
   readonly id: BatchId
-  /** The batch before it. Whoever has another one there has another history. */
+  /** The id of the previous batch. A node that has another id there has a different history. */
   readonly previous: BatchId
-  /** Milliseconds since 1970, as the leader had them when it decided. */
+  /** The leader's time at execution, in milliseconds since 1970. */
   readonly now: number
-  /** It goes on where the batch before it ended: both belong to one change. */
+  /** It continues the transaction of the previous batch. */
   readonly continues: boolean
-  /** The change goes on in the next batch. Nothing is folded before its end, or ever if another batch comes instead. */
+  /** The transaction continues in the next batch. It is folded only at its end, and never if another batch follows instead. */
   readonly isContinued: boolean
   /** Its records are a snapshot of another store, which takes the place of everything before. @default false */
   readonly replaces?: boolean

@@ -2,13 +2,13 @@ import { type Api, type BodyCodec, defineApi } from '@quorate/transport'
 
 /** A message of a store on its way to one of its nodes. */
 export interface Delivery {
-  /** The cluster whose node is meant, in UTF-8. Empty: the sender does not know its name, and is refused and told. */
+  /** The addressed cluster, in UTF-8. If it is empty, the node refuses and returns its cluster id. */
   readonly clusterId: Uint8Array
   /** Its first byte is its type: see messages/message-type.ts. */
   readonly message: Uint8Array
 }
 
-/** For those who do not know it. */
+/** For a sender that does not know the cluster id. */
 export const unknownCluster = new Uint8Array()
 
 /** Bytes of the length of the cluster's name. */

@@ -60,7 +60,7 @@ export function viewOf(raft: RaftNode, peers: Readonly<Record<number, Address>>)
   const { id, directoryId, clusterId, quorumId, epoch, leaderId, leaderHeardAgoMs, voters, replicas } = status
   const { role, highWatermark, startOffset, endOffset } = status
   const addressOf = (of: number): Address | undefined =>
-    // As nodes do when they connect: what this one was told may be newer than the log.
+    // As when nodes connect, the configured address comes first, because it may be newer than the log's.
     peers[of] ?? voters.find((voter) => voter.id === of)?.endpoints?.['quorum']
   const own: Member = {
     id,

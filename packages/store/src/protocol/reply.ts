@@ -5,16 +5,16 @@ import type { SessionName } from './batch-codec.ts'
 
 /** A command of a session on its way to the leader. */
 export interface CommandRequest {
-  /** The term it is meant for: in another one nobody carries it out, so that no late copy does harm. */
+  /** The addressed term. It is not executed in another, so a late copy is harmless. */
   readonly term: number
   readonly session: SessionName
   /** 0 for the first command of a session, and one more for each. One that is sent again keeps its own. */
   readonly sequence: number
-  /** Every answer before this sequence has arrived. */
+  /** The caller has received every result before this sequence. */
   readonly acknowledged: number
   readonly command: string
   readonly input: Uint8Array
-  /** Who has asked the node that sends it. Absent: it was that node itself. */
+  /** The client for which the sending node forwards it; absent for that node's own commands. */
   readonly onBehalfOf?: Asker | undefined
 }
 
@@ -27,23 +27,23 @@ export interface Failure {
   readonly cause?: unknown
 }
 
-/** What the node that was asked says to a command. */
+/** A node's reply to a command. */
 export type Reply =
-  /** Carried out, or refused by the command itself; `offset`: what a node must have folded to see what came of it. */
+  /** Executed, or refused by the command itself. A node sees its writes once it has folded up to `offset`. */
   | { readonly kind: 'answered'; readonly answer: Uint8Array; readonly offset: number }
   | Failure
-  /** Not decided here, or not in that term. Nothing was done. */
+  /** This node is not the leader of that term. Nothing was executed. */
   | { readonly kind: 'elsewhere' }
-  /** Decided here, and then the term ended or another was faster: it may be ordered yet. Asking again tells. */
+  /** Executed here, but the term ended or another batch came first, so it may still be committed. A retry finds out. */
   | { readonly kind: 'lost' }
-  /** Nobody knows its session any more. One that was born at `offset` is known. */
+  /** Its session was evicted. A session born at `offset` is accepted. */
   | { readonly kind: 'forgotten'; readonly offset: number }
 
 /** See {@link Reply}. It is compared by identity. */
 export const elsewhere = { kind: 'elsewhere' } as const
 /** See {@link Reply}. It is compared by identity. */
 export const lost = { kind: 'lost' } as const
-/** The store has ended, for good: STORE_MOVED. */
+/** The store has ended permanently: STORE_MOVED. */
 export const moved = {
   kind: 'failed',
   code: 'STORE_MOVED',

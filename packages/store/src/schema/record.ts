@@ -2,20 +2,17 @@ import type { Slot } from './definition/plan.ts'
 import type { ByteReader } from './bytes/byte-reader.ts'
 import { ByteWriter } from './bytes/byte-writer.ts'
 
-/**
- * What a record does, as its second element says. A program that does not know the record's type knows by it what to keep
- * of it.
- */
+/** The action of a record: its second element. It tells a definition that does not know the record's type what to retain. */
 export const action = {
-  /** Something happened, and nothing follows. */
+  /** An event without effects. */
   tell: 0,
   /** There is one value, and this is it. */
   setValue: 1,
-  /** What follows is known to its program only: an event that changes tables, a record of an image folded by hand, a group of rows. */
+  /** Only the definition knows its effects: an event that changes tables, a record of a custom fold, or a group of rows. */
   fold: 2,
   /** A row takes the place of the one with its key, the first `keyFields` fields. */
   setRow: (keyFields: number) => 2 * keyFields + 1,
-  /** There is no row with this key any more. */
+  /** Deletes the row with this key. */
   deleteRow: (keyFields: number) => 2 * keyFields + 2,
 }
 

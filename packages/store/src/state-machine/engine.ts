@@ -29,7 +29,7 @@ import { emptyState, snapshotOf } from './snapshots/snapshot.ts'
 /** The hidden property of an image that holds its {@link State}. */
 export const imageState = Symbol('state')
 
-/** A command that somebody asks for: what crosses the wire. */
+/** A command call, as it is sent. */
 export interface Request {
   /** Its name; in a scope, `scope.name`. */
   readonly command: string
@@ -79,19 +79,18 @@ export class Engine<D extends Definition = Definition> {
     return bodyOf(found.command).input.pack(input, command)
   }
 
-  /** What a command is given, checked, with its defaults; `undefined`: this program does not understand it. */
+  /** The validated input of a command, with defaults; `undefined` if this definition cannot decode it. */
   decodeInput({ command, input }: Request): unknown {
     const found = this.#compiled.plan.commands.get(command)
     return found && bodyOf(found.command).input.unpack(input, command)
   }
 
   /**
-   * Runs a command on the newest state, and appends the records it writes to `out`. If it refuses or throws, `out` is as
-   * before.
+   * Runs a command on the latest state, and appends its records to `out`. If it refuses or throws, `out` is unchanged.
    *
-   * @throws what the command throws; STORE_UPGRADE_PENDING: the caller's program knows more than this one;
-   * STORE_RECORD_INVALID, STORE_ROW_MISSING, STORE_TRANSACTION_TOO_LARGE, STORE_ANSWER_INVALID, and for mistakes in the
-   * definition STORE_COMMAND_ASYNC, STORE_COMMAND_MISPLACED, STORE_REFUSAL_LOST, STORE_WRITE_MISPLACED
+   * @throws what the command throws; STORE_UPGRADE_PENDING: the caller has a newer definition; STORE_RECORD_INVALID,
+   *   STORE_ROW_MISSING, STORE_TRANSACTION_TOO_LARGE, STORE_ANSWER_INVALID; and for errors in the definition
+   *   STORE_COMMAND_ASYNC, STORE_COMMAND_MISPLACED, STORE_REFUSAL_LOST, STORE_WRITE_MISPLACED
    */
   decide(state: State, { command, input }: Request, leading: Leading, out: ByteWriter): Decision {
     // Only the leader itself may migrate: a caller's request has a session.
@@ -108,7 +107,7 @@ export class Engine<D extends Definition = Definition> {
     })
   }
 
-  /** What a command answered: a value, or a `Refusal`. @throws STORE_ANSWER_INVALID: the bytes are no answer */
+  /** Decodes a command's result: a value, or a `Refusal`. @throws STORE_ANSWER_INVALID for malformed bytes */
   decodeAnswer(answer: Uint8Array): unknown {
     return decodeResult(answer)
   }
@@ -142,7 +141,7 @@ export class Engine<D extends Definition = Definition> {
     return result
   }
 
-  /** What people see of a state: the same object as long as the newest state is asked for. */
+  /** The public image of a state. Repeated calls for the latest state return the same object. */
   imageOf(state: State): Image<D> {
     if (this.#shown?.state === state) return this.#shown.image
     const { handlers, plan } = this.#compiled
@@ -160,12 +159,12 @@ export class Engine<D extends Definition = Definition> {
     ) as RowChanges<D>
   }
 
-  /** The records as feeds show them; those that only newer programs know are left out. @throws STORE_RECORD_UNREADABLE */
+  /** The decoded records, without those that only newer definitions know. @throws STORE_RECORD_UNREADABLE */
   recordsOf(records: Uint8Array): RecordOf<D>[] {
     return this.everyRecord(records).filter((record) => record !== undefined)
   }
 
-  /** The same, with `undefined` for each that only newer programs know. @throws STORE_RECORD_UNREADABLE */
+  /** The same, with `undefined` for each that only newer definitions know. @throws STORE_RECORD_UNREADABLE */
   everyRecord(records: Uint8Array): (RecordOf<D> | undefined)[] {
     const all: (RecordOf<D> | undefined)[] = []
     eachRecord(records, (from) => {
@@ -201,7 +200,7 @@ export class Engine<D extends Definition = Definition> {
     return out.written()
   }
 
-  /** The state in pieces of about 64 KiB, each made when it is asked for. @throws STORE_SNAPSHOT_INVALID */
+  /** The state in lazily encoded pieces of about 64 KiB. @throws STORE_SNAPSHOT_INVALID */
   snapshot(state: State): Generator<Uint8Array, void, undefined> {
     return snapshotOf(this.#compiled, state)
   }

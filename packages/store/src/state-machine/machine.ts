@@ -1,4 +1,4 @@
 import type { Engine } from './engine.ts'
 
-/** What folds and decides, whatever it is that it holds: an engine without what people see of it. */
+/** The engine without its typed read API. */
 export type Machine = Omit<Engine, 'imageOf' | 'changes' | 'recordsOf' | 'everyRecord' | 'countRecords'>

@@ -1,6 +1,6 @@
 /**
- * The running half of a store, for those who bring everything it stands on: clock, chance, network and Raft node. Simulators
- * do; everybody else wants `openStore`.
+ * The runtime of a store, for simulators that supply the clock, randomness, network and Raft node. Applications use
+ * `openStore`.
  *
  * @packageDocumentation
  */

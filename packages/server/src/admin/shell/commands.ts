@@ -1,14 +1,14 @@
 import { ServerError } from '../../errors.ts'
 import type { Directory, Place } from './tree.ts'
 
-/** Where somebody is in a tree. */
+/** The shell's position in a tree. */
 export interface Position {
   readonly root: Directory
   /** Names from the root on; none at the root itself. */
   readonly path: readonly string[]
 }
 
-/** What came of a line: what is printed, and where one is then. */
+/** The result of a line: its output, and the new position. */
 export interface Answer {
   readonly lines: Iterable<string>
   readonly path: readonly string[]
@@ -27,9 +27,9 @@ const shellCommands = {
 } as const
 
 /**
- * Does what a line of the shell says.
+ * Executes one line of the shell.
  *
- * @throws USAGE: there is no such command, or place
+ * @throws USAGE for an unknown command or path
  */
 export function runLine(position: Position, words: readonly string[]): Answer {
   const { path } = position
@@ -67,7 +67,7 @@ export function runLine(position: Position, words: readonly string[]): Answer {
   }
 }
 
-/** The names that begin as `word` does, for completion: commands at the start of a line, places behind. */
+/** The completions of `word`: commands at the start of a line, and paths after that. */
 export function completions(position: Position, line: string): readonly string[] {
   const words = line.split(/\s+/)
   const word = words.at(-1) ?? ''
@@ -89,7 +89,7 @@ export function completions(position: Position, line: string): readonly string[]
   }
 }
 
-/** More than that nobody reads. */
+/** More would be too many to read. */
 const mostCompletions = 100
 
 function find(position: Position, place: string): Place {

@@ -9,7 +9,7 @@ import { storePathOf } from '../dump.ts'
 export interface ImageSource {
   /** `host:port,...` of a running cluster. */
   readonly bootstrap?: string
-  /** File that says how it is reached. */
+  /** The file with the client settings. */
   readonly commandConfig?: string
   /** Data directory of a stopped node; it goes before a cluster. */
   readonly path?: string

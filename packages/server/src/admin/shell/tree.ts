@@ -11,7 +11,7 @@ import {
 } from '@quorate/controller'
 import { nameOf } from '../names.ts'
 
-/** A place of the tree: a file, which says something, or a directory. */
+/** A node of the tree: a file or a directory. */
 export type Place = File | Directory
 
 /** What `cat` prints: plain data. */
@@ -20,7 +20,7 @@ interface File {
   readonly content: () => unknown
 }
 
-/** Places by name, each found when it is asked for: a tree of a million partitions is never made. */
+/** Entries by name, looked up on demand, so that a tree of a million partitions is never built. */
 export interface Directory {
   readonly kind: 'directory'
   readonly names: () => Iterable<string>
@@ -156,7 +156,7 @@ function shownAcl(acl: NonNullable<ReturnType<Metadata['acls']['get']>>): unknow
   }
 }
 
-/** Stands for the resource without a name: all that have nothing of their own. */
+/** The name shown for the default resource. */
 const nobody = '<default>'
 
 /** Names of groups and users can contain slashes and control characters. */

@@ -16,7 +16,7 @@ import {
 
 const id = numberFrom(0)
 
-/** Adds the commands that change who runs the cluster, and who leads in it. */
+/** Adds the commands that change the members and leaders of the cluster. */
 export function addClusterCommands(program: Command, terminal: Terminal): void {
   const brokers = program
     .command('brokers')

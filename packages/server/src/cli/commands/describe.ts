@@ -28,10 +28,10 @@ export interface DescribeCommand {
 }
 
 /**
- * Shows one aspect of a cluster, as the node that answers has it: also when nobody leads. However much there is, it is printed
- * as it comes, and the memory of one page is enough.
+ * Shows one aspect of a cluster from the first node that responds, even without a leader. The output is streamed, so it needs
+ * the memory of one page.
  *
- * @throws USAGE (topic names where there are no topics), UNKNOWN_TOPIC_OR_PARTITION, STORE_UNREACHABLE
+ * @throws USAGE (topic names for another aspect), UNKNOWN_TOPIC_OR_PARTITION, STORE_UNREACHABLE
  */
 export async function describeCommand(
   command: DescribeCommand,
@@ -71,7 +71,7 @@ export async function describeCommand(
   }
 }
 
-/** How old the answers are, if that is worth saying. Who may see topics only is not told. */
+/** A warning if the data may be stale. A caller that may describe only topics gets none. */
 async function ageOf(client: ClusterClient): Promise<string | undefined> {
   try {
     return ageView(await client.view())

@@ -24,11 +24,11 @@ export interface DumpLogCommand {
 }
 
 /**
- * Prints the batches of a log that no process has open, and verifies every one of them. Changes nothing but the lock.
+ * Prints and verifies the batches of a log that no process has open. It changes only the lock.
  *
- * A damaged log is printed as far as it can be trusted; then the command fails with what is wrong.
+ * A damaged log is printed as far as it can be trusted, and then the command fails with the damage.
  *
- * @throws USAGE (`--from` behind `--to`), LOG_NOT_FOUND, LOG_LOCKED, LOG_DAMAGED, LOG_CORRUPT, LOG_OFFSET_OUT_OF_RANGE, LOG_IO
+ * @throws USAGE (`--from` after `--to`), LOG_NOT_FOUND, LOG_LOCKED, LOG_DAMAGED, LOG_CORRUPT, LOG_OFFSET_OUT_OF_RANGE, LOG_IO
  */
 export async function dumpLogCommand(command: DumpLogCommand, terminal: Terminal): Promise<void> {
   const { json = false, verify = false } = command
@@ -84,7 +84,7 @@ async function* batchesOf(log: Log, from: Offset, to: Offset): AsyncGenerator<Ba
   }
 }
 
-/** A read that meets damage gives nothing at all; one batch at a time, it gives what stands before it. */
+/** A read that hits damage returns nothing, so read single batches to get those before it. */
 async function readUntilDamage(log: Log, position: Offset): Promise<readonly Batch[]> {
   try {
     return await log.read(position)

@@ -11,7 +11,7 @@ export interface FormatCommand {
   readonly config: string
   readonly clusterId?: string
   readonly ignoreFormatted?: boolean
-  /** The cluster is there already. */
+  /** Join an existing cluster. */
   readonly join?: true
   /** The first users, as `readScramOption` reads them. */
   readonly addScram?: readonly string[]

@@ -14,7 +14,7 @@ export interface RecoverCommand {
 }
 
 /**
- * Makes a stopped controller the only voter of a quorum whose majority is lost for good, and says what that means.
+ * Makes a stopped controller the only voter after the majority is permanently lost, and prints the consequences.
  *
  * @throws RECOVERY_NOT_CONFIRMED without both flags; what `loadConfig`, `openDirectory` and `recoverStore` throw
  */

@@ -15,7 +15,7 @@ import { aborted, type Terminal } from '../terminal.ts'
 /**
  * Runs a node until the terminal's signal aborts, and then stops it gracefully: a broker's leaders move first.
  *
- * @throws what `loadConfig`, `openDirectory` and `openNode` throw; TLS_FILES_INVALID; NODE_FAILED when the node stopped by itself
+ * @throws what `loadConfig`, `openDirectory` and `openNode` throw; TLS_FILES_INVALID; NODE_FAILED if the node fails
  */
 export async function startCommand(configPath: string, terminal: Terminal): Promise<void> {
   const { config, warnings, notices, topicDefaults } = loadCheckedConfig(configPath)

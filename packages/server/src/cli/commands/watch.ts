@@ -6,10 +6,7 @@ import { escapeControls } from '../../render/escape.ts'
 import { recordLine } from '../../render/record-line.ts'
 import type { Terminal } from '../terminal.ts'
 
-/**
- * Prints one line a metadata record as it is committed, until the terminal's signal aborts. First one line that says
- * what there is already.
- */
+/** Prints a summary of the current metadata, then one line per committed record, until the terminal's signal aborts. */
 export async function watchCommand(client: ConnectedCluster, terminal: Terminal): Promise<void> {
   const { signal } = terminal
   await using store = await followCluster(client, signal)

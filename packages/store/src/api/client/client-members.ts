@@ -10,20 +10,20 @@ export interface ClientMembersOptions {
   readonly clock: Clock
   /** Milliseconds until a leader must have been found. */
   readonly timeoutMs: number
-  /** Aborts when the client is closed: its reason is what those get who wait. */
+  /** Aborts when the client is closed. Pending calls reject with its reason. */
   readonly signal: AbortSignal
   /** Where the leader is, if one is known. */
   readonly leaderAddress: () => Address | undefined
-  /** Looks for whoever leads now. */
+  /** Looks for the current leader. */
   readonly search: () => void
-  /** @throws if no answer came */
+  /** @throws if no response arrived */
   readonly send: (address: Address, request: Uint8Array) => Promise<Uint8Array>
 }
 
 /** Lists and changes the members of a quorum from a client. */
 export type ClientMembers = Omit<Members, 'join' | 'view'>
 
-/** Asks the leader of a store about its members, from outside. */
+/** Sends membership requests from a client to the leader. */
 export function clientMembers(options: ClientMembersOptions): ClientMembers {
   const { leaderAddress, search, send } = options
   const ask = async (request: MembersRequest): Promise<MembersReply> => {

@@ -22,7 +22,7 @@ import { NodeConnections } from './node-connections.ts'
 import { SteadyNode } from './steady-node.ts'
 import { decodeView, encodeViewQuestion, type NodeView } from '../../protocol/messages/view-message.ts'
 
-/** Milliseconds without an answer after which the other nodes are asked whether another one leads. */
+/** Milliseconds without a response after which the client asks the other nodes for the leader. */
 const lateAnswerMs = 500
 
 /** The commands of a store, for a process that keeps no replica. */
@@ -97,12 +97,12 @@ export function connectStore<D extends Definition>(
     return ask(leader.address, request)
   })
   const send = async (leaderId: number, request: CommandRequest): Promise<Reply> => {
-    // A leader that is silent may have been replaced. To ask it again does no harm.
+    // A silent leader may have been replaced. Asking it again is harmless.
     const late = repeat(clock, lateAnswerMs, () => finder.search())
     try {
       const reply = await forwarder.forward(leaderId, request)
       if (reply.kind === 'elsewhere') finder.search()
-      // There is no image here that must have caught up before the answer is given.
+      // A client has no image that must catch up before the result is returned.
       return reply.kind === 'answered' ? { ...reply, offset: 0 } : reply
     } catch (error) {
       finder.search()

@@ -1,12 +1,12 @@
 import { type Clock, sleep } from '@quorate/base'
 import type { KnownLeader } from '../../protocol/messages/leader-message.ts'
 
-/** What a finder works with. */
+/** Dependencies of a finder. */
 export interface LeaderFinderOptions<Place> {
-  /** Who may be asked, again and again in this order. */
+  /** The nodes to ask, cyclically in this order. */
   readonly places: readonly Place[]
   readonly clock: Clock
-  /** @returns whom the node there takes for the leader; undefined: nobody @throws if it does not answer */
+  /** @returns the leader that the node there knows, if any @throws if it does not respond */
   readonly ask: (place: Place) => Promise<KnownLeader | undefined>
   readonly onFound: (leader: KnownLeader) => void
 }
@@ -14,10 +14,10 @@ export interface LeaderFinderOptions<Place> {
 /** Milliseconds between two questions: nodes need a while to notice that a leader is gone. */
 const askAgainMs = 20
 
-/** Milliseconds after which a node that was asked is taken for silent, and the next one is asked. */
+/** Milliseconds to wait for one node before the next is asked. */
 const answerTimeoutMs = 500
 
-/** Finds out who leads, by asking one node after the other. */
+/** Finds the leader by asking the nodes in turn. */
 export class LeaderFinder<Place> {
   readonly #options: LeaderFinderOptions<Place>
   readonly #closed = new AbortController()
@@ -28,7 +28,7 @@ export class LeaderFinder<Place> {
     this.#options = options
   }
 
-  /** Looks for whoever leads now, unless that is under way. */
+  /** Looks for the current leader, unless a search is in progress. */
   search(): void {
     if (this.#isSearching || this.#closed.signal.aborted) return
     this.#isSearching = true
@@ -53,7 +53,7 @@ export class LeaderFinder<Place> {
   }
 }
 
-/** What `asked` comes to; undefined if that is nothing, or late. */
+/** The result of `asked`; undefined if it is empty or late. */
 function inTime<Answer>(clock: Clock, asked: Promise<Answer>): Promise<Answer | undefined> {
   return new Promise((resolve) => {
     const cancel = clock.setTimer(answerTimeoutMs, () => resolve(undefined))

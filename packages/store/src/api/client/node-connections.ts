@@ -4,9 +4,9 @@ import { executeApi, unknownCluster } from '../../protocol/command-api.ts'
 /** Dependencies of {@link NodeConnections}. */
 export interface NodeConnectionsOptions {
   readonly connect: (address: Address) => RpcClient
-  /** Undefined: that of the first node that answers. */
+  /** Undefined: that of the first node that responds. */
   readonly clusterId: string | undefined
-  /** Milliseconds that a message waits for its answer. */
+  /** Milliseconds that a request waits for its response. */
   readonly timeoutMs: number
 }
 

@@ -3,9 +3,9 @@ import { assertAuthorized } from '../../protocol/assert-authorized.ts'
 import { StoreError } from '../../errors.ts'
 
 /**
- * Asks one node, as long as it answers, so that what is read does not jump back and forth; then the next one.
+ * Uses one node for as long as it responds, so that reads do not jump back and forth, and then the next.
  *
- * It never asks for the leader: this is for when there is none, too.
+ * It never looks for the leader, so it also works without one.
  */
 export class SteadyNode<Place extends string> {
   readonly #places: readonly Place[]

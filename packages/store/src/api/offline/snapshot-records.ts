@@ -5,8 +5,7 @@ const lengthBytes = 4
 const maxPieceBytes = 256 * 2 ** 20
 
 /**
- * The records in a snapshot, piece by piece, as `Engine.recordsOf` reads them. What stands before them is passed over: the head
- * of the replica, and that of the state.
+ * The records in a snapshot, in pieces, as `Engine.recordsOf` reads them. The headers of the replica and the state are skipped.
  *
  * @throws STORE_SNAPSHOT_INVALID: its end is missing
  */
@@ -23,7 +22,7 @@ export async function* recordsInSnapshot(
   throw new StoreError('STORE_SNAPSHOT_INVALID', 'not a snapshot of a store: its end is missing')
 }
 
-/** A piece is its length, and that many bytes, wherever the contents are cut. */
+/** Splits the contents into length-prefixed pieces, regardless of chunk boundaries. */
 async function* piecesOf(contents: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   let left = Buffer.alloc(0)
   for await (const bytes of contents) {

@@ -52,7 +52,7 @@ export interface StoppedFilesOptions<D extends Definition> {
   readonly release: () => Promise<void>
 }
 
-/** Reads the log and the snapshots of a node, as far as they are there. */
+/** Reads a node's log and snapshots, whichever exist. */
 export class StoppedFiles<D extends Definition> implements StoppedStore<D> {
   readonly #options: StoppedFilesOptions<D>
 
@@ -102,7 +102,7 @@ export class StoppedFiles<D extends Definition> implements StoppedStore<D> {
     return this.close()
   }
 
-  /** Begins with the newest snapshot that is whole. @returns where the log goes on */
+  /** Loads the newest intact snapshot. @returns the offset at which the log continues */
   async #load(replica: Replica): Promise<Offset> {
     const { log, snapshots } = this.#options
     let cause: unknown
@@ -127,7 +127,7 @@ export class StoppedFiles<D extends Definition> implements StoppedStore<D> {
   }
 }
 
-/** A read that meets damage gives nothing at all; one batch at a time, it gives what stands before it. */
+/** A read that hits damage returns nothing, so read single batches to get those before it. */
 function untilDamage(log: Log): Pick<Log, 'startOffset' | 'read'> {
   return {
     startOffset: log.startOffset,

@@ -43,7 +43,7 @@ export function layoutOf(path: string): Layout {
 }
 
 /**
- * Says whose the directory `path` is, and makes it if it is new.
+ * Returns the identity of the directory `path`, and creates it if it is new.
  *
  * @returns when all of it is on disk
  * @throws STORE_DIRECTORY_INVALID, what `createLog` throws
@@ -67,7 +67,7 @@ export async function openIdentity(
   throw new StoreError('STORE_DIRECTORY_INVALID', message, { path, nodeId: found.nodeId })
 }
 
-/** Whose the directory is; undefined if nobody's. @throws STORE_DIRECTORY_INVALID */
+/** The identity of the directory; undefined if it has none. @throws STORE_DIRECTORY_INVALID */
 export async function readIdentity(file: string): Promise<Identity | undefined> {
   try {
     const written = await readJson(file)

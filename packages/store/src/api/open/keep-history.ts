@@ -1,7 +1,7 @@
 import type { Offset, RaftLog } from '@quorate/base'
 import type { Log } from '@quorate/log'
 
-/** `log`, of which the last `bytes` stay although snapshots stand for them. */
+/** Wraps `log` to retain its last `bytes` after a compaction. */
 export function keepHistory(log: Log, bytes: number): RaftLog {
   return {
     get startOffset() {

@@ -10,7 +10,7 @@ import { openDisk, openMemory } from './disk.ts'
 import type { ValidOptions } from './options.ts'
 import { hasVoted, noteVoting } from './voted.ts'
 
-/** Opens one of several nodes: it listens, and finds the others when they are there. */
+/** Opens a member of a quorum. It starts listening, and finds the others once they are running. */
 export async function openMember(
   options: ValidOptions & { readonly kind: 'member' },
   outline: Outline,
@@ -33,7 +33,7 @@ export async function openMember(
         ? await openMemory(clusterId, parts)
         : await openDisk({ ...options, path, outline, nodeId: id, joins }, parts)
     const address = peers[disk.id] ?? link.address
-    // The log has the addresses from then on: whoever is told of some of the voters finds the others.
+    // From then on the log has the addresses, so a node that knows some voters finds the others.
     const voters = Object.entries(peers).map(([voter, quorum]) => ({
       id: Number(voter),
       endpoints: { quorum },
@@ -77,7 +77,7 @@ function paced(
 ): { readonly quorum: RaftTransport; readonly commands: CommandLink } {
   if (pacing.intervalMs === 0) return { quorum: link.quorum, commands: link }
   const quorum = pacedTransport(link.quorum, pacing)
-  // A command ends when what it wrote is here.
+  // A command completes when its writes have been fetched.
   const ask: CommandLink['ask'] = (to, message) => link.ask(to, message).finally(() => quorum.hurry())
   return { quorum, commands: { ask, serve: (answer) => link.serve(answer) } }
 }

@@ -9,7 +9,7 @@ import type { ValidOptions } from './options.ts'
 /** The id of a store that is alone; it keeps it when others join. */
 const nodeId = 1
 
-/** There is nobody to talk to. */
+/** A single node has no peers. */
 const noTransport: RaftTransport = {
   request: () => Promise.reject(new Error('there is no other node')),
   serve: () => () => undefined,

@@ -28,12 +28,12 @@ export function localOrdering(options: LocalOrderingOptions): Ordering {
   return new LocalOrdering(options)
 }
 
-/** There is one node, and it decides in one term. */
+/** There is one node, which leads in a single term. */
 const nodeId = 1
 const epoch = 1
 /** The newest snapshot, and the one before in case it is damaged. */
 const keptSnapshots = 2
-/** Bytes of the log that are folded before others have their turn: some milliseconds of work. */
+/** Bytes of the log that are folded before yielding to the event loop: a few milliseconds of work. */
 const pieceBytes = 131_072
 
 class LocalOrdering implements Ordering {
@@ -104,7 +104,7 @@ class LocalOrdering implements Ordering {
   }
 
   serve(): void {
-    // Nobody asks.
+    // There are no other nodes to serve.
   }
 
   /** @param end - the end of the log at the time of the call */
@@ -126,7 +126,7 @@ class LocalOrdering implements Ordering {
     return this.close()
   }
 
-  /** Begins from the newest snapshot that is whole and that the log goes on from, or from nothing if the log does. */
+  /** Loads the newest intact snapshot that the log continues, or starts empty if the log is complete. */
   async #load(follower: Follower): Promise<void> {
     const { startOffset } = this.#log
     let cause: unknown

@@ -1,22 +1,22 @@
 import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
 import type { Members } from '../../protocol/members.ts'
 
-/** Milliseconds before a node asks again that was refused. */
+/** Milliseconds before a refused request is retried. */
 const retryMs = 250
 
 /** Dependencies of {@link autoJoin}. */
 export interface AutoJoinOptions {
   readonly clock: Clock
   readonly logger: Logger
-  /** Called once it votes; asked again if that fails. */
+  /** Called once the node votes; retried if it fails. */
   readonly onVoting: () => Promise<void>
-  /** Nobody waits for it any more. */
+  /** Cancels the attempts. */
   readonly signal: AbortSignal
 }
 
 /**
- * Makes this node a voter without anybody's help. It asks as often as it takes: nobody may lead yet, it may have to catch up, or
- * others change the voters meanwhile.
+ * Makes this node a voter automatically. It retries as long as needed: there may be no leader yet, the node may have to catch
+ * up, or another change may be in progress.
  *
  * @returns when it votes, or `signal` has aborted
  */
@@ -31,7 +31,7 @@ export async function autoJoin(members: Members, options: AutoJoinOptions): Prom
       return
     } catch (error) {
       const { message } = error as Error
-      // That nobody leads, Raft says itself.
+      // Raft itself logs the lack of a leader.
       const isNews = errorCode(error) !== 'STORE_NO_LEADER' && message !== told && !signal.aborted
       if (isNews) logger.warn({ err: error }, `cannot become a voter yet; retrying: ${message}`)
       told = message

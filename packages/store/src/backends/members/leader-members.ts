@@ -3,7 +3,7 @@ import type { Address } from '@quorate/transport'
 import { viewOf } from '../../protocol/quorum-view.ts'
 import type { MembersReply, MembersRequest } from '../../protocol/messages/members-message.ts'
 
-/** Does what was asked about members, if this node leads. */
+/** Executes a membership request, if this node is the leader. */
 export async function answerOnLeader(
   raft: RaftNode,
   peers: Readonly<Record<number, Address>>,
@@ -22,7 +22,7 @@ export async function answerOnLeader(
   }
 }
 
-/** What a leader that is new in office does not know yet, and needs to do what it is asked. */
+/** What a new leader does not know yet, but needs for this request. */
 function missingFor(raft: RaftNode, request: MembersRequest): string | undefined {
   if (
     (request.do === 'join' && !isFollowing(raft, request)) ||
@@ -70,7 +70,7 @@ async function join(raft: RaftNode, { id, directoryId, address }: JoinRequest): 
 /** The directory of a node that follows; undefined while the leader has not heard of it. */
 function directoryOf(raft: RaftNode, id: NodeId): string | undefined {
   const following = raft.status().replicas.filter((replica) => replica.id === id)
-  // One on a new disk stands beside the voter whose place it is to take.
+  // A node on a new disk is listed beside the voter that it will replace.
   return (following.find(({ voter }) => !voter) ?? following[0])?.directoryId
 }
 

@@ -8,22 +8,22 @@ import {
   type MembersRequest,
 } from '../../protocol/messages/members-message.ts'
 
-/** Milliseconds before it is looked again who leads. */
+/** Milliseconds between two checks for a leader. */
 const retryMs = 50
 
-/** How a leader is asked about members. */
+/** Options of a membership request. */
 export interface LeaderRequestOptions {
   readonly clock: Clock
   /** Milliseconds until a leader must have been found. */
   readonly timeoutMs: number
-  /** Aborts when nobody is asked any more: its reason is what those get who wait. */
+  /** Cancels the request. Pending calls reject with its reason. */
   readonly signal: AbortSignal
-  /** Asks whoever leads, once. */
+  /** Sends the request to the current leader, once. */
   readonly ask: (request: MembersRequest) => Promise<MembersReply>
 }
 
 /**
- * Asks whoever leads, until somebody does.
+ * Sends the request to the leader, waiting for one if necessary.
  *
  * @throws STORE_MEMBERS_REFUSED, STORE_NOT_AUTHORIZED, STORE_NO_LEADER, STORE_OUTCOME_UNKNOWN, or the signal's reason
  */
@@ -49,7 +49,7 @@ export async function requestFromLeader(
   }
 }
 
-/** A transfer ends with an election, which another voter may win if the chosen one is slow: that one is asked in its turn. */
+/** A transfer ends with an election, which another voter may win if the target is slow. The request is then sent to the winner. */
 function unlessOtherLeads(request: MembersRequest, reply: MembersReply): MembersReply {
   if (
     request.do !== 'transfer' ||
@@ -61,7 +61,7 @@ function unlessOtherLeads(request: MembersRequest, reply: MembersReply): Members
   return { waitsFor: `node ${String(reply.answer)} was elected, not node ${request.to}` }
 }
 
-/** Takes a request to another node, and says what is known of it if no answer comes. @throws STORE_NOT_AUTHORIZED */
+/** Sends a request to another node, and classifies the outcome if there is no response. @throws STORE_NOT_AUTHORIZED */
 export async function exchange(
   request: MembersRequest,
   send: (request: Uint8Array) => Promise<Uint8Array>,
@@ -74,7 +74,7 @@ export async function exchange(
   }
 }
 
-/** Whether it does no harm to ask again when nobody knows what came of it: whoever votes already stays a voter. */
+/** Whether it is safe to retry after an unknown outcome: adding an existing voter changes nothing. */
 function mayRepeat({ do: action }: MembersRequest): boolean {
   return action === 'list' || action === 'join' || action === 'add'
 }

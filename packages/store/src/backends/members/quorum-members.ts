@@ -17,12 +17,12 @@ export interface QuorumMembersOptions {
   readonly clock: Clock
   /** Milliseconds until a leader must have been found. */
   readonly timeoutMs: number
-  /** Aborts when the node is closed: its reason is what those get who wait. */
+  /** Aborts when the node is closed. Pending calls reject with its reason. */
   readonly signal: AbortSignal
   readonly ask: (leaderId: number, request: Uint8Array) => Promise<Uint8Array>
 }
 
-/** The members of a quorum, asked of and changed by its leader. */
+/** Lists and changes the members of a quorum, through its leader. */
 export class QuorumMembers implements Members {
   readonly #options: QuorumMembersOptions
 

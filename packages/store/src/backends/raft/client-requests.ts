@@ -4,7 +4,7 @@ import { handedOn } from '../../protocol/messages/command-messages.ts'
 import { encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 
-/** What is known of the leader, and how it is asked. */
+/** The known leader, and how to reach it. */
 export interface LeaderAccess {
   readonly term: number
   readonly leaderId: number | undefined
@@ -14,11 +14,11 @@ export interface LeaderAccess {
 }
 
 /**
- * Answers clients that know this node by an address of their own, and cannot reach the others: this node stands for the leader, and
- * hands on what that has to decide, with the name of the client.
+ * Serves clients that reach this node on a client listener and cannot reach the others. This node presents itself as the
+ * leader, and forwards the leader's requests with the client's principal.
  *
- * @returns nothing for what this node answers by itself
- * @throws NODE_NOT_READY, to be tried again: the leader does not answer
+ * @returns nothing for requests that this node serves itself
+ * @throws NODE_NOT_READY (retriable) if the leader does not respond
  */
 export function answerClient(
   message: Uint8Array,

@@ -96,7 +96,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
       clock,
       ...(asks && { authentication: asks }),
       ...(authorization && { authorization: authorizationOf(authorization) }),
-      // Anybody can connect and send garbage, as often as they like.
+      // Any client can connect and send garbage repeatedly.
       logger: limitRepeats(logger, clock),
     })
     return parts.add(server)

@@ -15,13 +15,13 @@ export interface PacingOptions {
 
 /** A transport whose fetches may wait. */
 export interface PacedTransport extends RaftTransport {
-  /** Somebody here waits for what is committed: the next fetches go at once. */
+  /** A local caller is waiting for a commit, so the next fetches are not delayed. */
   hurry(): void
 }
 
 /**
- * Has an observer fetch a stream of small changes many at a time: otherwise each costs it a write to its disk, and the leader two
- * answers. Single changes, reads, and a node that is behind are not held up. To Raft it is a network that takes longer.
+ * Makes an observer fetch a stream of small changes in batches. Otherwise each costs it a disk write, and the leader two
+ * responses. Single changes, reads and a lagging node are not delayed. To Raft it looks like a slower network.
  */
 export function pacedTransport(
   transport: RaftTransport,

@@ -110,7 +110,8 @@ export class RaftOrdering implements Ordering {
     }
     const raft = this.#options.open(stateMachine)
     this.#raft = raft
-    // Whoever may fetch may read everything; each command is authorized by itself, and members are not reached this way.
+    // A principal that may fetch may read everything. Each command is authorized separately, and membership requests do not use
+    // this path.
     if (this.#answer !== undefined) raft.attachments.serve(inAttachments(this.#answer))
     void raft.failed.then(this.#fail)
     const { onVoting, peerCheckIntervalMs: intervalMs, peers = {}, link, timeoutMs } = this.#options
@@ -212,7 +213,7 @@ export function isObserver(raft: RaftNode): boolean {
   return raft.status().voters.every(({ id }) => id !== raft.id)
 }
 
-/** Undefined as well if nobody knows how to reach it. */
+/** Also undefined if its address is unknown. */
 function leaderOf(raft: RaftNode, peers: Readonly<Record<NodeId, Address>>): KnownLeader | undefined {
   const { term, members } = viewOf(raft, peers)
   const { id: leaderId, address } = members.find(({ isLeader }) => isLeader) ?? {}
@@ -224,7 +225,10 @@ function apply(follower: Follower, batches: readonly Batch[]): void {
   if (ordered.length > 0) follower.apply(ordered)
 }
 
-/** An answer that does not fit is sent empty, and asked for again in a request: the caller's session has nothing done twice. */
+/**
+ * A result that does not fit is sent empty, and requested again in an ordinary request. The caller's session prevents a second
+ * execution.
+ */
 function inAttachments(answer: AttachmentHandler): AttachmentHandler {
   return async (request, sender) => {
     const bytes = await answer(request, sender)

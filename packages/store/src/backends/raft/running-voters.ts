@@ -1,6 +1,6 @@
 import { errorCode } from '@quorate/base'
 
-/** Whether a process may run that `ask` asks: not if its machine refuses connections, as it does when nobody listens. */
+/** Whether the process that `ask` contacts may be running. It is not if its machine refuses connections. */
 export async function mayRun(ask: () => Promise<unknown>): Promise<boolean> {
   try {
     await ask()
@@ -10,7 +10,7 @@ export async function mayRun(ask: () => Promise<unknown>): Promise<boolean> {
   }
 }
 
-/** Whether more than half of the voters may run, as soon as that is certain: nobody waits for one that is silent in vain. */
+/** Whether a majority of the voters may be running. It resolves as soon as that is certain, without waiting for silent voters. */
 export function mayHaveMajority(voters: readonly Promise<boolean>[]): Promise<boolean> {
   const majority = Math.floor(voters.length / 2) + 1
   let [running, gone] = [0, 0]

@@ -34,7 +34,7 @@ export interface ExecutorLimits {
 /** How far the log was folded. */
 export interface Folded {
   readonly state: State
-  /** The outlines of the programs that members run, by node. */
+  /** The outlines of the members' definitions, by node. */
   readonly programs: ReadonlyMap<number, string>
   /** The last batch, and its timestamp. */
   readonly last: Pick<BatchHeader, 'id' | 'now'>
@@ -48,7 +48,7 @@ export interface CommandExecutorOptions {
   readonly random: Random
   /** @default silentLogger */
   readonly logger?: Logger
-  /** How long this node has led, as commands are told. */
+  /** How long this node has led, as commands see it. */
   readonly up: () => number
   readonly limits: ExecutorLimits
 }

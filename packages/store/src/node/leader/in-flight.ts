@@ -4,10 +4,10 @@ export interface Ending {
 }
 
 /**
- * What is under way, in the order in which it began.
+ * The items in flight, in start order.
  *
- * A `Set` would do the same, and keep the garbage collector busy: each time its table is made anew, the old one points to the
- * next, so that one that has grown old keeps all that came after it.
+ * A `Set` would burden the garbage collector: each rehash links the old table to the new one, so an old-generation table keeps
+ * all its successors alive.
  */
 export class InFlight<Item extends Ending> {
   #items: Item[] = []
@@ -39,7 +39,7 @@ export class InFlight<Item extends Ending> {
     this.#oldest = 0
   }
 
-  /** Those that are under way now. */
+  /** The items currently in flight. */
   *[Symbol.iterator](): Generator<Item, void, undefined> {
     for (const item of this.#items) if (!item.isOver) yield item
   }

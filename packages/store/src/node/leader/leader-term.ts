@@ -5,7 +5,7 @@ import { CommandExecutor, type ExecutorLimits, type Folded } from './command-exe
 import { LeaderUptime } from './leader-uptime.ts'
 import { PeriodicCommands } from './periodic-commands.ts'
 
-/** What a term works with. */
+/** Dependencies of a term. */
 export interface LeaderTermOptions {
   readonly engine: Machine
   readonly ordering: Ordering
@@ -15,7 +15,7 @@ export interface LeaderTermOptions {
   readonly limits: ExecutorLimits
 }
 
-/** A term in which this node decides: from when everything before it was folded, until another begins. */
+/** A term in which this node is the leader, from when all earlier records are folded until the next term. */
 export class LeaderTerm {
   readonly number: number
   readonly executor: CommandExecutor
@@ -26,7 +26,7 @@ export class LeaderTerm {
     const { engine, ordering, clock, random, logger, limits } = options
     this.number = number
     const couldAnswer = (): Promise<unknown> => Promise.all([ordering.confirm(), this.executor.drained()])
-    // Most stores never ask, and confirming costs messages. What a leader does by itself, it does by this time.
+    // Most stores never use it, and confirming costs messages. Periodic commands run by this time.
     const up = (): number => (this.#time ??= new LeaderUptime(clock, couldAnswer)).upMs
     if ([...engine.commands.values()].some(({ every }) => every !== undefined)) up()
     this.executor = new CommandExecutor(

@@ -6,13 +6,13 @@ const tickMs = 100
 /** The most that one look counts: what is beyond it, the process was stopped. */
 const longestTickMs = 2 * tickMs
 
-/** Milliseconds that count although nobody confirmed them: longer than a quorum that works takes for it. */
+/** Milliseconds that count without confirmation: longer than a working quorum needs to confirm. */
 const unconfirmedMs = 1_000
 
 /**
- * How long a node has decided, in milliseconds in which it was awake and could answer. A process that was stopped for a
- * minute, or cut off, has not heard anybody in that time, and must not take their silence for death. Nor must one whose commits
- * stall: whoever waits for its answer says nothing more.
+ * How long a node has been the leader and able to respond. A process that was paused or partitioned received no heartbeats in
+ * that time, and must not count it against their senders. Nor must one whose commits stall: a client that waits for its
+ * response sends nothing more.
  */
 export class LeaderUptime {
   readonly #clock: Clock
@@ -25,7 +25,7 @@ export class LeaderUptime {
   #isAsking = false
   #cancel: Cancel | undefined
 
-  /** @param confirm - resolves once it is certain that this node decides, and what it has written is committed */
+  /** @param confirm - resolves once this node is confirmed as the leader and its writes are committed */
   constructor(clock: Clock, confirm: () => Promise<unknown>) {
     this.#clock = clock
     this.#confirm = confirm
@@ -33,10 +33,7 @@ export class LeaderUptime {
     this.#tickLater()
   }
 
-  /**
-   * It never goes back, never runs ahead of the clock between two moments, and stands still when nothing has been confirmed
-   * for a second.
-   */
+  /** It never decreases, never advances faster than the clock, and stops when nothing has been confirmed for a second. */
   get upMs(): number {
     const { upMs, awakeMs } = this.#confirmed
     return upMs + Math.min(this.#awakeNowMs - awakeMs, unconfirmedMs)
@@ -66,7 +63,7 @@ export class LeaderUptime {
       await this.#confirm()
       this.#confirmed = { upMs: this.upMs, awakeMs: this.#awakeNowMs }
     } catch {
-      // The next tick asks again.
+      // The next tick retries.
     } finally {
       this.#isAsking = false
     }

@@ -2,18 +2,18 @@ import type { Request } from '../../state-machine/engine.ts'
 import type { CommandRequest, Reply } from '../../protocol/reply.ts'
 import type { Ending } from './in-flight.ts'
 
-/** Slices of one command that may be under way to the log: enough that it need not wait for the disk, and no heap of them. */
+/** Steps of one command that may be uncommitted: enough to avoid waiting for the disk, but bounded. */
 export const maxStepsInFlight = 4
 
-/** A command that somebody waits for. */
+/** A command whose caller is waiting. */
 export class PendingCommand implements Ending {
   readonly request: Request & Partial<CommandRequest>
   readonly reply: Promise<Reply>
-  /** What it is told once that is certain. Undefined before it is decided, and between two slices of one that goes on. */
+  /** The result, which is sent once it is committed. Undefined before execution, and between the steps of a multi-step command. */
   outcome: Reply | undefined
-  /** Slices that were decided, and may be lost yet. */
+  /** Steps that were executed and may still be lost. */
   unsettled = 0
-  /** Its next slice is about to be decided. */
+  /** Its next step is scheduled. */
   isDue = false
   isOver = false
   #resolve: (reply: Reply) => void = () => undefined

@@ -2,7 +2,7 @@ import type { Cancel, Clock } from '@quorate/base'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { CommandExecutor } from './command-executor.ts'
 
-/** Runs the commands that a leader runs by itself, for one term. */
+/** Runs the periodic commands of one term. */
 export class PeriodicCommands {
   readonly #clock: Clock
   readonly #executor: CommandExecutor

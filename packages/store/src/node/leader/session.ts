@@ -1,8 +1,8 @@
 import type { Offset } from '@quorate/base'
 
-/** The answers of one session, by the sequence of their commands: most of them come in order, and go in order. */
+/** The results of one session by sequence number. Most are added and removed in order. */
 export class Session<Answer> {
-  /** Everything before this sequence has arrived: nobody asks for it any more. */
+  /** The caller has received every result before this sequence. */
   acknowledged: number
   readonly bornAt: Offset
   lastUsedAt: Offset
@@ -41,7 +41,7 @@ export class Session<Answer> {
     this.#answers.splice(index, 1)
   }
 
-  /** Forgets the answers before `acknowledged`. */
+  /** Discards the results before `acknowledged`. */
   acknowledge(acknowledged: number): void {
     if (acknowledged <= this.acknowledged) return
     this.acknowledged = acknowledged

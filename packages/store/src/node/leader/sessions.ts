@@ -5,13 +5,13 @@ import { Session } from './session.ts'
 /** Sessions that are remembered; the one that was silent the longest is forgotten first. Part of the format: nodes must agree. */
 export const maxSessions = 10_000
 
-/** What is known of a command: its answer, or why there is none. */
+/** What is known of a command: its result, or why there is none. */
 export type Recollection<Answer> =
   | { readonly kind: 'new' }
   | { readonly kind: 'answered'; readonly answer: Answer }
-  /** Its sender has the answer already: this is a late duplicate. */
+  /** The sender already has the result, so this is a late duplicate. */
   | { readonly kind: 'acknowledged' }
-  /** The session was forgotten, so that nobody knows whether this command was carried out before. */
+  /** The session was evicted, so it is unknown whether this command was executed before. */
   | { readonly kind: 'forgotten' }
 
 /** The id of a session that no client has. Its birth is the offset of the latest restore, which every release keeps in snapshots. */
@@ -20,10 +20,10 @@ const restoreMarker = Number.MAX_SAFE_INTEGER
 const isNew = { kind: 'new' } as const
 
 /**
- * Answers by session, for commands that are repeated.
+ * Results by session, for retried commands.
  *
- * A session that is not there may be new or forgotten. It is new if it was born when every session that was forgotten had
- * been used for the last time; otherwise it is taken for forgotten, which costs its owner a new one.
+ * An unknown session may be new or evicted. It is new if it was born after the last use of every evicted session. Otherwise it
+ * counts as evicted, and its owner must open a new one.
  */
 export class Sessions<Answer> {
   /** In the order in which they were first heard of, on every node alike. */
@@ -38,7 +38,7 @@ export class Sessions<Answer> {
     return answer === undefined ? isNew : { kind: 'answered', answer }
   }
 
-  /** Keeps `answer` until its sender has acknowledged it; `acknowledged` is up to where that is so now. */
+  /** Retains `answer` until its sender acknowledges it. `acknowledged` is the sender's current acknowledgement. */
   keep(name: SessionName, sequence: number, acknowledged: number, answer: Answer, offset: Offset): void {
     const session = this.#sessions.get(name.id) ?? this.#begin(name, offset)
     session.lastUsedAt = offset
@@ -46,7 +46,7 @@ export class Sessions<Answer> {
     session.acknowledge(acknowledged)
   }
 
-  /** Takes back what was kept of one command: it may come again. */
+  /** Discards the result of one command, which may then be executed again. */
   drop({ id }: SessionName, sequence: number): void {
     this.#sessions.get(id)?.delete(sequence)
   }

@@ -69,7 +69,7 @@ export const storeEvents = [
   readonly help: string
 }[]
 
-/** Publishes what `message` makes, if anybody subscribed, as soon as the store is done with what it is at. */
+/** Publishes the result of `message`, if there are subscribers, after the store's current work. */
 export function publish<Name extends keyof StoreEvents>(name: Name, message: () => StoreEvents[Name]): void {
   const events = channel(name)
   if (!events.hasSubscribers) return

@@ -21,7 +21,7 @@ interface Snapshot {
   readonly timeMs: number
 }
 
-/** Tells those who look at a store from outside of what happens rarely and matters. */
+/** Publishes a store's rare, important events. */
 export class Observer {
   readonly #clock: Clock
   readonly #meter: StoreMeter | undefined
@@ -35,7 +35,7 @@ export class Observer {
     this.#event = { store, nodeId }
   }
 
-  /** This node decides in `term`; undefined: it does not. */
+  /** This node leads in `term`; undefined if it does not. */
   leads(term: number | undefined): void {
     const before = this.#term
     this.#term = term
@@ -84,7 +84,7 @@ export class Observer {
   }
 }
 
-/** What is told of a snapshot of `folded`, which itself would keep its image in memory. */
+/** The description of a snapshot of `folded`. Retaining `folded` itself would keep its image in memory. */
 function snapshotOf({ state, last }: Folded): Snapshot {
   return { offset: state.offset, timeMs: last.now }
 }

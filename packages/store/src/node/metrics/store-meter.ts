@@ -2,13 +2,13 @@ import { type Clock, guardedMetrics, type Logger, Turn } from '@quorate/base'
 import { Refusal } from '../../state-machine/commands/refusal.ts'
 import type { StoreCounter, StoreDistribution, StoreGauge, StoreMetrics } from './metrics.ts'
 
-/** Measures one store. Gauges and counters are told once a turn, so that a busy turn costs little more than a quiet one. */
+/** Measures one store. Gauges and counters are reported once per event-loop tick, so their cost barely grows with load. */
 export class StoreMeter {
   readonly #metrics: StoreMetrics
   readonly #clock: Clock
   readonly #turn = new Turn(() => this.#endTurn())
   readonly #gauges = new Map<StoreGauge, number>()
-  /** Those that changed in this turn. */
+  /** The metrics that changed in this tick. */
   readonly #changed = new Set<StoreGauge>()
   readonly #added = new Map<StoreCounter, number>()
 
@@ -35,7 +35,7 @@ export class StoreMeter {
     this.#metrics.record(name, value)
   }
 
-  /** Times a command that was called here. @returns what becomes of `answer` */
+  /** Times a command that was called on this node. @returns the result of `answer` */
   async called<Answer>(answer: Promise<Answer>): Promise<Answer> {
     const calledMs = this.#clock.now()
     const answered = (outcome: unknown): void => {
@@ -55,7 +55,7 @@ export class StoreMeter {
     })
   }
 
-  /** Counts a command among those that this node decides, until `reply` is there. */
+  /** Counts a command as in flight on this leader until `reply` settles. */
   decides<Reply>(reply: Promise<Reply>): Promise<Reply> {
     return this.#during('store_pending_commands', () => reply)
   }

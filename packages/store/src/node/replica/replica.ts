@@ -17,11 +17,11 @@ export interface Step {
   readonly records: readonly Uint8Array[]
 }
 
-/** What a replica tells. */
+/** The callbacks of a replica. */
 export interface ReplicaOptions {
   readonly engine: Machine
   readonly clock: Clock
-  /** Called with every step, before anybody is answered. */
+  /** Called with every step, before any caller gets its result. */
   readonly onStep: (step: Step) => void
   /** Called with the state after each change. Unlike steps, these are the same on every node. */
   readonly onChange?: (state: State) => void
@@ -30,9 +30,9 @@ export interface ReplicaOptions {
 }
 
 /**
- * The committed state on one node: what is ordered, folded.
+ * The committed state on one node: the fold of the committed batches.
  *
- * What this node decided itself was folded then; it is taken over when it comes back from the log.
+ * The leader folded its own batches when it executed them, and reuses that state when they are committed.
  */
 export class Replica {
   readonly #options: ReplicaOptions
@@ -52,7 +52,7 @@ export class Replica {
     return this.#folded
   }
 
-  /** No change is under way that goes on in the next batch. */
+  /** No multi-batch transaction is in progress. */
   get isBetweenChanges(): boolean {
     return this.#unfinished.length === 0
   }
@@ -78,7 +78,7 @@ export class Replica {
     this.#executor = executor
   }
 
-  /** Folds what was ordered. @throws StoreError: the node cannot go on */
+  /** Folds committed batches. @throws StoreError, which stops the node */
   apply(batches: readonly OrderedBatch[]): void {
     const records: Uint8Array[] = []
     const settle: (() => void)[] = []
@@ -103,7 +103,7 @@ export class Replica {
     this.#options.onLoaded(this.#folded.state)
   }
 
-  /** @returns what is to be done when the state can be seen, if this node decided the batch */
+  /** @returns a callback for when the state is visible, if this node wrote the batch */
   #fold(batch: Batch, steps: Uint8Array[]): (() => void) | undefined {
     const { state, last, programs } = this.#folded
     if (batch.previous !== last.id) throw replaced(state.offset)

@@ -11,9 +11,9 @@ import type { Loader } from '../../state-machine/snapshots/loader.ts'
 
 /** Everything that a node has folded, and so everything that a snapshot holds. */
 export interface Replicated extends Folded {
-  /** Answers of commands that wrote something, in case they are asked again. */
+  /** The results of commands that wrote, for retries. */
   readonly sessions: Sessions<Uint8Array>
-  /** Records of a change that goes on in the next batch. */
+  /** The records of a transaction that continues in the next batch. */
   readonly unfinished: readonly Uint8Array[]
 }
 
@@ -150,7 +150,7 @@ function decodeSession(reader: VarintReader): SessionEntry<Uint8Array> {
   return { id, bornAt, acknowledged, lastUsedAt, answers }
 }
 
-/** Reads a count, and then so many things. What is there bounds it, whatever the count says. */
+/** Reads a count, and then that many items. The available bytes bound it, whatever the count claims. */
 function times<Thing>(reader: VarintReader, read: () => Thing): Thing[] {
   const count = reader.varint()
   const things: Thing[] = []

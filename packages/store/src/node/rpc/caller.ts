@@ -6,17 +6,17 @@ import { type Ending, InFlight } from '../leader/in-flight.ts'
 import { StoreError } from '../../errors.ts'
 import type { Leadership } from '../../protocol/ordering.ts'
 
-/** What a caller works with. */
+/** Dependencies of a caller. */
 export interface CallerOptions {
   readonly clock: Clock
   readonly random: Random
-  /** Milliseconds until a command that has no answer is given up. */
+  /** Milliseconds until a command without a result fails. */
   readonly timeoutMs: number
   /** Records this node has folded: where a new session is born. */
   readonly offset: () => number
   /** Why the log backend currently cannot append, if it knows. */
   readonly appendFailure?: () => Error | undefined
-  /** Takes a command to the node that decides. Rejects if no answer came. */
+  /** Sends a command to the leader. Rejects if no response arrived. */
   readonly send: (leaderId: number, request: CommandRequest) => Promise<Reply>
 }
 
@@ -34,24 +34,22 @@ interface Call extends Ending {
   readonly sequence: number
   /** The try whose reply counts. Replies to earlier ones may be out of date. */
   attempt: number
-  /** An earlier try may have been carried out. */
+  /** An earlier attempt may have been executed. */
   isUncertain: boolean
-  /** It has its answer, and waits until this node has what came of it. */
+  /** It has its result, and waits until this node has folded its writes. */
   answered: Answered | undefined
 }
 
-/** Milliseconds before the same node is asked again that could not answer. */
+/** Milliseconds before a node that could not serve a command is tried again. */
 const retryMs = 20
 
-/**
- * Calls commands from any node: finds who decides, asks again where no answer comes, and has each command carried out once.
- */
+/** Calls commands from any node: finds the leader, retries without a response, and ensures that each command is executed once. */
 export class Caller {
   readonly #options: CallerOptions
   readonly #timer: EarliestTimer
   /** In the order of their sequences. */
   readonly #calls = new InFlight<Call>()
-  /** Those that have their answer, and wait until it can be seen here. */
+  /** Calls that have their result, and wait until their writes are visible here. */
   #unseen: Call[] = []
   #leadership: Leadership | undefined
   #session: SessionName | undefined
@@ -64,12 +62,12 @@ export class Caller {
   }
 
   /**
-   * Has a command carried out, once, and resolves with what `take` makes of its answer when this node has folded what it
-   * wrote. If that takes longer than the time-out, the answer comes without it.
+   * Executes a command once, and resolves with `take` of its result when this node has folded its writes. After the timeout,
+   * the result is returned without waiting for that.
    *
-   * @param onBehalfOf - who has asked this node for it @default it is this node's own
-   * @throws STORE_NO_LEADER (in time nobody was found who decides: it was certainly not carried out), STORE_OUTCOME_UNKNOWN,
-   *   STORE_OVERLOADED, STORE_CLOSED, what the command threw, under its code, and what `take` throws
+   * @param onBehalfOf - the client that requested it @default this node itself
+   * @throws STORE_NO_LEADER (certainly not executed), STORE_OUTCOME_UNKNOWN, STORE_OVERLOADED, STORE_CLOSED, the command's own
+   *   error under its code, and what `take` throws
    */
   call<Answer>(
     command: string,
@@ -103,7 +101,7 @@ export class Caller {
     })
   }
 
-  /** Who decides has changed: whoever waits asks there. */
+  /** The leader changed: resends the pending calls to it. */
   leadership(leadership: Leadership): void {
     this.#leadership = leadership
     for (const call of this.#calls) if (call.answered === undefined) this.#send(call)
@@ -175,7 +173,7 @@ export class Caller {
 
   #answer(call: Call, reply: Answered): void {
     call.answered = reply
-    // Whoever wrote something reads it here, wherever it was decided.
+    // A caller reads its own writes here, wherever they were executed.
     if (reply.offset <= this.#options.offset()) this.#resolve(call)
     else this.#unseen.push(call)
   }
@@ -212,7 +210,7 @@ export class Caller {
     })
   }
 
-  /** Up to where all answers of the session of `call` have arrived. */
+  /** The sequence up to which all results of the session of `call` have arrived. */
   #acknowledged({ session, sequence }: Call): number {
     const { oldest } = this.#calls
     if (oldest?.session === session) return oldest.sequence

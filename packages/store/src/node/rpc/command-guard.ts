@@ -11,7 +11,7 @@ import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 /** Commands of the nodes themselves. */
 const ofNodes: ReadonlySet<string> = new Set([announceCommand, endCommand])
 
-/** Keeps out the commands of those who may not call them. */
+/** Authorizes commands. */
 export class CommandGuard {
   readonly #engine: Pick<Machine, 'decodeInput'>
   readonly #authorization: StoreAuthorization
@@ -22,10 +22,10 @@ export class CommandGuard {
   }
 
   /**
-   * The reply to a command that is kept out; nothing for those that may go on. Whoever hands on what another has asked for needs
-   * `clusterAction`, and then the other is looked at.
+   * The reply to a denied command; nothing if it is allowed. A node that forwards for a client needs `clusterAction`, and then
+   * the client is authorized.
    *
-   * @param asker - who has sent it; undefined: this process itself
+   * @param asker - the sender; undefined for this process itself
    */
   refusal(
     request: Pick<CommandRequest, 'onBehalfOf' | keyof Request>,
@@ -38,7 +38,7 @@ export class CommandGuard {
       if (onBehalfOf !== undefined) this.#assertAllowed(request, onBehalfOf)
       return undefined
     } catch (error) {
-      // Whoever cannot be judged yet asks again.
+      // A caller that cannot be authorized yet retries.
       return error instanceof RpcError && error.retriable ? elsewhere : failure(request.command, error)
     }
   }

@@ -10,7 +10,7 @@ export interface Commands<D extends Definition> {
   readonly attempt: Attempt<D>
 }
 
-/** The commands that `engine` knows, called through `caller`. `watch` is given every call that is under way. */
+/** The commands of `engine`, called through `caller`. `watch` receives every call in flight. */
 export function commandsOf<D extends Definition>(
   engine: Engine<D>,
   caller: Pick<Caller, 'call'>,

@@ -5,9 +5,9 @@ import { answerForwarded } from './forwarder.ts'
 import { answerRead } from '../../protocol/messages/read-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 
-/** What a node can be asked by others, beside what orders the records. */
+/** The handlers of a node's requests, other than those of the log backend. */
 export interface MessageHandlers {
-  /** Carries out a command, if this node decides. */
+  /** Executes a command, if this node is the leader. */
   command(request: CommandRequest): Promise<Reply>
   /** Runs a command on what this node has. */
   read(request: Request): Reply
@@ -16,7 +16,7 @@ export interface MessageHandlers {
   audit(report: Uint8Array): Uint8Array
 }
 
-/** Answers a message of another node, or of a client. @throws RangeError for bytes that are none */
+/** Handles a message from another node or a client. @throws RangeError for a malformed message */
 export async function dispatchMessage(message: Uint8Array, answers: MessageHandlers): Promise<Uint8Array> {
   switch (message[0]) {
     case messageType.audit:

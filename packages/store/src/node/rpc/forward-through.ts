@@ -2,7 +2,7 @@ import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { Forwarder } from './forwarder.ts'
 
-/** Takes the commands of a node to the one that decides, each the way that its definition asks for. */
+/** Forwards a node's commands to the leader, each on the path that its definition selects. */
 export function forwardThrough(
   ordering: Pick<Ordering, 'ask' | 'askWithFetch'>,
   { commands }: Pick<Machine, 'commands'>,

@@ -14,9 +14,7 @@ interface PendingCommand {
   readonly reject: (error: Error) => void
 }
 
-/**
- * Takes commands to the node that decides. What is sent to it in one turn, in one session and for one asker, goes there in one message.
- */
+/** Forwards commands to the leader. Those of one event-loop tick, session and caller share a message. */
 export class Forwarder {
   readonly #ask: (leaderId: number, request: Uint8Array) => Promise<Uint8Array>
   readonly #turn = new Turn(() => this.#send())
@@ -26,7 +24,7 @@ export class Forwarder {
     this.#ask = ask
   }
 
-  /** @throws whatever kept the answer from coming: the command may have been carried out all the same */
+  /** @throws the error that prevented a response; the command may still have been executed */
   forward(leaderId: number, request: CommandRequest): Promise<Reply> {
     return new Promise((resolve, reject) => {
       const others = this.#waiting.get(leaderId)
@@ -37,7 +35,10 @@ export class Forwarder {
     })
   }
 
-  /** `request` is under way there: if it is unknown now, it may have been ordered before that node gave up, or died. */
+  /**
+   * Asks again for `request`, which is in flight on the leader. If the leader no longer knows it, it may have been committed
+   * before that node resigned or crashed.
+   */
   async #forwardAgain(leaderId: number, request: CommandRequest): Promise<Reply> {
     const reply = await this.forward(leaderId, request)
     return reply.kind === 'elsewhere' ? { kind: 'lost' } : reply
@@ -72,10 +73,10 @@ export class Forwarder {
 }
 
 /**
- * Answers a message of a {@link Forwarder}: as soon as one of its commands has its reply, with all that have one by then. The
- * others are asked for again, which costs nothing but the message.
+ * Responds to a message of a {@link Forwarder} as soon as one of its commands has a reply, with all replies so far. The sender
+ * asks again for the others, which costs only the message.
  *
- * @throws RangeError for bytes that are no such message
+ * @throws RangeError for a malformed message
  */
 export async function answerForwarded(
   bytes: Uint8Array,
@@ -85,7 +86,7 @@ export async function answerForwarded(
   const replies: BundledReply[] = requests.map(() => ({ kind: 'pending' }))
   if (requests.length === 0) return encodeReplies(replies)
   return new Promise((resolve) => {
-    // Commands that were decided in one turn are answered in one turn.
+    // Commands that were executed in one tick get their replies in one tick.
     const turn = new Turn(() => resolve(encodeReplies(replies)))
     for (const [index, request] of requests.entries()) {
       void answer(request).then((reply) => {

@@ -7,7 +7,7 @@ import { logCommandError } from '../node-errors.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { type CommandRequest, failure, type Reply } from '../../protocol/reply.ts'
 
-/** Runs a command on what one node has, whoever leads. It may only read: nothing of it is ever ordered. */
+/** Runs a read-only command on this node's state, whether or not it leads. Nothing is written. */
 export function readLocally(
   engine: Machine,
   state: State,

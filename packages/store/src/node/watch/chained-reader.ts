@@ -1,7 +1,7 @@
 import { backoffMs, type Cancel, type Clock, type Logger, NewestValue, type Random } from '@quorate/base'
 import type { State } from '../../state-machine/image/state.ts'
 
-/** What a reader in a chain works with. */
+/** Dependencies of a reader in a chain. */
 export interface ChainedReaderOptions {
   readonly name: string
   /** Has the reader deal with what leads from `before` to `state`; without `before`, from nothing. */
@@ -16,10 +16,10 @@ export interface ChainedReaderOptions {
 }
 
 const retry = { minMs: 100, maxMs: 10_000 }
-/** Milliseconds after which the log says that others wait for a reader. */
+/** Milliseconds after which a reader that blocks others is logged. */
 const slowMs = 10_000
 
-/** A reader, and where it is. Whoever comes behind it is given a state when this one has dealt with it, or failed to. */
+/** A reader and its position. The next reader gets a state after this one has processed it or failed. */
 export class ChainedReader {
   readonly #options: ChainedReaderOptions
   readonly #states = new NewestValue<State | undefined>(undefined)

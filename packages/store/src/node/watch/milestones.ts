@@ -23,8 +23,8 @@ export interface MilestonesOptions {
 const most = 1_024
 
 /**
- * Finds records in a log that counts batches. Some places are remembered as they go by; those of before the start are
- * counted back from there when they are first asked for.
+ * Maps record offsets to batch positions. Some positions are remembered as batches are applied; those from before the start are
+ * computed backwards on first use.
  */
 export class Milestones {
   readonly #options: MilestonesOptions
@@ -52,7 +52,7 @@ export class Milestones {
     for (const { bytes } of batches) this.#bytesSince += bytes.length
   }
 
-  /** Offsets go on from a snapshot: those that are counted from the log are to be counted again. */
+  /** A snapshot reset the offsets, so those computed from the log must be computed again. */
   forget(): void {
     this.#all = []
     this.#bytesSince = Infinity

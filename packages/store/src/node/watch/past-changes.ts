@@ -7,7 +7,7 @@ export interface PastChange {
   readonly position: Position
   /** The batch before that. */
   readonly previous: BatchId
-  /** Milliseconds since 1970, as the node had them that decided. */
+  /** The leader's time, in milliseconds since 1970. */
   readonly now: number
   readonly records: Uint8Array
   /** A snapshot replaced the state here. It has no records, and offsets before it cannot be counted from those after it. */

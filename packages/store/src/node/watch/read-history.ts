@@ -50,7 +50,7 @@ export async function* readHistory<D extends Definition>(
         if (offset === last) return
       }
     }
-    // The log was cut where it was being read: the rest may still be there, or not.
+    // The log was compacted at the read position. The rest may or may not remain.
   }
 }
 

@@ -8,7 +8,7 @@ import type { State } from '../../state-machine/image/state.ts'
 import { ChainedReader } from './chained-reader.ts'
 import type { ChangeReader, Following } from './following.ts'
 
-/** What a chain of readers works with. */
+/** Dependencies of a chain of readers. */
 export interface ReaderChainOptions<D extends Definition> {
   readonly engine: Engine<D>
   readonly steps: Steps

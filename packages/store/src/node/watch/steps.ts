@@ -24,7 +24,7 @@ interface KeptStep {
 /** The last steps of a store, oldest first. */
 export class Steps {
   readonly #limits: StepLimits
-  /** The first one stands for everything before the others. */
+  /** The first step covers everything before the others. */
   #steps: KeptStep[]
   #bytes = 0
   /** Index of the first step whose state is kept. */
@@ -50,7 +50,7 @@ export class Steps {
     if (this.#steps.length > maxSteps + 1 || this.#bytes > maxBytes) this.#forgetHalf()
   }
 
-  /** Begins anew, from a snapshot. */
+  /** Restarts from a snapshot. */
   reset(state: State): void {
     this.#steps = [startAt(state)]
     this.#bytes = 0
@@ -79,7 +79,7 @@ export class Steps {
     this.#firstState = Math.max(0, this.#firstState - forgotten.length)
   }
 
-  /** Index of the first step that ends behind `offset`. */
+  /** Index of the first step that ends after `offset`. */
   #firstBehind(offset: number): number {
     let [low, high] = [0, this.#steps.length]
     while (low < high) {

@@ -5,7 +5,7 @@ import type { CommandRequest, Reply } from '../reply.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { messageType } from './message-type.ts'
 
-/** What the node that was asked has to say of one command of a bundle. */
+/** A node's reply to one command of a bundle. */
 export type BundledReply = Reply | { readonly kind: 'pending' }
 
 const version = 1
@@ -31,7 +31,7 @@ export function encodeRequests(requests: readonly CommandRequest[]): Uint8Array 
   return out.written()
 }
 
-/** A bundle of commands as somebody has sent it, to be handed on to the node that decides. */
+/** Re-encodes a received bundle of commands for forwarding to the leader. */
 export function handedOn(bundle: Uint8Array, asker: Asker): Uint8Array {
   const out = new ByteWriter(256)
   writeAsker(out, asker)

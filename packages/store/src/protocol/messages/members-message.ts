@@ -7,13 +7,13 @@ const name = z.string().min(1).max(255)
 const request = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('list') }),
   z.strictObject({ do: z.literal('join'), id, directoryId: name, address: name }),
-  /** The same, asked for by somebody else: the leader knows the directory of who follows. */
+  /** The same, requested by a third party. The leader knows the directories of its followers. */
   z.strictObject({ do: z.literal('add'), id, address: name }),
   z.strictObject({ do: z.literal('remove'), id }),
   z.strictObject({ do: z.literal('transfer'), to: id.exactOptional() }),
 ])
 
-/** What a leader can be asked about members. */
+/** A membership request to the leader. */
 export type MembersRequest = z.output<typeof request>
 
 const reply = z.union([
@@ -25,7 +25,7 @@ const reply = z.union([
   z.strictObject({ elsewhere: z.literal(true) }),
 ])
 
-/** What it says. */
+/** Its response. */
 export type MembersReply = z.output<typeof reply>
 
 export function encodeMembersRequest(asked: MembersRequest): Uint8Array {

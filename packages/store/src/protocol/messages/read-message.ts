@@ -3,15 +3,15 @@ import type { Request } from '../../state-machine/engine.ts'
 import type { Reply } from '../reply.ts'
 import { messageType } from './message-type.ts'
 
-/** It belongs to no term and no session: whoever repeats it reads again. */
+/** It belongs to no term or session, so a retry reads again. */
 const anywhere = { term: 0, session: { id: 0, bornAt: 0 }, acknowledged: 0, sequence: 0 }
 
-/** Asks a node to run a command on what it has. */
+/** Asks a node to run a command on its local state. */
 export function encodeRead(request: Request): Uint8Array {
   return Buffer.concat([Uint8Array.of(messageType.read), encodeRequests([{ ...anywhere, ...request }])])
 }
 
-/** Has `answer` answer it. @throws RangeError for bytes that are no such message */
+/** Handles it with `answer`. @throws RangeError for a malformed message */
 export function answerRead(bytes: Uint8Array, answer: (request: Request) => Reply): Uint8Array {
   const [request] = decodeRequests(bytes.subarray(1))
   if (request === undefined) throw new RangeError('the read request contains no command')

@@ -19,10 +19,10 @@ const membersNeeds: Readonly<Record<MembersRequest['do'], Need>> = {
 const ofCommands: ReadonlySet<number> = new Set([messageType.onBehalf, messageType.read])
 
 /**
- * What a message needs as a whole, for those that nodes and clients of a store send each other. Commands need nothing here: each is
- * decided by itself.
+ * The permissions that a message between nodes or from a client needs as a whole. Commands need none here, because each is
+ * authorized separately.
  *
- * @throws Error: it is about members, and not as it should be
+ * @throws Error for a malformed membership request
  */
 export function requiredPermissions(message: Uint8Array): readonly Need[] {
   const [kind = 0] = message

@@ -61,7 +61,7 @@ export interface Composite {
   readonly tags?: ReadonlyMap<string, ReadonlySet<unknown>>
 }
 
-/** A field that is left out: its value, and the bytes that say the same. */
+/** An omitted field: its value, and the equivalent bytes. */
 interface Missing {
   readonly value: unknown
   readonly bytes: Uint8Array

@@ -127,7 +127,7 @@ function numbersCodec(codec: Codec): Codec {
 
 /** Whether all are integers of up to 32 bits. */
 function areSmall(values: readonly unknown[]): boolean {
-  // Not with every(), which passes over holes.
+  // Not every(), which skips holes.
   for (let i = 0; i < values.length; i++) if (((values[i] as number) | 0) !== values[i]) return false
   return true
 }
@@ -161,7 +161,7 @@ function arrayOf(element: Codec): Codec {
   }
 }
 
-/** `rest` is of all elements behind those of `items`, if there may be more. */
+/** `rest` is the codec of any elements after `items`. */
 export function tupleCodec(items: readonly Codec[], rest?: Codec): Codec {
   const codecAt = (i: number): Codec | undefined => items[i] ?? rest
   const fewest = items.findLastIndex(({ missing }) => missing === undefined) + 1

@@ -9,8 +9,8 @@ import type { FieldShapes } from './shape.ts'
 import { expected, inside, ValueError } from './value-error.ts'
 
 /**
- * Where an object has the fields that only newer programs know, packed as they came. It is a property like others, so a
- * copy of the object has them too, and an older program hands on what it does not understand.
+ * The property that holds the fields which only newer definitions know, still encoded. It is an ordinary property, so copies of
+ * the object have it too, and an older definition preserves those fields.
  */
 export const carried = Symbol('fields of newer definitions')
 
@@ -23,12 +23,12 @@ interface Carried {
 }
 
 /**
- * The fields of an object by position. Those at the end that say nothing (left out, or equal to their default) are not
- * written, so that a field more changes no byte until somebody uses it.
+ * The fields of an object by position. Trailing fields that are absent or equal to their default are omitted, so adding a field
+ * changes no bytes until it is used.
  */
 export class FieldsCodec {
   readonly fields: readonly Field[]
-  /** Whether an object was read that has fields of newer programs. */
+  /** Whether an object with fields of newer definitions was read. */
   hasCarried = false
   /** Whether the object that was written last had a value for each field. */
   wasComplete = false

@@ -26,10 +26,10 @@ interface Limit {
 }
 
 /**
- * Tells whether a value is certainly within the limits that a schema sets, if limits of length and size are all that it checks: what
- * is called thousands of times a second has them, and zod takes longer for them than all else.
+ * A fast check that a value is certainly within a schema's limits, for schemas that check only length and size. These are
+ * common on hot paths, where zod's checks would dominate.
  *
- * @returns undefined if it checks more
+ * @returns undefined if the schema checks more
  */
 export function limitsOf(schema: z.core.$ZodType): ((value: unknown) => boolean) | undefined {
   const defs = (schema._zod.def.checks ?? []).map((check) => check._zod.def as Limit)

@@ -2,7 +2,7 @@ import type { ByteReader } from '../bytes/byte-reader.ts'
 import type { ByteWriter } from '../bytes/byte-writer.ts'
 import type { Check, Codec, Field } from './codec.ts'
 
-/** Reads an object whose first `count` fields are there; the others have what stands for them. */
+/** Reads an object whose first `count` fields are present; the others get their defaults. */
 export type ObjectReader = (from: ByteReader, count: number) => Record<string | symbol, unknown>
 
 /** Appends every field of an object, and keeps in `ends` where each one ended. @returns how many of them the object has */
@@ -14,10 +14,10 @@ export type ObjectWriter = (
 ) => number
 
 /**
- * A reader of objects with these fields, made of source: V8 makes an object whose fields stand in the source ten times as fast as
- * one that gets them by and by, and most of a fold is rows that are read.
+ * A generated reader for objects with these fields. V8 creates an object literal ten times as fast as it adds fields one by
+ * one, and most of a fold is reading rows.
  *
- * Where code must not be made of text (`--disallow-code-generation-from-strings`), it is an ordinary loop.
+ * Where code generation is disabled (`--disallow-code-generation-from-strings`), it is an ordinary loop.
  */
 export function objectReaderOf(fields: readonly Field[]): ObjectReader {
   const codecs = fields.map(({ codec }) => codec)
@@ -73,7 +73,7 @@ export function objectWriterOf(fields: readonly Field[]): ObjectWriter {
   )
 }
 
-/** @returns undefined if code must not be made of text */
+/** @returns undefined if code generation is disabled */
 function made(
   parameters: string,
   body: string,

@@ -36,10 +36,10 @@ export class PeerSchema {
   }
 
   /**
-   * Whether it folds the record that comes next as this program does.
+   * Whether that definition folds the next record as this one does.
    *
-   * It keeps tables, values and fields that it does not know. What it cannot do is have something follow from what it does
-   * not know, or read a value of a kind it does not expect.
+   * It preserves unknown tables, values and fields. It cannot derive the effects of an unknown record, or read a value of an
+   * unexpected type.
    */
   canFold(ids: readonly number[], from: ByteReader): boolean {
     const part = this.#outline[ids.join('.')]
@@ -97,7 +97,7 @@ const simple: Readonly<Record<string, Codec>> = {
   anything: plainCodec,
 }
 
-/** Reads what the schema reads that `shape` was made of. */
+/** A codec equivalent to that of the schema which `shape` describes. */
 function codecOf(shape: Shape): Codec {
   if (typeof shape === 'string') return simple[shape] ?? packedCodec(shape)
   if ('one' in shape) return knownValuesCodec(shape.one)
@@ -112,7 +112,7 @@ function codecOf(shape: Shape): Codec {
   return objectCodec(fieldsOf(shape.fields))
 }
 
-/** That program would read others too, but does not know what to make of them. */
+/** That definition could decode other values too, but cannot interpret them. */
 function knownValuesCodec(values: readonly unknown[]): Codec {
   return {
     ...valuesCodec(new Set(values)),

@@ -13,7 +13,7 @@ import type { PartHandler } from '../parts/part-handler.ts'
 import { TableHandler } from '../parts/table-handler.ts'
 import { ValueHandler } from '../parts/value-handler.ts'
 
-/** A definition that is ready to fold and to decide. */
+/** A definition that is ready to fold records and execute commands. */
 export interface Compiled {
   readonly plan: Plan
   /** By slot. */
@@ -36,7 +36,7 @@ export function compile(definition: Definition): Compiled {
   return { plan, handlers, types, effects: new ByteWriter(), reader: new ByteReader(), events: new Map() }
 }
 
-/** Runs `make`, and says what is wrong with the schemas of the part called `name`. @throws STORE_DEFINITION_INVALID */
+/** Runs `make`, and reports schema problems under the part's `name`. @throws STORE_DEFINITION_INVALID */
 export function explained<T>(name: string, make: () => T): T {
   try {
     return make()

@@ -9,7 +9,7 @@ export interface EventView {
   readonly view: View
 }
 
-/** What the `changes` of an event work with: made once, and lent the fold that is under way, since most records are events. */
+/** The `tx` of an event's `changes`. Most records are events, so it is created once and bound to the current fold. */
 export class EventAccess implements Access {
   readonly isRecorded = false
   readonly #name: string
@@ -20,7 +20,7 @@ export class EventAccess implements Access {
     this.#name = name
   }
 
-  /** Works with `access` from now on. @returns what it worked with before, to be given back */
+  /** Binds to `access`. @returns the previous binding, to be restored */
   lend(access: Access | undefined): Access | undefined {
     const before = this.#lent
     this.#lent = access

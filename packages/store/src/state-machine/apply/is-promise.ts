@@ -1,4 +1,4 @@
-/** Whether a function that must answer at once gave a promise. What becomes of that is nobody's concern any more. */
+/** Whether a function that must be synchronous returned a promise. That promise is ignored. */
 export function isPromise(value: unknown): boolean {
   if (typeof value !== 'object' || value === null || !('then' in value) || typeof value.then !== 'function')
     return false

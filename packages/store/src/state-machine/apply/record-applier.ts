@@ -147,7 +147,7 @@ export class RecordApplier implements Folding {
     this.#postponed = undefined
   }
 
-  /** Hashes are over bytes that stand one after the other, so it does not matter how often this is done. */
+  /** The hash covers consecutive bytes, so it does not matter how often this is called. */
   protected hashEffects(): void {
     const { effects } = this.compiled
     if (effects.length > 0) this.effectsHash = crc32(effects.written(), this.effectsHash)
@@ -158,7 +158,7 @@ export class RecordApplier implements Folding {
     return new ApplierAccess(this, isRecorded, write)
   }
 
-  /** Folds what was written since `start`, as everybody else will read it. */
+  /** Folds what was written since `start` from its bytes, as every other node will. */
   protected foldBack(out: ByteWriter, start: number): void {
     this.fold(this.compiled.reader.reset(out.bytes, start, out.length))
   }
@@ -181,7 +181,7 @@ export class RecordApplier implements Folding {
     return made
   }
 
-  /** Keeps a record that only newer programs know, if it says how things are. */
+  /** Retains a record that only newer definitions know, if it sets state. */
   #carry(from: ByteReader): void {
     const start = from.at
     const count = from.array() - 2

@@ -15,7 +15,7 @@ export interface Viewing<T> {
   memory(part: Memory<object>, scope: ScopePlan): object
 }
 
-/** The parts that a function over a transaction uses, under the names it calls them by. Each is made when it is asked for. */
+/** The parts that a command or event uses, by their names in its `tx`. Each is created on first use. */
 export interface View<T = unknown> {
   readonly [source]: { readonly viewing: Viewing<T>; readonly scope: ScopePlan }
   readonly [made]: unknown[]

@@ -101,7 +101,7 @@ export function bodyOf(made: AnyCommand): Body {
   return bodies.get(made) as Body
 }
 
-/** Runs `run`, and takes back what it wrote if it throws, refuses, or does not answer at once. */
+/** Runs `run`, and rolls back its writes if it throws, refuses or returns a promise. */
 function undoing(transaction: Transaction, run: () => unknown): unknown {
   const savepoint = transaction.save()
   try {

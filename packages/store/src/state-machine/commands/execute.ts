@@ -4,7 +4,7 @@ import type { Fields } from '../../schema/definition/fields.ts'
 import type { Again } from './command.ts'
 import type { Refusal } from './refusal.ts'
 
-/** Nothing need be said if there is nothing to say. */
+/** The input is optional if it has no required fields. */
 export type Input<I extends Fields> =
   {} extends NewRow<I> ? [input?: Plainly<NewRow<I>>] : [input: Plainly<NewRow<I>>]
 /** Has messages show the fields instead of the name of a type. */

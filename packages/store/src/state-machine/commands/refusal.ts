@@ -33,7 +33,7 @@ export function refuse<const Code extends string, Details extends object = {}>(
   return refusal
 }
 
-/** Runs `run`, and gives the refusals it made beside what it answers. */
+/** Runs `run`, and returns its result with the refusals that it created. */
 export function withRefusals<T>(run: () => T): { readonly answer: T; readonly refusals: readonly Refusal[] } {
   const outer = made
   const refusals: Refusal[] = []

@@ -6,13 +6,13 @@ import { ValueError } from '../../schema/codecs/value-error.ts'
 import { Refusal } from './refusal.ts'
 
 const scratch = new ByteWriter()
-/** What most commands answer. */
+/** The encoded result of most commands. */
 const nothing = pack([undefined])
 
 /**
- * What a command answered, for whoever asked: the value, or the code and details of a refusal.
+ * Encodes a command's result: the value, or the code and details of a refusal.
  *
- * @throws STORE_ANSWER_INVALID: it would come back different
+ * @throws STORE_ANSWER_INVALID: it would not survive a round trip
  */
 export function encodeResult(answer: unknown): Uint8Array {
   if (answer === undefined) return nothing
@@ -34,7 +34,7 @@ function pack(values: readonly unknown[]): Uint8Array {
   return scratch.copy()
 }
 
-/** A packed answer that shares no memory with the batch that it came in. */
+/** A copy of an encoded result that shares no memory with its batch. */
 export function copyResult(bytes: Uint8Array): Uint8Array {
   return isNothing(bytes) ? nothing : Buffer.from(bytes)
 }

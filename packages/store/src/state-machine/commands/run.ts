@@ -15,9 +15,9 @@ export interface Decision {
   readonly count: number
   /** For `Engine.decodeAnswer`: a value or a refusal. */
   readonly answer: Uint8Array
-  /** It answered with a refusal: nothing was written. */
+  /** It returned a refusal, so nothing was written. */
   readonly refused: boolean
-  /** Commit this much, let others have their turn, then run it again with the same input. `answer` says nothing then. */
+  /** Commit these writes, let other commands run, then run it again with the same input. `answer` is then meaningless. */
   readonly again: boolean
 }
 

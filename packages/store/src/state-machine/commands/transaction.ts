@@ -11,13 +11,13 @@ import { KnownOutputs } from './known-outputs.ts'
 import type { State } from '../image/state.ts'
 import { type View, type Viewing, viewOf } from '../apply/view.ts'
 
-/** What a leader knows while it decides. */
+/** The leader's context for executing a command. */
 export interface Leading {
   /** Milliseconds since 1970; it never goes back from one batch to the next. */
   readonly now: number
-  /** See `CommandAt`. Called when a command asks: to know it may cost messages. */
+  /** See `CommandAt`. It is called only when a command uses it, because it may cost messages. */
   up(): number
-  /** Who calls, if it is not the leader itself. */
+  /** The caller, unless it is the leader itself. */
   readonly call?: {
     readonly session?: { readonly id: number }
     readonly sequence?: number
@@ -26,7 +26,7 @@ export interface Leading {
   random(): number
   /** What `memory` parts made since this node began to lead: a new, empty one then, the same one until it ends. */
   readonly memories: Memories
-  /** Members that run another program: what one of them could not fold is not written. */
+  /** Members that run another definition. A record that one of them could not fold is not written. */
   readonly others?: readonly PeerSchema[]
   /** @default 100_000 */
   readonly maxTransactionRecords?: number
@@ -46,7 +46,7 @@ interface Savepoint {
   readonly length: number
 }
 
-/** Decides: what is written becomes a record, and is folded as everybody will read it. */
+/** The transaction of a command. Each write becomes a record, and is folded from its bytes as on every other node. */
 export class Transaction extends RecordApplier {
   override readonly isExecuting = true
   readonly at: CommandAt
@@ -111,7 +111,7 @@ export class Transaction extends RecordApplier {
     return { images: this.images.slice(), offset, carried, effectsHash, length }
   }
 
-  /** Takes back everything since `savepoint`. */
+  /** Rolls back to `savepoint`. */
   restore({ images, offset, carried, effectsHash, length }: Savepoint): void {
     this.forgetPostponed()
     this.compiled.effects.length = 0
@@ -124,7 +124,7 @@ export class Transaction extends RecordApplier {
     this.#out.length = length
   }
 
-  /** Whoever kept a part of it learns that it is over. */
+  /** Ends the transaction, so that later use of a retained part throws. */
   end(): void {
     this.#isOver = true
   }

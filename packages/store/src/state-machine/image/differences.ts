@@ -39,7 +39,7 @@ export function* differences<V>(
   }
 }
 
-/** Goes through a map from left to right, and into a node only when it is told to. */
+/** Walks a map in key order, and descends into a node only on request. */
 class Walk {
   readonly #path: { readonly node: Node; at: number }[]
   #heightOfRoot: number
@@ -53,7 +53,7 @@ class Walk {
   get isOver(): boolean {
     return this.#path.length === 0
   }
-  /** Of what stands here: 0 for an entry, more for a node. */
+  /** The height of the current item: 0 for an entry, more for a node. */
   get height(): number {
     return this.isOver ? 0 : this.#heightOfRoot + 1 - this.#path.length
   }
@@ -66,7 +66,10 @@ class Walk {
     return here?.node[here.at] as Key
   }
 
-  /** Has both go on while their nodes hold the same, up to the last entry of either: most of a node that was copied is as it was. */
+  /**
+   * Advances both walks while their nodes hold the same items, up to the last entry of either. Most of a copied node is
+   * unchanged.
+   */
   passShared(other: Walk): void {
     const here = this.#path.at(-1)
     const there = other.#path.at(-1)

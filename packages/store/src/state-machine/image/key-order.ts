@@ -57,7 +57,7 @@ function begins(key: Key, prefix: Key): boolean {
   return typeof parts[0] === 'string' && parts[0].startsWith(prefix)
 }
 
-/** A place between two keys: false for all keys before it, true for all behind it. */
+/** A position between two keys: false for all keys before it, and true for all after it. */
 export type Edge = (key: Key) => boolean
 
 /** The entries between two places, or up to an end, in one of two directions. */

@@ -115,7 +115,7 @@ export class OrderedMap<V> {
     }
   }
 
-  /** The way down to the first entry behind `edge`, or to the last one before it. */
+  /** The path to the first entry after `edge`, or to the last one before it. */
   #pathTo(edge: Edge | undefined, reverse: boolean): Step[] {
     const path: Step[] = []
     for (let node = this.root; ; node = (path.at(-1) as Step).node[(path.at(-1) as Step).at + 1] as Node) {
@@ -124,7 +124,7 @@ export class OrderedMap<V> {
         path.push({ node, at: reverse ? behind - width : behind })
         return path
       }
-      // What is behind the edge may begin inside the child before.
+      // The entries after the edge may begin inside the previous child.
       path.push({ node, at: Math.max(behind - width, first) })
     }
   }
@@ -136,7 +136,7 @@ export class OrderedMap<V> {
 
 const sizeOf = (node: Node): number => node[1] as number
 
-/** Whether `key` stands at `at`, where the search put it. */
+/** Whether `key` is at the search position `at`. */
 function hasAt(node: Node, at: number, key: Key, hint: KeyPart): boolean {
   if (at === node.length || node[at + 2] !== hint) return false
   const found = node[at] as Key
@@ -244,7 +244,7 @@ function splitOff(node: Node, height: number, added: Key | undefined, owner: obj
   return right
 }
 
-/** Where a walk through the leaves stands in one node. */
+/** The position of a leaf walk in one node. */
 interface Step {
   readonly node: Node
   at: number
@@ -294,7 +294,7 @@ function hintOf(key: Key, search: Search): KeyPart {
   let hint = 0
   for (let i = 0; i < 4; i++) {
     const unit = i < start.length ? start.charCodeAt(i) + 1 : 0
-    // All that is behind ASCII is equal here, and so must be what follows it.
+    // All characters above ASCII are equal here, and so everything after one must be too.
     if (unit > 126) return (hint * 128 + 127) * 128 ** (3 - i)
     hint = hint * 128 + unit
   }
@@ -330,7 +330,7 @@ const searches: Readonly<Record<'numbers' | 'strings' | 'any', Search>> = {
   any(node, key, hint) {
     let low = 0
     let high = entriesIn(node)
-    // By hints alone first: to ask of two texts whether they are equal too takes a second pass over them.
+    // Compare by hints alone first: testing two strings for equality as well takes a second pass.
     while (low < high) {
       const middle = (low + high) >>> 1
       if (isBelow(node[first + width * middle + 2] as KeyPart, hint)) low = middle + 1

@@ -17,7 +17,7 @@ export interface Layout {
   readonly indexes: readonly (readonly string[])[]
   /** The indexes among them that are unique. */
   readonly unique: readonly (readonly string[])[]
-  /** What the keys are, if they are all the same. */
+  /** The type of the keys, if they all have one. */
   readonly keys: 'numbers' | 'strings' | 'any'
 }
 
@@ -118,7 +118,7 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
     return keys
   }
 
-  /** The rows among which all are that have the values of `fields`: as few as the key and the indexes can tell. */
+  /** A superset of the rows with the values of `fields`, as narrow as the key and the indexes allow. */
   #candidates(fields: AnyRow): Iterable<AnyRow> {
     const { key, indexes } = this.#layout
     let best = knownOf(typeof key === 'string' ? [key] : key, fields)

@@ -10,7 +10,7 @@ export function isSame(a: unknown, b: unknown): boolean {
   if (a instanceof Set || a instanceof Map) return isSameCollection(a, b)
   if (b instanceof Set || b instanceof Map) return false
   if (Array.isArray(a) !== Array.isArray(b)) return false
-  // Fields that only newer programs know stand under a symbol.
+  // Fields that only newer definitions know are stored under a symbol.
   const names = Reflect.ownKeys(a)
   return (
     names.length === Reflect.ownKeys(b).length &&

@@ -1,12 +1,12 @@
 import type { OrderedMap } from './ordered-map.ts'
 
-/** Every part of a store at one offset, what newer programs wrote included. Immutable: old ones stay as they are. */
+/** Every part of a store at one offset, including what newer definitions wrote. Immutable. */
 export class State {
   /** Of the next record: how many were folded since the store began. */
   readonly offset: number
   /** For the engine: the images by slot. */
   readonly images: readonly unknown[]
-  /** For the engine: records of unknown types that say how things are, by type and key. */
+  /** For the engine: state-setting records of unknown types, by type and key. */
   readonly carried: OrderedMap<Uint8Array>
   /** For the engine: the CRC-32 of all records. */
   readonly recordsHash: number

@@ -38,16 +38,16 @@ export interface PartHandler {
   readonly empty: unknown
   /** For the outline. */
   readonly shape: PartShape
-  /** Reads the rest of a record, `count` values, then does what it says. @throws UnreadableBytesError */
+  /** Reads the remaining `count` values of a record, and applies it. @throws UnreadableBytesError */
   fold(action: number, count: number, from: ByteReader, folding: Folding): void
   /** Reads the rest of a record; of a snapshot's group of rows, one for each row; undefined for a marker. @throws UnreadableBytesError */
   show(action: number, count: number, from: ByteReader): Shown | Shown[] | undefined
   /** Appends a record that was shown. @throws ValueError */
   write(out: ByteWriter, record: Shown, check: Check): void
   /**
-   * Does what a record says that was just written, if the bytes say no more than it does: who wrote it need not read it back.
+   * Applies a record that was just written without decoding it, if its bytes hold nothing more.
    *
-   * @returns whether that is so
+   * @returns whether it did
    */
   take?(record: Shown, folding: Folding): boolean
   /** Appends the records that rebuild `image`, one with every step. */

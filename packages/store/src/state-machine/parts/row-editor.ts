@@ -45,7 +45,7 @@ export function editorOf(row: EditedRow): object {
       ownKeys: () => Reflect.ownKeys(current()),
       getOwnPropertyDescriptor(_, name) {
         const descriptor = Reflect.getOwnPropertyDescriptor(current(), name)
-        // A proxy may not say of what its target lacks that it cannot be changed.
+        // A proxy may not report a property that its target lacks as non-configurable.
         return descriptor && { ...descriptor, configurable: true, writable: true }
       },
     },

@@ -16,7 +16,7 @@ interface TableInfo extends PartHandler {
   keyOf(row: AnyRow): Key
 }
 
-/** A table inside a transaction: what was written is seen, what is written is recorded. */
+/** A table inside a transaction. Reads see earlier writes, and writes become records. */
 export class TableWriter implements Ordered<Key, AnyRow> {
   readonly #access: Access
   protected readonly table: TableInfo
@@ -103,8 +103,8 @@ export class TableWriter implements Ordered<Key, AnyRow> {
   }
 
   /**
-   * A row that a command makes anew keeps what newer programs wrote in the one before. What follows from an event does
-   * not: newer programs make the same row of it, without those fields.
+   * A row that a command replaces keeps the fields that newer definitions wrote. A row that an event derives does not, because
+   * newer definitions derive the same row without those fields.
    */
   #withCarried(row: AnyRow): AnyRow {
     if (!this.table.fields.hasCarried || !this.#access.isRecorded || !isPlainObject(row)) return row

@@ -23,7 +23,7 @@ export class Loader {
   }
 
   /**
-   * Takes the next bytes, which may be cut anywhere, and keeps nothing of them.
+   * Consumes the next bytes, which may be split anywhere, and does not retain them.
    *
    * @throws STORE_SNAPSHOT_INVALID
    */

@@ -14,10 +14,10 @@ export function emptyState({ handlers }: Compiled): State {
 }
 
 /**
- * The records that rebuild a state, in pieces of about 64 KiB. Each is made when it is asked for, from a state that stays
- * as it is: others can go on in between.
+ * The records that rebuild a state, in pieces of about 64 KiB. Each is encoded on demand from the immutable state, so other
+ * work can run in between.
  *
- * A piece is its length, and that many bytes. The first says where the log goes on, an empty one ends it.
+ * Pieces are length-prefixed. The first holds the offset at which the log resumes, and an empty one marks the end.
  */
 export function* snapshotOf({ handlers }: Compiled, state: State): Generator<Uint8Array, void, undefined> {
   const out = new ByteWriter(2 * pieceBytes)
