@@ -15,7 +15,7 @@ t.test('a log in memory is used without native code', async (t) => {
 })
 
 for (const entry of ['index', 'memory/index', 'conformance/index'])
-  t.test(`on a Node.js that is too old, ${entry} says so before native code is loaded`, async (t) => {
+  t.test(`on a Node.js that is too old, ${entry} reports that before native code is loaded`, async (t) => {
     t.intercept(process, 'versions', { value: { ...process.versions, node: '20.20.2' } })
     await t.rejects(t.mockImport(`../src/${entry}.ts`), { code: 'NODE_VERSION_UNSUPPORTED' })
     t.strictSame(addons(), [])

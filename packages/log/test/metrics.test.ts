@@ -47,7 +47,7 @@ t.test('writes are counted, timed and measured', async (t) => {
   await log.close()
 })
 
-t.test('what was refused or taken back is not counted', async (t) => {
+t.test('refused and withdrawn writes are not counted', async (t) => {
   const database = new FaultyDatabase()
   await createLog({ database })
   const metrics = collect()
@@ -69,7 +69,7 @@ t.test('what was refused or taken back is not counted', async (t) => {
   await log.close()
 })
 
-t.test('segments and their bytes go up and down, and are nobody’s once the log is closed', async (t) => {
+t.test('segments and their bytes go up and down, and are subtracted when the log is closed', async (t) => {
   const database = new FaultyDatabase()
   await createLog({ database })
   const metrics = collect()
@@ -94,7 +94,7 @@ t.test('segments and their bytes go up and down, and are nobody’s once the log
   await reopened.close()
 })
 
-t.test('metrics that throw harm nobody', async (t) => {
+t.test('a metrics port that throws does not affect the log', async (t) => {
   const fail = (): never => {
     throw new Error('no such metric')
   }

@@ -122,7 +122,7 @@ t.test('damage of the manifest is found before LevelDB is asked', async (t) => {
   await t.rejects(openLog({ path }), { code: 'LOG_DAMAGED', details: { findings: [{ kind: 'manifest' }] } })
 })
 
-t.test('a directory that cannot be written says so', async (t) => {
+t.test('a directory that is not writable is reported', async (t) => {
   if (process.getuid?.() !== 0) return void t.pass('only root can become somebody else')
   const path = t.testdir()
   await createLog({ path })

@@ -73,7 +73,7 @@ t.test(
   },
 )
 
-t.test('a full write is planned while another is under way, and begins when that is done', async (t) => {
+t.test('a full write is planned while another is in flight, and begins when that completes', async (t) => {
   let planned = 0
   const countingClock = { ...systemClock, wallTime: () => (planned += 1) }
   const { log, database } = await openOnFaulty(t, { maxWriteBytes: 4096, clock: countingClock })
@@ -86,7 +86,7 @@ t.test('a full write is planned while another is under way, and begins when that
   t.same([planned, database.writes.length], [3, 3])
 })
 
-t.test('what was planned behind a write that fails is not written, and told so', async (t) => {
+t.test('writes planned after a failed write are not written, and reject', async (t) => {
   const { log, database, reopen } = await openOnFaulty(t, { maxWriteBytes: 4096 })
   database.hold()
   const appends = [1, 2, 3, 4].map(() => log.append([{ payload: new Uint8Array(3000) }]))
@@ -99,7 +99,7 @@ t.test('what was planned behind a write that fails is not written, and told so',
   t.equal(reopened.endOffset, 0)
 })
 
-t.test('a cut is planned when all before it is durable, however much waits behind it', async (t) => {
+t.test('a truncation is planned when all before it is durable, however much waits after it', async (t) => {
   let planned = 0
   const countingClock = { ...systemClock, wallTime: () => (planned += 1) }
   const { log, database } = await openOnFaulty(t, { maxWriteBytes: 4096, clock: countingClock })
@@ -208,7 +208,7 @@ t.test('a clock that gives no whole milliseconds refuses the append', async (t) 
   t.strictSame(await log.append([{ payload, timestampMs: 3 }]), [0])
 })
 
-t.test('a write above the whole queue is refused for good', async (t) => {
+t.test('a write larger than the whole queue is refused permanently', async (t) => {
   const { log } = await openOnFaulty(t, { maxQueueBytes: 100 })
   await t.rejects(log.append([{ payload: new Uint8Array(200) }]), { code: 'LOG_BATCH_TOO_LARGE' })
 })
@@ -224,18 +224,21 @@ t.test('a database that cannot be read is LOG_IO, and a cut that meets it closes
   await t.rejects(log.append([{ payload }]), { code: 'LOG_FAILED' })
 })
 
-t.test('a read that a cut overtakes is repeated, and tells of the cut, not of damage', async (t) => {
-  const { log, database } = await openOnFaulty(t)
-  await log.append([{ payload }, { payload }])
-  await log.append([{ payload }, { payload }])
-  const { promise: cut, resolve } = Promise.withResolvers<void>()
-  const get = database.get.bind(database)
-  database.get = (key, options) => {
-    database.get = get
-    return cut.then(() => get(key, options))
-  }
-  const reading = log.read(3)
-  await log.truncate(2)
-  resolve()
-  await t.rejects(reading, { code: 'LOG_OFFSET_OUT_OF_RANGE' })
-})
+t.test(
+  'a read that a truncation overtakes is repeated, and reports the truncation, not damage',
+  async (t) => {
+    const { log, database } = await openOnFaulty(t)
+    await log.append([{ payload }, { payload }])
+    await log.append([{ payload }, { payload }])
+    const { promise: cut, resolve } = Promise.withResolvers<void>()
+    const get = database.get.bind(database)
+    database.get = (key, options) => {
+      database.get = get
+      return cut.then(() => get(key, options))
+    }
+    const reading = log.read(3)
+    await log.truncate(2)
+    resolve()
+    await t.rejects(reading, { code: 'LOG_OFFSET_OUT_OF_RANGE' })
+  },
+)

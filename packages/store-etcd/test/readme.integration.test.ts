@@ -9,7 +9,7 @@ const directory = join(import.meta.dirname, '..')
 const readme = readFileSync(join(directory, 'README.md'), 'utf8')
 const skip = findEtcd() === undefined && notInstalled
 
-t.test('the example of the README runs as it stands', { skip }, async (t) => {
+t.test('the example of the README runs unchanged', { skip }, async (t) => {
   await using servers = await startEtcd()
   const env = { ...process.env, NODE_OPTIONS: '', ETCD_ENDPOINTS: servers.endpoints.join(',') }
   const [, program = ''] = /^```ts etcd\n(.*?)^```$/ms.exec(readme) ?? []

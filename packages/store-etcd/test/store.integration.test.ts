@@ -82,7 +82,7 @@ t.test(
   },
 )
 
-t.test('a user who may use its keys is enough', { skip }, async (t) => {
+t.test('a user with access to only its keys is enough', { skip }, async (t) => {
   await using servers = await startEtcd()
   const { endpoints } = servers
   await addUsers(servers)
@@ -123,7 +123,7 @@ t.test('the client logs in again after a role change invalidates its token', { s
   t.equal(await store.execute.add({ name: 'a' }), 2)
 })
 
-t.test('connections are encrypted, and a certificate may stand for a user', { skip }, async (t) => {
+t.test('connections are encrypted, and a certificate may identify a user', { skip }, async (t) => {
   const authority = await makeAuthority()
   const issue = async (name: string) => {
     const { certificate, key, authorities } = await authority.issue({ name })

@@ -9,7 +9,7 @@ import { findPostgresql, notInstalled, startPostgresql } from './support/server.
 const skip = findPostgresql() === undefined && notInstalled
 
 t.test(
-  'a replica that lagged and was promoted is noticed, and nothing is decided on it',
+  'the promotion of a lagging replica is detected, and no command is executed on it',
   { skip },
   async (t) => {
     await using primary = await startPostgresql()

@@ -9,7 +9,7 @@ const directory = join(import.meta.dirname, '..')
 const readme = readFileSync(join(directory, 'README.md'), 'utf8')
 const skip = findPostgresql() === undefined && notInstalled
 
-t.test('every example of the README runs as it stands', { skip }, async (t) => {
+t.test('every example of the README runs unchanged', { skip }, async (t) => {
   await using server = await startPostgresql()
   const { host, user, database } = server.connection
   const env = { ...process.env, NODE_OPTIONS: '', PGHOST: host, PGUSER: user, PGDATABASE: database }

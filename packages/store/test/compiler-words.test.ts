@@ -32,7 +32,7 @@ async function complaints(t: Test, programs: string): Promise<Map<number, string
   return new Map([...errors].map(([, line, message = '']) => [Number(line), message]))
 }
 
-t.test('the compiler says of every wrong program what its comment quotes', async (t) => {
+t.test('the compiler reports the error that each wrong program quotes in its comment', async (t) => {
   const mistakes = readFileSync(pathOf('state-machine/mistakes.test.ts'), 'utf8')
   const [programs = ''] = mistakes.split('// What plain JavaScript hears')
   const said = await complaints(t, programs)

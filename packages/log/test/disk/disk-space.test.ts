@@ -80,12 +80,12 @@ t.test('what is given away between two questions is counted', async (t) => {
   gauge.admit(100)
 })
 
-t.test('a disk that cannot be asked is not taken for full', async () => {
+t.test('a disk whose free space cannot be read is not treated as full', async () => {
   const gauge = (await diskGauge(new FakeDisk(-1), 200, manualClock()))!
   gauge.admit(1_000_000)
 })
 
-t.test('nobody is asked where nothing is to be kept free', async (t) => {
+t.test('free space is not checked without a reserve', async (t) => {
   t.equal(await diskGauge(new FakeDisk(0), 0, manualClock()), undefined)
   t.equal(await diskGauge(undefined, 1, manualClock()), undefined)
 })

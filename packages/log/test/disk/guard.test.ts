@@ -38,7 +38,7 @@ t.test('a log that is open in another thread of the process is locked', async (t
   await log.close()
 })
 
-t.test('a process that was killed blocks nobody, and one that runs is named', async (t) => {
+t.test('a killed process does not hold the lock, and a running one is named', async (t) => {
   const path = t.testdir({ 'child.mjs': '' })
   await createLog({ path: `${path}/log` })
   const child = fork('-', [], {

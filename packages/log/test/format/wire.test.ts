@@ -166,7 +166,7 @@ t.test('a length that promises more than there is costs nothing', async (t) => {
   t.throws(() => decodeBatches(bytes), { code: 'LOG_CORRUPT', details: { offset: undefined, position: 0 } })
 })
 
-t.test('the first bad offset is told', async (t) => {
+t.test('the first bad offset is reported', async (t) => {
   const bytes = Buffer.from(encodeBatches(two))
   bytes[bytes.length - 1]! ^= 1
   t.throws(() => decodeBatches(bytes), {

@@ -35,7 +35,7 @@ t.test('a segment goes when its newest batch is retentionMs old, the last one to
   t.end()
 })
 
-t.test('what is young keeps what is behind it', (t) => {
+t.test('a recent segment retains the segments after it', (t) => {
   const [first, ...others] = segments
   const young = [{ ...first!, maxTimestampMs: 1e9 }, ...others]
   t.equal(retentionOffset(young, { retentionMs: 500 }, 1e6, Infinity), undefined)
@@ -54,40 +54,37 @@ t.test('a log drops what it need not keep when a segment fills up', async (t) =>
   await log.close()
 })
 
-t.test(
-  'a log that nobody writes to drops what is too old at intervals, and gives the space back',
-  async (t) => {
-    const database = new MemoryLevel()
-    await createLog({ database })
-    const clock = manualClock()
-    let compactions = 0
-    Object.assign(database, {
-      compactRange: () => {
-        compactions += 1
-        return Promise.resolve()
-      },
+t.test('an idle log periodically drops expired segments, and frees their space', async (t) => {
+  const database = new MemoryLevel()
+  await createLog({ database })
+  const clock = manualClock()
+  let compactions = 0
+  Object.assign(database, {
+    compactRange: () => {
+      compactions += 1
+      return Promise.resolve()
+    },
+  })
+  const log = await openLog({
+    database,
+    clock,
+    retentionMs: 500,
+    housekeepingIntervalMs: 60_000,
+  })
+  await log.append([{ payload: Buffer.alloc(10) }])
+  await clock.advance(600)
+  t.equal(log.startOffset, 0)
+  for (let round = 0; round < 3; round += 1) {
+    await clock.advance(60_000)
+    await new Promise((resolve) => {
+      setTimeout(resolve, 5)
     })
-    const log = await openLog({
-      database,
-      clock,
-      retentionMs: 500,
-      housekeepingIntervalMs: 60_000,
-    })
-    await log.append([{ payload: Buffer.alloc(10) }])
-    await clock.advance(600)
-    t.equal(log.startOffset, 0)
-    for (let round = 0; round < 3; round += 1) {
-      await clock.advance(60_000)
-      await new Promise((resolve) => {
-        setTimeout(resolve, 5)
-      })
-    }
-    t.strictSame([log.startOffset, log.endOffset], [1, 1])
-    t.ok(compactions > 0)
-    await log.close()
-    t.equal(clock.pendingTimers, 0, 'a closed log keeps no timer')
-  },
-)
+  }
+  t.strictSame([log.startOffset, log.endOffset], [1, 1])
+  t.ok(compactions > 0)
+  await log.close()
+  t.equal(clock.pendingTimers, 0, 'a closed log keeps no timer')
+})
 
 t.test('a wall clock that jumps ahead does not drop the active segment', async (t) => {
   const database = new MemoryLevel()

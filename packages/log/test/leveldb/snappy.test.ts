@@ -5,7 +5,7 @@ function uncompress(hex: string): string {
   return Buffer.from(uncompressSnappy(Buffer.from(hex.replaceAll(' ', ''), 'hex'))).toString()
 }
 
-t.test('literals and copies of every kind become what they stand for', async (t) => {
+t.test('literals and copies of every kind are decompressed', async (t) => {
   t.equal(uncompress('00'), '')
   t.equal(uncompress('03 08 616263'), 'abc')
   t.equal(uncompress('07 08 616263 01 03'), 'abcabca', 'a copy of one byte of distance overlaps itself')

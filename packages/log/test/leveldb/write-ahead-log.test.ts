@@ -122,7 +122,7 @@ t.test('damage in one block is found by a write that begins in a later one', asy
   }
 })
 
-t.test('a torn write whose payload holds another write-ahead log is no damage', async (t) => {
+t.test('a torn write whose payload holds another write-ahead log is not damage', async (t) => {
   const inner = await written(t, ['of', 'another', 'database'])
   const { directory, file, bytes } = await written(t, [
     'one',

@@ -40,7 +40,7 @@ t.test('nothing is durable before the sync, everything after it', async (t) => {
   t.strictSame(await Promise.all(writes), [[0], [1]])
 })
 
-t.test('the scheduler is asked once for all that waits, and decides when', async (t) => {
+t.test('the scheduler is called once for all pending writes, and decides when they are synced', async (t) => {
   const scheduled: (() => void)[] = []
   const log = await openMemoryLog({ scheduleSync: (sync) => scheduled.push(sync) })
   const writes = [log.append(batchOf('a')), log.append(batchOf('b'))]

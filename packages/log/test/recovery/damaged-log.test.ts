@@ -131,7 +131,7 @@ t.test(
   },
 )
 
-t.test('a write-ahead log cut back behind a mark is damage, not a torn write', async (t) => {
+t.test('a write-ahead log truncated to before a mark is damage, not a torn write', async (t) => {
   const { path } = await crashed(t)
   const file = writeAheadLog(path)
   truncateSync(file, Math.floor(statSync(file).size / 4))

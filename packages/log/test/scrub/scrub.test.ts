@@ -91,7 +91,7 @@ t.test('a scrub finds what is missing and what belongs to another log, also betw
   }
 })
 
-t.test('what is appended, cut off and replaced while a scrub is under way disturbs nobody', async (t) => {
+t.test('appends, truncations and replacements during a scrub do not disturb it', async (t) => {
   const { log } = await logOfChunks(10)
   const ends: number[] = []
   for await (const { offset, endOffset } of log.scrub({ clock: impatientClock })) {

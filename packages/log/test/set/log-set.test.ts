@@ -130,7 +130,7 @@ t.test('members that are opened alone, at the same time as their set, share its 
   for (const name of ['a', 'b']) t.equal((await (await reopened.open(name)).read(0)).length, 2)
 })
 
-t.test('a log that was made anew under the name of a deleted one stays', async (t) => {
+t.test('a new log with the name of a deleted one stays', async (t) => {
   const { database, set } = await openSet()
   await set.create('a')
   await set.delete('a')

@@ -5,12 +5,12 @@ import type { Role } from './state/roles.ts'
 import { warnOfQuorum } from './warnings.ts'
 
 /*
- * The first leader of a quorum draws its id, and the log names it from then on. A node belongs to that quorum, for good, once
- * it knows that something of its log is committed.
+ * The first leader of a quorum generates its id, which the log records from then on. A node belongs to that quorum permanently
+ * once it knows that part of its log is committed.
  *
- * Voters whose disks were lost together know nothing of that. If nobody tells them, they begin a second quorum in the same
- * cluster, and its leader would have the others cut what the first one committed. So requests name a quorum: a node of
- * another one refuses them, and neither changes anything.
+ * Voters that lost their disks together do not know the id. They could bootstrap a second quorum in the same cluster, whose
+ * leader would make the others truncate committed records. So requests name their quorum, and a node of another one refuses
+ * them without changing any state.
  */
 
 /** The envelope of a candidate or leader. An electable node has the record that names the quorum, if that is committed. */

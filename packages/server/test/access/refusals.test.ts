@@ -204,11 +204,11 @@ t.test('every request that a node serves is here', async (t) => {
   t.same(new Set(Object.keys(inputs)), new Set(engine.commands.keys()))
 })
 
-t.test('who has not logged in is refused, whatever he asks for', async (t) => {
+t.test('every request of an unauthenticated client is refused', async (t) => {
   for (const { name, unknown } of rows) t.equal(unknown, 'RPC_NOT_AUTHENTICATED', name)
 })
 
-t.test('who has not the right is refused, whatever he asks for that needs one', async (t) => {
+t.test('every request that needs a missing permission is refused', async (t) => {
   for (const { name, needs, withoutRight } of rows)
     if (needs.length > 0) t.match(withoutRight, /^(?:RPC|STORE)_NOT_AUTHORIZED$/, name)
   t.same(
@@ -218,7 +218,7 @@ t.test('who has not the right is refused, whatever he asks for that needs one', 
   )
 })
 
-t.test('who is of another cluster is refused, whatever he may do', async (t) => {
+t.test('every request from another cluster is refused, regardless of permissions', async (t) => {
   for (const { name, otherCluster } of rows) t.equal(otherCluster, 'INCONSISTENT_CLUSTER_ID', name)
 })
 

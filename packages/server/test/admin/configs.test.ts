@@ -11,7 +11,7 @@ import {
 import { configPairs } from '../../src/cli/config-pairs.ts'
 import { openCluster } from './cluster.ts'
 
-t.test('configs are set, shown with who sets them, and unset', async (t) => {
+t.test('configs are set, shown with their source, and unset', async (t) => {
   await using cluster = await openCluster({ path: t.testdir() })
   await cluster.execute.createTopics({ topics: [{ name: 'orders' }] })
   const topic = { kind: 'topic', name: 'orders' } as const

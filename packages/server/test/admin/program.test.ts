@@ -89,7 +89,7 @@ items:
   )
 })
 
-t.test('what is wrong is one line, and a code that scripts can tell apart', async (t) => {
+t.test('an error is one line, with a code that scripts can distinguish', async (t) => {
   const path = t.testdir({
     'topics.yaml':
       'apiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nmetadata: { name: a }\nspec: { partitions: 2 }',

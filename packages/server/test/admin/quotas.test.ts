@@ -28,7 +28,7 @@ t.test('quotas are for users, their clients, addresses, and all others', async (
   t.same(await listQuotas(cluster, { ip: '10.0.0.1' }), [])
 })
 
-t.test('quotas of nobody, of two at once, and of no number are refused', async (t) => {
+t.test('quotas without an entity, for two entities, or with a non-numeric value are refused', async (t) => {
   await using cluster = await openCluster({ path: t.testdir() })
   const set = new Map([['producer_byte_rate', '1000']])
   await t.rejects(changeQuotas(cluster, {}, { set }), { code: 'USAGE' })

@@ -61,7 +61,7 @@ t.test('a place that is not there, a file that is none, and unknown words say so
   t.same(completions({ root, path: [] }, 'ls /shoes/o'), [])
 })
 
-t.test('lines are read until somebody leaves, mistakes included', async (t) => {
+t.test('lines are read until the user exits, including invalid ones', async (t) => {
   const root = await storedTree(t.testdir())
   const [input, output] = [new PassThrough(), new PassThrough()]
   const printed = text(output)

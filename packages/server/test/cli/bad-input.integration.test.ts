@@ -189,7 +189,7 @@ t.test('format needs to know the cluster, and the same one everywhere', async (t
   )
 })
 
-t.test('a cluster nobody answers for is named with every address that was tried', async (t) => {
+t.test('an unreachable cluster is reported with every address that was tried', async (t) => {
   const port = await freePort()
   const outcome = await run(['describe', '--bootstrap', `127.0.0.1:${port}`])
   failsWith(t, outcome, 'STORE_UNREACHABLE', new RegExp(`127\\.0\\.0\\.1:${port}`))

@@ -74,7 +74,7 @@ t.test('--verify reads everything and prints only what it comes to', async (t) =
   t.match(JSON.parse(json.stdout), { batches: 3, records: 4, bytes: 35, startOffset: 0, endOffset: 4 })
 })
 
-t.test('the data directory of a node stands for its metadata log', async (t) => {
+t.test('the data directory of a node selects its metadata log', async (t) => {
   const directory = join(t.testdir(), 'node')
   await formatDirectory({ directory, clusterId: 'dump', nodeId: 1 })
   const { code, stdout } = await dump(directory, '--verify')

@@ -21,7 +21,7 @@ t.test('errors of other layers keep their code and get advice', (t) => {
   t.end()
 })
 
-t.test('an error without a code is INTERNAL, and so is what is no error', (t) => {
+t.test('an error without a code is INTERNAL, and so is a thrown non-error', (t) => {
   t.match(describeFailure(new Error('odd')).line, /^error INTERNAL: odd\. /)
   t.match(describeFailure('odd').line, /^error INTERNAL: odd\. /)
   t.end()

@@ -20,7 +20,7 @@ t.test('lines for a file are there when write returns', async (t) => {
   closeSync(fd)
 })
 
-t.test('a reader that does not read holds nobody up, and gets later lines once it reads', async (t) => {
+t.test('a stalled reader blocks nothing, and gets later lines once it reads', async (t) => {
   const path = join(t.testdir(), 'pipe')
   await promisify(execFile)('mkfifo', [path])
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)

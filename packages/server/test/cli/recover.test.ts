@@ -67,7 +67,7 @@ t.test(
   },
 )
 
-t.test('a directory that is formatted to join says so for good', async (t) => {
+t.test('a directory that is formatted to join records that permanently', async (t) => {
   const { config, directory } = await configFile(t)
   t.equal((await run(['format', '--config', config, '--join'])).code, 0)
   t.match(await readIdentity(directory), { nodeId: 1, joins: true })

@@ -103,6 +103,6 @@ Their options are accepted: \`quorate topics --create --topic orders\` is \`quor
 ${leaves.map(({ path, command }) => sectionOf(path, command)).join('\n\n')}
 `
 
-t.test('the reference of commands says what the program does', async (t) => {
+t.test('the command reference matches the program', async (t) => {
   assertPage(t, 'reference/commands.md', reference)
 })

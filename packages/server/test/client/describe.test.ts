@@ -8,7 +8,7 @@ import { openNode } from '../../src/node/open-node.ts'
 
 const controllers = { 1: 'node-1', 2: 'node-2', 3: 'node-3' }
 
-t.test('one node tells of the cluster when the others are gone', async (t) => {
+t.test('one node describes the cluster when the others are gone', async (t) => {
   const path = t.testdir()
   const network = memoryNetwork()
   const nodes = await Promise.all(

@@ -21,7 +21,7 @@ function noRandomness(): never {
   throw new Error('no randomness')
 }
 
-t.test('format makes the store and the identity, and says so', async (t) => {
+t.test('format creates the store and the identity, and reports it', async (t) => {
   const directory = join(t.testdir(), 'deep', 'data')
   const identity = { clusterId, nodeId: 1, directoryId, joins: false }
   t.strictSame(await format(directory), { ...identity, created: true })
@@ -51,7 +51,7 @@ t.test('a directory of another node or cluster is refused even then', async (t) 
   })
 })
 
-t.test("a directory with somebody's files is refused and not touched", async (t) => {
+t.test('a directory with unrelated files is refused and not touched', async (t) => {
   const directory = t.testdir({ 'holiday.jpg': '' })
   await t.rejects(format(directory), { code: 'DIRECTORY_NOT_EMPTY' })
   t.strictSame(await readdir(directory), ['holiday.jpg'])
@@ -126,7 +126,7 @@ t.test('the guard keeps a second holder out, also under another name, until it i
   await second.close()
 })
 
-t.test('a guard file that a dead process left behind blocks nobody', async (t) => {
+t.test('a guard file that a dead process left behind does not block the directory', async (t) => {
   const directory = t.testdir()
   await writeFile(join(directory, 'guard'), '999999\n')
   const guard = await guardDirectory(directory)

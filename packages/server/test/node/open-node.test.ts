@@ -101,7 +101,7 @@ t.test('a node that starts again has the metadata it had', async (t) => {
   }
 })
 
-t.test('a controller on a new disk takes the place of the lost one by itself', async (t) => {
+t.test('a controller on a new disk replaces the lost voter automatically', async (t) => {
   t.testdir()
   const network = memoryNetwork()
   const start = (id: number, more: Partial<Options> = {}) =>
@@ -145,7 +145,7 @@ t.test('options that make no sense are refused, and leave nothing behind', async
   t.pass('the address and the directory are free again')
 })
 
-t.test('a node that is closed before it is ready says so', async (t) => {
+t.test('a node that is closed before it is ready rejects the wait', async (t) => {
   t.testdir()
   const node = await open(t, { network: memoryNetwork(), id: 4, roles: ['broker'] })
   const ready = t.rejects(node.ready(), { code: 'NODE_CLOSED' })
@@ -153,7 +153,7 @@ t.test('a node that is closed before it is ready says so', async (t) => {
   await ready
 })
 
-t.test('a controller whose disk has another cluster says so, and stops', async (t) => {
+t.test('a controller whose disk belongs to another cluster reports that, and stops', async (t) => {
   t.testdir()
   const network = memoryNetwork()
   const alone = { network, id: 1, roles: ['controller'] as const, controllers: { 1: 'node-1' } }

@@ -38,7 +38,7 @@ t.test('a control batch shows its record', async (t) => {
   t.match(batchJson(control), { control: true, record: { type: 'no-op', version: 0 } })
 })
 
-t.test('what is marked as control and is no JSON is shown as text, on one line', async (t) => {
+t.test('a control batch that is not JSON is shown as text, on one line', async (t) => {
   const odd = { ...control, payload: Buffer.from('not\njson') }
   t.match(batchLine(odd), /control not json$/)
   t.match(batchJson(odd), { record: 'not json' })

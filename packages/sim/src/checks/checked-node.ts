@@ -44,5 +44,5 @@ export function nameOf({ id, directoryId }: Voter): string {
 
 /** Voters, for the reader of a violation. */
 export function namesOf(voters: readonly Voter[]): string {
-  return voters.map(nameOf).join(' ') || 'nobody'
+  return voters.map(nameOf).join(' ') || 'no voters'
 }

@@ -92,7 +92,7 @@ export class RegisterService implements Service {
       (index) => {
         if (!this.#host.isCurrent) return
         reach.reads += 1
-        // Nobody can have been asked.
+        // No leader can have been asked.
         if (this.#monitor.nowMs === nowMs && safety.committed.voters.length > 1) reach.leaseReads += 1
         const { appliedOffset } = this.#machine
         this.#monitor.trace(node.id, 'read', -1, -1, appliedOffset)

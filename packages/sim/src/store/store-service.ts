@@ -30,7 +30,7 @@ const kinds: Readonly<Record<Release, readonly Kind[]>> = {
 
 /** So small that a large change of the ledger takes several batches. */
 const maxBatchBytes = 40
-/** Everything is kept: a record that nobody reads could not be checked. */
+/** Retain every step: a record that is never read cannot be checked. */
 const keptSteps = { maxSteps: Infinity, maxBytes: Infinity, maxStateBytes: Infinity }
 const limits = { maxPendingCommands: 100, maxBatchBytes, ...keptSteps }
 

@@ -37,7 +37,7 @@ t.test('two snapshots are kept, and the log from where the older one ends', asyn
   t.equal(startOffset, kept[0]?.endOffset)
 })
 
-t.test('the snapshot before stands in for one that is damaged', async (t) => {
+t.test('the previous snapshot replaces a damaged one', async (t) => {
   const { directory, open, kept } = await world(3)
   directory.corrupt(kept[1]!, 40)
   const { ordering, close } = await open()

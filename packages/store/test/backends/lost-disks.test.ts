@@ -58,7 +58,7 @@ t.test('two empty disks of three begin nothing while the third node lives, which
 })
 
 t.test(
-  'a node that was away while two empty disks began anew does not follow them, and keeps its data',
+  'a node that was away while two empty disks bootstrapped does not follow them, and keeps its data',
   async (t) => {
     const path = t.testdir()
     const open = await loseTwoDisks(path)

@@ -69,33 +69,36 @@ t.test(
   },
 )
 
-t.test('a node that lost its disk votes again by itself, and then another one may go', async (t) => {
-  const path = t.testdir()
-  const network = memoryNetwork()
-  const open = (id: 1 | 2 | 3, options: Partial<MemberOptions> = {}) =>
-    openStore(definition, {
-      path: `${path}/${id}`,
-      id,
-      peers,
-      transport: network.transport(peers[id]),
-      raft: quick,
-      ...options,
-    })
-  const [one, two, three] = await Promise.all([open(1), open(2), open(3)])
-  await three.execute.rename({ id: 1, name: 'ann' })
-  await three.close()
-  await rm(`${path}/3`, { recursive: true })
+t.test(
+  'a node that lost its disk rejoins the voters automatically, and then another one may fail',
+  async (t) => {
+    const path = t.testdir()
+    const network = memoryNetwork()
+    const open = (id: 1 | 2 | 3, options: Partial<MemberOptions> = {}) =>
+      openStore(definition, {
+        path: `${path}/${id}`,
+        id,
+        peers,
+        transport: network.transport(peers[id]),
+        raft: quick,
+        ...options,
+      })
+    const [one, two, three] = await Promise.all([open(1), open(2), open(3)])
+    await three.execute.rename({ id: 1, name: 'ann' })
+    await three.close()
+    await rm(`${path}/3`, { recursive: true })
 
-  const [logger, votes] = untilVoting()
-  const onNewDisk = await open(3, { start: 'join', autoJoin: true, logger })
-  await votes
-  await two.close()
-  await one.execute.rename({ id: 1, name: 'bob' })
-  await onNewDisk.barrier()
-  t.same([...onNewDisk.image.users], [{ id: 1, name: 'bob' }])
-  await one.close()
-  await onNewDisk.close()
-})
+    const [logger, votes] = untilVoting()
+    const onNewDisk = await open(3, { start: 'join', autoJoin: true, logger })
+    await votes
+    await two.close()
+    await one.execute.rename({ id: 1, name: 'bob' })
+    await onNewDisk.barrier()
+    t.same([...onNewDisk.image.users], [{ id: 1, name: 'bob' }])
+    await one.close()
+    await onNewDisk.close()
+  },
+)
 
 /** A logger, and what resolves when the node that has it votes. */
 function untilVoting(): readonly [Logger, Promise<void>] {
@@ -139,7 +142,7 @@ t.test('a node that was removed from the voters stays removed when it is opened 
   await one.close()
 })
 
-t.test('a node that was told of some of the others finds a leader that is not among them', async (t) => {
+t.test('a node that knows only some peers finds a leader that is not among them', async (t) => {
   const path = t.testdir()
   const network = memoryNetwork()
   const open = (id: 1 | 2 | 3, known: Readonly<Record<number, string>> = peers) =>
@@ -223,7 +226,7 @@ t.test('the directory of one of several nodes cannot be opened as if it were alo
   })
 })
 
-t.test('a log that has no members says so', async (t) => {
+t.test('a backend without members refuses membership calls', async (t) => {
   const { openMemoryLog } = await import('@quorate/log/memory')
   const { localOrdering } = await import('../../src/index.ts')
   await using store = await openStore(definition, { log: localOrdering({ log: await openMemoryLog() }) })

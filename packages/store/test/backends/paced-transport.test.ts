@@ -39,12 +39,12 @@ t.test(
   },
 )
 
-t.test('voters, and observers that are behind, never wait', async (t) => {
+t.test('voters and lagging observers never wait', async (t) => {
   t.equal(await open(false).timeFetches(30), 0)
   t.equal(await open().timeFetches(30, 99), 0)
 })
 
-t.test('a read, or whoever else waits, lets the fetch go that is held, and the next ones', async (t) => {
+t.test('a read or any other waiter releases the held fetch and the next ones', async (t) => {
   const { paced, ask, timeFetches } = open()
   await timeFetches(8)
   for (const wait of [() => ask('read-index'), async () => paced.hurry()]) {

@@ -4,7 +4,7 @@ import { MemoryQuorum } from '../support/memory-quorum.ts'
 import { openTally } from '../support/open-tally.ts'
 import { until } from '../support/until.ts'
 
-t.test('a node knows when so few others run that nobody can decide', async (t) => {
+t.test('a node knows when too few others are running to elect a leader', async (t) => {
   const quorum = new MemoryQuorum()
   const orderings = await Promise.all([quorum.open(1), quorum.open(2), quorum.open(3)])
   const [one, two, three] = await Promise.all(orderings.map((ordering) => openTally(ordering)))
@@ -23,7 +23,7 @@ t.test('a node knows when so few others run that nobody can decide', async (t) =
   await one!.close()
 })
 
-t.test('one that is silent is waited for only if it decides', async (t) => {
+t.test('a silent node is waited for only if the majority depends on it', async (t) => {
   const [runs, gone] = [Promise.resolve(true), Promise.resolve(false)]
   const silent = new Promise<boolean>(() => undefined)
   t.equal(await mayHaveMajority([runs, silent, runs]), true)

@@ -35,7 +35,7 @@ t.test('what a command throws comes under its code, and nothing is written', asy
   t.equal(store.offset, 0)
 })
 
-t.test('a command that goes on in slices lets others have their turn', async (t) => {
+t.test('a multi-step command lets other commands run between its steps', async (t) => {
   await using store = await openTally(localOrdering({ log: await openMemoryLog() }))
   const counting = store.execute.count({ name: 'a', to: 20 })
   await store.execute.add({ name: 'b' })
@@ -54,7 +54,7 @@ t.test('a change that is larger than a batch is seen whole or not at all', async
   t.same(again.image, { [name]: 1 })
 })
 
-t.test('a command is carried out although the ordering takes nothing at first', async (t) => {
+t.test('a command is executed although the backend refuses batches at first', async (t) => {
   const ordering = localOrdering({ log: await openMemoryLog() })
   const append = ordering.append.bind(ordering)
   let refusals = 3
@@ -88,7 +88,7 @@ t.test('answers that the log could not take are refused, and those that it can a
   t.ok(largest < 2 * 2 ** 20, 'no batch is much larger than it may be')
 })
 
-t.test('a call that goes on in slices is the same in all of them, and no other', async (t) => {
+t.test('a multi-step call has the same unique id in all its steps', async (t) => {
   const slices = table(1, { id: z.int(), callId: z.string() }, { key: 'id' })
   const callTwice = command({ slices }, {}, (tx, _, { callId }) => {
     tx.slices.set({ id: tx.slices.size, callId })
@@ -106,7 +106,7 @@ t.test('a call that goes on in slices is the same in all of them, and no other',
   )
 })
 
-t.test('any node of a quorum takes commands, and each is carried out once', async (t) => {
+t.test('any node of a quorum accepts commands, and each is executed once', async (t) => {
   const quorum = new MemoryQuorum()
   const nodes = [
     await openTally(await quorum.open(1)),
@@ -149,7 +149,7 @@ t.test('commands get through while leaders come and go, once each', async (t) =>
   for (const node of nodes) await node.close()
 })
 
-t.test('nodes that decide in turn, on a table, do nothing twice and lose nothing', async (t) => {
+t.test('nodes that take turns as the leader of a shared log repeat and lose nothing', async (t) => {
   let seed = 7
   const random = (): number => (seed = (seed * 48_271) % 2_147_483_647) / 2_147_483_647
   const table = new SharedTable(random)
@@ -173,7 +173,7 @@ t.test('a command without a quorum ends in time, and says that nothing was done'
   await t.rejects(node.barrier(), { code: 'STORE_NO_LEADER' })
 })
 
-t.test('a barrier ends in time although nobody says anything', async (t) => {
+t.test('a barrier ends in time although no node responds', async (t) => {
   const ordering = localOrdering({ log: await openMemoryLog() })
   ordering.confirm = ({ signal } = {}) =>
     new Promise((_, reject) => signal?.addEventListener('abort', () => reject(signal.reason as Error)))
@@ -186,7 +186,7 @@ t.test('a barrier ends in time although nobody says anything', async (t) => {
   await t.rejects(store.barrier({ signal: AbortSignal.abort(stopped) }), stopped)
 })
 
-t.test('changes come without a gap, merged for a slow reader, and go on where they stopped', async (t) => {
+t.test('changes have no gaps, are merged for a slow reader, and resume where they stopped', async (t) => {
   await using store = await openTally(localOrdering({ log: await openMemoryLog() }), { maxSteps: 1_000 })
   await store.execute.add({ name: 'a' })
   const seen = []
@@ -215,7 +215,7 @@ t.test('changes come without a gap, merged for a slow reader, and go on where th
   }
 })
 
-t.test('a closed store says so to everybody who waits', async (t) => {
+t.test('closing a store rejects all pending calls', async (t) => {
   const quorum = new MemoryQuorum()
   const node = await openTally(await quorum.open(1))
   const waiting = node.execute.add({ name: 'a' })

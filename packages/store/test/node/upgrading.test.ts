@@ -50,7 +50,7 @@ t.test('nothing is written that a member cannot fold until it is upgraded', asyn
   }
 })
 
-t.test('a program that cannot read what is in the log is told so, with every difference', async (t) => {
+t.test('a definition that cannot read the log is rejected with every difference', async (t) => {
   const path = t.testdir()
   const store = await openStore(older, { path })
   await store.execute.turn({ name: 'dark', on: true })
@@ -63,35 +63,38 @@ t.test('a program that cannot read what is in the log is told so, with every dif
   await again.close()
 })
 
-t.test('a program can be taken back, and what the newer one wrote is there when it returns', async (t) => {
-  const path = t.testdir()
-  const owned = table(1, { ...flags.fields, owner: z.string().default('nobody') }, { key: 'name' })
-  const groups = table(3, { name: z.string() }, { key: 'name' })
-  const add = command({ flags: owned, groups }, owned.fields, (tx, flag) => {
-    tx.flags.set(flag)
-    tx.groups.set({ name: flag.name })
-  })
-  const upgraded = { flags: owned, groups, add }
-  const first = await openStore(upgraded, { path })
-  await first.execute.add({ name: 'dark', on: false, owner: 'ann' })
-  await first.close()
-  const back = await openStore(older, { path })
-  await back.execute.turn({ name: 'dark', on: true })
-  await back.snapshot()
-  await back.close()
-  const again = await openStore(upgraded, { path })
-  t.match([...again.image.flags], [{ name: 'dark', on: true, owner: 'ann' }])
-  t.same([...again.image.groups], [{ name: 'dark' }])
-  await again.close()
-  const other = { flags, other: table(3, { id: z.int() }, { key: 'id' }) }
-  await t.rejects(
-    openStore(other, { path }),
-    { code: 'STORE_DEFINITION_CHANGED' },
-    'no id is reused meanwhile',
-  )
-})
+t.test(
+  'a definition can be rolled back, and what the newer one wrote is there when it returns',
+  async (t) => {
+    const path = t.testdir()
+    const owned = table(1, { ...flags.fields, owner: z.string().default('nobody') }, { key: 'name' })
+    const groups = table(3, { name: z.string() }, { key: 'name' })
+    const add = command({ flags: owned, groups }, owned.fields, (tx, flag) => {
+      tx.flags.set(flag)
+      tx.groups.set({ name: flag.name })
+    })
+    const upgraded = { flags: owned, groups, add }
+    const first = await openStore(upgraded, { path })
+    await first.execute.add({ name: 'dark', on: false, owner: 'ann' })
+    await first.close()
+    const back = await openStore(older, { path })
+    await back.execute.turn({ name: 'dark', on: true })
+    await back.snapshot()
+    await back.close()
+    const again = await openStore(upgraded, { path })
+    t.match([...again.image.flags], [{ name: 'dark', on: true, owner: 'ann' }])
+    t.same([...again.image.groups], [{ name: 'dark' }])
+    await again.close()
+    const other = { flags, other: table(3, { id: z.int() }, { key: 'id' }) }
+    await t.rejects(
+      openStore(other, { path }),
+      { code: 'STORE_DEFINITION_CHANGED' },
+      'no id is reused meanwhile',
+    )
+  },
+)
 
-t.test('a node whose events change something else than they did is stopped; the others go on', async (t) => {
+t.test('a node whose events derive different changes is stopped; the others keep running', async (t) => {
   const counts = table(1, { name: z.string(), count: z.int() }, { key: 'name' })
   const program = (by: number) => {
     const Counted = event(2, { name: z.string() }).changes({ counts }, (tx, { name }) =>

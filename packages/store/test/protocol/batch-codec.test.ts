@@ -30,7 +30,7 @@ t.test('version 1 of a batch has these bytes, and is read from them', async (t) 
   t.same({ ...read, records: Buffer.from(read.records) }, batch)
 })
 
-t.test('a batch says whether it goes on with a change, and whether the change goes on', async (t) => {
+t.test('a batch says whether it continues a transaction, and whether that continues after it', async (t) => {
   for (const [continues, isContinued] of [
     [true, false],
     [false, true],
@@ -41,7 +41,7 @@ t.test('a batch says whether it goes on with a change, and whether the change go
   }
 })
 
-t.test('bytes that are no batch are refused with a RangeError, whatever they are', async (t) => {
+t.test('any malformed batch is refused with a RangeError', async (t) => {
   t.doesNotThrow(() =>
     assert(
       property(uint8Array({ maxLength: 200 }), (tail) => {

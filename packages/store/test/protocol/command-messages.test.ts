@@ -34,7 +34,7 @@ t.test('every kind of reply arrives as it was sent', async (t) => {
   t.same(decodeReplies(encodeReplies(replies)), replies)
 })
 
-t.test('what another node sends is refused with a RangeError if it is no message', async (t) => {
+t.test('a malformed message from another node is refused with a RangeError', async (t) => {
   t.doesNotThrow(() =>
     assert(
       property(uint8Array({ maxLength: 100 }), (tail) => {

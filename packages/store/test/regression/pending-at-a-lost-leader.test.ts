@@ -2,7 +2,7 @@ import t from 'tap'
 import { answerForwarded, Forwarder } from '../../src/node/rpc/forwarder.ts'
 import type { CommandRequest, Reply } from '../../src/protocol/reply.ts'
 
-t.test('a command that was under way when its leader gave up may have been carried out', async (t) => {
+t.test('a command in flight when its leader resigned may have been executed', async (t) => {
   const answered: Reply = { kind: 'answered', answer: new Uint8Array(), offset: 1 }
   let leads = true
   const forwarder = new Forwarder(async (_, request) => {

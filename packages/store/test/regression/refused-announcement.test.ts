@@ -14,7 +14,7 @@ const clear = command({ Cleared }, {}, (tx) => tx.Cleared({}))
 const engine = engineOf({ flags, Cleared, clear })
 const outlineOf = (outline: object): string => JSON.stringify(outline)
 
-t.test('a member is upgraded when the log says so, not when it asked to have it written', async (t) => {
+t.test('a member counts as upgraded when its announcement is committed, not when it is sent', async (t) => {
   let isTaking = false
   const executor = new CommandExecutor(
     {

@@ -19,7 +19,7 @@ async function transfer(winner: () => number | undefined): Promise<unknown> {
   return leader
 }
 
-t.test('a transfer goes on until the voter leads that was named', async (t) => {
+t.test('a transfer continues until the named voter leads', async (t) => {
   const winners = [2, 1, 3]
   t.equal(await transfer(() => winners.shift()), 3)
 })

@@ -76,7 +76,7 @@ t.test('an old row gets the defaults of new fields, and costs no byte more', asy
   t.same(next.batches[0]?.records, leader.batches[0]?.records)
 })
 
-t.test('an older program hands on what it does not know: through image, rewrite and snapshot', async (t) => {
+t.test('an older definition preserves unknown data through image, rewrite and snapshot', async (t) => {
   const leader = new Leader(newer())
   leader.run('set', { name: 'dark', on: false, owner: 'ann', place: { city: 'Ulm', street: 'Lange' } })
   leader.run('group', { group: 'a', n: 1, names: ['dark'] })
@@ -102,14 +102,14 @@ t.test('an older program hands on what it does not know: through image, rewrite 
   t.equal(upgraded.limit, 5)
 })
 
-t.test('old and new programs that fold the same log have the same hash', async (t) => {
+t.test('old and new definitions that fold the same log have the same hash', async (t) => {
   const leader = new Leader(newer())
   leader.run('set', { name: 'dark', on: false })
   leader.run('toggle', { name: 'dark' })
   t.equal(leader.replay(older()).hash, leader.state.hash)
 })
 
-t.test('an older program stops at an event from which something unknown follows', async (t) => {
+t.test('an older definition stops at an event with unknown effects', async (t) => {
   const leader = new Leader(newer())
   leader.run('group', { group: 'a', n: 1, names: [] })
   leader.run('empty', { group: 'a' })
@@ -138,7 +138,7 @@ t.test('a command that the leader does not understand waits for its upgrade', as
   t.throws(() => decide('group', { group: 'a', n: 1, names: [] }), { code: 'STORE_UPGRADE_PENDING' })
 })
 
-t.test('a row that has fields of a newer program is no input, not even where it was packed', async (t) => {
+t.test('a row with fields of a newer definition is not a valid input, even in a packed value', async (t) => {
   const next = new Leader(newer())
   next.run('set', { name: 'a', on: true, owner: 'ann' })
   const program = older()
@@ -171,7 +171,7 @@ t.test('a value is written when all members know it', async (t) => {
   })
 })
 
-t.test('outlines tell what old logs would not survive', async (t) => {
+t.test('outlines report the changes that would make old logs unreadable', async (t) => {
   t.same(incompatibilities(JSON.parse(JSON.stringify(outline(older()))), newer()), [])
 
   const fields = { name: z.string(), on: z.boolean(), level: z.int().default(1), kind: z.enum(['a', 'b']) }

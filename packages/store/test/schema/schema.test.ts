@@ -154,7 +154,7 @@ t.test('-0, large numbers and what JSON does not know survive', async (t) => {
   t.ok(Object.is(read(z.number(), write(z.number(), -0)), -0))
 })
 
-t.test('what a schema refines is looked at by who decides, not by who folds', async (t) => {
+t.test('refinements are checked by the leader, not during a fold', async (t) => {
   const name = z.string().trim().min(2)
   t.throws(() => write(name, 'a'), { message: 'Too small: expected string to have >=2 characters' })
   t.equal(read(name, write(name, 'a', false)), 'a')

@@ -62,7 +62,7 @@ t.test('an array of numbers has the bytes of its numbers, whatever they are', as
   )
 })
 
-t.test('what is no number is refused in an array of numbers, with its place', async (t) => {
+t.test('a non-number in an array of numbers is refused with its path', async (t) => {
   const numbers = codecOf(z.array(z.int()))
   const withHole = Object.assign([], { 0: 1, 2: 3 })
   const wrong: readonly (readonly [unknown[], number])[] = [

@@ -143,7 +143,7 @@ t.test('a command that refuses leaves nothing of what it did, nor of the command
   t.equal(leader.replay(bank).hash, leader.state.hash)
 })
 
-t.test('a command that goes on after another one refused keeps its own writes', async (t) => {
+t.test('a command that continues after another one refused keeps its own writes', async (t) => {
   const both = command({ accounts, Transferred }, {}, (tx) => {
     tx.accounts.set({ id: 'ann', balance: 5 })
     const refused = transfer(tx, { from: 'ann', to: 'nobody', amount: 1 })
@@ -253,7 +253,7 @@ t.test('a definition can be there twice, each with its own rows and its own memo
   t.equal(reloaded(leader.engine, leader.state).hash, leader.state.hash)
 })
 
-t.test('again: what was written is kept, and the command wants to go on', async (t) => {
+t.test('again: the writes are kept, and the command continues', async (t) => {
   const fill = command({ accounts }, { upTo: z.int() }, (tx, { upTo }) => {
     tx.accounts.set({ id: `${tx.accounts.size}`, balance: 0 })
     return tx.accounts.size < upTo ? again : tx.accounts.size

@@ -39,7 +39,7 @@ export class Peers {
       },
       (error: unknown) => {
         const reason = error instanceof DeliveryError ? error.reason : 'unreachable'
-        this.#options.logger.debug({ to, request: request.type, reason }, 'no answer')
+        this.#options.logger.debug({ to, request: request.type, reason }, 'a request got no response')
         this.#loop.step({ type: 'failure', correlationId, reason })
         this.#quorumLog.failed(to, error)
       },

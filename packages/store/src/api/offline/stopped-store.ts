@@ -86,8 +86,8 @@ export class StoppedFiles<D extends Definition> implements StoppedStore<D> {
 
   async image(): Promise<{ readonly image: Image<D>; readonly offset: number }> {
     const { engine } = this.#options
-    const nobody = (): void => undefined
-    const replica = new Replica({ engine, clock: systemClock, onStep: nobody, onLoaded: nobody })
+    const ignore = (): void => undefined
+    const replica = new Replica({ engine, clock: systemClock, onStep: ignore, onLoaded: ignore })
     const start = await this.#load(replica)
     for await (const batches of this.#batchesFrom(start)) replica.apply(batches)
     const { state } = replica.folded

@@ -227,7 +227,7 @@ export class Caller {
       else {
         const error = call.isUncertain
           ? unknown(call, 'no response arrived within commandTimeoutMs')
-          : nobody(call)
+          : noLeaderError(call)
         this.#settle(call).reject(withCause(error, this.#options.appendFailure?.()))
       }
     }
@@ -252,7 +252,7 @@ function unknown({ command }: Call, why: string): StoreError {
   })
 }
 
-function nobody({ command }: Call): StoreError {
+function noLeaderError({ command }: Call): StoreError {
   const message = `${command}: no leader is available; the command was not executed`
   return new StoreError('STORE_NO_LEADER', message, { command })
 }

@@ -1,7 +1,7 @@
 import { immutableDate } from './immutable.ts'
 import { cachedString, maxCachedLength } from './string-cache.ts'
 
-/** Bytes are no MessagePack, end too early, or ask for more than is allowed. */
+/** The bytes are not MessagePack, are truncated, or exceed a limit. */
 export class UnreadableBytesError extends Error {
   override readonly name = 'UnreadableBytesError'
 }
@@ -25,14 +25,17 @@ export class ByteReader {
   #elements = 0
   /** Where the next value begins. */
   at = 0
-  /** Whether arrays and objects are frozen that are made of the bytes: not if nobody keeps them, since it takes a tenth of a fold. */
+  /**
+   * Whether decoded arrays and objects are frozen. Freezing takes a tenth of a fold, so it is skipped for values that are not
+   * retained.
+   */
   freezes = true
   /** Whether the values become part of an image. Their dates are read-only then. */
   isImage = false
   /** Called with each value of a converting schema that is read. */
   onConverted: ((schema: object, value: unknown) => void) | undefined = undefined
 
-  /** Goes on with other bytes, from `start` up to `end`. */
+  /** Switches to other bytes, from `start` up to `end`. */
   reset(bytes: Uint8Array, start = 0, end = bytes.length): this {
     this.#bytes = Buffer.isBuffer(bytes)
       ? bytes
@@ -57,13 +60,13 @@ export class ByteReader {
     return (byte & 0xe0) === 0xa0 || (byte >= 0xd9 && byte <= 0xdb)
   }
 
-  /** The first byte of the next value, which says what it is. */
+  /** The type byte of the next value. */
   get next(): number {
     if (this.at >= this.#end) throw new UnreadableBytesError('they end too early')
     return this.#bytes[this.at] as number
   }
 
-  /** Begins to count elements anew. */
+  /** Resets the element count. */
   beginRecord(): void {
     this.#elements = 0
     this.freezes = true
@@ -81,7 +84,7 @@ export class ByteReader {
     return new Uint8Array(this.#bytes.subarray(start, end))
   }
 
-  /** Passes over `bytes` if they are next. */
+  /** Skips `bytes` if they come next. */
   passes(bytes: Uint8Array): boolean {
     const { length } = bytes
     if (this.at + length > this.#end) return false
@@ -100,7 +103,7 @@ export class ByteReader {
   number(): number {
     const byte = this.next
     this.at++
-    // The rest stands apart, so that this much is small enough to be inlined everywhere.
+    // The slow path is separate, so that this part is small enough to inline.
     return byte < 0x80 ? byte : this.#longNumber(byte)
   }
 
@@ -190,7 +193,7 @@ export class ByteReader {
     return (byte & 0xe0) === 0xa0 ? byte & 0x1f : this.#size(0xd9, byte, 'a string')
   }
 
-  /** A copy: bytes of a log or a connection are somebody else's. */
+  /** A copy, because the bytes belong to a log or a connection. */
   binary(): Uint8Array {
     const byte = this.next
     this.at++
@@ -243,7 +246,7 @@ export class ByteReader {
     }
   }
 
-  /** Takes `size` bytes, and says where they begin. */
+  /** Consumes `size` bytes, and returns their position. */
   #take(size: number): number {
     const start = this.at
     if (start + size > this.#end) throw new UnreadableBytesError('they end too early')
@@ -251,7 +254,7 @@ export class ByteReader {
     return start
   }
 
-  /** A size that stands behind `byte`, which is `first` if it takes one byte, and the next two if it takes two or four. */
+  /** The size that follows `byte`, which is `first` for a one-byte size, and the next two types for two and four bytes. */
   #size(first: number, byte: number, expected: string): number {
     return byte === first ? (this.#bytes[this.#take(1)] as number) : this.#longSize(first + 1, byte, expected)
   }

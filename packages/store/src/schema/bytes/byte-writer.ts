@@ -58,7 +58,7 @@ export class ByteWriter {
   }
 
   number(value: number): void {
-    // The rest stands apart, so that this much is small enough to be inlined everywhere.
+    // The slow path is separate, so that this part is small enough to inline.
     if ((value & 0x7f) === value && !Object.is(value, -0)) this.#byte(value)
     else this.#longNumber(value)
   }
@@ -206,7 +206,7 @@ export class ByteWriter {
     return true
   }
 
-  /** `type` is the form whose size takes one byte; those of two and four come behind it. */
+  /** `type` is the form with a one-byte size; the forms for two and four bytes follow it. */
   #head(type: number, size: number): void {
     if (size >= 256) {
       this.#longHead(type + 1, size)

@@ -3,7 +3,7 @@ export const maxCachedLength = 64
 
 const placeBits = 10
 const texts: string[] = Array.from({ length: 2 ** placeBits }, () => '')
-/** The bytes of each text, four in a number, behind how many they are. */
+/** The bytes of each text, four per number, after their count. */
 const wordsEach = 1 + maxCachedLength / 4
 const words = new Int32Array(texts.length * wordsEach)
 

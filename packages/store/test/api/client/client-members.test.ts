@@ -10,7 +10,7 @@ const definition = { users, rename }
 const calm = { electionTimeoutMs: 300, fetchTimeoutMs: 2_000, fetchMaxWaitMs: 50 }
 const peers = { 1: 'one', 2: 'two', 3: 'three' }
 
-t.test('a program outside adds a voter, has it lead, and removes another', async (t) => {
+t.test('a client adds a voter, transfers leadership to it, and removes another', async (t) => {
   const path = t.testdir()
   const network = memoryNetwork()
   const open = (id: number, more: Partial<MemberOptions> = {}) =>
@@ -50,7 +50,7 @@ t.test('a program outside adds a voter, has it lead, and removes another', async
   await client.execute.rename({ id: 1, name: 'ann' })
 })
 
-t.test('a client that is closed asks nobody about members any more', async (t) => {
+t.test('a closed client sends no more membership requests', async (t) => {
   const transport = memoryNetwork().transport('client')
   const client = connectStore(definition, { peers, transport, commandTimeoutMs: 10_000 })
   const asked = client.members.list()

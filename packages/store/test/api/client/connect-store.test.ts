@@ -15,7 +15,7 @@ const read = command({ counters }, { name: z.string() }, (tx, { name }) => tx.co
 const definition = { counters, add, read }
 const peers = { 1: 'one', 2: 'two', 3: 'three' }
 
-t.test('a client calls commands, reads what is newest, and goes on when the leader is gone', async (t) => {
+t.test('a client calls commands, reads the latest state, and survives the loss of the leader', async (t) => {
   const path = t.testdir()
   const network = memoryNetwork()
   const nodes = await Promise.all(
@@ -46,7 +46,7 @@ t.test('a client calls commands, reads what is newest, and goes on when the lead
   t.equal(await client.execute.read({ name: 'a' }), 102)
 })
 
-t.test('a client that finds nobody says so in time, and one that is closed at once', async (t) => {
+t.test('a client that finds no node fails in time, and a closed one immediately', async (t) => {
   const transport = memoryNetwork().transport('client')
   await using client = connectStore(definition, { peers, transport, commandTimeoutMs: 100 })
   await t.rejects(client.execute.read({ name: 'a' }), { code: 'STORE_NO_LEADER' })
@@ -58,7 +58,7 @@ t.test('a client that finds nobody says so in time, and one that is closed at on
   t.throws(() => connectStore(definition, { peers: {} }), TypeError)
 })
 
-t.test('a client keeps to the cluster that it was told, or that it met first', async (t) => {
+t.test('a client stays with the configured cluster, or with the first one that it met', async (t) => {
   const path = t.testdir()
   const transport = memoryNetwork().transport()
   const open = (clusterId: string) =>

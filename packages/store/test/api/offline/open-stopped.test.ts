@@ -42,7 +42,7 @@ t.test('the records of a stopped node are read one after the other, and what the
   }
 })
 
-t.test('the rows of a snapshot are read, with the log behind it or alone', async (t) => {
+t.test('the rows of a snapshot are read, with or without the log after it', async (t) => {
   const path = t.testdir()
   const store = await openStore(definition, { path })
   await store.execute.set({ name: 'a', value: 1 })

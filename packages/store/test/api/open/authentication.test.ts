@@ -9,7 +9,7 @@ const notes = table(1, { name: z.string() }, { key: 'name' })
 const write = command({ notes }, notes.fields, (tx, note) => tx.notes.set(note))
 const definition = { notes, write }
 
-t.test('nodes that ask who is there form a store, and serve nobody else', async (t) => {
+t.test('nodes that require authentication form a store, and serve no other callers', async (t) => {
   const credential = await scramCredential(mechanism, 'secret', { iterations: 4_096 })
   const nodes = new Map([1, 2, 3].map((id) => [`User:node-${id}`, id]))
   const authentication = {

@@ -3,7 +3,7 @@ import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { LeaderUptime } from '../../../src/node/leader/leader-uptime.ts'
 
-t.test('time goes on as fast where a quorum is slow to confirm', async (t) => {
+t.test('uptime advances as fast when a quorum is slow to confirm', async (t) => {
   const clock = manualClock()
   const time = new LeaderUptime(clock, () => sleep(clock, 450))
   await clock.advance(10_000)

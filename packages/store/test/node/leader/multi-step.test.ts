@@ -40,7 +40,7 @@ function openDecider() {
   return { clock, executor, ordering, replies, run, sent }
 }
 
-t.test('a command that goes on waits neither for the disk nor runs far ahead of it', async (t) => {
+t.test('a multi-step command neither waits for the disk nor runs far ahead of it', async (t) => {
   const { clock, executor, replies, run, sent } = openDecider()
   run(6)
   await clock.advance(100)
@@ -56,7 +56,7 @@ t.test('a command that goes on waits neither for the disk nor runs far ahead of 
   t.same(replies, ['answered'], 'once everything is certain')
 })
 
-t.test('a command that goes on ends with the term, or when nothing is taken any more', async (t) => {
+t.test('a multi-step command ends with the term, or when the log accepts nothing more', async (t) => {
   for (const end of ['the term is over', 'nothing is taken']) {
     const { clock, executor, ordering, replies, run, sent } = openDecider()
     run(6)

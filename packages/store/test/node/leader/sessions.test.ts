@@ -13,7 +13,7 @@ t.test('an answer is kept until its sender has acknowledged it', async (t) => {
   t.match(sessions.recall(session, 2), { kind: 'new' })
 })
 
-t.test('a command of a session that was forgotten is never taken for a new one', async (t) => {
+t.test('a command of an evicted session is never treated as new', async (t) => {
   const sessions = new Sessions<string>()
   const oldest = { id: 0, bornAt: 0 }
   for (let id = 0; id <= maxSessions; id++) sessions.keep({ id, bornAt: id }, 0, 0, 'done', id + 1)

@@ -30,7 +30,7 @@ function listen(t: Test, onEvent: (seen: Seen) => void = () => undefined): Seen[
   return seen
 }
 
-t.test('the life of a store is told, with what the reference promises', async (t) => {
+t.test('the life cycle of a store is published, with the fields in the reference', async (t) => {
   const seen = listen(t)
   const path = t.testdir()
   const store = await openStore(definition, { path })
@@ -57,7 +57,7 @@ t.test('the life of a store is told, with what the reference promises', async (t
   t.equal(seen[0]?.event['offset'], 1)
 })
 
-t.test('a store that stops by itself says why, once', async (t) => {
+t.test('a store that fails publishes the cause once', async (t) => {
   const seen = listen(t)
   const log = await openMemoryLog()
   const store = await openStore(definition, { log: localOrdering({ log }) })
@@ -100,7 +100,7 @@ t.test('a store that is closed while it loads a snapshot does not begin to lead'
   )
 })
 
-t.test('nothing is made for nobody', async () => {
+t.test('no event is built without a subscriber', async () => {
   publish('quorate:store:stopped', () => {
     throw new Error('nobody listens')
   })

@@ -46,7 +46,7 @@ t.test('commands are timed and counted by what came of them', async (t) => {
   t.equal(gauges.store_waiting_commands, 0)
 })
 
-t.test('what another node decides is counted where it is called, and where it is folded', async (t) => {
+t.test('a forwarded command is counted where it is called, and where it is folded', async (t) => {
   const quorum = new MemoryQuorum()
   const collected = [collect(), collect(), collect()]
   const orderings = [await quorum.open(1), await quorum.open(2), await quorum.open(3)]
@@ -83,7 +83,7 @@ t.test('snapshots are measured, and a loaded one too', async (t) => {
   t.equal(second.values.store_snapshot_duration_ms, undefined)
 })
 
-t.test('metrics that throw are told nothing more, and harm nobody', async (t) => {
+t.test('a metrics port that throws is not called again, and the store keeps running', async (t) => {
   let calls = 0
   const throws = (): never => {
     calls += 1

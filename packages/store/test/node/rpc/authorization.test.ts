@@ -58,7 +58,7 @@ async function open(id: number) {
 const nodes = await Promise.all([1, 2, 3].map((id) => open(id)))
 const refused = { code: 'STORE_NOT_AUTHORIZED' }
 
-t.test('a client may call what it has the right for, and is told at once what it may not', async (t) => {
+t.test('a client may call what it is authorized for, and is refused immediately otherwise', async (t) => {
   await using alice = connectStore(definition, {
     peers,
     transport: network.transport('client'),
@@ -81,7 +81,7 @@ t.test('a client may call what it has the right for, and is told at once what it
   await t.rejects(bob.read.count(), refused, 'a node that only reads asks too')
 })
 
-t.test('whoever is asked for by a node may do what he may, on each node', async (t) => {
+t.test('a call on behalf of a principal has the permissions of that principal, on each node', async (t) => {
   for (const node of nodes) {
     const alice = node.onBehalfOf({ principal: 'User:alice', remoteAddress: '10.0.0.1:1' })
     await alice.execute.write({ name: 'orders' })
@@ -99,7 +99,7 @@ t.test('whoever is asked for by a node may do what he may, on each node', async 
   }
 })
 
-t.test('a command that comes with a fetch is that of whoever fetches, and needs its right', async (t) => {
+t.test('a command in a fetch is authorized as the fetching principal', async (t) => {
   const follow = (user: string) =>
     openStore(definition, {
       peers,

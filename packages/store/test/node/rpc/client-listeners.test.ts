@@ -10,7 +10,7 @@ const definition = { notes, write }
 const mechanism = 'SCRAM-SHA-256'
 
 t.test(
-  'a client that reaches one node only has its commands decided by another, under its own name',
+  'a client that reaches only one node has its commands forwarded under its own principal',
   async (t) => {
     const credential = await scramCredential(mechanism, 'secret', { iterations: 4_096 })
     const [inside, outside] = [memoryNetwork(), memoryNetwork()]

@@ -3,7 +3,7 @@ import t from 'tap'
 import { z } from 'zod'
 import { command, openStore } from '../../../src/index.ts'
 
-t.test('what is too large for a fetch is carried out all the same, once', async (t) => {
+t.test('a command that is too large for a fetch is still executed once', async (t) => {
   let runs = 0
   const repeat = command(
     {},

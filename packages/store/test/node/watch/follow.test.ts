@@ -47,7 +47,7 @@ t.test('each change goes to the readers in their order, the next when the one be
   )
 })
 
-t.test('a reader that fails gets it all again, merged, and holds up nobody', async (t) => {
+t.test('a failed reader gets everything again, merged, and delays no other', async (t) => {
   const clock = manualClock()
   const { metrics, totals } = collect()
   const errors: object[] = []
@@ -123,7 +123,7 @@ t.test('a slow reader gets merged steps, and those before it all of them', async
   )
 })
 
-t.test('whoever closes, or aborts, waits for the reader under way, which is told', async (t) => {
+t.test('closing or aborting signals the running reader and waits for it', async (t) => {
   const errors: object[] = []
   await using store = await open({
     logger: { ...silentLogger, error: (fields: object) => errors.push(fields) },
@@ -160,7 +160,7 @@ t.test('whoever closes, or aborts, waits for the reader under way, which is told
   t.same(errors, [], 'to stop is no failure')
 })
 
-t.test('a reader that never settles is named in the log, and holds up those behind it alone', async (t) => {
+t.test('a reader that never settles is named in the log, and blocks only those after it', async (t) => {
   const clock = manualClock()
   const warnings: object[] = []
   const logger = { ...silentLogger, warn: (fields: object) => warnings.push(fields) }

@@ -110,7 +110,7 @@ t.test('a large log is read from near where it is wanted, before and after a res
   }
 })
 
-t.test('a change over many batches is told whole, with its offsets', async (t) => {
+t.test('a multi-batch transaction is returned whole, with its offsets', async (t) => {
   const { open, log } = await openLocal()
   await using store = await open()
   await store.execute.set({ key: 1 })
@@ -126,7 +126,7 @@ t.test('a change over many batches is told whole, with its offsets', async (t) =
   t.match((await all(store.history({ after: 3_001 })))[0], { record: { set: { key: 2_999 } } })
 })
 
-t.test('a log that is cut while it is read says so, and leaves nothing out', async (t) => {
+t.test('a compaction during a read is reported, and no record is skipped', async (t) => {
   const { open } = await openLocal()
   await using store = await open()
   const text = 'x'.repeat(1_000)
@@ -170,7 +170,7 @@ t.test('every node of a quorum has history, and those that only follow', async (
   for (const node of nodes) await node.close()
 })
 
-t.test('history stays behind snapshots if it is asked for', async (t) => {
+t.test('history is retained after snapshots on request', async (t) => {
   const directory = t.testdir()
   for (const keepHistoryBytes of [0, 1_000]) {
     const path = `${directory}/${keepHistoryBytes}`

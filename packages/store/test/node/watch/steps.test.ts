@@ -12,7 +12,7 @@ function stepsTo(count: number, limits: Partial<ConstructorParameters<typeof Ste
   return steps
 }
 
-t.test('readers go on where they were, with every record since', async (t) => {
+t.test('readers resume where they were, with every record since', async (t) => {
   const steps = stepsTo(5, {})
   t.equal(steps.at(0)?.offset, 0)
   t.equal(steps.at(3)?.offset, 3)
