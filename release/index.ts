@@ -1,9 +1,9 @@
 /**
- * `pnpm release VERSION [--dry-run]`: makes a release of all packages, which have one version.
+ * `pnpm release VERSION [--dry-run]`: releases all packages with one version.
  *
- * Packs them from a fresh clone with the new version, checks them as `pnpm packages` does, publishes them, and then commits
- * the version and the changelog here and tags that commit. Packages that are published already are passed over, so the
- * same command goes on with a release that stopped halfway. `--dry-run` publishes nothing and changes nothing.
+ * It packs them from a fresh clone, checks them as `pnpm packages` does, publishes them, and then commits the version and the
+ * changelog and tags that commit. Packages that are already published are skipped, so the same command resumes an interrupted
+ * release. `--dry-run` publishes nothing and changes nothing.
  */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'

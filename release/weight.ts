@@ -13,7 +13,7 @@ export interface Weight {
   readonly addons: number
 }
 
-/** What the consensus may cost whoever takes it alone. */
+/** The size and import-time limits of the Raft package when it is installed alone. */
 const limits: Readonly<Record<string, Weight>> = {
   '@quorate/raft': { packages: 3, megabytes: 4, importMs: 70, addons: 0 },
 }

@@ -10,8 +10,8 @@ export interface Disorder {
 }
 
 /**
- * Revisions are offsets of one log, so that they put every change in one order, and order needs no search: what was called
- * after something returned comes behind it, and no read goes back.
+ * Revisions are offsets of one log, so they order all changes without a search: a call made after another returned comes after
+ * it, and no read goes back.
  */
 export function* outOfOrder(history: readonly Operation[]): Iterable<Disorder> {
   const changes = new Map<number, Operation>()
@@ -91,7 +91,7 @@ function registerOperation(
   if (outcome === 'refused') return []
   if (type === 'read') return outcome === 'done' ? [{ ...call, type: 'read', value: read }] : []
   if (outcome === 'conflict') {
-    // It read what stood in its way. Whose value that was is only known if somebody saw it.
+    // It read the conflicting value. The writer of that value is known only if a client observed it.
     const met = revision === undefined ? undefined : valueAt.get(revision)
     return revision !== undefined && met === undefined ? [] : [{ ...call, type: 'read', value: met }]
   }

@@ -19,7 +19,7 @@ export interface ProgramOptions {
   readonly stdout?: number | 'pipe'
   /** @param reply - answers the very process that said it, if that is still there */
   readonly onMessage?: (message: unknown, reply: (answer: Serializable) => void) => void
-  /** @param byItself - nobody here ended the process */
+  /** @param byItself - the campaign did not end the process */
   readonly onEnd?: (byItself: boolean) => void
 }
 
@@ -68,7 +68,7 @@ export class Program implements FaultyNode {
     const env = {
       ...process.env,
       NODE_OPTIONS: '',
-      // Half of the work of a start is to compile, and whoever is killed leaves nothing of that behind.
+      // Compiling is half of the start-up time, and a killed process does not write the compile cache.
       NODE_COMPILE_CACHE: compileCache,
     }
     // Without what a test runner loads into every process.

@@ -35,7 +35,7 @@ export interface ClusterOptions {
   >
   /** Where the standard output of a node goes, which is its log. @default a file */
   readonly stdout?: (id: number) => number | 'pipe'
-  /** Called when a node ended that nobody had ended. */
+  /** Called when a node exits unexpectedly. */
   readonly onCrash?: (node: Node) => void
 }
 

@@ -15,7 +15,7 @@ export interface ClusterFaults extends FaultCounts {
 export interface BreakOptions {
   readonly cluster: Cluster
   readonly client: Client
-  /** Id of the active controller, if anybody knows it. */
+  /** Id of the active controller, if any node knows it. */
   readonly activeId: () => number | undefined
   readonly random: Random
   readonly signal: AbortSignal

@@ -22,7 +22,7 @@ export class Images {
     this.#nodes = cluster.nodes
   }
 
-  /** Offsets at which somebody was seen. */
+  /** Offsets at which a node was observed. */
   get count(): number {
     return this.#seen.size
   }

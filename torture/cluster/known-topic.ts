@@ -6,7 +6,7 @@ export interface TopicCall {
   readonly does: 'create' | 'grow' | 'set' | 'delete' | 'read'
   readonly invokedMs: number
   readonly returnedMs: number
-  /** `failed`: nobody was found who decides, and certainly nothing was done. */
+  /** `failed`: no leader was available, and the call was certainly not executed. */
   readonly outcome: 'done' | 'refused' | 'failed' | 'unknown'
   /** Why it was refused. */
   readonly code?: string
@@ -22,7 +22,7 @@ export interface Violation {
   readonly calls?: readonly TopicCall[]
 }
 
-/** What a change is refused with that was carried out already. */
+/** The errors of a change that was already executed. */
 const doneBefore: Partial<Record<TopicCall['does'], string>> = {
   create: 'TOPIC_ALREADY_EXISTS',
   grow: 'INVALID_PARTITIONS',
@@ -34,7 +34,7 @@ export class KnownTopic {
   readonly name: string
   readonly calls: TopicCall[] = []
   readonly violations: Violation[] = []
-  /** More than one after a call of unknown outcome, which may be carried out at any time. */
+  /** More than one after a call with an unknown outcome, which may be executed at any time. */
   #possible: readonly TopicState[] = [undefined]
 
   constructor(name: string) {
@@ -46,7 +46,7 @@ export class KnownTopic {
     return this.#possible.length === 1
   }
 
-  /** How it is, as far as anybody knows. */
+  /** Its state, as far as it is known. */
   get state(): TopicState {
     return this.#possible[0]
   }
@@ -65,7 +65,7 @@ export class KnownTopic {
     else if (outcome === 'unknown') this.#possible = [...this.#possible, state]
   }
 
-  /** Somebody reads `found`, and whatever was acknowledged must be in it. */
+  /** A client read `found`, which must include everything that was acknowledged. */
   check(found: TopicState): void {
     if (this.#possible.some((state) => isSame(state, found))) return
     const isLost = found === undefined || this.#possible.some((state) => state !== undefined)

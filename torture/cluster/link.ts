@@ -4,7 +4,7 @@ import type { Way } from './way.ts'
 
 /** What a link leads to. */
 export interface LinkOptions {
-  /** Where those connect who take this link. Nobody else listens there. */
+  /** The address that users of this link connect to. */
   readonly port: number
   /** Where the node listens that they want. */
   readonly targetPort: number
@@ -12,7 +12,7 @@ export interface LinkOptions {
   readonly back: Way
 }
 
-/** Carries the connections from one node to another one, as far as nobody cuts the ways between them. */
+/** A proxy for the connections from one node to another, whose directions can be cut. */
 export class Link {
   readonly #options: LinkOptions
   readonly #sockets = new Set<Socket>()
@@ -57,7 +57,7 @@ export class Link {
   #keep(socket: Socket): void {
     this.#sockets.add(socket)
     socket.setNoDelay(true)
-    // Whoever reads it is told too.
+    // The reading side is notified too.
     socket.on('error', () => undefined)
     socket.once('close', () => this.#sockets.delete(socket))
   }

@@ -21,7 +21,7 @@ export interface NodeOptions {
   readonly address: Address
   readonly program: ProgramOptions
   readonly network: Network
-  /** Called when it ended and nobody had ended it. */
+  /** Called when it exits unexpectedly. */
   readonly onCrash: (node: Node) => void
 }
 
@@ -48,7 +48,7 @@ export class Node implements FaultyNode {
     })
   }
 
-  /** @returns when it does its part: a broker is let in then */
+  /** @returns when it is ready; for a broker, when it is unfenced */
   async start(): Promise<void> {
     await this.#options.network.up(this.id)
     await this.program.start()

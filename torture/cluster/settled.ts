@@ -8,7 +8,7 @@ export interface Settled {
   readonly tookMs: number
   /** All there are. */
   readonly topics: readonly TopicDescription[]
-  /** What it still lacked when nobody waited any longer. */
+  /** What was still missing at the deadline. */
   readonly missing?: string
 }
 
@@ -20,9 +20,9 @@ export interface SettlingOptions {
 }
 
 /**
- * Waits until all brokers are let in, every replica is in sync, and all nodes have the same metadata; for `withinMs` at most.
+ * Waits at most `withinMs` until all brokers are unfenced, every ISR is full, and all nodes have the same metadata.
  *
- * @throws StoreError if no controller answers until then
+ * @throws StoreError if no controller responds in that time
  */
 export async function untilSettled(cluster: Cluster, options: SettlingOptions): Promise<Settled> {
   const startMs = performance.now()

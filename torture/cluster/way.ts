@@ -1,4 +1,7 @@
-/** What goes from one node to another one. Nothing arrives while somebody cuts it, and all of it afterwards, as TCP sends again. */
+/**
+ * One direction between two nodes. Nothing arrives while it is cut, and everything does afterwards, as with TCP's
+ * retransmission.
+ */
 export class Way {
   #cuts = 0
   #healed = Promise.withResolvers<void>()

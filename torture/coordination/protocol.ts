@@ -1,6 +1,6 @@
 /** What an instance tells of. Times in milliseconds on the machine's clock that never goes back. */
 export type Report =
-  /** It holds the lock, and asks the file what it has: `token` fences off whoever came before. */
+  /** It holds the lock and reads the file; `token` fences earlier holders. */
   | { readonly kind: 'read'; readonly token: number }
   /** It writes to the file, having looked at its signal. */
   | { readonly kind: 'write'; readonly token: number; readonly value: number }
@@ -17,14 +17,14 @@ export interface SettingCall {
   /** What it was to replace: a revision, and the value that the instance knew there. */
   readonly expected?: { readonly revision: number; readonly value?: string }
   readonly invokedMs: number
-  /** Absent if nobody can say what came of it. */
+  /** Absent if the outcome is unknown. */
   readonly returnedMs?: number
   readonly outcome: 'done' | 'conflict' | 'not done' | 'unknown'
   /** Its own, or that of what stood in its way. */
   readonly revision?: number
 }
 
-/** What the file answers: what it has, or nothing if somebody came later. */
+/** The file's response: its value, or nothing if a later holder has fenced this one. */
 export interface FileAnswer {
   readonly value: number | undefined
 }

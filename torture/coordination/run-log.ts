@@ -3,7 +3,7 @@ interface Second {
   /** Instances that asked for it and were not told yet. */
   readonly waiting: Set<number>
   ran: number
-  /** Somebody ended before it was told, or gave up: it may have been the one. */
+  /** A process ended or timed out before it had a result, so it may have won the claim. */
   isLost: boolean
 }
 
@@ -27,7 +27,7 @@ export class RunLog {
     for (const second of this.#seconds.values()) if (second.waiting.delete(instance)) second.isLost = true
   }
 
-  /** How many seconds had a run, more than one, or none; and of the latter, how many nobody can have lost. */
+  /** How many seconds had one run, several or none, and how many of the last cannot be explained by a lost claim. */
   count(): { runs: number; twice: number; missed: number; unexplained: number } {
     // Of the last ones the answers are still to come.
     const seconds = [...this.#seconds.values()].filter(({ waiting }) => waiting.size === 0)

@@ -2,8 +2,8 @@ import type { Operation } from '../campaign/history.ts'
 import type { SettingCall } from './protocol.ts'
 
 /**
- * What callers did to settings, as the checks of order want it. What nobody was told is known if anybody met the value later. Of a
- * process that was killed, that may be all that is known of its last call.
+ * The operations on settings, in the form that the order checks need. An unknown outcome is resolved if a client later saw the
+ * value, which may be the only trace of a killed process's last call.
  */
 export function historyOf(calls: readonly SettingCall[]): readonly Operation[] {
   const met = new Map<string, number>()

@@ -9,13 +9,13 @@ export class SharedFile {
   holders = 0
   readonly disorders: string[] = []
 
-  /** What it holds, for whoever holds the lock. From now on nobody with an older token is listened to. */
+  /** Its value, for the holder of the lock. Older tokens are refused from now on. */
   read(token: number): number | undefined {
     if (!this.#takes(token)) return undefined
     return this.#value
   }
 
-  /** Writes `value`, which must come right after what is there. @returns it, or nothing if somebody came later */
+  /** Writes `value`, which must directly follow the current one. @returns it, or nothing if a later holder has fenced this one */
   write(token: number, value: number): number | undefined {
     if (!this.#takes(token)) return undefined
     if (value !== this.#value + 1)

@@ -23,7 +23,7 @@ export const echo = handle(echoApi, (request) => request)
 
 /** What the server says of itself. */
 export interface ServerReport {
-  /** Where everybody is served. */
+  /** The listener without authentication. */
   readonly open: string
   /** Where only {@link user} is. */
   readonly closed: string

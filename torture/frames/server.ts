@@ -1,6 +1,6 @@
 /**
- * A voter that is a quorum by itself, with two listeners: one where everybody is served, and one that asks who is there. Started by
- * `campaign.ts`; says where it listens, and answers each message with the bytes it needs.
+ * A single-voter quorum with two listeners, one with authentication and one without. `campaign.ts` starts it; it reports its
+ * addresses, and responds to each message with its memory use.
  */
 import { openMemoryLog } from '@quorate/log/memory'
 import { openRaft } from '@quorate/raft'
@@ -46,7 +46,7 @@ const closed = await serveRpc({
 })
 
 function report(): void {
-  // What nobody uses any more does not count.
+  // Garbage does not count.
   for (let round = 0; round < 3; round += 1) globalThis.gc?.()
   const { heapUsed, external, rss } = process.memoryUsage()
   const message: ServerReport = {

@@ -28,7 +28,7 @@ interface Watch {
   readonly p99Ms: number
 }
 
-/** Sends `crowd` to a server, `rounds` times over, while a healthy client goes on. */
+/** Sends `crowd` to a server `rounds` times, while a healthy client keeps making requests. */
 export async function crowdServer(crowd: Crowd, rounds: number): Promise<CrowdResult> {
   const server = startChild(join(import.meta.dirname, 'server.ts'), [], ['--expose-gc'])
   const askServer = async (message?: 'hold' | 'release'): Promise<Holdings> =>
@@ -41,9 +41,9 @@ export async function crowdServer(crowd: Crowd, rounds: number): Promise<CrowdRe
     await askServer('hold')
     const open = await sendCrowd(crowd, first)
     const { descriptors } = await askServer()
-    // Answered when everybody's time is over.
+    // It responds when all timeouts have expired.
     await askServer('release')
-    // Whoever does not read does not learn about being cut off.
+    // A peer that does not read does not notice that it was disconnected.
     const left = [...open].filter((socket) => !socket.isPaused()).length
     for (const socket of open) socket.destroy()
     return { descriptors, left }

@@ -1,7 +1,7 @@
 /**
- * Serves one API over TCP and over TLS, with patience for seconds. Started by `campaign.ts`; answers each message with what it holds.
- * Time stands still for it after the message `hold`, but for TLS handshakes, whose time is that of Node.js. The message `release` is answered
- * when everybody's time is over.
+ * Serves one API over TCP and TLS, with timeouts of a few seconds. `campaign.ts` starts it; it responds to each message with
+ * its resource use. The message `hold` stops its clock, except for TLS handshakes, which use Node.js's timers. It responds to
+ * `release` when all timeouts have expired.
  */
 import { readdirSync } from 'node:fs'
 import { sleep } from '@quorate/base'
@@ -49,13 +49,13 @@ process.on('message', (message) => {
   if (message === 'hold') isHeld = true
   if (message !== 'release') return report()
   isHeld = false
-  // Whoever stands still for a time-out is closed before it has gone by twice.
+  // A stalled peer is closed within two timeouts.
   void sleep(clock, 2 * patience.handshakeTimeoutMs).then(report)
 })
 process.once('disconnect', () => process.exit())
 report()
 for (;;) {
   await new Promise((resolve) => setTimeout(resolve, stepMs))
-  // No more than a step goes by at once: a server that did not get to run blames nobody for it.
+  // Time advances by at most one step at once, so a server that got no CPU does not time out its peers.
   if (!isHeld) await clock.advance(stepMs)
 }

@@ -19,7 +19,7 @@ export interface QuorumOptions extends CampaignOptions {
 export interface Result extends FaultCounts {
   readonly operations: number
   readonly outcomes: Readonly<Record<Operation['outcome'], number>>
-  /** Longest time without an operation that was carried out, in milliseconds. */
+  /** Longest time without an executed operation, in milliseconds. */
   readonly longestGapMs: number
   readonly violations: readonly Violation[]
 }

@@ -7,7 +7,7 @@ import { onceKeyPrefix, type Operation } from '../campaign/history.ts'
 export interface ClientsOptions {
   readonly addresses: readonly string[]
   readonly keys: number
-  /** Each has one call under way at a time. At most five: more would only make the check slow. */
+  /** Each has one call in flight. At most five: more would only slow the check. */
   readonly clientsPerKey: number
   readonly random: Random
   readonly signal: AbortSignal

@@ -25,7 +25,10 @@ export interface ClientsOptions {
   readonly signal: AbortSignal
 }
 
-/** Clients at every node, each with one call under way, until the signal aborts. @returns everything they did, by time of return */
+/**
+ * Runs clients on every node, each with one call in flight, until the signal aborts. @returns all their calls, by time of
+ * return
+ */
 export async function runClients({ nodes, keys, random, signal }: ClientsOptions): Promise<readonly Call[]> {
   const calls: Call[] = []
   const clients = nodes.flatMap((node) =>

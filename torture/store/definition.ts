@@ -1,7 +1,7 @@
 import { again, command, refuse, table } from '@quorate/store'
 import { z } from 'zod'
 
-/** What each command leaves behind, whatever else it does: how often it was carried out, and where. */
+/** The mark that every command leaves: how often it was executed, and where. */
 const marks = table(1, { id: z.string(), times: z.int(), offset: z.int() }, { key: 'id' })
 /** `revision` is the offset of the record that wrote the row. */
 const registers = table(2, { key: z.string(), value: z.string(), revision: z.int() }, { key: 'key' })
@@ -11,7 +11,7 @@ const slices = table(4, { id: z.string(), count: z.int() }, { key: 'id' })
 const id = z.string()
 const key = z.string()
 
-/** Notes that the command `id` was carried out, with the offset of its first record. */
+/** Records that command `id` was executed, with the offset of its first record. */
 const mark = command({ marks }, { id, offset: z.int() }, (tx, { id, offset }) => {
   tx.marks.set({ id, times: (tx.marks.get(id)?.times ?? 0) + 1, offset })
   return offset

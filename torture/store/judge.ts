@@ -38,7 +38,7 @@ export function judge(
 
 type Marks = ReadonlyMap<string, Everything['marks'][number]>
 
-/** Nobody can say what happened where nodes say different things. */
+/** If nodes disagree, the outcome cannot be determined. */
 function* nodesDiffer(final: readonly Everything[]): Iterable<Violation> {
   const [first, ...others] = final.map((everything) => JSON.stringify(everything))
   for (const [index, other] of others.entries())
@@ -99,7 +99,7 @@ const types = {
   swap: 'compare-and-set',
 } as const
 
-/** What a call did to its register, as the checks of order want it. What nobody was told is read from the marks. */
+/** A call's effect on its register, in the form that the order checks need. Unknown outcomes are read from the marks. */
 function operationOf({ id, command, input, invokedMs, returnedMs, reply }: Call, marks: Marks): Operation[] {
   if (!(command in types)) return []
   const type = types[command as keyof typeof types]

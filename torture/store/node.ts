@@ -81,7 +81,7 @@ function openMember(
   return openStore(definition, { ...common, ...member, raft: { snapshotIntervalBytes } })
 }
 
-/** An engine that has just been killed lets nobody in. */
+/** A database that has just been killed accepts no connections. */
 async function openOnEngine(engine: EngineAddress): Promise<Store<typeof definition>> {
   for (;;) {
     const log = openEngine(engine, { listen: '127.0.0.1:0', snapshotIntervalBytes, logger: console })

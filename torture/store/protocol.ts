@@ -1,6 +1,6 @@
 import type { EngineAddress } from './engines.ts'
 
-/** What clients ask of a node's process. `look` is no command: it waits for a barrier and reads the node's own image. */
+/** A client's request to a node's process. `look` is not a command: it waits for a barrier and reads the node's own image. */
 export type CommandName = 'read' | 'look' | 'write' | 'remove' | 'swap' | 'add' | 'spread'
 
 /** Where a node keeps its store: on its own disk, as one of a quorum, or in an engine that all share. */

@@ -4,9 +4,9 @@ import type { Lap, Stopwatch } from './stopwatch.ts'
 /** Calls that were made one after the other. */
 export interface Calls {
   readonly count: number
-  /** Nobody could say what came of them. */
+  /** Calls with an unknown outcome. */
   readonly withoutOutcome: number
-  /** The longest time from one that was carried out to the next one. */
+  /** The longest time between two executed calls. */
   readonly longestGap: Lap
 }
 

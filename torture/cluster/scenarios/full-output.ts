@@ -13,8 +13,8 @@ const connections = 10_000
 const strangers = 50
 
 /**
- * The log of one controller goes to a full disk, that of another one to nobody, and that of the third one to somebody who reads
- * slowly, while strangers connect and send garbage.
+ * One controller logs to a full disk, another to a pipe without a reader, and the third to a slow reader, while clients connect
+ * and send garbage.
  */
 export const fullOutput: Scenario = {
   name: 'full-output',

@@ -1,4 +1,4 @@
-/** Many brokers in one process. Started with what they need as JSON; says something once all are let in. */
+/** Many brokers in one process. It takes their settings as JSON, and reports once all are unfenced. */
 import { join } from 'node:path'
 import { openNode } from '@quorate/server'
 

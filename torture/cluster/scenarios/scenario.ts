@@ -17,7 +17,7 @@ export interface Scenario {
   run(directory: string): Promise<readonly Measurement[]>
 }
 
-/** Whether it is as it must be. A machine that lets nobody run is no fault of the cluster. */
+/** Whether it is within its limit. Time spent waiting for a CPU does not count against the cluster. */
 export function isKept({ value, most, starvedMs = 0 }: Measurement): boolean {
   return value - starvedMs <= most
 }

@@ -3,7 +3,7 @@ import { createTopic } from './calling.ts'
 import { duration, type Measurement, type Scenario } from './scenario.ts'
 import { Stopwatch } from './stopwatch.ts'
 
-/** The active controller is stopped, and a client calls it all the same. */
+/** The active controller is paused, and a client still calls it. */
 export const silentController: Scenario = {
   name: 'silent-controller',
   async run(directory) {

@@ -3,7 +3,7 @@ import { createTopic } from './calling.ts'
 import { duration, type Scenario } from './scenario.ts'
 import { Stopwatch } from './stopwatch.ts'
 
-/** All processes are asked to end at once, so that soon nobody is there who could move the leaders away. */
+/** All processes are stopped at once, so that soon no controller is left to move the leaders. */
 export const stopAll: Scenario = {
   name: 'stop-all',
   async run(directory) {

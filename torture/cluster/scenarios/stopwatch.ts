@@ -42,7 +42,7 @@ export class Stopwatch implements Disposable {
     clearInterval(this.#timer)
   }
 
-  /** What somebody waited is known when it runs again, so that it ended just now. */
+  /** A process's wait is known only when it runs again, so the wait ended just now. */
   #look(): void {
     const nowMs = performance.now()
     for (const pid of [process.pid, ...this.#pids()]) {
