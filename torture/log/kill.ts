@@ -75,11 +75,28 @@ async function makeLogs(
   const [path, journal] = [join(folder, 'log'), join(folder, 'journal')]
   if (typeof logs !== 'number') {
     logs.copyTo(path)
-    const openingMs = logs.isFormat1 ? 60 + 6 * logs.states.length + 8 * logs.ballast : undefined
+    const openingMs = logs.isFormat1 ? await migrationMs(writer, logs, folder) : undefined
     return { path, journal, states: logs.states, openingMs }
   }
   await writer.request({ do: 'create', path, journal, logs })
   return { path, journal, states: Array.from({ length: logs }, () => emptyState) }
+}
+
+const migrations = new WeakMap<Origin, number>()
+
+/** How long this machine takes to migrate `origin`, measured once, so that kills fall into every phase. */
+async function migrationMs(writer: Writer, origin: Origin, folder: string): Promise<number> {
+  const known = migrations.get(origin)
+  if (known !== undefined) return known
+  const path = join(folder, 'trial')
+  origin.copyTo(path)
+  await writer.ready()
+  const startMs = performance.now()
+  await writer.request({ do: 'open', path, limits: {}, logs: origin.states.length })
+  const ms = Math.ceil(performance.now() - startMs)
+  await writer.request({ do: 'close' })
+  migrations.set(origin, ms)
+  return ms
 }
 
 async function killOnce(
@@ -106,12 +123,12 @@ async function killWhileRunning(
   path: string,
   run: Pick<RunRequest, 'journal' | 'tasks' | 'callers'>,
   random: Random,
-  migrationMs: number | undefined,
+  longestMs: number | undefined,
 ): Promise<string | undefined> {
   const limits = randomLimits(random)
-  const whileOpening = random.chance(migrationMs === undefined ? 20 : 90)
+  const whileOpening = random.chance(longestMs === undefined ? 20 : 90)
   const answerAfter = random.between(1, mostAnswers)
-  const [openingMs, runningMs] = [random.between(0, migrationMs ?? 15), random.between(0, 4)]
+  const [openingMs, runningMs] = [random.between(0, longestMs ?? 15), random.between(0, 4)]
   try {
     const opening = writer.request({ do: 'open', path, limits, logs: run.tasks.length })
     opening.catch(() => undefined)
