@@ -117,6 +117,9 @@ catalogs:
     playwright-core:
       specifier: ^1.66.1
       version: 1.66.1
+    preact:
+      specifier: ^11.3.0
+      version: 11.3.0
     prom-client:
       specifier: ^15.1.3
       version: 15.1.3
@@ -213,6 +216,9 @@ importers:
       esbuild:
         specifier: ^0.28.2
         version: 0.28.2
+      preact:
+        specifier: ^11.3.0
+        version: 11.3.0
       typescript:
         specifier: ^7.0.2
         version: 7.0.2
@@ -246,6 +252,9 @@ importers:
       '@quorate/raft-rpc':
         specifier: workspace:^
         version: link:../packages/raft-rpc
+      '@quorate/server':
+        specifier: workspace:^
+        version: link:../packages/server
       '@quorate/store':
         specifier: workspace:^
         version: link:../packages/store
@@ -502,6 +511,37 @@ importers:
         specifier: 'catalog:'
         version: 4.10.2
 
+  packages/console:
+    dependencies:
+      '@quorate/base':
+        specifier: workspace:^
+        version: link:../base
+      '@quorate/broker':
+        specifier: workspace:^
+        version: link:../broker
+      '@quorate/controller':
+        specifier: workspace:^
+        version: link:../controller
+      '@quorate/kafka-protocol':
+        specifier: workspace:^
+        version: link:../kafka-protocol
+      '@quorate/store':
+        specifier: workspace:^
+        version: link:../store
+      '@quorate/transport':
+        specifier: workspace:^
+        version: link:../transport
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
+      preact:
+        specifier: 'catalog:'
+        version: 11.3.0
+
   packages/controller:
     dependencies:
       '@quorate/base':
@@ -660,6 +700,9 @@ importers:
       '@quorate/broker':
         specifier: workspace:^
         version: link:../broker
+      '@quorate/console':
+        specifier: workspace:^
+        version: link:../console
       '@quorate/controller':
         specifier: workspace:^
         version: link:../controller
@@ -733,6 +776,9 @@ importers:
       kafkajs:
         specifier: 'catalog:'
         version: 2.2.4
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.66.1
 
   packages/sim:
     dependencies:
@@ -3509,6 +3555,14 @@ packages:
     resolution: {integrity: sha512-9ZhXKM/rw350N1ovuWHbGxnGh/SNJ4cnxHiM0rxE4VN41wsg8P8zWn9hv/buK00RP4WvlOyr/RBDiptyxVbkZQ==}
     engines: {node: '>=0.10.0'}
 
+  preact@11.3.0:
+    resolution: {integrity: sha512-wVrk8JgYg6prRFvdGssPI+ZDFNKc5sAlihtovQ/9ZiLYgqctQMGCzlXuPUeYuAO7WwjTPLhvsrD+xMrHZqdKfg==}
+    peerDependencies:
+      preact-render-to-string: '>=6.7.0'
+    peerDependenciesMeta:
+      preact-render-to-string:
+        optional: true
+
   prismjs-terminal@1.2.4:
     resolution: {integrity: sha512-S2nsjy6s2x2jF4uTW8ulX19rvmRfe9R1wmnNwI5wmBgQEErB0vuKueVPMzN6KsFRCCJ2IQrWUS0BqhcNsrR9xg==}
     engines: {node: '>=16'}
@@ -6226,6 +6280,8 @@ snapshots:
   postgres-interval@1.2.0:
     dependencies:
       xtend: 4.0.2
+
+  preact@11.3.0: {}
 
   prismjs-terminal@1.2.4:
     dependencies:

@@ -46,6 +46,7 @@ catalog:
   pg: ^8.23.1
   pino: ^10.4.0
   pino-pretty: ^13.2.0
+  preact: ^11.3.0
   prom-client: ^15.1.3
   protobufjs: ^7.5.4
   tap: ^21.8.0

@@ -1,5 +1,5 @@
 /**
- * Runs one benchmark: `pnpm bench <name> [--json] [--plot] [--runs N] [--seconds S] [--gigabytes G] [--rounds N]`.
+ * Runs one benchmark: `pnpm bench <name> [--json] [--plot] [--runs N] [--seconds S] [--gigabytes G] [--rounds N] [--partitions N]`.
  *
  * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
  * keep its log. `log --sustained` is `log-sustained`. `--plot` writes the result to docs/performance.md and docs/plots.
@@ -20,6 +20,7 @@ const { positionals, values } = parseArgs({
     sustained: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '100' },
     log: { type: 'string' },
+    partitions: { type: 'string', default: '1000000' },
   },
 })
 
@@ -42,10 +43,12 @@ if (!Number.isInteger(runs) || runs < 1) fail('--runs must be a whole number fro
 if (!Number.isInteger(rounds) || rounds < 1) fail('--rounds must be a whole number from 1')
 if (!(seconds > 0)) fail('--seconds must be above 0')
 if (!(gigabytes > 0)) fail('--gigabytes must be above 0')
+const partitions = Number(values.partitions)
+if (!(partitions > 0) || partitions % 100_000 !== 0) fail('--partitions must be a multiple of 100000')
 
 const { benchmark } = (await import(`./${name}.ts`)) as { benchmark: Benchmark }
 const rows: Verdict[] = []
-for await (const row of benchmark({ runs, seconds, gigabytes, rounds })) {
+for await (const row of benchmark({ runs, seconds, gigabytes, rounds, partitions })) {
   const line = verdict(row)
   rows.push(line)
   if (values.json) process.stdout.write(`${JSON.stringify(line)}\n`)

@@ -34,6 +34,8 @@ export interface BenchmarkOptions {
   readonly gigabytes: number
   /** How often something is broken. */
   readonly rounds: number
+  /** Size of the larger cluster in the console benchmark. */
+  readonly partitions: number
 }
 
 /** Compares the value of `row` with its peer's. */

@@ -7,6 +7,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
+import { inlineConsole } from './inline-console.js'
 
 // npm builds a git dependency with `prepare`, which it runs twice. pnpm uses `prepack`, and runs `prepare` in every clone.
 const isPrepare = process.env['npm_lifecycle_event'] === 'prepare'
@@ -37,6 +38,7 @@ async function build() {
     format: 'esm',
     logLevel: 'warning',
     plugins: [
+      inlineConsole,
       {
         name: 'workspace',
         setup: (plugin) =>

@@ -4,16 +4,17 @@
  * Every package runs this as its `prepack`.
  */
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { buildSync } from 'esbuild'
+import { build } from 'esbuild'
+import { inlineConsole } from './inline-console.js'
 import type { Manifest } from './pack.ts'
 import { run } from './run.ts'
 
 rmSync('dist', { recursive: true, force: true })
 run('tsc', ['--build', ...globSync('tsconfig*.json')], process.cwd())
-bundle()
+await bundle()
 
 /** Puts the modules behind each export into one file, and what exports share into another: a file costs half a millisecond to import. */
-function bundle(): void {
+async function bundle(): Promise<void> {
   const { publishConfig } = JSON.parse(readFileSync('package.json', 'utf8')) as {
     readonly publishConfig: Pick<Manifest, 'exports' | 'bin'>
   }
@@ -21,7 +22,7 @@ function bundle(): void {
     typeof target === 'string' ? undefined : target['default'],
   )
   const entryPoints = [...new Set([...exported, ...Object.values(publishConfig.bin ?? {})])]
-  const { outputFiles } = buildSync({
+  const { outputFiles } = await build({
     entryPoints: entryPoints.filter((file) => file !== undefined),
     outdir: 'dist',
     outbase: 'dist',
@@ -32,6 +33,7 @@ function bundle(): void {
     format: 'esm',
     sourcemap: true,
     write: false,
+    plugins: [inlineConsole],
   })
   for (const file of globSync('dist/**/*.{js,js.map}')) rmSync(file)
   for (const { path, contents } of outputFiles) writeFileSync(path, contents)

@@ -38,6 +38,6 @@ export function rootManifestFields(root: string): Record<string, unknown> {
     bin,
     exports: { ...exports, './package.json': './package.json' },
     dependencies: versions(dependencies),
-    devDependencies: versions(['@types/node', 'esbuild', 'typescript']),
+    devDependencies: versions(['@types/node', 'esbuild', 'preact', 'typescript']),
   }
 }

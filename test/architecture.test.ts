@@ -23,7 +23,9 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   'kafka-protocol': ['base'],
   kafka: ['broker', 'kafka-protocol', 'controller', 'store', 'transport-tcp', 'transport', 'base'],
   broker: ['kafka-protocol', 'log', 'controller', 'store', 'transport', 'base'],
+  console: ['broker', 'kafka-protocol', 'controller', 'store', 'transport', 'base'],
   server: [
+    'console',
     'raft-rpc',
     'kafka',
     'kafka-protocol',
@@ -67,6 +69,7 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
   broker: ['zod'],
   'kafka-protocol': ['@node-rs/crc32', 'lz4-napi', 'snappy'],
   kafka: ['zod'],
+  console: ['zod'],
   sim: ['commander', 'zod'],
 }
 

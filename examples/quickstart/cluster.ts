@@ -32,6 +32,10 @@ export interface Cluster {
   /** The Kafka listeners, in the order of `brokers`. */
   readonly kafkaAddresses: readonly string[]
   readonly kafkaSecurity: Pick<KafkaConfig, 'sasl' | 'ssl'>
+  /** The web console of the first controller. */
+  readonly consoleUrl: string
+  /** How to log in to it, if it has a login. */
+  readonly consoleLogin: string | undefined
   readonly members: readonly Member[]
   readonly controllers: readonly Member[]
   readonly brokers: readonly Member[]
@@ -68,11 +72,13 @@ export async function createCluster(security: Security): Promise<Cluster> {
   const protection = await protect(security, directory, [...ids, spareId])
   const { users, commandConfig, kafkaSecurity } = protection
   const kafkaAddresses = await Promise.all(brokers.map(freeAddress))
+  const consolePort = await freePort()
   const configure = async (member: Member, voters: readonly Member[]): Promise<void> => {
     await mkdir(homeOf(member.id))
     const kafkaAddress = kafkaAddresses[brokers.indexOf(member)]
     const kafka = kafkaAddress === undefined ? '' : kafkaText(kafkaAddress, protection.listenerLines)
-    const rest = (protection.configText + kafka).replaceAll('NODE', String(member.id))
+    const http = member === controllers[0] ? `http: { port: ${consolePort} }\n` : ''
+    const rest = (protection.configText + kafka + http).replaceAll('NODE', String(member.id))
     await writeFile(configOf(member.id), configText(member, clusterId, voters) + rest)
   }
   await configure(spare, [...controllers, spare])
@@ -96,6 +102,8 @@ export async function createCluster(security: Security): Promise<Cluster> {
     commandConfig,
     kafkaAddresses,
     kafkaSecurity,
+    consoleUrl: `${security === 'none' ? 'http' : 'https'}://127.0.0.1:${consolePort}/`,
+    consoleLogin: protection.consoleLogin,
     members,
     controllers,
     brokers,

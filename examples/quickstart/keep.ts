@@ -5,6 +5,7 @@ import { program } from './node-process.ts'
 export function keepInstructions(cluster: Cluster): string {
   const bootstrap = cluster.members.map(({ address }) => address).join(',')
   const how = cluster.commandConfig === undefined ? '' : `\n  export COMMAND_CONFIG=${cluster.commandConfig}`
+  const login = cluster.consoleLogin === undefined ? '' : `\n${cluster.consoleLogin}`
   const pids = cluster.members.map(({ id }) => cluster.process(id).pid).join(' ')
   return `
 The cluster is still running in ${cluster.directory}. To use it:
@@ -21,6 +22,7 @@ The cluster is still running in ${cluster.directory}. To use it:
   quorate watch
 
 Kafka clients connect to ${cluster.kafkaAddresses.join(',')}.
+The web console is at ${cluster.consoleUrl}${login}
 
 To stop it:
 

@@ -21,6 +21,8 @@ export interface Protection {
   readonly users: readonly Credential[]
   /** The file for `--command-config`, if clients must authenticate. */
   readonly commandConfig?: string
+  /** How to log in to the console. */
+  readonly consoleLogin?: string
 }
 
 const name = 'demonstration'
@@ -64,6 +66,10 @@ superUsers: ${JSON.stringify([...nodes, client])}
         ? [{ name, mechanism: ScramMechanism.sha512, ...(await scramCredential(mechanism, password)) }]
         : [],
     commandConfig,
+    consoleLogin:
+      security === 'mtls'
+        ? `Trust authority.crt, and present ${name}.crt with its key.`
+        : `Trust authority.crt, and log in as "${name}" with the password "${password}".`,
   }
 }
 

@@ -71,6 +71,8 @@ t.test('every step passes, and --keep leaves a working cluster', async (t) => {
   })
   t.match(shown.stdout, /brokers +3 of 3 unfenced/)
   t.match(shown.stdout, /under-replicated +0/)
+  const [, url] = /The web console is at (\S+)/.exec(text) ?? []
+  t.match(await (await fetch(`${url}api/cluster`)).json(), { data: { nodes: { length: 6 }, offline: 0 } })
   await promisify(execFile)('sh', ['-c', end])
 })
 

@@ -64,6 +64,7 @@ const http = z.strictObject({
     .array(z.string().regex(/^[\w.-]{1,253}$/, 'expected a host name without a scheme, port or wildcard'))
     .max(100)
     .default([]),
+  console: z.boolean().default(true),
 })
 
 const controller = z.strictObject({ id: z.int().min(0), address })

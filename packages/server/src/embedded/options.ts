@@ -25,7 +25,7 @@ export interface StartKafkaOptions {
   readonly host?: string
   /** The port of broker 1. The other brokers use the ports after it. @default free ports */
   readonly port?: number
-  /** Serves probes and metrics on 127.0.0.1: the controller on this port, and broker N on this port plus N. @default no HTTP */
+  /** Serves the console, probes and metrics on 127.0.0.1: the controller on this port, and broker N on this port plus N. @default no HTTP */
   readonly httpPort?: number
   /** Topics to create unless they exist. */
   readonly topics?: readonly (TopicOptions | string)[]

@@ -2,14 +2,15 @@ import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import { errorCode, type Logger } from '@quorate/base'
+import type { Viewer } from '@quorate/console'
 import type { Access, Authentication, LoginMechanism } from '@quorate/transport'
 import { peerIdentity } from '@quorate/transport-tcp'
 import { joinAddress } from '../config/address.ts'
 
-/** A response in plain text. */
+/** A response, in plain text unless its headers say otherwise. */
 export interface Reply {
   readonly status: number
-  readonly body: string
+  readonly body: AsyncIterable<string> | string
   readonly headers?: Readonly<Record<string, string>>
 }
 
@@ -25,13 +26,19 @@ export interface HttpSecurity {
 /** Password checks that may run at once. They share Node's four worker threads with the log's disk writes. */
 const maxLogins = 2
 
+export const describeCluster = {
+  operation: 'describe',
+  resourceType: 'cluster',
+  resourceName: 'kafka-cluster',
+} as const
+
 const unauthenticated: Reply = {
   status: 401,
   body: 'send a trusted client certificate, or a valid user name and password, over TLS',
   headers: { 'www-authenticate': 'Basic realm="quorate", charset="UTF-8"' },
 }
 
-/** Decides whether a request may read the node's metrics. */
+/** Checks where a request comes from, and authenticates its client. */
 export class AccessCheck {
   readonly #hosts: ReadonlySet<string>
   readonly #security: HttpSecurity | undefined
@@ -44,12 +51,13 @@ export class AccessCheck {
     this.#logger = logger
   }
 
-  /** @returns the response that refuses the request, or undefined if the request is allowed */
-  async refusalOf(request: IncomingMessage): Promise<Reply | undefined> {
-    const foreign = this.#checkSite(request)
-    if (foreign !== undefined || this.#security === undefined) return foreign
+  /** @returns the client, or the response that refuses it */
+  async viewerOf(request: IncomingMessage, api: string): Promise<Reply | Viewer> {
+    const foreign = this.checkSite(request)
+    if (foreign !== undefined) return foreign
+    if (this.#security === undefined) return { principal: undefined, host: '', allows: () => true }
     try {
-      return await this.#checkPrincipal(request, this.#security)
+      return await this.#authenticate(request, api, this.#security)
     } catch (error) {
       if (errorCode(error) !== 'NODE_NOT_READY') throw error
       return { status: 503, body: 'this node has not loaded its users and ACLs yet; retry later' }
@@ -57,7 +65,7 @@ export class AccessCheck {
   }
 
   /** Keeps out web pages. DNS rebinding needs a host name, so every IP address is accepted. */
-  #checkSite({ headers: { host = '', origin }, socket }: IncomingMessage): Reply | undefined {
+  checkSite({ headers: { host = '', origin }, socket }: IncomingMessage): Reply | undefined {
     const [, ipv6, other] = /^(?:\[([^\]]+)]|([^:]+))(?::\d+)?$/.exec(host) ?? []
     const name = (ipv6 ?? other ?? '').toLowerCase()
     if (isIP(name) === 0 && !this.#hosts.has(name))
@@ -68,7 +76,11 @@ export class AccessCheck {
     return undefined
   }
 
-  async #checkPrincipal(request: IncomingMessage, security: HttpSecurity): Promise<Reply | undefined> {
+  async #authenticate(
+    request: IncomingMessage,
+    api: string,
+    security: HttpSecurity,
+  ): Promise<Reply | Viewer> {
     const { socket, headers } = request
     if (!(socket instanceof TLSSocket)) return unauthenticated
     const remoteAddress = joinAddress({ host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 })
@@ -82,11 +94,11 @@ export class AccessCheck {
       principal = await this.#logIn(headers.authorization, security.passwords, remoteAddress)
     }
     if (principal === undefined) return unauthenticated
-    const need = { operation: 'describe', resourceType: 'cluster', resourceName: 'kafka-cluster' }
-    const access = { ...need, principal, remoteAddress, api: 'GET /metrics' }
-    if (security.isAllowed(access)) return undefined
-    this.#logger.warn(access, 'denied an HTTP request')
-    return { status: 403, body: 'reading metrics requires Describe on the cluster' }
+    const client = { principal, remoteAddress, api }
+    const allows: Viewer['allows'] = (permission) => security.isAllowed({ ...client, ...permission })
+    // Throws NODE_NOT_READY now, rather than in the middle of a response.
+    allows(describeCluster)
+    return { principal, host: socket.remoteAddress ?? '', allows }
   }
 
   async #logIn(header: string, plain: LoginMechanism, remoteAddress: string): Promise<string | undefined> {

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { createServer, type IncomingMessage, type Server } from 'node:http'
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import { errorCode, type Logger } from '@quorate/base'
@@ -18,8 +18,8 @@ export interface HttpListener {
 
 const maxConnections = 256
 const maxHeaderSize = 8_192
-/** A connection carries one request, so this one limit covers slow handshakes, requests and readers. */
-const connectionLifetimeMs = 10_000
+/** A connection carries one request, so this one limit covers slow handshakes, requests and readers. Each chunk that a stream sends restarts it. */
+const maxStallMs = 10_000
 
 /** Listens, and responds with the result of `respond`. @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
 export async function listen(
@@ -30,17 +30,19 @@ export async function listen(
   const server = tls === undefined ? createServer({ maxHeaderSize }) : secureServer(tls.credentials, logger)
   server.maxConnections = maxConnections
   server.maxRequestsPerSocket = 1
-  const sockets = new Set<Socket>()
+  // By the client's address, because a request over TLS has another socket than its connection.
+  const connections = new Map<string, { readonly socket: Socket; readonly timer: NodeJS.Timeout }>()
   server.on('connection', (socket) => {
-    const timer = setTimeout(() => socket.destroy(), connectionLifetimeMs)
-    sockets.add(socket)
+    const [key, timer] = [keyOf(socket), setTimeout(() => socket.destroy(), maxStallMs)]
+    connections.set(key, { socket, timer })
     socket.once('close', () => {
       clearTimeout(timer)
-      sockets.delete(socket)
+      if (connections.get(key)?.socket === socket) connections.delete(key)
     })
   })
   server.on('drop', () => logger.warn({ maxConnections }, 'the HTTP listener has too many connections'))
   server.on('request', (request, response) => {
+    const timer = connections.get(keyOf(request.socket))?.timer
     const failed = (err: unknown): Reply => {
       logger.error({ err }, 'an HTTP request failed')
       return { status: 500, body: "the request failed; see the node's log" }
@@ -55,7 +57,12 @@ export async function listen(
           connection: 'close',
           ...headers,
         })
+        if (typeof body !== 'string') return stream(body, response, () => timer?.refresh())
         response.end(body.endsWith('\n') ? body : `${body}\n`)
+      })
+      .catch((err: unknown) => {
+        failed(err)
+        response.destroy()
       })
   })
   try {
@@ -73,9 +80,32 @@ export async function listen(
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve())
-        for (const socket of sockets) socket.destroy()
+        for (const { socket } of connections.values()) socket.destroy()
       }),
   }
+}
+
+function keyOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return `${localAddress} ${remoteAddress} ${remotePort}`
+}
+
+/** Takes a chunk only when the socket has sent the previous one, so a client that stops reading holds one chunk. */
+async function stream(
+  chunks: AsyncIterable<string>,
+  response: ServerResponse,
+  onSent: () => void,
+): Promise<void> {
+  let sent = Promise.withResolvers<unknown>()
+  response.once('close', () => sent.resolve(undefined))
+  for await (const chunk of chunks) {
+    if (response.destroyed) return
+    sent = Promise.withResolvers()
+    response.write(chunk, sent.resolve)
+    await sent.promise
+    if (response.destroyed) return
+    onSent()
+  }
+  response.end()
 }
 
 /** Requests a client certificate but does not require one, because probes have none. */

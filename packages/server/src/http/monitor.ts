@@ -1,7 +1,8 @@
 import type { IncomingMessage } from 'node:http'
 import { type Clock, limitRepeats, type Logger, type MetricsPort, sleep } from '@quorate/base'
+import { consoleAsset, type WebConsole } from '@quorate/console'
 import { Registry } from 'prom-client'
-import { AccessCheck, type HttpSecurity, type Reply } from './access.ts'
+import { AccessCheck, describeCluster, type HttpSecurity, type Reply } from './access.ts'
 import { type HttpListener, listen } from './listener.ts'
 import { type MeasuredNode, registerNodeMetrics } from './node-metrics.ts'
 import type { NodeHttpOptions } from './options.ts'
@@ -18,13 +19,14 @@ export interface MonitorContext {
 
 /** A node that has opened. */
 interface WatchedNode extends Omit<MeasuredNode, 'isReady' | 'lagMs'> {
+  readonly webConsole: WebConsole | undefined
   readonly ready: Promise<void>
   readonly failed: Promise<Error>
   /** Aborts when the node fails or begins to close. */
   readonly signal: AbortSignal
 }
 
-/** The probes and metrics of one node. It listens while the node is still loading its data, and until the node has closed. */
+/** The probes, metrics and console of one node. It listens while the node is still loading its data, and until the node has closed. */
 export interface Monitor extends HttpListener {
   /** For the `metrics` options of Raft, the store and the broker. */
   readonly metrics: MetricsPort<string, string, string>
@@ -33,6 +35,10 @@ export interface Monitor extends HttpListener {
 }
 
 const lagIntervalMs = 1_000
+const notFound: Reply = {
+  status: 404,
+  body: 'not found; probes are at /livez and /readyz, and metrics at /metrics',
+}
 
 /** Opens the HTTP listener. @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
 export async function openMonitor(options: NodeHttpOptions, context: MonitorContext): Promise<Monitor> {
@@ -52,14 +58,25 @@ export async function openMonitor(options: NodeHttpOptions, context: MonitorCont
   const respond = async (request: IncomingMessage): Promise<Reply> => {
     if (request.method !== 'GET' && request.method !== 'HEAD')
       return { status: 405, body: 'use GET or HEAD', headers: { allow: 'GET, HEAD' } }
-    const [path] = (request.url ?? '').split('?')
+    const { url = '', headers } = request
+    const [path = ''] = url.split('?')
     if (path === '/livez') return probe(!hasFailed)
     if (path === '/readyz') return probe(isReady())
-    if (path !== '/metrics') return { status: 404, body: 'not found; use /livez, /readyz or /metrics' }
-    const refusal = await access.refusalOf(request)
-    if (refusal !== undefined) return refusal
+    const hasConsole = options.console !== false
+    if (hasConsole && path.startsWith('/assets/'))
+      return access.checkSite(request) ?? (await consoleAsset(path)) ?? notFound
+    const isConsole = hasConsole && (path === '/' || path.startsWith('/api/'))
+    if (!isConsole && path !== '/metrics') return notFound
+    const viewer = await access.viewerOf(request, isConsole ? 'console' : 'GET /metrics')
+    if ('status' in viewer) return viewer
+    if (!isConsole && !viewer.allows(describeCluster)) {
+      logger.warn({ principal: viewer.principal, host: viewer.host, path }, 'denied an HTTP request')
+      return { status: 403, body: 'reading metrics requires Describe on the cluster' }
+    }
     if (node === undefined || node.signal.aborted)
       return { status: 503, body: 'the node is starting or stopping' }
+    const isLive = request.method === 'GET' && headers.accept === 'text/event-stream'
+    if (isConsole) return node.webConsole?.respond({ url, isLive, viewer }) ?? notFound
     return { status: 200, body: await registry.metrics(), headers: { 'content-type': registry.contentType } }
   }
   const listener = await listen(options, respond, logger)

@@ -1,4 +1,5 @@
 import { replicationNeeds } from '@quorate/broker'
+import { consoleNeeds } from '@quorate/console'
 import { AclOperation, Authorizer, commandNeeds, type Controller, ResourceType } from '@quorate/controller'
 import type { KafkaAuthorization } from '@quorate/kafka'
 import type { Image, StoreAuthorization } from '@quorate/store'
@@ -17,7 +18,7 @@ export interface AuthorizerOptions {
 /** Enforces the cluster's ACLs. Until {@link AclAuthorization.load} is called, only super users are allowed. */
 export class AclAuthorization implements KafkaAuthorization, StoreAuthorization {
   readonly audit: Logger
-  readonly needs = replicationNeeds
+  readonly needs = new Map([...replicationNeeds, ...consoleNeeds])
   readonly #superUsers: ReadonlySet<string>
   readonly #authorizer: Authorizer
   #imageOf: (() => Image<Controller>) | undefined

@@ -1,11 +1,9 @@
 import type { Clock, Closers, Logger, Random } from '@quorate/base'
 import { type Broker, type BrokerOptions, openBroker } from '@quorate/broker'
 import { type KafkaServer, openKafkaServer } from '@quorate/kafka'
-import { rpcClient } from '@quorate/transport'
-import { tcp } from '@quorate/transport-tcp'
-import { joinAddress } from '../config/address.ts'
 import type { AclAuthorization } from './acl-authorization.ts'
 import type { NodeOptions } from './options.ts'
+import { peerConnector } from './peer-connector.ts'
 import { userMechanisms } from './user-mechanisms.ts'
 
 /** The broker of a node, and its Kafka listeners if it has any. */
@@ -24,7 +22,7 @@ export interface BrokerContext {
 
 /** Opens a broker. With the `kafka` option, it stores records and serves Kafka clients. Everything is added to `parts`. */
 export async function openBrokerRole(
-  { kafka: options, transport, credentials }: NodeOptions,
+  { kafka: options, ...network }: NodeOptions,
   { broker: brokerOptions, authorization, shutdown }: BrokerContext,
   parts: Closers,
 ): Promise<BrokerRole> {
@@ -49,18 +47,13 @@ export async function openBrokerRole(
     ...(logDir !== undefined && { logDir }),
   })
   parts.add({ close: () => kafka.close(shutdown()) })
-  const peers = {
-    ...ports,
-    transport: transport ?? tcp({ clock, logger }),
-    ...(credentials && { credentials }),
-  }
   const broker = await openBroker({
     ...brokerOptions,
     endPoints: [...brokerOptions.endPoints, ...kafka.endPoints],
     replication: {
       ...replication,
       storage,
-      connect: (address) => rpcClient({ ...peers, address: joinAddress(address) }),
+      connect: peerConnector(network, ports),
     },
   })
   kafka.serve(closeLater(broker))

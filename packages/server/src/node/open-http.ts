@@ -25,7 +25,7 @@ export async function openHttp(
   if (isSecured && http.tls === undefined)
     logger.warn(
       {},
-      '/metrics refuses every client: this node requires authentication, which needs `http.tls`',
+      '/metrics and the console refuse every client: this node requires authentication, which needs `http.tls`',
     )
   const security = {
     identify: authentication?.identify ?? certificatePrincipals(),
@@ -39,6 +39,6 @@ export async function openHttp(
     clock,
     logger,
   })
-  logger.info({ address: monitor.address }, 'serving probes and metrics')
+  logger.info({ address: monitor.address }, 'serving HTTP')
   return monitor
 }

@@ -1,5 +1,6 @@
 import { closers, raceSignal, randomId, silentLogger, systemClock, systemRandom } from '@quorate/base'
 import { type Broker, type EndPoint, metadataFetchIntervalMs, replicationHandlers } from '@quorate/broker'
+import { type BrokerSource, consoleHandlers } from '@quorate/console'
 import { type Controller, defineController } from '@quorate/controller'
 import { openStore, type Store } from '@quorate/store'
 import type { Address } from '@quorate/transport'
@@ -7,7 +8,8 @@ import { joinAddress, splitAddress } from '../config/address.ts'
 import { ServerError } from '../errors.ts'
 import { AclAuthorization } from './acl-authorization.ts'
 import { introduceController } from './introduce-controller.ts'
-import { openBrokerRole } from './open-broker-role.ts'
+import { type BrokerRole, openBrokerRole } from './open-broker-role.ts'
+import { openNodeConsole } from './open-console.ts'
 import { openHttp } from './open-http.ts'
 import type { NodeOptions } from './options.ts'
 import { untilCurrent, untilReady } from './readiness.ts'
@@ -72,8 +74,12 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
   const authorization = options.authorizer && new AclAuthorization(options.authorizer, logger)
   const definition = defineController({ defaultReplicationFactor, ...pick(options, 'sessionTimeoutMs') })
   let opened: Store<Controller> | undefined
-  let broker: Broker | undefined
-  const handlers = [...(options.handlers ?? []), ...(options.kafka ? replicationHandlers(() => broker) : [])]
+  let role: BrokerRole | undefined
+  const brokerHandlers = [
+    ...replicationHandlers(() => role?.broker),
+    ...consoleHandlers(() => sourceOf(opened, role)),
+  ]
+  const handlers = [...(options.handlers ?? []), ...(options.kafka ? brokerHandlers : [])]
   const asked = (part: Parameters<typeof authenticationOf>[0]) => {
     const authentication = authenticationOf(part, () => opened?.image)
     return authentication && { authentication }
@@ -153,10 +159,10 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
     logDirs: [directoryId],
   }
   const shutdown = () => ({ controlled: isControlled && !isWholeCluster(store, id), drain: isControlled })
-  const role = roles.includes('broker')
+  role = roles.includes('broker')
     ? await openBrokerRole(options, { broker: brokerOptions, authorization, shutdown }, parts)
     : undefined
-  broker = role?.broker
+  const broker = role?.broker
 
   const failed = Promise.race([
     store.failed,
@@ -167,7 +173,10 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
   const controllerIds = Object.keys(controllers).map(Number)
   const ready = untilReady({ store, introduced, broker, controllerIds, clock, logger }, ending.signal)
   ready.catch(() => undefined)
+  const webConsole = openNodeConsole(options, store, ports)
+  if (webConsole !== undefined) parts.add(webConsole)
   monitor?.watch({
+    webConsole,
     id,
     isController,
     store,
@@ -208,6 +217,14 @@ function isWholeCluster(
     others.length === 0 &&
     Array.from(image.brokers).every(({ brokerId, fenced }) => brokerId === id || fenced)
   )
+}
+
+function sourceOf(
+  store: Store<Controller> | undefined,
+  role: BrokerRole | undefined,
+): BrokerSource | undefined {
+  const [replicas, groups] = [role?.broker.replicas, role?.kafka?.groups]
+  return store && replicas && groups && { image: store.image, replicas, groups }
 }
 
 function plaintextAt(address: Address): readonly EndPoint[] {

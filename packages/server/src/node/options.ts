@@ -59,7 +59,7 @@ export interface NodeOptions {
   readonly clientListeners?: readonly NodeClientListener[]
   /** Requires the role broker. @default the broker holds no records and has no Kafka listener */
   readonly kafka?: NodeKafkaOptions
-  /** Serves health probes and Prometheus metrics, with the node's users and ACLs. @default no HTTP listener */
+  /** Serves health probes, Prometheus metrics and the web console, with the node's users and ACLs. @default no HTTP listener */
   readonly http?: NodeHttpOptions | undefined
   /** Additional RPC handlers, served on `listen` and on `clientListeners`. */
   readonly handlers?: readonly HandledApi[]

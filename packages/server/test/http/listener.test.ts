@@ -53,7 +53,7 @@ t.test('a node serves probes and metrics on loopback, and refuses foreign sites'
   for (const origin of ['null', 'http://localhost:1']) t.equal(await status({ origin }), 403, origin)
   t.equal(await status({ cookie: 'x'.repeat(9_000) }), 431)
   t.equal((await get(`${url}/metrics`, { method: 'POST' })).status, 405)
-  t.equal((await get(`${url}/`)).status, 404)
+  t.equal((await get(`${url}/other`)).status, 404)
 
   const taken = { http: { port: Number(new URL(url).port) } }
   await t.rejects(open(join(root, 'b'), taken), { code: 'TRANSPORT_ADDRESS_IN_USE' })

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { closers } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
+import { memoryPartitionStorage } from '@quorate/broker'
 import t from 'tap'
 import { type Node, openNode } from '../../src/node/open-node.ts'
 import { deployed, eventually, get, skipWithout } from './support.ts'
@@ -29,6 +30,7 @@ t.test(
     const parts = closers()
     await using _ = { [Symbol.asyncDispose]: () => parts.closeAll() }
     const controllers = { 1: await freeAddress() }
+    const listeners = [{ name: 'CLIENT', host: '127.0.0.1', port: 0 }]
     const nodes: Node[] = []
     for (const id of [1, 2, 3]) {
       const node = await openNode({
@@ -36,7 +38,13 @@ t.test(
         id,
         clusterId: 'shop',
         controllers,
-        ...(id === 1 ? { roles: ['controller'] } : { roles: ['broker'], listen: '127.0.0.1:0' }),
+        ...(id === 1
+          ? { roles: ['controller'] }
+          : {
+              roles: ['broker'],
+              listen: '127.0.0.1:0',
+              kafka: { listeners, storage: parts.add(memoryPartitionStorage()) },
+            }),
         http: { port: 0 },
         sessionTimeoutMs: 3_000,
         heartbeatIntervalMs: 200,

@@ -27,7 +27,7 @@ export function addDevCommand(program: Command, terminal: Terminal): void {
     )
     .option(
       '--http-port <port>',
-      'serve probes and metrics: the controller on this port, the brokers on the following ports',
+      'serve the web console, probes and metrics: the controller on this port, the brokers on the following ports',
       between(1, 65_503),
     )
     .option('--data <directory>', 'store the cluster in this directory instead of in memory')
@@ -46,7 +46,7 @@ async function runCluster(options: DevOptions, terminal: Terminal): Promise<void
   )
   if (options.httpPort !== undefined)
     terminal.print(
-      `The controller's metrics are at http://127.0.0.1:${options.httpPort}/metrics; brokers use the following ports.`,
+      `The console is at http://127.0.0.1:${options.httpPort}/, and the controller's metrics at /metrics. Brokers use the following ports.`,
     )
   terminal.print('Topics are created on first use. Press Ctrl-C to stop.')
   terminal.announce({ type: 'ready', nodeId: 1, address: bootstrapServers[0]! })

@@ -41,6 +41,12 @@ export async function* readHistory<D extends Definition>(
     assertInvariant(start !== before, 'applied records are readable until they are compacted')
     let { offset } = start
     for await (const change of pastChanges(readFrom(ordering, start.position), start.previous)) {
+      // Counting records costs a fraction of decoding them, and up to a milestone's interval is skipped.
+      const skipped = offset < reached ? engine.countRecords(change.records) : Infinity
+      if (offset + skipped <= reached) {
+        offset += skipped
+        continue
+      }
       for (const record of engine.everyRecord(change.records)) {
         if (signal?.aborted) return
         offset += 1

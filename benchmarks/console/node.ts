@@ -1,0 +1,71 @@
+/** A controller with an HTTP listener, in a process of its own. Arguments: its directory and its number of partitions. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { freeAddress } from '@quorate/base/testing'
+import { openNode } from '@quorate/server'
+import { beginCluster, createTopics } from '../metadata/cluster.ts'
+
+const [path = '', partitions] = process.argv.slice(2)
+const topics = Number(partitions) / 10
+const node = await openNode({
+  path,
+  id: 0,
+  clusterId: 'benchmark',
+  roles: ['controller'],
+  controllers: { 0: await freeAddress() },
+  raft: { electionTimeoutMs: 50 },
+  sessionTimeoutMs: 86_400_000,
+  http: { port: 0 },
+})
+const { store } = node
+await node.ready()
+
+// A tenth of the topics has one replica. With one of ten brokers fenced, each of those has an offline partition.
+const [broker] = await beginCluster(store, 10)
+await createTopics(store, topics / 10, { replicationFactor: 1 })
+await createTopics(store, topics, { first: store.image.topics.size })
+await store.execute.heartbeat({ ...broker!, wantFence: true })
+while (store.image.sweeps.size > 0) await sleep(100)
+
+let commits = 0
+
+async function commitWhile(inFlight: number, continues: () => boolean): Promise<void> {
+  const commit = async (): Promise<void> => {
+    while (continues()) {
+      const configs = [{ name: 'retention.ms', configOperation: 0, value: String(++commits) }]
+      const resources = [{ resourceType: 2, resourceName: `topic-${commits % 500}`, configs }]
+      await store.execute.incrementalAlterConfigs({ resources })
+    }
+  }
+  await Promise.all(Array.from({ length: inFlight }, commit))
+}
+
+const actions = {
+  /** Commits `count` records. @returns the offset */
+  async commit(count: number): Promise<number> {
+    const last = commits + count
+    await commitWhile(64, () => commits < last)
+    return store.offset
+  },
+  /** @returns commits per second, with 64 in flight */
+  async load(seconds: number): Promise<number> {
+    const [offset, beganMs] = [store.offset, performance.now()]
+    await commitWhile(64, () => performance.now() - beganMs < seconds * 1_000)
+    return ((store.offset - offset) * 1_000) / (performance.now() - beganMs)
+  },
+  async memory(): Promise<number> {
+    gc!()
+    await sleep(50)
+    gc!()
+    const { heapUsed, external } = process.memoryUsage()
+    return heapUsed + external
+  },
+}
+
+/** What the parent process can ask for. */
+export type Action = keyof typeof actions
+
+process.on('message', ([action, argument]: [Action, number]) => {
+  void actions[action](argument).then((result) => process.send!(result))
+})
+process.on('disconnect', () => process.exit())
+process.send!(node.httpAddress!)

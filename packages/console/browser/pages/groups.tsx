@@ -1,0 +1,120 @@
+import { Badge, Notice, number, type PageProps, Pager, Search, Stats, Table } from '../parts.tsx'
+import { href } from '../route.ts'
+
+export function Groups({ query, data }: PageProps<'groups'>) {
+  return (
+    <>
+      <h1>Consumer groups</h1>
+      <div class="toolbar">
+        <Search name="groups" query={query} label="Search groups" />
+      </div>
+      {data && (
+        <>
+          <Warnings warnings={data.warnings} />
+          <Table
+            label="Consumer groups"
+            rows={data.rows}
+            keyOf={({ groupId }) => groupId}
+            empty={
+              query['search'] === undefined
+                ? 'There are no groups that you may describe.'
+                : 'No group matches.'
+            }
+            columns={[
+              [
+                'Group',
+                ({ groupId }) => <a href={href('group', { group: groupId })}>{groupId || <i>empty id</i>}</a>,
+                'wrap',
+              ],
+              [
+                'State',
+                ({ state }) => (
+                  <Badge tone={state === 'Stable' ? 'good' : state === 'Empty' ? 'neutral' : 'warning'}>
+                    {state}
+                  </Badge>
+                ),
+              ],
+              [
+                'Topics',
+                ({ topics }) => topics.slice(0, 5).join(', ') + (topics.length > 5 ? ', …' : ''),
+                'wrap',
+              ],
+              ['Members', ({ memberCount }) => number(memberCount), 'number'],
+              ['Coordinator', ({ coordinator }) => coordinator, 'number'],
+              ['Lag', ({ lag }) => <b>{number(lag)}</b>, 'number'],
+            ]}
+          />
+          <Pager
+            name="groups"
+            query={query}
+            listing={data}
+            partial="Only 1,000 groups were examined. Search to find others."
+          />
+        </>
+      )}
+    </>
+  )
+}
+
+export function Group({ query, data }: PageProps<'group'>) {
+  return (
+    <>
+      <h1>
+        <a href={href('groups')}>Consumer groups</a> / <bdi>{query['group']}</bdi>
+      </h1>
+      {data && (
+        <>
+          <Warnings warnings={data.warnings} />
+          <Stats
+            items={[
+              ['Lag', number(data.lag)],
+              ['State', data.state],
+              ['Members', number(data.memberCount)],
+              ['Coordinator', `Broker ${data.coordinator}`],
+            ]}
+          />
+          <Table
+            label="Offsets"
+            rows={data.rows}
+            keyOf={({ topic, partition }) => `${topic} ${partition}`}
+            empty="The group has no offsets in topics that you may describe."
+            columns={[
+              [
+                'Partition',
+                ({ topic, partition }) => (
+                  <a href={href('records', { topic, partition })}>{`${topic}-${partition}`}</a>
+                ),
+                'wrap',
+              ],
+              ['Member', ({ memberId }) => memberId ?? '–', 'code wrap'],
+              ['Committed offset', ({ committed }) => number(committed), 'number'],
+              ['High watermark', ({ end }) => number(end), 'number'],
+              ['Lag', ({ lag }) => <b>{number(lag)}</b>, 'number'],
+            ]}
+          />
+          <Pager
+            name="group"
+            query={query}
+            listing={data}
+            partial="Only 10,000 of the group's partitions are listed."
+          />
+          <Table
+            label="Members"
+            rows={data.members}
+            keyOf={({ memberId }) => memberId}
+            empty="The group has no members."
+            columns={[
+              ['Member', ({ memberId }) => memberId, 'code wrap'],
+              ['Client id', ({ clientId }) => clientId, 'wrap'],
+              ['Host', ({ host }) => host, 'code'],
+            ]}
+          />
+        </>
+      )}
+    </>
+  )
+}
+
+function Warnings({ warnings }: { readonly warnings: readonly string[] }) {
+  return warnings.length === 0 ? null : <Notice severity="warning">{warnings.join(' ')}</Notice>
+}

@@ -1,0 +1,60 @@
+import { useEffect, useState } from 'preact/hooks'
+import type { Update } from '../src/pages.ts'
+import { queryString, type Route } from './route.ts'
+
+/** The latest update, and the route that it belongs to. */
+export interface Live extends Update<unknown> {
+  readonly route?: Route
+  readonly isDisconnected: boolean
+}
+
+const retryMs = 1_500
+/** The node sends an event every second, or after a few if a broker is slow. */
+const silenceMs = 9_000
+
+/** Streams the data of a route. A hidden tab disconnects, because a browser allows only six connections to a host. */
+export function useLive(route: Route): Live {
+  const url = `api/${encodeURIComponent(route.name)}${queryString(route.query)}`
+  const [live, setLive] = useState<Live>({ isDisconnected: false })
+  useEffect(() => {
+    let source: EventSource | undefined
+    let timer: number | undefined
+    const stop = () => {
+      source?.close()
+      clearTimeout(timer)
+    }
+    const retry = () => {
+      stop()
+      setLive((old) => ({ ...old, isDisconnected: true }))
+      timer = window.setTimeout(connect, retryMs)
+    }
+    const receive = ({ data, error, session, isLast }: Update<unknown>) => {
+      clearTimeout(timer)
+      timer = window.setTimeout(retry, silenceMs)
+      if (isLast) connect()
+      else if (session) setLive((old) => ({ ...old, session }))
+      else if (data ?? error)
+        setLive((old) => ({
+          ...(old.session && { session: old.session }),
+          ...(error ? { error } : { data }),
+          route,
+          isDisconnected: false,
+        }))
+    }
+    function connect() {
+      stop()
+      if (document.hidden) return
+      source = new EventSource(url)
+      source.addEventListener('message', ({ data }) => receive(JSON.parse(data as string) as Update<unknown>))
+      source.addEventListener('error', retry)
+      timer = window.setTimeout(retry, silenceMs)
+    }
+    connect()
+    document.addEventListener('visibilitychange', connect)
+    return () => {
+      stop()
+      document.removeEventListener('visibilitychange', connect)
+    }
+  }, [url])
+  return live
+}

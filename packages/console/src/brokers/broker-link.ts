@@ -1,0 +1,82 @@
+import { errorCode } from '@quorate/base'
+import type { ControllerImage } from '@quorate/controller'
+import type { Api, RpcClient } from '@quorate/transport'
+import { ConsoleError } from '../errors.ts'
+import type { Addressed } from './apis.ts'
+
+/** Creates a client with this node's transport and credentials. */
+export type Connect = (address: { readonly host: string; readonly port: number }) => RpcClient
+
+/** Short, so that a page with an unreachable broker still updates. */
+const timeoutMs = 2_000
+
+/** Sends requests to brokers, including the one on this node. It connects on first use. */
+export class BrokerLink {
+  readonly #store: { readonly image: ControllerImage }
+  readonly #connect: Connect
+  readonly #clients = new Map<number, { readonly address: string; readonly client: RpcClient }>()
+  #isClosed = false
+
+  constructor(store: { readonly image: ControllerImage }, connect: Connect) {
+    this.#store = store
+    this.#connect = connect
+  }
+
+  /** @throws CONSOLE_UNAVAILABLE */
+  async request<Request, Response>(
+    brokerId: number,
+    api: Api<Addressed<Request>, Response>,
+    body: Request,
+  ): Promise<Response> {
+    try {
+      const client = await this.#clientOf(brokerId)
+      return await client.request(api, { clusterId: this.#store.image.clusterId, body }, { timeoutMs })
+    } catch (cause) {
+      const code = errorCode(cause)
+      if (code === undefined || cause instanceof ConsoleError) throw cause
+      // The broker's own message could name a resource that the viewer may not see.
+      const what =
+        code === 'RPC_UNKNOWN_API'
+          ? 'has no "kafka" section, or runs an older release'
+          : `is unavailable (${code})`
+      throw new ConsoleError('CONSOLE_UNAVAILABLE', `Broker ${brokerId} ${what}.`, { cause })
+    }
+  }
+
+  /** The responses of the brokers that are available. Each of the others adds to `warnings`. */
+  async requestEach<Request, Response>(
+    brokerIds: Iterable<number>,
+    api: Api<Addressed<Request>, Response>,
+    bodyOf: (brokerId: number) => Request,
+    warnings: Set<string>,
+  ): Promise<(readonly [brokerId: number, Response])[]> {
+    const ask = async (id: number) => {
+      try {
+        return [[id, await this.request(id, api, bodyOf(id))] as const]
+      } catch (error) {
+        if (!(error instanceof ConsoleError)) throw error
+        warnings.add(error.message)
+        return []
+      }
+    }
+    return (await Promise.all(Array.from(brokerIds, ask))).flat()
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await Promise.all(Array.from(this.#clients.values(), ({ client }) => client.close()))
+  }
+
+  async #clientOf(brokerId: number): Promise<RpcClient> {
+    const [endPoint] = this.#store.image.brokers.get(brokerId)?.endPoints ?? []
+    if (endPoint === undefined || this.#isClosed)
+      throw new ConsoleError('CONSOLE_UNAVAILABLE', `Broker ${brokerId} is unavailable.`)
+    const address = `${endPoint.host} ${endPoint.port}`
+    const known = this.#clients.get(brokerId)
+    if (known?.address === address) return known.client
+    const client = this.#connect(endPoint)
+    this.#clients.set(brokerId, { address, client })
+    await known?.client.close()
+    return client
+  }
+}

@@ -1,0 +1,126 @@
+import type { Replicas } from '@quorate/broker'
+import { type ControllerImage, topicNamed } from '@quorate/controller'
+import { type Api, handle, type HandledApi, RpcError } from '@quorate/transport'
+import {
+  type Addressed,
+  type DescribedGroup,
+  describeGroupsApi,
+  endOffsetsApi,
+  listGroupsApi,
+  maxListedGroups,
+  newestRecordsApi,
+} from './apis.ts'
+import { newestRecords } from './newest-records.ts'
+
+/** A group on its coordinator. */
+interface Group {
+  readonly state: string
+  readonly members: readonly {
+    readonly memberId: string
+    readonly clientId: string
+    readonly host: string
+    readonly assignment: readonly { readonly topic: string; readonly partitions: readonly number[] }[]
+  }[]
+  readonly offsets: readonly {
+    readonly topicId: string
+    readonly partition: number
+    readonly offset: number
+  }[]
+}
+
+/** The groups that one broker coordinates. The `groups` of a Kafka server fit. */
+export interface GroupSource {
+  list(): Promise<readonly string[]>
+  describe(groupId: string): Promise<Group | undefined>
+}
+
+/** What a broker shows to consoles. */
+export interface BrokerSource {
+  readonly image: ControllerImage
+  readonly replicas: Pick<Replicas, 'fetch' | 'listOffset'>
+  readonly groups: GroupSource
+}
+
+const maxMembers = 200
+const maxIdLength = 300
+const latest = -1
+
+/**
+ * The RPC handlers with which a broker serves its records and groups to the consoles of all nodes. Pass them as `handlers` to
+ * `openStore`, with `consoleNeeds` if it has an authorization.
+ *
+ * @param sourceOf - returns undefined until the broker has opened
+ */
+export function consoleHandlers(sourceOf: () => BrokerSource | undefined): HandledApi[] {
+  const serve = <Request, Response>(
+    api: Api<Addressed<Request>, Response>,
+    handler: (request: Request, source: BrokerSource) => Promise<Response>,
+  ): HandledApi =>
+    handle(api, ({ clusterId, body }) => {
+      const source = sourceOf()
+      if (source?.image.clusterId === clusterId) return handler(body, source)
+      throw new RpcError('CONSOLE_UNAVAILABLE', 'it is starting, or belongs to another cluster')
+    })
+  return [
+    serve(newestRecordsApi, (request, { replicas }) => newestRecords(replicas, request)),
+    serve(endOffsetsApi, ({ partitions }, { replicas }) =>
+      Promise.all(
+        partitions.map(async ([topicId, partitionId]) => {
+          const found = await replicas.listOffset({ topicId, partitionId, timestamp: latest })
+          return found.error === undefined ? found.offset : null
+        }),
+      ),
+    ),
+    serve(listGroupsApi, async ({ search, after }, { groups }) => {
+      const wanted = search.toLowerCase()
+      const isWanted = (id: string): boolean =>
+        (after === null || id > after) && id.toLowerCase().includes(wanted)
+      return (await groups.list()).filter(isWanted).toSorted().slice(0, maxListedGroups)
+    }),
+    serve(describeGroupsApi, async ({ groupIds, maxPartitions }, { groups, image }) => {
+      const found = await Promise.all(groupIds.map((id) => groups.describe(id)))
+      return found.flatMap((group, at) =>
+        group ? [{ groupId: groupIds[at]!, ...describe(group, image, maxPartitions) }] : [],
+      )
+    }),
+  ]
+}
+
+function describe(
+  group: Group,
+  image: ControllerImage,
+  maxPartitions: number,
+): Omit<DescribedGroup, 'groupId'> {
+  const rows = new Map<string, DescribedGroup['partitions'][number]>()
+  let isPartial = false
+  const set = (
+    topicId: string,
+    partition: number,
+    fields: { committed: number } | { member: number },
+  ): void => {
+    // Clients choose their assignments, and offsets outlive their topics.
+    if (!image.partitions.rows.has([topicId, partition])) return
+    const key = `${topicId} ${partition}`
+    if (rows.size >= maxPartitions && !rows.has(key)) isPartial = true
+    else rows.set(key, { topicId, partition, committed: null, member: -1, ...rows.get(key), ...fields })
+  }
+  for (const { topicId, partition, offset } of group.offsets)
+    if (offset >= 0) set(topicId, partition, { committed: offset })
+  const members = group.members.slice(0, maxMembers)
+  for (const [member, { assignment }] of members.entries())
+    for (const { topic, partitions } of assignment) {
+      const topicId = topicNamed(image, topic)?.topicId ?? ''
+      for (const partition of partitions.slice(0, maxPartitions)) set(topicId, partition, { member })
+    }
+  return {
+    state: group.state,
+    memberCount: group.members.length,
+    members: members.map(({ memberId, clientId, host }) => ({
+      memberId: memberId.slice(0, maxIdLength),
+      clientId: clientId.slice(0, maxIdLength),
+      host,
+    })),
+    partitions: [...rows.values()],
+    isPartial,
+  }
+}

@@ -1,0 +1,171 @@
+// The data of each page, as JSON. The browser imports these types, so this file imports nothing.
+
+/** The data by the name of its page, which is also its path under /api/. */
+export interface Pages {
+  cluster: ClusterPage
+  topics: Listing<TopicRow> & { readonly match: 'contains' | 'prefix' }
+  partitions: Listing<PartitionRow> & { readonly topic: TopicRow }
+  records: RecordsPage
+  groups: Listing<GroupRow> & { readonly warnings: readonly string[] }
+  group: GroupPage
+  log: LogPage
+  diff: DiffPage
+}
+
+/** A response, or one event of a stream. An event without `data` and `error` means that nothing has changed. */
+export interface Update<Data> {
+  readonly data?: Data
+  readonly error?: { readonly code: string; readonly message: string }
+  /** The first event of a stream has only this. */
+  readonly session?: { readonly nodeId: number; readonly principal: string | null }
+  /** The stream ends, and the browser should open another. */
+  readonly isLast?: true
+}
+
+export interface Listing<Row> {
+  readonly rows: readonly Row[]
+  /** The `after` parameter of the next page. */
+  readonly next: string | null
+  /** The request examined as many rows as it may, and later rows may also match. */
+  readonly isPartial: boolean
+}
+
+export interface NodeRow {
+  readonly id: number
+  readonly roles: readonly ('broker' | 'controller')[]
+  readonly quorum: 'leader' | 'observer' | 'voter'
+  readonly status: 'fenced' | 'stopping' | 'unknown' | 'unreachable' | 'up'
+  readonly address: string | null
+  readonly rack: string | null
+  readonly leaders: number | null
+  readonly lagRecords: number | null
+  readonly lagMs: number | null
+}
+
+export interface Problem {
+  readonly severity: 'critical' | 'warning'
+  readonly text: string
+  /** The filter of the topics page that lists the affected topics. */
+  readonly filter?: 'offline' | 'under-replicated'
+}
+
+/** One value a second, oldest first; null where the lag is unknown. */
+export interface LagSeries {
+  readonly id: number
+  readonly records: readonly (number | null)[]
+  readonly ms: readonly (number | null)[]
+}
+
+export interface ClusterPage {
+  readonly clusterId: string
+  readonly leaderId: number | null
+  readonly epoch: number
+  readonly offset: number
+  readonly topics: number
+  readonly partitions: number
+  readonly offline: number
+  readonly underReplicated: number
+  readonly nodes: readonly NodeRow[]
+  readonly problems: readonly Problem[]
+  readonly lag: { readonly seconds: number; readonly series: readonly LagSeries[] }
+}
+
+export interface TopicRow {
+  readonly name: string
+  readonly topicId: string
+  readonly partitions: number
+  readonly replicationFactor: number
+  readonly offline: number
+  readonly underReplicated: number
+}
+
+export interface PartitionRow {
+  readonly partition: number
+  readonly leader: number | null
+  readonly leaderEpoch: number
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+  readonly isReassigning: boolean
+}
+
+/** The beginning of a key, value or header. */
+export interface Preview {
+  readonly text: string
+  readonly isHex: boolean
+  readonly bytes: number
+  readonly isCut: boolean
+}
+
+export interface RecordRow {
+  readonly offset: number
+  readonly timestamp: number
+  readonly key: Preview | null
+  readonly value: Preview | null
+  readonly headers: readonly { readonly key: string; readonly value: Preview | null }[]
+  readonly headerCount: number
+}
+
+export interface RecordsPage {
+  readonly leader: number
+  readonly startOffset: number
+  readonly endOffset: number
+  /** Newest first. */
+  readonly rows: readonly RecordRow[]
+}
+
+export interface GroupRow {
+  readonly groupId: string
+  readonly state: string
+  readonly coordinator: number
+  readonly memberCount: number
+  readonly topics: readonly string[]
+  /** Null if no offset is committed, or if the lag of a partition is unknown. */
+  readonly lag: number | null
+}
+
+export interface OffsetRow {
+  readonly topic: string
+  readonly partition: number
+  readonly committed: number | null
+  readonly end: number | null
+  readonly lag: number | null
+  readonly memberId: string | null
+}
+
+export interface GroupPage extends GroupRow, Listing<OffsetRow> {
+  readonly members: readonly { readonly memberId: string; readonly clientId: string; readonly host: string }[]
+  readonly warnings: readonly string[]
+}
+
+export type Field = readonly [name: string, text: string]
+
+export interface LogRow {
+  readonly offset: number
+  readonly timeMs: number
+  readonly type: string
+  readonly fields: readonly Field[]
+}
+
+export interface LogPage {
+  /** Records up to this offset have been compacted. */
+  readonly start: number
+  readonly end: number
+  /** Newest first. */
+  readonly rows: readonly LogRow[]
+}
+
+export interface DiffRow {
+  readonly table: string
+  readonly key: string
+  readonly change: 'added' | 'changed' | 'removed'
+  readonly fields: readonly { readonly name: string; readonly before?: string; readonly after?: string }[]
+}
+
+export interface DiffPage {
+  /** The offsets whose images this node can rebuild. */
+  readonly start: number
+  readonly end: number
+  /** The comparison is still running. */
+  readonly isPending: boolean
+  readonly result: (Listing<DiffRow> & { readonly total: number }) | null
+}

@@ -1,0 +1,93 @@
+import type { ControllerImage } from '@quorate/controller'
+import { z } from 'zod'
+import type { NodeSample } from '../metadata/quorum-sampler.ts'
+import type { ClusterPage, NodeRow, Problem } from '../pages.ts'
+import { onCluster } from '../viewer.ts'
+import { view } from './view.ts'
+
+/** A node that is further behind than this is a problem. */
+const maxLagMs = 5_000
+
+export const cluster = view({
+  query: z.strictObject({}),
+  needs: () => [onCluster('describe')],
+  async read(_, { store, quorum }): Promise<ClusterPage> {
+    const sampled = await quorum.current()
+    const { image, offset } = store
+    const { term, members } = store.members.view()
+    const voters = new Map(members.filter(({ isVoter }) => isVoter).map(({ id, address }) => [id, address]))
+    const ids = new Set([...voters.keys(), ...(sampled?.keys() ?? [])])
+    for (const { brokerId } of image.brokers) ids.add(brokerId)
+    const nodes = [...ids].toSorted((a, b) => a - b).map((id) => nodeRow(id, image, voters, sampled))
+    const { rows } = image.partitions
+    const summary = {
+      clusterId: image.clusterId,
+      leaderId: nodes.find((node) => node.quorum === 'leader')?.id ?? null,
+      epoch: term,
+      offset,
+      topics: image.topics.size,
+      partitions: rows.size,
+      offline: rows.offline.total,
+      underReplicated: rows.underReplicated.total,
+      nodes,
+    }
+    return { ...summary, problems: problemsOf(summary), lag: quorum.history() }
+  },
+})
+
+function nodeRow(
+  id: number,
+  image: ControllerImage,
+  voters: ReadonlyMap<number, string | undefined>,
+  sampled: ReadonlyMap<number, NodeSample> | undefined,
+): NodeRow {
+  const [broker, sample] = [image.brokers.get(id), sampled?.get(id)]
+  const [endPoint] = (broker ?? image.controllers.get(id))?.endPoints ?? []
+  const isController = voters.has(id) || (sample !== undefined && image.controllers.get(id) !== undefined)
+  const status = (): NodeRow['status'] => {
+    if (sampled === undefined) return 'unknown'
+    if (sample?.isReachable !== true) return 'unreachable'
+    if (broker?.fenced) return 'fenced'
+    return broker?.inControlledShutdown ? 'stopping' : 'up'
+  }
+  return {
+    id,
+    roles: [...(isController ? ['controller' as const] : []), ...(broker ? ['broker' as const] : [])],
+    quorum: sample?.isLeader ? 'leader' : voters.has(id) ? 'voter' : 'observer',
+    status: status(),
+    address: endPoint === undefined ? (voters.get(id) ?? null) : `${endPoint.host}:${endPoint.port}`,
+    rack: broker?.rack ?? null,
+    leaders: broker === undefined ? null : image.partitions.rows.leaderships(id),
+    lagRecords: sample?.lagRecords ?? null,
+    lagMs: sample?.lagMs ?? null,
+  }
+}
+
+function problemsOf(page: Omit<ClusterPage, 'lag' | 'problems'>): Problem[] {
+  const { leaderId, offline, underReplicated, nodes } = page
+  const partitions = (count: number): string =>
+    count === 1 ? '1 partition is' : `${count.toLocaleString('en')} partitions are`
+  const problems: Problem[] = []
+  if (leaderId === null)
+    problems.push({
+      severity: 'critical',
+      text: 'This node cannot reach an active controller. Its pages may be out of date.',
+    })
+  if (offline > 0)
+    problems.push({ severity: 'critical', text: `${partitions(offline)} offline.`, filter: 'offline' })
+  for (const { id, roles, status, lagMs } of nodes) {
+    const name = `${roles.includes('controller') ? 'Controller' : 'Broker'} ${id}`
+    if (status === 'unreachable') problems.push({ severity: 'warning', text: `${name} is unreachable.` })
+    else if (status === 'fenced') problems.push({ severity: 'warning', text: `Broker ${id} is fenced.` })
+    else if ((lagMs ?? 0) > maxLagMs)
+      problems.push({
+        severity: 'warning',
+        text: `${name} is over ${maxLagMs / 1_000} s behind the metadata log.`,
+      })
+  }
+  if (underReplicated > 0) {
+    const text = `${partitions(underReplicated)} under-replicated.`
+    problems.push({ severity: 'warning', text, filter: 'under-replicated' })
+  }
+  return problems
+}

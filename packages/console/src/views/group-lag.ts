@@ -1,0 +1,82 @@
+import { type DescribedGroup, endOffsetsApi } from '../brokers/apis.ts'
+import type { GroupRow, OffsetRow } from '../pages.ts'
+import { onTopic, type Viewer } from '../viewer.ts'
+import type { Sources } from './view.ts'
+
+type PartitionKey = [topicId: string, partition: number]
+
+interface GroupWithLag {
+  readonly summary: GroupRow
+  readonly members: DescribedGroup['members']
+  readonly rows: readonly OffsetRow[]
+  readonly isPartial: boolean
+}
+
+/** Adds the end offsets from the partitions' leaders. Topics that are deleted, or that the viewer may not describe, are left out. */
+export async function withLag(
+  byCoordinator: readonly (readonly [number, readonly DescribedGroup[]])[],
+  sources: Sources,
+  viewer: Viewer,
+  warnings: Set<string>,
+): Promise<GroupWithLag[]> {
+  const groups = byCoordinator.flatMap(([coordinator, some]) => some.map((group) => ({ coordinator, group })))
+  const partitions = groups.flatMap(({ group }) => group.partitions)
+  const names = new Map<string, string>()
+  for (const topicId of new Set(partitions.map((one) => one.topicId))) {
+    const name = sources.store.image.topics.get(topicId)?.name
+    if (name !== undefined && viewer.allows(onTopic('describe', name))) names.set(topicId, name)
+  }
+  const keys = partitions
+    .filter(({ topicId }) => names.has(topicId))
+    .map((one): PartitionKey => [one.topicId, one.partition])
+  const ends = await endOffsets(keys, sources, warnings)
+  return groups.map(({ coordinator, group }) => {
+    const { groupId, state, members, memberCount, isPartial } = group
+    const rows = group.partitions
+      .filter(({ topicId }) => names.has(topicId))
+      .map(({ topicId, partition, committed, member }): OffsetRow => {
+        const end = ends.get(String([topicId, partition])) ?? null
+        // An offset that was committed beyond the end must not hide the lag of other partitions.
+        const lag = end === null || committed === null ? null : Math.max(0, end - committed)
+        return {
+          topic: names.get(topicId)!,
+          partition,
+          committed,
+          end,
+          lag,
+          memberId: members[member]?.memberId ?? null,
+        }
+      })
+      .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+    const topics = [...new Set(rows.map(({ topic }) => topic))]
+    const summary = {
+      groupId,
+      state,
+      coordinator,
+      memberCount,
+      topics,
+      lag: isPartial ? null : totalLag(rows),
+    }
+    return { summary, members, rows, isPartial }
+  })
+}
+
+async function endOffsets(
+  keys: readonly PartitionKey[],
+  { store: { image }, brokers }: Sources,
+  warnings: Set<string>,
+): Promise<ReadonlyMap<string, number | null | undefined>> {
+  const distinct = new Map(keys.map((key) => [String(key), key])).values()
+  const byLeader = Map.groupBy(distinct, (key) => image.partitions.get(key)?.leader ?? -1)
+  byLeader.delete(-1)
+  const request = (id: number) => ({ partitions: byLeader.get(id)! })
+  const responses = await brokers.requestEach(byLeader.keys(), endOffsetsApi, request, warnings)
+  return new Map(
+    responses.flatMap(([id, ends]) => byLeader.get(id)!.map((key, at) => [String(key), ends[at]])),
+  )
+}
+
+function totalLag(rows: readonly OffsetRow[]): number | null {
+  const lags = rows.filter(({ committed }) => committed !== null).map(({ lag }) => lag)
+  return lags.length === 0 || lags.includes(null) ? null : lags.reduce((sum: number, lag) => sum + lag!, 0)
+}

@@ -1,0 +1,69 @@
+import { type ControllerImage, type Partition, topicNamed } from '@quorate/controller'
+import { z } from 'zod'
+import { newestRecordsApi } from '../brokers/apis.ts'
+import { ConsoleError } from '../errors.ts'
+import type { Pages, PartitionRow, RecordsPage } from '../pages.ts'
+import { onTopic } from '../viewer.ts'
+import { countsOf, healthFilter, topicRow } from './topics.ts'
+import { pageSize, view, wholeNumber } from './view.ts'
+
+/** The most partitions of a topic that one request examines. */
+const maxExamined = 5_000
+
+const topicName = z.string().min(1).max(249)
+
+export const partitions = view({
+  query: z.strictObject({ topic: topicName, filter: healthFilter, after: wholeNumber.default(0) }),
+  needs: ({ topic }) => [onTopic('describe', topic)],
+  read({ topic: name, filter, after }, { store: { image } }): Pages['partitions'] {
+    const topic = topicRow(image, existing(image, name))
+    const matching = countsOf(image, filter)?.of(topic.topicId) ?? topic.partitions
+    const rows: PartitionRow[] = []
+    let id = after
+    for (
+      ;
+      id < Math.min(topic.partitions, after + maxExamined) && rows.length < Math.min(pageSize, matching);
+      id++
+    ) {
+      const partition = image.partitions.get([topic.topicId, id])!
+      const { leader, isr, replicas } = partition
+      if (filter === undefined || (filter === 'offline' ? leader === -1 : isr.length < replicas.length))
+        rows.push(partitionRow(partition))
+    }
+    const hasMore = id < topic.partitions && rows.length < matching
+    return { topic, rows, next: hasMore ? String(id) : null, isPartial: hasMore && rows.length < pageSize }
+  },
+})
+
+export const records = view({
+  query: z.strictObject({ topic: topicName, partition: wholeNumber, before: wholeNumber.optional() }),
+  needs: ({ topic }) => [onTopic('read', topic)],
+  async read({ topic, partition: partitionId, before }, { store: { image }, brokers }): Promise<RecordsPage> {
+    const { topicId } = existing(image, topic)
+    const leader = image.partitions.get([topicId, partitionId])?.leader
+    if (leader === undefined)
+      throw new ConsoleError('CONSOLE_NOT_FOUND', `The topic "${topic}" has no partition ${partitionId}.`)
+    if (leader === -1)
+      throw new ConsoleError('CONSOLE_UNAVAILABLE', 'This partition is offline: it has no leader.')
+    const request = { topicId, partitionId, before: before ?? Number.MAX_SAFE_INTEGER }
+    return { leader, ...(await brokers.request(leader, newestRecordsApi, request)) }
+  },
+})
+
+function existing(image: ControllerImage, name: string) {
+  const topic = topicNamed(image, name)
+  if (topic === undefined) throw new ConsoleError('CONSOLE_NOT_FOUND', `The topic "${name}" does not exist.`)
+  return topic
+}
+
+function partitionRow(partition: Partition): PartitionRow {
+  const { partitionId, leader, leaderEpoch, replicas, isr, addingReplicas, removingReplicas } = partition
+  return {
+    partition: partitionId,
+    leader: leader === -1 ? null : leader,
+    leaderEpoch,
+    replicas,
+    isr,
+    isReassigning: addingReplicas.length + removingReplicas.length > 0,
+  }
+}
