@@ -24,7 +24,7 @@ const workloads = [
 ]
 
 /** Three JVMs on two cores need minutes to compile Kafka's hot code. Kafka runs first, so it also warms the client. */
-const warmUpSeconds = { kafka: 150, quorate: 20 }
+const warmUpSeconds = { kafka: 150, onDisk: 45, inMemory: 20 }
 
 export const benchmark: Benchmark = async function* ({ runs, gigabytes }) {
   const hasKafka = prepareKafkaJars()
@@ -77,9 +77,9 @@ async function* compare(tools: PerformanceTools, program: string, scale: number)
       return { speeds, p99Ms, flushed: await measure(`${name}, flush.messages=1`, cluster, flushing) }
     })
   const kafka = await onDisk(apacheKafka, peer, warmUpSeconds.kafka)
-  const disk = await onDisk(quorate(program), 'Quorate', warmUpSeconds.quorate)
+  const disk = await onDisk(quorate(program), 'Quorate', warmUpSeconds.onDisk)
   await using dev = await inMemory(program, 3)
-  const memory = await warmAndMeasure('Quorate in memory', dev, warmUpSeconds.quorate)
+  const memory = await warmAndMeasure('Quorate in memory', dev, warmUpSeconds.inMemory)
 
   function* rowsOf(
     what: string,

@@ -37,7 +37,12 @@ export async function withTopic<Result>(
 ): Promise<Result> {
   const topic = `bench-${topicCount++}`
   const configEntries = flushes ? [{ name: 'flush.messages', value: '1' }] : []
-  const topics = [{ topic, numPartitions: partitions, replicationFactor: replicas, configEntries }]
+  // A single partition is always led by broker 1, so the warm-up reaches the process that is measured.
+  const replicaAssignment = Array.from({ length: partitions }, (_, partition) => ({
+    partition,
+    replicas: Array.from({ length: replicas }, (__, index) => 1 + ((partition + index) % brokers.length)),
+  }))
+  const topics = [{ topic, replicaAssignment, configEntries }]
   await withAdmin(brokers, (admin) => admin.createTopics({ topics, timeout, waitForLeaders: false }), timeout)
   await until(`every leader of ${topic} serves`, () =>
     withAdmin(brokers, async (admin) => (await admin.fetchTopicOffsets(topic)).length === partitions),

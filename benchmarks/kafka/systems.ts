@@ -1,11 +1,10 @@
 import type { ChildProcess } from 'node:child_process'
 import { execFileSync } from 'node:child_process'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { ProcessCluster, type Server } from '../../torture/kafka/cluster.ts'
 import { launch, terminate } from '../../torture/kafka/processes.ts'
+import { scratchDirectory } from './scratch.ts'
 
 /** Running brokers. Disposing kills them and deletes their data. */
 export interface System extends AsyncDisposable {
@@ -27,15 +26,11 @@ export async function withCluster<Result>(
   nodes: number,
   use: (cluster: ProcessCluster) => Promise<Result>,
 ): Promise<Result> {
-  const directory = await mkdtemp(join(tmpdir(), 'quorate-bench-'))
-  try {
-    // Kafka would otherwise hold the files of deleted topics for a minute.
-    const properties = { 'log.segment.delete.delay.ms': 1_000 }
-    await using cluster = await ProcessCluster.format({ server, directory, nodes, properties })
-    return await use(cluster)
-  } finally {
-    await rm(directory, { recursive: true })
-  }
+  using scratch = scratchDirectory()
+  // Kafka would otherwise hold the files of deleted topics for a minute.
+  const properties = { 'log.segment.delete.delay.ms': 1_000 }
+  await using cluster = await ProcessCluster.format({ server, directory: scratch.path, nodes, properties })
+  return await use(cluster)
 }
 
 /** `quorate dev`: all brokers in one process, with records in memory. */

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { javaOptions } from '../../torture/kafka/java.ts'
 import { launch, terminate } from '../../torture/kafka/processes.ts'
+import { scratchDirectory } from './scratch.ts'
 
 /** The records of one measurement. */
 export interface Load {
@@ -18,7 +18,7 @@ const runner = join(import.meta.dirname, '..', 'peers', 'kafka', 'ToolRunner.jav
 
 /** Kafka's ProducerPerformance and ConsumerPerformance. Calls must not overlap. */
 export class PerformanceTools implements AsyncDisposable {
-  readonly #directory = mkdtempSync(join(tmpdir(), 'quorate-bench-'))
+  readonly #scratch = scratchDirectory()
   readonly #java = launch(['java', ...javaOptions('-Duser.language=en', '-Duser.country=US'), runner], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })
@@ -50,13 +50,13 @@ export class PerformanceTools implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    rmSync(this.#directory, { recursive: true })
+    this.#scratch[Symbol.dispose]()
     return terminate(this.#java)
   }
 
   /** With `--record-size` the tool draws every byte at random, which takes more CPU time than either broker does. */
   #payloads(bytes: number): string {
-    const file = join(this.#directory, `${bytes}.txt`)
+    const file = join(this.#scratch.path, `${bytes}.txt`)
     const lines = Array.from({ length: 1_000 }, () => randomBytes(bytes).toString('base64').slice(0, bytes))
     writeFileSync(file, lines.join('\n'))
     return file
