@@ -104,8 +104,6 @@ class DiskPartitionLog implements PartitionLog {
   readonly #log: Log
   readonly #cache: TailCache
   readonly #ahead: ReadAhead
-  /** Where the last read from the disk ended. */
-  #readTo: Offset | undefined
   /** Replaced by every change other than an append. */
   #tail: Tail = []
 
@@ -177,17 +175,12 @@ class DiskPartitionLog implements PartitionLog {
   }
 
   async #readStored(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
-    const isSequential = from === this.#readTo
     const early = await this.#ahead.take(this, from)
     const batches = early
       ? sliceBatches(early, from, maxBytes)
       : await this.#log.read(from, { maxBytes: Math.max(1, maxBytes) })
-    const next = (this.#readTo = batches.length > 0 ? nextOffset(batches.at(-1)!) : from)
-    if (
-      isSequential &&
-      maxBytes >= minReadAheadBytes &&
-      next < (this.#tail[0]?.baseOffset ?? this.endOffset)
-    ) {
+    const next = batches.length > 0 ? nextOffset(batches.at(-1)!) : from
+    if (maxBytes >= minReadAheadBytes && next < (this.#tail[0]?.baseOffset ?? this.endOffset)) {
       const bytes = Math.min(maxBytes, maxReadAheadBytes)
       // A read returns at least one batch, and the next is probably as large as this one.
       const expected = Math.max(bytes, batches[0]?.payload.length ?? 0)

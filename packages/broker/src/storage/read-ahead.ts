@@ -10,7 +10,7 @@ interface Entry {
 /** An entry that this many later reads have passed is abandoned, and gives up its room. */
 const abandonedAfterReads = 1_000
 
-/** Holds the next read of each log that is read sequentially, so that the disk works while the client processes its response. */
+/** Holds the next read of each log that is being read, so that the disk works while the client processes its response. */
 export class ReadAhead {
   readonly #maxBytes: number
   /** Oldest first. */
