@@ -1,8 +1,9 @@
 /** A controller with an HTTP listener, in a process of its own. Arguments: its directory and its number of partitions. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { errorCode } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { openNode } from '@quorate/server'
-import { beginCluster, createTopics } from '../metadata/cluster.ts'
+import { beginCluster } from '../metadata/cluster.ts'
 
 const [path = '', partitions] = process.argv.slice(2)
 const topics = Number(partitions) / 10
@@ -21,9 +22,19 @@ await node.ready()
 
 // A tenth of the topics has one replica. With one of ten brokers fenced, each of those has an offline partition.
 const [broker] = await beginCluster(store, 10)
-await createTopics(store, topics / 10, { replicationFactor: 1 })
-await createTopics(store, topics, { first: store.image.topics.size })
-await store.execute.heartbeat({ ...broker!, wantFence: true })
+for (let first = 0; first < topics; first += 100) {
+  const some = Array.from({ length: 100 }, (_, n) => ({
+    name: `topic-${first + n}`,
+    numPartitions: 10,
+    replicationFactor: n % 10 === 0 ? 1 : 3,
+  }))
+  await store.execute.createTopics({ topics: some })
+}
+if (store.image.partitions.size !== Number(partitions)) throw new Error('some topics were not created')
+await store.execute.heartbeat({ ...broker!, wantFence: true }).catch((error: unknown) => {
+  // Moving this many leaders can take longer than a command may, and continues regardless.
+  if (errorCode(error) !== 'STORE_OUTCOME_UNKNOWN') throw error
+})
 while (store.image.sweeps.size > 0) await sleep(100)
 
 let commits = 0
