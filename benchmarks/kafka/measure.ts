@@ -30,7 +30,7 @@ const timeout = 60_000
 let topicCount = 0
 
 /** Runs `use` on a new topic, and deletes the topic. */
-export async function withTopic<Result>(
+async function withTopic<Result>(
   { brokers }: System,
   { partitions, replicas, flushes, ...shape }: Shape,
   use: (load: Load) => Promise<Result>,
