@@ -11,6 +11,8 @@ export interface CompactionContext {
   readonly clock: Clock
   readonly signal: AbortSignal
   readonly maxDecompressedBytes: number
+  /** Time between two checks of one log. */
+  readonly intervalMs: number
 }
 
 /** The offset of the last record of each key, among the records from the clean offset to `endOffset`. */
@@ -35,7 +37,10 @@ export async function compact(
   const { cleaner, removals } = log
   const dropsTombstones =
     cleaner.tombstonesSinceMs >= 0 && nowMs >= cleaner.tombstonesSinceMs + config.deleteRetentionMs
-  if (!dropsTombstones && !(isDirty && isDue(cleaner, log.stored?.sizeBytes ?? 0, config, nowMs))) return
+  // The oldest uncompacted record may have arrived a whole interval before the check that noticed it.
+  const isOverdue = nowMs - cleaner.dirtySinceMs + context.intervalMs >= config.maxCompactionLagMs
+  const isDue = isOverdue || isWorthCompacting(cleaner, log.stored?.sizeBytes ?? 0, config, nowMs)
+  if (!dropsTombstones && !(isDirty && isDue)) return
   const keys = await mapKeys(log, config, context)
   if (!dropsTombstones && keys.latest.size === 0 && keys.endOffset <= cleaner.cleanOffset) return
   const filter = new RecordFilter(keys, log.startOffset, dropsTombstones ? cleaner.tombstoneOffset : 0)
@@ -60,10 +65,14 @@ export async function compact(
 }
 
 /** Kafka never compacts a segment before it is rolled, and applications count on that delay. */
-function isDue(cleaner: CleanerState, sizeBytes: number, config: TopicConfig, nowMs: number): boolean {
+function isWorthCompacting(
+  cleaner: CleanerState,
+  sizeBytes: number,
+  config: TopicConfig,
+  nowMs: number,
+): boolean {
   const dirtyBytes = sizeBytes > cleaner.cleanBytes ? sizeBytes - cleaner.cleanBytes : sizeBytes
   const ageMs = nowMs - cleaner.dirtySinceMs
-  if (ageMs >= config.maxCompactionLagMs) return true
   const isRolled = dirtyBytes >= config.segmentBytes || ageMs >= config.segmentMs
   return isRolled && dirtyBytes >= sizeBytes * config.minCleanableDirtyRatio
 }

@@ -21,7 +21,8 @@ const checkpointsAtOnce = 500
 
 /** Writes checkpoints, enforces retention and compacts, until `signal` aborts. */
 export async function maintain(options: MaintenanceOptions, signal: AbortSignal): Promise<void> {
-  const { clock, logger, maxDecompressedBytes } = options
+  const { clock, logger, maxDecompressedBytes, compactionIntervalMs } = options
+  const compaction = { clock, signal, maxDecompressedBytes, intervalMs: compactionIntervalMs }
   const every = async (intervalMs: number, atOnce: number, task: (replica: Replica) => Promise<void>) => {
     const attempt = (replica: Replica): Promise<void> =>
       task(replica).catch((err: unknown) => {
@@ -51,8 +52,8 @@ export async function maintain(options: MaintenanceOptions, signal: AbortSignal)
       replica.log.producers.expire(clock.wallTime() - options.producerExpirationMs())
       return enforceRetention(replica, clock.wallTime())
     }),
-    every(options.compactionIntervalMs, 1, async ({ log, config }) => {
-      if (config.compacts) await compact(log, config, { clock, signal, maxDecompressedBytes })
+    every(compactionIntervalMs, 1, async ({ log, config }) => {
+      if (config.compacts) await compact(log, config, compaction)
     }),
   ]
   // Each loop ends only with the signal's reason.

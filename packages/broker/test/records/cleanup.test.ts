@@ -77,6 +77,14 @@ t.test('compaction leaves records that are too young or not committed', async (t
   t.same(await cluster.stored(11), ['1:a=2', '2:a=3'])
 })
 
+t.test('the first check after max.compaction.lag.ms compacts', async (t) => {
+  const configs = { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': 100 }
+  const cluster = await RecordCluster.create(t, [11], configs, { compactionIntervalMs: 15_000 })
+  for (const text of ['a=1', 'a=2']) ok(await cluster.append([text]))
+  await cluster.clock.advance(15_200)
+  t.same(await cluster.stored(11), ['1:a=2'])
+})
+
 t.test('a follower catches up across compacted gaps and epochs, and learns the producers', async (t) => {
   const cluster = await RecordCluster.create(t, [11, 12, 13], compacted, often)
   const idempotent = (): Buffer => batchOf(['a=3'], { producerId: 7, producerEpoch: 0, baseSequence: 0 })
