@@ -106,6 +106,7 @@ class Server implements KafkaServer {
       traffic: this.traffic,
       settings,
       logDir,
+      logger,
       clock,
       random,
     }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { toolArguments } from '../java.ts'
 import { outputOf, until } from '../processes.ts'
@@ -7,7 +7,7 @@ import { outputOf, until } from '../processes.ts'
 /** A running cluster of four brokers, of which 1 to 3 are controllers. */
 export interface Target {
   readonly bootstrap: string
-  /** For the input files of the tools. */
+  /** Holds the nodes' files, and the input files of the tools. */
   readonly directory: string
 }
 
@@ -97,6 +97,7 @@ export const checks: Readonly<Record<string, (target: Target) => Promise<void>>>
       await configs(`--describe ${entity}`, shown)
     }
     await configs('--alter --topic configured --delete-config cleanup.policy', /Completed/)
+    await configs('--describe --broker 4 --all', /auto.create.topics.enable=true [^]*node.id=4 /)
     await configs('--describe --topic configured --all', /cleanup.policy=delete /)
   },
 
@@ -144,6 +145,12 @@ export const checks: Readonly<Record<string, (target: Target) => Promise<void>>>
       /LeaderId:\s+[123][^]*CurrentVoters:.*"id": 3[^]*CurrentObservers:.*"id": 4/,
     )
     await quorum('describe --replication --human-readable', /Leader[^]*Follower[^]*Observer/)
+    const identity = await readFile(join(target.directory, 'node-3.data', 'meta.properties'), 'utf8')
+    const directoryId = /^directory\.id=(.+)$/m.exec(identity)![1]
+    await quorum(`remove-controller --controller-id 3 --controller-directory-id=${directoryId}`, /Removed/)
+    await until('node 3 observes', async () => /Observers:.*"id": 3/.test(await quorum('describe --status')))
+    await quorum(`--command-config ${join(target.directory, 'node-3.properties')} add-controller`, /Added/)
+    await quorum('describe --status', /CurrentVoters:.*"id": 3/)
     await toolOf(target, 'FeatureCommand')('describe', /metadata\.version/)
     await toolOf(target, 'BrokerApiVersionsCommand')('--command-config /dev/null', /Produce\(0\): 0 to 11/)
   },

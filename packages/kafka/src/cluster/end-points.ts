@@ -10,9 +10,16 @@ export interface BrokerAddress {
   readonly isFenced: boolean
 }
 
+const prefix = 'kafka:'
+
 /** The name under which a Kafka listener is registered. The prefix separates it from listeners that speak Quorate's protocol. */
 export function endPointName(listener: string): string {
-  return `kafka:${listener}`
+  return prefix + listener
+}
+
+/** The inverse of {@link endPointName}. Undefined if the end point is not a Kafka listener. */
+export function listenerNameOf(endPoint: string): string | undefined {
+  return endPoint.startsWith(prefix) ? endPoint.slice(prefix.length) : undefined
 }
 
 /** The registered brokers that have a Kafka listener with this name. */

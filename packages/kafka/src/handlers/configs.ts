@@ -1,9 +1,17 @@
 import { afterOthers } from '@quorate/base'
-import { ConfigResource, describeConfigs as describe, type DescribedConfig } from '@quorate/controller'
+import {
+  ConfigResource,
+  ConfigSource,
+  type Controller,
+  describeConfigs as describe,
+  type DescribedConfig,
+} from '@quorate/controller'
 import type { KafkaResponse } from '@quorate/kafka-protocol/codec'
 import { AlterConfigs, DescribeConfigs, IncrementalAlterConfigs } from '@quorate/kafka-protocol/messages'
+import type { Image } from '@quorate/store'
+import { staticConfigs, staticSource } from '../cluster/static-configs.ts'
 import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
-import { type Call, serve } from './handler.ts'
+import { type Call, serve, type Services } from './handler.ts'
 
 interface Resource {
   readonly resourceType: number
@@ -44,11 +52,35 @@ function denial(
 
 const keyOf = ({ resourceType, resourceName }: Resource): string => `${resourceType} ${resourceName}`
 
-export const describeConfigs = serve(DescribeConfigs, async (request, call, { controller }) => {
-  const image = await controller.currentImage()
+/** The configs of a resource. As in Kafka, only a broker itself knows its static configs. An empty `keys` means all. */
+function configsOf(
+  image: Image<Controller>,
+  resource: Resource,
+  keys: readonly string[],
+  { broker, settings, logDir }: Services,
+): readonly DescribedConfig[] | Failure {
+  const { resourceType, resourceName } = resource
+  const stored = describe(image, resource, keys)
+  if (isFailure(stored) || resourceType !== ConfigResource.broker || resourceName === '') return stored
+  if (Number(resourceName) !== broker.id)
+    return failure(
+      'INVALID_REQUEST',
+      `this is broker ${broker.id}; send the request to broker ${resourceName}`,
+    )
+  const configs = new Map(stored.map((config) => [config.name, config]))
+  for (const config of staticConfigs(image, { brokerId: broker.id, settings, logDir })) {
+    const isSet = (configs.get(config.name)?.source ?? ConfigSource.default) !== ConfigSource.default
+    if (!isSet && (keys.length === 0 || keys.includes(config.name))) configs.set(config.name, config)
+  }
+  return [...configs.values()]
+}
+
+export const describeConfigs = serve(DescribeConfigs, async (request, call, services) => {
+  const image = await services.controller.currentImage()
   const entry = ({ name, value, source, isSensitive, synonyms, type }: DescribedConfig) => ({
     name,
     value,
+    readOnly: source === staticSource,
     configSource: source,
     isSensitive,
     synonyms: request.includeSynonyms ? synonyms : [],
@@ -60,7 +92,7 @@ export const describeConfigs = serve(DescribeConfigs, async (request, call, { co
     const configs =
       (results.length < maxDescribedResources ? undefined : tooManyResources) ??
       denial(call, 'describeConfigs', resource) ??
-      describe(image, resource, keys?.length ? keys : undefined)
+      configsOf(image, resource, keys ?? [], services)
     results.push({ ...resource, ...statusOf(configs), configs: isFailure(configs) ? [] : configs.map(entry) })
     if (results.length % resourcesPerTurn === 0) await afterOthers()
   }

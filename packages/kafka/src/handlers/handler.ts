@@ -1,4 +1,4 @@
-import type { Clock, Random } from '@quorate/base'
+import type { Clock, Logger, Random } from '@quorate/base'
 import type { Broker, Replicas } from '@quorate/broker'
 import type { Controller } from '@quorate/controller'
 import type { KafkaApi, KafkaRequest } from '@quorate/kafka-protocol/codec'
@@ -42,6 +42,8 @@ export interface Services {
   readonly settings: Settings
   /** Where the partitions are stored, as DescribeLogDirs reports it. */
   readonly logDir: string
+  /** Limits repeated messages, since clients can cause them at will. */
+  readonly logger: Logger
   readonly clock: Clock
   readonly random: Random
 }

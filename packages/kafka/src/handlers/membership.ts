@@ -13,11 +13,19 @@ import { codeOf, failure, isFailure, statusOf } from '../failure.ts'
 import { serve } from './handler.ts'
 
 const groupKeyType = 0
+const transactionKeyType = 1
 const firstVersionWithManyKeys = 4
 const firstVersionWithManyMembers = 3
 
 export const findCoordinator = serve(FindCoordinator, async (request, call, services) => {
-  const { controller, topicCreator, store } = services
+  const { controller, topicCreator, store, logger } = services
+  const { clientId, remoteAddress } = call
+  // librdkafka retries this refusal until its timeout, and does not report the cause.
+  if (request.keyType === transactionKeyType)
+    logger.warn(
+      { clientId, remoteAddress },
+      'transactions are not supported; remove transactional.id from the producer',
+    )
   const keys = call.version >= firstVersionWithManyKeys ? request.coordinatorKeys : [request.key]
   const rejections = keys.map((key) =>
     request.keyType === groupKeyType

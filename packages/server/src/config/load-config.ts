@@ -14,6 +14,7 @@ interface TlsFiles {
 /** A valid config, and its likely mistakes with file and line. */
 export interface CheckedConfig extends ServerProperties {
   readonly warnings: readonly string[]
+  readonly isServerProperties: boolean
 }
 
 /**
@@ -60,11 +61,12 @@ export function parseConfig(text: string, name: string): Config {
 }
 
 function checkConfig(text: string, name: string): CheckedConfig {
-  if (isProperties(text)) return { ...parseServerProperties(text, name), warnings: [] }
+  if (isProperties(text))
+    return { ...parseServerProperties(text, name), warnings: [], isServerProperties: true }
   const document = configDocument(text, name)
   const config = document.as(configSchema)
   const inconsistency = findInconsistency(config)
   if (inconsistency !== undefined) throw invalidConfig(document.at(inconsistency.path, inconsistency.what))
   const warnings = suspectValues(config).map(({ path, what }) => document.at(path, what))
-  return { config, warnings, notices: [], topicDefaults: [] }
+  return { config, warnings, notices: [], topicDefaults: [], isServerProperties: false }
 }

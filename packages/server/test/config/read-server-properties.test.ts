@@ -58,6 +58,7 @@ t.test('TLS, SASL and the authorizer are translated', async (t) => {
   t.has(listener, { tls: { key: 'client.pem' }, saslMechanisms: ['SCRAM-SHA-512'] })
   t.equal(listener?.tls?.authorities, undefined, 'a certificate cannot replace the login')
   const mutual = parse(protocols('SSL', 'SSL'), ...pem, 'ssl.client.auth=required').config.kafka!.listeners
+  t.notMatch(parse(protocols('SSL', 'PLAINTEXT'), ...pem, 'ssl.client.auth=required').notices[0], /ssl/)
   t.has(mutual, [{ requireClientCertificate: true, tls: { authorities: 'trust.pem' } }])
 })
 
@@ -112,6 +113,10 @@ t.test('format and start take the file, and topics inherit its defaults', async 
   await writeFile(file, `\uFEFF${text}`)
   const formatted = await run(['format', '--config', file, '--cluster-id', 'shop'])
   t.match(formatted, { code: 0, stdout: /ignored: num\.network\.threads/ })
+  t.match(
+    readFileSync(join(file, '../data/meta.properties'), 'utf8'),
+    /^version=1\ncluster\.id=shop\nnode\.id=1\ndirectory\.id=[\w-]{22}\n$/m,
+  )
   const first = start(['start', '--config', file])
   t.teardown(() => first.kill())
   await first.printed('"ready"')

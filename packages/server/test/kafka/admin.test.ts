@@ -80,6 +80,22 @@ t.test('configs are altered resource by resource', async (t) => {
   t.same(await own(), ['retention.bytes=9'])
 })
 
+t.test('a broker describes the settings that it was started with', async (t) => {
+  const resources = ['1', '2'].map((resourceName) => ({
+    resourceType: 4,
+    resourceName,
+    configurationKeys: ['auto.create.topics.enable', 'listeners', 'node.id', 'num.partitions'],
+  }))
+  const { results } = await one.request(api.DescribeConfigs, { resources })
+  t.same(errorsOf(results), ['NONE', 'INVALID_REQUEST'])
+  t.same(results[0]!.configs.map(({ name, value, readOnly }) => `${name}=${value} ${readOnly}`).toSorted(), [
+    'auto.create.topics.enable=false true',
+    `listeners=CLIENT://${kafka.bootstrapServers[0]} true`,
+    'node.id=1 true',
+    'num.partitions=1 false',
+  ])
+})
+
 t.test('ACLs, quotas and SCRAM credentials can be created, described and deleted', async (t) => {
   const acl = {
     resourceType: 2,
@@ -187,6 +203,19 @@ t.test('the quorum and the cluster are described, and invalid changes to them ar
     'BROKER_ID_NOT_REGISTERED',
     'INVALID_UPDATE_VERSION',
   ])
+})
+
+t.test('an observer becomes a voter, and is removed again', async (t) => {
+  const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
+  const quorum = async () => (await two.request(api.DescribeQuorum, { topics })).topics[0]!.partitions[0]!
+  const voters = async () => (await quorum()).currentVoters.map(({ replicaId }) => replicaId)
+  const { replicaId: voterId, replicaDirectoryId: voterDirectoryId } = (await quorum()).observers[0]!
+  const voter = { clusterId: kafka.clusterId, voterId, voterDirectoryId }
+  const listeners = [{ name: 'CONTROLLER', host: `node-${voterId}`, port: 1 }]
+  t.has(await two.request(api.AddRaftVoter, { ...voter, listeners, timeoutMs: 10_000 }), { errorCode: 0 })
+  t.same(await voters(), [0, voterId])
+  t.has(await two.request(api.RemoveRaftVoter, voter), { errorCode: 0 })
+  t.same(await voters(), [0])
 })
 
 t.test('offsets can be listed and deleted, and do not apply to a recreated topic', async (t) => {

@@ -18,7 +18,8 @@ import { batchOf, errorsOf, fetchValues, produce, produceRequest } from './suppo
 import { wireClient } from './support/wire-client.ts'
 
 const reasons: unknown[] = []
-const warn = (fields: object) => void reasons.push((fields as { err?: { code?: string } }).err?.code)
+const warn = (fields: object, message?: string) =>
+  void reasons.push((fields as { err?: { code?: string } }).err?.code ?? message)
 const kafka = await startKafka({ topics: ['t', 'zstd', 'ordered'], logger: { ...silentLogger, warn } })
 t.teardown(() => kafka.close())
 const address = kafka.bootstrapServers[0]!
@@ -59,6 +60,12 @@ t.test('an invalid batch gets an error code, and nothing is appended', async (t)
   const { responses } = await bystander.request(Produce, produceRequest('t', batchOf(['a']), 2))
   t.same(errorsOf(responses[0]!.partitionResponses), ['INVALID_REQUIRED_ACKS'])
   t.same((await fetchValues(bystander, 't')).values, [])
+})
+
+t.test('a transactional producer is refused, with a logged reason', async (t) => {
+  const { coordinators } = await bystander.request(FindCoordinator, { keyType: 1, coordinatorKeys: ['tx'] })
+  t.same(errorsOf(coordinators), ['UNSUPPORTED_VERSION'])
+  t.match(reasons.at(-1), /remove transactional\.id/)
 })
 
 t.test('zstd is refused for versions that predate it', async (t) => {

@@ -2,6 +2,7 @@ import { invalidConfig } from '../../config/config-file.ts'
 import { loadCheckedConfig } from '../../config/load-config.ts'
 import { inspectDirectory } from '../../directory/inspect.ts'
 import { formatDirectory } from '../../directory/format-directory.ts'
+import { writeMetaProperties } from '../../directory/meta-properties.ts'
 import { ServerError } from '../../errors.ts'
 import { readScramOption } from '../scram-option.ts'
 import type { Terminal } from '../terminal.ts'
@@ -26,6 +27,7 @@ export async function formatCommand(command: FormatCommand, terminal: Terminal):
   const {
     config,
     notices,
+    isServerProperties,
     warnings: [mistake],
   } = loadCheckedConfig(command.config)
   // A start script that runs `format --ignore-formatted` every time must keep working.
@@ -39,7 +41,7 @@ export async function formatCommand(command: FormatCommand, terminal: Terminal):
       'Leave it out, and create users with quorate users set',
     )
   }
-  const { clusterId, nodeId, directoryId, created } = await formatDirectory({
+  const formatted = await formatDirectory({
     directory: config.dataDirectory,
     clusterId: agreedClusterId(command.clusterId, config.clusterId),
     nodeId: config.nodeId,
@@ -47,6 +49,9 @@ export async function formatCommand(command: FormatCommand, terminal: Terminal):
     joins: command.join ?? false,
     users,
   })
+  const { clusterId, nodeId, directoryId, created } = formatted
+  if (created && isServerProperties && config.roles.includes('controller'))
+    await writeMetaProperties(config.dataDirectory, formatted)
   for (const notice of notices) terminal.print(notice)
   const verb = created ? 'formatted' : 'already formatted:'
   terminal.print(

@@ -34,7 +34,11 @@ export function nodeTls(file: Properties, { quorum, interBroker }: Listeners): o
     file.invalid('listener.security.protocol.map', `${what}; use SSL for ${quorum.name}`)
   if (quorum.protocol.startsWith('SASL'))
     throw refuse(`gives ${quorum.name} ${quorum.protocol}, but nodes authenticate only with certificates`)
-  if (quorum.protocol === 'SSL') return tlsOf(file, quorum.name, { verifiesPeers: true })
+  if (quorum.protocol === 'SSL') {
+    // Nodes always present certificates. Reading the key keeps it out of the list of ignored keys.
+    file.text(keyFor(file, quorum.name, 'ssl.client.auth'))
+    return tlsOf(file, quorum.name, { verifiesPeers: true })
+  }
   if (interBroker === undefined || interBroker.protocol === 'PLAINTEXT') return undefined
   throw refuse(
     `gives the inter-broker listener ${interBroker.protocol}, but replication uses the security of the controller listener, which has none`,

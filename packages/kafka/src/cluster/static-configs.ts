@@ -1,0 +1,59 @@
+import type { Controller, DescribedConfig } from '@quorate/controller'
+import type { Image } from '@quorate/store'
+import type { Settings } from '../settings.ts'
+import { listenerNameOf } from './end-points.ts'
+
+/** Kafka's `STATIC_BROKER_CONFIG`. */
+export const staticSource = 4
+
+const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
+
+interface BrokerFacts {
+  readonly brokerId: number
+  readonly settings: Settings
+  readonly logDir: string
+}
+
+/** What a broker was started with, under Kafka's names. Admin UIs and topic provisioners read these. */
+export function staticConfigs(
+  image: Image<Controller>,
+  { brokerId, settings, logDir }: BrokerFacts,
+): DescribedConfig[] {
+  const { rack = null, endPoints = [] } = image.brokers.get(brokerId) ?? {}
+  const listeners = endPoints.flatMap(({ name, host, port, securityProtocol }) => {
+    const listener = listenerNameOf(name)
+    if (listener === undefined) return []
+    const url = `${listener}://${host.includes(':') ? `[${host}]` : host}:${port}`
+    return [{ url, protocol: `${listener}:${securityProtocols[securityProtocol]}` }]
+  })
+  const urls = listeners.map(({ url }) => url).join()
+  const replicas = settings.offsetsTopicReplicationFactor
+  return [
+    config('node.id', 'INT', brokerId),
+    config('broker.id', 'INT', brokerId),
+    config('broker.rack', 'STRING', rack),
+    config('log.dirs', 'STRING', logDir),
+    config('listeners', 'STRING', urls),
+    config('advertised.listeners', 'STRING', urls),
+    config('listener.security.protocol.map', 'STRING', listeners.map(({ protocol }) => protocol).join()),
+    config('auto.create.topics.enable', 'BOOLEAN', settings.autoCreateTopics),
+    config('delete.topic.enable', 'BOOLEAN', true),
+    config('offsets.topic.num.partitions', 'INT', settings.offsetsTopicPartitions),
+    config('offsets.topic.replication.factor', 'SHORT', replicas === -1 ? null : replicas),
+    config('offsets.retention.minutes', 'INT', Math.ceil(settings.offsetsRetentionMs / 60_000)),
+    config('group.coordinator.rebalance.protocols', 'LIST', 'classic'),
+    config('group.initial.rebalance.delay.ms', 'INT', settings.groupInitialRebalanceDelayMs),
+    config('group.min.session.timeout.ms', 'INT', settings.groupMinSessionTimeoutMs),
+    config('group.max.session.timeout.ms', 'INT', settings.groupMaxSessionTimeoutMs),
+    config('group.max.size', 'INT', settings.groupMaxSize),
+  ]
+}
+
+function config(
+  name: string,
+  type: DescribedConfig['type'],
+  given: boolean | number | string | null,
+): DescribedConfig {
+  const own = { name, value: given === null ? null : String(given), source: staticSource }
+  return { ...own, type, isSensitive: false, synonyms: [own] }
+}
