@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
 import { controller, type ControllerRecord, emptyImage, foldRecords } from '@quorate/controller'
-import { openStore } from '@quorate/store'
+import { type HistoryOptions, openStore, StoreError } from '@quorate/store'
 import t from 'tap'
 import { openConsole, type Viewer, type WebConsole } from '../src/index.ts'
 import type { Pages, Update } from '../src/pages.ts'
@@ -144,6 +144,38 @@ t.test('the log is paged, and any two of its offsets can be compared', async (t)
     (await diff(0, offsets[0])).find(({ table }) => table === 'clusterId'),
     { fields: [{ after: 'shop' }] },
   )
+})
+
+t.test('after compaction, the pages offer only the offsets that the node retains', async (t) => {
+  await using node = await open()
+  const start = await node.setRetention(1)
+  // A log that has been compacted up to the console's first image.
+  const store = {
+    members: node.store.members,
+    get image() {
+      return node.store.image
+    },
+    get offset() {
+      return node.store.offset
+    },
+    async *history({ after = 0, ...rest }: HistoryOptions = {}) {
+      if (after < start - 1) throw new StoreError('STORE_HISTORY_GONE', 'compacted', { offset: start - 1 })
+      yield* node.store.history({ after, ...rest })
+    },
+  }
+  await using web = openConsole({ store: store as unknown as typeof node.store, connect })
+  const [from, to] = [await node.setRetention(2), await node.setRetention(3)]
+  t.same(
+    (await ask(web, 'log')).data!.rows.map(({ offset }) => offset),
+    [to, from, start],
+  )
+  t.match((await ask(web, 'diff', `from=${from}&to=${to}`)).data, {
+    start,
+    result: { rows: [{ fields: [{ before: '2', after: '3' }] }] },
+  })
+  t.match((await ask(web, 'diff', `from=${start - 1}&to=${to}`)).error, {
+    message: `offsets from ${start} to ${to}`,
+  })
 })
 
 t.test('streams are limited in number, and a stream that is not read computes nothing', async (t) => {

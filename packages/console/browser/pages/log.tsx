@@ -30,7 +30,7 @@ export function Log({ query: { until }, data }: PageProps<'log'>) {
         label="Metadata records"
         rows={rows}
         keyOf={({ offset }) => offset}
-        empty="These records have been compacted."
+        empty="The log retains no records up to this offset."
         columns={[
           [
             'Offset',

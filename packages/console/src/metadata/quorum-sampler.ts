@@ -95,9 +95,13 @@ export class QuorumSampler {
     try {
       const members = await store.members.list()
       const { brokers, controllers } = store.image
+      // Other observers are clients that follow the log, or controllers that were removed from the quorum and stopped.
+      const isNode = (one: Member): boolean =>
+        one.isVoter ||
+        brokers.get(one.id) !== undefined ||
+        (controllers.get(one.id) !== undefined && this.#sampleOf(one).isReachable)
       const nodes = members
-        // Clients that follow the log are observers too.
-        .filter(({ id, isVoter }) => isVoter || (brokers.get(id) ?? controllers.get(id)) !== undefined)
+        .filter(isNode)
         // A node with a replaced disk is briefly listed twice. The entry that was heard last wins.
         .toSorted((a, b) => (b.silentMs ?? Number.MAX_VALUE) - (a.silentMs ?? Number.MAX_VALUE))
       this.#latest = { sample: new Map(nodes.map((one) => [one.id, this.#sampleOf(one)])), atMs: clock.now() }
