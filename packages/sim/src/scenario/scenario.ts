@@ -109,8 +109,9 @@ async function recover(context: FaultContext): Promise<void> {
   const { reach, network, nodes } = cluster
   cluster.traceFault(0, 'healing')
   cluster.monitor.listener = undefined
-  network.tampering = undefined
   const survivors = chooseSurvivors(context)
+  if (network.tampering !== undefined) dropObserversAhead(cluster, survivors)
+  network.tampering = undefined
   for (const node of nodes) {
     if (survivors.has(node)) continue
     node.kill(true)
@@ -151,6 +152,17 @@ function chooseSurvivors({ cluster, random }: FaultContext): Set<SimulatedNode> 
     if (!isVoter && !canFindQuorum(cluster, node, survivors)) survivors.delete(node)
   }
   return survivors
+}
+
+/**
+ * A voter can pass a false epoch on to an observer. If that voter stays down, the observer waits until the quorum reaches the
+ * epoch, which is a documented limit.
+ */
+function dropObserversAhead(cluster: Cluster, survivors: Set<SimulatedNode>): void {
+  const epochOf = (node: SimulatedNode): number => node.status?.epoch ?? node.disk.hardState?.epoch ?? 0
+  const voters = [...survivors].filter((node) => isWholeVoter(cluster.firstVoters, node))
+  const highest = Math.max(...voters.map(epochOf))
+  for (const node of survivors) if (!voters.includes(node) && epochOf(node) > highest) survivors.delete(node)
 }
 
 /** How often, within the time they have, survivors that stopped are started again. */
