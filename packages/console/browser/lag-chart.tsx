@@ -3,7 +3,7 @@ import type { ClusterPage } from '../src/pages.ts'
 interface ChartProps {
   readonly title: string
   readonly lag: ClusterPage['lag']
-  readonly measure: 'ms' | 'records'
+  readonly measure: 'ms' | 'offsets'
 }
 
 const [left, right, top, bottom] = [48, 540, 10, 128]

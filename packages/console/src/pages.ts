@@ -38,7 +38,7 @@ export interface NodeRow {
   readonly address: string | null
   readonly rack: string | null
   readonly leaders: number | null
-  readonly lagRecords: number | null
+  readonly lagOffsets: number | null
   readonly lagMs: number | null
 }
 
@@ -50,9 +50,9 @@ export interface Problem {
 }
 
 /** One value a second, oldest first; null where the lag is unknown. */
-export interface LagSeries {
+interface LagSeries {
   readonly id: number
-  readonly records: readonly (number | null)[]
+  readonly offsets: readonly (number | null)[]
   readonly ms: readonly (number | null)[]
 }
 

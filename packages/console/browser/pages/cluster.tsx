@@ -46,7 +46,7 @@ export function Cluster({ data }: PageProps<'cluster'>) {
         ]}
       />
       <div class="columns">
-        <LagChart title="Metadata lag in records" lag={lag} measure="records" />
+        <LagChart title="Metadata lag in offsets" lag={lag} measure="offsets" />
         <LagChart title="Metadata lag in seconds" lag={lag} measure="ms" />
       </div>
       <Table
@@ -61,7 +61,7 @@ export function Cluster({ data }: PageProps<'cluster'>) {
           ['Address', ({ address }) => address ?? '–', 'code'],
           ['Rack', ({ rack }) => rack ?? '–'],
           ['Partitions led', ({ leaders }) => number(leaders), 'number'],
-          ['Lag, records', ({ lagRecords }) => number(lagRecords), 'number'],
+          ['Lag, offsets', ({ lagOffsets }) => number(lagOffsets), 'number'],
           ['Lag, ms', ({ lagMs }) => number(lagMs), 'number'],
         ]}
       />

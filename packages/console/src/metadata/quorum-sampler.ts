@@ -8,7 +8,7 @@ import { within } from './within.ts'
 export interface NodeSample {
   readonly isLeader: boolean
   readonly isReachable: boolean
-  readonly lagRecords: number | null
+  readonly lagOffsets: number | null
   /** The time since the node last had the whole log. */
   readonly lagMs: number | null
 }
@@ -73,7 +73,7 @@ export class QuorumSampler {
       .toSorted((a, b) => a - b)
       .map((id) => ({
         id,
-        records: this.#history.map((sample) => sample?.get(id)?.lagRecords ?? null),
+        offsets: this.#history.map((sample) => sample?.get(id)?.lagOffsets ?? null),
         ms: this.#history.map((sample) => sample?.get(id)?.lagMs ?? null),
       }))
     return { seconds: maxSamples, series }
@@ -119,7 +119,7 @@ export class QuorumSampler {
     return {
       isLeader,
       isReachable,
-      lagRecords: lag ?? null,
+      lagOffsets: lag ?? null,
       lagMs: lagMs === undefined ? null : Math.round(lagMs),
     }
   }

@@ -58,7 +58,7 @@ function nodeRow(
     address: endPoint === undefined ? (voters.get(id) ?? null) : `${endPoint.host}:${endPoint.port}`,
     rack: broker?.rack ?? null,
     leaders: broker === undefined ? null : image.partitions.rows.leaderships(id),
-    lagRecords: sample?.lagRecords ?? null,
+    lagOffsets: sample?.lagOffsets ?? null,
     lagMs: sample?.lagMs ?? null,
   }
 }

@@ -84,8 +84,8 @@ function addControllerGauges(gauge: AddGauge, { id, store, lagMs }: MeasuredNode
 /** Only the leader knows the end of the log, so it reports the lag of every node. */
 function replicaLag({ store }: MeasuredNode): Gauge {
   return new Gauge({
-    name: 'quorate_metadata_lag_records',
-    help: 'Records of the metadata log that a node lacks. Reported by the active controller',
+    name: 'quorate_metadata_lag_offsets',
+    help: 'Offsets of the Raft log, one for each batch, that a node lacks. Reported by the active controller',
     labelNames: ['node_id'],
     registers: [],
     collect() {

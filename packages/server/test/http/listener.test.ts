@@ -83,7 +83,7 @@ t.test('a node that loses its controller stays live, becomes unready, and report
   await eventually('the lag falls', async () => (await lag()) < 1_500)
   t.match(
     (await get(`http://${controller.httpAddress}/metrics`)).body,
-    /^quorate_metadata_lag_records{node_id="2"} \d/m,
+    /^quorate_metadata_lag_offsets{node_id="2"} \d/m,
   )
   await controller.close()
   await eventually('it is not ready', async () => (await ask('/readyz')).status === 503)
