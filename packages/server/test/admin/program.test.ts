@@ -93,7 +93,8 @@ t.test('an error is one line, with a code that scripts can distinguish', async (
   const path = t.testdir({
     'topics.yaml':
       'apiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nmetadata: { name: a }\nspec: { partitions: 2 }',
-    'moves.json': '{"partitions": [{"topic": "a", "partition": 0, "replicas": [2]}]}',
+    // Two replicas, because the topic's only one may be placed on any broker.
+    'moves.json': '{"partitions": [{"topic": "a", "partition": 0, "replicas": [2, 1]}]}',
   })
   const address = `127.0.0.1:${await freePort()}`
   await using cluster = await openCluster({ path: `${path}/one`, id: 1, peers: { 1: address } })
