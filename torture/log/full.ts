@@ -1,5 +1,6 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { Tally } from './campaign.ts'
 import type { Campaign, Row } from './campaign.ts'
 import type { Fault } from './faults.ts'
@@ -139,6 +140,8 @@ async function fillWhileRunning(writer: Writer, round: Round): Promise<Outcome> 
   const opened = await writer.request({ do: 'open', path, limits, logs: states.length })
   if (opened.failure !== undefined) return refused(`opening: ${opened.failure}`)
   disk.fill(writer.pid, minFreeBytes + random.between(0, mostFreeBytes))
+  // A log measures the free space once a second. Until then it would write into its reserve.
+  if (keepsFree) await delay(1_100)
   const tasks = tasksFor(states, random)
   const run = { do: 'run', journal, tasks, callers, answerAfter: Infinity } as const
   const { failure } = await writer.request({
