@@ -102,8 +102,9 @@ t.test('Chromium shows every page of a live cluster', { skip, timeout: 180_000 }
   await keyboard.press('4')
   await row(`principal=User:${markup}`).waitFor()
   const before = store.offset
-  await createTopics(['invoices'], 2)
+  // The topic comes last, so that a page that shows it also includes the changed credential.
   await cluster.addUser('none')
+  await createTopics(['invoices'], 2)
   await shows('log', /TopicRecord.*name=invoices/, /CredentialRecord.*name=none.*salt=\(hidden\)/)
   await page.getByRole('link', { name: 'Compare images' }).click()
   await row(markup).waitFor()
