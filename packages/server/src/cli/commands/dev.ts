@@ -46,7 +46,7 @@ async function runCluster(options: DevOptions, terminal: Terminal): Promise<void
   )
   if (options.httpPort !== undefined)
     terminal.print(
-      `The console is at http://127.0.0.1:${options.httpPort}/, and the controller's metrics at /metrics. Brokers use the following ports.`,
+      `The console is at http://127.0.0.1:${options.httpPort}/, and the controller's metrics at http://127.0.0.1:${options.httpPort}/metrics. Brokers use the following ports.`,
     )
   terminal.print('Topics are created on first use. Press Ctrl-C to stop.')
   terminal.announce({ type: 'ready', nodeId: 1, address: bootstrapServers[0]! })
