@@ -12,7 +12,7 @@ import type { Store } from '@quorate/store'
 import { page } from './assets.ts'
 import { BrokerLink, type Connect } from './brokers/broker-link.ts'
 import { ConsoleError } from './errors.ts'
-import { event, LiveUpdates } from './live.ts'
+import { event, LiveUpdates, tickMs } from './live.ts'
 import { Comparisons } from './metadata/comparisons.ts'
 import { PastImages } from './metadata/past-images.ts'
 import { QuorumSampler } from './metadata/quorum-sampler.ts'
@@ -57,7 +57,6 @@ interface Outcome {
   readonly json: string
 }
 
-const tickMs = 1_000
 /** Requests other than streams that may run at once. */
 const maxRunning = 32
 
@@ -70,7 +69,7 @@ class NodeConsole implements WebConsole {
   readonly #sources: Sources
   readonly #clock: Clock
   readonly #logger: Logger
-  readonly #live = new LiveUpdates()
+  readonly #live: LiveUpdates
   readonly #closing = new AbortController()
   #cancelTick: Cancel | undefined
   #running = 0
@@ -80,6 +79,7 @@ class NodeConsole implements WebConsole {
     const logger = limitRepeats(options.logger ?? silentLogger, clock)
     const images = new PastImages(store, logger)
     this.#clock = clock
+    this.#live = new LiveUpdates(clock)
     this.#logger = logger
     this.#sources = {
       store,
