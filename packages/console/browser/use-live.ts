@@ -9,7 +9,7 @@ export interface Live extends Update<unknown> {
 }
 
 const retryMs = 1_500
-/** The node sends an event every second, or after a few if a broker is slow. */
+/** The node sends an event every second, or after a few if it is busy or a broker is slow. */
 const silenceMs = 9_000
 
 /** Streams the data of a route. A hidden tab disconnects, because a browser allows only six connections to a host. */

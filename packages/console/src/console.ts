@@ -39,7 +39,7 @@ export interface ConsoleOptions {
 export interface ConsoleRequest {
   /** The path and the query string. */
   readonly url: string
-  /** Whether the client accepts `text/event-stream`, and so wants an update every second. */
+  /** Whether the client accepts `text/event-stream`, and so wants updates: every second, or less often on a busy node. */
   readonly isLive: boolean
   readonly viewer: Viewer
 }

@@ -2,7 +2,7 @@ import { afterOthers, type Clock } from '@quorate/base'
 
 /** The interval of {@link LiveUpdates.tick}. */
 export const tickMs = 1_000
-/** A busy node skips up to this many ticks after a round of updates, so that rounds take a tenth of its time at most. */
+/** A node skips a tick for each 100 ms that a round of updates waited for the event loop, up to this many. */
 const maxSkippedTicks = 3
 /** A stream ends after this many ticks. The browser then logs in again, so that a deleted user loses access. */
 const ticksInStream = 60
