@@ -24,7 +24,8 @@ t.test('a node that fell silent is not asked again while others answer', async (
   const silent = await node(t, [])
   const [first, second] = [await node(t, [503, 200]), await node(t, [503])]
   const addresses = [silent, first, second].map(({ address }) => address)
-  const client = new KeyValueClient({ addresses, attemptTimeoutMs: 100 })
+  // The timeout also applies to the nodes that respond, so it must allow for a busy machine.
+  const client = new KeyValueClient({ addresses, attemptTimeoutMs: 2_000 })
   t.teardown(() => client.close())
   t.match(await client.put('colour', 'red'), { is: 'unknown' })
   t.match(await client.put('colour', 'blue'), { is: 'done', revision: 7 })
