@@ -50,7 +50,10 @@ function interrupted(): ServerError {
   )
 }
 
-/** The program, ready to parse its arguments. */
+/**
+ * The program, ready to parse its arguments. Commands that run a node or use Kafka's protocol import that code when they run,
+ * so that the other commands start sooner.
+ */
 export function buildProgram(terminal: Terminal): Command {
   const program = new Command('quorate')
     .description('Run and administer Quorate controllers and brokers.')

@@ -1,4 +1,4 @@
-import { kafkaSettings } from '@quorate/kafka'
+import { kafkaSettings } from '@quorate/kafka/settings'
 import { z } from 'zod'
 import { splitAddress } from './address.ts'
 

@@ -1,6 +1,6 @@
 import type { Clock, Closers, Logger, Random } from '@quorate/base'
 import { type Broker, type BrokerOptions, openBroker } from '@quorate/broker'
-import { type KafkaServer, openKafkaServer } from '@quorate/kafka'
+import type { KafkaServer } from '@quorate/kafka'
 import type { AclAuthorization } from './acl-authorization.ts'
 import type { NodeOptions } from './options.ts'
 import { peerConnector } from './peer-connector.ts'
@@ -32,6 +32,8 @@ export async function openBrokerRole(
   }
   if (options === undefined) return { broker: closeLater(await openBroker(brokerOptions)), kafka: undefined }
 
+  // A node without Kafka listeners starts sooner without this code.
+  const { openKafkaServer } = await import('@quorate/kafka')
   const { store, clock, random, logger } = brokerOptions
   const ports = { clock, random, logger }
   const { listeners, storage, replication, logDir, settings } = options

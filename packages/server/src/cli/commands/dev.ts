@@ -1,8 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import type { KafkaCluster } from '../../embedded/kafka-cluster.ts'
-import { startKafka } from '../../embedded/start-kafka.ts'
 import { ServerError } from '../../errors.ts'
-import { nodeLogger } from '../../node/logger.ts'
 import { tuneGarbageCollection } from '../garbage-collection.ts'
 import { aborted, type Terminal } from '../terminal.ts'
 
@@ -60,6 +58,8 @@ async function startCluster(
   if (port + (brokers ?? 1) - 1 > 65_535)
     throw new ServerError('USAGE', `${brokers} brokers do not fit from port ${port}`, 'Use a lower --port')
   if (data?.trim() === '') throw new ServerError('USAGE', '--data is empty', 'Pass a directory')
+  const { startKafka } = await import('../../embedded/start-kafka.ts')
+  const { nodeLogger } = await import('../../node/logger.ts')
   const logger = nodeLogger(
     { logLevel: 'warn' },
     { interactive: terminal.interactive, write: (line) => terminal.writeLog(line) },

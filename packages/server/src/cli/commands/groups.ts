@@ -1,10 +1,8 @@
 import { raceSignal } from '@quorate/base'
 import type { Command } from 'commander'
-import { describeGroups } from '../../admin/groups/describe-groups.ts'
 import { type Group, groupPartitionsView, groupsView } from '../../admin/groups/output.ts'
 import { parseBootstrap } from '../../client/bootstrap.ts'
 import { readClientSettings } from '../../client/cluster-access.ts'
-import { KafkaBrokers } from '../../client/kafka-brokers.ts'
 import { clusterCommand, type ClusterCommandOptions } from '../cluster-command.ts'
 import type { Terminal } from '../terminal.ts'
 
@@ -16,6 +14,8 @@ export function addGroupCommands(program: Command, terminal: Terminal): void {
     groupIds?: readonly string[],
   ): Promise<void> => {
     const addresses = parseBootstrap(bootstrap)
+    const { describeGroups } = await import('../../admin/groups/describe-groups.ts')
+    const { KafkaBrokers } = await import('../../client/kafka-brokers.ts')
     using brokers = new KafkaBrokers(readClientSettings(commandConfig))
     const groups = await raceSignal(describeGroups(brokers, addresses, groupIds), terminal.signal)
     terminal.print(json ? JSON.stringify(groups, undefined, 2) : view(groups))

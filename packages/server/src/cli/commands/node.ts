@@ -4,7 +4,6 @@ import { severalPrincipals } from '../cluster-command.ts'
 import type { Terminal } from '../terminal.ts'
 import { formatCommand, type FormatCommand } from './format.ts'
 import { recoverCommand, type RecoverCommand } from './recover.ts'
-import { startCommand } from './start.ts'
 
 /** Adds the commands that prepare and run one node. */
 export function addNodeCommands(program: Command, terminal: Terminal): void {
@@ -40,5 +39,8 @@ export function addNodeCommands(program: Command, terminal: Terminal): void {
     .command('start')
     .description('run a node until SIGTERM or SIGINT')
     .requiredOption('--config <file>', 'config file of the node')
-    .action((options: { readonly config: string }) => startCommand(options.config, terminal))
+    .action(async (options: { readonly config: string }) => {
+      const { startCommand } = await import('./start.ts')
+      await startCommand(options.config, terminal)
+    })
 }
