@@ -161,6 +161,35 @@ export function decodeBatchBytes(bytes: Uint8Array, expected: BatchExpectation =
   return { batches, checksum: chain ?? 0 }
 }
 
+/** The batches that a read wants: from the one that holds `from`, until their payloads reach `maxBytes`. */
+export interface BatchWindow {
+  readonly from: Offset
+  readonly maxBytes: number
+}
+
+/** Finds the bytes of a window, and the number of batches before it, by the headers alone. `bytes` must have been verified. */
+export function locateBatches(
+  bytes: Uint8Array,
+  { from, maxBytes }: BatchWindow,
+): { readonly start: number; readonly end: number; readonly skipped: number } {
+  const view = viewOf(bytes)
+  let [start, end, skipped, taken] = [0, 0, 0, 0]
+  while (end + batchHeaderBytes <= bytes.byteLength) {
+    const payloadBytes = view.getUint32(end + at.payloadBytes)
+    const next = readSafeInteger(view, end + at.baseOffset) + view.getUint32(end + at.count)
+    end += batchHeaderBytes + payloadBytes
+    if (next <= from && end < bytes.byteLength) {
+      start = end
+      skipped += 1
+      continue
+    }
+    taken += payloadBytes
+    // The first batch over the limit is included, so that the reader sees that it is full.
+    if (taken > maxBytes && taken > payloadBytes) return { start, end, skipped }
+  }
+  return { start, end: bytes.byteLength, skipped }
+}
+
 /** Every batch in `bytes` that passes its own checksum, whatever lies between them. */
 export function* findBatches(bytes: Uint8Array): Generator<Batch> {
   const view = viewOf(bytes)

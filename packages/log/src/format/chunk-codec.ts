@@ -1,7 +1,7 @@
 import { nextOffset, readSafeInteger, writeSafeInteger } from '@quorate/base'
 import type { Batch, Offset } from '@quorate/base'
-import { decodeBatchBytes, previousChecksumAt } from './batch-codec.ts'
-import type { EncodeTarget } from './batch-codec.ts'
+import { decodeBatchBytes, locateBatches, previousChecksumAt } from './batch-codec.ts'
+import type { BatchWindow, EncodeTarget } from './batch-codec.ts'
 import { decodeRecord, envelopeBytes } from './envelope.ts'
 import type { Address } from './keys.ts'
 
@@ -47,12 +47,18 @@ export function writeChunkPrefix({ view }: EncodeTarget, start: number, prefix: 
  * Verifies and decodes the chunk stored at `address`; `undefined` if it is corrupt. The envelope's checksum covers every
  * batch, so the checksums of the batches are compared with each other but not computed again.
  *
+ * With a `window`, the whole chunk is verified but only that part is decoded. Offsets, checksums and the sequence number are
+ * then those of the part.
+ *
  * @throws LOG_CORRUPT if intact bytes are not batches
  */
-export function decodeChunk(value: Uint8Array, address: Address): Chunk | undefined {
+export function decodeChunk(value: Uint8Array, address: Address, window?: BatchWindow): Chunk | undefined {
   const record = decodeRecord(value, address)
   if (record === undefined || value.byteLength <= chunkHeaderBytes) return undefined
-  const { batches, checksum } = decodeBatchBytes(value.subarray(chunkHeaderBytes), { trusted: true })
+  const body = value.subarray(chunkHeaderBytes)
+  const part = window && locateBatches(body, window)
+  const wanted = part === undefined ? body : body.subarray(part.start, part.end)
+  const { batches, checksum } = decodeBatchBytes(wanted, { trusted: true })
   const view = new DataView(value.buffer, value.byteOffset + envelopeBytes)
   const flagged = view.getUint32(0)
   return {
@@ -60,8 +66,8 @@ export function decodeChunk(value: Uint8Array, address: Address): Chunk | undefi
     endOffset: nextOffset(batches.at(-1)!),
     batches,
     bytes: value.byteLength,
-    sequence: record.sequence,
-    previousChecksum: previousChecksumAt(value, chunkHeaderBytes),
+    sequence: record.sequence + (part?.skipped ?? 0),
+    previousChecksum: previousChecksumAt(wanted, 0),
     checksum,
     bytesBefore: flagged % beginsSegmentBit,
     beginsSegment: flagged >= beginsSegmentBit,

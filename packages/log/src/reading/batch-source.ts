@@ -11,8 +11,10 @@ export interface BatchSource {
   /**
    * Consecutive chunks of about `maxBytes`, at least one, beginning with the chunk that holds `from`. They stop before a
    * chunk that cannot be read; the error is thrown only if that is the first.
+   *
+   * @param mayTrim - allows a chunk that is much larger than `maxBytes` to be cut down to the batches that the read needs
    */
-  chunks(state: LogState, from: Offset, maxBytes: number): Promise<readonly Batches[]>
+  chunks(state: LogState, from: Offset, maxBytes: number, mayTrim?: boolean): Promise<readonly Batches[]>
   findTimestamp(state: LogState, timestampMs: number): Promise<TimestampOffset | undefined>
   segments(state: LogState): readonly Segment[]
   /** Every batch that passes its checksum, in order, with gaps where batches are lost. */
@@ -31,7 +33,7 @@ export async function readBatches(
   const selection = new BatchSelection(from, endOffset, maxBytes)
   let readBytes = 0
   for (;;)
-    for (const chunk of await source.chunks(state, selection.nextOffset, maxBytes - selection.bytes)) {
+    for (const chunk of await source.chunks(state, selection.nextOffset, maxBytes - selection.bytes, true)) {
       readBytes += chunk.bytes
       if (selection.take(chunk.batches)) continue
       const { batches } = selection

@@ -32,13 +32,13 @@ export class ExtentReader implements BatchSource {
     this.#values = new ChunkValues(database, keys, log)
   }
 
-  async chunks(state: LogState, from: Offset, maxBytes: number): Promise<Chunk[]> {
+  async chunks(state: LogState, from: Offset, maxBytes: number, mayTrim = false): Promise<Chunk[]> {
     const fetches: Promise<Chunk[]>[] = []
     let [offset, left] = [from, maxBytes]
     do {
       const extent = extentAt(state, offset)
       if (extent === undefined) break
-      const fetch = this.#fetch(extent, offset, left)
+      const fetch = this.#fetch(extent, offset, left, mayTrim)
       // A later read that begins there reports the error.
       fetches.push((fetches.length === 0 ? fetch : fetch.catch(() => [])).then((all) => live(all, extent)))
       left -= (extent.bytes * (extent.to - offset)) / (extent.measuredTo - extent.storedFrom)
@@ -102,13 +102,16 @@ export class ExtentReader implements BatchSource {
     }
   }
 
-  async #fetch(extent: Extent, from: Offset, maxBytes: number): Promise<Chunk[]> {
+  async #fetch(extent: Extent, from: Offset, maxBytes: number, mayTrim = false): Promise<Chunk[]> {
     const { segment, run } = extent
     const chunks: Chunk[] = []
     let problem = 'is missing'
     for (const { end, value } of await this.#values.fetch(extent, from, maxBytes)) {
-      const chunk = decodeChunk(value, { segment, log: this.#log, run, end })
       const previous = chunks.at(-1)
+      // The last chunk is decoded whole, because its last checksum is compared with the extent's.
+      const trims = mayTrim && end !== extent.storedTo && value.byteLength > 2 * maxBytes
+      const window = trims ? { from, maxBytes } : undefined
+      const chunk = decodeChunk(value, { segment, log: this.#log, run, end }, window)
       problem = chunk === undefined ? 'fails its checksum' : 'is missing'
       if (chunk === undefined || chunk.baseOffset > (previous?.endOffset ?? from) || chunk.endOffset <= from)
         break
@@ -118,6 +121,7 @@ export class ExtentReader implements BatchSource {
       if (previous !== undefined && previous.checksum !== chunk.previousChecksum)
         throw chunkError(chunk.baseOffset, problem)
       chunks.push(chunk)
+      if (chunk.endOffset < end) break
     }
     if (chunks.length === 0) throw chunkError(Math.min(from, extent.lastBase), problem)
     return chunks
