@@ -10,7 +10,7 @@ const fetchTimeoutMs = 2_000
 const faults: readonly { readonly fault: Fault; readonly name: string; readonly promises: Promises }[] = [
   { fault: 'kill', name: 'SIGKILL', promises: { medianMs: 200, callMs: 1_000 } },
   { fault: 'stop', name: 'SIGSTOP', promises: { worstMs: 1.5 * fetchTimeoutMs } },
-  { fault: 'cut', name: 'cable cut', promises: { worstMs: 1.5 * fetchTimeoutMs } },
+  { fault: 'cut', name: 'link cut', promises: { worstMs: 1.5 * fetchTimeoutMs } },
   { fault: 'transfer', name: 'transfer', promises: { medianMs: 50 } },
 ]
 
@@ -37,13 +37,13 @@ export const benchmark: Benchmark = async function* ({ rounds }) {
     yield row(`${name}: no commit, median`, median(gaps), promises.medianMs)
     yield row(`${name}: no commit, worst`, Math.max(...gaps), promises.worstMs)
     const slowestCallMs = Math.max(...results.map((result) => result.slowestCallMs))
-    yield row(`${name}: call under way, worst`, slowestCallMs, promises.callMs)
+    yield row(`${name}: pending call, worst`, slowestCallMs, promises.callMs)
     if (fault !== 'stop' && fault !== 'cut') continue
     const wrongAnswers = results.reduce((sum, result) => sum + result.wrongAnswers, 0)
     yield {
-      row: `${name}: wrong answers of the old leader`,
+      row: `${name}: stale responses from the old leader`,
       value: wrongAnswers,
-      unit: 'answers',
+      unit: 'responses',
       peer: 'none allowed',
       peerValue: 1,
       target: 0,
@@ -55,5 +55,5 @@ export const benchmark: Benchmark = async function* ({ rounds }) {
 function row(name: string, value: number, promisedMs: number | undefined): Row {
   const row = { row: name, value, unit: 'ms', promise: 'at most' } as const
   if (promisedMs === undefined) return { ...row, peer: 'the fetch timeout', peerValue: fetchTimeoutMs }
-  return { ...row, peer: 'promised', peerValue: promisedMs, target: 1 }
+  return { ...row, peer: 'goal', peerValue: promisedMs, target: 1 }
 }

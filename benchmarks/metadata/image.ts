@@ -56,7 +56,7 @@ export async function* imageRows(runs: number): AsyncIterable<Row> {
     unit: 's',
   }
   yield { ...written, ...atMost(1.5) }
-  yield* beside({ ...written, row: 'snapshot, of which Kafka makes the records' }, kafka?.snapshotSeconds)
+  yield* beside({ ...written, row: 'snapshot (Kafka: records only, not encoded)' }, kafka?.snapshotSeconds)
   const loaded = processorSeconds(runs, () => {
     const loader = engine.loader()
     for (const piece of pieces) loader.add(piece)
@@ -64,13 +64,13 @@ export async function* imageRows(runs: number): AsyncIterable<Row> {
   })
   yield { row: 'load', value: loaded, unit: 's', ...atMost(1.5) }
   const hashed = processorSeconds(runs, () => full.hash)
-  yield { row: 'hash of the state, which every fold goes on with', value: hashed, unit: 's', ...atMost(1) }
+  yield { row: 'state hash, maintained incrementally', value: hashed, unit: 's', ...atMost(1) }
 }
 
 /** What the issue of a row promises. */
 export const atMost = (peerValue: number) =>
-  ({ peer: 'promised', peerValue, target: 1, promise: 'at most' }) as const
-export const atLeast = (peerValue: number) => ({ peer: 'promised', peerValue, target: 1 }) as const
+  ({ peer: 'goal', peerValue, target: 1, promise: 'at most' }) as const
+export const atLeast = (peerValue: number) => ({ peer: 'goal', peerValue, target: 1 }) as const
 
 function fold(from: State, log: readonly Uint8Array[]): State {
   return log.reduce((state, records) => engine.fold(state, records, { now: 0 }), from)

@@ -46,7 +46,7 @@ function* costRows(row: string, costs: readonly Cost[]): Generator<Row> {
 
 function heldRow(row: string, costs: readonly Cost[]): Row {
   const heldMs = median(costs.map((cost) => cost.heldMs))
-  return { row: `${row}, longest hold of the event loop`, value: heldMs, unit: 'ms', ...atMost(20) }
+  return { row: `${row}, longest event-loop pause`, value: heldMs, unit: 'ms', ...atMost(20) }
 }
 
 /** The largest requests there are. */
@@ -94,6 +94,11 @@ async function* failureRows(store: Store<typeof controller>, failing: readonly L
   }
   if (changed < failing.length * 50_000) throw new Error(`only ${changed} partitions have changed`)
   const row = 'a broker with 100,000 replicas fails'
-  yield { row: `${row}: decided, folded, published`, value: median(tookMs) / 1_000, unit: 's', ...atMost(1) }
+  yield {
+    row: `${row}: until the image is published`,
+    value: median(tookMs) / 1_000,
+    unit: 's',
+    ...atMost(1),
+  }
   yield heldRow(row, costs)
 }

@@ -29,14 +29,14 @@ const partition = {
 }
 const partitions = engineOf({ PartitionRegistered: event(3, partition) })
 
-/** The engine of a store alone, by processor time with that of the garbage collector, beside what was promised. */
+/** The engine of a store alone, in CPU time that includes garbage collection, against fixed goals. */
 export async function* engineRows(runs: number): AsyncIterable<Row> {
-  const promised = { peer: 'promised', target: 1 }
+  const goal = { peer: 'goal', target: 1 }
   const log = batchesOf(numbered, (i) => ({ type: 'users', set: { id: i, name: `user ${i}` } }))
   const folds = processorSeconds(runs, () => fold(numbered, log))
   const full = fold(numbered, log)
   yield {
-    ...promised,
+    ...goal,
     row: 'fold 1,000,000 keys in order',
     value: million / folds,
     unit: 'records/s',
@@ -66,7 +66,7 @@ export async function* engineRows(runs: number): AsyncIterable<Row> {
     const seconds = processorSeconds(runs, () => decide(state, keys, commands))
     const row = `one command at ${keys.toLocaleString('en')} keys`
     yield {
-      ...promised,
+      ...goal,
       row,
       value: (seconds / commands) * 1e6,
       unit: 'us',
@@ -78,7 +78,7 @@ export async function* engineRows(runs: number): AsyncIterable<Row> {
   const pieces = [...numbered.snapshot(full)]
   const made = processorSeconds(runs, () => [...numbered.snapshot(full)])
   yield {
-    ...promised,
+    ...goal,
     row: 'snapshot of 1,000,000 rows',
     value: made,
     unit: 's',
@@ -91,7 +91,7 @@ export async function* engineRows(runs: number): AsyncIterable<Row> {
     loader.finish()
   })
   yield {
-    ...promised,
+    ...goal,
     row: 'load of 1,000,000 rows',
     value: loaded,
     unit: 's',
@@ -110,7 +110,7 @@ export async function* engineRows(runs: number): AsyncIterable<Row> {
   }
   const { length } = partitions.encodeRecords([{ type: 'PartitionRegistered', data }])
   yield {
-    ...promised,
+    ...goal,
     row: 'record of a partition',
     value: length,
     unit: 'bytes',

@@ -7,14 +7,14 @@ import type { Row } from '../table.ts'
 import { definition } from './definition.ts'
 import { costOf } from './processor.ts'
 
-const promised = { peer: 'promised', target: 1, promise: 'at most' } as const
+const goal = { peer: 'goal', target: 1, promise: 'at most' } as const
 const million = 1_000_000
 
 /** A store at work in this process: its commands, its snapshots and its start. */
 export async function* runningRows(runs: number): AsyncIterable<Row> {
   for (const keys of [1_000, million]) {
     yield {
-      ...promised,
+      ...goal,
       row: `a command from call to image at ${keys.toLocaleString('en')} keys, 64 in flight, log in memory`,
       value: await measureCommands(keys, runs),
       unit: 'us',
@@ -26,7 +26,7 @@ export async function* runningRows(runs: number): AsyncIterable<Row> {
   try {
     yield* snapshotRows(join(directory, 'snapshot'))
     yield {
-      ...promised,
+      ...goal,
       row: 'start with 10,000,000 records of history and 100,000 rows',
       value: await measureStart(join(directory, 'history'), runs),
       unit: 's',
@@ -65,10 +65,10 @@ async function* snapshotRows(path: string): AsyncIterable<Row> {
   const loaded = await costOf(async () => (await openStore(definition, { path })).close())
   for (const [what, { processorMs, heldMs }] of Object.entries({ 'make a snapshot': made, start: loaded })) {
     const row = `${what} of 1,000,000 rows`
-    yield { ...promised, row, value: processorMs / 1_000, unit: 's', peerValue: 2 }
+    yield { ...goal, row, value: processorMs / 1_000, unit: 's', peerValue: 2 }
     yield {
-      ...promised,
-      row: `${row}, longest hold of the event loop`,
+      ...goal,
+      row: `${row}, longest event-loop pause`,
       value: heldMs,
       unit: 'ms',
       peerValue: 20,
