@@ -5,7 +5,7 @@ import { createLog, openLog } from '../../src/index.ts'
 
 t.test('a small read inside a large chunk returns the same batches as a full read', async (t) => {
   const random = seededRandom(7)
-  const below = (limit) => Math.floor(random() * limit)
+  const below = (limit: number) => Math.floor(random() * limit)
   const path = `${t.testdir()}/log`
   await createLog({ path })
   await using log = await openLog({ path })
