@@ -1,3 +1,5 @@
+// oxlint-disable-next-line typescript/ban-ts-comment, typescript/prefer-ts-expect-error -- there is an error only without zod
+/** @ts-ignore zod is an optional peer. This comment stays in the declarations, so they compile without it. */
 import type { z } from 'zod'
 
 /** Loaded on first use: importing zod takes longer than importing this whole package. */
