@@ -19,7 +19,8 @@ export function emptyProject(
   const settings = {
     overrides: Object.fromEntries(packed.map(({ name, filename }) => [name, `file:${filename}`])),
     hoist: false,
-    allowBuilds: Object.fromEntries(deniedBuilds.map((name) => [name, false])),
+    // esbuild comes with the development dependencies that the examples get.
+    allowBuilds: Object.fromEntries([...deniedBuilds, 'esbuild'].map((name) => [name, false])),
   }
   mkdirSync(directory, { recursive: true })
   writeFileSync(join(directory, 'package.json'), JSON.stringify(manifest))
