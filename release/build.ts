@@ -3,7 +3,8 @@
  *
  * Every package runs this as its `prepack`.
  */
-import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, relative } from 'node:path'
 import { build } from 'esbuild'
 import { inlineConsole } from './inline-console.js'
 import type { Manifest } from './pack.ts'
@@ -18,14 +19,17 @@ async function bundle(): Promise<void> {
   const { publishConfig } = JSON.parse(readFileSync('package.json', 'utf8')) as {
     readonly publishConfig: Pick<Manifest, 'exports' | 'bin'>
   }
-  const exported = Object.values(publishConfig.exports).map((target) =>
-    typeof target === 'string' ? undefined : target['default'],
-  )
-  const entryPoints = [...new Set([...exported, ...Object.values(publishConfig.bin ?? {})])]
+  // The compiler writes a module beside its declarations, which is not always where it is published.
+  const compiled = new Map(Object.values(publishConfig.bin ?? {}).map((file) => [file, file]))
+  for (const target of Object.values(publishConfig.exports)) {
+    if (typeof target !== 'string') compiled.set(target['default']!, target['types']!.replace(/d\.ts$/, 'js'))
+  }
   const { outputFiles } = await build({
-    entryPoints: entryPoints.filter((file) => file !== undefined),
+    entryPoints: Array.from(compiled, ([out, file]) => ({
+      in: file,
+      out: relative('dist', out).slice(0, -3),
+    })),
     outdir: 'dist',
-    outbase: 'dist',
     bundle: true,
     splitting: true,
     packages: 'external',
@@ -36,5 +40,8 @@ async function bundle(): Promise<void> {
     plugins: [inlineConsole],
   })
   for (const file of globSync('dist/**/*.{js,js.map}')) rmSync(file)
-  for (const { path, contents } of outputFiles) writeFileSync(path, contents)
+  for (const { path, contents } of outputFiles) {
+    mkdirSync(dirname(path), { recursive: true })
+    writeFileSync(path, contents)
+  }
 }

@@ -80,6 +80,8 @@ function sources(pattern: string): string[] {
   return globSync(pattern, { cwd: root }).map((file) => file.split(sep).join('/'))
 }
 
+const sourcesOf = (name: string): string[] => sources(`packages/${name}/{index.ts,{src,compat}/**/*.ts}`)
+
 /** Every module a file imports or re-exports from, types included. */
 function importsOf(file: string): string[] {
   const text = readFileSync(join(root, file), 'utf8')
@@ -100,9 +102,7 @@ t.test('every package belongs to a layer', async (t) => {
 
 /** Every import in the sources of a package, with the file it stands in. */
 function importsOfPackage(name: string): { file: string; specifier: string }[] {
-  return sources(`packages/${name}/src/**/*.ts`).flatMap((file) =>
-    importsOf(file).map((specifier) => ({ file, specifier })),
-  )
+  return sourcesOf(name).flatMap((file) => importsOf(file).map((specifier) => ({ file, specifier })))
 }
 
 for (const name of packages) {
@@ -156,7 +156,7 @@ t.test('time and randomness come in through ports', async (t) => {
   const forbidden = /\b(Date\.now|Math\.random|setTimeout|setInterval|performance\.now|randomUUID)\s*\(/
   // These adapters hold the machine's own time; the server is where the ports are filled with it.
   const adapters = new Set(['packages/base/src/clock.ts'])
-  const offenders = sources('packages/*/src/**/*.ts')
+  const offenders = sourcesOf('*')
     .filter((file) => !file.startsWith('packages/server/') && !adapters.has(file))
     .filter((file) => {
       const code = readFileSync(join(root, file), 'utf8').replaceAll(/\/\*.*?\*\/|\/\/[^\n]*/gs, '')
@@ -167,7 +167,7 @@ t.test('time and randomness come in through ports', async (t) => {
 
 /** Files of one package that import each other in a loop, types included: each loop once, in alphabetical order. */
 function circlesOf(name: string): string[][] {
-  const files = sources(`packages/${name}/src/**/*.ts`)
+  const files = sourcesOf(name)
   const imports = new Map(
     files.map((file) => {
       const targets = importsOf(file).map((specifier) => join(file, '..', specifier).split(sep).join('/'))
@@ -203,43 +203,57 @@ for (const name of packages) {
   })
 }
 
-/** The top-level entries of the store's sources, lowest layer first. */
-const storeLayers = [
-  'errors.ts',
-  'schema',
-  'state-machine',
-  'protocol',
-  'backends',
-  'node',
-  'api',
-  'testing',
-  'conformance',
-  'compat',
-  'rows.ts',
-  'index.ts',
-]
+/** The top-level entries of a package's `src/`, lowest layer first. */
+const layers: Readonly<Record<string, readonly string[]>> = {
+  store: [
+    'errors.ts',
+    'schema',
+    'state-machine',
+    'protocol',
+    'backends',
+    'node',
+    'api',
+    'testing',
+    'conformance',
+    'rows.ts',
+    'index.ts',
+  ],
+}
 
-t.test('each layer of the store imports only from lower layers', async (t) => {
-  const layerOf = (file: string): number => storeLayers.indexOf(file.split(/[\\/]/)[3] ?? '')
-  t.same(
-    sources('packages/store/src/**/*.ts').filter((file) => layerOf(file) < 0),
-    [],
-    'every file is in a layer',
-  )
-  const upward = importsOfPackage('store').filter(
-    ({ file, specifier }) =>
-      specifier.startsWith('.') && layerOf(join(file, '..', specifier)) > layerOf(file),
-  )
-  t.same(upward, [])
-})
+for (const [name, entries] of Object.entries(layers)) {
+  t.test(`each layer of ${name} imports only from lower layers`, async (t) => {
+    const layerOf = (file: string): number => entries.indexOf(file.split(/[\\/]/)[3] ?? '')
+    const files = sources(`packages/${name}/src/**/*.ts`)
+    t.same(
+      files.filter((file) => layerOf(file) < 0),
+      [],
+      'every file is in a layer',
+    )
+    const upward = importsOfPackage(name).filter(
+      ({ file, specifier }) =>
+        files.includes(file) &&
+        specifier.startsWith('.') &&
+        layerOf(join(file, '..', specifier)) > layerOf(file),
+    )
+    t.same(upward, [])
+  })
+}
 
-t.test('only entry points import deprecated code', async (t) => {
-  // The program's entry points for old clients and old `--json` keys are these two commands.
-  const entryPoint = /\/src\/((memory\/)?index|cli\/commands\/(start|describe))\.ts$/
+t.test('nothing in src/ imports deprecated code, apart from the listed exceptions', async (t) => {
+  const exceptions = [
+    // These commands serve the clients and the `--json` keys of release ef621f8.
+    'packages/server/src/cli/commands/describe.ts',
+    'packages/server/src/cli/commands/start.ts',
+    // The log keeps its few deprecated lines in src/compat/.
+    'packages/log/src/index.ts',
+  ]
   const offenders = packages
     .flatMap(importsOfPackage)
-    .filter(({ file, specifier }) => specifier.includes('/compat/') && !file.includes('/compat/'))
-    .filter(({ file }) => !entryPoint.test(file))
+    .filter(({ file }) => file.includes('/src/') && !file.includes('/compat/') && !exceptions.includes(file))
+    .filter(({ file, specifier }) => {
+      const target = join(file, '..', specifier).split(sep).join('/')
+      return specifier.startsWith('.') && /\/compat\/|^packages\/[^/]+\/index\.ts$/.test(target)
+    })
     // The log's public functions validate their own options, the deprecated clock among them.
     .filter(({ specifier }) => !specifier.endsWith('/compat/legacy-clock.ts'))
   t.same(offenders, [])

@@ -71,28 +71,18 @@ function section(name: string, declarations: readonly ExportedDeclarations[]): s
   return blocks.length === 0 ? [] : [`### ${name}`, ...blocks]
 }
 
-const isCompat = (file: SourceFile): boolean => file.getFilePath().includes('/src/compat/')
+const isCompat = (file: SourceFile): boolean => file.getFilePath().includes('/compat/')
 
-/** An entry point's exports without those of compat/. An overload there is shown as the current function that it wraps. */
+/** An entry point's exports without those of compat/. */
 function currentExports(file: SourceFile): (readonly [string, readonly ExportedDeclarations[]])[] {
   if (isCompat(file)) return []
-  const names = file
-    .getReferencedSourceFiles()
-    .filter(isCompat)
-    .flatMap((one) => one.getExportDeclarations().flatMap((list) => list.getNamedExports()))
-    .filter((specifier) => specifier.getFullText().includes('@deprecated'))
-    .map((specifier) => specifier.getAliasNode()?.getText() ?? specifier.getName())
-  const deprecated = new Set(names)
-  const current = (name: string, node: ExportedDeclarations): ExportedDeclarations[] =>
-    isCompat(node.getSourceFile())
-      ? node
-          .getSourceFile()
-          .getReferencedSourceFiles()
-          .flatMap((one) => (isCompat(one) ? [] : (one.getFunction(name) ?? [])))
-      : [node]
-  return [...file.getExportedDeclarations()]
-    .filter(([name]) => !deprecated.has(name))
-    .map(([name, nodes]) => [name, nodes.flatMap((node) => current(name, node))] as const)
+  const referenced = file.getReferencedSourceFiles()
+  const current = referenced.find((one) => one.getFilePath() === `${file.getDirectoryPath()}/src/index.ts`)
+  if (current !== undefined) return currentExports(current)
+  const deprecated = new Set(
+    referenced.filter(isCompat).flatMap((one) => [...one.getExportedDeclarations().keys()]),
+  )
+  return [...file.getExportedDeclarations()].filter(([name]) => !deprecated.has(name))
 }
 
 /** The reference of one entry point: values first, then types, each in alphabetical order. */

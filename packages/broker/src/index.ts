@@ -3,8 +3,7 @@
  *
  * @packageDocumentation
  */
-// Also `openBroker`, which accepts its deprecated form too.
-export * from './compat/index.ts'
+export { openBroker } from './broker.ts'
 export type { Broker } from './broker.ts'
 export { createDeltaApplier } from './delta-applier/delta-applier.ts'
 export type { DeltaApplier, DeltaApplierOptions } from './delta-applier/delta-applier.ts'

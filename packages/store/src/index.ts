@@ -40,8 +40,7 @@ export type { ClientListener } from './backends/raft/client-listener.ts'
 export { createStore, identifyStore } from './api/open/create-store.ts'
 export type { CreateOptions } from './api/open/create-store.ts'
 export type { Identity as StoreIdentity } from './api/open/identity.ts'
-// Also `openStore`, which accepts its deprecated form too.
-export * from './compat/index.ts'
+export { openStore } from './api/open/open-store.ts'
 export type {
   AloneOptions,
   ClientOptions,

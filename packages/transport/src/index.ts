@@ -41,8 +41,7 @@ export type { ScramCredential, ScramMechanism } from './rpc/scram/keys.ts'
 export { scramMechanism } from './rpc/scram/server.ts'
 export type { ScramServerOptions } from './rpc/scram/server.ts'
 export { requestNames } from './rpc/request-names.ts'
-// Also `serveRpc`, which accepts deprecated transports too.
-export * from './compat/index.ts'
+export { serveRpc } from './rpc/server.ts'
 export type { RpcServer, RpcServerOptions } from './rpc/server.ts'
 export type { LogIn, WireFormat, WireHeader } from './rpc/wire-format.ts'
 export type {

@@ -5,7 +5,7 @@ import type { Edit, PlantedBug } from './planted-bug.ts'
 
 /** The URL of the file that `edit` changes. */
 function urlOf({ package: name = 'raft' }: PlantedBug, edit: Edit): URL {
-  return new URL(edit.file, import.meta.resolve(`@quorate/${name}`))
+  return new URL(`src/${edit.file}`, import.meta.resolve(`@quorate/${name}/package.json`))
 }
 
 /** `source` with `edit` made. @throws Error if the text to replace is not there exactly once */

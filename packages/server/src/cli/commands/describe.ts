@@ -1,7 +1,7 @@
 import { errorCode } from '@quorate/base'
 import { describeCluster, describeQuorum } from '../../client/describe.ts'
 import { type ClusterClient, partitionPages, topicPages } from '../../client/pages.ts'
-import { brokerJson, clusterJson, quorumJson } from '../../compat/program.ts'
+import { brokerJson, clusterJson, quorumJson } from '../../../compat/program.ts'
 import { ServerError } from '../../errors.ts'
 import { GrowingTable } from '../../render/growing-table.ts'
 import {

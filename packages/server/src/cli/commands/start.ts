@@ -1,5 +1,5 @@
 import { errorCode, limitRepeats, systemClock } from '@quorate/base'
-import { oldClientHandlers } from '../../compat/program.ts'
+import { oldClientHandlers } from '../../../compat/program.ts'
 import { loadCheckedConfig } from '../../config/load-config.ts'
 import { storeTopicDefaults } from '../../config/properties/topic-defaults.ts'
 import { exposedPaths } from '../../directory/exposed-paths.ts'

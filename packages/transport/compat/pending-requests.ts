@@ -1,5 +1,5 @@
 import type { CancelSignal } from '@quorate/base'
-import { TransportError } from '../errors.ts'
+import { TransportError } from '../src/errors.ts'
 
 const MAX_ID = 0xffff_ffff
 

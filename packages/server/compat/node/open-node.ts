@@ -19,7 +19,7 @@ import {
   type Address,
 } from '@quorate/transport'
 import { describeNodeHandler } from '../api/describe-node.ts'
-import { randomId } from '../../random-id.ts'
+import { randomId } from '../../src/random-id.ts'
 import type { NodeOptions } from './options.ts'
 import { reserveAddress } from './reserve-address.ts'
 

@@ -1,4 +1,4 @@
-export { BrokerError, type BrokerErrorCode } from '../errors.ts'
+export { BrokerError, type BrokerErrorCode } from '../src/errors.ts'
 
 /** The stable code of `error`, or its name if it has none; `undefined` for what is not an error. */
 export function errorCode(error: unknown): string | undefined {

@@ -2,8 +2,8 @@
 import { type Controller, legacyHandlers } from '@quorate/controller'
 import type { Store } from '@quorate/store'
 import type { HandledApi } from '@quorate/transport'
-import type { BrokerDescription, ClusterDescription, QuorumDescription } from '../client/describe.ts'
-import type { Config } from '../config/schema.ts'
+import type { BrokerDescription, ClusterDescription, QuorumDescription } from '../src/client/describe.ts'
+import type { Config } from '../src/config/schema.ts'
 import { describeNodeHandler } from './api/describe-node.ts'
 
 /** The old administrative RPCs. They know no ACLs, so a node with an authorizer does not serve them. */

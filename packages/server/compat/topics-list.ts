@@ -1,4 +1,4 @@
-import * as current from '../topics/topics-file.ts'
+import * as current from '../src/topics/topics-file.ts'
 
 /** Release ef621f8 returned the list of topics itself. That use is deprecated: read `topics`. */
 type TopicsList = current.TopicsFile & readonly current.WantedTopic[]

@@ -1,7 +1,7 @@
 import { createTopicsApi } from '@quorate/controller'
 import type { ClusterClient } from '../client/cluster-client.ts'
 import type { ResponseOf } from '@quorate/transport'
-import type { WantedTopic } from '../../topics/topics-file.ts'
+import type { WantedTopic } from '../../src/topics/topics-file.ts'
 
 /** What became of one topic: created, or refused with a code of Kafka's. */
 export type CreateTopicResult = ResponseOf<typeof createTopicsApi>['topics'][number]

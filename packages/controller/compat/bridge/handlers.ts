@@ -1,6 +1,6 @@
 import { Refusal, type Store, StoreError } from '@quorate/store'
 import { handle, type HandledApi, RpcError } from '@quorate/transport'
-import type { Controller } from '../../definition.ts'
+import type { Controller } from '../../src/definition.ts'
 import { unregisterBrokerApi } from '../api/brokers.ts'
 import { barrierApi, describeClusterApi, describeQuorumApi, imageHashApi } from '../api/cluster.ts'
 import { createPartitionsApi, createTopicsApi, deleteTopicsApi, describeTopicsApi } from '../api/topics.ts'

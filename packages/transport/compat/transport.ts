@@ -1,6 +1,6 @@
-import { copyFrame, frameByteLength } from '../exchange/outgoing-frame.ts'
-import { type RpcServer, type RpcServerOptions, serveRpc as serve } from '../rpc/server.ts'
-import type { Address, Listener, OutgoingFrame, RequestContext, RequestHandler } from '../transport.ts'
+import { copyFrame, frameByteLength } from '../src/exchange/outgoing-frame.ts'
+import { type RpcServer, type RpcServerOptions, serveRpc as serve } from '../src/rpc/server.ts'
+import type { Address, Listener, OutgoingFrame, RequestContext, RequestHandler } from '../src/transport.ts'
 
 /** What a transport of release ef621f8 tells its handler. */
 export interface LegacyRequestContext {

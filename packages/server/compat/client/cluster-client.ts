@@ -9,7 +9,7 @@ import {
   type Transport,
 } from '@quorate/transport'
 import { describeNodeApi, type NodeDescription } from '../api/describe-node.ts'
-import { ServerError } from '../../errors.ts'
+import { ServerError } from '../../src/errors.ts'
 
 /** Options of {@link openClusterClient}. */
 export interface ClusterClientOptions {

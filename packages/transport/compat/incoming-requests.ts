@@ -1,5 +1,5 @@
-import { TransportError } from '../errors.ts'
-import type { Address } from '../transport.ts'
+import { TransportError } from '../src/errors.ts'
+import type { Address } from '../src/transport.ts'
 import type {
   LegacyRequestContext as RequestContext,
   LegacyRequestHandler as RequestHandler,

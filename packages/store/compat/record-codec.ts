@@ -1,7 +1,7 @@
 import { Packr } from 'msgpackr'
 import { z } from 'zod'
 import type { RecordOf, RecordType, RecordTypes } from './definition.ts'
-import { StoreError } from '../errors.ts'
+import { StoreError } from '../src/errors.ts'
 
 /** Version of the batch payload's own shape: `[version, [[type id, type version, fields], ...]]`. */
 const payloadVersion = 0

@@ -1,8 +1,8 @@
 import type { ControllerAddress, Endpoint } from '@quorate/controller'
 import type { RaftLog, RaftTuning } from '@quorate/raft'
 import type { Address, Clock, Logger, Random, Transport } from '@quorate/transport'
-import type { Role } from '../../config/schema.ts'
-import type { Identity } from '../../directory/identity.ts'
+import type { Role } from '../../src/config/schema.ts'
+import type { Identity } from '../../src/directory/identity.ts'
 
 /** Generates a unique id. */
 export type RandomId = () => string

@@ -1,4 +1,4 @@
-import { openBroker as open } from '../broker.ts'
+import { openBroker as open } from '../src/broker.ts'
 import type { Broker } from './broker.ts'
 import type { BrokerOptions } from './options.ts'
 

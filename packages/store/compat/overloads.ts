@@ -1,4 +1,4 @@
-import { openStore as open } from '../api/open/open-store.ts'
+import { openStore as open } from '../src/api/open/open-store.ts'
 import type { RecordOf, RecordTypes, StoreDefinition } from './definition.ts'
 import { openStore as openOnRaft, type StoreOptions } from './open-store.ts'
 import type { Store } from './store.ts'

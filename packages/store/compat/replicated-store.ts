@@ -12,7 +12,7 @@ import {
 } from '@quorate/raft'
 import { ChangeFeed } from './change-feed.ts'
 import type { RecordOf, RecordPosition, RecordTypes, StoreDefinition } from './definition.ts'
-import { StoreError } from '../errors.ts'
+import { StoreError } from '../src/errors.ts'
 import { Mailbox } from './mailbox.ts'
 import { RecordCodec } from './record-codec.ts'
 import type { Change, Decision, Store, StoreLeadership } from './store.ts'
