@@ -205,6 +205,19 @@ for (const name of packages) {
 
 /** The top-level entries of a package's `src/`, lowest layer first. */
 const layers: Readonly<Record<string, readonly string[]>> = {
+  controller: [
+    'errors.ts',
+    'failure.ts',
+    'random-uuid.ts',
+    'topic-name.ts',
+    'state',
+    'operations',
+    'queries',
+    'definition.ts',
+    'command-needs.ts',
+    'records',
+    'index.ts',
+  ],
   store: [
     'errors.ts',
     'schema',

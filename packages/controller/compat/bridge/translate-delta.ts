@@ -1,5 +1,5 @@
-import type { Broker } from '../../src/brokers/brokers.ts'
-import type { Partition } from '../../src/partitions/partition.ts'
+import type { Broker } from '../../src/state/brokers.ts'
+import type { Partition } from '../../src/state/partition.ts'
 import type { ImageDelta } from '../../src/records/image-delta.ts'
 import { fold } from '../fold/fold.ts'
 import { withPartition } from '../image/partition.ts'

@@ -1,5 +1,5 @@
 import { StoreError } from '@quorate/store'
-import type { Partition } from '../partitions/partition.ts'
+import type { Partition } from '../state/partition.ts'
 import { ControllerRecord } from './controller-record.ts'
 import {
   type ControllerImage,

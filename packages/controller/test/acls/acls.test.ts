@@ -1,7 +1,7 @@
 import { given } from '@quorate/store'
 import t from 'tap'
-import { AclOperation, PatternType, Permission, ResourceType } from '../../src/acls/acl.ts'
-import { type AclFilter, findAcls } from '../../src/acls/find-acls.ts'
+import { AclOperation, PatternType, Permission, ResourceType } from '../../src/state/acl.ts'
+import { type AclFilter, findAcls } from '../../src/operations/acls/find-acls.ts'
 import { controller } from '../../src/definition.ts'
 
 const entry = {

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@quorate/base/testing'
-import { type Acl, AclOperation, PatternType, Permission, ResourceType } from '../../src/acls/acl.ts'
-import type { Action, Caller } from '../../src/acls/authorizer.ts'
+import { type Acl, AclOperation, PatternType, Permission, ResourceType } from '../../src/state/acl.ts'
+import type { Action, Caller } from '../../src/operations/acls/authorizer.ts'
 
 /** What an allowed operation includes: a row for each that includes more than itself. */
 const includes: readonly (readonly [allowed: number, wanted: number])[] = [

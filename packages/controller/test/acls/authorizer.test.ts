@@ -1,8 +1,8 @@
 import { given } from '@quorate/store'
 import t from 'tap'
-import { AclOperation, PatternType, Permission, ResourceType } from '../../src/acls/acl.ts'
-import { acls } from '../../src/acls/acls.ts'
-import { Authorizer } from '../../src/acls/authorizer.ts'
+import { AclOperation, PatternType, Permission, ResourceType } from '../../src/state/acl.ts'
+import { acls } from '../../src/state/acls.ts'
+import { Authorizer } from '../../src/operations/acls/authorizer.ts'
 import { compareDecisions } from './decisions.ts'
 
 const { read, write, describe, all } = AclOperation

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '@quorate/base/testing'
 import { given } from '@quorate/store'
-import { acls } from '../../src/acls/acls.ts'
-import { Authorizer } from '../../src/acls/authorizer.ts'
+import { acls } from '../../src/state/acls.ts'
+import { Authorizer } from '../../src/operations/acls/authorizer.ts'
 import { modelAuthorize, randomAcl, randomQuestion } from './authorizer-model.ts'
 
 /** How many were decided, by what came of it. */

@@ -1,7 +1,7 @@
 import { given, type RecordOf, Refusal } from '@quorate/store'
 import t from 'tap'
-import { ConfigResource } from '../../src/configs/configs.ts'
-import { ConfigOperation } from '../../src/configs/incremental-alter-configs.ts'
+import { ConfigResource } from '../../src/state/configs.ts'
+import { ConfigOperation } from '../../src/operations/configs/incremental-alter-configs.ts'
 import { controller } from '../../src/definition.ts'
 
 type Records = readonly RecordOf<typeof controller>[]

@@ -1,7 +1,7 @@
 import { given } from '@quorate/store'
 import t from 'tap'
-import { ConfigResource } from '../../src/configs/configs.ts'
-import { type ConfigSource, describeConfigs } from '../../src/configs/describe-configs.ts'
+import { ConfigResource } from '../../src/state/configs.ts'
+import { type ConfigSource, describeConfigs } from '../../src/operations/configs/describe-configs.ts'
 import { controller } from '../../src/definition.ts'
 
 const set = (resourceType: number, resourceName: string, name: string, value: string) =>

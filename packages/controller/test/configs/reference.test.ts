@@ -1,9 +1,9 @@
 import t from 'tap'
 import { assertPage } from '../../../../test/support/documented-page.ts'
-import { brokerConfigs } from '../../src/configs/broker-configs.ts'
-import type { ConfigDefinitions } from '../../src/configs/config-type.ts'
-import { clientMetricsConfigs, groupConfigs } from '../../src/configs/group-configs.ts'
-import { topicConfigs } from '../../src/configs/topic-configs.ts'
+import { brokerConfigs } from '../../src/operations/configs/broker-configs.ts'
+import type { ConfigDefinitions } from '../../src/operations/configs/config-type.ts'
+import { clientMetricsConfigs, groupConfigs } from '../../src/operations/configs/group-configs.ts'
+import { topicConfigs } from '../../src/operations/configs/topic-configs.ts'
 
 /** A table of what the sources say. */
 function tableOf(definitions: ConfigDefinitions): string {

@@ -1,8 +1,8 @@
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto'
 import { given } from '@quorate/store'
 import t from 'tap'
-import { describeUserScramCredentials } from '../../src/credentials/describe-user-scram-credentials.ts'
-import { ScramMechanism } from '../../src/credentials/credentials.ts'
+import { describeUserScramCredentials } from '../../src/operations/credentials/describe-user-scram-credentials.ts'
+import { ScramMechanism } from '../../src/state/credentials.ts'
 import { controller } from '../../src/definition.ts'
 
 const iterations = 4_096

@@ -1,8 +1,8 @@
 import { given } from '@quorate/store'
 import t from 'tap'
-import { ConfigResource } from '../../src/configs/configs.ts'
+import { ConfigResource } from '../../src/state/configs.ts'
 import { controller } from '../../src/definition.ts'
-import { UpgradeType } from '../../src/features/update-features.ts'
+import { UpgradeType } from '../../src/operations/features/update-features.ts'
 
 const { upgrade, safeDowngrade } = UpgradeType
 const begun = given(controller, []).when.beginCluster({ clusterId: 'c' })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Image, RowChange, RowChanges } from '@quorate/store'
 import type { Controller } from '../../src/definition.ts'
-import type { Partition } from '../../src/partitions/partition.ts'
+import type { Partition } from '../../src/state/partition.ts'
 import { assertInvariants } from './invariants.ts'
 import type { KafkaAnswer, Line } from './kafka.ts'
 import { assertAnswered, assertEligible, assertFencedOnce } from './kafka-fault.ts'

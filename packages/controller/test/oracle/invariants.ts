@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Image, RowChange } from '@quorate/store'
 import type { Controller } from '../../src/definition.ts'
-import type { Partition, PartitionKey } from '../../src/partitions/partition.ts'
+import type { Partition, PartitionKey } from '../../src/state/partition.ts'
 
 /** What holds of every partition after every operation. */
 export function assertInvariants({ brokers }: Image<Controller>, partition: Partition): void {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Image } from '@quorate/store'
 import type { Controller } from '../../src/definition.ts'
-import type { Partition } from '../../src/partitions/partition.ts'
+import type { Partition } from '../../src/state/partition.ts'
 import type { KafkaAnswer } from './kafka.ts'
 
 /** Kafka's controller has come upon a fault of its own: from here on, nothing can be compared. */

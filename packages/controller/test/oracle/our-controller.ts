@@ -2,9 +2,9 @@ import { ByteWriter, engineOf } from '@quorate/store/testing'
 import type { RecordOf } from '@quorate/store'
 import { seededRandom } from '@quorate/base/testing'
 import { type Controller, defineController } from '../../src/definition.ts'
-import type { Placement } from '../../src/placement/placement.ts'
-import { placePartitions } from '../../src/placement/striped-placer.ts'
-import type { ControllerSettings } from '../../src/settings.ts'
+import type { Placement } from '../../src/operations/placement/placement.ts'
+import { placePartitions } from '../../src/operations/placement/striped-placer.ts'
+import type { ControllerSettings } from '../../src/operations/settings.ts'
 
 type State = ReturnType<typeof engineOf>['empty']
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import type { RecordOf } from '@quorate/store'
 import type { Controller } from '../../src/definition.ts'
-import { fromKRaft, type KRaftRecord, toKRaft } from '../../src/kraft/kraft-record.ts'
-import { entityKey, entityOf, type EntityPart } from '../../src/quotas/quotas.ts'
+import { fromKRaft, type KRaftRecord, toKRaft } from '../../src/records/kraft-record.ts'
+import { entityKey, entityOf, type EntityPart } from '../../src/state/quotas.ts'
 import type { KafkaRecord } from './kafka.ts'
 
 /** What changes nothing. Kafka's only transaction here is the one that it begins with, which is never aborted. */

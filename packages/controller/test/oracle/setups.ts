@@ -1,5 +1,5 @@
 import type { SeededRandom } from '@quorate/base/testing'
-import type { ControllerSettings } from '../../src/settings.ts'
+import type { ControllerSettings } from '../../src/operations/settings.ts'
 import type { Line } from './kafka.ts'
 import { throttledLine } from './throttled-line.ts'
 

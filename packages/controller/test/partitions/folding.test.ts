@@ -2,7 +2,7 @@ import type { RecordOf } from '@quorate/store'
 import { engineOf } from '@quorate/store/testing'
 import * as fc from 'fast-check'
 import t from 'tap'
-import type { Partition } from '../../src/partitions/partition.ts'
+import type { Partition } from '../../src/state/partition.ts'
 import { type Controller, controller } from '../../src/definition.ts'
 
 const engine = engineOf(controller)

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import t from 'tap'
-import type { Partition, PartitionKey } from '../../src/partitions/partition.ts'
-import { PartitionRows, type PartitionSlice } from '../../src/partitions/partition-rows.ts'
+import type { Partition, PartitionKey } from '../../src/state/partition.ts'
+import { PartitionRows, type PartitionSlice } from '../../src/state/packed/partition-rows.ts'
 
 const brokerIds = fc.uniqueArray(fc.nat({ max: 2 ** 31 - 1 }), { maxLength: 5 })
 const state = fc.record({

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import t from 'tap'
-import { placePartitions } from '../../src/placement/striped-placer.ts'
-import type { UsableBroker } from '../../src/placement/striped-placer.ts'
+import { placePartitions } from '../../src/operations/placement/striped-placer.ts'
+import type { UsableBroker } from '../../src/operations/placement/striped-placer.ts'
 import { seededRandom } from '@quorate/base/testing'
 
 const brokers = (count: number, racks = 1, fenced: readonly number[] = []): UsableBroker[] =>

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { Partition } from '../../src/partitions/partition.ts'
+import type { Partition } from '../../src/state/partition.ts'
 import { OurController } from '../oracle/our-controller.ts'
 
 const features = [{ name: 'metadata.version', minSupportedVersion: 1, maxSupportedVersion: 30 }]

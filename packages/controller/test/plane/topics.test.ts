@@ -1,6 +1,6 @@
 import t from 'tap'
-import { findTopicIds, findTopicNames } from '../../src/topics/find-topics.ts'
-import { TopicChanges } from '../../src/topics/topic-changes.ts'
+import { findTopicIds, findTopicNames } from '../../src/operations/topics/find-topics.ts'
+import { TopicChanges } from '../../src/operations/topics/topic-changes.ts'
 import { TestCluster } from './cluster.ts'
 
 t.test('topics are found by name and by id', async (t) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import type { Image, RecordOf } from '@quorate/store'
 import { type Controller, controller } from '../../src/definition.ts'
-import type { Partition } from '../../src/partitions/partition.ts'
+import type { Partition } from '../../src/state/partition.ts'
 
 type Row = Readonly<Record<string, unknown>>
 

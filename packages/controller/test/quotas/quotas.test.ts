@@ -1,7 +1,11 @@
 import { given } from '@quorate/store'
 import t from 'tap'
 import { controller } from '../../src/definition.ts'
-import { describeClientQuotas, MatchType, type QuotaFilter } from '../../src/quotas/describe-client-quotas.ts'
+import {
+  describeClientQuotas,
+  MatchType,
+  type QuotaFilter,
+} from '../../src/operations/quotas/describe-client-quotas.ts'
 
 const alice = { entityType: 'user', entityName: 'alice' }
 const anyClient = { entityType: 'client-id', entityName: null }

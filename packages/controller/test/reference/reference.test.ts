@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { assertPage } from '../../../../test/support/documented-page.ts'
 import { schemaFields } from '../../../../test/support/schema-fields.ts'
 import { controller } from '../../src/index.ts'
-import { translations } from '../../src/kraft/translations.ts'
+import { translations } from '../../src/records/translations.ts'
 import { declarationOf } from './declarations.ts'
 
 const parts = Object.entries(controller)

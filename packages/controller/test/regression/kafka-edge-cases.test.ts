@@ -1,7 +1,7 @@
 import t from 'tap'
-import { ConfigResource } from '../../src/configs/configs.ts'
-import { describeConfigs } from '../../src/configs/describe-configs.ts'
-import { ConfigOperation } from '../../src/configs/incremental-alter-configs.ts'
+import { ConfigResource } from '../../src/state/configs.ts'
+import { describeConfigs } from '../../src/operations/configs/describe-configs.ts'
+import { ConfigOperation } from '../../src/operations/configs/incremental-alter-configs.ts'
 import { TestCluster } from '../plane/cluster.ts'
 
 t.test('a replica in the "migrating" directory stays in the ISR and can lead', async (t) => {

@@ -1,7 +1,7 @@
 import { given, Refusal } from '@quorate/store'
 import t from 'tap'
 import { defineController } from '../../src/definition.ts'
-import { describeDelegationTokens } from '../../src/tokens/describe-delegation-tokens.ts'
+import { describeDelegationTokens } from '../../src/operations/tokens/describe-delegation-tokens.ts'
 
 const secret = 'known to controllers and brokers'
 const controller = defineController({

@@ -1,4 +1,4 @@
-import type { Partition } from '../../../src/partitions/partition.ts'
+import type { Partition } from '../../../src/state/partition.ts'
 import { coded } from '../answers.ts'
 import type { Operation, World } from '../operation.ts'
 import { namedPartition } from './partitions.ts'

@@ -1,6 +1,6 @@
 import { Refusal } from '@quorate/store'
 import { coded } from '../answers.ts'
-import type { Partition } from '../../../src/partitions/partition.ts'
+import type { Partition } from '../../../src/state/partition.ts'
 import type { Operation, World } from '../operation.ts'
 import { somePartition } from './partitions.ts'
 import { uuid } from './uuid.ts'

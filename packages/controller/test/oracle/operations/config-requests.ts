@@ -1,4 +1,4 @@
-import { ConfigResource } from '../../../src/configs/configs.ts'
+import { ConfigResource } from '../../../src/state/configs.ts'
 import type { World } from '../operation.ts'
 
 /** Configs with values, right ones and wrong ones. Kafka's controller takes any value for brokers, which ours does not. */

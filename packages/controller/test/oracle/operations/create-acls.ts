@@ -1,4 +1,4 @@
-import { ResourceType } from '../../../src/acls/acl.ts'
+import { ResourceType } from '../../../src/state/acl.ts'
 import { randomAcl } from '../../acls/authorizer-model.ts'
 import { coded } from '../answers.ts'
 import type { Operation } from '../operation.ts'

@@ -1,5 +1,5 @@
-import { AclOperation, PatternType, Permission, ResourceType } from '../../../src/acls/acl.ts'
-import type { AclRow } from '../../../src/acls/find-acls.ts'
+import { AclOperation, PatternType, Permission, ResourceType } from '../../../src/state/acl.ts'
+import type { AclRow } from '../../../src/operations/acls/find-acls.ts'
 import { randomAcl } from '../../acls/authorizer-model.ts'
 import type { Operation } from '../operation.ts'
 

@@ -1,7 +1,7 @@
-import type { Resource } from '../../../src/configs/check-configs.ts'
-import { ConfigResource } from '../../../src/configs/configs.ts'
-import { describeConfigs as describe } from '../../../src/configs/describe-configs.ts'
-import { topicConfigs } from '../../../src/configs/topic-configs.ts'
+import type { Resource } from '../../../src/operations/configs/check-configs.ts'
+import { ConfigResource } from '../../../src/state/configs.ts'
+import { describeConfigs as describe } from '../../../src/operations/configs/describe-configs.ts'
+import { topicConfigs } from '../../../src/operations/configs/topic-configs.ts'
 import type { Operation } from '../operation.ts'
 import { randomResource } from './config-requests.ts'
 

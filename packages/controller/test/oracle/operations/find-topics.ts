@@ -1,4 +1,7 @@
-import { findTopicIds as findIds, findTopicNames as findNames } from '../../../src/topics/find-topics.ts'
+import {
+  findTopicIds as findIds,
+  findTopicNames as findNames,
+} from '../../../src/operations/topics/find-topics.ts'
 import { coded } from '../answers.ts'
 import type { Operation, World } from '../operation.ts'
 import { anyTopic } from './topics.ts'

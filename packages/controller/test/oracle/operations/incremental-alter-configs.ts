@@ -1,4 +1,4 @@
-import { ConfigOperation } from '../../../src/configs/incremental-alter-configs.ts'
+import { ConfigOperation } from '../../../src/operations/configs/incremental-alter-configs.ts'
 import { coded } from '../answers.ts'
 import type { Operation } from '../operation.ts'
 import { randomResource } from './config-requests.ts'

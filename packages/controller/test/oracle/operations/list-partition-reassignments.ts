@@ -1,7 +1,7 @@
 import {
   listPartitionReassignments as list,
   type TopicPartitions,
-} from '../../../src/partitions/list-partition-reassignments.ts'
+} from '../../../src/operations/partitions/list-partition-reassignments.ts'
 import type { Operation } from '../operation.ts'
 import { namedPartition } from './partitions.ts'
 

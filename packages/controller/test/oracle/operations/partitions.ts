@@ -1,4 +1,4 @@
-import type { Partition } from '../../../src/partitions/partition.ts'
+import type { Partition } from '../../../src/state/partition.ts'
 import type { World } from '../operation.ts'
 
 /** A partition that is there; undefined if there is none. */

@@ -1,7 +1,7 @@
 import { Refusal } from '@quorate/store'
-import { ConfigResource } from '../../../src/configs/configs.ts'
-import { knownFeatures } from '../../../src/features/known-features.ts'
-import { UpgradeType } from '../../../src/features/update-features.ts'
+import { ConfigResource } from '../../../src/state/configs.ts'
+import { knownFeatures } from '../../../src/operations/features/known-features.ts'
+import { UpgradeType } from '../../../src/operations/features/update-features.ts'
 import type { Operation } from '../operation.ts'
 
 // That of Raft is none that the metadata decides here.

@@ -5,27 +5,25 @@ export const brokerBugs: readonly PlantedBug[] = [
   {
     name: 'gives every broker a new session when another controller takes over',
     package: 'controller',
-    edits: [
-      { file: 'brokers/heartbeats.ts', find: 'tx.silences.get(brokerId)?.silentMs ?? 0', replace: '0' },
-    ],
+    edits: [{ file: 'state/heartbeats.ts', find: 'tx.silences.get(brokerId)?.silentMs ?? 0', replace: '0' }],
   },
   {
     name: 'ignores a heartbeat that follows missed heartbeats',
     package: 'controller',
-    edits: [{ file: 'brokers/heartbeat.ts', find: 'tx.silences.delete(brokerId)', replace: '' }],
+    edits: [{ file: 'operations/brokers/heartbeat.ts', find: 'tx.silences.delete(brokerId)', replace: '' }],
   },
   {
     name: 'measures broker sessions with the wall clock',
     package: 'controller',
     edits: [
       {
-        file: 'brokers/fence-silent-brokers.ts',
+        file: 'operations/brokers/fence-silent-brokers.ts',
         find: '(tx, { brokerId }, { up }) =>',
         replace: '(tx, { brokerId }, { now: up }) =>',
       },
-      { file: 'brokers/heartbeat.ts', find: 'atMs: at.up', replace: 'atMs: at.now' },
-      { file: 'brokers/heartbeats.ts', find: '(tx) =>', replace: '(tx, { now }) =>' },
-      { file: 'brokers/heartbeats.ts', find: 'const atMs = -(', replace: 'const atMs = now - (' },
+      { file: 'operations/brokers/heartbeat.ts', find: 'atMs: at.up', replace: 'atMs: at.now' },
+      { file: 'state/heartbeats.ts', find: '(tx) =>', replace: '(tx, { now }) =>' },
+      { file: 'state/heartbeats.ts', find: 'const atMs = -(', replace: 'const atMs = now - (' },
     ],
   },
   {
@@ -33,7 +31,7 @@ export const brokerBugs: readonly PlantedBug[] = [
     package: 'controller',
     edits: [
       {
-        file: 'brokers/fence-silent-brokers.ts',
+        file: 'operations/brokers/fence-silent-brokers.ts',
         find: "if (sweep(tx, { brokerId: broker.brokerId, cause: 'away' }, partitionsInTurn))",
         replace: 'if (sweep === undefined)',
       },
@@ -44,7 +42,7 @@ export const brokerBugs: readonly PlantedBug[] = [
     package: 'controller',
     edits: [
       {
-        file: 'brokers/fence-silent-brokers.ts',
+        file: 'operations/brokers/fence-silent-brokers.ts',
         find: 'takeOverSweeps(tx)',
         replace: '',
       },

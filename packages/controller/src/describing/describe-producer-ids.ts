@@ -1,5 +1,0 @@
-import { command } from '@quorate/store'
-import { producerIds } from '../producer-ids/producer-ids.ts'
-
-/** Returns the broker that received the last block of producer ids, and the start of the next block. */
-export const describeProducerIds = command({ producerIds }, {}, (tx) => tx.producerIds.get())

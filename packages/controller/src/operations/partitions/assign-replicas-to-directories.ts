@@ -1,0 +1,102 @@
+import { Again, command, refuse } from '@quorate/store'
+import { z } from 'zod'
+import { type Cluster, cluster } from '../../state/cluster.ts'
+import { type Failure, failure } from '../../failure.ts'
+import type { Settings } from '../settings.ts'
+import { areFew, areMany, eachPartition } from './each-partition.ts'
+import { partitionChange } from './partition-change.ts'
+import { hasDirectory, type RulesByTopic, rulesByTopic } from './rules.ts'
+
+/**
+ * Records which log directory holds each of a broker's replicas.
+ *
+ * @returns each partition's number, with any error: UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER.
+ * Refuses with STALE_BROKER_EPOCH.
+ */
+export const assignReplicasToDirectories = ({ partitionsInTurn }: Settings) =>
+  command(
+    cluster,
+    {
+      brokerId: z.int(),
+      brokerEpoch: z.int(),
+      directories: z
+        .array(
+          z.object({
+            id: z.string(),
+            topics: z.array(
+              z.object({
+                topicId: z.string(),
+                partitions: z.array(z.object({ partitionIndex: z.int() })),
+              }),
+            ),
+          }),
+        )
+        .max(1_000)
+        .refine((directories) => areFew(directories.flatMap(({ topics }) => topics)), areMany),
+    },
+    (tx, { brokerId, brokerEpoch, directories }, at) => {
+      if (tx.brokers.get(brokerId)?.brokerEpoch !== brokerEpoch)
+        return refuse('STALE_BROKER_EPOCH', {
+          message: `broker ${brokerId} is not registered with this epoch; it must register again`,
+        })
+      const rulesOf = rulesByTopic(tx)
+      const topics = directories.flatMap(({ id, topics }) => topics.map((topic) => ({ id, ...topic })))
+      const assigned = eachPartition(
+        tx,
+        at,
+        partitionsInTurn,
+        topics,
+        ({ id, topicId }, partition: Named) => ({
+          ...partition,
+          ...assign(tx, rulesOf, { brokerId, directory: id, topicId, ...partition }),
+        }),
+      )
+      if (assigned instanceof Again) return assigned
+      let told = 0
+      return {
+        directories: directories.map(({ id, topics }) => ({
+          id,
+          topics: assigned
+            .slice(told, (told += topics.length))
+            .map(({ topic: { topicId }, partitions }) => ({ topicId, partitions })),
+        })),
+      }
+    },
+  )
+
+interface Named {
+  readonly partitionIndex: number
+}
+
+function assign(
+  tx: Cluster,
+  rulesOf: RulesByTopic,
+  {
+    brokerId,
+    directory,
+    topicId,
+    partitionIndex,
+  }: Named & { readonly brokerId: number; readonly directory: string; readonly topicId: string },
+): Failure | undefined {
+  if (tx.topics.get(topicId) === undefined)
+    return failure('UNKNOWN_TOPIC_ID', `topic id ${topicId} does not exist`)
+  const before = tx.partitions.get([topicId, partitionIndex])
+  if (before === undefined)
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no partition ${partitionIndex}`)
+  const { replicas } = before
+  if (!replicas.includes(brokerId))
+    return failure('NOT_LEADER_OR_FOLLOWER', `broker ${brokerId} has no replica of the partition`)
+  const rules = rulesOf(topicId)
+  const directories = replicas.map((id, i) =>
+    id === brokerId ? directory : (before.directories[i] ?? rules.directoryOf(id)),
+  )
+  const moved = partitionChange(before, { directories }, rules)
+  if (moved !== undefined) tx.PartitionChange(moved)
+  const now = tx.partitions.get([topicId, partitionIndex])!
+  if (hasDirectory(tx, brokerId, directory) || !now.isr.includes(brokerId)) return undefined
+  // It has failed since.
+  const target = { isr: now.isr.filter((id) => id !== brokerId), election: rules.election }
+  const change = partitionChange(now, target, rules)
+  if (change !== undefined) tx.PartitionChange(change)
+  return undefined
+}

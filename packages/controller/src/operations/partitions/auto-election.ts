@@ -1,0 +1,56 @@
+import { again, command, memory } from '@quorate/store'
+import { type Cluster, cluster } from '../../state/cluster.ts'
+import type { Settings } from '../settings.ts'
+import { type Election, partitionChange } from './partition-change.ts'
+import { beforeAll, type PartitionSlice } from '../../state/packed/partition-rows.ts'
+import { rulesByTopic, type TopicRules } from './rules.ts'
+
+/** The cursors of the periodic scans. A new leader starts from the beginning. */
+export const looking = memory({}, () => ({ misled: beforeAll, leaderless: beforeAll }))
+
+/** Moves partition leadership back to the preferred replicas. The active controller runs it periodically. */
+export const balanceLeaders = ({ balanceIntervalMs, partitionsInTurn }: Settings) =>
+  command(
+    { ...cluster, looking },
+    {},
+    (tx) => {
+      if (tx.partitions.rows.misled === 0) return undefined
+      const slice = tx.partitions.rows.those('isMisled', tx.looking.misled, partitionsInTurn)
+      elect(tx, slice, () => 'preferred')
+      tx.looking.misled = slice.next ?? beforeAll
+      return slice.next === undefined ? undefined : again
+    },
+    { every: balanceIntervalMs },
+  )
+
+/**
+ * Elects any live replica for leaderless partitions of topics with `unclean.leader.election.enable`. The active controller runs
+ * it periodically.
+ */
+export const electUncleanLeaders = ({ uncleanElectionIntervalMs, partitionsInTurn }: Settings) =>
+  command(
+    { ...cluster, looking },
+    {},
+    (tx) => {
+      if (tx.partitions.rows.leaderships(-1) === 0) return undefined
+      const slice = tx.partitions.rows.those('leaderless', tx.looking.leaderless, partitionsInTurn)
+      elect(tx, slice, ({ election }) => (election === 'unclean' ? election : undefined))
+      tx.looking.leaderless = slice.next ?? beforeAll
+      return slice.next === undefined ? undefined : again
+    },
+    { every: uncleanElectionIntervalMs },
+  )
+
+function elect(
+  tx: Cluster,
+  { partitions }: PartitionSlice,
+  electionFor: (rules: TopicRules) => Election | undefined,
+): void {
+  const rulesOf = rulesByTopic(tx)
+  for (const partition of partitions) {
+    const rules = rulesOf(partition.topicId)
+    const election = electionFor(rules)
+    const change = election && partitionChange(partition, { election }, rules)
+    if (change !== undefined) tx.PartitionChange(change)
+  }
+}

@@ -1,5 +1,0 @@
-import { allocateProducerIds } from './allocate-producer-ids.ts'
-import { producerIds } from './producer-ids.ts'
-
-/** The producer id counter and its command. */
-export const producerIdParts = { producerIds, allocateProducerIds }

@@ -1,0 +1,20 @@
+import { command } from '@quorate/store'
+import { cluster } from '../state/cluster.ts'
+
+/** Returns the cluster id, the brokers and controllers, and the counts that need no scan of the partitions. */
+export const describeCluster = command(cluster, {}, (tx) => ({
+  clusterId: tx.clusterId.get(),
+  brokers: Array.from(tx.brokers, (broker) => ({
+    ...broker,
+    /** Partitions. */
+    leads: tx.partitions.rows.leaderships(broker.brokerId),
+  })),
+  controllers: [...tx.controllers],
+  features: [...tx.features],
+  topics: tx.topics.size,
+  partitions: tx.partitions.size,
+  /** Partitions without a leader. */
+  leaderless: tx.partitions.rows.leaderships(-1),
+  /** Partitions with a reassignment in progress. */
+  reassigning: tx.partitions.rows.reassigning,
+}))
