@@ -7,8 +7,8 @@ import { checkEnds, trustedPrefix } from '../recovery/salvage.ts'
 import { emptyState } from '../storage/log-state.ts'
 import { ExtentReader } from '../volume/extent-reader.ts'
 import { StoredLog } from '../volume/stored-log.ts'
-import { LevelLog } from './level-log.ts'
-import type { LogLimits } from './level-log.ts'
+import { LevelLog } from '../level-log.ts'
+import type { LogLimits } from '../level-log.ts'
 import type { Storage } from './open-storage.ts'
 
 /** How to open one log of an open storage. */

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { LogDatabase } from '../database.ts'
-import type { LogLimits } from '../opening/level-log.ts'
+import type { LogLimits } from '../level-log.ts'
 import {
   housekeepingShape,
   limitsShape,

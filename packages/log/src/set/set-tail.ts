@@ -1,7 +1,7 @@
 import type { Offset } from '@quorate/base'
 import { z } from 'zod'
 import { LogError } from '../errors.ts'
-import type { Engine } from '../opening/engine.ts'
+import type { Engine } from '../engine.ts'
 import { parse } from '../options.ts'
 import type { Extent } from '../storage/extent.ts'
 import { extentsOf } from '../storage/log-state.ts'
