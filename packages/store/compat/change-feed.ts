@@ -1,5 +1,5 @@
 import type { RecordTypes, RecordOf, StoreDefinition } from './definition.ts'
-import { Mailbox } from './mailbox.ts'
+import { Mailbox } from '@quorate/base'
 import type { Change } from './store.ts'
 
 /** A change whose delta may have grown too long to keep; then only where it leads is remembered. */

@@ -13,7 +13,7 @@ import {
 import { ChangeFeed } from './change-feed.ts'
 import type { RecordOf, RecordPosition, RecordTypes, StoreDefinition } from './definition.ts'
 import { StoreError } from '../src/errors.ts'
-import { Mailbox } from './mailbox.ts'
+import { Mailbox } from '@quorate/base'
 import { RecordCodec } from './record-codec.ts'
 import type { Change, Decision, Store, StoreLeadership } from './store.ts'
 

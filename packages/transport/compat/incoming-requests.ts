@@ -1,9 +1,6 @@
-import { TransportError } from '../src/errors.ts'
+import { IncomingRequests as CurrentRequests } from '../src/exchange/incoming-requests.ts'
 import type { Address } from '../src/transport.ts'
-import type {
-  LegacyRequestContext as RequestContext,
-  LegacyRequestHandler as RequestHandler,
-} from './transport.ts'
+import type { LegacyRequestHandler as RequestHandler } from './transport.ts'
 
 /** What {@link IncomingRequests} needs of its connection. */
 export interface IncomingRequestsOptions {
@@ -21,92 +18,42 @@ export interface IncomingRequestsOptions {
  * The requests of one connection that are being answered: what every transport needs on the side that listened.
  */
 export class IncomingRequests {
-  readonly #options: IncomingRequestsOptions
-  readonly #calls = new Map<number, Call>()
-  #running = 0
+  readonly #requests: CurrentRequests
 
-  constructor(options: IncomingRequestsOptions) {
-    this.#options = options
+  constructor({ remoteAddress, handler, respond, ...rest }: IncomingRequestsOptions) {
+    const ignore = (): void => undefined
+    this.#requests = new CurrentRequests({
+      ...rest,
+      peer: { remoteAddress, trust: ignore, disconnect: ignore },
+      // Without `peer`, so that `serveRpc` responds in one piece and lets no login carry over.
+      handler: (frame, context) =>
+        handler(frame, {
+          remoteAddress,
+          get signal() {
+            return context.signal
+          },
+        }),
+      respond: (id, frame) => respond(id, frame as Uint8Array),
+    })
   }
 
   /** Handlers that have not settled yet, also those whose caller gave up. */
   get running(): number {
-    return this.#running
+    return this.#requests.running
   }
 
   /** Request `id` arrived: runs the handler. An id that is in use already is the peer's mistake and fails. */
   accept(id: number, frame: Uint8Array): void {
-    const { remoteAddress, fail } = this.#options
-    if (this.#calls.has(id)) {
-      return fail(new TransportError('TRANSPORT_PROTOCOL', `request ${id} of ${remoteAddress} came twice`))
-    }
-    const call = new Call(remoteAddress)
-    this.#calls.set(id, call)
-    this.#running++
-    void this.#run(id, frame, call)
+    this.#requests.accept(id, frame)
   }
 
   /** Nobody waits for the answer to request `id` any more: aborts its signal. */
   cancel(id: number): void {
-    const call = this.#calls.get(id)
-    this.#calls.delete(id)
-    call?.abort(new TransportError('TRANSPORT_DISCONNECTED', 'the caller gave up'))
+    this.#requests.cancel(id)
   }
 
   /** Nobody waits for any answer any more. */
   cancelAll(reason: Error): void {
-    const calls = [...this.#calls.values()]
-    this.#calls.clear()
-    for (const call of calls) call.abort(reason)
-  }
-
-  async #run(id: number, frame: Uint8Array, call: Call): Promise<void> {
-    const { handler, respond, fail, settled } = this.#options
-    let outcome: () => void
-    try {
-      const response = await handler(frame, call)
-      outcome = () => respond(id, response)
-    } catch (error) {
-      outcome = () => fail(asError(error))
-    }
-    this.#running--
-    // Once nobody waits, answering is pointless and rejecting is how a handler stops.
-    if (this.#calls.get(id) === call) {
-      this.#calls.delete(id)
-      try {
-        outcome()
-      } catch (error) {
-        fail(asError(error))
-      }
-    }
-    settled?.()
-  }
-}
-
-function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error))
-}
-
-/** What a handler is told. The signal is made when somebody asks for it: most handlers never do. */
-class Call implements RequestContext {
-  readonly remoteAddress: Address
-  #controller: AbortController | undefined
-  #reason: Error | undefined
-
-  constructor(remoteAddress: Address) {
-    this.remoteAddress = remoteAddress
-  }
-
-  get signal(): AbortSignal {
-    if (this.#controller === undefined) {
-      this.#controller = new AbortController()
-      if (this.#reason !== undefined) this.#controller.abort(this.#reason)
-    }
-    return this.#controller.signal
-  }
-
-  abort(reason: Error): void {
-    this.#reason = reason
-    this.#controller?.abort(reason)
+    this.#requests.cancelAll(reason)
   }
 }
