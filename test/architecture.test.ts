@@ -253,16 +253,16 @@ for (const [name, entries] of Object.entries(layers)) {
 }
 
 t.test('nothing in src/ imports deprecated code, apart from the listed exceptions', async (t) => {
-  const exceptions = [
+  const exceptions = new Set([
     // These commands serve the clients and the `--json` keys of release ef621f8.
     'packages/server/src/cli/commands/describe.ts',
     'packages/server/src/cli/commands/start.ts',
     // The log keeps its few deprecated lines in src/compat/.
     'packages/log/src/index.ts',
-  ]
+  ])
   const offenders = packages
     .flatMap(importsOfPackage)
-    .filter(({ file }) => file.includes('/src/') && !file.includes('/compat/') && !exceptions.includes(file))
+    .filter(({ file }) => file.includes('/src/') && !file.includes('/compat/') && !exceptions.has(file))
     .filter(({ file, specifier }) => {
       const target = join(file, '..', specifier).split(sep).join('/')
       return specifier.startsWith('.') && /\/compat\/|^packages\/[^/]+\/index\.ts$/.test(target)

@@ -80,7 +80,7 @@ function currentExports(file: SourceFile): (readonly [string, readonly ExportedD
   const current = referenced.find((one) => one.getFilePath() === `${file.getDirectoryPath()}/src/index.ts`)
   if (current !== undefined) return currentExports(current)
   const deprecated = new Set(
-    referenced.filter(isCompat).flatMap((one) => [...one.getExportedDeclarations().keys()]),
+    referenced.filter(isCompat).flatMap((one) => Array.from(one.getExportedDeclarations().keys())),
   )
   return [...file.getExportedDeclarations()].filter(([name]) => !deprecated.has(name))
 }

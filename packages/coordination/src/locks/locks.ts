@@ -3,7 +3,7 @@ import { errorCode, raceSignal } from '@quorate/base'
 import { CoordinationError } from '../errors.ts'
 import { checkName } from '../names.ts'
 import type { Hold } from './hold.ts'
-import type { Place, Places, Wish } from './places.ts'
+import type { QueuePosition, Places, LockRequest } from './places.ts'
 
 /** Options of `lock` and `semaphore`. */
 export interface LockOptions {
@@ -64,12 +64,12 @@ export class Locks {
     { signal }: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<Hold, void, undefined> {
     checkName(name)
-    const wish = { name: `leader/${name}`, limit: 1, waits: true }
+    const request = { name: `leader/${name}`, limit: 1, waits: true }
     for (;;) {
       if (signal?.aborted) return
-      let place: Place | undefined
+      let place: QueuePosition | undefined
       try {
-        place = this.#places.enter(wish)
+        place = this.#places.enter(request)
         yield await raceSignal(place.turn, signal)
       } catch (error) {
         if (signal?.aborted || errorCode(error) === 'COORDINATION_CLOSED') return
@@ -93,15 +93,20 @@ export class Locks {
   }
 
   /** @param name - the name that the caller gave */
-  async #hold<T>(wish: Wish, name: string, work: Work<T>, signal: AbortSignal | undefined): Promise<T> {
+  async #hold<T>(
+    request: LockRequest,
+    name: string,
+    work: Work<T>,
+    signal: AbortSignal | undefined,
+  ): Promise<T> {
     checkName(name)
     const outer = this.#callers.getStore()
     for (let caller = outer; caller !== undefined; caller = caller.outer) {
-      if (caller.name === wish.name && !caller.isDone) throw nested(name)
+      if (caller.name === request.name && !caller.isDone) throw nested(name)
     }
     for (;;) {
-      const place = this.#places.enter(wish)
-      const caller: Caller = { name: wish.name, outer, isDone: false }
+      const place = this.#places.enter(request)
+      const caller: Caller = { name: request.name, outer, isDone: false }
       try {
         const hold = await raceSignal(place.turn, signal)
         // If the lock was lost before the work started, it is requested again.

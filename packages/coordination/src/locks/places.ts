@@ -9,24 +9,24 @@ import { isPassing } from '../passing.ts'
 import { checkedSignal, type Hold } from './hold.ts'
 
 /** A request for a lock with at most `limit` holders. */
-interface LockWish {
+interface LimitedRequest {
   readonly name: string
   readonly limit: number
   readonly waits: boolean
 }
 
 /** A request for a lock or a barrier. */
-export type Wish = LockWish | { readonly name: string; readonly parties: number }
+export type LockRequest = LimitedRequest | { readonly name: string; readonly parties: number }
 
 /** A place in a queue, as its own process tracks it. */
-export interface Place {
+export interface QueuePosition {
   readonly number: number
-  readonly wish: Wish
+  readonly request: LockRequest
   /** Settles when the place is granted, or can no longer be. */
   readonly turn: Promise<Hold>
 }
 
-interface OwnPlace extends Place {
+interface OwnPosition extends QueuePosition {
   readonly resolve: (hold: Hold) => void
   readonly reject: (reason: unknown) => void
   readonly observed: Observed
@@ -52,7 +52,7 @@ export class Places {
   readonly #store: CoordinationStore
   readonly #session: Session
   readonly #observer: Observer
-  readonly #places = new Map<number, OwnPlace>()
+  readonly #places = new Map<number, OwnPosition>()
   /** The number of waiting places by queue. Most changes concern other processes' queues. */
   readonly #waiting = new Map<string, number>()
   /** The changes of one event-loop tick form one command, because a release is often followed by the next request. */
@@ -61,7 +61,7 @@ export class Places {
   #left: number[] = []
   /** Resolves when `#left` has been sent and answered. */
   #released: PromiseWithResolvers<void> | undefined
-  #asked: { readonly place: OwnPlace; readonly wish: LockWish }[] = []
+  #asked: { readonly place: OwnPosition; readonly request: LimitedRequest }[] = []
   #lastNumber = 0
   #closed: CoordinationError | undefined
 
@@ -77,7 +77,7 @@ export class Places {
   }
 
   /** @throws COORDINATION_LIMIT_EXCEEDED, COORDINATION_CLOSED */
-  enter(wish: Wish): Place {
+  enter(request: LockRequest): QueuePosition {
     if (this.#closed !== undefined) throw this.#closed
     if (this.#places.size >= maxPlaces) {
       const message = `this process already holds or waits for ${maxPlaces} locks, which is the limit`
@@ -89,16 +89,16 @@ export class Places {
     this.#lastNumber += 1
     const place = {
       number: this.#lastNumber,
-      wish,
+      request,
       turn,
       resolve,
       reject,
-      observed: this.#observer.entered(wish.name),
+      observed: this.#observer.entered(request.name),
       askedIn: undefined,
       held: undefined,
     }
     this.#places.set(place.number, place)
-    this.#waiting.set(wish.name, (this.#waiting.get(wish.name) ?? 0) + 1)
+    this.#waiting.set(request.name, (this.#waiting.get(request.name) ?? 0) + 1)
     this.#ask(place)
     return place
   }
@@ -108,7 +108,7 @@ export class Places {
    *
    * @returns when the release of a place that was validly held is committed, or has failed; otherwise at once. It never rejects
    */
-  async leave({ number }: Place): Promise<void> {
+  async leave({ number }: QueuePosition): Promise<void> {
     const place = this.#places.get(number)
     this.#places.delete(number)
     if (place !== undefined) this.#observer.left(place.observed)
@@ -117,7 +117,7 @@ export class Places {
     this.#giveBack([number])
     if (place.held === undefined) return
     // The next holder may be in this process, and need not wait for the commit.
-    this.#look(place.wish.name)
+    this.#look(place.request.name)
     if (!place.held.signal.aborted) await (this.#released ??= Promise.withResolvers()).promise
   }
 
@@ -131,7 +131,7 @@ export class Places {
     if (unwanted.length > 0) this.#giveBack(unwanted.map(({ number }) => number))
     for (const place of this.#places.values()) {
       if (place.held !== undefined) continue
-      if (place.askedIn === id) this.#look(place.wish.name)
+      if (place.askedIn === id) this.#look(place.request.name)
       else this.#ask(place)
     }
   }
@@ -158,16 +158,16 @@ export class Places {
     for (const name of names) this.#look(name)
   }
 
-  #ask(place: OwnPlace): void {
+  #ask(place: OwnPosition): void {
     const { id: session, isValid } = this.#session
     if (session === undefined || !isValid) return
     place.askedIn = session
-    const { number, wish } = place
-    if ('parties' in wish) {
-      void this.#take(session, [place], this.#store.attempt.arrive({ session, number, ...wish }))
+    const { number, request } = place
+    if ('parties' in request) {
+      void this.#take(session, [place], this.#store.attempt.arrive({ session, number, ...request }))
       return
     }
-    this.#asked.push({ place, wish })
+    this.#asked.push({ place, request })
     this.#turn.touch()
   }
 
@@ -188,7 +188,7 @@ export class Places {
     if (session === undefined) return released?.resolve()
     while (left.length > 0 || asked.length > 0) {
       const some = asked.splice(0, maxWanted)
-      const wanted = some.map(({ place: { number }, wish }) => ({ number, ...wish }))
+      const wanted = some.map(({ place: { number }, request }) => ({ number, ...request }))
       const answer = this.#store.attempt.changePlaces({ session, left: left.splice(0), wanted })
       const places = some.map(({ place }) => place)
       void this.#take(session, places, answer).then(released?.resolve)
@@ -199,15 +199,15 @@ export class Places {
   /** Handles the result of requesting `places`: the numbers of those that would have had to wait. */
   async #take(
     session: number,
-    places: readonly OwnPlace[],
+    places: readonly OwnPosition[],
     answered: Promise<readonly number[] | Refusal | undefined>,
   ): Promise<void> {
     try {
       const answer = await answered
       if (answer instanceof Refusal) return this.#session.over(session)
-      for (const { number, wish, reject } of places) {
-        if (answer?.includes(number)) reject(heldByOthers(wish.name))
-        else this.#look(wish.name)
+      for (const { number, request, reject } of places) {
+        if (answer?.includes(number)) reject(heldByOthers(request.name))
+        else this.#look(request.name)
       }
     } catch (error) {
       // The next renewal finds the places that were not released.
@@ -239,7 +239,7 @@ export class Places {
     place.resolve({ token, signal: checkedSignal(place.held, () => this.#session.check()) })
   }
 
-  #waitsNoMore({ wish: { name } }: Place): void {
+  #waitsNoMore({ request: { name } }: QueuePosition): void {
     const others = (this.#waiting.get(name) ?? 0) - 1
     if (others > 0) this.#waiting.set(name, others)
     else this.#waiting.delete(name)

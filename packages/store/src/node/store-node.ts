@@ -336,15 +336,16 @@ export class StoreNode<D extends Definition> implements Store<D> {
   #answer(request: CommandRequest, asker?: Asker): Promise<Reply> {
     const refusal = this.#guard?.refusal(request, asker)
     if (refusal !== undefined) return Promise.resolve(refusal)
-    if (this.#term?.number !== request.term) return Promise.resolve({ kind: 'elsewhere' })
+    if (this.#term?.number !== request.term) return Promise.resolve({ kind: 'not-leader' })
     const known = this.#replica.sessions.recall(request.session, request.sequence)
     const { offset } = this.#replica.folded.state
-    if (known.kind === 'answered' || known.kind === 'forgotten') return Promise.resolve({ ...known, offset })
-    if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'elsewhere' })
+    if (known.kind === 'answered' || known.kind === 'session-expired')
+      return Promise.resolve({ ...known, offset })
+    if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'not-leader' })
     const held = this.#migrations.hold(request.command, () => this.#answer(request, asker))
     if (held !== undefined) return held
     const reply = this.#term.executor.answer(askedBy(request, asker))
-    return this.#meter?.decides(reply) ?? reply
+    return this.#meter?.executes(reply) ?? reply
   }
 
   #onStep(step: Step): void {

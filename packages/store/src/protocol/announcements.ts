@@ -16,17 +16,17 @@ export const endCommand = '.end'
 export const recordedSchemaId = 2 ** 32
 
 /** The recorded schema. Earlier releases recorded none; there, a member's announcement is the best evidence. */
-export function storedSchemaIn(programs: ReadonlyMap<number, string>): string | undefined {
-  return programs.get(recordedSchemaId) ?? programs.values().next().value
+export function storedSchemaIn(memberSchemas: ReadonlyMap<number, string>): string | undefined {
+  return memberSchemas.get(recordedSchemaId) ?? memberSchemas.values().next().value
 }
 
 /** What a batch that led to `state` must announce so that the log has the schema of its records. Usually nothing. */
 export function schemaUpdate(
   engine: Machine,
-  programs: ReadonlyMap<number, string>,
+  memberSchemas: ReadonlyMap<number, string>,
   state: State,
 ): Announcement | undefined {
-  const outline = engine.schema.update(programs.get(recordedSchemaId), state)
+  const outline = engine.schema.update(memberSchemas.get(recordedSchemaId), state)
   return outline === undefined ? undefined : { nodeId: recordedSchemaId, outline }
 }
 
@@ -44,22 +44,27 @@ export function decodeAnnouncement(bytes: Uint8Array): Announcement {
   return { nodeId: reader.varint(), outline: Buffer.from(reader.take(reader.varint())).toString() }
 }
 
-/** The definitions among `programs` that differ from that of `engine`; usually none. */
-export function peerSchemasOf(engine: Machine, programs: ReadonlyMap<number, string>): readonly PeerSchema[] {
+/** The definitions among `memberSchemas` that differ from that of `engine`; usually none. */
+export function peerSchemasOf(
+  engine: Machine,
+  memberSchemas: ReadonlyMap<number, string>,
+): readonly PeerSchema[] {
   const own = JSON.stringify(engine.outline)
   const others = new Set(
-    [...programs].flatMap(([id, outline]) => (id === recordedSchemaId || outline === own ? [] : [outline])),
+    [...memberSchemas].flatMap(([id, outline]) =>
+      id === recordedSchemaId || outline === own ? [] : [outline],
+    ),
   )
   return [...others].map((outline) => new PeerSchema(JSON.parse(outline) as Outline))
 }
 
-/** `programs` after `announced`. */
+/** `memberSchemas` after `announced`. */
 export function withAnnouncements(
-  programs: ReadonlyMap<number, string>,
+  memberSchemas: ReadonlyMap<number, string>,
   announced: readonly Announcement[],
 ): ReadonlyMap<number, string> {
-  if (announced.length === 0) return programs
-  const changed = new Map(programs)
+  if (announced.length === 0) return memberSchemas
+  const changed = new Map(memberSchemas)
   for (const { nodeId, outline } of announced) {
     if (outline === '') changed.delete(nodeId)
     else changed.set(nodeId, outline)

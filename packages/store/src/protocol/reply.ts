@@ -33,16 +33,16 @@ export type Reply =
   | { readonly kind: 'answered'; readonly answer: Uint8Array; readonly offset: number }
   | Failure
   /** This node is not the leader of that term. Nothing was executed. */
-  | { readonly kind: 'elsewhere' }
+  | { readonly kind: 'not-leader' }
   /** Executed here, but the term ended or another batch came first, so it may still be committed. A retry finds out. */
-  | { readonly kind: 'lost' }
+  | { readonly kind: 'outcome-unknown' }
   /** Its session was evicted. A session born at `offset` is accepted. */
-  | { readonly kind: 'forgotten'; readonly offset: number }
+  | { readonly kind: 'session-expired'; readonly offset: number }
 
 /** See {@link Reply}. It is compared by identity. */
-export const elsewhere = { kind: 'elsewhere' } as const
+export const notLeader = { kind: 'not-leader' } as const
 /** See {@link Reply}. It is compared by identity. */
-export const lost = { kind: 'lost' } as const
+export const outcomeUnknown = { kind: 'outcome-unknown' } as const
 /** The store has ended permanently: STORE_MOVED. */
 export const moved = {
   kind: 'failed',

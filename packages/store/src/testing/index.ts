@@ -6,7 +6,8 @@
  */
 export { recordedSchemaId } from '../protocol/announcements.ts'
 export { readBatch } from '../protocol/batch-codec.ts'
-export { decodeReplies, decodeRequests } from '../protocol/messages/command-messages.ts'
+export { decodeRequests } from '../protocol/messages/command-messages.ts'
+export { decodeReplies } from './decode-replies.ts'
 export { engineOf } from '../state-machine/engine.ts'
 export { openLink } from '../backends/raft/link.ts'
 export type { Link, LinkOptions } from '../backends/raft/link.ts'

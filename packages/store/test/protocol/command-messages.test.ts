@@ -26,9 +26,9 @@ t.test('every kind of reply arrives as it was sent', async (t) => {
   const replies: BundledReply[] = [
     { kind: 'answered', answer: Buffer.from('a'), offset: 12 },
     { kind: 'failed', code: 'STORE_OVERLOADED', message: 'später' },
-    { kind: 'elsewhere' },
-    { kind: 'lost' },
-    { kind: 'forgotten', offset: 4 },
+    { kind: 'not-leader' },
+    { kind: 'outcome-unknown' },
+    { kind: 'session-expired', offset: 4 },
     { kind: 'pending' },
   ]
   t.same(decodeReplies(encodeReplies(replies)), replies)

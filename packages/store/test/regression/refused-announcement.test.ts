@@ -28,12 +28,12 @@ t.test('a member counts as upgraded when its announcement is committed, not when
     {
       state: engine.empty,
       last: { id: 0, now: 0 },
-      programs: new Map([[2, outlineOf(engineOf({ flags }).outline)]]),
+      memberSchemas: new Map([[2, outlineOf(engineOf({ flags }).outline)]]),
     },
   )
   const upgraded = encodeAnnouncement({ nodeId: 2, outline: outlineOf(engine.outline) })
   // As while leadership is handed over to another node, which then does not take it.
-  t.match(await executor.run({ command: announceCommand, input: upgraded }), { kind: 'elsewhere' })
+  t.match(await executor.run({ command: announceCommand, input: upgraded }), { kind: 'not-leader' })
   isTaking = true
   const clearing = { command: 'clear', input: engine.encodeInput('clear', {}) }
   t.match(await executor.run(clearing), { kind: 'failed', code: 'STORE_UPGRADE_PENDING' })

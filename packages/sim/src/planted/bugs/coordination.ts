@@ -19,7 +19,7 @@ export const coordinationBugs: readonly PlantedBug[] = [
       {
         file: 'locks/places.ts',
         find: `if (place.held !== undefined) continue
-      if (place.askedIn === id) this.#look(place.wish.name)
+      if (place.askedIn === id) this.#look(place.request.name)
       else this.#ask(place)`,
         replace: 'this.#ask(place)',
       },

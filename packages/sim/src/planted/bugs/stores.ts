@@ -104,8 +104,8 @@ export const storeBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'node/replica/replica.ts',
-        find: 'this.#folded = { state, last, programs }\n    this.#sessions',
-        replace: 'this.#folded = { state, last, programs: new Map() }\n    this.#sessions',
+        find: 'this.#folded = { state, last, memberSchemas }\n    this.#sessions',
+        replace: 'this.#folded = { state, last, memberSchemas: new Map() }\n    this.#sessions',
       },
     ],
   },

@@ -43,7 +43,7 @@ export async function readBackup(
       return (piece) => reader.add(piece)
     })
     const replicated = reader.finish()
-    engine.schema.verify(replicated.programs.get(recordedSchemaId), replicated.state, false)
+    engine.schema.verify(replicated.memberSchemas.get(recordedSchemaId), replicated.state, false)
     return { info, replicated }
   } catch (error) {
     const isUnloadable = error instanceof StoreError && error.code === 'STORE_SNAPSHOT_INVALID'

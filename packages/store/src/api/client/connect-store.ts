@@ -101,7 +101,7 @@ export function connectStore<D extends Definition>(
     const late = repeat(clock, lateAnswerMs, () => finder.search())
     try {
       const reply = await forwarder.forward(leaderId, request)
-      if (reply.kind === 'elsewhere') finder.search()
+      if (reply.kind === 'not-leader') finder.search()
       // A client has no image that must catch up before the result is returned.
       return reply.kind === 'answered' ? { ...reply, offset: 0 } : reply
     } catch (error) {

@@ -16,7 +16,14 @@ import {
   schemaUpdate,
   withAnnouncements,
 } from '../../protocol/announcements.ts'
-import { type CommandRequest, elsewhere, failure, lost, moved, type Reply } from '../../protocol/reply.ts'
+import {
+  type CommandRequest,
+  notLeader,
+  failure,
+  outcomeUnknown,
+  moved,
+  type Reply,
+} from '../../protocol/reply.ts'
 import { logCommandError } from '../node-errors.ts'
 import { Sessions } from './sessions.ts'
 import { emptyBatch, type ExecutedBatch, type OwnBatch, type SentBatch } from './executed-batch.ts'
@@ -35,7 +42,7 @@ export interface ExecutorLimits {
 export interface Folded {
   readonly state: State
   /** The outlines of the members' definitions, by node. */
-  readonly programs: ReadonlyMap<number, string>
+  readonly memberSchemas: ReadonlyMap<number, string>
   /** The last batch, and its timestamp. */
   readonly last: Pick<BatchHeader, 'id' | 'now'>
 }
@@ -70,12 +77,12 @@ export class CommandExecutor {
   #sent: SentBatch[] = []
   /** The state after every appended batch. */
   #sentState: State
-  #sentPrograms: Folded['programs']
+  #sentSchemas: Folded['memberSchemas']
   #open: ExecutedBatch | undefined
   readonly #records = new ByteWriter(65_536)
   readonly #bytes = new ByteWriter(65_536)
   #newest: State
-  #programs: Folded['programs'] = new Map()
+  #memberSchemas: Folded['memberSchemas'] = new Map()
   /** The members' schemas that differ from this node's. */
   #others: readonly PeerSchema[] = []
   #last: Folded['last']
@@ -86,13 +93,13 @@ export class CommandExecutor {
   readonly #confirmTimer: EarliestTimer
   #isOver = false
 
-  constructor(options: CommandExecutorOptions, { state, last, programs }: Folded) {
+  constructor(options: CommandExecutorOptions, { state, last, memberSchemas }: Folded) {
     this.#options = options
     this.#confirmTimer = new EarliestTimer(options.clock, () => this.#confirmAll())
-    this.#know(programs)
+    this.#know(memberSchemas)
     this.#newest = state
     this.#sentState = state
-    this.#sentPrograms = programs
+    this.#sentSchemas = memberSchemas
     this.#last = last
   }
 
@@ -101,10 +108,11 @@ export class CommandExecutor {
     const { session, sequence, acknowledged } = request
     const known = this.#replies.recall(session, sequence)
     if (known.kind === 'answered') return known.answer
-    if (known.kind === 'acknowledged') return Promise.resolve(elsewhere)
-    if (known.kind === 'forgotten') return Promise.resolve({ kind: 'forgotten', offset: this.#newest.offset })
+    if (known.kind === 'acknowledged') return Promise.resolve(notLeader)
+    if (known.kind === 'session-expired')
+      return Promise.resolve({ kind: 'session-expired', offset: this.#newest.offset })
     const waiting = new PendingCommand(request)
-    // Before executing: an immediate `elsewhere` must find this entry to drop it.
+    // Before executing: an immediate `not-leader` must find this entry to drop it.
     this.#replies.keep(session, sequence, acknowledged, waiting.reply, this.#newest.offset)
     this.#enter(waiting)
     return waiting.reply
@@ -124,13 +132,13 @@ export class CommandExecutor {
    */
   ordered(id: BatchId): OwnBatch | undefined {
     if (this.#sent[0]?.id !== id) return undefined
-    const { decided, outcome } = this.#sent.shift() as SentBatch
+    const { executed, outcome } = this.#sent.shift() as SentBatch
     outcome?.resolve()
     const settle = (): void => {
-      for (const waiting of decided?.decisions ?? []) this.#settle(waiting)
-      if (decided !== undefined && decided.unwritten.length > 0) this.#confirm(decided.unwritten)
+      for (const waiting of executed?.commands ?? []) this.#settle(waiting)
+      if (executed !== undefined && executed.unwritten.length > 0) this.#confirm(executed.unwritten)
     }
-    return { decided, settle }
+    return { executed, settle }
   }
 
   /** Resolves when every batch appended so far is committed or void. */
@@ -140,8 +148,8 @@ export class CommandExecutor {
   }
 
   /** Resumes from the committed state. Pending commands are told to retry. */
-  restart({ state, last, programs }: Folded): void {
-    this.#know(programs)
+  restart({ state, last, memberSchemas }: Folded): void {
+    this.#know(memberSchemas)
     for (const { outcome } of this.#sent.splice(0)) outcome?.resolve()
     this.#open = undefined
     this.#records.length = 0
@@ -150,23 +158,23 @@ export class CommandExecutor {
     this.#confirmTimer.cancel()
     this.#newest = state
     this.#sentState = state
-    this.#sentPrograms = programs
+    this.#sentSchemas = memberSchemas
     this.#last = last
-    for (const waiting of this.#waiting) this.#reply(waiting, lost)
+    for (const waiting of this.#waiting) this.#reply(waiting, outcomeUnknown)
   }
 
   /** The term is over. */
   end(): void {
     this.#isOver = true
-    this.restart({ state: this.#newest, last: this.#last, programs: this.#programs })
+    this.restart({ state: this.#newest, last: this.#last, memberSchemas: this.#memberSchemas })
   }
 
   #enter(waiting: PendingCommand): void {
     const { maxPendingCommands } = this.#options.limits
     const isFull = this.#waiting.size >= maxPendingCommands
     this.#waiting.add(waiting)
-    if (this.#isOver) return this.#reply(waiting, elsewhere)
-    if (!isFull) return this.#decide(waiting)
+    if (this.#isOver) return this.#reply(waiting, notLeader)
+    if (!isFull) return this.#execute(waiting)
     const message = `${maxPendingCommands} commands are pending on the leader (maxPendingCommands); retry later`
     this.#reply(waiting, { kind: 'failed', code: 'STORE_OVERLOADED', message })
   }
@@ -176,7 +184,7 @@ export class CommandExecutor {
     this.#waiting.end(waiting)
     const { session, sequence = 0 } = waiting.request
     // A retry must be executed, not answered from the cache.
-    if ((reply === elsewhere || reply === lost) && session !== undefined)
+    if ((reply === notLeader || reply === outcomeUnknown) && session !== undefined)
       this.#replies.drop(session, sequence)
     waiting.resolve(reply)
   }
@@ -188,10 +196,10 @@ export class CommandExecutor {
     else if (waiting.unsettled === 0) this.#reply(waiting, waiting.outcome)
   }
 
-  #decide(waiting: PendingCommand): void {
+  #execute(waiting: PendingCommand): void {
     const { request } = waiting
     const { engine, up, random, limits } = this.#options
-    if (this.#last.id === finalBatch) return this.#reply(waiting, isOfSession(request) ? moved : elsewhere)
+    if (this.#last.id === finalBatch) return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
     const batch = (this.#open ??= this.#begin())
     this.#turn.touch()
@@ -215,7 +223,7 @@ export class CommandExecutor {
       }
       this.#newest = state
       batch.state = state
-      batch.decisions.push(waiting)
+      batch.commands.push(waiting)
       this.#recordSchema(batch)
       if (!again && isOfSession(request)) {
         const { session, sequence, acknowledged } = request
@@ -233,27 +241,27 @@ export class CommandExecutor {
   }
 
   #recordSchema({ state, announced }: ExecutedBatch): void {
-    const update = schemaUpdate(this.#options.engine, this.#programs, state)
+    const update = schemaUpdate(this.#options.engine, this.#memberSchemas, state)
     if (update === undefined) return
     announced.push(update)
-    this.#know(withAnnouncements(this.#programs, [update]))
+    this.#know(withAnnouncements(this.#memberSchemas, [update]))
   }
 
-  #know(programs: Folded['programs']): void {
-    if (programs === this.#programs) return
-    this.#programs = programs
-    this.#others = peerSchemasOf(this.#options.engine, programs)
+  #know(memberSchemas: Folded['memberSchemas']): void {
+    if (memberSchemas === this.#memberSchemas) return
+    this.#memberSchemas = memberSchemas
+    this.#others = peerSchemasOf(this.#options.engine, memberSchemas)
   }
 
-  #announce(waiting: PendingCommand, { announced, decisions }: ExecutedBatch): void {
+  #announce(waiting: PendingCommand, { announced, commands }: ExecutedBatch): void {
     const announcement = decodeAnnouncement(waiting.request.input)
     announced.push(announcement)
     // Effective before it is committed: that version folds everything that follows in the log.
-    this.#know(withAnnouncements(this.#programs, [announcement]))
+    this.#know(withAnnouncements(this.#memberSchemas, [announcement]))
     const { offset } = this.#newest
     waiting.unsettled += 1
     waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset }
-    decisions.push(waiting)
+    commands.push(waiting)
   }
 
   /** Appends the final batch of a store that has moved. */
@@ -263,7 +271,7 @@ export class CommandExecutor {
     this.#open = undefined
     waiting.unsettled += 1
     waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset: batch.state.offset }
-    batch.decisions.push(waiting)
+    batch.commands.push(waiting)
     if (!this.#append(new Uint8Array(), false, batch, true, finalBatch)) this.#requestRetry([waiting])
   }
 
@@ -273,7 +281,7 @@ export class CommandExecutor {
     waiting.isDue = true
     this.#options.clock.setTimer(0, () => {
       waiting.isDue = false
-      if (!waiting.isOver) this.#decide(waiting)
+      if (!waiting.isOver) this.#execute(waiting)
     })
   }
 
@@ -289,7 +297,7 @@ export class CommandExecutor {
     const unwritten = this.#unwritten
     this.#unwritten = []
     // A result may be sent only when the state it read is committed and this node is confirmed as leader.
-    const base = this.#sent.at(-1)?.decided
+    const base = this.#sent.at(-1)?.executed
     if (base === undefined) this.#confirm(unwritten)
     else base.unwritten.push(...unwritten)
   }
@@ -317,9 +325,9 @@ export class CommandExecutor {
 
   /** Appends the open batch, in pieces if one command wrote more than fits. */
   #send(): void {
-    const decided = this.#open
+    const executed = this.#open
     this.#open = undefined
-    if (decided === undefined) return
+    if (executed === undefined) return
     const { maxBatchBytes } = this.#options.limits
     const records = this.#records.written()
     this.#records.length = 0
@@ -327,41 +335,41 @@ export class CommandExecutor {
     do {
       const piece = records.subarray(from, from + maxBatchBytes)
       const isLast = from + piece.length === records.length
-      if (!this.#append(piece, from > 0, decided, isLast)) return this.#rollBack(decided)
+      if (!this.#append(piece, from > 0, executed, isLast)) return this.#rollBack(executed)
       from += piece.length
     } while (from < records.length)
-    this.#sentState = decided.state
-    this.#sentPrograms = withAnnouncements(this.#sentPrograms, decided.announced)
+    this.#sentState = executed.state
+    this.#sentSchemas = withAnnouncements(this.#sentSchemas, executed.announced)
   }
 
   #append(
     records: Uint8Array,
     continues: boolean,
-    decided: ExecutedBatch,
+    executed: ExecutedBatch,
     isLast: boolean,
     id: BatchId = 1 + Math.floor(this.#options.random() * 2 ** 52),
   ): boolean {
-    const header = { id, previous: this.#last.id, now: decided.now, continues, isContinued: !isLast }
+    const header = { id, previous: this.#last.id, now: executed.now, continues, isContinued: !isLast }
     this.#bytes.length = 0
-    const { answered, announced } = isLast ? decided : nothing
+    const { answered, announced } = isLast ? executed : nothing
     writeBatch(this.#bytes, { ...header, records, answered, announced })
     if (!this.#options.ordering.append(this.#bytes.written())) return false
     this.#last = header
-    this.#sent.push({ id, decided: isLast ? decided : undefined })
+    this.#sent.push({ id, executed: isLast ? executed : undefined })
     return true
   }
 
   /** The backend refused the batch, for example during a leadership transfer. Its commands are void. */
-  #rollBack({ decisions }: ExecutedBatch): void {
+  #rollBack({ commands }: ExecutedBatch): void {
     this.#newest = this.#sentState
-    this.#know(this.#sentPrograms)
-    const taken = [...decisions, ...this.#unwritten]
+    this.#know(this.#sentSchemas)
+    const taken = [...commands, ...this.#unwritten]
     this.#unwritten = []
     this.#requestRetry(taken)
   }
 
-  #requestRetry(decided: readonly PendingCommand[]): void {
-    for (const waiting of decided) this.#reply(waiting, elsewhere)
+  #requestRetry(executed: readonly PendingCommand[]): void {
+    for (const waiting of executed) this.#reply(waiting, notLeader)
   }
 }
 

@@ -10,7 +10,7 @@ export interface ExecutedBatch {
   readonly answered: Answered[]
   answerBytes: number
   readonly announced: Announcement[]
-  readonly decisions: PendingCommand[]
+  readonly commands: PendingCommand[]
   /** Commands that wrote nothing and read this batch's state. */
   readonly unwritten: PendingCommand[]
 }
@@ -18,7 +18,7 @@ export interface ExecutedBatch {
 /** A batch that was appended and is not committed yet. */
 export interface SentBatch {
   readonly id: BatchId
-  readonly decided: ExecutedBatch | undefined
+  readonly executed: ExecutedBatch | undefined
   /** Created on demand, when a caller waits for the batch itself. */
   outcome?: PromiseWithResolvers<void>
 }
@@ -26,12 +26,12 @@ export interface SentBatch {
 /** A committed batch that this node executed. */
 export interface OwnBatch {
   /** Absent if the transaction continues in the next batch. */
-  readonly decided: Pick<ExecutedBatch, 'state' | 'answered' | 'announced'> | undefined
+  readonly executed: Pick<ExecutedBatch, 'state' | 'answered' | 'announced'> | undefined
   /** Sends the responses. Call it after the state is published. */
   readonly settle: () => void
 }
 
 /** A batch without commands, on top of `state`. */
 export function emptyBatch(state: State, now: number): ExecutedBatch {
-  return { now, state, answered: [], answerBytes: 0, announced: [], decisions: [], unwritten: [] }
+  return { now, state, answered: [], answerBytes: 0, announced: [], commands: [], unwritten: [] }
 }

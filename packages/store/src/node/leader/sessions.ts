@@ -12,7 +12,7 @@ export type Recollection<Answer> =
   /** The sender already has the result, so this is a late duplicate. */
   | { readonly kind: 'acknowledged' }
   /** The session was evicted, so it is unknown whether this command was executed before. */
-  | { readonly kind: 'forgotten' }
+  | { readonly kind: 'session-expired' }
 
 /** The id of a session that no client has. Its birth is the offset of the latest restore, which every release keeps in snapshots. */
 const restoreMarker = Number.MAX_SAFE_INTEGER
@@ -32,7 +32,7 @@ export class Sessions<Answer> {
 
   recall({ id, bornAt }: SessionName, sequence: number): Recollection<Answer> {
     const session = this.#sessions.get(id)
-    if (session === undefined) return bornAt < this.#forgottenBefore ? { kind: 'forgotten' } : isNew
+    if (session === undefined) return bornAt < this.#forgottenBefore ? { kind: 'session-expired' } : isNew
     if (sequence < session.acknowledged) return { kind: 'acknowledged' }
     const answer = session.get(sequence)
     return answer === undefined ? isNew : { kind: 'answered', answer }

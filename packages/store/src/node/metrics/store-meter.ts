@@ -56,7 +56,7 @@ export class StoreMeter {
   }
 
   /** Counts a command as in flight on this leader until `reply` settles. */
-  decides<Reply>(reply: Promise<Reply>): Promise<Reply> {
+  executes<Reply>(reply: Promise<Reply>): Promise<Reply> {
     return this.#during('store_pending_commands', () => reply)
   }
 

@@ -45,7 +45,7 @@ export class Replica {
 
   constructor(options: ReplicaOptions) {
     this.#options = options
-    this.#folded = { state: options.engine.empty, last: { id: noBatch, now: 0 }, programs: new Map() }
+    this.#folded = { state: options.engine.empty, last: { id: noBatch, now: 0 }, memberSchemas: new Map() }
   }
 
   get folded(): Folded {
@@ -73,7 +73,7 @@ export class Replica {
     return this.#sessions
   }
 
-  /** From now on `executor` may have decided what is ordered; `undefined`: only others. */
+  /** Sets the executor that may have written the next batches; `undefined` if this node does not lead. */
   setExecutor(executor: CommandExecutor | undefined): void {
     this.#executor = executor
   }
@@ -105,7 +105,7 @@ export class Replica {
 
   /** @returns a callback for when the state is visible, if this node wrote the batch */
   #fold(batch: Batch, steps: Uint8Array[]): (() => void) | undefined {
-    const { state, last, programs } = this.#folded
+    const { state, last, memberSchemas } = this.#folded
     if (batch.previous !== last.id) throw replaced(state.offset)
     const own = this.#executor?.ordered(batch.id)
     // A change whose end never came is as if it had not begun.
@@ -114,19 +114,19 @@ export class Replica {
     if (batch.replaces === true) this.#replace(batch, steps)
     else if (batch.isContinued) {
       this.#unfinished = [...this.#unfinished, batch.records]
-      this.#folded = { state, last: batch, programs }
+      this.#folded = { state, last: batch, memberSchemas }
     } else {
       const records =
         this.#unfinished.length === 0 ? batch.records : Buffer.concat([...this.#unfinished, batch.records])
       this.#unfinished = []
       steps.push(records)
       this.#folded = {
-        state: own?.decided?.state ?? this.#foldRecords(records, batch),
+        state: own?.executed?.state ?? this.#foldRecords(records, batch),
         last: { id: batch.id, now: batch.now },
-        programs: withAnnouncements(programs, own?.decided?.announced ?? batch.announced),
+        memberSchemas: withAnnouncements(memberSchemas, own?.executed?.announced ?? batch.announced),
       }
       this.#options.onChange?.(this.#folded.state)
-      if (own?.decided !== undefined) this.#keepAnswers(own.decided.answered)
+      if (own?.executed !== undefined) this.#keepAnswers(own.executed.answered)
       // Views would keep their whole batch in memory.
       else this.#keepAnswers(batch.answered.map((each) => ({ ...each, answer: copyResult(each.answer) })))
     }
@@ -143,32 +143,35 @@ export class Replica {
     }
     this.#replacement.add(batch.records)
     const last = { id: batch.id, now: batch.now }
-    const { state, programs } = this.#folded
+    const { state, memberSchemas } = this.#folded
     if (batch.isContinued) {
       this.#unfinished = [...this.#unfinished, batch.records]
-      this.#folded = { state, last, programs }
+      this.#folded = { state, last, memberSchemas }
       return
     }
     // Which nodes there are is another matter there.
     const replacement = this.#replacement.finish()
-    const schema = { nodeId: recordedSchemaId, outline: replacement.programs.get(recordedSchemaId) ?? '' }
-    this.#take({ ...replacement, last, programs: withAnnouncements(programs, [schema]) })
+    const schema = {
+      nodeId: recordedSchemaId,
+      outline: replacement.memberSchemas.get(recordedSchemaId) ?? '',
+    }
+    this.#take({ ...replacement, last, memberSchemas: withAnnouncements(memberSchemas, [schema]) })
     steps.length = 0
     onLoaded(this.#folded.state)
   }
 
   #foldRecords(records: Uint8Array, batch: Batch): State {
     const { engine } = this.#options
-    const { state, programs } = this.#folded
+    const { state, memberSchemas } = this.#folded
     try {
       return engine.fold(state, records, batch)
     } catch (error) {
-      throw engine.schema.explain(storedSchemaIn(withAnnouncements(programs, batch.announced)), error)
+      throw engine.schema.explain(storedSchemaIn(withAnnouncements(memberSchemas, batch.announced)), error)
     }
   }
 
-  #take({ state, last, programs, sessions, unfinished }: Replicated): void {
-    this.#folded = { state, last, programs }
+  #take({ state, last, memberSchemas, sessions, unfinished }: Replicated): void {
+    this.#folded = { state, last, memberSchemas }
     this.#sessions = sessions
     this.#unfinished = [...unfinished]
     this.#replacement = undefined

@@ -80,11 +80,11 @@ export class ReplicatedReader {
     return { ...this.#head, state: this.#loader.finish() }
   }
 
-  #load(bytes: Uint8Array, { programs }: Pick<Folded, 'programs'>): void {
+  #load(bytes: Uint8Array, { memberSchemas }: Pick<Folded, 'memberSchemas'>): void {
     try {
       this.#loader.add(bytes)
     } catch (error) {
-      throw this.#engine.schema.explain(storedSchemaIn(programs), error)
+      throw this.#engine.schema.explain(storedSchemaIn(memberSchemas), error)
     }
   }
 }
@@ -101,13 +101,13 @@ async function* slices(
   }
 }
 
-function encodeHead({ last, programs, unfinished, sessions }: Replicated): Uint8Array {
+function encodeHead({ last, memberSchemas, unfinished, sessions }: Replicated): Uint8Array {
   const out = new ByteWriter()
   out.length = lengthBytes
   for (const number of [version, last.id, last.now, unfinished.length]) writeVarint(out, number)
   for (const records of unfinished) writeBytes(out, records)
-  writeVarint(out, programs.size)
-  for (const [nodeId, outline] of programs) {
+  writeVarint(out, memberSchemas.size)
+  for (const [nodeId, outline] of memberSchemas) {
     writeVarint(out, nodeId)
     writeBytes(out, Buffer.from(outline))
   }
@@ -131,13 +131,13 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
     if (written !== version) throw invalid(`it has version ${written}; this release reads version ${version}`)
     const last = { id: reader.varint(), now: reader.varint() }
     const unfinished = times(reader, () => copied(reader))
-    const programs = new Map(times(reader, () => [reader.varint(), copied(reader).toString()] as const))
+    const memberSchemas = new Map(times(reader, () => [reader.varint(), copied(reader).toString()] as const))
     const forgottenBefore = reader.varint()
     const sessions = Sessions.restore(
       times(reader, () => decodeSession(reader)),
       forgottenBefore,
     )
-    return { last, programs, unfinished, sessions }
+    return { last, memberSchemas, unfinished, sessions }
   } catch (error) {
     throw error instanceof RangeError ? invalid(error.message) : error
   }

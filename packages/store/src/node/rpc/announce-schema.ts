@@ -42,7 +42,7 @@ async function announce(node: AnnouncingNode, caller: Pick<Caller, 'call'>): Pro
   // Without an id or a member list, the announcement could never be withdrawn.
   if (ordering.nodeId < 0 || ordering.members === undefined) return
   const outline = JSON.stringify(engine.outline)
-  if (node.replicated().programs.get(ordering.nodeId) === outline) return
+  if (node.replicated().memberSchemas.get(ordering.nodeId) === outline) return
   await caller.call(
     announceCommand,
     encodeAnnouncement({ nodeId: ordering.nodeId, outline }),

@@ -146,7 +146,7 @@ export class Caller {
     this.#options.send(leaderId, request).then(
       (reply) => {
         if (call.attempt !== attempt || call.isOver) return
-        if (reply.kind === 'elsewhere') call.isUncertain = wasUncertain
+        if (reply.kind === 'not-leader') call.isUncertain = wasUncertain
         this.#take(call, reply, wasUncertain)
       },
       () => {
@@ -161,11 +161,11 @@ export class Caller {
         return this.#answer(call, reply)
       case 'failed':
         return this.#settle(call).reject(errorOf(call.command, reply))
-      case 'lost':
+      case 'outcome-unknown':
         return this.#send(call)
-      case 'elsewhere':
+      case 'not-leader':
         return this.#sendLater(call)
-      case 'forgotten':
+      case 'session-expired':
         if (wasUncertain) return this.#settle(call).reject(unknown(call, 'its session has expired'))
         return this.#moveTo(call, reply.offset)
     }

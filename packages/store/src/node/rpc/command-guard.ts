@@ -1,7 +1,7 @@
 import { clusterAction } from '@quorate/raft-rpc'
 import { missingNeed, type Need, RpcError } from '@quorate/transport'
 import { announceCommand, endCommand } from '../../protocol/announcements.ts'
-import { type CommandRequest, elsewhere, failure, type Reply } from '../../protocol/reply.ts'
+import { type CommandRequest, notLeader, failure, type Reply } from '../../protocol/reply.ts'
 import type { Request } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import type { Machine } from '../../state-machine/machine.ts'
@@ -39,7 +39,7 @@ export class CommandGuard {
       return undefined
     } catch (error) {
       // A caller that cannot be authorized yet retries.
-      return error instanceof RpcError && error.retriable ? elsewhere : failure(request.command, error)
+      return error instanceof RpcError && error.retriable ? notLeader : failure(request.command, error)
     }
   }
 

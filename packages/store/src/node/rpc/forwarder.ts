@@ -41,7 +41,7 @@ export class Forwarder {
    */
   async #forwardAgain(leaderId: number, request: CommandRequest): Promise<Reply> {
     const reply = await this.forward(leaderId, request)
-    return reply.kind === 'elsewhere' ? { kind: 'lost' } : reply
+    return reply.kind === 'not-leader' ? { kind: 'outcome-unknown' } : reply
   }
 
   #send(): void {

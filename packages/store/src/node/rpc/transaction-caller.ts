@@ -132,12 +132,15 @@ export class TransactionCaller {
     const { state, answer } = decision
     if (this.#records.length === 0) return { after: before, answer }
     const last = { id: 1 + Math.floor(random() * 2 ** 52), now }
-    const update = schemaUpdate(engine, before.programs, state)
+    const update = schemaUpdate(engine, before.memberSchemas, state)
     const announced = update === undefined ? [] : [update]
     this.#bytes.length = 0
     const header = { ...last, previous: before.last.id, continues: false, isContinued: false }
     writeBatch(this.#bytes, { ...header, records: this.#records.written(), answered: [], announced })
-    return { after: { state, last, programs: withAnnouncements(before.programs, announced) }, answer }
+    return {
+      after: { state, last, memberSchemas: withAnnouncements(before.memberSchemas, announced) },
+      answer,
+    }
   }
 }
 

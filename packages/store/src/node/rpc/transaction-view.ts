@@ -26,7 +26,7 @@ export class TransactionView {
 
   /** Folds the next batch. @returns false if only the replica can fold it */
   apply(bytes: Uint8Array): boolean {
-    const { state, last, programs } = this.folded
+    const { state, last, memberSchemas } = this.folded
     const batch = readBatch(bytes)
     const records = batch.continues ? this.#unfinished : []
     if (records === undefined || batch.replaces === true || batch.previous !== last.id) return false
@@ -35,7 +35,7 @@ export class TransactionView {
     this.#folded = {
       state: batch.isContinued ? state : this.#engine.fold(state, Buffer.concat(records), batch),
       last: { id: batch.id, now: batch.now },
-      programs,
+      memberSchemas,
     }
     return true
   }

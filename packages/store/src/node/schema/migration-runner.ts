@@ -37,7 +37,7 @@ export class MigrationRunner {
   /** Shared, so that commands resume in the order of their arrival. */
   #waiting: Promise<void> | undefined
   #others:
-    | { readonly programs: Folded['programs']; readonly schemas: ReturnType<typeof peerSchemasOf> }
+    | { readonly memberSchemas: Folded['memberSchemas']; readonly schemas: ReturnType<typeof peerSchemasOf> }
     | undefined
   #isStopped = false
 
@@ -111,10 +111,10 @@ export class MigrationRunner {
   /** A table whose migration another member does not have yet. */
   get #blockedTable(): string | undefined {
     const { engine, ordering } = this.#options
-    const { state, programs } = this.#folded()
-    if (this.#others?.programs !== programs) {
-      const others = new Map([...programs].filter(([id]) => id !== ordering.nodeId))
-      this.#others = { programs, schemas: peerSchemasOf(engine, others) }
+    const { state, memberSchemas } = this.#folded()
+    if (this.#others?.memberSchemas !== memberSchemas) {
+      const others = new Map([...memberSchemas].filter(([id]) => id !== ordering.nodeId))
+      this.#others = { memberSchemas, schemas: peerSchemasOf(engine, others) }
     }
     return engine.migrations.blockedBy(this.#others.schemas, state)
   }
@@ -152,7 +152,7 @@ export class MigrationRunner {
   /** A node that was removed will never announce the new definition. */
   async #withdrawDeparted(executor: CommandExecutor): Promise<void> {
     const members = await this.#options.ordering.members?.list()
-    for (const nodeId of this.#folded().programs.keys()) {
+    for (const nodeId of this.#folded().memberSchemas.keys()) {
       if (nodeId === recordedSchemaId || members?.some(({ id }) => id === nodeId)) continue
       await executor.run({ command: announceCommand, input: encodeAnnouncement({ nodeId, outline: '' }) })
     }

@@ -21,11 +21,11 @@ export class SchemaGuard {
    * @throws STORE_DEFINITION_CHANGED
    */
   verify(): void {
-    const { state, programs } = this.#folded()
-    this.#engine.schema.assertCompatible(programs.get(recordedSchemaId))
+    const { state, memberSchemas } = this.#folded()
+    this.#engine.schema.assertCompatible(memberSchemas.get(recordedSchemaId))
     if (this.#hasVerifiedRows || state.offset === 0) return
-    const members = [...programs.keys()].filter((id) => id !== recordedSchemaId)
-    this.#engine.schema.verify(storedSchemaIn(programs), state, members.length > 1)
+    const members = [...memberSchemas.keys()].filter((id) => id !== recordedSchemaId)
+    this.#engine.schema.verify(storedSchemaIn(memberSchemas), state, members.length > 1)
     this.#hasVerifiedRows = true
   }
 

@@ -11,7 +11,7 @@ export type BundledReply = Reply | { readonly kind: 'pending' }
 const version = 1
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 /** The place of a kind is its number on the wire. */
-const kinds = ['answered', 'failed', 'elsewhere', 'lost', 'forgotten', 'pending'] as const
+const kinds = ['answered', 'failed', 'not-leader', 'outcome-unknown', 'session-expired', 'pending'] as const
 
 /** Packs commands of one session and one asker that are meant for the same term. docs/reference/rpc.md describes the bytes. */
 export function encodeRequests(requests: readonly CommandRequest[]): Uint8Array {
@@ -69,7 +69,7 @@ export function encodeReplies(replies: readonly BundledReply[]): Uint8Array {
   for (const reply of replies) {
     writeVarint(out, kinds.indexOf(reply.kind))
     if (reply.kind === 'answered') writeBytes(out, reply.answer)
-    if (reply.kind === 'answered' || reply.kind === 'forgotten') writeVarint(out, reply.offset)
+    if (reply.kind === 'answered' || reply.kind === 'session-expired') writeVarint(out, reply.offset)
     if (reply.kind === 'failed')
       for (const text of [reply.code, reply.message]) writeBytes(out, Buffer.from(text))
   }
@@ -93,10 +93,10 @@ function decodeReply(reader: VarintReader): BundledReply {
       return { kind, answer: reader.take(reader.varint()), offset: reader.varint() }
     case 'failed':
       return { kind, code: text(reader), message: text(reader) }
-    case 'forgotten':
+    case 'session-expired':
       return { kind, offset: reader.varint() }
-    case 'elsewhere':
-    case 'lost':
+    case 'not-leader':
+    case 'outcome-unknown':
     case 'pending':
       return { kind }
   }

@@ -5,44 +5,44 @@ import type { AnyCommand, Data, Definition, Scope, Uses } from './parts.ts'
 /** A part that has records of its own. */
 type Recorded = Exclude<Data, Scope<Any> | { readonly kind: 'memory' }>
 
-/** A part of a definition, at its place. The same part may have several, in scopes. */
+/** One occurrence of a part in a definition. A part that several scopes include has a slot in each. */
 export interface Slot {
   readonly part: Recorded
-  /** Among all slots. */
+  /** The position in {@link Plan.slots}, and in a state's images. */
   readonly index: number
-  /** The record ids of the scopes it is in, and its own. */
+  /** The record ids of the enclosing scopes, followed by the part's own. */
   readonly ids: readonly number[]
-  /** As people write it: `scope.name`. */
+  /** The qualified name: `scope.name`. */
   readonly name: string
-  /** Where the names it uses are looked up. */
+  /** The scope that resolves the parts in its `uses`. */
   readonly scope: ScopePlan
 }
 
-/** A definition, at its place. */
+/** One occurrence of a definition: the root, or a nested scope. */
 export interface ScopePlan {
   readonly definition: Definition
   readonly slots: ReadonlyMap<object, Slot>
   readonly scopes: ReadonlyMap<object, ScopePlan>
 }
 
-/** A command, at its place. */
+/** A command, with the scope that resolves the parts in its `uses`. */
 export interface CommandPlan {
   readonly command: AnyCommand
   readonly scope: ScopePlan
 }
 
-/** Everything a definition is made of, with the scopes in it. */
+/** A definition with its scopes flattened. */
 export interface Plan {
   readonly root: ScopePlan
   readonly slots: readonly Slot[]
-  /** By name, as {@link Slot.name} has it. */
+  /** By qualified name. */
   readonly commands: ReadonlyMap<string, CommandPlan>
 }
 
 /**
- * Gives every part its place, and checks what can be checked without looking at schemas.
+ * Assigns a slot to every part, and validates the structure of the definition. Schemas are validated later.
  *
- * @throws STORE_DEFINITION_INVALID: two parts share a record id, a part uses what is not there, a name cannot be one
+ * @throws STORE_DEFINITION_INVALID: two parts share a record id, a part uses one that is missing, or a name is invalid
  */
 export function planOf(definition: Definition): Plan {
   const slots: Slot[] = []

@@ -29,7 +29,7 @@ function openDecider() {
   const options = { engine, ordering, clock, random: seededRandom(1), up: () => 0, limits }
   const executor = new CommandExecutor(options, {
     state: engine.empty,
-    programs: new Map(),
+    memberSchemas: new Map(),
     last: { id: 0, now: 0 },
   })
   const replies: string[] = []

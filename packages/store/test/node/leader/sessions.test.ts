@@ -17,9 +17,9 @@ t.test('a command of an evicted session is never treated as new', async (t) => {
   const sessions = new Sessions<string>()
   const oldest = { id: 0, bornAt: 0 }
   for (let id = 0; id <= maxSessions; id++) sessions.keep({ id, bornAt: id }, 0, 0, 'done', id + 1)
-  t.match(sessions.recall(oldest, 0), { kind: 'forgotten' })
+  t.match(sessions.recall(oldest, 0), { kind: 'session-expired' })
   t.match(sessions.recall({ id: -1, bornAt: maxSessions + 1 }, 0), { kind: 'new' })
   const restored = Sessions.restore(sessions.entries(), sessions.forgottenBefore)
-  t.match(restored.recall(oldest, 0), { kind: 'forgotten' })
+  t.match(restored.recall(oldest, 0), { kind: 'session-expired' })
   t.match(restored.recall({ id: 5, bornAt: 5 }, 0), { kind: 'answered' })
 })
