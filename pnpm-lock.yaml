@@ -258,6 +258,9 @@ importers:
       '@quorate/store':
         specifier: workspace:^
         version: link:../packages/store
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../testkit
       '@quorate/transport':
         specifier: workspace:^
         version: link:../packages/transport
@@ -682,6 +685,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       '@quorate/transport-memory':
         specifier: workspace:^
         version: link:../transport-memory
@@ -773,6 +779,9 @@ importers:
       '@quorate/coordination':
         specifier: workspace:^
         version: link:../coordination
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       kafkajs:
         specifier: 'catalog:'
         version: 2.2.4
@@ -847,6 +856,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       '@quorate/transport-memory':
         specifier: workspace:^
         version: link:../transport-memory
@@ -869,6 +881,9 @@ importers:
         specifier: 'catalog:'
         version: 7.6.6
     devDependencies:
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -885,6 +900,9 @@ importers:
       '@quorate/coordination':
         specifier: workspace:^
         version: link:../coordination
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       '@types/pg':
         specifier: 'catalog:'
         version: 8.23.1
@@ -929,12 +947,12 @@ importers:
         specifier: workspace:^
         version: link:../transport
     devDependencies:
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
-      selfsigned:
-        specifier: 'catalog:'
-        version: 5.5.0
 
   release:
     devDependencies:
@@ -989,6 +1007,9 @@ importers:
       '@quorate/store-postgresql':
         specifier: workspace:^
         version: link:../packages/store-postgresql
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../testkit
       '@quorate/transport':
         specifier: workspace:^
         version: link:../packages/transport
@@ -1019,6 +1040,15 @@ importers:
       zod:
         specifier: 'catalog:'
         version: 4.6.7
+
+  testkit:
+    dependencies:
+      '@quorate/base':
+        specifier: workspace:^
+        version: link:../packages/base
+      selfsigned:
+        specifier: 'catalog:'
+        version: 5.5.0
 
   tools:
     devDependencies:
@@ -1082,6 +1112,9 @@ importers:
       '@quorate/store-postgresql':
         specifier: workspace:^
         version: link:../packages/store-postgresql
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../testkit
       '@quorate/transport':
         specifier: workspace:^
         version: link:../packages/transport

@@ -4,6 +4,7 @@ packages:
   - benchmarks
   - torture
   - test
+  - testkit
   - tools
   - release
 

@@ -1,8 +1,8 @@
 /** What a store does on each of the places that can keep its log: one file, a quorum, PostgreSQL, etcd. */
 import { chmod, mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { findEtcd } from '../packages/store-etcd/test/support/servers.ts'
-import { findPostgresql } from '../packages/store-postgresql/test/support/server.ts'
+import { findEtcd } from '@quorate/testkit/etcd'
+import { findPostgresql } from '@quorate/testkit/postgresql'
 import { type EngineAddress, openEngine, startEngine } from '../torture/store/engines.ts'
 import { measureInserts } from './orderings/inserts.ts'
 import { measureMoves, type Place } from './orderings/moving.ts'

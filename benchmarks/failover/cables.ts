@@ -1,75 +1,12 @@
-import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
+import { freePort } from '@quorate/base/testing'
 import type { NodeAddresses } from '@quorate/example-raft-kv/cluster'
+import { Network } from '@quorate/testkit'
 
-/** A connection through a cable: what the caller and the callee sent waits here while the cable is cut. */
-interface Circuit {
-  readonly caller: Socket
-  readonly callee: Socket
-}
+const clientsId = 0
 
-/** One way to reach one listener, on a port of its own, that can fall silent without a word to either side. */
-class Cable {
-  readonly #server: Server
-  readonly #circuits = new Set<Circuit>()
-  #isCut = false
-
-  constructor(target: string) {
-    const [host, port] = target.split(':')
-    this.#server = createServer((caller) => this.#join(caller, connect(Number(port), host)))
-  }
-
-  async listen(): Promise<string> {
-    await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve))
-    return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`
-  }
-
-  cut(): void {
-    this.#isCut = true
-    for (const { caller, callee } of this.#circuits) {
-      caller.pause()
-      callee.pause()
-    }
-  }
-
-  mend(): void {
-    this.#isCut = false
-    for (const { caller, callee } of this.#circuits) {
-      caller.resume()
-      callee.resume()
-    }
-  }
-
-  close(): void {
-    this.#server.close()
-    for (const { caller, callee } of this.#circuits) {
-      caller.destroy()
-      callee.destroy()
-    }
-  }
-
-  #join(caller: Socket, callee: Socket): void {
-    const circuit = { caller, callee }
-    this.#circuits.add(circuit)
-    for (const [from, to] of [
-      [caller, callee],
-      [callee, caller],
-    ] as const) {
-      from.setNoDelay(true)
-      from.on('data', (chunk) => to.write(chunk))
-      from.on('end', () => to.end())
-      from.on('error', () => to.destroy())
-      from.on('close', () => {
-        this.#circuits.delete(circuit)
-        to.destroySoon()
-      })
-      if (this.#isCut) from.pause()
-    }
-  }
-}
-
-/** Every node's cables to every other node and to the clients, so that all of one node's can be cut at once. */
+/** Proxies between all nodes, and between them and the clients, so that one node can be isolated. */
 export class Cables {
-  readonly #laid: { readonly ends: readonly number[]; readonly cable: Cable }[] = []
+  readonly #network = new Network()
   readonly #addresses: ReadonlyMap<number, NodeAddresses>
   readonly #forClients = new Map<number, string>()
 
@@ -80,7 +17,7 @@ export class Cables {
   /** @param addresses where the nodes really listen */
   static async lay(addresses: ReadonlyMap<number, NodeAddresses>): Promise<Cables> {
     const cables = new Cables(addresses)
-    for (const [id, { http }] of addresses) cables.#forClients.set(id, await cables.#lay([id], http))
+    for (const [id, { http }] of addresses) cables.#forClients.set(id, await cables.#lay(clientsId, id, http))
     return cables
   }
 
@@ -89,31 +26,33 @@ export class Cables {
     return [...this.#forClients.values()]
   }
 
-  /** What node `id` is to know: itself as it is, the others at the end of a cable. */
+  /** The addresses for node `id`: its own real ones, and proxies to the others. */
   async forNode(id: number): Promise<ReadonlyMap<number, NodeAddresses>> {
-    const seen = new Map<number, NodeAddresses>()
-    for (const [other, real] of this.#addresses) {
-      const cabled = { raft: await this.#lay([id, other], real.raft), http: this.#forClients.get(other)! }
-      seen.set(other, other === id ? real : cabled)
-    }
+    const seen = new Map(this.#addresses)
+    for (const [other, { raft }] of this.#addresses)
+      if (other !== id)
+        seen.set(other, { raft: await this.#lay(id, other, raft), http: this.#forClients.get(other)! })
     return seen
   }
 
-  cut(node: number): void {
-    for (const { ends, cable } of this.#laid) if (ends.includes(node)) cable.cut()
-  }
-
-  mend(node: number): void {
-    for (const { ends, cable } of this.#laid) if (ends.includes(node)) cable.mend()
+  /** @returns a function that reconnects the node */
+  isolate(id: number): () => void {
+    const all = [clientsId, ...this.#addresses.keys()]
+    const heals = [this.#network.cut([id], all), this.#network.cut(all, [id])]
+    return () => heals.forEach((heal) => heal())
   }
 
   close(): void {
-    for (const { cable } of this.#laid) cable.close()
+    this.#network.close()
   }
 
-  async #lay(ends: readonly number[], target: string): Promise<string> {
-    const cable = new Cable(target)
-    this.#laid.push({ ends, cable })
-    return cable.listen()
+  async #lay(from: number, to: number, target: string): Promise<string> {
+    const address = this.#network.connect(
+      from,
+      { id: to, port: Number(target.split(':')[1]) },
+      await freePort(),
+    )
+    await this.#network.up(to)
+    return address
   }
 }

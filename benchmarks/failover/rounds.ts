@@ -75,7 +75,7 @@ async function runRound(
   const faultMs = performance.now()
   if (fault === 'kill') await leader.kill('SIGKILL')
   if (fault === 'stop') await leader.kill('SIGSTOP')
-  if (fault === 'cut') cables?.cut(leader.id)
+  const reconnect = cables?.isolate(leader.id)
   if (fault === 'transfer') await fetch(`http://${leader.http}/transfer`, { method: 'POST' })
 
   while (!load.hasCommitCalledAfter(faultMs)) await delay(5)
@@ -83,7 +83,7 @@ async function runRound(
   await delay(settledMs)
   if (fault === 'kill') await leader.start()
   if (fault === 'stop') await leader.kill('SIGCONT')
-  if (fault === 'cut') cables?.mend(leader.id)
+  reconnect?.()
   const wrongAnswers = await asked
   const gapMs = load.longestGapMs(faultMs)
   return { gapMs, slowestCallMs: load.slowestInFlightMs(faultMs), wrongAnswers }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { eventually } from '@quorate/testkit'
 import { Partitioners } from 'kafkajs'
 import { clientOf, type Server, withAdmin } from '../../torture/kafka/cluster.ts'
-import { until } from '../../torture/kafka/processes.ts'
 import { type System, withCluster } from './systems.ts'
 import type { Load, PerformanceTools } from './tools.ts'
 import { anonymousMegabytes, cpuSeconds, residentMegabytes } from './usage.ts'
@@ -44,7 +44,7 @@ async function withTopic<Result>(
   }))
   const topics = [{ topic, replicaAssignment, configEntries }]
   await withAdmin(brokers, (admin) => admin.createTopics({ topics, timeout, waitForLeaders: false }), timeout)
-  await until(`every leader of ${topic} serves`, () =>
+  await eventually(`every leader of ${topic} serves`, () =>
     withAdmin(brokers, async (admin) => (await admin.fetchTopicOffsets(topic)).length === partitions),
   )
   const result = await use({ ...shape, brokers, topic })
@@ -104,7 +104,7 @@ export function startup(server: Server): Promise<{ readonly ms: number; readonly
     }
     const startMs = performance.now()
     cluster.start()
-    await until('a record is acknowledged', send, { pollMs: 10 })
+    await eventually('a record is acknowledged', send, { maxPauseMs: 10 })
     const ms = performance.now() - startMs
     await sleep(3_000)
     return { ms, megabytes: residentMegabytes(cluster) }

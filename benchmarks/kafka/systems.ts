@@ -2,8 +2,8 @@ import type { ChildProcess } from 'node:child_process'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { launch, terminate } from '@quorate/testkit'
 import { ProcessCluster, type Server } from '../../torture/kafka/cluster.ts'
-import { launch, terminate } from '../../torture/kafka/processes.ts'
 import { scratchDirectory } from './scratch.ts'
 
 /** Running brokers. Disposing kills them and deletes their data. */

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { launch, terminate } from '@quorate/testkit'
 import { javaOptions } from '../../torture/kafka/java.ts'
-import { launch, terminate } from '../../torture/kafka/processes.ts'
 import { scratchDirectory } from './scratch.ts'
 
 /** The records of one measurement. */

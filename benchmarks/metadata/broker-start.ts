@@ -1,13 +1,14 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { openStore } from '@quorate/store'
+import { terminate } from '@quorate/testkit'
 import { frameByteLength, type Transport } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { freeAddresses } from '../quorum/go-peer.ts'
 import { median, type Row } from '../table.ts'
 import { beginCluster, commandTimeoutMs, controller, createTopics } from './cluster.ts'
 import { atMost } from './image.ts'
-import { formatNode, startNode, stop } from './node-process.ts'
+import { formatNode, startNode } from './node-process.ts'
 
 const brokerId = 30
 
@@ -37,7 +38,7 @@ export async function* brokerStartRows(runs: number): AsyncIterable<Row> {
     await createTopics(store, 100_000)
     const [currentMs, servesMs, fetched]: [number[], number[], number[]] = [[], [], []]
     for (let run = 0; run < runs; run += 1) {
-      await stop(broker, 'SIGTERM')
+      await terminate(broker, 'SIGTERM')
       await store.execute.createTopics({
         topics: Array.from({ length: 100 }, (_, i) => ({ name: `missed-${run}-${i}` })),
       })
@@ -64,7 +65,7 @@ export async function* brokerStartRows(runs: number): AsyncIterable<Row> {
       peerValue: current.value,
     }
   } finally {
-    await stop(broker, 'SIGKILL')
+    await terminate(broker, 'SIGKILL')
     await store.close()
     await rm(directory, { recursive: true })
   }

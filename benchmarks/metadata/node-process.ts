@@ -1,8 +1,7 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
-import { once } from 'node:events'
+import type { ChildProcess } from 'node:child_process'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
+import { nextMessage, outputOf, startChild } from '@quorate/testkit'
 
 /** `quorate`. */
 export const program = join(import.meta.dirname, '..', '..', 'packages', 'server', 'src', 'bin.ts')
@@ -14,22 +13,13 @@ export async function formatNode(directory: string, keys: object): Promise<strin
     config,
     JSON.stringify({ clusterId: 'benchmark', dataDirectory: 'data', logLevel: 'error', ...keys }),
   )
-  await promisify(execFile)(process.execPath, [program, 'format', '--config', config])
+  await outputOf([process.execPath, program, 'format', '--config', config])
   return config
 }
 
-/** @returns when the node says that it can do its part */
+/** @returns when the node is ready */
 export async function startNode(config: string): Promise<ChildProcess> {
-  const stdio = ['ignore', 'inherit', 'inherit', 'ipc'] as const
-  const node = spawn(process.execPath, [program, 'start', '--config', config], { stdio: [...stdio] })
-  await once(node, 'message')
+  const node = startChild(program, ['start', '--config', config])
+  await nextMessage(node)
   return node
-}
-
-/** @returns when its process is gone */
-export async function stop(node: ChildProcess, signal: NodeJS.Signals): Promise<void> {
-  if (node.exitCode !== null || node.signalCode !== null) return
-  const exited = once(node, 'exit')
-  node.kill(signal)
-  await exited
 }

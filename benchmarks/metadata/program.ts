@@ -3,12 +3,13 @@ import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { connectStore } from '@quorate/store'
+import { terminate } from '@quorate/testkit'
 import { freeAddresses } from '../quorum/go-peer.ts'
 import { median } from '../table.ts'
 import type { Row } from '../table.ts'
 import { commandTimeoutMs, controller, createTopics } from './cluster.ts'
 import { atMost } from './image.ts'
-import { formatNode, program, startNode, stop } from './node-process.ts'
+import { formatNode, program, startNode } from './node-process.ts'
 
 /** The program, as one node that is controller and broker: how it starts, and how its partitions are described. */
 export async function* programRows(runs: number): AsyncIterable<Row> {
@@ -32,7 +33,7 @@ export async function* programRows(runs: number): AsyncIterable<Row> {
     ] as const) {
       const startsMs: number[] = []
       for (let run = 0; run < runs; run += 1) {
-        await stop(node, signal)
+        await terminate(node, signal)
         const startMs = performance.now()
         node = await startNode(config)
         startsMs.push(performance.now() - startMs)
@@ -46,7 +47,7 @@ export async function* programRows(runs: number): AsyncIterable<Row> {
     const memory = { row: 'describe partitions --json of 1,000,000, memory', value: manyMB, unit: 'MB' }
     yield { ...memory, peer: 'at 420,000', peerValue: fewMB, target: 1.2, promise: 'at most' }
   } finally {
-    await stop(node, 'SIGKILL')
+    await terminate(node, 'SIGKILL')
     await rm(directory, { recursive: true })
   }
 }

@@ -1,5 +1,5 @@
-import * as etcdServers from '../../packages/store-etcd/test/support/servers.ts'
-import * as postgresqlServer from '../../packages/store-postgresql/test/support/server.ts'
+import * as etcdServers from '@quorate/testkit/etcd'
+import * as postgresqlServer from '@quorate/testkit/postgresql'
 import { etcd, postgresql } from './data/engines.ts'
 import { testFixture } from './data/test-fixture.ts'
 

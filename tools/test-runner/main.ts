@@ -17,7 +17,7 @@ const { values, positionals } = parseArgs({
 
 const patterns = [
   '{packages,examples}/*/test/**/*.test.ts',
-  '{test,torture/test,release/test,tools/test}/**/*.test.ts',
+  '{test,testkit/test,torture/test,release/test,tools/test}/**/*.test.ts',
 ]
 /** The tests of examples and campaigns run whole programs, so all of them are integration tests. */
 const isIntegration = (file: string): boolean => /^(examples|torture)\b|\.integration\.test\.ts$/.test(file)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { seededRandom } from '@quorate/base/testing'
 import { verifyBackup } from '@quorate/store'
-import { startChild } from '../child.ts'
+import { startChild } from '@quorate/testkit'
 import type { Contents, Report } from './worker.ts'
 
 /** Options of {@link runCampaign}. */

@@ -7,8 +7,8 @@ import { freePort } from '@quorate/base/testing'
 import { type Controller, controller } from '@quorate/controller'
 import { type Config, formatDirectory } from '@quorate/server'
 import { connectStore, type StoreClient } from '@quorate/store'
+import { Network, type Place } from '@quorate/testkit'
 import { tcp } from '@quorate/transport-tcp'
-import { Network, type Place } from './network.ts'
 import { Node } from './node.ts'
 
 /** The `quorate` command of this checkout. */

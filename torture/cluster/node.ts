@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { type Network, Program, type ProgramOptions } from '@quorate/testkit'
 import type { Address } from '@quorate/transport'
 import type { FaultyNode } from '../campaign/faults.ts'
-import { Program, type ProgramOptions } from '../campaign/program.ts'
-import type { Network } from './network.ts'
 
 /** A line of a node's log. */
 export interface LogLine {

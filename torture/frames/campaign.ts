@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { systemClock, systemRandom } from '@quorate/base'
 import { seededRandom, type SeededRandom } from '@quorate/base/testing'
 import { rpcTransport } from '@quorate/raft-rpc'
+import { ask, nextMessage, startChild } from '@quorate/testkit'
 import {
   type Connection,
   copyFrame,
@@ -13,7 +14,6 @@ import {
   type Transport,
 } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
-import { ask, heard, startChild } from '../child.ts'
 import { frameKinds, makeFrame } from './make-frames.ts'
 import { echoApi, encodeEcho, type ServerReport, user } from './protocol.ts'
 
@@ -58,7 +58,7 @@ export async function fuzzFrames({ count, seed, onRound }: FuzzOptions): Promise
   const server = startChild(join(import.meta.dirname, 'server.ts'), [], ['--expose-gc'])
   let crashes = 0
   server.once('exit', () => (crashes += 1))
-  const before = (await heard(server)) as ServerReport
+  const before = (await nextMessage(server)) as ServerReport
   const bystander = startChild(join(import.meta.dirname, 'bystander.ts'), [before.open])
   try {
     const random = seededRandom(seed)

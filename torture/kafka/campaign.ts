@@ -1,10 +1,10 @@
 import type { ChildProcess } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { eventually, terminate } from '@quorate/testkit'
 import { type Random, seededRandom } from '../random.ts'
 import { Clients, topic } from './clients.ts'
 import { ProcessCluster, quorate, withAdmin } from './cluster.ts'
 import { checkHistory, type Placed } from './history.ts'
-import { terminate, until } from './processes.ts'
 
 /** Options of {@link runCampaign}. */
 export interface CampaignOptions {
@@ -72,8 +72,8 @@ export async function runCampaign(
           records.some((one) => one.partition === partition && one.offset === Number(high) - 1),
       )
     consumers.push(clients.consumer('final-read', log))
-    await until('the consumers reach the end', () => isComplete(log) && isComplete(consumed), {
-      seconds: 180,
+    await eventually('the consumers reach the end', () => isComplete(log) && isComplete(consumed), {
+      timeoutMs: 180_000,
     })
     const { acknowledged, committed, commits, failedSends } = clients
     const figures = {
@@ -103,20 +103,20 @@ async function injectFaults(
   const random = seededRandom(seed)
   const counts = Object.fromEntries(Object.keys(faults).map((name) => [name, 0]))
   const recover = async (): Promise<void> => {
-    await until('the committed offsets can be read', async () => {
+    await eventually('the committed offsets can be read', async () => {
       await clients.committed.check(() => committedOffsets(cluster))
       return true
     })
     await cluster.settled()
     const [records, commits] = [clients.acknowledged.length, clients.commits]
-    await until(
+    await eventually(
       'clients make progress',
       () => clients.acknowledged.length > records && clients.commits > commits,
     )
     const ended = [...processes, ...cluster.processes].find((child) => child.exitCode !== null)
     if (ended !== undefined) throw new Error(`${ended.spawnargs.join(' ')} ended with ${ended.exitCode}`)
   }
-  await until('the group commits', () => clients.commits > 0)
+  await eventually('the group commits', () => clients.commits > 0)
   for (const deadline = Date.now() + seconds * 1000; Date.now() < deadline;) {
     const [name, id, ms] = [
       rarest(counts, random),

@@ -2,9 +2,9 @@ import type { ChildProcess } from 'node:child_process'
 import { closeSync, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { launch } from '@quorate/testkit'
 import { CommittedOffsets, type Placed } from './history.ts'
 import { toolArguments } from './java.ts'
-import { launch } from './processes.ts'
 
 export const topic = 'torture'
 

@@ -4,9 +4,9 @@ import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { freeAddress } from '@quorate/base/testing'
+import { eventually, launch, outputOf, terminate } from '@quorate/testkit'
 import { type Admin, Kafka, logLevel } from 'kafkajs'
 import { javaOptions } from './java.ts'
-import { launch, outputOf, terminate, until } from './processes.ts'
 
 /** The commands of a server that is configured by a `server.properties`. */
 export interface Server {
@@ -143,7 +143,7 @@ export class ProcessCluster implements AsyncDisposable {
   /** Waits until every broker serves clients, and every replica is in sync. */
   async settled(): Promise<void> {
     for (const address of this.brokers)
-      await until(`${address} sees all brokers and full ISRs`, () =>
+      await eventually(`${address} sees all brokers and full ISRs`, () =>
         withAdmin([address], async (admin) => {
           const { brokers } = await admin.describeCluster()
           const partitions = (await admin.fetchTopicMetadata()).topics.flatMap((topic) => topic.partitions)

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { ask, heard, startChild } from '../child.ts'
+import { ask, nextMessage, startChild } from '@quorate/testkit'
 import { type Crowd, sendCrowd, type Targets } from './crowd.ts'
 
 /** What the server holds. */
@@ -33,7 +33,7 @@ export async function crowdServer(crowd: Crowd, rounds: number): Promise<CrowdRe
   const server = startChild(join(import.meta.dirname, 'server.ts'), [], ['--expose-gc'])
   const askServer = async (message?: 'hold' | 'release'): Promise<Holdings> =>
     (await ask(server, message)) as Holdings
-  const first = (await heard(server)) as Holdings
+  const first = (await nextMessage(server)) as Holdings
   const bystander = startChild(join(import.meta.dirname, '../frames/bystander.ts'), [first.plain])
 
   /** Lets time stand still for the server until all have come, so that they are there together however long that takes. */

@@ -3,10 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { etcd } from '@quorate/store-etcd'
 import { postgresql } from '@quorate/store-postgresql'
 import type { Ordering, SharedOrderingOptions } from '@quorate/store'
+import { startEtcd } from '@quorate/testkit/etcd'
+import { startPostgresql } from '@quorate/testkit/postgresql'
 import { Client, Pool } from 'pg'
 // Servers for tests are no part of the packages.
-import { startEtcd } from '../../packages/store-etcd/test/support/servers.ts'
-import { startPostgresql } from '../../packages/store-postgresql/test/support/server.ts'
 import type { Random } from '../random.ts'
 
 /** How a node's process finds the engine that keeps the log. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
+import { Program } from '@quorate/testkit'
 import type { FaultyNode } from '../campaign/faults.ts'
-import { Program } from '../campaign/program.ts'
 import type { NodePlace, Reply, Request } from './protocol.ts'
 
 /** How to run a node. */

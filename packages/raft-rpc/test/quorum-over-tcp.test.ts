@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
 import { createLog, type Log, openLog } from '@quorate/log'
+import { until } from '@quorate/testkit'
 import { type Api, handle, type RpcClient, rpcClient, serveRpc, type RpcServer } from '@quorate/transport'
 import { systemClock, systemRandom } from '@quorate/base'
 import { tcp } from '@quorate/transport-tcp'
@@ -94,10 +95,6 @@ class DiskNode {
   #known<Asked, Answer>(api: Api<Asked, Answer>): Api<Asked, Answer> {
     return this.isUpgraded ? api : { ...api, versions: api.versions.slice(0, 1) }
   }
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 2))
 }
 
 t.test(

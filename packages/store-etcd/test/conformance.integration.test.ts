@@ -1,7 +1,7 @@
 import { orderingConformance } from '@quorate/store/conformance'
+import { findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
 import t from 'tap'
 import { etcd } from '../src/index.ts'
-import { findEtcd, notInstalled, startEtcd } from './support/servers.ts'
 
 const skip = findEtcd() === undefined && notInstalled
 const servers = skip ? undefined : await startEtcd()

@@ -1,14 +1,9 @@
 import { openStore, type Store } from '@quorate/store'
+import { startProxy, until } from '@quorate/testkit'
+import { type EtcdServers, findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
 import t from 'tap'
-import {
-  definition,
-  eventually,
-  recordingLogger,
-  textOf,
-} from '../../store-postgresql/test/support/counters.ts'
-import { startProxy } from '../../store-postgresql/test/support/proxy.ts'
+import { definition, recordingLogger, textOf } from '../../store-postgresql/test/support/counters.ts'
 import { etcd, type EtcdOptions } from '../src/index.ts'
-import { type EtcdServers, findEtcd, notInstalled, startEtcd } from './support/servers.ts'
 import { addUsers } from './support/users.ts'
 
 const skip = findEtcd() === undefined && notInstalled
@@ -130,7 +125,7 @@ t.test('under NOSPACE a store opens for reading, and commands report the reason'
     await store.execute.add(a)
   }
   const filler = { key: base64('filler'), value: base64(textOf(100_000)) }
-  await eventually(() =>
+  await until(() =>
     servers.ask('kv/put', filler).then(
       () => false,
       (error: Error) => /space exceeded/.test(error.message),

@@ -1,7 +1,7 @@
+import { findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
 import t from 'tap'
 import { places, sharedPlace } from '../../store/test/programs/everywhere.ts'
 import { etcd } from '../src/index.ts'
-import { findEtcd, notInstalled, startEtcd } from './support/servers.ts'
 
 if (findEtcd() === undefined) t.pass('skipped', { skip: notInstalled })
 else {

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
 import t from 'tap'
-import { findEtcd, notInstalled, startEtcd } from './support/servers.ts'
 
 const directory = join(import.meta.dirname, '..')
 const readme = readFileSync(join(directory, 'README.md'), 'utf8')

@@ -1,11 +1,12 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { command, copyStore, openStore, type Store, table } from '@quorate/store'
+import { until } from '@quorate/testkit'
+import { makeAuthority } from '@quorate/testkit/authority'
+import { findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
 import t from 'tap'
 import { z } from 'zod'
 import { checkRestore } from '../../store-postgresql/test/support/restore.ts'
-import { makeAuthority } from '../../transport-tcp/test/support/authority.ts'
 import { etcd, type EtcdTls } from '../src/index.ts'
-import { findEtcd, notInstalled, startEtcd } from './support/servers.ts'
 import { addUsers } from './support/users.ts'
 
 const skip = findEtcd() === undefined && notInstalled
@@ -23,10 +24,6 @@ const write = command({ counters }, { to: z.int() }, (tx, { to }) => {
 const definition = { counters, add, write }
 
 /** Resolves when `isMet`, which is looked at whenever something may have happened. */
-async function until(isMet: () => boolean): Promise<void> {
-  while (!isMet()) await new Promise(setImmediate)
-}
-
 t.test('commands of several nodes execute once while members are killed', { skip }, async (t) => {
   await using servers = await startEtcd(3)
   const { endpoints } = servers

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { seededRandom } from '@quorate/base/testing'
 import { command, openStore, table } from '@quorate/store'
+import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'
 import { z } from 'zod'
 import { postgresql } from '../src/index.ts'
-import { findPostgresql, notInstalled, startPostgresql } from './support/server.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 

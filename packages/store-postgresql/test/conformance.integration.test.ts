@@ -1,9 +1,9 @@
 import { orderingConformance } from '@quorate/store/conformance'
 import type { OrderingUnderTest } from '@quorate/store/conformance'
+import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'
 import { postgresql } from '../src/index.ts'
-import { findPostgresql, notInstalled, startPostgresql } from './support/server.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const server = skip ? undefined : await startPostgresql()

@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
 import { openStore } from '@quorate/store'
+import { type FaultProxy, startProxy, until } from '@quorate/testkit'
+import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool, type PoolConfig } from 'pg'
 import t from 'tap'
 import { postgresql } from '../src/index.ts'
-import { definition, eventually, recordingLogger, textOf } from './support/counters.ts'
-import { type Proxy, startProxy } from './support/proxy.ts'
-import { findPostgresql, notInstalled, startPostgresql } from './support/server.ts'
+import { definition, recordingLogger, textOf } from './support/counters.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const server = skip ? undefined : await startPostgresql()
@@ -19,9 +19,9 @@ t.teardown(async () => {
 t.jobs = 8
 
 const a = { name: 'a' }
-const startPostgresqlProxy = (): Promise<Proxy> =>
+const startPostgresqlProxy = (): Promise<FaultProxy> =>
   startProxy({ path: `${server?.connection.host}/.s.PGSQL.5432` })
-const through = ({ port }: Proxy): Pool => poolOf({ host: '127.0.0.1', port })
+const through = ({ port }: FaultProxy): Pool => poolOf({ host: '127.0.0.1', port })
 
 function poolOf(config: PoolConfig = {}): Pool {
   const pool = new Pool({ ...server?.connection, ...config }).on('error', () => undefined)
@@ -77,10 +77,10 @@ t.test('notifications resume after every connection went silent', { skip }, asyn
   // The first attempt to listen again also gets no response.
   proxy.silenceAt = 'listen "quorate:deaf"'
   proxy.silence()
-  await eventually(() => proxy.silenceAt === undefined)
+  await until(() => proxy.silenceAt === undefined)
   let notifications = 0
   pool.on('acquire', (client) => client.once('notification', () => notifications++))
-  await eventually(() => notifications > 0)
+  await until(() => notifications > 0)
   t.equal(await store.execute.add(a), 2)
   t.match(logger.lines.join(), /lost the subscription.*no response/)
 })

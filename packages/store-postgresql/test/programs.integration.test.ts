@@ -1,8 +1,8 @@
+import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'
 import { places, sharedPlace } from '../../store/test/programs/everywhere.ts'
 import { postgresql } from '../src/index.ts'
-import { findPostgresql, notInstalled, startPostgresql } from './support/server.ts'
 
 if (findPostgresql() === undefined) t.pass('skipped', { skip: notInstalled })
 else {

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import t from 'tap'
-import { findPostgresql, notInstalled, startPostgresql } from './support/server.ts'
 
 const directory = join(import.meta.dirname, '..')
 const readme = readFileSync(join(directory, 'README.md'), 'utf8')

@@ -1,11 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { openStore } from '@quorate/store'
+import { startProxy, until } from '@quorate/testkit'
+import {
+  findPostgresql,
+  notInstalled,
+  type PostgresqlServer,
+  startPostgresql,
+} from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'
 import { postgresql } from '../src/index.ts'
-import { definition, eventually } from './support/counters.ts'
-import { startProxy } from './support/proxy.ts'
-import { findPostgresql, notInstalled, type PostgresqlServer, startPostgresql } from './support/server.ts'
+import { definition } from './support/counters.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const a = { name: 'a' }
@@ -26,7 +31,7 @@ t.test(
     const [pool, standbyPool] = [poolOf(primary), poolOf(standby)]
     await pool.query(`alter system set synchronous_standby_names = '*'`)
     await pool.query('select pg_reload_conf()')
-    await eventually(() => hasRows(pool, `select from pg_stat_replication where sync_state = 'sync'`))
+    await until(() => hasRows(pool, `select from pg_stat_replication where sync_state = 'sync'`))
     const store = await openStore(definition, {
       log: postgresql({ pool, name: 'a' }),
       commandTimeoutMs: 60_000,
@@ -34,7 +39,7 @@ t.test(
     await store.execute.add(a)
     await standby.kill()
     const adding = store.execute.add(a)
-    await eventually(() => hasRows(pool, `select from pg_stat_activity where wait_event = 'SyncRep'`))
+    await until(() => hasRows(pool, `select from pg_stat_activity where wait_event = 'SyncRep'`))
     await primary.kill()
     await primary.start()
     t.equal(await Promise.race([adding, delay(2_500, 'waiting')]), 'waiting')
@@ -67,9 +72,9 @@ t.test('barrier() fails while the address leads to a standby, and recovers', { s
     commandTimeoutMs: 1_500,
   })
   proxy.target = socketOf(standby)
-  proxy.cut()
+  proxy.reset()
   const { rows } = await pools[0].query<{ lsn: string }>('select pg_current_wal_lsn()::text as lsn')
-  await eventually(() => hasRows(pools[1], `select where pg_last_wal_replay_lsn() >= '${rows[0]?.lsn}'`))
+  await until(() => hasRows(pools[1], `select where pg_last_wal_replay_lsn() >= '${rows[0]?.lsn}'`))
   await pools[1].query('select pg_wal_replay_pause()')
   await writer.execute.add(a)
   await t.rejects(reader.barrier(), { code: 'STORE_NO_LEADER', cause: { message: /is a standby/ } })

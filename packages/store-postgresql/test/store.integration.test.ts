@@ -2,12 +2,13 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { joinCluster } from '@quorate/coordination'
 import { copyStore, openStore, type Store } from '@quorate/store'
+import { until } from '@quorate/testkit'
+import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool, type QueryConfig } from 'pg'
 import t from 'tap'
 import { postgresql, type PostgresqlPool, type PostgresqlQuery } from '../src/index.ts'
 import { definition } from './support/counters.ts'
 import { checkRestore } from './support/restore.ts'
-import { findPostgresql, notInstalled, startPostgresql } from './support/server.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const server = skip ? undefined : await startPostgresql()
@@ -22,10 +23,6 @@ const open = (name: string, more = {}): Promise<Store<typeof definition>> =>
   openStore(definition, { log: postgresql({ pool, name, ...more }) })
 
 /** Resolves when `isMet`, which is looked at whenever something may have happened. */
-async function until(isMet: () => boolean): Promise<void> {
-  while (!isMet()) await new Promise(setImmediate)
-}
-
 t.test('commands of several nodes execute once while connections are terminated', { skip }, async (t) => {
   const nodes = await Promise.all([1, 2, 3].map(() => open('cut', { listen: '127.0.0.1:0' })))
   let left = 300

@@ -1,9 +1,9 @@
 import { openStore, type Store } from '@quorate/store'
+import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool, type PoolClient } from 'pg'
 import t, { type Test } from 'tap'
 import { postgresql } from '../src/index.ts'
 import { definition, textOf } from './support/counters.ts'
-import { findPostgresql, notInstalled, startPostgresql } from './support/server.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const server = skip ? undefined : await startPostgresql()

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { until } from '@quorate/testkit'
 import { Cluster } from '../cluster.ts'
 import { duration, type Scenario } from './scenario.ts'
 import { Stopwatch } from './stopwatch.ts'
-import { until } from './until.ts'
 
 const times = { sessionTimeoutMs: 3_000, heartbeatIntervalMs: 500 }
 

@@ -1,11 +1,10 @@
 import { join } from 'node:path'
-import { Program } from '../../campaign/program.ts'
+import { Program, until } from '@quorate/testkit'
 import { Cluster } from '../cluster.ts'
 import { createTopic } from './calling.ts'
 import type { ManyBrokers } from './many-brokers.ts'
 import { duration, type Scenario } from './scenario.ts'
 import { Stopwatch } from './stopwatch.ts'
-import { until } from './until.ts'
 
 /** A broker ends in order while 29 others, in one process, have to learn that it leads nothing any more. */
 export const oneOfThirty: Scenario = {

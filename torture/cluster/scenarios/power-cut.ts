@@ -1,9 +1,9 @@
+import { until } from '@quorate/testkit'
 import { Cluster } from '../cluster.ts'
 import type { Node } from '../node.ts'
 import { createTopic } from './calling.ts'
 import { duration, type Scenario } from './scenario.ts'
 import { Stopwatch } from './stopwatch.ts'
-import { until } from './until.ts'
 
 /** All processes are killed, and started again. */
 export const powerCut: Scenario = {

@@ -1,8 +1,8 @@
+import { until } from '@quorate/testkit'
 import { Cluster } from '../cluster.ts'
 import type { Node } from '../node.ts'
 import { duration, type Measurement, type Scenario } from './scenario.ts'
 import { Stopwatch } from './stopwatch.ts'
-import { until } from './until.ts'
 
 const times = { sessionTimeoutMs: 3_000, heartbeatIntervalMs: 500 }
 

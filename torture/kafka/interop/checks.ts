@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { eventually, outputOf } from '@quorate/testkit'
 import { toolArguments } from '../java.ts'
-import { outputOf, until } from '../processes.ts'
 
 /** A running cluster of four brokers, of which 1 to 3 are controllers. */
 export interface Target {
@@ -124,7 +124,7 @@ export const checks: Readonly<Record<string, (target: Target) => Promise<void>>>
       partitions: [{ topic: 'moved', partition: 0, replicas: [4, 3] }],
     })
     await reassign(`--execute --reassignment-json-file ${plan} --throttle 50000000`, /Successfully started/)
-    await until('the reassignment ends', async () => /No partition/.test(await reassign('--list')))
+    await eventually('the reassignment ends', async () => /No partition/.test(await reassign('--list')))
     await reassign(`--verify --reassignment-json-file ${plan}`, /moved-0 is completed[^]*Clearing/)
     await toolOf(target, 'LeaderElectionCommand')('--election-type preferred --topic moved --partition 0')
     await topics('--describe --topic moved', /Leader: 4\s+Replicas: 4,3/)
@@ -148,7 +148,9 @@ export const checks: Readonly<Record<string, (target: Target) => Promise<void>>>
     const identity = await readFile(join(target.directory, 'node-3.data', 'meta.properties'), 'utf8')
     const directoryId = /^directory\.id=(.+)$/m.exec(identity)![1]
     await quorum(`remove-controller --controller-id 3 --controller-directory-id=${directoryId}`, /Removed/)
-    await until('node 3 observes', async () => /Observers:.*"id": 3/.test(await quorum('describe --status')))
+    await eventually('node 3 observes', async () =>
+      /Observers:.*"id": 3/.test(await quorum('describe --status')),
+    )
     await quorum(`--command-config ${join(target.directory, 'node-3.properties')} add-controller`, /Added/)
     await quorum('describe --status', /CurrentVoters:.*"id": 3/)
     await toolOf(target, 'FeatureCommand')('describe', /metadata\.version/)

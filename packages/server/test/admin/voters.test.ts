@@ -1,14 +1,11 @@
 import { rm } from 'node:fs/promises'
 import { freePort } from '@quorate/base/testing'
+import { until } from '@quorate/testkit'
 import t from 'tap'
 import { connectControllers } from '../../src/admin/controllers.ts'
 import { quorumMembersOutput } from '../../src/admin/quorum.ts'
 import { openNode } from '../../src/node/open-node.ts'
 import { run } from '../cli/quorate.ts'
-
-async function until(isMet: () => boolean): Promise<void> {
-  while (!isMet()) await new Promise(setImmediate)
-}
 
 t.test('voters go, come back, get a new disk and take over by commands, while clients write', async (t) => {
   const path = t.testdir()

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
+import { eventually } from '@quorate/testkit'
 import { chromium } from 'playwright-core'
 import t from 'tap'
 import { everything, password, securedCluster } from './secured-cluster.ts'
-import { eventually, skipWithout } from './support.ts'
+import { skipWithout } from './support.ts'
 
 t.setTimeout(180_000)
 

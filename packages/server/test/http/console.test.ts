@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { silentLogger } from '@quorate/base'
 import { freeAddress, freePort } from '@quorate/base/testing'
 import { memoryPartitionStorage } from '@quorate/broker'
+import { eventually } from '@quorate/testkit'
 import t from 'tap'
 import type { Pages } from '../../../console/src/pages.ts'
 import { removeAcls } from '../../src/admin/acls.ts'
@@ -13,7 +14,7 @@ import { splitAddress } from '../../src/config/address.ts'
 import { listen } from '../../src/http/listener.ts'
 import { openNode } from '../../src/node/open-node.ts'
 import { everything, password, securedCluster } from './secured-cluster.ts'
-import { eventually, get } from './support.ts'
+import { get } from './support.ts'
 
 t.test('a secured cluster', async (t) => {
   const layout = { 1: ['controller'], 2: ['broker'], 3: ['broker'] } as const

@@ -6,12 +6,13 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { freePort } from '@quorate/base/testing'
+import { eventually } from '@quorate/testkit'
 import t from 'tap'
 import { parseAllDocuments } from 'yaml'
 import { readIdentity } from '../../src/directory/identity.ts'
 import { run, start } from '../cli/quorate.ts'
 import { singleNode } from '../cli/single-node.ts'
-import { deployed, eventually, get } from './support.ts'
+import { deployed, get } from './support.ts'
 
 interface Container {
   readonly command: readonly string[]

@@ -1,8 +1,9 @@
 import { join } from 'node:path'
 import { silentLogger } from '@quorate/base'
 import { freeAddress, freePort } from '@quorate/base/testing'
+import { eventually } from '@quorate/testkit'
+import { makeAuthority } from '@quorate/testkit/authority'
 import t from 'tap'
-import { makeAuthority } from '../../../transport-tcp/test/support/authority.ts'
 import { addAcls } from '../../src/admin/acls.ts'
 import type { Controllers } from '../../src/admin/controllers.ts'
 import { readScramOption } from '../../src/cli/scram-option.ts'
@@ -11,7 +12,7 @@ import { listenersOf } from '../../src/node/listeners.ts'
 import { openNode } from '../../src/node/open-node.ts'
 import type { NodeOptions } from '../../src/node/options.ts'
 import { singleNode } from '../cli/single-node.ts'
-import { eventually, get } from './support.ts'
+import { get } from './support.ts'
 
 async function open(path: string, options: Partial<NodeOptions>) {
   return openNode({

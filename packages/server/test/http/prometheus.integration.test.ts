@@ -5,9 +5,10 @@ import { join } from 'node:path'
 import { closers } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { memoryPartitionStorage } from '@quorate/broker'
+import { eventually } from '@quorate/testkit'
 import t from 'tap'
 import { type Node, openNode } from '../../src/node/open-node.ts'
-import { deployed, eventually, get, skipWithout } from './support.ts'
+import { deployed, get, skipWithout } from './support.ts'
 
 const skip = skipWithout('prometheus') || skipWithout('promtool')
 

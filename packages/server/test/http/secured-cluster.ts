@@ -7,8 +7,9 @@ import { closers, silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { memoryPartitionStorage } from '@quorate/broker'
 import { OffsetCommit } from '@quorate/kafka-protocol/messages'
+import { eventually } from '@quorate/testkit'
+import { makeAuthority } from '@quorate/testkit/authority'
 import { Kafka, logLevel } from 'kafkajs'
-import { makeAuthority } from '../../../transport-tcp/test/support/authority.ts'
 import type { AclOptions } from '../../src/admin/acl-options.ts'
 import { addAcls } from '../../src/admin/acls.ts'
 import type { Controllers } from '../../src/admin/controllers.ts'
@@ -20,7 +21,6 @@ import type { Role } from '../../src/config/schema.ts'
 import { formatDirectory } from '../../src/directory/format-directory.ts'
 import { listenersOf } from '../../src/node/listeners.ts'
 import { type Node, openNode } from '../../src/node/open-node.ts'
-import { eventually } from './support.ts'
 
 /** A controller of the role `process` runs as `quorate start`, so that a test can kill it. */
 type Layout = Readonly<Record<number, readonly Role[] | 'process'>>

@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process'
 import { request as plain } from 'node:http'
 import { request as secure, type RequestOptions } from 'node:https'
 import { text } from 'node:stream/consumers'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 
 /** The path of a file in deploy/. */
@@ -28,13 +27,4 @@ export function get(url: string, options: RequestOptions = {}): Promise<{ status
       .on('error', failed)
       .end()
   })
-}
-
-/** Polls until `condition` holds. */
-export async function eventually(what: string, condition: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + 60_000
-  while (!(await condition())) {
-    if (Date.now() > deadline) throw new Error(`timed out waiting until ${what}`)
-    await sleep(100)
-  }
 }

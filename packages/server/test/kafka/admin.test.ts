@@ -1,8 +1,9 @@
 import { KafkaCode } from '@quorate/kafka-protocol'
 import * as api from '@quorate/kafka-protocol/messages'
+import { until } from '@quorate/testkit'
 import t from 'tap'
 import { startKafka } from '../../src/embedded/index.ts'
-import { batchOf, errorsOf, fetchValues, produce, until } from './support/requests.ts'
+import { batchOf, errorsOf, fetchValues, produce } from './support/requests.ts'
 import { wireClient } from './support/wire-client.ts'
 
 const kafka = await startKafka({ brokers: 2, settings: { autoCreateTopics: false } })

@@ -1,8 +1,9 @@
 import * as platformatic from '@platformatic/kafka'
+import { until } from '@quorate/testkit'
 import kafkajsModule from 'kafkajs'
 import t from 'tap'
 import { startKafka } from '../../src/embedded/index.ts'
-import { kafkajs, until } from './support/requests.ts'
+import { kafkajs } from './support/requests.ts'
 
 const kafka = await startKafka({ brokers: 3, configs: { 'num.partitions': 4, 'min.insync.replicas': 2 } })
 t.teardown(() => kafka.close())

@@ -2,9 +2,10 @@ import { execFile } from 'node:child_process'
 import { readdir } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import * as api from '@quorate/kafka-protocol/messages'
+import { until } from '@quorate/testkit'
 import t from 'tap'
 import { type KafkaCluster, startKafka } from '../../src/embedded/index.ts'
-import { batchOf, errorsOf, fetchValues, produce, until } from './support/requests.ts'
+import { batchOf, errorsOf, fetchValues, produce } from './support/requests.ts'
 import { wireClient } from './support/wire-client.ts'
 
 const connect = (kafka: KafkaCluster, id: number | undefined) => wireClient(kafka.brokers[id! - 1]!.address)

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freePort } from '@quorate/base/testing'
+import { makeAuthority } from '@quorate/testkit/authority'
 import type { Test } from 'tap'
-import { makeAuthority } from '../../../transport-tcp/test/support/authority.ts'
 import { run, type Run } from '../cli/quorate.ts'
 import { type Home, homeIn, type HomeOptions } from './home.ts'
 

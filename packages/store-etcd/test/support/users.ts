@@ -1,4 +1,4 @@
-import type { EtcdServers } from './servers.ts'
+import type { EtcdServers } from '@quorate/testkit/etcd'
 
 /** Gives the user `service` access to the keys of the store `mine` only, and enables authentication. */
 export async function addUsers({ ask }: EtcdServers): Promise<void> {

@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto'
-import { setTimeout as delay } from 'node:timers/promises'
 import { type Logger, silentLogger } from '@quorate/base'
 import { command, table } from '@quorate/store'
 import { z } from 'zod'
@@ -31,9 +30,4 @@ export function recordingLogger(): Logger & { readonly lines: string[] } {
   const record = (fields: { readonly err?: Error }, message: string): void =>
     void lines.push(`${message}: ${fields.err?.message}`)
   return { ...silentLogger, lines, warn: record, error: record }
-}
-
-/** Polls until `isMet` is true. */
-export async function eventually(isMet: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await isMet())) await delay(20)
 }

@@ -1,11 +1,11 @@
 import { rm } from 'node:fs/promises'
 import { type Logger, silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
+import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { command, type MemberOptions, openStore, table } from '../../src/index.ts'
-import { until } from '../support/until.ts'
 import { quick } from '../support/memory-quorum.ts'
 
 const users = table(1, { id: z.int(), name: z.string() }, { key: 'id' })

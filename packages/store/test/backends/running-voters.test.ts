@@ -1,8 +1,8 @@
+import { until } from '@quorate/testkit'
 import t from 'tap'
 import { mayHaveMajority } from '../../src/backends/raft/running-voters.ts'
 import { MemoryQuorum } from '../support/memory-quorum.ts'
 import { openTally } from '../support/open-tally.ts'
-import { until } from '../support/until.ts'
 
 t.test('a node knows when too few others are running to elect a leader', async (t) => {
   const quorum = new MemoryQuorum()

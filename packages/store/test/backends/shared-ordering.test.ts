@@ -1,5 +1,6 @@
 import { silentLogger, systemClock } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
+import { until } from '@quorate/testkit'
 import { rpcClient } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
@@ -8,7 +9,6 @@ import { executeApi, unknownCluster } from '../../src/protocol/command-api.ts'
 import { decodeLeader, encodeLeaderQuestion } from '../../src/protocol/messages/leader-message.ts'
 import { openTally } from '../support/open-tally.ts'
 import { SharedTable } from '../support/shared-table.ts'
-import { until } from '../support/until.ts'
 
 const reliable = (): number => 0.5
 const listen = '127.0.0.1:0'

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { command, event, type MemberOptions, openStore, table } from '../../src/index.ts'
 import { quick } from '../support/memory-quorum.ts'
-import { until } from '../support/until.ts'
 import { captureWarnings } from '../support/warnings.ts'
 
 const rows = table(1, { id: z.string(), v: z.number() }, { key: 'id' })

@@ -1,12 +1,12 @@
 import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
+import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
 import { again, command, openStore, table } from '../../src/index.ts'
 import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 import { MemoryQuorum } from '../support/memory-quorum.ts'
 import { openTally } from '../support/open-tally.ts'
-import { until } from '../support/until.ts'
 import { sharedOrdering } from '../../src/backends/shared/shared-ordering.ts'
 import { SharedTable } from '../support/shared-table.ts'
 

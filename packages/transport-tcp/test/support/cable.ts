@@ -1,68 +1,44 @@
 import { once } from 'node:events'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { connect } from 'node:net'
+import { type FaultProxy, startProxy } from '@quorate/testkit'
 import type { Transport } from '@quorate/transport'
 import type { Faults } from '@quorate/transport/conformance'
 
-/** A transport whose connections go through cables, and what can happen to those. */
+/** A transport whose connections go through fault proxies. */
 export interface Cabled {
   readonly transport: Transport
   readonly faults: Faults
   readonly unplug: () => void
 }
 
-/** Lays a cable for each connection that `transport` makes. */
+/** Puts a proxy into each connection that `transport` makes. */
 export function cabled(transport: Transport): Cabled {
-  const sockets = new Set<Socket>()
-  let isSilent = false
-  const join = (from: Socket, to: Socket): void => {
-    sockets.add(from)
-    from.on('data', (chunk) => void (isSilent || to.write(chunk)))
-    from.on('error', () => undefined)
-    from.on('close', () => {
-      sockets.delete(from)
-      if (!isSilent) to.destroy()
-    })
-  }
-  const unplug = (): void => {
-    for (const socket of sockets) socket.destroy()
-  }
+  const proxies: FaultProxy[] = []
+  const unplug = (): void => proxies.forEach((proxy) => proxy.close())
   return {
     transport: {
       listen: (...given) => transport.listen(...given),
       async connect(address, options) {
-        const far = await reach(address)
-        // It is for the transport to say why.
-        if (far === undefined) return transport.connect(address, options)
-        const plug = createServer((near) => {
-          plug.close()
-          join(near, far)
-          join(far, near)
-        })
-        plug.listen(0, '127.0.0.1')
-        await once(plug, 'listening')
-        return transport.connect(`127.0.0.1:${(plug.address() as AddressInfo).port}`, options).finally(() => {
-          plug.close()
-        })
+        const port = Number(address.split(':').at(-1))
+        // The transport itself must report a bad address or a refusal.
+        if (!(await isListening(port))) return transport.connect(address, options)
+        const proxy = await startProxy({ host: '127.0.0.1', port })
+        proxies.push(proxy)
+        return transport.connect(`127.0.0.1:${proxy.port}`, options).finally(() => proxy.refuse())
       },
     },
-    faults: {
-      reset: unplug,
-      silence: () => {
-        isSilent = true
-      },
-    },
+    faults: { reset: unplug, silence: () => proxies.forEach((proxy) => proxy.silence()) },
     unplug,
   }
 }
 
-async function reach(address: string): Promise<Socket | undefined> {
-  const port = Number(address.split(':').at(-1))
-  if (!(port > 0)) return undefined
+async function isListening(port: number): Promise<boolean> {
+  if (!(port > 0)) return false
   const socket = connect(port, '127.0.0.1')
-  try {
-    await once(socket, 'connect')
-    return socket
-  } catch {
-    return undefined
-  }
+  return once(socket, 'connect')
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy())
 }

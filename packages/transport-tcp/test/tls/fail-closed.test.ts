@@ -3,10 +3,10 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
+import { makeAuthority } from '@quorate/testkit/authority'
 import { certificatePrincipals, type RequestHandler } from '@quorate/transport'
 import t from 'tap'
 import { tcp, type TlsCredentials, tlsFiles, type TlsOptions } from '../../src/index.ts'
-import { makeAuthority } from '../support/authority.ts'
 
 const authority = await makeAuthority()
 const server = await authority.issue({ name: 'server' })

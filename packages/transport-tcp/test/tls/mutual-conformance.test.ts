@@ -1,4 +1,4 @@
-import { makeAuthority } from '../support/authority.ts'
+import { makeAuthority } from '@quorate/testkit/authority'
 import { runConformance } from '../support/run-conformance.ts'
 
 const authority = await makeAuthority()

@@ -4,10 +4,10 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
+import { makeAuthority } from '@quorate/testkit/authority'
 import type { Listener, RequestHandler } from '@quorate/transport'
 import t from 'tap'
 import { tcp, type TlsCredentials, tlsFiles, type TlsOptions } from '../../src/index.ts'
-import { makeAuthority } from '../support/authority.ts'
 
 const authority = await makeAuthority()
 const stranger = await makeAuthority('Somebody else')

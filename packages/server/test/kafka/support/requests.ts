@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import {
   encodeBatch,
   kafkaCodeName,
@@ -56,11 +55,6 @@ export async function fetchValues(
 /** The names of the error codes of a list of results. */
 export function errorsOf(results: readonly { readonly errorCode: number }[]): string[] {
   return results.map(({ errorCode }) => kafkaCodeName(errorCode))
-}
-
-/** Polls until `condition` holds. The test's timeout is the limit. */
-export async function until(condition: () => unknown): Promise<void> {
-  while (!(await condition())) await sleep(20)
 }
 
 export function kafkajs(

@@ -1,10 +1,10 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
+import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { command, localOrdering, openStore, storeEvents, table } from '../../../src/index.ts'
 import { publish } from '../../../src/node/metrics/events.ts'
-import { until } from '../../support/until.ts'
 
 const notes = table(1, { id: z.int() }, { key: 'id' })
 const note = command({ notes }, notes.fields, (tx, row) => tx.notes.set(row))

@@ -1,12 +1,12 @@
 import { silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
+import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
 import { command, localOrdering, openStore, refuse, table } from '../../../src/index.ts'
 import { MemoryQuorum } from '../../support/memory-quorum.ts'
 import { openTally } from '../../support/open-tally.ts'
-import { until } from '../../support/until.ts'
 import { collect } from './collect.ts'
 
 const accounts = table(1, { name: z.string(), balance: z.int() }, { key: 'name' })

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request as httpRequest } from 'node:http'
@@ -6,9 +6,9 @@ import { request as httpsRequest } from 'node:https'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { setTimeout as delay } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
-import type { EtcdTls } from '../../src/index.ts'
+import { launch, terminate } from './process.ts'
+import { eventually } from './until.ts'
 
 /** Members of an etcd of a test's own. */
 export interface EtcdServers extends AsyncDisposable {
@@ -42,7 +42,7 @@ export function findEtcd(): string | undefined {
 export async function startEtcd(
   count = 1,
   directory: string = tmpdir(),
-  tls?: Required<EtcdTls>,
+  tls?: Readonly<Record<'ca' | 'cert' | 'key', string | Buffer>>,
   settings: readonly string[] = [],
 ): Promise<EtcdServers> {
   const program = findEtcd()
@@ -73,15 +73,9 @@ export async function startEtcd(
     }
     const words = [...Object.entries(options).map(([name, value]) => `--${name}=${value}`), ...settings]
     if (tls !== undefined) words.push('--client-cert-auth', ...tlsOptions)
-    running[member] = spawn(program, words, { stdio: 'ignore' })
+    running[member] = launch([program, ...words], { stdio: 'ignore' })
   }
-  const kill = async (member: number): Promise<void> => {
-    const server = running[member]
-    if (server === undefined || server.exitCode !== null || server.signalCode !== null) return
-    const ended = once(server, 'exit')
-    server.kill('SIGKILL')
-    await ended
-  }
+  const kill = (member: number): Promise<void> => terminate(running[member]!)
   const ask = async (path: string, body?: object, endpoint = endpoints[0], token = ''): Promise<unknown> => {
     const headers = token === '' ? {} : { authorization: token }
     const options = { method: body === undefined ? 'GET' : 'POST', agent: false, headers, ...tls }
@@ -92,22 +86,17 @@ export async function startEtcd(
     if (answer.statusCode !== 200) throw new Error(`${path}: ${said}`)
     return JSON.parse(said)
   }
-  const isHealthy = (endpoint: string): Promise<boolean> =>
-    ask('health', undefined, endpoint).then(
-      () => true,
-      () => false,
-    )
-  // A test that dies leaves nothing behind that runs.
-  process.once('exit', () => running.forEach((server) => server.kill('SIGKILL')))
+  const healthy = (endpoint: string): Promise<void> =>
+    eventually(`etcd at ${endpoint} is healthy`, () => ask('health', undefined, endpoint))
   await Promise.all(endpoints.map((_, member) => start(member)))
-  for (const endpoint of endpoints) while (!(await isHealthy(endpoint))) await delay(50)
+  for (const endpoint of endpoints) await healthy(endpoint)
   return {
     endpoints,
     ask: (path, body, token) => ask(`v3/${path}`, body, undefined, token),
     kill,
     async start(member) {
       await start(member)
-      while (!(await isHealthy(endpoints[member] ?? ''))) await delay(50)
+      await healthy(endpoints[member]!)
     },
     async [Symbol.asyncDispose]() {
       await Promise.all(endpoints.map((_, member) => kill(member)))

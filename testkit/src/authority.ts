@@ -1,5 +1,4 @@
 import { generate } from 'selfsigned'
-import type { TlsCredentials } from '../../src/index.ts'
 
 /** Who gets a certificate, and for how long. */
 interface Holder {
@@ -19,7 +18,7 @@ export interface Authority {
   /** Its own certificate. */
   readonly certificate: string
   /** A certificate for `holder` with its key, and this authority as the one that is believed. */
-  issue(holder: Holder): Promise<Required<Omit<TlsCredentials, 'passphrase'>>>
+  issue(holder: Holder): Promise<Record<'certificate' | 'key' | 'authorities', string>>
 }
 
 const dayMs = 24 * 60 * 60 * 1_000

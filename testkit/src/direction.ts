@@ -1,8 +1,5 @@
-/**
- * One direction between two nodes. Nothing arrives while it is cut, and everything does afterwards, as with TCP's
- * retransmission.
- */
-export class Way {
+/** One direction of a network path. While it is cut, bytes are held; they arrive afterwards, as with TCP's retransmission. */
+export class Direction {
   #cuts = 0
   #healed = Promise.withResolvers<void>()
 
@@ -10,7 +7,7 @@ export class Way {
     return this.#cuts > 0
   }
 
-  /** @returns heals it, unless others cut it too */
+  /** @returns a function that undoes this cut; other cuts remain */
   cut(): () => void {
     this.#cuts += 1
     let isOver = false
@@ -24,7 +21,7 @@ export class Way {
     }
   }
 
-  /** Resolves at once, or when it is not cut any more. */
+  /** Resolves when no cut remains. */
   async whole(): Promise<void> {
     while (this.isCut) await this.#healed.promise
   }

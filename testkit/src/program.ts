@@ -1,9 +1,9 @@
-import { type ChildProcess, fork, type Serializable, type StdioOptions } from 'node:child_process'
+import type { ChildProcess, Serializable, StdioOptions } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
-import type { FaultyNode } from './faults.ts'
+import { startChild } from './process.ts'
 
 /** Where processes find what others have compiled before: not in the temporary directory, which tests leave as it was. */
 const compileCache = join(import.meta.dirname, '..', 'node_modules', '.cache', 'node-compile-cache')
@@ -13,6 +13,8 @@ export interface ProgramOptions {
   /** Its file. */
   readonly file: string
   readonly args: readonly string[]
+  /** Options of Node.js itself, such as a heap limit. */
+  readonly execArgv?: readonly string[]
   /** Takes what it prints, as the file `output`. */
   readonly directory: string
   /** Where standard output goes instead: an open file, or a pipe to this process. */
@@ -24,7 +26,7 @@ export interface ProgramOptions {
 }
 
 /** A program in a process of its own, which can be started again after it ended. It says something once it works. */
-export class Program implements FaultyNode {
+export class Program {
   /** What the next start runs. */
   file: string
   readonly #options: ProgramOptions
@@ -60,19 +62,13 @@ export class Program implements FaultyNode {
 
   /** @throws Error if it ends before it works */
   async start(): Promise<void> {
-    const { args, directory, stdout, onMessage, onEnd } = this.#options
+    const { args, execArgv, directory, stdout, onMessage, onEnd } = this.#options
     mkdirSync(directory, { recursive: true })
     const outputPath = join(directory, 'output')
     const output = openSync(outputPath, 'a')
     const stdio: StdioOptions = ['ignore', stdout ?? output, output, 'ipc']
-    const env = {
-      ...process.env,
-      NODE_OPTIONS: '',
-      // Compiling is half of the start-up time, and a killed process does not write the compile cache.
-      NODE_COMPILE_CACHE: compileCache,
-    }
-    // Without what a test runner loads into every process.
-    const child = fork(this.file, args, { stdio, env, execArgv: [] })
+    // Compiling is half of the start-up time, and a killed process does not write the compile cache.
+    const child = startChild(this.file, args, execArgv, { stdio, env: { NODE_COMPILE_CACHE: compileCache } })
     closeSync(output)
     this.#child = child
     this.#isEnding = false

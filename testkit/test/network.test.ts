@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { freePort } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
-import { Network } from '../../cluster/network.ts'
+import { Network } from '../src/index.ts'
 
 /** Node 2 listens, and node 1 has a link there. */
 async function makeLink(t: Test): Promise<{ network: Network; port: number; server: Server }> {

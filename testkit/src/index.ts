@@ -1,0 +1,5 @@
+export { Network, type Place } from './network.ts'
+export { ask, launch, nextMessage, outputOf, startChild, terminate } from './process.ts'
+export { Program, type ProgramOptions } from './program.ts'
+export { type FaultProxy, startProxy } from './proxy.ts'
+export { eventually, until } from './until.ts'
