@@ -1028,6 +1028,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      kafkajs:
+        specifier: 'catalog:'
+        version: 2.2.4
       memory-level:
         specifier: 'catalog:'
         version: 3.1.0

@@ -1,11 +1,15 @@
 import { log, logSet, raft } from './data/logs.ts'
 import { node } from './data/node.ts'
-import { coordination, store } from './data/stores.ts'
+import { partitions } from './data/partitions.ts'
+import { backup, coordination, migrated, store } from './data/stores.ts'
 import { testFixture } from './data/test-fixture.ts'
 
 testFixture('log', log)
 testFixture('log-set', logSet)
 testFixture('raft', raft)
 testFixture('store', store)
+testFixture('backup', backup)
+testFixture('migrated', migrated)
 testFixture('coordination', coordination)
 testFixture('node', node)
+testFixture('partitions', partitions)

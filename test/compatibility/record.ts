@@ -1,5 +1,5 @@
 /** `pnpm record-release COMMIT`: records the public surface of a release, and data that the release itself writes. */
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freshClone } from '../../release/pack.ts'
 import { run } from '../../release/run.ts'
@@ -18,6 +18,9 @@ mkdirSync(target)
 // In every release, the torture package depends on all the packages that the fixtures import.
 const writers = join(release.root, 'torture', 'compatibility', 'data')
 cpSync(join(import.meta.dirname, 'data'), writers, { recursive: true })
+// Releases up to c3848d5 have no test kit. It only starts servers and polls, so this checkout's will do.
+const testkit = join(release.root, 'torture', 'node_modules', '@quorate', 'testkit')
+if (!existsSync(testkit)) symlinkSync(join(import.meta.dirname, '..', '..', 'testkit'), testkit)
 run(process.execPath, ['write-all.ts', target], writers)
 
 const surface = { ...exportSurface(release.root), ...(await programSurface(release.root)) }

@@ -1,6 +1,19 @@
 import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { joinCluster } from '@quorate/coordination'
-import { command, event, openStore, type StoreOptions, table } from '@quorate/store'
+import {
+  backupStore,
+  command,
+  event,
+  migration,
+  openStore,
+  restoreStore,
+  type StoreOptions,
+  table,
+  verifyBackup,
+} from '@quorate/store'
 import { z } from 'zod'
 import type { Fixture } from './fixture.ts'
 
@@ -78,6 +91,63 @@ export async function readStore(options: StoreOptions) {
 }
 
 export const store: Fixture = { write: (path) => writeStore({ path }), read: (path) => readStore({ path }) }
+
+export const backup: Fixture = {
+  async write(path) {
+    const source = { path: join(path, 'source') }
+    await writeStore(source)
+    {
+      await using opened = await openStore(definition, source)
+      await backupStore(opened, join(path, 'store.backup'))
+    }
+    // A restored store has records of its own: the jump of its offset.
+    await (
+      await restoreStore(definition, join(path, 'store.backup'), { path: join(path, 'restored') })
+    ).close()
+    rmSync(source.path, { recursive: true })
+  },
+  async read(path) {
+    const [file, target] = [join(path, 'store.backup'), { path: join(path, 'target') }]
+    const { offset, createdAtMs, bytes, checksum } = await verifyBackup(file, { definition })
+    await (await restoreStore(definition, file, target)).close()
+    const restored = await readStore({ path: join(path, 'restored') })
+    return { offset, createdAtMs, bytes, checksum, rows: await readStore(target), restored }
+  },
+}
+
+const peopleV1 = { id: z.string(), name: z.string(), age: z.string(), fax: z.string().optional() }
+const peopleV2 = { id: z.string(), fullName: z.string(), age: z.int(), token: z.uuid() }
+const unmigrated = table(1, peopleV1, { key: 'id' })
+// The token is random, so a release that ran the migration again would read other rows.
+const migrations = [
+  migration(peopleV1, ({ id, name, age }) => ({ id, fullName: name, age: Number(age), token: randomUUID() })),
+]
+const people = table(1, peopleV2, { key: 'id', migrations })
+const migratedDefinition = { people, put: command({ people }, peopleV2, (tx, row) => tx.people.set(row)) }
+const person = (id: string) => ({ id, fullName: 'New', age: 1, token: randomUUID() })
+
+/** A snapshot and records in the old layout, the migration, and a record in the new layout. */
+export const migrated: Fixture = {
+  async write(path) {
+    {
+      const put = command({ people: unmigrated }, peopleV1, (tx, row) => tx.people.set(row))
+      await using old = await openStore({ people: unmigrated, put }, { path })
+      await old.execute.put({ id: 'ann', name: 'Ann', age: '41', fax: '030 1234' })
+      await old.snapshot()
+      await old.execute.put({ id: 'bob', name: 'Bob', age: '7' })
+    }
+    await using current = await openStore(migratedDefinition, { path })
+    await current.execute.put(person('cyd'))
+  },
+  async read(path) {
+    await using opened = await openStore(migratedDefinition, { path })
+    await opened.barrier()
+    const rows = ['ann', 'bob', 'cyd'].map((id) => opened.image.people.get(id))
+    await opened.execute.put(person('dan'))
+    assert.equal(opened.image.people.size, 4)
+    return rows
+  },
+}
 
 export const coordination: Fixture = {
   async write(path) {

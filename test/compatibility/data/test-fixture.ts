@@ -13,12 +13,15 @@ export function testFixture(name: string, fixture: Fixture, skip: string | false
       cpSync(path, copy, { recursive: true })
       const expected = JSON.parse(readFileSync(`${path}.json`, 'utf8'))
       const actual = JSON.parse(toJson(await fixture.read(copy)))
-      t.strictSame(name === 'node' ? withoutNewKeys(actual, expected) : actual, expected)
+      t.strictSame(
+        ['node', 'partitions'].includes(name) ? withoutNewKeys(actual, expected) : actual,
+        expected,
+      )
     })
   }
 }
 
-/** A later release may add keys to `--json` output. */
+/** A later release may add keys to `--json` output and to checkpoints. */
 function withoutNewKeys(actual: unknown, expected: unknown): unknown {
   if (!(actual instanceof Object && expected instanceof Object)) return actual
   if (Array.isArray(actual)) return actual.map((item, i) => withoutNewKeys(item, Reflect.get(expected, i)))

@@ -5,9 +5,22 @@ import { etcd, postgresql } from './engines.ts'
 import { toJson } from './fixture.ts'
 import { log, logSet, raft } from './logs.ts'
 import { node } from './node.ts'
-import { coordination, store } from './stores.ts'
+import { partitions } from './partitions.ts'
+import { backup, coordination, migrated, store } from './stores.ts'
 
-const fixtures = { log, 'log-set': logSet, raft, store, coordination, node, postgresql, etcd }
+const fixtures = {
+  log,
+  'log-set': logSet,
+  raft,
+  store,
+  backup,
+  migrated,
+  coordination,
+  node,
+  partitions,
+  postgresql,
+  etcd,
+}
 
 for (const [name, fixture] of Object.entries(fixtures)) {
   const path = join(process.argv[2]!, name)
