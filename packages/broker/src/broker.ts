@@ -1,7 +1,8 @@
 import { childLogger, type Logger, randomId } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
-import type { Change, ChangeReader, Following } from '@quorate/store'
+import type { Change, ChangeReader } from '@quorate/store'
 import { RpcError } from '@quorate/transport'
+import type { ControllerChannel } from './controller-channel.ts'
 import { deltaApplierReader } from './delta-applier/store-reader.ts'
 import { BrokerError, type BrokerErrorCode } from './errors.ts'
 import { LifecycleDriver, storeFailed } from './lifecycle/lifecycle-driver.ts'
@@ -73,7 +74,7 @@ export interface Broker extends AsyncDisposable {
  *
  * @throws TypeError for invalid options
  */
-export async function openBroker(options: BrokerOptions): Promise<Broker> {
+export async function openBroker(options: BrokerOptions<ControllerChannel>): Promise<Broker> {
   return new ClusterBroker(parseBrokerOptions(options))
 }
 
@@ -88,7 +89,7 @@ class ClusterBroker implements Broker {
   readonly #failed = Promise.withResolvers<Error>()
   readonly #closed = Promise.withResolvers<void>()
   /** Starts after the registration, as in Kafka, so that readers do not act on the history that the store replays. */
-  #following: Following | undefined
+  #following: ReturnType<ControllerChannel['follow']> | undefined
   /** The number of metadata records that every reader has received. */
   #readOffset = 0
   #error: Error | undefined

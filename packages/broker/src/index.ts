@@ -5,6 +5,7 @@
  */
 export { openBroker } from './broker.ts'
 export type { Broker } from './broker.ts'
+export type { ControllerChannel } from './controller-channel.ts'
 export { createDeltaApplier } from './delta-applier/delta-applier.ts'
 export type { DeltaApplier, DeltaApplierOptions } from './delta-applier/delta-applier.ts'
 export type {

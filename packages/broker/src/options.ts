@@ -19,6 +19,7 @@ import {
 } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
 import type { ChangeReader, Store } from '@quorate/store'
+import type { ControllerChannel } from './controller-channel.ts'
 import type { BrokerMetrics } from './observing/metrics.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
 import {
@@ -38,9 +39,9 @@ export interface EndPoint {
 }
 
 /** Options of `openBroker`. */
-export interface BrokerOptions {
-  /** The cluster's metadata: the store of a controller or of an observer. The caller closes it, after the broker. */
-  readonly store: Store<Controller>
+export interface BrokerOptions<Channel extends ControllerChannel = Store<Controller>> {
+  /** The cluster's metadata: usually the store of a controller or of an observer. The caller closes it, after the broker. */
+  readonly store: Channel
   /** Unique among the cluster's brokers. */
   readonly id: number
   /** A cluster with another id rejects the registration. @default the store's cluster id */
@@ -93,7 +94,7 @@ const endPoint = onlyFields({
 const optionsCheck = refined(
   refined(
     onlyFields({
-      store: withMethods<Store<Controller>>('changes', 'follow'),
+      store: withMethods<ControllerChannel>('changes', 'follow'),
       id: integer(0, 0x7f_ff_ff_ff),
       clusterId: optional(text(100)),
       endPoints: refined(
@@ -129,14 +130,14 @@ type Optional = 'clusterId' | 'rack' | 'metrics'
 /** Options with every default filled in. */
 export interface ParsedBrokerOptions
   extends
-    Required<Omit<BrokerOptions, Optional | 'endPoints' | 'replication'>>,
+    Required<Omit<BrokerOptions<ControllerChannel>, Optional | 'endPoints' | 'replication'>>,
     Pick<BrokerOptions, Optional> {
   readonly endPoints: readonly Required<EndPoint>[]
   readonly replication?: ParsedReplicationOptions
 }
 
 /** @throws TypeError that names every invalid field */
-export function parseBrokerOptions(options: BrokerOptions): ParsedBrokerOptions {
+export function parseBrokerOptions(options: BrokerOptions<ControllerChannel>): ParsedBrokerOptions {
   const parsed = checkedOptions('openBroker', optionsCheck, options)
   const heartbeatIntervalMs = parsed.heartbeatIntervalMs ?? Math.min(2_000, parsed.sessionTimeoutMs / 4)
   const listenerName = parsed.replication?.listenerName

@@ -1,7 +1,7 @@
 import { backoffMs, errorCode, NewestValue, sleep } from '@quorate/base'
 import type { Cancel, Clock, Logger, Offset, Random } from '@quorate/base'
-import type { Controller } from '@quorate/controller'
-import { Refusal, type Store } from '@quorate/store'
+import { Refusal } from '@quorate/store'
+import type { ControllerChannel } from '../controller-channel.ts'
 import { BrokerError, errorMessage } from '../errors.ts'
 import { initialLifecycleState, step } from './lifecycle.ts'
 import type {
@@ -29,10 +29,7 @@ interface LifecycleTiming {
 export interface LifecycleDriverOptions {
   readonly registration: Registration
   readonly timing: LifecycleTiming
-  readonly store: Pick<
-    Store<Controller>,
-    'attempt' | 'barrier' | 'changes' | 'execute' | 'hasQuorum' | 'image' | 'offset'
-  >
+  readonly store: ControllerChannel
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger

@@ -1,6 +1,7 @@
 import { errorCode } from '@quorate/base'
-import { type Controller, supportedFeatures } from '@quorate/controller'
-import { type Store, StoreError } from '@quorate/store'
+import { supportedFeatures } from '@quorate/controller'
+import { StoreError } from '@quorate/store'
+import type { ControllerChannel } from '../controller-channel.ts'
 import { BrokerError, errorMessage } from '../errors.ts'
 import type { Claim } from '../storage/ownership.ts'
 
@@ -39,7 +40,7 @@ const permanentRefusals: ReadonlySet<string | undefined> = new Set([
  * @throws BrokerError if a retry cannot succeed; any other error is retriable
  */
 export async function register(
-  store: Pick<Store<Controller>, 'barrier' | 'execute' | 'changes' | 'image'>,
+  store: Pick<ControllerChannel, 'barrier' | 'execute' | 'changes' | 'image'>,
   { claimStorage, ...registration }: Registration,
   { isFirst, signal }: { readonly isFirst: boolean; readonly signal: AbortSignal },
 ): Promise<{ readonly brokerEpoch: number }> {
@@ -73,7 +74,7 @@ export async function register(
 }
 
 /** Resolves with the cluster id once the store has it. */
-async function knownCluster(store: Pick<Store<Controller>, 'changes'>, signal: AbortSignal): Promise<string> {
+async function knownCluster(store: Pick<ControllerChannel, 'changes'>, signal: AbortSignal): Promise<string> {
   for await (const { image } of store.changes({ signal })) if (image.clusterId !== '') return image.clusterId
   signal.throwIfAborted()
   throw new StoreError('STORE_CLOSED', 'the store was closed')

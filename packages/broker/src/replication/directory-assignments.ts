@@ -1,5 +1,6 @@
 import type { Controller } from '@quorate/controller'
-import type { Change, ChangeReader, Store } from '@quorate/store'
+import type { Change, ChangeReader } from '@quorate/store'
+import type { ControllerChannel } from '../controller-channel.ts'
 import type { PartitionName } from '../delta-applier/local-partitions.ts'
 import type { PartitionTable } from './partition-table.ts'
 
@@ -12,7 +13,7 @@ export interface DirectoryAssignmentsOptions {
   readonly logDirs: readonly string[]
   /** Receives each change first. */
   readonly partitions: Pick<PartitionTable, 'misplaced'>
-  readonly store: Pick<Store<Controller>, 'execute'>
+  readonly store: Pick<ControllerChannel, 'execute'>
 }
 
 /** The limit for one request. */

@@ -1,7 +1,8 @@
 import { backoffMs, errorCode, raceSignal, sleep } from '@quorate/base'
 import type { BackoffLimits, Clock, Logger, Random } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
-import { type Change, type ChangeReader, type Image, Refusal, type Store } from '@quorate/store'
+import { type Change, type ChangeReader, type Image, Refusal } from '@quorate/store'
+import type { ControllerChannel } from '../controller-channel.ts'
 import { isActive, type IsrProposal, isrProposal } from './isr-proposal.ts'
 import { partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
 import type { PartitionTable } from './partition-table.ts'
@@ -23,7 +24,7 @@ export interface InSyncSetsOptions {
   readonly partitions: Pick<PartitionTable, 'incomplete' | 'takeChanged'>
   /** @default every active replica is proposed, which is right only for partitions without records */
   readonly proposer?: IsrProposer | undefined
-  readonly store: Pick<Store<Controller>, 'attempt'>
+  readonly store: Pick<ControllerChannel, 'attempt'>
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger

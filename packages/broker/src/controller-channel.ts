@@ -1,0 +1,34 @@
+import type { Controller, ControllerImage } from '@quorate/controller'
+import type { ChangeReader, Following, Store } from '@quorate/store'
+
+/**
+ * All that a broker needs from the controllers: four requests and a feed of metadata. Every `Store<Controller>` is one. Implement
+ * it to run a broker against another source of metadata; `foldRecords` builds the images and their differences.
+ */
+export interface ControllerChannel {
+  /** Requests that reject when the controller refuses them. */
+  readonly execute: Pick<Store<Controller>['execute'], 'assignReplicasToDirectories' | 'registerBroker'>
+  /** Requests that resolve with a `Refusal` when the controller refuses them, and reject when the outcome is unknown. */
+  readonly attempt: Pick<Store<Controller>['attempt'], 'alterPartition' | 'heartbeat'>
+  /** Resolves with false if the controllers are certainly not running. A stopping broker then does not wait for them. */
+  hasQuorum(): Promise<boolean>
+
+  /** The newest committed metadata. It includes the records of every request that has resolved. */
+  readonly image: ControllerImage
+  /** The number of records in `image`. */
+  readonly offset: number
+  /** Resolves once `image` has everything that was committed before the call. */
+  barrier(options: { readonly signal: AbortSignal }): Promise<unknown>
+  /** Yields the current image and then newer ones, until the signal aborts. The broker reads it until the cluster has an id. */
+  changes(options: { readonly signal: AbortSignal }): AsyncIterable<{ readonly image: ControllerImage }>
+  /**
+   * Passes the whole image and then every change to the readers, one at a time and in their order, and retries a reader that
+   * fails. With an aborted signal it delivers nothing.
+   */
+  follow(
+    readers: readonly ChangeReader<Controller>[],
+    options?: { readonly signal?: AbortSignal },
+  ): Pick<Following, 'close' | 'reached'>
+  /** Resolves if the feed fails for good. The broker then stops with BROKER_STORE_FAILED. */
+  readonly failed: Promise<Error>
+}
