@@ -25,9 +25,9 @@ export function plot(title: string, rows: readonly Verdict[]): string {
     },
     series: {
       type: 'bar',
-      data: shown.map(({ ratio, ok }) => ({
+      data: shown.map(({ ratio }) => ({
         value: Math.log2(ratio),
-        itemStyle: { color: ok ? '#2b6cb0' : '#c53030' },
+        itemStyle: { color: '#2b6cb0' },
         label: { show: true, position: 'right', formatter: String(ratio) },
       })),
     },
