@@ -18,13 +18,16 @@ function createProject(directory: string, pnpmSettings: string | undefined): voi
   if (pnpmSettings !== undefined) writeFileSync(join(directory, 'pnpm-workspace.yaml'), pnpmSettings)
 }
 
-/** Runs the README's install line, with the checkout at `root` as the git URL. It installs what is committed there. */
+/** The page from which users of each manager copy their install line. */
+const pages: Readonly<Record<Manager, string>> = { npm: 'README.md', pnpm: 'docs/install.md' }
+
+/** Runs the manual's install line, with the checkout at `root` as the git URL. It installs what is committed there. */
 export function installFromGit(manager: Manager, root: string, directory: string): InstalledProject {
-  const readme = readFileSync(join(root, 'README.md'), 'utf8').replaceAll('<url>', pathToFileURL(root).href)
-  const line = new RegExp(`^ *${manager} ((?:install|add) git\\+.*)$`, 'm').exec(readme)?.[1]
-  const settings = /^```yaml\n(allowBuilds:.*?)^```$/ms.exec(readme)?.[1]
-  if (line === undefined || settings === undefined)
-    throw new Error(`the README has no install line for ${manager}`)
+  const page = readFileSync(join(root, pages[manager]), 'utf8').replaceAll('<url>', pathToFileURL(root).href)
+  const line = new RegExp(`^ *${manager} ((?:install|add) git\\+.*)$`, 'm').exec(page)?.[1]
+  const settings = /^```yaml\n(allowBuilds:.*?)^```$/ms.exec(page)?.[1]
+  if (line === undefined || (manager === 'pnpm' && settings === undefined))
+    throw new Error(`${pages[manager]} has no install line for ${manager}`)
   createProject(directory, manager === 'pnpm' ? settings : undefined)
   run(manager, [...line.split(' '), '--prefer-offline'], directory)
   return { directory, root, scope: 'quorate' }
