@@ -3,7 +3,7 @@ import { join } from 'node:path'
 
 /** Every page of the manual, relative to the repository. */
 export const documents = globSync(
-  ['*.md', 'docs/**/*.md', '{packages,examples}/*/README.md', 'deploy/*.md'],
+  ['*.md', 'docs/**/*.md', '{packages,examples}/*/README.md', '{deploy,examples}/*.md'],
   {
     cwd: join(import.meta.dirname, '..', '..'),
   },
