@@ -19,7 +19,7 @@ const apis = [
 /** Where bodies are described that are written by hand. */
 const descriptions: Readonly<Record<string, string>> = {
   Fetch: '[Raft formats](../formats/raft.md)',
-  Execute: '[messages.ts](../../packages/store/src/protocol/messages/command-messages.ts)',
+  Execute: '[Store messages](../formats/store-messages.md)',
 }
 
 /** The fields of a body; nothing for one that is written by hand. */
@@ -80,7 +80,7 @@ function section(api: Api): string {
 const reference = [
   '# Requests',
   'The requests between the nodes of a store and from their clients, carried by [`@quorate/transport`](../../packages/transport/README.md#the-rpc-layer). Generated from the schemas by `REWRITE=1 node packages/store/test/reference/rpc.test.ts`.',
-  'Each request uses the highest version that both sides support. Unknown fields are ignored.',
+  'Each request uses the highest version that both sides support. Unknown fields are ignored. The requests to brokers (1030 and 1040 to 1043) are in [Broker formats](../formats/broker.md).',
   ...apis.map(section),
 ].join('\n\n')
 

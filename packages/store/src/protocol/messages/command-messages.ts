@@ -13,7 +13,7 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 /** The place of a kind is its number on the wire. */
 const kinds = ['answered', 'failed', 'not-leader', 'outcome-unknown', 'session-expired', 'pending'] as const
 
-/** Packs commands of one session and one asker that are meant for the same term. docs/reference/rpc.md describes the bytes. */
+/** Packs commands of one session and one asker that are meant for the same term. docs/formats/store-messages.md describes the bytes. */
 export function encodeRequests(requests: readonly CommandRequest[]): Uint8Array {
   const out = new ByteWriter(requests.reduce((sum, { input }) => sum + input.length + 32, 64))
   const [first] = requests
