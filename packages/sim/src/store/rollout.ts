@@ -44,7 +44,7 @@ export class Rollout {
     const behind = this.#thoseBehind()
     for (const { nodeId, outline } of announced) {
       if (nodeId === recordedSchemaId) continue
-      this.#outlines.set(nodeId, outline)
+      this.#outlines.set(nodeId, JSON.stringify({ ...JSON.parse(outline), features: undefined }))
       this.#last ??= nodeId
     }
     if (!records.some(({ type }) => type === 'cleared')) return

@@ -30,6 +30,26 @@ export function schemaUpdate(
   return outline === undefined ? undefined : { nodeId: recordedSchemaId, outline }
 }
 
+/**
+ * What this release can read and a member of an earlier one cannot. The leader uses a feature only when every member has
+ * announced it. The names are part of the wire format.
+ */
+const features = ['history'] as const
+
+/** One of the features that members announce. */
+export type Feature = (typeof features)[number]
+
+/** What a member announces: the outline of its definition with one more key, which earlier releases ignore. */
+export function announcementOf({ outline }: Pick<Machine, 'outline'>): string {
+  return JSON.stringify({ ...outline, features })
+}
+
+/** Whether the member that made `announcement` runs a release with `feature`. */
+export function supports(announcement: string, feature: Feature): boolean {
+  const announced = (JSON.parse(announcement) as { readonly features?: unknown }).features
+  return Array.isArray(announced) && announced.includes(feature)
+}
+
 /** What {@link announceCommand} is given. */
 export function encodeAnnouncement({ nodeId, outline }: Announcement): Uint8Array {
   const out = new ByteWriter(256)
@@ -49,7 +69,7 @@ export function peerSchemasOf(
   engine: Machine,
   memberSchemas: ReadonlyMap<number, string>,
 ): readonly PeerSchema[] {
-  const own = JSON.stringify(engine.outline)
+  const own = announcementOf(engine)
   const others = new Set(
     [...memberSchemas].flatMap(([id, outline]) =>
       id === recordedSchemaId || outline === own ? [] : [outline],

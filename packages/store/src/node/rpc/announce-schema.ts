@@ -1,4 +1,4 @@
-import { announceCommand, encodeAnnouncement } from '../../protocol/announcements.ts'
+import { announceCommand, announcementOf, encodeAnnouncement } from '../../protocol/announcements.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Folded } from '../leader/command-executor.ts'
@@ -41,7 +41,7 @@ async function announce(node: AnnouncingNode, caller: Pick<Caller, 'call'>): Pro
   const { engine, ordering } = node.parts
   // Without an id or a member list, the announcement could never be withdrawn.
   if (ordering.nodeId < 0 || ordering.members === undefined) return
-  const outline = JSON.stringify(engine.outline)
+  const outline = announcementOf(engine)
   if (node.replicated().memberSchemas.get(ordering.nodeId) === outline) return
   await caller.call(
     announceCommand,
