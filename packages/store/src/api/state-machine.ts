@@ -1,6 +1,12 @@
+import { systemClock } from '@quorate/base'
+import { Sessions } from '../node/leader/sessions.ts'
+import { writeReplicated } from '../node/replica/snapshot.ts'
 import type { Complete, Definition, Image, RecordOf, RowChanges } from '../schema/definition/parts.ts'
 import { engineOf, imageState } from '../state-machine/engine.ts'
 import type { State } from '../state-machine/image/state.ts'
+import { encodeBackup } from './backup/backup-format.ts'
+import { type BackupDestination, type BackupSource, writeDestination } from './backup/backup-io.ts'
+import { readBackup } from './backup/read-backup.ts'
 
 /** The pure core of a store: the same fold that every node runs, without log, disk or network. */
 export interface StateMachine<D extends Definition> {
@@ -17,6 +23,18 @@ export interface StateMachine<D extends Definition> {
   offsetOf(image: Image<D>): number
   /** The rows that differ, by table. If one image was folded from the other, iterating costs the size of the change. */
   changes(older: Image<D>, newer: Image<D>): RowChanges<D>
+  /**
+   * Writes an image with its offset to a file or a stream, in the format of `backupStore`. A file is replaced atomically.
+   *
+   * @throws STORE_BACKUP_IO, the stream's error
+   */
+  save(image: Image<D>, to: BackupDestination): Promise<void>
+  /**
+   * Reads the image that `save` or `backupStore` wrote, and runs the migrations that it lacks.
+   *
+   * @throws STORE_BACKUP_INVALID, STORE_BACKUP_IO, STORE_DEFINITION_CHANGED, STORE_MIGRATION_FAILED, the stream's error
+   */
+  load(from: BackupSource): Promise<Image<D>>
 }
 
 /**
@@ -40,5 +58,24 @@ export function stateMachineOf<D extends Definition>(definition: D & Complete<D>
       engine.imageOf(engine.fold(stateOf(image), engine.encodeRecords(records), { now })),
     offsetOf: (image) => stateOf(image).offset,
     changes: (older, newer) => engine.changes(stateOf(older), stateOf(newer)),
+    async save(image, to) {
+      const state = stateOf(image)
+      const header = { offset: state.offset, createdAtMs: systemClock.wallTime(), outline: engine.outline }
+      const noStore = {
+        last: { id: 0, now: 0 },
+        programs: new Map(),
+        sessions: Sessions.restore<Uint8Array>([], 0),
+        unfinished: [],
+      }
+      await writeDestination(
+        to,
+        encodeBackup(header, writeReplicated(engine, { ...noStore, state })),
+        undefined,
+      )
+    },
+    async load(from) {
+      const { replicated } = await readBackup(engine, from, undefined)
+      return engine.imageOf(engine.migrated(replicated.state))
+    },
   }
 }
