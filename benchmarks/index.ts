@@ -2,7 +2,7 @@
  * Runs one benchmark: `pnpm bench <name> [--json] [--plot] [--runs N] [--seconds S] [--gigabytes G] [--rounds N] [--partitions N]`.
  *
  * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
- * keep its log. `log --sustained` is `log-sustained`. `--plot` writes the result to docs/performance.md and docs/plots.
+ * keep its log. `log --sustained` is `log-sustained`. `--plot` writes the result to docs/performance/NAME.md and docs/plots.
  */
 import { readdirSync } from 'node:fs'
 import { parseArgs } from 'node:util'
