@@ -42,10 +42,14 @@ export function runCampaign(
 
 /** Has clients create, change and delete topics until `disturb` returns, then compares the cluster with their responses. */
 export async function runUnderWrites<Counts>(
-  options: CampaignOptions & { readonly clients?: number; readonly bin?: string },
+  options: CampaignOptions & {
+    readonly clients?: number
+    readonly bin?: string
+    readonly hasKafka?: boolean
+  },
   disturb: (target: Omit<BreakOptions, 'signal'>) => Promise<Counts>,
 ): Promise<Result & Counts> {
-  const { nodes, seed, directory, bin, clients = 8, report } = options
+  const { nodes, seed, directory, bin, hasKafka = false, clients = 8, report } = options
   const random = seededRandom(seed)
   const violations: Violation[] = []
   await using cluster = await Cluster.start({
@@ -53,6 +57,7 @@ export async function runUnderWrites<Counts>(
     controllers: nodes,
     brokers: nodes,
     hasLinks: true,
+    hasKafka,
     ...(bin !== undefined && { bin }),
     times,
     onCrash: ({ id }) => void violations.push({ rule: 'ended by itself', what: `node ${id}` }),

@@ -29,6 +29,8 @@ export interface ClusterOptions {
   readonly hasLinks?: boolean
   /** The file of the `quorate` command that formats and runs the nodes. @default this checkout's */
   readonly bin?: string
+  /** Whether brokers serve Kafka clients. @default false */
+  readonly hasKafka?: boolean
   /** Times that all nodes are given. */
   readonly times?: Partial<
     Pick<Config, 'sessionTimeoutMs' | 'heartbeatIntervalMs' | 'initialRegistrationTimeoutMs'>
@@ -123,7 +125,7 @@ async function makeNode(
   role: Node['role'],
   controllers: readonly Place[],
   network: Network,
-  { directory, bin = currentBin, hasLinks = false, times, stdout, onCrash }: ClusterOptions,
+  { directory, bin = currentBin, hasLinks = false, hasKafka = false, times, stdout, onCrash }: ClusterOptions,
 ): Promise<Node> {
   const { id, port } = place
   const home = join(directory, `node-${id}`)
@@ -143,9 +145,14 @@ async function makeNode(
     controllers: await Promise.all(controllers.map(reached)),
     ...times,
   }
+  const kafkaPort = hasKafka && role === 'broker' ? await freePort() : undefined
+  const kafka = kafkaPort && {
+    listeners: [{ name: 'CLIENT', host: '127.0.0.1', port: kafkaPort }],
+    offsetsTopicPartitions: 4,
+  }
   const configPath = join(home, 'node.yaml')
   // JSON is YAML too.
-  await writeFile(configPath, JSON.stringify(config))
+  await writeFile(configPath, JSON.stringify({ ...config, kafka }))
   if (bin === currentBin)
     await formatDirectory({ directory: join(home, 'data'), clusterId: 'torture', nodeId: id })
   else
@@ -161,6 +168,7 @@ async function makeNode(
     id,
     role,
     address: `127.0.0.1:${port}`,
+    kafkaAddress: kafkaPort === undefined ? undefined : `127.0.0.1:${kafkaPort}`,
     program: {
       file: bin,
       args: ['start', '--config', configPath],

@@ -18,6 +18,7 @@ export interface NodeOptions {
   readonly role: 'controller' | 'broker'
   /** Where it listens. */
   readonly address: Address
+  readonly kafkaAddress: Address | undefined
   readonly program: ProgramOptions
   readonly network: Network
   /** Called when it exits unexpectedly. */
@@ -29,6 +30,7 @@ export class Node implements FaultyNode {
   readonly id: number
   readonly role: 'controller' | 'broker'
   readonly address: Address
+  readonly kafkaAddress: Address | undefined
   readonly program: Program
   readonly #options: NodeOptions
 
@@ -38,6 +40,7 @@ export class Node implements FaultyNode {
     this.id = id
     this.role = role
     this.address = address
+    this.kafkaAddress = options.kafkaAddress
     this.program = new Program({
       ...program,
       onEnd: (byItself) => {

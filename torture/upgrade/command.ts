@@ -1,5 +1,6 @@
 /**
- * Upgrades three controllers and three brokers from a release to this checkout, one process at a time, under writes:
+ * Upgrades three controllers and three brokers from a release to this checkout, one process at a time, under metadata writes and,
+ * if the release serves Kafka clients, under a producer and a consumer group:
  *
  *     pnpm torture upgrade --from COMMIT | CHECKOUT [--minutes M] [--seed S] [--json] [--directory DIR]
  *
@@ -10,6 +11,7 @@ import { join, resolve } from 'node:path'
 import { freshClone } from '../../release/pack.ts'
 import { runCommand } from '../campaign/command.ts'
 import { runUnderWrites } from '../cluster/campaign.ts'
+import { produceAndConsume } from './records.ts'
 import { rollingUpgrade } from './rolling-upgrade.ts'
 
 const binPath = 'packages/server/src/bin.ts'
@@ -26,8 +28,19 @@ await runCommand(
       ? undefined
       : freshClone(join(import.meta.dirname, '..', '..'), from)
     const bin = resolve(clone?.root ?? from, binPath)
-    const result = await runUnderWrites({ ...options, bin }, (target) => rollingUpgrade(target, minutes))
-    const { calls, violations, upgraded, oldLeaders, newLeaders } = result
+    const hasKafka = existsSync(resolve(clone?.root ?? from, 'packages/kafka'))
+    const result = await runUnderWrites({ ...options, bin, hasKafka }, async (target) => {
+      const done = new AbortController()
+      const brokers = target.cluster.brokers.flatMap(({ kafkaAddress }) => kafkaAddress ?? [])
+      const [counts, records] = await Promise.all([
+        rollingUpgrade(target, minutes).finally(() => done.abort()),
+        hasKafka ? produceAndConsume(brokers, done.signal) : undefined,
+      ])
+      return { ...counts, records }
+    })
+    const { calls, violations, upgraded, oldLeaders, newLeaders, records } = result
+    const recordViolations = records?.violations ?? []
+    for (const violation of recordViolations.slice(0, 50)) options.report(violation)
     const outcomes = (outcome: string): number => calls.filter((call) => call.outcome === outcome).length
     const lost = violations.filter(({ rule }) => rule === 'lost').length
     const rows = {
@@ -40,8 +53,17 @@ await runCommand(
       'offsets at which nodes were compared': result.images,
       'acknowledged and lost': lost,
       'other violations': violations.length - lost,
+      ...(records && {
+        'records acknowledged': records.acknowledged,
+        'records consumed': records.consumed,
+        'records lost, duplicated or reordered': recordViolations.length,
+      }),
     }
-    return { rows, hasViolations: violations.length > 0, isPoor: oldLeaders === 0 || newLeaders === 0 }
+    return {
+      rows,
+      hasViolations: violations.length + recordViolations.length > 0,
+      isPoor: oldLeaders === 0 || newLeaders === 0,
+    }
   },
   ['quorum'],
   1,
