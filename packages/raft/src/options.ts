@@ -12,6 +12,7 @@ import {
   number,
   optional,
   type RaftLog,
+  type Offset,
   type Random,
   type Snapshots,
   systemClock,
@@ -133,6 +134,12 @@ export interface RaftOptions extends RaftTuning {
    * @default none
    */
   readonly snapshots?: Snapshots
+  /**
+   * Returns the offset from which the log must be retained, although snapshots cover it. It is called after each snapshot.
+   * A follower that joins or lags then receives that log too, after an older snapshot that is kept for this purpose.
+   * @default nothing more is retained, as when it returns `undefined`
+   */
+  readonly retainFrom?: () => Offset | undefined
   readonly transport: RaftTransport
   readonly stateMachine: StateMachine
   readonly clock?: Clock
@@ -189,6 +196,7 @@ const nodeOptions = {
   ...coreOptions,
   log: withMethods<RaftLog>('write', 'read', 'deleteBefore', 'reset'),
   snapshots: optional(withMethods<Snapshots>('create', 'read', 'contents', 'delete')),
+  retainFrom: optional(callable<() => Offset | undefined>()),
   transport: withMethods<RaftTransport>('request', 'serve'),
   stateMachine: withMethods<StateMachine>('apply', 'leadership'),
   clock: withDefault(withMethods<Clock>('now', 'wallTime', 'setTimer'), systemClock),

@@ -190,7 +190,8 @@ export class Core {
         return onRefused(this.#replica, role.name === 'follower' ? role : undefined, event.snapshotId)
       case 'snapshot-made':
         this.#replica.latestSnapshot = event.snapshotId
-        return this.#replica.log.moveStart(event.oldest)
+        this.#replica.retainsLog = event.retainsLog === true
+        return event.oldest && this.#replica.log.moveStart(event.oldest)
       case 'propose':
         assertInvariant(role.name === 'leader', 'only a leader appends')
         return propose(this.#replica, role, event.payload)

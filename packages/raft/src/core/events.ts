@@ -41,8 +41,15 @@ export type Event =
     }
   /** The incoming snapshot was corrupt or could not be stored, and is discarded. */
   | { readonly type: 'snapshot-refused'; readonly snapshotId: SnapshotId }
-  /** This node took a snapshot, which is durable. `oldest` is the oldest retained one, and the log is compacted up to it. */
-  | { readonly type: 'snapshot-made'; readonly snapshotId: SnapshotId; readonly oldest: SnapshotId }
+  /** This node took a snapshot, which is durable. */
+  | {
+      readonly type: 'snapshot-made'
+      readonly snapshotId: SnapshotId
+      /** The oldest retained snapshot, at which the log starts from now on. @default the start does not move */
+      readonly oldest?: SnapshotId | undefined
+      /** Followers must receive the whole retained log, and so the oldest snapshot. @default false */
+      readonly retainsLog?: boolean
+    }
   /** To the leader only. */
   | { readonly type: 'propose'; readonly payload: NewPayload }
   /** A linearizable read on this node, which leads: a `read-index` or `read-failed` effect with the same id follows. */

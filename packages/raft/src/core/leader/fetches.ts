@@ -1,4 +1,4 @@
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant, type SnapshotId } from '@quorate/base'
 import type { FetchRequest, FetchResponse, FetchSnapshotRequest, NodeId } from '../../messages.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Leader, ParkedFetch } from '../state/roles.ts'
@@ -17,9 +17,8 @@ export function onFetch(
   request: FetchRequest,
   receivedMs: number,
 ): void {
-  if (replica.log.isBeyond(request.fetchOffset, request.lastFetchedEpoch)) {
-    const { latestSnapshot: snapshotId } = replica
-    assertInvariant(snapshotId !== undefined, 'a log begins at 0 or at the end of a snapshot')
+  const snapshotId = snapshotFor(replica, request)
+  if (snapshotId !== undefined) {
     recordContact(replica, role, request, receivedMs)
     replica.outbox.reply(requestId, { ...fetchResponse(replica, role), snapshotId })
     return
@@ -33,6 +32,20 @@ export function onFetch(
   recordProgress(replica, role, request, receivedMs)
   park(replica, role, requestId, request)
   advanceHighWatermark(replica, role)
+}
+
+/** The snapshot that the sender must install before it can fetch, if any. */
+function snapshotFor(
+  { log, latestSnapshot, retainsLog }: Replica,
+  { replicaId, fetchOffset, lastFetchedEpoch }: FetchRequest,
+): SnapshotId | undefined {
+  const isAnonymous = replicaId < 0
+  // An anonymous observer can never lead, so it needs none of the retained log.
+  if (!log.isBeyond(fetchOffset, lastFetchedEpoch))
+    return retainsLog && isAnonymous && fetchOffset === 0 ? latestSnapshot : undefined
+  assertInvariant(latestSnapshot !== undefined, 'a log begins at 0 or at the end of a snapshot')
+  if (!retainsLog || isAnonymous) return latestSnapshot
+  return { endOffset: log.startOffset, epoch: log.epochBefore(log.startOffset) }
 }
 
 /** Serves a chunk of any snapshot that this node has, even one that is no longer the latest. */

@@ -49,6 +49,8 @@ export class Replica {
   leaderHeardMs = -Infinity
   /** The newest snapshot on this node's disk. */
   latestSnapshot: SnapshotId | undefined
+  /** See the `snapshot-made` event. */
+  retainsLog = false
   /** The snapshot transfer in progress. It survives a leader change, because the next leader may have the same snapshot. */
   pull: SnapshotPull | undefined
   /** This node withholds its vote until then, for a leader's lease. See `read-lease.ts`. */

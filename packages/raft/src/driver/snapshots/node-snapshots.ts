@@ -61,12 +61,11 @@ export class NodeSnapshots {
 
   /** The node has started. */
   begin(): void {
-    const { loop, delivery } = this.#options
+    const { loop, delivery, options } = this.#options
     const { offset: endOffset, epoch } = delivery.position
-    // The core assumed that the newest snapshot was intact, but an older one had to be loaded.
-    const isOlder = endOffset > 0 && endOffset < (loop.core.latestSnapshot?.endOffset ?? 0)
-    const snapshotId = { endOffset, epoch }
-    if (isOlder) loop.step({ type: 'snapshot-made', snapshotId, oldest: snapshotId })
+    // The core assumed that the newest snapshot was intact, but an older one may have been loaded.
+    const retainsLog = options.retainFrom?.() !== undefined
+    if (endOffset > 0) loop.step({ type: 'snapshot-made', snapshotId: { endOffset, epoch }, retainsLog })
     this.#parts?.keeper.begin()
   }
 

@@ -135,15 +135,23 @@ export class SnapshotKeeper {
     // A snapshot from the leader may have overtaken this one, or may be there without being installed.
     const applied = snapshots.all.filter(({ endOffset }) => endOffset <= delivery.appliedOffset)
     const useful = applied.filter(({ endOffset }) => endOffset >= loop.core.startOffset)
-    const newest = new Set(useful.slice(-options.snapshotRetainCount))
-    const kept = useful.filter((snapshot) => newest.has(snapshot) || answers.isInUse(snapshot))
+    const retainFrom = options.retainFrom?.()
+    const retainsLog = retainFrom !== undefined
+    const from = retainFrom ?? Infinity
+    // A follower needs a snapshot at or before the retained log. The next one takes that role when `from` passes it.
+    const base = useful.findLast(({ endOffset }) => endOffset <= from)
+    const next = useful.find(({ endOffset }) => endOffset > from)
+    const needed = new Set([base, next, ...useful.slice(-options.snapshotRetainCount)])
+    const kept = useful.filter((snapshot) => needed.has(snapshot) || answers.isInUse(snapshot))
     const [oldest] = kept
     const latest = kept.at(-1)
     if (this.#isStopped || oldest === undefined || latest === undefined) return
     assertInvariant(latest.endOffset >= made.endOffset, 'a snapshot that was just made is kept')
-    loop.step({ type: 'snapshot-made', snapshotId: nameOf(latest), oldest: nameOf(oldest) })
+    const start = base === undefined ? undefined : nameOf(oldest)
+    loop.step({ type: 'snapshot-made', snapshotId: nameOf(latest), oldest: start, retainsLog })
     for (const snapshot of applied) if (!kept.includes(snapshot)) await snapshots.delete(snapshot)
-    await options.log.deleteBefore(oldest.endOffset).catch((error: unknown) => loop.fail(error as Error))
+    if (start === undefined) return
+    await options.log.deleteBefore(start.endOffset).catch((error: unknown) => loop.fail(error as Error))
   }
 
   /** Raft's own data for a snapshot that ends at `offset`. */
