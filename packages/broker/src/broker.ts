@@ -118,7 +118,7 @@ class ClusterBroker implements Broker {
       logger,
       readOffset: () => this.#readOffset,
       caughtUp: (offset) => this.#following!.reached(offset),
-      onRegistered: () => (this.#following = store.follow(readers)),
+      onRegistered: () => (this.#following = store.follow(readers, { readLog: false })),
       onChange: () => this.#servingChanged(),
       onStop: (error) => void this.#shutDown(error),
     })

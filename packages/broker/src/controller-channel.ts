@@ -27,7 +27,7 @@ export interface ControllerChannel {
    */
   follow(
     readers: readonly ChangeReader<Controller>[],
-    options?: { readonly signal?: AbortSignal },
+    options?: { readonly signal?: AbortSignal; readonly readLog?: boolean },
   ): Pick<Following, 'close' | 'reached'>
   /** Resolves if the feed fails for good. The broker then stops with BROKER_STORE_FAILED. */
   readonly failed: Promise<Error>

@@ -181,7 +181,7 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
     const { store } = this.#options
     const { signal } = this.#stop
     let { leaders } = store.image
-    for await (const { image, rows } of store.changes({ signal })) {
+    for await (const { image, rows } of store.changes({ signal, readLog: false })) {
       if (image.leaders !== leaders) this.#session.renew()
       leaders = image.leaders
       this.#observer.sessions(image.sessions.size)

@@ -24,6 +24,8 @@ export interface EtcdLogOptions {
 
 /** A log stored as keys in etcd. {@link Keys} describes the layout. */
 export class EtcdLog implements PagedSharedLog {
+  readonly historyRefusal =
+    'etcd stops all writes at its storage quota (--quota-backend-bytes, 2 GiB by default)'
   readonly name: string
   maxEntryBytes: number
   readonly #client: EtcdClient

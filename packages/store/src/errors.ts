@@ -47,6 +47,7 @@ export type StoreErrorCode =
 
 /** Codes of conditions that a store logs. Without a `logger` they are emitted as process warnings. */
 export type StoreWarningCode =
+  | 'STORE_CHANGES_ADDED'
   | 'STORE_CLUSTER_SPLIT'
   | 'STORE_FOREIGN_DATA'
   | 'STORE_NOT_A_VOTER'

@@ -17,7 +17,7 @@ export async function* watchSettings(
   checked: (found: Setting) => Setting,
 ): AsyncGenerator<ConfigChange, void, undefined> {
   let seen = after
-  for await (const { image, offset } of store.changes(signal === undefined ? {} : { signal })) {
+  for await (const { image, offset } of store.changes({ ...(signal && { signal }), readLog: false })) {
     // A revision from before a restore may belong to writes that were lost. The store may be ahead of this image.
     const { restoredAt = 0 } = store
     const oldestValid = Math.max(image.forgottenRevision, restoredAt <= offset ? restoredAt : 0)

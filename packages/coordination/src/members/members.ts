@@ -39,7 +39,7 @@ export class Members<Info = unknown> implements Iterable<Member<Info>> {
     options: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<MemberChange<Info>, void, undefined> {
     let known = new Map<number, Member<Info>>()
-    for await (const { image, rows, reset } of this.#store.changes(options)) {
+    for await (const { image, rows, reset } of this.#store.changes({ ...options, readLog: false })) {
       if (!reset && [...rows.sessions].length === 0) continue
       const before = known
       known = new Map(Array.from(image.sessions, (session) => [session.id, memberOf<Info>(session)]))

@@ -63,7 +63,7 @@ export function stateMachineOf<D extends Definition>(definition: D & Complete<D>
       const header = { offset: state.offset, createdAtMs: systemClock.wallTime(), outline: engine.outline }
       const noStore = {
         last: { id: 0, now: 0 },
-        programs: new Map(),
+        memberSchemas: new Map(),
         sessions: Sessions.restore<Uint8Array>([], 0),
         unfinished: [],
       }

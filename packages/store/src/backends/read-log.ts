@@ -1,4 +1,4 @@
-import { type Batch, nextOffset, type Offset, type RaftLog } from '@quorate/base'
+import { type Batch, errorCode, nextOffset, type Offset, type RaftLog } from '@quorate/base'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 
 /** Bytes per read, unless a batch is larger: a few milliseconds of decoding. */
@@ -24,10 +24,14 @@ export async function* readLog(
     if (next >= end) return
     try {
       const batches = await log.read(next, { maxBytes: readBytes })
+      const last = batches.at(-1)
+      // The log ends early while it is being reset to a snapshot that is already loaded.
+      if (last === undefined) return
       yield batches.filter(({ baseOffset }) => baseOffset < end)
-      next = nextOffset(batches.at(-1) as Batch)
+      next = nextOffset(last)
     } catch (error) {
       // Dropped since the last look.
+      if (log.startOffset <= next && errorCode(error) === 'LOG_OFFSET_OUT_OF_RANGE') return
       if (log.startOffset <= next) throw error
     }
   }

@@ -10,14 +10,15 @@ import { forwardThrough } from './rpc/forward-through.ts'
 import { TransactionCallers } from './rpc/transaction-callers.ts'
 import type { Change, ChangesOptions } from './watch/change.ts'
 import type { NodeView } from '../protocol/messages/view-message.ts'
-import { readChanges } from './watch/read-changes.ts'
+import { ChangeFeed } from './watch/change-feed.ts'
 import type { Replicated } from './replica/snapshot.ts'
 import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
 import { Steps } from './watch/steps.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
 import type { Folded } from './leader/command-executor.ts'
 import { LeaderTerm } from './leader/leader-term.ts'
-import { endCommand } from '../protocol/announcements.ts'
+import { warnOfAddedChanges } from './schema/added-changes.ts'
+import { endCommand, recordedSchemaId } from '../protocol/announcements.ts'
 import { announceSchema } from './rpc/announce-schema.ts'
 import { readLocally } from './rpc/local-read.ts'
 import type { CommandRequest, Reply } from '../protocol/reply.ts'
@@ -68,6 +69,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #meter: StoreMeter | undefined
   readonly #observer: Observer
   readonly #milestones: Milestones
+  readonly #feed: ChangeFeed<D>
   readonly #readPorts: Pick<StoreNodeOptions<D>, 'clock' | 'random' | 'logger'>
   readonly #transactions: TransactionCallers
   readonly #resolveFailed: (error: Error) => void
@@ -91,7 +93,15 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const { auditIntervalMs: intervalMs = defaultAuditIntervalMs } = options
     this.#auditor = new Auditor({ ...options, meter, intervalMs, onDiverged: (error) => this.#fail(error) })
     const countRecords = (records: Uint8Array): number => engine.countRecords(records)
-    this.#milestones = new Milestones({ ordering, countRecords, offset: () => this.offset })
+    this.#milestones = new Milestones({ ordering, countRecords, folded: () => this.#replica.folded })
+    this.#feed = new ChangeFeed({
+      ...options,
+      steps: this.#steps,
+      newest: this.#newest,
+      milestones: this.#milestones,
+      restoredAt: () => this.restoredAt,
+      ended: () => this.#ended,
+    })
     this.#replica = new Replica({
       engine,
       clock,
@@ -160,6 +170,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.
     if (ordering.members === undefined) this.assertComplete()
     this.#schema.verify()
+    const { engine, logger } = this.#options
+    warnOfAddedChanges(this.#replica.folded.memberSchemas.get(recordedSchemaId), engine.outline, logger)
   }
 
   /** See {@link MigrationRunner.completed}. */
@@ -205,13 +217,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   changes(options: ChangesOptions = {}): AsyncIterable<Change<D>> {
-    return readChanges(this.#options.engine, this.#steps, this.#newest, options)
+    return this.#feed.read(options)
   }
 
-  follow(readers: readonly ChangeReader<D>[], { signal }: { readonly signal?: AbortSignal } = {}): Following {
+  follow(readers: readonly ChangeReader<D>[], options: ChangesOptions = {}): Following {
     const onFailure = this.#observer.readerFailed.bind(this.#observer)
-    const from = { ...this.#options, steps: this.#steps, newest: this.#newest, onFailure }
-    return new ReaderChain(from, readers, signal)
+    const from = { ...this.#options, feed: this.#feed, newest: this.#newest, onFailure }
+    return new ReaderChain(from, readers, options)
   }
 
   async *history({ after = 0, until = this.offset, signal }: HistoryOptions = {}): AsyncGenerator<
@@ -220,10 +232,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
     undefined
   > {
     this.#assertOpen()
-    const { engine, ordering } = this.#options
-    const source = { engine, ordering, milestones: this.#milestones, end: this.offset }
     try {
-      yield* readHistory(source, { after, until, signal })
+      yield* readHistory({ ...this.#options, milestones: this.#milestones }, this.offset, {
+        after,
+        until,
+        signal,
+      })
     } catch (error) {
       this.#assertOpen()
       throw error

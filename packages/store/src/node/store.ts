@@ -58,7 +58,7 @@ export interface Store<D extends Definition> extends AsyncDisposable {
 
   /**
    * Delivers changes to `readers` in order: each gets a change after the previous reader has processed it or failed. A
-   * slow reader gets what it missed merged into one change.
+   * slow reader gets what it missed merged into one change, or into several if it has to be read from the log.
    *
    * A reader that fails gets the change again later, and does not hold up the others. One that never settles blocks
    * those after it, which is logged after 10 seconds. Delivery ends when `signal` aborts, the result is closed, or the
@@ -66,7 +66,7 @@ export interface Store<D extends Definition> extends AsyncDisposable {
    *
    * @throws TypeError for a reader without a name or a `read` function, or for a duplicate name
    */
-  follow(readers: readonly ChangeReader<D>[], options?: { readonly signal?: AbortSignal }): Following
+  follow(readers: readonly ChangeReader<D>[], options?: ChangesOptions): Following
 
   /**
    * Iterates over past records that are still in this node's log. `keepHistoryBytes` delays compaction. Records of types

@@ -12,6 +12,14 @@ export interface OrderedBatch {
   readonly bytes: Uint8Array
 }
 
+/** A snapshot that a backend has stored. */
+export interface EarlierSnapshot {
+  /** It covers the batches before this position. */
+  readonly next: Position
+  /** What {@link Follower.snapshot} returned. */
+  readonly contents: AsyncIterable<Uint8Array>
+}
+
 /** The current leader. */
 export interface Leadership {
   /** Increases with each change, identically on every node. */
@@ -40,6 +48,11 @@ export interface Follower {
    * do not reflect later batches.
    */
   snapshot(): AsyncIterable<Uint8Array>
+  /**
+   * The position from which the log must never be deleted, on any node; `undefined` if snapshots may replace all of it. A
+   * backend that honours this sets {@link Ordering.retainsHistory}.
+   */
+  retainFrom?(): Position | undefined
   /** The most recent `snapshot` is durable. */
   snapshotMade(): void
   /** Replaces the whole state. The old state stays until `contents` has ended; `contents` throws if it is damaged. */
@@ -135,6 +148,27 @@ export interface Ordering extends AsyncDisposable {
    * @default absent: there is no history
    */
   read?(position: Position): AsyncIterable<readonly OrderedBatch[]>
+  /**
+   * The stored snapshots, newest first. The contents of one may fail if it is deleted during the read.
+   *
+   * @default absent: `changes` can resume an old offset without a reset only while the log is complete
+   */
+  readSnapshots?(): AsyncIterable<EarlierSnapshot>
+  /**
+   * True if the backend has `read` and honours {@link Follower.retainFrom}, as permanent history requires. A text is the
+   * reason why it cannot.
+   *
+   * @default absent: it cannot
+   */
+  readonly retainsHistory?: true | string
+  /**
+   * For a backend without `members`: whether a process of a release without permanent history has the store open. Only the
+   * leader calls it.
+   *
+   * @returns undefined if the backend first has to find out, which ends the term
+   * @default absent: no other process can have it open
+   */
+  hasOlderProcesses?(): boolean | undefined
   /**
    * Appends batches as part of the caller's transaction, whichever node leads. The backend defines what `transaction`
    * is.

@@ -1,5 +1,5 @@
 import type { Slot } from './definition/plan.ts'
-import type { ByteReader } from './bytes/byte-reader.ts'
+import { ByteReader } from './bytes/byte-reader.ts'
 import { ByteWriter } from './bytes/byte-writer.ts'
 
 /** The action of a record: its second element. It tells a definition that does not know the record's type what to retain. */
@@ -27,6 +27,16 @@ export function typeBytesOf({ ids }: Pick<Slot, 'ids'>): Uint8Array {
   if (ids.length > 1) out.array(ids.length)
   for (const id of ids) out.number(id)
   return out.written()
+}
+
+/** Splits encoded records after the first `count`. @throws UnreadableBytesError */
+export function splitRecords(records: Uint8Array, count: number): readonly [Uint8Array, Uint8Array] {
+  const from = new ByteReader().reset(records)
+  for (let left = count; left > 0; left--) {
+    from.beginRecord()
+    from.skip()
+  }
+  return [records.subarray(0, from.at), records.subarray(from.at)]
 }
 
 /** Finds what belongs to the record ids of a type. */

@@ -5,7 +5,7 @@ import { anonymousObserver } from '@quorate/raft'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { checkOutline } from './check-outline.ts'
 import { warnOfForeignData } from './foreign-data.ts'
-import { keepHistory } from './keep-history.ts'
+import { startOfLast } from './keep-history.ts'
 import { layoutOf, openIdentity } from './identity.ts'
 
 /** What a node has on its disk, under the names that Raft gives it. */
@@ -16,6 +16,7 @@ export interface Disk {
   readonly joins: boolean
   readonly log: RaftLog
   readonly snapshots: Snapshots
+  readonly retainFrom?: () => number
 }
 
 /** Options of {@link openDisk}. */
@@ -56,8 +57,9 @@ export async function openDisk(
     directoryId,
     clusterId,
     joins: identity.joins,
-    log: keepHistoryBytes === 0 ? log : keepHistory(log, keepHistoryBytes),
+    log,
     snapshots,
+    ...(keepHistoryBytes > 0 && { retainFrom: () => startOfLast(log, keepHistoryBytes) }),
   }
 }
 

@@ -57,7 +57,7 @@ export async function openMember(
     }
     return new RaftOrdering({
       raft: node,
-      open: (stateMachine) => (opened = openRaft({ ...node, stateMachine })),
+      open: (stateMachine, retainFrom) => (opened = openRaft({ ...node, stateMachine, retainFrom })),
       link: commands,
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),

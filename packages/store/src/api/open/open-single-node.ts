@@ -28,7 +28,7 @@ export async function openSingleNode(
     const raft = { ...disk, voters: [nodeId], transport: noTransport, clock, random, logger }
     return new RaftOrdering({
       raft,
-      open: (stateMachine) => openRaft({ ...raft, stateMachine }),
+      open: (stateMachine, retainFrom) => openRaft({ ...raft, stateMachine, retainFrom }),
       timeoutMs: options.commandTimeoutMs,
       release: () => parts.closeAll(),
     })

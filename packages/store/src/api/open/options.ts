@@ -57,8 +57,9 @@ export interface DirectoryOptions extends CommonOptions {
   /** The store's directory on this node. It is created if it is missing. */
   readonly path: string
   /**
-   * Minimum bytes of log retained after a snapshot, for `history`. The log is compacted in steps of 64 MiB. A node that
-   * lags so far that it receives a snapshot loses its earlier log.
+   * Minimum bytes of log retained after a snapshot, for `history`. `Infinity` retains all of it. Up to twice as
+   * much is kept, in steps of 64 MiB, with two more snapshots. A node that joins or lags receives what the leader retains.
+   * The setting is not stored: see `history` for events that must never be lost.
    * @default 0
    */
   readonly keepHistoryBytes?: number
@@ -172,6 +173,7 @@ const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarn
   'DUPLICATE_PROCESS',
   'UNVERIFIED_TRUNCATION',
   'VOTER_ROLLED_BACK',
+  'STORE_CHANGES_ADDED',
   'STORE_CLUSTER_SPLIT',
   'STORE_FOREIGN_DATA',
   'STORE_NOT_A_VOTER',
@@ -193,7 +195,7 @@ const common = {
 const directory = {
   ...common,
   path: z.string().min(1),
-  keepHistoryBytes: z.int().min(0).default(0),
+  keepHistoryBytes: z.int().min(0).or(z.literal(Infinity)).default(0),
 }
 const address = z.string().min(1)
 const clusterId = z.string().min(1).max(100)

@@ -8,7 +8,7 @@ import {
   systemClock,
 } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
-import type { Follower, OrderedBatch, Ordering, Position } from '../../protocol/ordering.ts'
+import type { EarlierSnapshot, Follower, OrderedBatch, Ordering, Position } from '../../protocol/ordering.ts'
 import { orderedBatch, readLog } from '../read-log.ts'
 
 /** Options of {@link localOrdering}. */
@@ -38,6 +38,7 @@ const pieceBytes = 131_072
 
 class LocalOrdering implements Ordering {
   readonly nodeId = nodeId
+  readonly retainsHistory = true
   readonly failed: Promise<Error>
   readonly #fail: (error: Error) => void
   readonly #log: RaftLog
@@ -112,6 +113,11 @@ class LocalOrdering implements Ordering {
     for await (const batches of readLog(this.#log, position, end)) yield batches.map(orderedBatch)
   }
 
+  async *readSnapshots(): AsyncGenerator<EarlierSnapshot, void, undefined> {
+    for (const snapshot of this.#snapshots?.all.toReversed() ?? [])
+      yield { next: snapshot.endOffset, contents: this.#snapshots!.contents(snapshot) }
+  }
+
   snapshot(): Promise<void> {
     this.#snapshot ??= this.#makeSnapshot().finally(() => (this.#snapshot = undefined))
     return this.#snapshot
@@ -175,16 +181,16 @@ class LocalOrdering implements Ordering {
     await using writer = await snapshots.create({ endOffset, epoch, timestampMs: this.#clock.wallTime() })
     for await (const piece of pieces) await writer.write(piece)
     await writer.finish()
-    await this.#dropOld(snapshots)
+    await this.#dropOld(snapshots, follower)
     follower.snapshotMade()
   }
 
   /** Deletes the snapshots that are too many, and then the log before the oldest one that is left. */
-  async #dropOld(snapshots: Snapshots): Promise<void> {
+  async #dropOld(snapshots: Snapshots, follower: Follower): Promise<void> {
     const { all } = snapshots
     const tooMany = Math.max(0, all.length - keptSnapshots)
     for (const old of all.slice(0, tooMany)) await snapshots.delete(old)
-    await this.#log.deleteBefore(all[tooMany]?.endOffset ?? 0)
+    await this.#log.deleteBefore(Math.min(all[tooMany]?.endOffset ?? 0, follower.retainFrom?.() ?? Infinity))
   }
 
   #stop(error: unknown): void {

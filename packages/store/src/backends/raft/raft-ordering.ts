@@ -6,6 +6,7 @@ import {
   type NodeId,
   type RaftNode,
   type RaftOptions,
+  readPreamble,
   type StateMachine,
 } from '@quorate/raft'
 import type { Asker } from '../../protocol/asker.ts'
@@ -23,7 +24,14 @@ import { QuorumMembers } from '../members/quorum-members.ts'
 import { viewOf } from '../../protocol/quorum-view.ts'
 import { decodeMembersRequest, encodeMembersReply } from '../../protocol/messages/members-message.ts'
 import type { Address } from '@quorate/transport'
-import type { Follower, Leadership, OrderedBatch, Ordering, Position } from '../../protocol/ordering.ts'
+import type {
+  EarlierSnapshot,
+  Follower,
+  Leadership,
+  OrderedBatch,
+  Ordering,
+  Position,
+} from '../../protocol/ordering.ts'
 import { answerClient, type LeaderAccess } from './client-requests.ts'
 import { orderedIn, readRaftLog } from './read-raft-log.ts'
 import { replay } from './replay.ts'
@@ -41,9 +49,12 @@ export interface CommandLink {
 /** Options of {@link RaftOrdering}. */
 export interface RaftOrderingOptions {
   /** This node's identity, ports and log. */
-  readonly raft: Pick<RaftOptions, 'id' | 'directoryId' | 'clock' | 'logger' | 'log'>
-  /** Opens the node, which is closed with the ordering. Its ports stay the caller's. */
-  readonly open: (stateMachine: Required<StateMachine>) => RaftNode
+  readonly raft: Pick<
+    RaftOptions,
+    'id' | 'directoryId' | 'clock' | 'logger' | 'log' | 'snapshots' | 'retainFrom'
+  >
+  /** Opens the node, which is closed with the ordering. Its ports stay the caller's. Pass both arguments on to Raft. */
+  readonly open: (stateMachine: Required<StateMachine>, retainFrom: () => Position | undefined) => RaftNode
   /** A single node needs none. */
   readonly link?: CommandLink
   /** The initial addresses of this node and the others. @default none */
@@ -61,6 +72,7 @@ export interface RaftOrderingOptions {
 /** The log backend on a Raft quorum. Raft's leader executes the commands. */
 export class RaftOrdering implements Ordering {
   readonly nodeId: NodeId
+  readonly retainsHistory = true
   readonly failed: Promise<Error>
   readonly #options: RaftOrderingOptions
   readonly #fail: (error: Error) => void
@@ -108,7 +120,10 @@ export class RaftOrdering implements Ordering {
       snapshotMade: () => follower.snapshotMade(),
       load: (contents) => follower.load(contents),
     }
-    const raft = this.#options.open(stateMachine)
+    const raft = this.#options.open(stateMachine, () => {
+      const [required, configured] = [follower.retainFrom?.(), this.#options.raft.retainFrom?.()]
+      return required === undefined ? configured : Math.min(required, configured ?? required)
+    })
     this.#raft = raft
     // A principal that may fetch may read everything. Each command is authorized separately, and membership requests do not use
     // this path.
@@ -182,6 +197,16 @@ export class RaftOrdering implements Ordering {
     end = this.raft.status().appliedOffset,
   ): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
     return readRaftLog(this.#options.raft.log, position, end)
+  }
+
+  async *readSnapshots(): AsyncGenerator<EarlierSnapshot, void, undefined> {
+    const { snapshots } = this.#options.raft
+    for (const snapshot of snapshots?.all.toReversed() ?? []) {
+      async function* contents(): AsyncGenerator<Uint8Array, void, undefined> {
+        yield* (await readPreamble(snapshots!.contents(snapshot))).body
+      }
+      yield { next: snapshot.endOffset, contents: contents() }
+    }
   }
 
   async snapshot(): Promise<void> {

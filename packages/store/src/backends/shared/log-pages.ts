@@ -1,5 +1,5 @@
 import { StoreError } from '../../errors.ts'
-import type { OrderedBatch, Position } from '../../protocol/ordering.ts'
+import type { EarlierSnapshot, OrderedBatch, Position } from '../../protocol/ordering.ts'
 import { decodeEntry, type EntryContent } from './entry-codec.ts'
 import type { LogEntry, LogPage, PagedSharedLog, SharedLog } from './shared-log.ts'
 
@@ -12,6 +12,22 @@ export const maxBatches = 4_096
 /** The position of batch `index` of entry `number`. */
 export function positionOf(number: number, index: number): Position {
   return number * maxBatches + index
+}
+
+/** The number of the entry that holds the batch at `position`. */
+export function entryOf(position: Position): number {
+  return Math.floor(position / maxBatches)
+}
+
+/** The newest snapshot, without the backend's own first piece. */
+export async function* newestSnapshotOf(
+  log: Pick<SharedLog, 'newestSnapshot'>,
+): AsyncGenerator<EarlierSnapshot, void, undefined> {
+  const snapshot = await log.newestSnapshot()
+  if (snapshot === undefined) return
+  const rest = snapshot.pieces[Symbol.asyncIterator]()
+  await rest.next()
+  yield { next: positionOf(snapshot.at.number + 1, 0), contents: { [Symbol.asyncIterator]: () => rest } }
 }
 
 /** Reads the page that starts at entry `number`. */
@@ -27,7 +43,7 @@ export async function* readBatches(
   position: Position,
   end: number,
 ): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
-  let next = Math.max(1, Math.floor(position / maxBatches))
+  let next = Math.max(1, entryOf(position))
   while (next <= end) {
     // The first entry of a page comes without its bytes.
     const { entries } = await readPage(log, next - 1)

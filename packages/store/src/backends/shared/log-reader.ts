@@ -2,7 +2,7 @@ import { afterOthers } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { Follower, OrderedBatch } from '../../protocol/ordering.ts'
 import { encodeEntry, type EntryContent, type Leader } from './entry-codec.ts'
-import { contentOf, positionOf, readPage } from './log-pages.ts'
+import { contentOf, entryOf, positionOf, readPage } from './log-pages.ts'
 import { Rounds } from './rounds.ts'
 import type { EntryName, LogEntry, PagedSharedLog, SharedLog, StoredSnapshot } from './shared-log.ts'
 
@@ -84,7 +84,9 @@ export class LogReader {
     this.snapshotBytes = 0
     await log.saveSnapshot(last, this.#counted(head, pieces))
     // One interval of log is retained, so that a node with little lag needs no snapshot.
-    await log.deleteBefore(older)
+    // A page starts at the entry before the first that is wanted.
+    const retained = entryOf(follower.retainFrom?.() ?? Infinity) - 1
+    await log.deleteBefore(Math.max(0, Math.min(older, retained)))
     follower.snapshotMade()
   }
 

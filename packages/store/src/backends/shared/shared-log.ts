@@ -49,6 +49,8 @@ export interface SharedLog {
    * The leader then writes the pending commands in smaller entries.
    */
   readonly maxEntryBytes: number
+  /** Why the log cannot grow without bound. Permanent history is refused with this reason. @default it can */
+  readonly historyRefusal?: string
   /**
    * Creates the log with entry 0 if it does not exist. Called once, before any other method.
    *

@@ -4,6 +4,7 @@ import { tcp } from '@quorate/transport-tcp'
 import { encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { StoreError } from '../../errors.ts'
 import type {
+  EarlierSnapshot,
   Follower,
   OrderedBatch,
   Ordering,
@@ -13,7 +14,7 @@ import type {
 import { BatchQueue } from './batch-queue.ts'
 import type { EntryContent, Leader } from './entry-codec.ts'
 import { isUnreachable, isWildcard, isWrongNode, LeaderLink } from './leader-link.ts'
-import { readBatches } from './log-pages.ts'
+import { newestSnapshotOf, readBatches } from './log-pages.ts'
 import { LogReader } from './log-reader.ts'
 import { LogTransaction } from './log-transaction.ts'
 import { LogWriter, type NewEntry } from './log-writer.ts'
@@ -23,6 +24,7 @@ import {
   type SharedOrderingOptions,
   type SharedOrderingSettings,
 } from './shared-options.ts'
+import { isProbe, ReleaseProbe } from './release-probe.ts'
 import { Turns } from './turns.ts'
 import { watchLog } from './watch-log.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
@@ -64,6 +66,7 @@ class SharedOrdering implements Ordering {
   readonly #settings: SharedOrderingSettings
   readonly #link: LeaderLink
   readonly #turns: Turns
+  readonly #probe: ReleaseProbe
   readonly #closed = new AbortController()
   readonly #hasOwnLogger: boolean
   #logger: Logger
@@ -102,6 +105,7 @@ class SharedOrdering implements Ordering {
     const names = { store: log.name ?? '', nodeId: this.nodeId }
     this.#link = new LeaderLink({ ...names, transport, clock, random, logger, timeoutMs: leaderTimeoutMs })
     this.#turns = new Turns(clock)
+    this.#probe = new ReleaseProbe(clock, () => this.#claim())
     const { promise, resolve } = Promise.withResolvers<Error>()
     this.failed = promise
     this.#fail = resolve
@@ -110,6 +114,10 @@ class SharedOrdering implements Ordering {
   /** A batch holds up to this many bytes of records and of results, and one record and one result may exceed that. */
   get maxBatchBytes(): number {
     return Math.floor((this.#log.maxEntryBytes - entryOverhead) / 4)
+  }
+
+  get retainsHistory(): true | string {
+    return this.#log.historyRefusal ?? true
   }
 
   get appendFailure(): Error | undefined {
@@ -152,7 +160,7 @@ class SharedOrdering implements Ordering {
     const { leader } = reader
     // A leader that had this node's address is no longer running.
     const isGone = leader?.address !== undefined && leader.address === this.#address
-    if (leader === undefined || leader.nodeId === 0 || isGone) this.#claim()
+    if (leader === undefined || (leader.nodeId === 0 && !isProbe(leader)) || isGone) this.#claim()
     this.#tickLater()
   }
 
@@ -211,6 +219,16 @@ class SharedOrdering implements Ordering {
     yield* readBatches(this.#log, position, end)
   }
 
+  readSnapshots(): AsyncIterable<EarlierSnapshot> {
+    return newestSnapshotOf(this.#log)
+  }
+
+  hasOlderProcesses(): boolean | undefined {
+    const verdict = this.#probe.verdict(this.#told?.term ?? 0)
+    if (verdict === undefined) this.#work()
+    return verdict
+  }
+
   snapshot(): Promise<void> {
     this.#snapshot ??= this.#opened.makeSnapshot().finally(() => (this.#snapshot = undefined))
     return this.#snapshot
@@ -236,7 +254,9 @@ class SharedOrdering implements Ordering {
 
   #onEntry({ id }: EntryName, { batches, leader }: EntryContent): void {
     this.#heardMs = this.#settings.clock.now()
-    if (this.#writer?.isOwn(id) === true) {
+    const isOwn = this.#writer?.isOwn(id) === true
+    if (leader !== undefined) this.#probe.leaderChanged(leader, isOwn)
+    if (isOwn) {
       this.#queue.drop(leader === undefined ? batches.length : Infinity)
       this.#turns.appended()
     } else if (batches.length > 0 || leader !== undefined) this.#queue.drop(Infinity)
@@ -256,7 +276,7 @@ class SharedOrdering implements Ordering {
     const { term = 0, nodeId = 0 } = leader ?? {}
     const leaderId = nodeId === 0 ? undefined : nodeId
     this.#follower.leadership({ term, leaderId, isOwn: nodeId === this.nodeId })
-    if (leader?.nodeId === 0) this.#claim()
+    if (leader?.nodeId === 0 && !isProbe(leader)) this.#claim()
   }
 
   /** Starts a term of this node, unless another node claims first. */
@@ -280,6 +300,7 @@ class SharedOrdering implements Ordering {
     if (this.#claims) return { leader: { term, nodeId: this.nodeId, address: this.#address }, batches: [] }
     if (this.#told?.nodeId !== this.nodeId) return undefined
     if (this.#closing !== undefined) return { leader: { term, nodeId: 0, address: undefined }, batches: [] }
+    if (this.#probe.isDue) return { leader: this.#probe.entry(term), batches: [] }
     const batches = this.#queue.first(this.#log.maxEntryBytes - entryOverhead)
     if (batches.length === 0 && !this.#queue.isEmpty) {
       // The log lowered its limit after the oldest batch was queued. In a new term, callers resend their commands.
@@ -349,6 +370,7 @@ class SharedOrdering implements Ordering {
 
   async #close(): Promise<void> {
     this.#cancelTick?.()
+    this.#probe.cancel()
     this.#queue.drop(Infinity)
     this.#claims = false
     // A resignation lets another node take over without waiting for the timeout.

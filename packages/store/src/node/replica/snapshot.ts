@@ -6,6 +6,7 @@ import type { Folded } from '../leader/command-executor.ts'
 import { type SessionEntry, Sessions } from '../leader/sessions.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { StoreError } from '../../errors.ts'
+import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Loader } from '../../state-machine/snapshots/loader.ts'
 
@@ -48,6 +49,38 @@ export async function readReplicated(
   const reader = new ReplicatedReader(engine)
   for await (const piece of slices(contents, clock)) reader.add(piece)
   return reader.finish()
+}
+
+/**
+ * Reads just enough of a snapshot to find its offset. Afterwards, read the returned `contents`, which are complete, or call `close`.
+ *
+ * @throws STORE_SNAPSHOT_INVALID
+ */
+export async function offsetOfSnapshot(whole: AsyncIterable<Uint8Array>): Promise<{
+  readonly offset: number
+  readonly contents: AsyncIterable<Uint8Array>
+  readonly close: () => Promise<unknown>
+}> {
+  const rest = whole[Symbol.asyncIterator]()
+  const begun = new ByteWriter()
+  const fill = async (length: number): Promise<void> => {
+    while (begun.length < length) {
+      const next = await rest.next()
+      if (next.done === true) throw invalid('its header is truncated')
+      begun.raw(next.value)
+    }
+  }
+  await fill(lengthBytes)
+  const start = 2 * lengthBytes + begun.bytes.readUInt32BE()
+  await fill(start)
+  await fill(start + begun.bytes.readUInt32BE(start - lengthBytes))
+  const first = new ByteReader().reset(begun.written(start))
+  const [, , offset] = [first.array(), first.number(), first.number()]
+  async function* contents(): AsyncGenerator<Uint8Array, void, undefined> {
+    yield begun.written()
+    yield* { [Symbol.asyncIterator]: () => rest }
+  }
+  return { offset, contents: contents(), close: async () => rest.return?.() }
 }
 
 /** Reads a snapshot as its pieces come, whatever their size. */

@@ -1,11 +1,15 @@
 import { backoffMs, type Cancel, type Clock, type Logger, NewestValue, type Random } from '@quorate/base'
 import type { State } from '../../state-machine/image/state.ts'
+import type { Progress } from './change-feed.ts'
 
 /** Dependencies of a reader in a chain. */
 export interface ChainedReaderOptions {
   readonly name: string
-  /** Has the reader deal with what leads from `before` to `state`; without `before`, from nothing. */
-  readonly read: (before: State | undefined, state: State) => void | Promise<void>
+  readonly start: Progress
+  /** Gives the reader the next change from `last` toward `newest`. @returns the state that the change leads to */
+  readonly read: (last: Progress, newest: State) => Promise<State>
+  /** Why the store has ended, if it has. */
+  readonly ended: () => Error | undefined
   readonly onDealt: () => void
   readonly onFailure: (offset: number, error: unknown) => void
   readonly clock: Clock
@@ -23,18 +27,19 @@ const slowMs = 10_000
 export class ChainedReader {
   readonly #options: ChainedReaderOptions
   readonly #states = new NewestValue<State | undefined>(undefined)
-  #dealt: State | undefined
+  #dealt: Progress
   #failures = 0
   /** It failed, and is left alone for a while: this ends it without waking it. */
   #cancelRest: Cancel | undefined
 
   constructor(options: ChainedReaderOptions) {
     this.#options = options
+    this.#dealt = options.start
   }
 
   /** Records it has dealt with; -1 before the first image. */
   get offset(): number {
-    return this.#dealt?.offset ?? -1
+    return typeof this.#dealt === 'object' ? this.#dealt.offset : -1
   }
 
   /** There is a newer state to read. */
@@ -51,7 +56,9 @@ export class ChainedReader {
   async run(next: ChainedReader | undefined): Promise<void> {
     for await (const state of this.#states.read(this.#options.signal)) {
       if (state === undefined) continue
-      if (state !== this.#dealt && this.#cancelRest === undefined) await this.#read(state)
+      while (state !== this.#dealt && this.#cancelRest === undefined && !this.#options.signal.aborted)
+        await this.#read(state)
+      if (state === this.#options.start) this.#options.onDealt()
       next?.put(state)
     }
     this.#cancelRest?.()
@@ -65,12 +72,12 @@ export class ChainedReader {
       logger.warn({ reader: name, offset }, 'a subscriber is slow and is blocking the subscribers after it'),
     )
     try {
-      await this.#options.read(this.#dealt, state)
-      this.#dealt = state
+      this.#dealt = await this.#options.read(this.#dealt, state)
       this.#failures = 0
       this.#options.onDealt()
     } catch (error) {
       if (signal.aborted) return
+      if (error === this.#options.ended()) return this.#rest()
       logger.error(
         { reader: name, offset, err: error },
         'a subscriber failed; the change will be delivered again',

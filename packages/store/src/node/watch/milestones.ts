@@ -1,5 +1,6 @@
-import type { BatchId } from '../../protocol/batch-codec.ts'
+import { type BatchId, readBatch } from '../../protocol/batch-codec.ts'
 import type { OrderedBatch, Ordering, Position } from '../../protocol/ordering.ts'
+import type { Folded } from '../leader/command-executor.ts'
 import type { Replica } from '../replica/replica.ts'
 import { pastChanges, readFrom } from './past-changes.ts'
 
@@ -16,8 +17,8 @@ export interface Milestone {
 export interface MilestonesOptions {
   readonly ordering: Pick<Ordering, 'read'>
   readonly countRecords: (records: Uint8Array) => number
-  /** How many records are folded now. */
-  readonly offset: () => number
+  /** How far the log is folded now. */
+  readonly folded: () => Pick<Folded, 'state' | 'last'>
 }
 
 const most = 1_024
@@ -58,26 +59,44 @@ export class Milestones {
     this.#bytesSince = Infinity
   }
 
+  /** Adds one that a replay has found. No snapshot may have replaced the state since. */
+  remember(milestone: Milestone): void {
+    if (milestone.offset < (this.#all[0]?.offset ?? Infinity)) this.#all.unshift(milestone)
+  }
+
+  /** Like `before`, without reading the log. The result may have been compacted. */
+  known(offset: number): Milestone | undefined {
+    return this.#all.findLast((milestone) => milestone.offset <= offset)
+  }
+
   /** The last one with `offset` records or less before it; if the log does not go back so far, its first. */
   async before(offset: number): Promise<Milestone | undefined> {
     // One after the other, each from the beginning: what was found before may be gone.
     const looking = this.#looking.then(() => this.#lookBack())
     this.#looking = looking.catch(() => undefined)
     await looking
-    return this.#all.findLast((milestone) => milestone.offset <= offset) ?? this.#all[0]
+    return this.known(offset) ?? this.#all[0]
   }
 
   /** Sees to it that the first one is where the log begins now. */
   async #lookBack(): Promise<void> {
-    const { ordering, countRecords, offset } = this.#options
-    const end = offset()
+    const { ordering, countRecords, folded } = this.#options
+    const { state, last } = folded()
+    let lastBatch: OrderedBatch | undefined
+    async function* batches(): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
+      for await (const some of readFrom(ordering, 0)) {
+        lastBatch = some.at(-1) ?? lastBatch
+        yield some
+      }
+    }
     const found: Milestone[] = []
     let next: Milestone | undefined
-    let [isEmpty, count, bytesSince] = [true, 0, Infinity]
-    for await (const { position, previous, records, replaces } of pastChanges(readFrom(ordering, 0))) {
+    let [isEmpty, hasMet, count, bytesSince] = [true, false, 0, Infinity]
+    for await (const { position, previous, records, replaces } of pastChanges(batches())) {
       if (isEmpty) next = this.#forgetBefore(position)
       isEmpty = false
-      if (next !== undefined && position >= next.position) break
+      hasMet = next !== undefined && position >= next.position
+      if (hasMet) break
       if (replaces) {
         found.length = 0
         bytesSince = Infinity
@@ -91,7 +110,10 @@ export class Milestones {
       bytesSince += records.length
     }
     if (isEmpty) this.#forgetBefore(Infinity)
-    const start = (next?.offset ?? end) - count
+    // Offsets are counted back from a known one. A log that a snapshot is replacing does not lead there.
+    if (!hasMet && (lastBatch === undefined || readBatch(lastBatch.bytes).id !== (next?.previous ?? last.id)))
+      return
+    const start = (next?.offset ?? state.offset) - count
     const counted = found.map(({ position, previous, offset }) => ({
       position,
       previous,

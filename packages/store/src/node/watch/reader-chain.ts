@@ -1,8 +1,7 @@
 import { type Clock, type Logger, NewestValue, type Random } from '@quorate/base'
-import { changeBetween } from './read-changes.ts'
-import type { Steps } from './steps.ts'
+import type { ChangesOptions } from './change.ts'
+import type { ChangeFeed } from './change-feed.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
-import type { Engine } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import { ChainedReader } from './chained-reader.ts'
@@ -10,8 +9,7 @@ import type { ChangeReader, Following } from './following.ts'
 
 /** Dependencies of a chain of readers. */
 export interface ReaderChainOptions<D extends Definition> {
-  readonly engine: Engine<D>
-  readonly steps: Steps
+  readonly feed: ChangeFeed<D>
   readonly newest: NewestValue<State>
   readonly clock: Clock
   readonly random: Random
@@ -29,9 +27,9 @@ export class ReaderChain<D extends Definition> implements Following {
 
   /** @throws TypeError for readers that are none, or share a name */
   constructor(
-    { engine, steps, newest, onFailure, clock, random, logger }: ReaderChainOptions<D>,
+    { feed, newest, onFailure, clock, random, logger }: ReaderChainOptions<D>,
     readers: readonly ChangeReader<D>[],
-    given: AbortSignal | undefined,
+    { signal: given, after, readLog = true }: ChangesOptions,
   ) {
     const own = this.#stop.signal
     const signal = given === undefined ? own : AbortSignal.any([given, own])
@@ -43,7 +41,15 @@ export class ReaderChain<D extends Definition> implements Following {
           random,
           logger,
           signal,
-          read: (before, state) => read(changeBetween(engine, steps, before, state), { signal }),
+          ended: feed.ended,
+          start: feed.resume(after),
+          read: async (last, newest) => {
+            const pending = feed.next(last, newest, { signal, readLog })
+            const { change, state } = pending instanceof Promise ? await pending : pending
+            signal.throwIfAborted()
+            await read(change, { signal })
+            return state
+          },
           onDealt: () => this.#offset.set(Math.min(...this.#readers.map(({ offset }) => offset))),
           onFailure: (offset, error) => onFailure(name, offset, error),
         }),

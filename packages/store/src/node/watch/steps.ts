@@ -66,7 +66,7 @@ export class Steps {
 
   /** What was folded from `offset` to `end`, where steps end, batch by batch; undefined if not all of it is kept. */
   recordsBetween(offset: number, end: number): Uint8Array[] | undefined {
-    if (offset < (this.#steps[0]?.offset ?? 0)) return undefined
+    if (this.#steps[this.#firstBehind(offset - 1)]?.offset !== offset) return undefined
     const steps = this.#steps.slice(this.#firstBehind(offset), this.#firstBehind(end))
     return steps.flatMap(({ records }) => records)
   }

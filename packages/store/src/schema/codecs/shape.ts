@@ -29,8 +29,14 @@ export interface TableShape {
 export type PartShape =
   | TableShape
   | { readonly kind: 'value'; readonly value: Shape }
-  /** `changes`: the event writes to tables. */
-  | { readonly kind: 'event'; readonly changes: boolean; readonly fields: FieldShapes }
+  | {
+      readonly kind: 'event'
+      /** The event writes to tables. */
+      readonly changes: boolean
+      /** The record ids of the parts that its `changes` use. Outlines of release c3848d5 and earlier lack them. */
+      readonly uses?: readonly string[]
+      readonly fields: FieldShapes
+    }
   | { readonly kind: 'fold'; readonly fields: FieldShapes }
 
 /** The stored schema of a definition as plain data, by record id (`10.3` is record 3 in scope 10). */

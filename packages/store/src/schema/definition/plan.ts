@@ -79,6 +79,17 @@ export function planOf(definition: Definition): Plan {
   return { root: visit(definition, [], ''), slots, commands }
 }
 
+/** The slots that `uses` reaches, directly or through events and scopes. */
+export function slotsUsed(scope: ScopePlan, uses: Definition, found = new Set<Slot>()): Set<Slot> {
+  for (const part of Object.values(uses)) {
+    const [slot, inner] = [scope.slots.get(part), scope.scopes.get(part)]
+    if (slot !== undefined) found.add(slot)
+    if (inner !== undefined) slotsUsed(inner, inner.definition, found)
+    else if (part.kind !== 'command' && 'uses' in part) slotsUsed(scope, part.uses as Definition, found)
+  }
+  return found
+}
+
 function checkUses(
   scope: ScopePlan,
   name: string,

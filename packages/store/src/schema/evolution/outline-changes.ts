@@ -9,7 +9,27 @@ export function differences(older: Outline, newer: Outline): string[] {
     const now = newer[id]
     if (now === undefined)
       return [`${was.name}: record id ${id} was removed, but the log may still have its records`]
-    return partDifferences(was, now)
+    return [...partDifferences(was, now), ...addedUses(was, now, older, newer)]
+  })
+}
+
+/** A part that an existing event begins to write would lack the effects of the events that a snapshot has replaced. */
+function addedUses(was: Part, now: Part, older: Outline, newer: Outline): string[] {
+  if (was.kind !== 'event' || now.kind !== 'event' || !was.changes) return []
+  const used = was.uses ?? Object.keys(older)
+  return (now.uses ?? [])
+    .filter((id) => !used.includes(id))
+    .map(
+      (id) =>
+        `the changes of ${now.name} now use ${newer[id]?.name}, which would lack the earlier events; use a projection(), or a new event`,
+    )
+}
+
+/** The events that have `changes` in `newer` and had none. Their earlier records still change nothing. */
+export function eventsWithNewChanges(older: Outline, newer: Outline): string[] {
+  return Object.entries(newer).flatMap(([id, now]) => {
+    const was = older[id]
+    return was?.kind === 'event' && now.kind === 'event' && now.changes && !was.changes ? [now.name] : []
   })
 }
 
@@ -94,6 +114,8 @@ export function reconcile(
     const now = own[id]
     if (now === undefined)
       return added.some((part) => replaces(was, part)) ? differences({ [id]: was }, own) : []
+    const uses = addedUses(was, now, stored, own)
+    if (uses.length > 0) return uses
     const forward = partDifferences(was, now)
     if (forward.length === 0 || partDifferences(now, was).length > 0) return forward
     merged[id] = was

@@ -1,6 +1,6 @@
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
-import type { ScopePlan, Slot } from '../../schema/definition/plan.ts'
+import { type Slot, slotsUsed } from '../../schema/definition/plan.ts'
 import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import { encodeResult } from '../commands/result.ts'
@@ -99,14 +99,4 @@ export class Migrations {
   #pending(state: State): MigratingTableHandler[] {
     return this.#tables.filter(({ slot }) => state.images[slot.index] instanceof PendingRows)
   }
-}
-
-function slotsUsed(scope: ScopePlan, uses: Definition, found = new Set<Slot>()): Set<Slot> {
-  for (const part of Object.values(uses)) {
-    const [slot, inner] = [scope.slots.get(part), scope.scopes.get(part)]
-    if (slot !== undefined) found.add(slot)
-    if (inner !== undefined) slotsUsed(inner, inner.definition, found)
-    else if (part.kind !== 'command' && 'uses' in part) slotsUsed(scope, part.uses as Definition, found)
-  }
-  return found
 }

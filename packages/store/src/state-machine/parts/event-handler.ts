@@ -1,6 +1,6 @@
 import type { Any } from '../../schema/definition/any.ts'
 import type { Event, Followed } from '../../schema/definition/parts.ts'
-import type { Slot } from '../../schema/definition/plan.ts'
+import { type Slot, slotsUsed } from '../../schema/definition/plan.ts'
 import { type ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import { action } from '../../schema/record.ts'
 import type { PartShape } from '../../schema/codecs/shape.ts'
@@ -17,7 +17,9 @@ export class EventHandler extends DataHandler implements PartHandler {
   constructor(slot: Slot, event: Event<Any> & Partial<Followed>) {
     super(slot, event, event.follow === undefined ? action.tell : action.fold)
     this.#follow = event.follow
-    this.shape = { kind: 'event', changes: event.follow !== undefined, fields: this.fields.shapes }
+    const changes = event.follow !== undefined
+    const uses = Array.from(slotsUsed(slot.scope, event.uses), ({ ids }) => ids.join('.')).toSorted()
+    this.shape = { kind: 'event', changes, ...(changes && { uses }), fields: this.fields.shapes }
   }
 
   fold(itsAction: number, count: number, from: ByteReader, folding: Folding): void {

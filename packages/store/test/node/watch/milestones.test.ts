@@ -64,7 +64,7 @@ t.test('places in a log are found, however long it grows and wherever it begins'
       },
     },
     countRecords: () => 1,
-    offset: () => log.length,
+    folded: () => ({ state: { offset: log.length }, last: { id: log.length } }) as never,
   })
   const large = new Uint8Array(1_048_576)
   // The first thousand came before this node was started.

@@ -1,0 +1,150 @@
+import { afterOthers, errorCode, type NewestValue } from '@quorate/base'
+import type { Definition } from '../../schema/definition/parts.ts'
+import type { Engine } from '../../state-machine/engine.ts'
+import type { State } from '../../state-machine/image/state.ts'
+import type { Change, ChangesOptions } from './change.ts'
+import { earlierState, type EarlierStateSource } from './earlier-state.ts'
+import { type PastRecords, readRecords } from './read-records.ts'
+import type { Steps } from './steps.ts'
+
+/** Dependencies of a {@link ChangeFeed}. */
+export interface ChangeFeedOptions<D extends Definition> extends EarlierStateSource {
+  readonly engine: Engine<D>
+  readonly steps: Steps
+  readonly newest: NewestValue<State>
+  readonly restoredAt: () => number
+  /** Why the store has ended, if it has. */
+  readonly ended: () => Error | undefined
+}
+
+/** What a subscriber has processed: a state, the offset at which it resumes, or nothing. */
+export type Progress = State | number | undefined
+
+/** A change, and the state that it leads to. */
+export interface NextChange<D extends Definition> {
+  readonly change: Change<D>
+  readonly state: State
+}
+
+/** Bytes of records from the log that end a change. A subscriber that is further behind gets several. */
+const maxChangeBytes = 4_194_304
+/** Without an earlier image, a change cannot be split. This many bytes of records are the most that it carries. */
+const maxResetBytes = 134_217_728
+
+/** Builds the changes for subscribers: from memory while they keep up, and otherwise from the log. */
+export class ChangeFeed<D extends Definition> {
+  readonly ended: ChangeFeedOptions<D>['ended']
+  readonly #options: ChangeFeedOptions<D>
+
+  constructor(options: ChangeFeedOptions<D>) {
+    this.ended = options.ended
+    this.#options = options
+  }
+
+  /** See `Store.changes`. */
+  async *read(options: ChangesOptions): AsyncGenerator<Change<D>, void, undefined> {
+    let last = this.resume(options.after)
+    try {
+      for await (const newest of this.#options.newest.read(options.signal)) {
+        while (last !== newest) {
+          const pending = this.next(last, newest, options)
+          const { change, state } = pending instanceof Promise ? await pending : pending
+          if (options.signal?.aborted) return
+          yield change
+          last = state
+        }
+      }
+    } catch (error) {
+      if (error !== this.#options.ended()) throw error
+    }
+  }
+
+  /** The progress of a subscriber that resumes at `after`. */
+  resume(after: number | undefined): Progress {
+    return after === undefined ? undefined : (this.#options.steps.at(after) ?? after)
+  }
+
+  /** The change that leads from `last` to `newest`, or part of the way. It is a promise only if the log must be read. */
+  next(last: Progress, newest: State, options: ChangesOptions): NextChange<D> | Promise<NextChange<D>> {
+    if (last === undefined) return this.#change(undefined, newest, undefined)
+    const [before, after] = typeof last === 'number' ? [undefined, last] : [last, last.offset]
+    const recent = before && this.#options.steps.recordsBetween(after, newest.offset)
+    const isInLog = Number.isInteger(after) && after >= this.#options.restoredAt() && after < newest.offset
+    if (recent !== undefined || !isInLog || options.readLog === false)
+      return this.#change(before, newest, recent)
+    return this.#fromLog(before, after, newest, options.signal)
+  }
+
+  async #fromLog(
+    known: State | undefined,
+    after: number,
+    newest: State,
+    signal?: AbortSignal,
+  ): Promise<NextChange<D>> {
+    const { engine } = this.#options
+    let before = known ?? (await earlierState(this.#options, after, signal))
+    // The rows of a table that waits for its migration cannot be compared.
+    if (known === undefined && before !== undefined && engine.migrations.arePending(before))
+      before = undefined
+    const past: PastRecords[] = []
+    let bytes = 0
+    try {
+      for await (const some of readRecords(this.#options, {
+        after,
+        until: newest.offset,
+        end: newest.offset,
+      })) {
+        if (before !== undefined && bytes >= maxChangeBytes) return await this.#partOfTheWay(before, past)
+        // A view would keep the results in its batch in memory too.
+        past.push({ ...some, records: Buffer.from(some.records) })
+        bytes += some.records.length
+        if (bytes > maxResetBytes || signal?.aborted) return this.#change(before, newest, undefined)
+      }
+    } catch (error) {
+      const cause = this.#options.ended() ?? error
+      if (errorCode(cause) !== 'STORE_HISTORY_GONE') throw cause
+      return this.#change(before, newest, undefined)
+    }
+    return this.#change(
+      before,
+      newest,
+      past.map(({ records }) => records),
+    )
+  }
+
+  async #partOfTheWay(before: State, past: readonly PastRecords[]): Promise<NextChange<D>> {
+    let [state, bytes] = [before, 0]
+    for (const some of past) {
+      state = this.#options.engine.fold(state, some.records, some)
+      bytes += some.records.length
+      if (bytes < 65_536) continue
+      bytes = 0
+      await afterOthers()
+    }
+    return this.#change(
+      before,
+      state,
+      past.map(({ records }) => records),
+    )
+  }
+
+  #change(
+    before: State | undefined,
+    state: State,
+    written: readonly Uint8Array[] | undefined,
+  ): NextChange<D> {
+    const { engine } = this.#options
+    const change = {
+      offset: state.offset,
+      image: engine.imageOf(state),
+      get rows() {
+        return engine.changes(before ?? engine.empty, state)
+      },
+      get records() {
+        return written?.flatMap((bytes) => engine.recordsOf(bytes))
+      },
+      reset: before === undefined,
+    }
+    return { change, state }
+  }
+}

@@ -1,0 +1,77 @@
+import { afterOthers, type Clock, errorCode, type Logger } from '@quorate/base'
+import { readBatch } from '../../protocol/batch-codec.ts'
+import type { EarlierSnapshot, Ordering } from '../../protocol/ordering.ts'
+import { splitRecords } from '../../schema/record.ts'
+import type { State } from '../../state-machine/image/state.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+import { Replica } from '../replica/replica.ts'
+import { offsetOfSnapshot } from '../replica/snapshot.ts'
+import type { Milestones } from './milestones.ts'
+import { readFrom } from './past-changes.ts'
+
+/** Dependencies of {@link earlierState}. */
+export interface EarlierStateSource {
+  readonly engine: Machine
+  readonly ordering: Pick<Ordering, 'read' | 'readSnapshots'>
+  readonly milestones: Milestones
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+/**
+ * Rebuilds the state at an applied `offset` from a snapshot, or from the beginning, and the log after it.
+ *
+ * @returns undefined if the backend no longer has what that takes, or if `signal` aborts
+ */
+export async function earlierState(
+  source: EarlierStateSource,
+  offset: number,
+  signal: AbortSignal | undefined,
+): Promise<State | undefined> {
+  try {
+    for await (const snapshot of source.ordering.readSnapshots?.() ?? []) {
+      const peeked = await offsetOfSnapshot(snapshot.contents)
+      if (peeked.offset <= offset) return await replay(source, offset, signal, { ...snapshot, ...peeked })
+      await peeked.close()
+    }
+    return await replay(source, offset, signal)
+  } catch (error) {
+    // The first code means that the log does not continue the snapshot.
+    if (
+      !['STORE_HISTORY_REPLACED', 'LOG_SNAPSHOT_NOT_FOUND', 'STORE_CLOSED'].includes(errorCode(error) ?? '')
+    )
+      source.logger.warn({ err: error, offset }, 'cannot rebuild the image at which a subscriber resumes')
+    return undefined
+  }
+}
+
+async function replay(
+  { engine, ordering, milestones, clock }: EarlierStateSource,
+  offset: number,
+  signal: AbortSignal | undefined,
+  snapshot?: EarlierSnapshot,
+): Promise<State | undefined> {
+  let records: Uint8Array | undefined
+  const replica = new Replica({
+    engine,
+    clock,
+    onStep: (step) => ([records] = step.records),
+    onLoaded: () => (records = undefined),
+  })
+  if (snapshot !== undefined) await replica.load(snapshot.contents)
+  for await (const batches of readFrom(ordering, snapshot?.next ?? 0)) {
+    for (const batch of batches) {
+      const { state, last } = replica.folded
+      const isWhole = replica.isBetweenChanges || !readBatch(batch.bytes).continues
+      replica.apply([batch])
+      if (replica.folded.state.offset <= offset) continue
+      if (records === undefined) return undefined
+      // It spares the reader of the following records a scan of the whole log.
+      if (isWhole) milestones.remember({ position: batch.position, previous: last.id, offset: state.offset })
+      return engine.fold(state, splitRecords(records, offset - state.offset)[0], replica.folded.last)
+    }
+    if (signal?.aborted) return undefined
+    await afterOthers()
+  }
+  return undefined
+}
