@@ -218,8 +218,8 @@ t.test('a failure that followed from an event cannot be swallowed', async (t) =>
 
 t.test('answers that would come back different are refused', async (t) => {
   t.throws(
-    running(() => ({ found: new Map() })),
-    { code: 'STORE_ANSWER_INVALID', message: 'answer.found: Map cannot be stored' },
+    running(() => ({ found: new WeakMap() })),
+    { code: 'STORE_ANSWER_INVALID', message: 'answer.found: WeakMap cannot be stored' },
   )
   for (const bytes of [[], [0xc0], [0x91], [0x92, 0xa1, 0x61]]) {
     t.throws(() => engineOf(definition).decodeAnswer(Uint8Array.from(bytes)), {

@@ -22,13 +22,14 @@ const packr = new Packr({
  * The general codec: msgpackr serializes any storable value, without a schema.
  *
  * @param kind - the kind of zod schema, for the outline
+ * @param depth - the nesting level of the value, which counts toward `maxDepth`
  */
-export function packedCodec(kind: string): Codec {
+export function packedCodec(kind: string, depth = 0): Codec {
   return {
-    write: (out, value) => out.extension(packedExtension, packr.pack(toWire(value, 0))),
+    write: (out, value) => out.extension(packedExtension, packr.pack(toWire(value, depth))),
     read(from) {
       const bytes = from.extensionData(packedExtension)
-      return fromWire(unpack(bytes, from), 0, from.isImage && from.freezes)
+      return fromWire(unpack(bytes, from), depth, from.isImage && from.freezes)
     },
     accepts: (value) => value !== undefined || !['set', 'map', 'object'].includes(kind),
     composites: [],
@@ -59,6 +60,7 @@ function toWire(value: unknown, depth: number): unknown {
     return wire
   }
   if (isPlainObject(value)) {
+    if (Symbol.iterator in value) throw new ValueError('an iterator cannot be stored')
     if (Object.hasOwn(value, '__proto__'))
       throw inside('__proto__', new ValueError(`'__proto__' is not allowed as a property name`))
     return new Map(Object.keys(value).map((name) => [wellFormed(name), nested(value[name], name)]))

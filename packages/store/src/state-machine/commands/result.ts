@@ -1,13 +1,11 @@
 import { StoreError } from '../../errors.ts'
-import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
-import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { readPlain, writePlain } from '../../schema/codecs/plain-value.ts'
+import { UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import { Refusal } from './refusal.ts'
+import { readValues, writeValues } from './result-codec.ts'
 
-const scratch = new ByteWriter()
 /** The encoded result of most commands. */
-const nothing = pack([undefined])
+const nothing = writeValues([undefined])
 
 /**
  * Encodes a command's result: the value, or the code and details of a refusal.
@@ -17,7 +15,7 @@ const nothing = pack([undefined])
 export function encodeResult(answer: unknown): Uint8Array {
   if (answer === undefined) return nothing
   try {
-    return pack(answer instanceof Refusal ? [answer.code, answer.details] : [answer])
+    return writeValues(answer instanceof Refusal ? [answer.code, answer.details] : [answer])
   } catch (error) {
     if (!(error instanceof ValueError)) throw error
     const where = ['answer', ...error.path.slice(1)].join('.')
@@ -26,12 +24,6 @@ export function encodeResult(answer: unknown): Uint8Array {
       : error.message
     throw new StoreError('STORE_ANSWER_INVALID', `${where}: ${problem}`, { path: error.path.slice(1) })
   }
-}
-
-function pack(values: readonly unknown[]): Uint8Array {
-  scratch.length = 0
-  writePlain(scratch, values)
-  return scratch.copy()
 }
 
 /** A copy of an encoded result that shares no memory with its batch. */
@@ -49,10 +41,9 @@ function isNothing(bytes: Uint8Array): boolean {
 export function decodeResult(bytes: Uint8Array): unknown {
   if (isNothing(bytes)) return undefined
   try {
-    const from = new ByteReader().reset(bytes)
-    const isRefusal = from.array() === 2
-    const first = readPlain(from)
-    return isRefusal ? new Refusal(String(first), readPlain(from)) : first
+    const values = readValues(bytes)
+    if (!Array.isArray(values)) throw new UnreadableBytesError('they are not an array')
+    return values.length === 2 ? new Refusal(String(values[0]), values[1]) : values[0]
   } catch (cause) {
     if (!(cause instanceof UnreadableBytesError)) throw cause
     throw new StoreError(
