@@ -12,6 +12,7 @@ export { event, fold, memory, scope, table, value } from './schema/definition/de
 export type { Fields, FieldsOrObject } from './schema/definition/fields.ts'
 export { migration, renamedFrom } from './schema/definition/migration.ts'
 export type { Migration } from './schema/definition/migration.ts'
+export { asInput, asStored } from './schema/definition/marked.ts'
 export { unset } from './schema/definition/unset.ts'
 export type * from './schema/definition/parts.ts'
 export type * from './schema/definition/tables.ts'

@@ -1,7 +1,6 @@
 import type { Any } from '../schema/definition/any.ts'
 import { decodeResult } from './commands/result.ts'
 import { bodyOf } from './commands/command.ts'
-import { allOutputs } from './commands/known-outputs.ts'
 import { migrateCommand, Migrations } from './migrations/migrations.ts'
 import { SchemaCheck } from './migrations/schema-check.ts'
 import { type Decision, run } from './commands/run.ts'
@@ -195,7 +194,7 @@ export class Engine<D extends Definition = Definition> {
       const handler = this.#compiled.handlers.find(({ slot }) => slot.name === type)
       if (handler === undefined)
         throw new StoreError('STORE_RECORD_INVALID', `there is no record type '${type}'`, { type })
-      appendRecord(out, handler, record, allOutputs)
+      appendRecord(out, handler, record, 'stored')
     }
     return out.written()
   }

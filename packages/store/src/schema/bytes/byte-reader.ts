@@ -32,8 +32,6 @@ export class ByteReader {
   freezes = true
   /** Whether the values become part of an image. Their dates are read-only then. */
   isImage = false
-  /** Called with each value of a converting schema that is read. */
-  onConverted: ((schema: object, value: unknown) => void) | undefined = undefined
 
   /** Switches to other bytes, from `start` up to `end`. */
   reset(bytes: Uint8Array, start = 0, end = bytes.length): this {

@@ -5,16 +5,11 @@ import { readPlain, readPrimitive, writePlain, writePrimitive, writeString } fro
 import type { Shape } from './shape.ts'
 import { expected } from './value-error.ts'
 
-/** Tells which values are outputs of a schema already. Parsing them again would run its transforms twice. */
-export interface Outputs {
-  has(schema: Schema, value: unknown): boolean
-}
-
 /**
  * Whether a value is parsed before it is written. The leader parses; replay and snapshots store values as they are.
- * With {@link Outputs}, everything but those is parsed.
+ * With `'stored'`, a value is validated, and parsed only if it is left out, to get its default.
  */
-export type Check = boolean | Outputs
+export type Check = boolean | 'stored'
 
 /** Serializes the values of one schema. What it reads is frozen, and equal on every node. */
 export interface Codec {
@@ -38,6 +33,8 @@ export interface Codec {
   readonly hasChecks?: boolean
   /** The output may not be a valid input, so a value must be parsed exactly once. */
   readonly converts?: boolean
+  /** It converts only by `overwrite`, so its input has the layout of its output. */
+  readonly keepsLayout?: boolean
   /** Values are stored by the general codec. */
   readonly isPacked?: boolean
   /** All possible values, for enums and literals. */

@@ -1,5 +1,6 @@
+import { Converted } from '../zod/conversions.ts'
 import { parse } from '../zod/parse.ts'
-import { strictSchema } from '../zod/variants.ts'
+import { strictSchema, writtenSchema } from '../zod/variants.ts'
 import type { Schema } from '../zod/walk.ts'
 import type { Codec } from './codec.ts'
 import { limitsOf } from './limits.ts'
@@ -18,18 +19,20 @@ export function parsedCodec(layout: Codec, schema: Schema): Codec {
   }
 }
 
-/** The same for a schema whose output is not its input: a transform, a coercion, a fallback or a computed default. */
-export function convertingCodec(layout: Codec, schema: Schema): Codec {
+/** The same for a schema whose output is not its input: a transform, an overwrite, a coercion, a fallback or a computed default. */
+export function convertingCodec(layout: Codec, schema: Schema, keepsLayout = false): Codec {
   return {
     ...layout,
     isPlain: false,
     hasChecks: true,
     converts: true,
+    keepsLayout,
     write(out, value, check) {
-      if (check === true || (check !== false && !check.has(schema, value))) {
+      if (value instanceof Converted) return layout.write(out, value.value, false)
+      if (check === true || (check === 'stored' && value === undefined)) {
         // z.coerce.string() would store 'undefined'.
         if (value === undefined && schema._zod.optin === undefined) throw new ValueError('it is missing')
-        return layout.write(out, parse(strictSchema(schema), value), false)
+        return layout.write(out, parse(writtenSchema(schema), value), false)
       }
       if (value === undefined && !layout.accepts(value)) {
         throw new ValueError(
@@ -37,11 +40,6 @@ export function convertingCodec(layout: Codec, schema: Schema): Codec {
         )
       }
       layout.write(out, value, false)
-    },
-    read(from) {
-      const value = layout.read(from)
-      from.onConverted?.(schema, value)
-      return value
     },
   }
 }

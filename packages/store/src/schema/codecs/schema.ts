@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { Declared } from '../definition/fields.ts'
 import { formerNamesOf } from '../definition/migration.ts'
+import { hasConversions } from '../zod/conversions.ts'
 import { isConstantDefault } from '../zod/constant-default.ts'
 import { childrenOf, defOf, eachNested, isRecursive, resolved, type Schema, within } from '../zod/walk.ts'
 import {
@@ -89,8 +90,9 @@ function compile(schema: Schema): Codec {
   })
   if (positional === undefined) return convertingCodec(packedCodec(def.type), schema)
   const isComputed = def.type === 'default' && !hasOwnDefault(positional, nested)
-  if (isComputed || convertsItself(schema) || nested.some(({ converts }) => converts))
+  if (isComputed || convertsItself(schema) || nested.some((codec) => codec.converts && !codec.keepsLayout))
     return convertingCodec(positional, schema)
+  if (hasConversions(schema)) return convertingCodec(positional, schema, true)
   const layout = nested.some(({ hasChecks }) => hasChecks) ? { ...positional, hasChecks: true } : positional
   if (needsZod(schema)) return parsedCodec(layout, schema)
   return def.checks?.length ? limitedCodec(layout, schema) : layout

@@ -117,7 +117,7 @@ export interface TableWrites<F extends Fields, K extends FieldNames> {
   patch(key: KeyOf<F, K>, fields: Patch<F, KeyNames<K>>): void
   /**
    * The row, to assign to: `tx.accounts.edit('alice').balance += 5`. Consecutive assignments become one record, and only the
-   * assigned fields are parsed. Assigning `undefined` clears a field.
+   * assigned fields are parsed. `+=` and the like compute with the stored number, and run no transform. Assigning `undefined` clears a field.
    *
    * @throws STORE_ROW_MISSING
    */

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
+import { Converted, hasConversions, isConversion, overwriteOf } from './conversions.ts'
 import { defOf, resolved, type Schema } from './walk.ts'
 
 type Mapper = (schema: Schema) => Schema
@@ -20,9 +21,30 @@ export const strictSchema: Mapper = memoized((schema) => {
   return Object.keys(changes).length === 0 ? schema : copy(schema, changes)
 })
 
+/** {@link strictSchema}, in which each conversion also takes a {@link Converted}. */
+export function writtenSchema(schema: Schema): Schema {
+  return takingConverted(strictSchema(schema))
+}
+
+const takingConverted: Mapper = memoized((schema) => {
+  if (!hasConversions(schema)) return schema
+  if (!isConversion(schema)) return copy(schema, mappedChildren(schema, takingConverted))
+  // A union with `z.instanceof(Converted)` would replace the conversion's error messages by its own.
+  const taking = copy(schema, {})
+  taking._zod.run = (payload, context) => {
+    if (!(payload.value instanceof Converted)) return schema._zod.run(payload, context)
+    payload.value = payload.value.value
+    return payload
+  }
+  return taking
+})
+
 /** A schema that accepts the outputs of `schema`. It validates stored values, and runs no transform or coercion. */
 export const storedSchema: Mapper = memoized((schema) => {
   const def = defOf(schema)
+  // The checks before an overwrite apply to its input.
+  const overwrite = def.checks?.findLastIndex((check) => overwriteOf(check) !== undefined) ?? -1
+  if (overwrite >= 0) return storedSchema(copy(schema, { checks: def.checks?.slice(overwrite + 1) }))
   const checked = (base: Schema): Schema =>
     def.checks?.length ? copy(base, { checks: [...(defOf(base).checks ?? []), ...def.checks] }) : base
   switch (def.type) {

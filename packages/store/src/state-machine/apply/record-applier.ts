@@ -17,6 +17,7 @@ import {
   type PartHandler,
   type Shown,
 } from '../parts/part-handler.ts'
+import type { Provenance } from '../conversion/provenance.ts'
 import { State } from '../image/state.ts'
 import { type View, viewOf } from './view.ts'
 
@@ -154,6 +155,11 @@ export class RecordApplier implements Folding {
     effects.length = 0
   }
 
+  /** See `Access.provenance`. */
+  get provenance(): Provenance | undefined {
+    return undefined
+  }
+
   protected accessWith(isRecorded: boolean, write: Access['write']): Access {
     return new ApplierAccess(this, isRecorded, write)
   }
@@ -212,6 +218,10 @@ class ApplierAccess implements Access {
     this.#applier = applier
     this.isRecorded = isRecorded
     this.write = write
+  }
+
+  get provenance(): Provenance | undefined {
+    return this.isRecorded ? this.#applier.provenance : undefined
   }
 
   image({ slot }: PartHandler): unknown {

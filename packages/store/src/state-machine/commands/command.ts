@@ -11,6 +11,7 @@ import type {
 import type { ScopePlan } from '../../schema/definition/plan.ts'
 import { StoreError } from '../../errors.ts'
 import { isPromise } from '../apply/is-promise.ts'
+import { track } from '../conversion/tracked.ts'
 import { Transaction } from './transaction.ts'
 import { source, type View } from '../apply/view.ts'
 import { declared, type Fields, type FieldsOrObject } from '../../schema/definition/fields.ts'
@@ -57,10 +58,11 @@ export function command<U extends Uses, I extends Fields, Answer extends Synchro
       return (codec ??= new InputCodec(declaredInput))
     },
     run: (transaction, scope, given) => {
-      const outputs = body.input.outputsIn(given)
-      if (outputs !== undefined) transaction.addOutputs(outputs)
+      const { converting } = body.input
+      transaction.enter({ run, input: given, converting })
+      const tracked = converting === undefined ? given : track(given, [converting], true).value
       return undoing(transaction, () =>
-        run(transaction.view(scope, uses) as Tx<U>, given as Row<I>, transaction.at),
+        run(transaction.view(scope, uses) as Tx<U>, tracked as Row<I>, transaction.at),
       )
     },
   }
@@ -73,7 +75,8 @@ export function command<U extends Uses, I extends Fields, Answer extends Synchro
         'a command can be called directly only by another command, with its tx; use store.execute',
       )
     }
-    return body.run(transaction, scope, body.input.parse(given, 'input', transaction.check)) as Answer
+    const provenance = transaction.provenanceFor(body.input.converting)
+    return body.run(transaction, scope, body.input.parse(given, 'input', provenance)) as Answer
   }
   const { every, answerDelayMs = 0, withFetch = false } = options
   const made = Object.assign(call, {

@@ -1,14 +1,17 @@
 import { StoreError } from '../../errors.ts'
 import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import type { Check, Codec } from '../../schema/codecs/codec.ts'
+import type { Codec } from '../../schema/codecs/codec.ts'
 import { objectCodec, optionalCodec } from '../../schema/codecs/composite-codecs.ts'
 import { carried, FieldsCodec } from '../../schema/codecs/fields.ts'
 import { packedCodec } from '../../schema/codecs/packed-codec.ts'
 import { fieldsCodecOf } from '../../schema/codecs/schema.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { Declared } from '../../schema/definition/fields.ts'
-import { KnownOutputs } from './known-outputs.ts'
+import { convertingObjectOf } from '../../schema/zod/conversions.ts'
+import type { Schema } from '../../schema/zod/walk.ts'
+import { convertOnce } from '../conversion/convert-once.ts'
+import type { Provenance } from '../conversion/provenance.ts'
 
 const scratch = new ByteWriter()
 const reader = new ByteReader()
@@ -21,46 +24,39 @@ let packed: { readonly codec: InputCodec; readonly bytes: Uint8Array } | undefin
  * travel unparsed, so that only the leader runs their transforms and defaults.
  */
 export class InputCodec {
+  /** The fields as one schema, if they have conversions. */
+  readonly converting: Schema | undefined
   readonly #parsed: Codec
   readonly #wire: Codec
   readonly #converts: boolean
   /** By request: authorization and every step of a multi-step command see the same values. */
   readonly #requests = new WeakMap<Uint8Array, object>()
-  readonly #outputs = new WeakMap<object, KnownOutputs>()
 
   /** @throws ValueError */
   constructor(declared: Declared) {
     const fields = fieldsCodecOf(declared)
     this.#parsed = objectCodec(fields)
     this.#converts = fields.converts
-    const sent = fields.fields.map((field) => (field.codec.converts ? { ...field, codec: unparsed } : field))
+    this.converting = convertingObjectOf(declared.fields)
+    const sent = fields.fields.map((field) => ({ ...field, codec: wireCodecOf(field.codec) }))
     this.#wire = fields.converts ? objectCodec(new FieldsCodec(sent)) : this.#parsed
   }
 
-  /** The converted values in an input that this codec returned. */
-  outputsIn(input: object): KnownOutputs | undefined {
-    return this.#converts ? this.#outputs.get(input) : undefined
-  }
-
-  /** A parsed, frozen copy of `input`. @throws STORE_INPUT_INVALID */
-  parse(input: unknown, name: string, check: Check): object {
-    write(this.#parsed, input, name, check)
-    reader.reset(scratch.bytes, 0, scratch.length)
-    if (!this.#converts) return this.#parsed.read(reader) as object
-    const outputs = new KnownOutputs()
-    reader.onConverted = (schema, value) => outputs.add(schema, value)
+  /** A parsed, frozen copy of `input`. @param provenance - of the command that passes it @throws STORE_INPUT_INVALID */
+  parse(input: unknown, name: string, provenance?: Provenance): object {
+    let prepared = input
     try {
-      const parsed = this.#parsed.read(reader) as object
-      this.#outputs.set(parsed, outputs)
-      return parsed
-    } finally {
-      reader.onConverted = undefined
+      if (provenance) prepared = convertOnce(input, this.converting, provenance)
+    } catch (error) {
+      throw invalidInput(name, error)
     }
+    write(this.#parsed, prepared, name)
+    return this.#parsed.read(reader.reset(scratch.bytes, 0, scratch.length)) as object
   }
 
   /** Serializes the input of the command `name` for the leader. @throws STORE_INPUT_INVALID */
   pack(input: unknown, name: string): Uint8Array {
-    write(this.#wire, input, name, true)
+    write(this.#wire, input, name)
     const bytes = scratch.copy()
     packed = { codec: this, bytes }
     return bytes
@@ -78,7 +74,7 @@ export class InputCodec {
     if (known !== undefined) return known
     const sent = this.#read(bytes)
     if (sent === undefined) return undefined
-    const input = this.parse(sent, name, true)
+    const input = this.parse(sent, name)
     this.#requests.set(bytes, input)
     return input
   }
@@ -90,7 +86,7 @@ export class InputCodec {
       // The caller's definition has more fields, and ignoring them would change the meaning of the call.
       if (carried in input) return undefined
       if (packed?.bytes === bytes && packed.codec === this) return input
-      write(wire, input, 'input', true)
+      write(wire, input, 'input')
       // The caller's definition may have corrected less.
       if (scratch.bytes.compare(bytes, 0, bytes.length, 0, scratch.length) === 0) return input
       return wire.read(reader.reset(scratch.bytes, 0, scratch.length)) as object
@@ -105,13 +101,32 @@ export class InputCodec {
   }
 }
 
-function write(codec: Codec, input: unknown, name: string, check: Check): void {
+function wireCodecOf(codec: Codec): Codec {
+  if (!codec.converts) return codec
+  if (!codec.keepsLayout) return unparsed
+  // Earlier releases send these fields by position, so the layout stays. The caller validates them, and sends them as given.
+  return {
+    ...codec,
+    write(out, value, check) {
+      const start = out.length
+      codec.write(out, value, check)
+      out.length = start
+      codec.write(out, value, false)
+    },
+  }
+}
+
+function write(codec: Codec, input: unknown, name: string): void {
   scratch.length = 0
   try {
-    codec.write(scratch, input ?? {}, check)
+    codec.write(scratch, input ?? {}, true)
   } catch (error) {
-    if (!(error instanceof ValueError)) throw error
-    const where = [name, ...error.path].join('.')
-    throw new StoreError('STORE_INPUT_INVALID', `${where}: ${error.message}`, { path: error.path })
+    throw invalidInput(name, error)
   }
+}
+
+function invalidInput(name: string, error: unknown): unknown {
+  if (!(error instanceof ValueError)) return error
+  const where = [name, ...error.path].join('.')
+  return new StoreError('STORE_INPUT_INVALID', `${where}: ${error.message}`, { path: error.path })
 }

@@ -2,12 +2,13 @@ import type { CommandAt, Definition, Memory } from '../../schema/definition/part
 import type { ScopePlan } from '../../schema/definition/plan.ts'
 import { StoreError } from '../../errors.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import type { Check } from '../../schema/codecs/codec.ts'
 import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
+import type { Schema } from '../../schema/zod/walk.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import { RecordApplier } from '../apply/record-applier.ts'
 import { appendRecord, type PartHandler, type Shown } from '../parts/part-handler.ts'
-import { KnownOutputs } from './known-outputs.ts'
+import { type Call, Provenance } from '../conversion/provenance.ts'
+import { type Read, reportReadsTo } from '../conversion/tracked.ts'
 import type { State } from '../image/state.ts'
 import { type View, type Viewing, viewOf } from '../apply/view.ts'
 
@@ -60,7 +61,12 @@ export class Transaction extends RecordApplier {
   /** Something failed while it followed from a record: what is here is half done. */
   #broken: { readonly cause: unknown } | undefined
   #isOver = false
-  #outputs: KnownOutputs | undefined
+  /** The commands that have begun. */
+  readonly #calls: Call[] = []
+  readonly #reads: Read[] = []
+  readonly #outerReads = reportReadsTo(this.#reads)
+  #provenance: Provenance | undefined
+  #hasConvertedInput = false
 
   constructor(compiled: Compiled, state: State, leading: Leading, out: ByteWriter) {
     super(compiled, state, leading.now)
@@ -84,15 +90,20 @@ export class Transaction extends RecordApplier {
     return this.offset - this.#before.offset
   }
 
-  /** What is parsed when it is written. */
-  get check(): Check {
-    return this.#outputs ?? true
+  /** Created on first use: most definitions have no conversions. */
+  override get provenance(): Provenance {
+    return (this.#provenance ??= new Provenance(this.#calls, this.#reads))
   }
 
-  /** The input of a command has these converted values. They are not parsed again. */
-  addOutputs(outputs: KnownOutputs): void {
-    this.#outputs ??= new KnownOutputs()
-    this.#outputs.addAll(outputs)
+  /** Undefined if neither the schema of a write nor anything that the command has got has conversions. */
+  provenanceFor(converting: Schema | undefined): Provenance | undefined {
+    return converting === undefined && !this.#hasConvertedInput ? this.#provenance : this.provenance
+  }
+
+  /** A command begins. */
+  enter(call: Call): void {
+    this.#calls.push(call)
+    this.#hasConvertedInput ||= call.converting !== undefined
   }
 
   /** The parts that a command uses. */
@@ -127,6 +138,7 @@ export class Transaction extends RecordApplier {
   /** Ends the transaction, so that later use of a retained part throws. */
   end(): void {
     this.#isOver = true
+    reportReadsTo(this.#outerReads)
   }
 
   override settle(): void {
@@ -147,7 +159,7 @@ export class Transaction extends RecordApplier {
     }
     this.settle()
     const start = this.#out.length
-    appendRecord(this.#out, handler, record, this.check)
+    this.#append(handler, record)
     if (this.count >= this.#maxRecords || this.#out.length - this.#start > this.#maxBytes) {
       this.#out.length = start
       const message = `a command writes more than ${this.#maxRecords} records or ${this.#maxBytes} bytes`
@@ -166,6 +178,16 @@ export class Transaction extends RecordApplier {
       throw cause
     }
     this.offset += 1
+  }
+
+  #append(handler: PartHandler, record: Shown): void {
+    // Serializing reads tracked objects too.
+    const reads = reportReadsTo(undefined)
+    try {
+      appendRecord(this.#out, handler, record, true, this.provenanceFor(handler.converting))
+    } finally {
+      reportReadsTo(reads)
+    }
   }
 
   #checkOthers({ slot }: PartHandler, start: number): void {

@@ -1,22 +1,19 @@
 import { StoreError } from '../../errors.ts'
-import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
-import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { isPlainObject } from '../../schema/codecs/plain-value.ts'
+import { type ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
+import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { Migration } from '../../schema/definition/migration.ts'
 import type { AnyTable, Key } from '../../schema/definition/parts.ts'
 import type { Slot } from '../../schema/definition/plan.ts'
 import type { RowChange, Rows } from '../../schema/definition/rows.ts'
-import { isReadable } from '../../schema/evolution/shape-changes.ts'
 import { action } from '../../schema/record.ts'
-import { parse } from '../../schema/zod/parse.ts'
-import { storedSchema } from '../../schema/zod/variants.ts'
 import { within } from '../../schema/zod/walk.ts'
 import { type AnyRow, RowMap } from '../image/row-map.ts'
 import { isSame } from '../image/same.ts'
 import type { Folding, Shown } from '../parts/part-handler.ts'
 import { RowRecords } from '../parts/row-records.ts'
 import { TableHandler } from '../parts/table-handler.ts'
+import { convertRow } from './convert-row.ts'
 import { type OldRow, PendingRows } from './pending-rows.ts'
 
 /**
@@ -27,8 +24,6 @@ export class MigratingTableHandler extends TableHandler {
   /** By version. */
   readonly #versions: readonly RowRecords[]
   readonly #migrations: readonly Migration[]
-  readonly #scratch = new ByteWriter()
-  readonly #reader = new ByteReader()
 
   /** @throws ValueError */
   constructor(slot: Slot, table: AnyTable, migrations: readonly Migration[]) {
@@ -49,7 +44,6 @@ export class MigratingTableHandler extends TableHandler {
       Key,
       AnyRow
     >
-    this.#reader.isImage = true
   }
 
   override fold(outerAction: number, outerCount: number, from: ByteReader, folding: Folding): void {
@@ -121,7 +115,8 @@ export class MigratingTableHandler extends TableHandler {
     let row: AnyRow | null = old.row
     for (let { version } = old; row !== null && version < this.records.version; version++) {
       try {
-        row = this.#step(row, version)
+        const [from, to] = this.#versions.slice(version) as [RowRecords, RowRecords]
+        row = convertRow(row, (this.#migrations[version] as Migration).up, from, to)
         if (row !== null && !isSame(this.keyOf(row), key))
           throw new ValueError(
             'a migration cannot change the key; copy the rows to a new table with a command',
@@ -140,28 +135,6 @@ export class MigratingTableHandler extends TableHandler {
     const part = this.slot.name
     const message = `${part}.migrations[${version}] failed on row ${JSON.stringify(key)}: ${problem}`
     return new StoreError('STORE_MIGRATION_FAILED', message, { part, key }, { cause })
-  }
-
-  #step(row: AnyRow, version: number): AnyRow | null {
-    const [{ fields: was }, { fields: now }] = this.#versions.slice(version) as [RowRecords, RowRecords]
-    const given = (this.#migrations[version] as Migration).up(row as never)
-    if (given === null) return null
-    if (!isPlainObject(given))
-      throw new ValueError('`up` must return a row, or null to delete it, synchronously')
-    // A stored output that is passed on unchanged is validated, but not transformed again.
-    const isStored = (name: string): boolean => {
-      const [before, after] = [was.field(name), now.field(name)]
-      if (before?.codec.converts !== true || after?.codec.converts !== true || after.schema === undefined)
-        return false
-      if (given[name] === undefined || !Object.is(given[name], row[name])) return false
-      if (!isReadable(before.codec.shape, after.codec.shape)) return false
-      parse(storedSchema(after.schema), given[name])
-      return true
-    }
-    const out = this.#scratch
-    out.length = 0
-    const count = now.write(out, given, true, 0, now.converts ? isStored : undefined)
-    return now.read(this.#reader.reset(out.bytes, 0, out.length), count)
   }
 
   #readHead(

@@ -7,6 +7,9 @@ import type { Check } from '../../schema/codecs/codec.ts'
 import type { IsStored } from '../../schema/codecs/fields.ts'
 import type { PartShape } from '../../schema/codecs/shape.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
+import type { Schema } from '../../schema/zod/walk.ts'
+import { convertOnce } from '../conversion/convert-once.ts'
+import type { Provenance } from '../conversion/provenance.ts'
 
 /** What a record can change, and what it may know beside itself. */
 export interface Folding {
@@ -38,6 +41,8 @@ export interface PartHandler {
   readonly empty: unknown
   /** For the outline. */
   readonly shape: PartShape
+  /** The schema of what a command writes, if it has conversions. */
+  readonly converting: Schema | undefined
   /** Reads the remaining `count` values of a record, and applies it. @throws UnreadableBytesError */
   fold(action: number, count: number, from: ByteReader, folding: Folding): void
   /** Reads the rest of a record; of a snapshot's group of rows, one for each row; undefined for a marker. @throws UnreadableBytesError */
@@ -64,6 +69,8 @@ export interface PartHandler {
 export interface Access {
   /** What is written becomes a record, and does not follow from one. */
   readonly isRecorded: boolean
+  /** What the running command has read. Absent in an event's `changes`, which convert nothing. */
+  readonly provenance?: Provenance | undefined
   /** The newest image. @throws STORE_WRITE_MISPLACED: the transaction is over */
   image(handler: PartHandler): unknown
   /** The same, which no later write will change. */
@@ -79,12 +86,19 @@ export interface Access {
 /**
  * Appends a record to `out`; if it cannot be, `out` is as before.
  *
+ * @param provenance - of the command that writes it, if it has met any conversion
  * @throws STORE_RECORD_INVALID
  */
-export function appendRecord(out: ByteWriter, handler: PartHandler, record: Shown, check: Check): void {
+export function appendRecord(
+  out: ByteWriter,
+  handler: PartHandler,
+  record: Shown,
+  check: Check,
+  provenance?: Provenance,
+): void {
   const start = out.length
   try {
-    handler.write(out, record, check)
+    handler.write(out, provenance ? prepared(record, handler.converting, provenance) : record, check)
   } catch (error) {
     out.length = start
     if (!(error instanceof ValueError)) throw error
@@ -95,4 +109,9 @@ export function appendRecord(out: ByteWriter, handler: PartHandler, record: Show
       path: error.path,
     })
   }
+}
+
+function prepared(record: Shown, schema: Schema | undefined, provenance: Provenance): Shown {
+  if ('data' in record) return { ...record, data: convertOnce(record.data, schema, provenance) }
+  return 'set' in record ? { ...record, set: convertOnce(record.set, schema, provenance, record) } : record
 }

@@ -8,6 +8,8 @@ import type { AnyTable, FieldNames, Key, KeyPart } from '../../schema/definition
 import type { Slot } from '../../schema/definition/plan.ts'
 import type { RowChange, Rows } from '../../schema/definition/rows.ts'
 import { action } from '../../schema/record.ts'
+import { convertingObjectOf } from '../../schema/zod/conversions.ts'
+import type { Schema } from '../../schema/zod/walk.ts'
 import { type AnyRow, type Layout, RowMap } from '../image/row-map.ts'
 import { describeValues } from '../image/unique-values.ts'
 import { ConvertingTableWriter } from './converting-table-writer.ts'
@@ -24,6 +26,7 @@ export class TableHandler implements PartHandler {
   empty: AnyRows
   shape: TableShape
   readonly fields: FieldsCodec
+  readonly converting: Schema | undefined
   readonly key: FieldNames
   readonly layout: Layout
   /** In the table's latest version. */
@@ -40,6 +43,7 @@ export class TableHandler implements PartHandler {
     this.key = table.key
     this.records = new RowRecords(slot, table, table.key, table.migrations?.length ?? 0)
     this.fields = this.records.fields
+    this.converting = convertingObjectOf(table.fields)
     this.layout = layoutOf(slot.name, table, this.fields)
     this.#hasOwnRows = table.rows !== undefined
     this.#isPacked = this.#hasOwnRows && this.fields.fields.every(({ codec }) => codec.isPlain === true)
@@ -123,9 +127,8 @@ export class TableHandler implements PartHandler {
   }
 
   writer(access: Access): TableWriter {
-    return this.fields.converts && access.isRecorded
-      ? new ConvertingTableWriter(access, this)
-      : new TableWriter(access, this)
+    const provenance = this.fields.converts ? access.provenance : undefined
+    return provenance ? new ConvertingTableWriter(access, this, provenance) : new TableWriter(access, this)
   }
 
   keyOf(row: AnyRow): Key {

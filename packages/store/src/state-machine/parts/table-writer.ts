@@ -7,10 +7,13 @@ import { carried, type FieldsCodec, type IsStored } from '../../schema/codecs/fi
 import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 import type { Access, PartHandler } from './part-handler.ts'
 import { editorOf } from './row-editor.ts'
+import type { RowRecords } from './row-records.ts'
+import { origin, originOf } from '../conversion/tracked.ts'
 import type { AnyRow, RowMap } from '../image/row-map.ts'
 
 /** What a writer must know of its table. */
-interface TableInfo extends PartHandler {
+export interface TableInfo extends PartHandler {
+  readonly records: RowRecords
   readonly fields: FieldsCodec
   readonly key: FieldNames
   keyOf(row: AnyRow): Key
@@ -62,7 +65,7 @@ export class TableWriter implements Ordered<Key, AnyRow> {
   }
 
   patch(key: Key, fields: AnyRow): void {
-    const row: Record<string, unknown> = { ...this.#existing(key) }
+    const row: Record<string | symbol, unknown> = { ...this.#existing(key) }
     for (const name in fields) {
       const value = fields[name]
       // What is undefined stays as it is, so that an event's optional fields can be passed on.
@@ -75,6 +78,7 @@ export class TableWriter implements Ordered<Key, AnyRow> {
       }
       row[name] = value === unset ? undefined : value
     }
+    if (this.table.converting !== undefined) row[origin] = originOf(fields)
     const isStored = (name: string): boolean => fields[name] === undefined || this.#isKey(name)
     this.writeRow(row, this.table.fields.hasChecks ? isStored : undefined)
   }
