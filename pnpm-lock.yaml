@@ -849,6 +849,9 @@ importers:
       '@quorate/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp
+      level:
+        specifier: 'catalog:'
+        version: 10.0.0
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3

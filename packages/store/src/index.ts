@@ -9,6 +9,18 @@ export { Again, again, command } from './state-machine/commands/command.ts'
 export type { Attempt, Execute } from './state-machine/commands/execute.ts'
 export { Refusal, refuse } from './state-machine/commands/refusal.ts'
 export { event, fold, memory, scope, table, value } from './schema/definition/define.ts'
+export { upcast } from './schema/definition/events.ts'
+export type {
+  CallOptions,
+  EventFilter,
+  EventOf,
+  EventQuery,
+  EventType,
+  StoredEvent,
+} from './schema/definition/events.ts'
+export type { EventsOptions, EventStreams, SubscribeOptions } from './node/events/event-streams.ts'
+export { projection } from './node/projections/projection.ts'
+export type { Projection, RunningProjection } from './node/projections/projection.ts'
 export type { Fields, FieldsOrObject } from './schema/definition/fields.ts'
 export { migration, renamedFrom } from './schema/definition/migration.ts'
 export type { Migration } from './schema/definition/migration.ts'

@@ -44,7 +44,11 @@ async function connect({ bootstrapServers: brokers }: KafkaCluster) {
           records.push(Object.assign({ key: key?.toString() }, { offset, value, headers, time }))
         },
       })
-      await until(() => records.at(-1)?.key === lastKey).finally(() => consumer.disconnect())
+      try {
+        await until(() => records.at(-1)?.key === lastKey)
+      } finally {
+        await consumer.disconnect()
+      }
       return records
     },
     [Symbol.asyncDispose]: async () => void (await Promise.all([admin.disconnect(), producer.disconnect()])),

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Random } from '@quorate/base'
+import type { IndexPlace } from '../event-index/storage.ts'
 import type { Ordering } from '../protocol/ordering.ts'
 import type { StoreAuthorization } from '../protocol/store-authorization.ts'
 import type { Definition } from '../schema/definition/parts.ts'
@@ -20,6 +21,10 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly limits: ExecutorLimits & StepLimits
   /** Authorizes commands. @default every command is allowed */
   readonly authorization?: StoreAuthorization
+  /** Where the index of a permanent history is kept. @default the node reads events from the leader, and cannot lead such a store */
+  readonly indexPlace?: IndexPlace | undefined
+  /** Switches permanent history on. @default false */
+  readonly wantsHistory?: boolean
   /** @default nothing is measured */
   readonly metrics?: StoreMetrics
 }

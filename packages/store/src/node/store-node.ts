@@ -12,7 +12,7 @@ import type { Change, ChangesOptions } from './watch/change.ts'
 import type { NodeView } from '../protocol/messages/view-message.ts'
 import { ChangeFeed } from './watch/change-feed.ts'
 import type { Replicated } from './replica/snapshot.ts'
-import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
+import type { StoreCopy } from './replica/store-copy.ts'
 import { Steps } from './watch/steps.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
 import type { Folded } from './leader/command-executor.ts'
@@ -22,8 +22,12 @@ import { endCommand, recordedSchemaId } from '../protocol/announcements.ts'
 import { announceSchema } from './rpc/announce-schema.ts'
 import { readLocally } from './rpc/local-read.ts'
 import type { CommandRequest, Reply } from '../protocol/reply.ts'
-import type { Definition, Image } from '../schema/definition/parts.ts'
-import type { Request } from '../state-machine/engine.ts'
+import type { Definition, Image, Uses } from '../schema/definition/parts.ts'
+import { eventsCommand } from '../protocol/history/pages.ts'
+import { EventHistory } from './events/event-history.ts'
+import type { EventsOptions, SubscribeOptions } from './events/event-streams.ts'
+import type { Projection, RunningProjection } from './projections/projection.ts'
+import { Projections } from './projections/projections.ts'
 import type { State } from '../state-machine/image/state.ts'
 import { StoreError } from '../errors.ts'
 import { closed, restoreIncomplete, stopped } from './node-errors.ts'
@@ -57,6 +61,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly execute: Execute<D>
   readonly attempt: Attempt<D>
   readonly failed: Promise<Error>
+  readonly eventHistory: EventHistory
+  readonly #projections: Projections
   readonly #options: StoreNodeOptions<D>
   readonly #replica: Replica
   readonly #steps: Steps
@@ -118,18 +124,41 @@ export class StoreNode<D extends Definition> implements Store<D> {
       timeoutMs: commandTimeoutMs,
       offset: () => this.offset,
       appendFailure: () => ordering.appendFailure,
-      send: (leaderId, request) =>
-        leaderId === ordering.nodeId
-          ? this.#answer(request)
-          : (this.#migrations.hold(request.command, () => forward(leaderId, request)) ??
-            forward(leaderId, request)),
+      send: (leaderId, request) => {
+        if (leaderId === ordering.nodeId) return this.#answer(request)
+        const send = (): Promise<Reply> => forward(leaderId, request)
+        return (
+          this.eventHistory.beforeSending(request)?.then(send) ??
+          this.#migrations.hold(request.command, send) ??
+          send()
+        )
+      },
+    })
+    this.eventHistory = new EventHistory({
+      ...options,
+      meter,
+      replica: this.#replica,
+      milestones: this.#milestones,
+      caller: this.#caller,
+      barrier: (signal) => this.barrier(signal && { signal }),
+      ended: () => this.#ended,
+    })
+    const onFailure = (): void => meter?.add('store_projection_failures', 1)
+    this.#projections = new Projections(this.eventHistory, {
+      catalog: engine.events,
+      clock,
+      logger,
+      onFailure,
     })
     const folded = (): Folded => {
       this.#assertOpen()
       return this.#replica.folded
     }
     this.#transactions = new TransactionCallers({ ...options, folded, timeoutMs: commandTimeoutMs })
-    const commands = commandsOf(engine, this.#caller, meter && ((call) => meter.called(call)))
+    const commands = commandsOf(engine, this.#caller, {
+      watch: meter && ((call) => meter.called(call)),
+      isFromNode: true,
+    })
     this.execute = commands.execute
     this.attempt = commands.attempt
     const { promise, resolve } = Promise.withResolvers<Error>()
@@ -155,18 +184,21 @@ export class StoreNode<D extends Definition> implements Store<D> {
         this.#milestones.pass(batches, this.#replica)
         if (this.#meter === undefined) this.#replica.apply(batches)
         else this.#meter.timeFold(() => this.#replica.apply(batches))
+        this.eventHistory.applied(batches)
         this.#copy?.add(batches)
       },
+      retainFrom: () => this.eventHistory.retainFrom(),
       snapshot: () => {
         this.#observer.snapshotBegan(this.#replica.folded)
         return this.#replica.snapshot()
       },
       snapshotMade: () => this.#observer.snapshotMade(),
-      load: (contents) => this.#replica.load(contents),
+      load: (contents) => this.#replica.load(contents).then(() => this.eventHistory.indexer?.loaded()),
       leadership: (leadership) => this.#leadership(leadership),
     }
-    if (follow !== undefined) return follow(follower)
-    await ordering.follow(follower)
+    await (follow ?? ordering.follow.bind(ordering))(follower)
+    this.eventHistory.start()
+    if (follow !== undefined) return
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.
     if (ordering.members === undefined) this.assertComplete()
     this.#schema.verify()
@@ -191,6 +223,10 @@ export class StoreNode<D extends Definition> implements Store<D> {
     return this.#replica.sessions.restoredAt
   }
 
+  get historyStart(): number | undefined {
+    return this.eventHistory.isOn ? this.#replica.history?.start : undefined
+  }
+
   /** Equal on all nodes at the same offset, unless one has diverged. */
   get stateHash(): number {
     return this.#newest.current.hash
@@ -208,7 +244,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   onBehalfOf(asker: Asker): Commands<D> {
     const { engine } = this.#options
     return commandsOf(engine, {
-      call: (command, input, take) => this.#caller.call(command, input, take, asker),
+      call: (command, input, take, options) => this.#caller.call(command, input, take, options, asker),
     })
   }
 
@@ -244,6 +280,18 @@ export class StoreNode<D extends Definition> implements Store<D> {
     }
   }
 
+  events(options?: EventsOptions): AsyncIterable<any> {
+    return this.eventHistory.reader.events(options)
+  }
+
+  subscribe(options?: SubscribeOptions): AsyncIterable<any> {
+    return this.eventHistory.reader.subscribe(options)
+  }
+
+  project<Tables extends Uses>(projection: Projection<Tables>): Promise<RunningProjection<Tables>> {
+    return this.#projections.start(projection)
+  }
+
   async barrier({ signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
     const { ordering, clock, commandTimeoutMs: timeoutMs } = this.#options
     await confirmed(ordering, { clock, timeoutMs, signal, assertOpen: () => this.#assertOpen() })
@@ -269,23 +317,15 @@ export class StoreNode<D extends Definition> implements Store<D> {
     if (this.#replica.isPartlyRestored) throw restoreIncomplete()
   }
 
-  /** Writes the whole state to `copy`, and ends the store. See `moveStore`. */
-  async moveTo(copy: StoreCopy, after?: LastBatch): Promise<void> {
-    this.#assertOpen()
+  /** Passes every batch that is applied from now on to `copy`, until the returned function is called. */
+  copyTo(copy: StoreCopy): () => void {
     if (this.#copy !== undefined) throw copy.error('another move of this store is in progress')
-    copy.begin(this.#replica.snapshot(), this.#replica.folded.last.now, after)
     this.#copy = copy
-    try {
-      await copy.caughtUp()
-      await this.#endStore()
-      await copy.written()
-    } finally {
-      this.#copy = undefined
-    }
+    return () => (this.#copy = undefined)
   }
 
   /** Makes the leader refuse every later command with STORE_MOVED. */
-  async #endStore(): Promise<void> {
+  async endStore(): Promise<void> {
     try {
       await this.#caller.call(endCommand, new Uint8Array(), () => undefined)
     } catch (error) {
@@ -322,10 +362,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
     }
     this.#term?.end()
     const { folded } = this.#replica
-    this.#term = leadership.isOwn ? new LeaderTerm(this.#options, leadership.term, folded) : undefined
+    this.#term = leadership.isOwn
+      ? new LeaderTerm(this.#options, leadership.term, folded, this.eventHistory.newChecks())
+      : undefined
     this.#replica.setExecutor(this.#term?.executor)
     this.#auditor.leadership(leadership.leaderId)
     this.#migrations.leadership(leadership.leaderId, this.#term?.executor)
+    this.eventHistory.leadership(leadership.leaderId, this.#term?.executor)
     this.#caller.leadership(leadership)
     this.#observer.leads(this.#term?.number)
     if (leadership.leaderId !== undefined)
@@ -337,12 +380,14 @@ export class StoreNode<D extends Definition> implements Store<D> {
     return { ...this.members.view(), offset, stateHash }
   }
 
-  #read(request: Request, asker: Asker | undefined): Reply {
+  #read(request: CommandRequest, asker: Asker | undefined): Reply | Promise<Reply> {
     this.#assertOpen()
     const { engine } = this.#options
     return (
       this.#guard?.refusal(request, asker) ??
-      readLocally(engine, this.#newest.current, askedBy(request, asker), this.#readPorts)
+      (request.command === eventsCommand
+        ? this.eventHistory.serve(request.input)
+        : readLocally(engine, this.#newest.current, askedBy(request, asker), this.#readPorts))
     )
   }
 
@@ -356,7 +401,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
     if (known.kind === 'answered' || known.kind === 'session-expired')
       return Promise.resolve({ ...known, offset })
     if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'not-leader' })
-    const held = this.#migrations.hold(request.command, () => this.#answer(request, asker))
+    const resume = (): Promise<Reply> => this.#answer(request, asker)
+    const held = this.eventHistory.hold(request, resume) ?? this.#migrations.hold(request.command, resume)
     if (held !== undefined) return held
     const reply = this.#term.executor.answer(askedBy(request, asker))
     return this.#meter?.executes(reply) ?? reply
@@ -390,7 +436,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
 
   async #close(): Promise<void> {
     this.#end(closed())
-    await this.#options.ordering.close()
+    try {
+      await this.#projections.close()
+      await this.eventHistory.close()
+    } finally {
+      await this.#options.ordering.close()
+    }
   }
 
   /** Stops the store after an unrecoverable error. */

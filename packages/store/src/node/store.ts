@@ -1,13 +1,15 @@
 import type { Asker } from '../protocol/asker.ts'
 import type { Change, ChangesOptions } from './watch/change.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
-import type { Definition, Image } from '../schema/definition/parts.ts'
+import type { Definition, Image, Uses } from '../schema/definition/parts.ts'
+import type { EventStreams } from './events/event-streams.ts'
+import type { Projection, RunningProjection } from './projections/projection.ts'
 import type { ChangeReader, Following } from './watch/following.ts'
 import type { HistoryOptions, PastRecord } from './watch/history.ts'
 import type { Members } from '../protocol/members.ts'
 
 /** One open node of a store. */
-export interface Store<D extends Definition> extends AsyncDisposable {
+export interface Store<D extends Definition> extends EventStreams<D>, AsyncDisposable {
   /** The latest committed image on this node. It is immutable and consistent, and may be stale: see `barrier`. */
   readonly image: Image<D>
   /** The position of `image` in the log. It rises by one for each record, and equal images have equal offsets. */
@@ -17,6 +19,8 @@ export interface Store<D extends Definition> extends AsyncDisposable {
    * offset or revision that a client remembers may refer to writes that were lost.
    */
   readonly restoredAt: number
+  /** The permanent history has every event after this offset; undefined while this node knows of no such history. */
+  readonly historyStart: number | undefined
 
   /**
    * The commands, by name. A command runs once, on the leader, whichever node it is called on. The promise resolves with
@@ -27,7 +31,8 @@ export interface Store<D extends Definition> extends AsyncDisposable {
    *
    * @throws the command's `Refusal`; STORE_INPUT_INVALID, STORE_COMMAND_UNKNOWN, STORE_COMMAND_FAILED, STORE_OVERLOADED,
    *   STORE_UPGRADE_PENDING, STORE_NO_LEADER, STORE_MOVED, STORE_CLOSED, STORE_FAILED: nothing was written;
-   *   STORE_OUTCOME_UNKNOWN: it may have been executed
+   *   STORE_OUTCOME_UNKNOWN: it may have been executed. With `CallOptions` also STORE_CONDITION_FAILED,
+   *   STORE_IDEMPOTENCY_MISMATCH, STORE_INDEX_PENDING and the errors of `events`: nothing was written
    */
   readonly execute: Execute<D>
   /** Like `execute`, but returns a refusal, with its type, instead of throwing it. */
@@ -76,6 +81,14 @@ export interface Store<D extends Definition> extends AsyncDisposable {
    *   STORE_CLOSED, STORE_FAILED; TypeError for an invalid offset
    */
   history(options?: HistoryOptions): AsyncIterable<PastRecord<D>>
+
+  /**
+   * Runs a projection on this node until it or the store is closed. It resumes from its checkpoint; a new or changed one is built
+   * from the history in the background. Its tables are in memory.
+   *
+   * @throws STORE_DEFINITION_INVALID, STORE_QUERY_INVALID, STORE_HISTORY_DISABLED, STORE_UPGRADE_PENDING, STORE_NO_LEADER
+   */
+  project<Tables extends Uses>(projection: Projection<Tables>): Promise<RunningProjection<Tables>>
 
   /**
    * Makes the next read linearizable: afterwards `image` has every write that was acknowledged on any node before the

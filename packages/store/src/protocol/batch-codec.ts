@@ -1,6 +1,7 @@
 import type { Offset } from '@quorate/base'
 import type { ByteWriter } from '../schema/bytes/byte-writer.ts'
-import { VarintReader, writeVarint } from './varint.ts'
+import { type BatchHistory, readBatchHistory, writeBatchHistory } from './history/batch-history.ts'
+import { VarintReader, writeBytes, writeVarint } from './varint.ts'
 
 /** Chosen at random by the writer of a batch, so that it recognizes its own. */
 export type BatchId = number
@@ -58,18 +59,31 @@ export interface Batch extends BatchHeader {
   /** Commands whose records these are. The leader's own are not among them. */
   readonly answered: readonly Answered[]
   readonly announced: readonly Announcement[]
+  /** Only a store with permanent history writes it. Earlier releases stop at such a batch, and so cannot compact the log. */
+  readonly history?: BatchHistory | undefined
 }
 
-const version = 1
+const versions = { plain: 1, withHistory: 2 } as const
 const flag = { continues: 1, isContinued: 2, replaces: 4 } as const
 
 /** Writes a batch to the end of `out`. docs/formats/store.md describes its bytes. */
 export function writeBatch(
   out: ByteWriter,
-  { id, previous, now, continues, isContinued, replaces = false, records, answered, announced }: Batch,
+  {
+    id,
+    previous,
+    now,
+    continues,
+    isContinued,
+    replaces = false,
+    records,
+    answered,
+    announced,
+    history,
+  }: Batch,
 ): void {
   out.reserve(2)
-  out.bytes[out.length++] = version
+  out.bytes[out.length++] = history === undefined ? versions.plain : versions.withHistory
   out.bytes[out.length++] =
     (continues ? flag.continues : 0) | (isContinued ? flag.isContinued : 0) | (replaces ? flag.replaces : 0)
   writeVarint(out, id)
@@ -84,6 +98,7 @@ export function writeBatch(
     writeVarint(out, acknowledged)
     writeBytes(out, answer)
   }
+  if (history !== undefined) writeBatchHistory(out, history)
   for (const { nodeId, outline } of announced) {
     writeVarint(out, nodeId)
     writeBytes(out, Buffer.from(outline))
@@ -92,8 +107,8 @@ export function writeBatch(
 
 /** Decodes a batch; its parts are views of `bytes`. @throws RangeError */
 export function readBatch(bytes: Uint8Array): Batch {
-  if (bytes[0] !== version)
-    throw new RangeError(`a batch of version ${bytes[0]}; this release reads ${version}`)
+  if (bytes[0] !== versions.plain && bytes[0] !== versions.withHistory)
+    throw new RangeError(`a batch of version ${bytes[0]}; this release reads up to ${versions.withHistory}`)
   const reader = new VarintReader(bytes, 2)
   const id = reader.varint()
   const previous = reader.varint()
@@ -106,6 +121,7 @@ export function readBatch(bytes: Uint8Array): Batch {
     const acknowledged = reader.varint()
     answered.push({ session, sequence, acknowledged, answer: reader.take(reader.varint()) })
   }
+  const history = bytes[0] === versions.withHistory ? readBatchHistory(reader) : undefined
   const announced: Announcement[] = []
   while (reader.left > 0) {
     const nodeId = reader.varint()
@@ -121,13 +137,5 @@ export function readBatch(bytes: Uint8Array): Batch {
     isContinued,
     ...(has(flag.replaces) ? { replaces: true } : {}),
   }
-  return { ...header, records, answered, announced }
-}
-
-/** Writes the length of `bytes` and then them. */
-export function writeBytes(out: ByteWriter, bytes: Uint8Array): void {
-  writeVarint(out, bytes.length)
-  out.reserve(bytes.length)
-  out.bytes.set(bytes, out.length)
-  out.length += bytes.length
+  return { ...header, records, answered, announced, ...(history && { history }) }
 }

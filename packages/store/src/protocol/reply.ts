@@ -2,6 +2,7 @@ import { inspect } from 'node:util'
 import type { Asker } from './asker.ts'
 import { StoreError } from '../errors.ts'
 import type { SessionName } from './batch-codec.ts'
+import type { Call } from './history/call-options.ts'
 
 /** A command of a session on its way to the leader. */
 export interface CommandRequest {
@@ -16,6 +17,7 @@ export interface CommandRequest {
   readonly input: Uint8Array
   /** The client for which the sending node forwards it; absent for that node's own commands. */
   readonly onBehalfOf?: Asker | undefined
+  readonly options?: Call | undefined
 }
 
 /** The command threw or was not admitted. Nothing was written. */

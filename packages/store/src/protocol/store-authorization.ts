@@ -16,6 +16,16 @@ export interface CommandCall {
 export interface StoreAuthorization extends Pick<Authorization, 'audit' | 'isAllowed'> {
   /** The permissions that a call requires, all of them. If they are not known yet, it throws a retriable RpcError. */
   readonly commandNeeds: (call: CommandCall) => readonly Need[]
+  /**
+   * The permissions that a client needs, all of them, to read the events that match `filters` or to use them in a condition.
+   * An event matches a filter if it has all of its `tags` and any of its `types`; an empty list does not restrict. Return
+   * `undefined` to refuse.
+   * @default no client may read events or use a condition
+   */
+  readonly eventNeeds?: (read: {
+    readonly principal: Principal
+    readonly filters: readonly { readonly tags: readonly string[]; readonly types: readonly string[] }[]
+  }) => readonly Need[] | undefined
   /** The required permissions of each API in `handlers`, by key. Every one must be listed. @default none */
   readonly needs?: ReadonlyMap<number, NeedsOf>
 }

@@ -16,6 +16,21 @@ export function writeVarint(out: ByteWriter, value: number): void {
   out.length = length
 }
 
+/** Writes the length of `bytes` and then them. */
+export function writeBytes(out: ByteWriter, bytes: Uint8Array): void {
+  writeVarint(out, bytes.length)
+  out.reserve(bytes.length)
+  out.bytes.set(bytes, out.length)
+  out.length += bytes.length
+}
+
+/** The same for UTF-8. */
+export function writeText(out: ByteWriter, text: string): void {
+  writeBytes(out, Buffer.from(text))
+}
+
+const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
+
 /** Reads what others wrote, and trusts none of it. */
 export class VarintReader {
   readonly #bytes: Uint8Array
@@ -51,5 +66,24 @@ export class VarintReader {
     if (count > this.left) throw new RangeError(`expected ${count} bytes, but only ${this.left} are left`)
     this.#at += count
     return this.#bytes.subarray(this.#at - count, this.#at)
+  }
+
+  /** What {@link writeBytes} wrote, not copied. @throws RangeError */
+  bytes(): Uint8Array {
+    return this.take(this.varint())
+  }
+
+  /** @throws RangeError */
+  text(): string {
+    return decoder.decode(this.bytes())
+  }
+
+  /** Reads a count, and then that many items. The available bytes bound it, whatever the count claims. @throws RangeError */
+  list<Item>(read: () => Item, maxCount: number = Infinity): Item[] {
+    const count = this.varint()
+    if (count > maxCount) throw new RangeError(`a list has ${count} items; the limit is ${maxCount}`)
+    const items: Item[] = []
+    while (items.length < count) items.push(read())
+    return items
   }
 }

@@ -1,6 +1,7 @@
 import type { Any } from '../schema/definition/any.ts'
 import { decodeResult } from './commands/result.ts'
 import { bodyOf } from './commands/command.ts'
+import { EventCatalog } from './events/event-catalog.ts'
 import { migrateCommand, Migrations } from './migrations/migrations.ts'
 import { SchemaCheck } from './migrations/schema-check.ts'
 import { type Decision, run } from './commands/run.ts'
@@ -45,6 +46,7 @@ export class Engine<D extends Definition = Definition> {
   /** What the log holds, as plain data. */
   readonly outline: Outline
   readonly migrations: Migrations
+  readonly events: EventCatalog
   /** Compares the definition with the one that wrote the stored data. */
   readonly schema: SchemaCheck
   readonly #compiled: Compiled
@@ -62,6 +64,7 @@ export class Engine<D extends Definition = Definition> {
     this.outline = Object.fromEntries(
       handlers.map(({ slot, shape }) => [slot.ids.join('.'), { name: slot.name, ...shape }]),
     )
+    this.events = new EventCatalog(this.#compiled)
     this.migrations = new Migrations(this.#compiled)
     this.schema = new SchemaCheck(this.#compiled, this.outline)
     this.commands = new Map([...commands].map(([name, { command }]) => [name, command]))
@@ -88,7 +91,7 @@ export class Engine<D extends Definition = Definition> {
    * Runs a command on the latest state, and appends its records to `out`. If it refuses or throws, `out` is unchanged.
    *
    * @throws what the command throws; STORE_UPGRADE_PENDING: the caller has a newer definition; STORE_RECORD_INVALID,
-   *   STORE_ROW_MISSING, STORE_TRANSACTION_TOO_LARGE, STORE_ANSWER_INVALID; and for errors in the definition
+   *   STORE_ROW_MISSING, STORE_TRANSACTION_TOO_LARGE, STORE_ANSWER_INVALID, STORE_TAGS_INVALID; and for errors in the definition
    *   STORE_COMMAND_ASYNC, STORE_COMMAND_MISPLACED, STORE_REFUSAL_LOST, STORE_WRITE_MISPLACED
    */
   decide(state: State, { command, input }: Request, leading: Leading, out: ByteWriter): Decision {
@@ -102,7 +105,15 @@ export class Engine<D extends Definition = Definition> {
         const message = `the leader runs a definition that does not accept this call of '${command}'; retry when all members are upgraded`
         throw new StoreError('STORE_UPGRADE_PENDING', message, { command })
       }
-      return run(this.#compiled, found, given, state, leading, out)
+      const start = out.length
+      const decision = run(this.#compiled, found, given, state, leading, out)
+      if (decision.count === 0 || !this.events.hasTags) return decision
+      try {
+        return { ...decision, events: this.events.written(out.written(start), state.offset) }
+      } catch (error) {
+        out.length = start
+        throw error
+      }
     })
   }
 

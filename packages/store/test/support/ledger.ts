@@ -2,11 +2,21 @@ import { z } from 'zod'
 import { command, event, refuse, table } from '../../src/index.ts'
 
 const money = { account: z.string(), cents: z.int(), note: z.string().optional() }
+const tags = ({ account }: { account: string }) => [`account:${account}`]
 
-export const Deposited = event(2, money)
-export const Withdrawn = event(3, money)
+export const Deposited = event(2, money, { tags })
+export const Withdrawn = event(3, money, { tags })
 export const Audited = event(4, {})
 const limits = table(1, { account: z.string(), cents: z.int() }, { key: 'account' })
+
+/** The cents of some events, in order. */
+export async function centsOf(events: AsyncIterable<{ data: object }>): Promise<unknown[]> {
+  return (await Array.fromAsync(events)).map(({ data }) => Reflect.get(data, 'cents'))
+}
+
+/** The integers from `from` up to, but not including, `to`. */
+export const range = (from: number, to: number) =>
+  Array.from({ length: to - from }, (_, index) => from + index)
 
 /** Accounts that exist only as events, and one table. */
 export const ledger = {

@@ -7,7 +7,9 @@ import type { Outline } from '../../schema/codecs/shape.ts'
 /* docs/formats/store.md describes these bytes. */
 
 const magic = Buffer.from('QUORATEB')
-const version = 1
+const versions = { plain: 1, withHistory: 2 } as const
+/** The magic and the version. */
+export const prefixBytes = magic.length + 4
 const frameHeaderBytes = 8
 const maxFrameBytes = 16 * 2 ** 20
 const digestBytes = 32
@@ -36,10 +38,16 @@ export interface BackupInfo {
   readonly checksum: string
 }
 
-/** Encodes a backup piece by piece. @returns its description, after the last piece */
+/**
+ * Encodes a backup piece by piece.
+ *
+ * @param history - the entries of a permanent history, each piece with whole entries
+ * @returns its description, after the last piece
+ */
 export async function* encodeBackup(
   header: BackupHeader,
   snapshot: AsyncIterable<Uint8Array>,
+  history?: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, BackupInfo, undefined> {
   const hash = createHash('sha256')
   let bytes = digestBytes
@@ -50,39 +58,63 @@ export async function* encodeBackup(
   }
   const json = Buffer.from(JSON.stringify(header))
   if (json.length > maxFrameBytes) throw new RangeError(`the definition takes ${json.length} bytes as JSON`)
-  yield counted(Buffer.concat([magic, uint32(version), frame(json)]))
+  yield counted(
+    Buffer.concat([
+      magic,
+      uint32(history === undefined ? versions.plain : versions.withHistory),
+      frame(json),
+    ]),
+  )
   for await (const piece of snapshot) {
     for (let from = 0; from < piece.length; from += maxFrameBytes)
       yield counted(frame(piece.subarray(from, from + maxFrameBytes)))
   }
   yield counted(frame(new Uint8Array()))
+  if (history !== undefined) {
+    for await (const piece of history) yield counted(frame(piece))
+    yield counted(frame(new Uint8Array()))
+  }
   const digest = hash.digest()
   yield digest
   return infoOf(header, bytes, digest)
 }
 
-/** Receives the snapshot in a backup. Each piece has passed its checksum; the whole has not until `decodeBackup` resolves. */
-export type SnapshotConsumer = (header: BackupHeader) => (piece: Uint8Array) => void
+/** A part of a backup. Each has passed its checksum; the whole has not until the iteration has ended. */
+export type BackupPart =
+  | { readonly kind: 'header'; readonly header: BackupHeader }
+  | { readonly kind: 'snapshot' | 'history'; readonly piece: Uint8Array }
+  | { readonly kind: 'end'; readonly info: BackupInfo }
 
-/** Reads a backup to its end and verifies it. @throws STORE_BACKUP_INVALID, and what `source` or `consumer` throws */
-export async function decodeBackup(
+/** Whether a backup that starts with `prefix` holds a permanent history. */
+export function hasHistory(prefix: Buffer): boolean {
+  return prefix.length >= prefixBytes && prefix.readUInt32BE(magic.length) === versions.withHistory
+}
+
+/** Reads a backup to its end and verifies it. @throws STORE_BACKUP_INVALID, and what `source` throws */
+export async function* decodeBackup(
   source: AsyncIterable<Uint8Array>,
-  consumer: SnapshotConsumer,
-): Promise<BackupInfo> {
+): AsyncGenerator<BackupPart, void, undefined> {
   await using reader = new BackupReader(source)
   if (!magic.equals(await reader.upTo(magic.length))) throw invalid('it is not a Quorate backup', 0)
-  const written = (await reader.exactly(4)).readUInt32BE()
-  if (written !== version)
-    throw invalid(`it has format version ${written}, and this release reads version ${version}`, magic.length)
+  const version = (await reader.exactly(4)).readUInt32BE()
+  if (version !== versions.plain && version !== versions.withHistory)
+    throw invalid(
+      `it has format version ${version}, and this release reads up to version ${versions.withHistory}`,
+      magic.length,
+    )
   const header = decodeHeader(await reader.frame())
-  const consume = consumer(header)
-  for (let piece = await reader.frame(); piece.length > 0; piece = await reader.frame()) consume(piece)
+  yield { kind: 'header', header }
+  for (const kind of version === versions.plain
+    ? (['snapshot'] as const)
+    : (['snapshot', 'history'] as const))
+    for (let piece = await reader.frame(); piece.length > 0; piece = await reader.frame())
+      yield { kind, piece }
   const digest = reader.digest()
   if (!digest.equals(await reader.exactly(digestBytes)))
     throw invalid('its SHA-256 checksum does not match', reader.position - digestBytes)
   const bytes = reader.position
   if ((await reader.upTo(1)).length > 0) throw invalid(`other data follows its end at byte ${bytes}`, bytes)
-  return infoOf(header, bytes, digest)
+  yield { kind: 'end', info: infoOf(header, bytes, digest) }
 }
 
 /** STORE_BACKUP_INVALID */

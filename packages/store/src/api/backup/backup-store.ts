@@ -20,7 +20,8 @@ export interface BackupOptions {
  * Writes a checksummed backup of a running store to a file or a stream.
  *
  * It works on any node and does not block commands. The backup is the image at a single offset, and contains every write that
- * was acknowledged before the call. It does not contain `history` or the members.
+ * was acknowledged before the call. It has the events of a permanent history up to that offset, but no other past records and no
+ * members.
  *
  *     const { offset, bytes } = await backupStore(store, './flags.backup')
  *
@@ -38,11 +39,18 @@ export async function backupStore<D extends Definition>(
   // Inside the iteration, so that a failed barrier destroys a stream too.
   async function* pieces(): AsyncGenerator<Uint8Array, void, undefined> {
     if (!allowStale) await node.barrier(signal && { signal })
+    if (node.replicated().history !== undefined) await node.eventHistory.untilOn(signal)
     const replicated = { ...node.replicated(), unfinished: [] }
     const { offset } = replicated.state
     const cluster = ordering.members && { clusterId: ordering.members.view().clusterId }
     const header = { offset, createdAtMs: clock.wallTime(), ...cluster, outline: engine.outline }
-    info = yield* encodeBackup(header, writeReplicated(engine, replicated))
+    const { reader } = node.eventHistory
+    async function* history(start: number): AsyncGenerator<Uint8Array, void, undefined> {
+      yield* reader.archive(start, offset, signal)
+      yield* reader.receipts(offset, signal)
+    }
+    const events = replicated.history && history(replicated.history.start)
+    info = yield* encodeBackup(header, writeReplicated(engine, replicated), events)
   }
   await writeDestination(to, pieces(), signal)
   return info as BackupInfo

@@ -5,7 +5,13 @@ import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { differences } from '../../schema/evolution/outline-changes.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import { type BackupHeader, type BackupInfo, decodeBackup, invalid } from './backup-format.ts'
+import {
+  type BackupHeader,
+  type BackupInfo,
+  type BackupPart,
+  decodeBackup,
+  invalid,
+} from './backup-format.ts'
 import { type BackupSource, readSource } from './backup-io.ts'
 
 /** Options of {@link verifyBackup}. */
@@ -27,10 +33,34 @@ export async function verifyBackup<D extends Definition>(
   { definition, signal }: VerifyOptions<D> = {},
 ): Promise<BackupInfo> {
   if (definition !== undefined) return (await readBackup(engineOf<D>(definition), from, signal)).info
-  return decodeBackup(readSource(from, signal), () => () => undefined)
+  return verified(readSource(from, signal), () => undefined)
 }
 
-/** Verifies a backup and loads it into memory. @throws what {@link verifyBackup} throws */
+/** The entries of the permanent history in a backup that was verified before. @throws STORE_BACKUP_INVALID if it has changed */
+export async function* historyIn(
+  path: string,
+  { checksum }: BackupInfo,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  for await (const part of decodeBackup(readSource(path, undefined))) {
+    if (part.kind === 'history') yield part.piece
+    if (part.kind === 'end' && part.info.checksum !== checksum)
+      throw invalid('it was replaced during the restore', undefined)
+  }
+}
+
+async function verified(
+  source: AsyncIterable<Uint8Array>,
+  onPart: (part: BackupPart) => void,
+): Promise<BackupInfo> {
+  let info: BackupInfo | undefined
+  for await (const part of decodeBackup(source)) {
+    if (part.kind === 'end') info = part.info
+    else onPart(part)
+  }
+  return info as BackupInfo
+}
+
+/** Verifies a backup and loads its image into memory. @throws what {@link verifyBackup} throws */
 export async function readBackup(
   engine: Machine,
   from: BackupSource,
@@ -38,9 +68,9 @@ export async function readBackup(
 ): Promise<{ readonly info: BackupInfo; readonly replicated: Replicated }> {
   const reader = new ReplicatedReader(engine)
   try {
-    const info = await decodeBackup(readSource(from, signal), (header) => {
-      assertReadable(header, engine)
-      return (piece) => reader.add(piece)
+    const info = await verified(readSource(from, signal), (part) => {
+      if (part.kind === 'header') assertReadable(part.header, engine)
+      if (part.kind === 'snapshot') reader.add(part.piece)
     })
     const replicated = reader.finish()
     engine.schema.verify(replicated.memberSchemas.get(recordedSchemaId), replicated.state, false)

@@ -6,7 +6,8 @@ import { migrated } from '../open/open-node.ts'
 import type { StoreOptions } from '../open/options.ts'
 import { writeAdvanced } from '../open/write-advanced.ts'
 import type { BackupSource } from './backup-io.ts'
-import { readBackup } from './read-backup.ts'
+import { historyIn, readBackup } from './read-backup.ts'
+import { spool } from './spool.ts'
 
 /** Options of {@link advanceStore}. */
 export interface AdvanceOptions {
@@ -31,7 +32,8 @@ export interface RestoreOptions extends AdvanceOptions {
  * The offset then jumps to the wall clock in microseconds since 1970, so that offsets, fencing tokens and revisions exceed those
  * issued after the backup was taken. This assumes that the original store's offset had not overtaken this machine's clock: it
  * wrote fewer than a million records a second on average, and the clock is not behind that of an earlier restore. A subscriber
- * that resumes from an earlier offset gets a reset.
+ * of `changes` that resumes from an earlier offset gets a reset. The events of a permanent history keep their offsets; a stream
+ * that holds one is first copied to a temporary file.
  *
  *     await using store = await restoreStore(definition, './flags.backup', { path: './flags' })
  *
@@ -49,10 +51,13 @@ export async function restoreStore<D extends Definition>(
   const options = parseTargetOptions(to, 'restoreStore')
   const least = checkedMinOffset(minOffset, 'restoreStore')
   const engine = engineOf<D>(definition)
-  const { replicated } = await readBackup(engine, from, signal)
+  await using backup = await spool(from, signal)
+  const { info, replicated } = await readBackup(engine, backup.source, signal)
   const restored = await openGated(engine, options, 'STORE_RESTORE_FAILED', async (copy, node) => {
     await takeOverEmpty(copy, node)
-    await writeAdvanced(copy, node, replicated, least)
+    const events = replicated.history && historyIn(backup.source as string, info)
+    await writeAdvanced(copy, node, replicated, least, events)
+    await node.eventHistory.untilIndexed()
   })
   return migrated(restored, true)
 }
@@ -61,7 +66,8 @@ export async function restoreStore<D extends Definition>(
  * Moves the offset of a store ahead as {@link restoreStore} does, and leaves its rows as they are.
  *
  * Call it once after the backend itself was rolled back, for example to an old PostgreSQL dump or etcd snapshot, and before any
- * process opens the store again. It rewrites the whole image to the log, and `history` restarts there.
+ * process opens the store again. It rewrites the whole image to the log, and `history()` restarts there. A
+ * permanent history keeps its events.
  *
  * @returns the new offset, once it is durable. The store is closed again
  * @throws STORE_RESTORE_FAILED: another process has the store open; what `openStore` throws

@@ -3,6 +3,8 @@ import { type Address, rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { Caller } from '../../node/rpc/caller.ts'
 import { type Commands, commandsOf } from '../../node/rpc/commands-of.ts'
+import { EventReader } from '../../node/events/event-reader.ts'
+import type { EventsOptions, EventStreams, SubscribeOptions } from '../../node/events/event-streams.ts'
 import { Forwarder } from '../../node/rpc/forwarder.ts'
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import type { Execute } from '../../state-machine/commands/execute.ts'
@@ -12,6 +14,7 @@ import { engineOf } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import { type ClientOptions, parseClientOptions } from '../open/options.ts'
 import { type ClientMembers, clientMembers } from './client-members.ts'
+import { clientPages } from './client-pages.ts'
 import { LeaderFinder } from './leader-finder.ts'
 import {
   decodeLeader,
@@ -25,8 +28,8 @@ import { decodeView, encodeViewQuestion, type NodeView } from '../../protocol/me
 /** Milliseconds without a response after which the client asks the other nodes for the leader. */
 const lateAnswerMs = 500
 
-/** The commands of a store, for a process that keeps no replica. */
-export interface StoreClient<D extends Definition> extends Commands<D>, AsyncDisposable {
+/** The commands and events of a store, for a process that keeps no replica. */
+export interface StoreClient<D extends Definition> extends Commands<D>, EventStreams<D>, AsyncDisposable {
   /**
    * Runs read-only commands on one node's image. It needs no leader, and may be stale. It stays with the first of
    * `peers` that responds.
@@ -115,7 +118,17 @@ export function connectStore<D extends Definition>(
 
   const steady = new SteadyNode(places, ask)
   const reader = {
-    call: async <Answer>(command: string, input: Uint8Array, take: (answer: Uint8Array) => Answer) => {
+    call: async <Answer>(
+      command: string,
+      input: Uint8Array,
+      take: (answer: Uint8Array) => Answer,
+      callOptions?: object,
+    ) => {
+      if (callOptions !== undefined)
+        throw new StoreError(
+          'STORE_INPUT_INVALID',
+          `${command}: a read takes no options; call it with \`execute\``,
+        )
       const reply = decodeRead(await steady.ask(encodeRead({ command, input })))
       if (reply.kind === 'answered') return take(reply.answer)
       throw errorOf(command, reply)
@@ -136,6 +149,18 @@ export function connectStore<D extends Definition>(
     send: ask,
   })
 
+  const source = clientPages(places, ask, closed.signal)
+  const isClosed = (): boolean => closed.signal.aborted
+  const ports = { clock, random, logger }
+  const events = new EventReader({
+    ...ports,
+    catalog: engine.events,
+    source,
+    isClosed,
+    isRemote: true,
+    waitMs: commandTimeoutMs / 2,
+  })
+
   let closing: Promise<void> | undefined
   const close = async (): Promise<void> => {
     const why = new StoreError('STORE_CLOSED', 'the client was closed')
@@ -150,7 +175,9 @@ export function connectStore<D extends Definition>(
     return call
   }
   return {
-    ...commandsOf(engine, caller, found),
+    ...commandsOf(engine, caller, { watch: found }),
+    events: (query?: EventsOptions) => events.events(query) as AsyncIterable<any>,
+    subscribe: (query?: SubscribeOptions) => events.subscribe(query) as AsyncIterable<any>,
     read: commandsOf(engine, reader).execute,
     view,
     members,

@@ -19,7 +19,8 @@ export interface RecoverOptions {
  * Makes one node the only voter after a majority of the voters is permanently lost. Open it afterwards as before, and the other
  * nodes on empty directories with `start: 'join'`. Their old directories must never be used again.
  *
- * The next `openStore` moves the offset ahead as `restoreStore` does, so fencing tokens keep rising. `history` restarts there.
+ * The next `openStore` moves the offset ahead as `restoreStore` does, so fencing tokens keep rising. `history()` restarts there; a
+ * permanent history keeps every event that the node has.
  *
  * @returns what was changed, once it is on disk
  * @throws STORE_DIRECTORY_INVALID, RAFT_RECOVERY_REFUSED (the log is empty, or the node is already the only voter), what

@@ -1,6 +1,9 @@
 import { errorCode } from '@quorate/base'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
+import { levelPlace, temporaryPlace } from '../../event-index/level-place.ts'
+import type { IndexPlace } from '../../event-index/storage.ts'
+import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { StoreNode } from '../../node/store-node.ts'
@@ -37,9 +40,12 @@ export async function openNode<D extends Definition>(
     commandTimeoutMs,
     auditIntervalMs: options.auditIntervalMs,
     limits,
+    indexPlace: indexPlaceOf(options),
+    wantsHistory: options.history !== undefined,
     ...(authorization && { authorization }),
   })
   try {
+    if (options.history !== undefined) assertRetainsHistory(ordering)
     await store.open(follow)
     return store
   } catch (error) {
@@ -50,13 +56,25 @@ export async function openNode<D extends Definition>(
   }
 }
 
-/** Waits for the migrations that `node` runs itself, and closes it if one fails. See `MigrationRunner.completed`. */
+function indexPlaceOf(options: ValidOptions): IndexPlace | undefined {
+  const path = options.kind === 'ordered' ? options.indexPath : options.path
+  if (path !== undefined) return levelPlace(path)
+  return options.kind === 'ordered' ? temporaryPlace() : undefined
+}
+
+/**
+ * Waits for the migrations that `node` runs itself, and closes it if one fails. See `MigrationRunner.completed`. If it needs no
+ * other node, it also waits until a requested history is on.
+ */
 export async function migrated<D extends Definition>(
   node: StoreNode<D>,
   expectsLeader: boolean,
 ): Promise<StoreNode<D>> {
   try {
     await node.migrated(expectsLeader)
+    // The node keeps asking, and a call that needs the history gets the reason.
+    if (expectsLeader && node.parts.wantsHistory === true)
+      await node.eventHistory.untilOn().catch(() => undefined)
     return node
   } catch (error) {
     await node.close()

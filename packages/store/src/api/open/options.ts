@@ -33,6 +33,12 @@ export interface CommonOptions {
   readonly commandTimeoutMs?: number
   /** Commands that may be in flight on the leader; more fail with STORE_OVERLOADED. @default 10_000 */
   readonly maxPendingCommands?: number
+  /**
+   * `'permanent'` keeps every event, and enables `events`, `subscribe`, `project` and the options of commands. It is stored, and
+   * cannot be undone. It takes effect once every process runs a release that has it. etcd refuses it.
+   * @default what the store has; a new store compacts its log
+   */
+  readonly history?: 'permanent'
   /** Receives the metrics of this node, which `storeMetrics` lists. @default nothing is measured */
   readonly metrics?: StoreMetrics
   /**
@@ -136,6 +142,12 @@ export interface MemberOptions extends Partial<DirectoryOptions> {
 export interface OrderedOptions extends CommonOptions {
   /** The backend. The store closes it. */
   readonly log: Ordering
+  /**
+   * A directory of this process alone, for the index of a permanent history and the checkpoints of projections. It holds
+   * nothing that the backend lacks.
+   * @default a temporary directory, so that every start reads the whole history in the background
+   */
+  readonly indexPath?: string
 }
 
 /** A client, which calls commands and keeps no replica. */
@@ -176,15 +188,21 @@ const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarn
   'STORE_CHANGES_ADDED',
   'STORE_CLUSTER_SPLIT',
   'STORE_FOREIGN_DATA',
+  'STORE_HISTORY_INCOMPLETE',
+  'STORE_INDEX_DAMAGED',
+  'STORE_INDEX_FAILED',
   'STORE_NOT_A_VOTER',
+  'STORE_PROJECTION_FAILED',
   'STORE_STATE_DIVERGED',
   'STORE_STATE_MISMATCH',
+  'STORE_TAGS_INVALID',
 ]
 
 const common = {
   auditIntervalMs: z.number().positive().max(86_400_000).default(defaultAuditIntervalMs),
   commandTimeoutMs: z.number().positive().default(4_000),
   maxPendingCommands: positive.default(10_000),
+  history: z.literal('permanent').exactOptional(),
   metrics: port<StoreMetrics>('set', 'add', 'record').exactOptional(),
   logger: port<Logger>('debug', 'info', 'warn', 'error')
     .default(() => warningLogger(alwaysReported))
@@ -254,7 +272,11 @@ const client = z.strictObject({
   transport: port<Transport>('connect').exactOptional(),
   credentials: credentials.exactOptional(),
 })
-const ordered = z.strictObject({ ...common, log: port<Ordering>('follow', 'append', 'confirm', 'close') })
+const ordered = z.strictObject({
+  ...common,
+  indexPath: directory.path.exactOptional(),
+  log: port<Ordering>('follow', 'append', 'confirm', 'close'),
+})
 
 /** Options with every default filled in, by kind. */
 export type ValidOptions =

@@ -1,4 +1,4 @@
-import { type Replicated, writeReplicated } from '../../node/replica/snapshot.ts'
+import type { Replicated } from '../../node/replica/snapshot.ts'
 import type { StoreCopy } from '../../node/replica/store-copy.ts'
 import type { StoreNode } from '../../node/store-node.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
@@ -11,12 +11,15 @@ const recordsPerMs = 1_000
  * Replaces the state of `node` with `source`, at an offset beyond those of the history that was lost after `source`.
  *
  * The offset comes from the clock. A fixed gap would issue the same offsets again if one backup were restored twice.
+ *
+ * @param events - the entries of the permanent history of `source`, unless the node's own log has them
  */
 export async function writeAdvanced<D extends Definition>(
   copy: StoreCopy,
   node: StoreNode<D>,
   source: Replicated,
   minOffset: number,
+  events?: AsyncIterable<Uint8Array>,
 ): Promise<void> {
   const { engine, clock } = node.parts
   const nowMs = Math.floor(clock.wallTime())
@@ -25,7 +28,21 @@ export async function writeAdvanced<D extends Definition>(
   const ahead = source.state.offset + Math.max(1, sinceLastWriteMs) * recordsPerMs
   const offset = Math.max(nowMs * recordsPerMs, ahead, minOffset)
   const state = new State(Object.assign({}, source.state, { offset }))
-  const advanced = { ...source, state, sessions: source.sessions.withRestoreAt(offset), unfinished: [] }
-  copy.begin(writeReplicated(engine, advanced), Math.max(source.last.now, nowMs), node.replicated().last)
+  const { history: before } = source
+  const gap = [source.state.offset, offset] as const
+  const history = before?.phase === 'complete' ? { ...before, gaps: [...before.gaps, gap] } : undefined
+  const advanced = {
+    ...source,
+    state,
+    history,
+    sessions: source.sessions.withRestoreAt(offset),
+    unfinished: [],
+  }
+  copy.begin(node.replicated().last)
+  if (events !== undefined) {
+    copy.beginHistory()
+    copy.addHistory(events)
+  }
+  copy.addState(engine, advanced, Math.max(source.last.now, nowMs))
   await copy.written()
 }

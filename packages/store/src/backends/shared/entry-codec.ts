@@ -1,6 +1,5 @@
 import type { Address } from '@quorate/transport'
-import { writeBytes } from '../../protocol/batch-codec.ts'
-import { VarintReader, writeVarint } from '../../protocol/varint.ts'
+import { VarintReader, writeBytes, writeVarint } from '../../protocol/varint.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 
 /** The leader, as an entry announces it. */

@@ -1,5 +1,6 @@
 import { type Clock, EarliestTimer, type Logger, type Random, silentLogger, Turn } from '@quorate/base'
 import { type BatchHeader, type BatchId, finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
+import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Request } from '../../state-machine/engine.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Memories } from '../../state-machine/commands/transaction.ts'
@@ -25,6 +26,7 @@ import {
   type Reply,
 } from '../../protocol/reply.ts'
 import { logCommandError } from '../node-errors.ts'
+import type { CallChecks } from './call-checks.ts'
 import { Sessions } from './sessions.ts'
 import { emptyBatch, type ExecutedBatch, type OwnBatch, type SentBatch } from './executed-batch.ts'
 import { InFlight } from './in-flight.ts'
@@ -58,9 +60,11 @@ export interface CommandExecutorOptions {
   /** How long this node has led, as commands see it. */
   readonly up: () => number
   readonly limits: ExecutorLimits
+  /** Enforces the options of calls. Without it, no call may have any. */
+  readonly calls?: CallChecks | undefined
 }
 
-const nothing = { answered: [], announced: [] } as const
+const nothing = { answered: [], announced: [], history: undefined } as const
 
 /**
  * Executes commands on the leader for one term. Each runs on the latest state, including uncommitted writes, and its records
@@ -119,7 +123,7 @@ export class CommandExecutor {
   }
 
   /** Executes a command without deduplication. */
-  run(request: Request & Partial<CommandRequest>): Promise<Reply> {
+  run(request: PendingCommand['request']): Promise<Reply> {
     const waiting = new PendingCommand(request)
     this.#enter(waiting)
     return waiting.reply
@@ -198,26 +202,31 @@ export class CommandExecutor {
 
   #execute(waiting: PendingCommand): void {
     const { request } = waiting
-    const { engine, up, random, limits } = this.#options
+    const { engine, up, random, limits, calls } = this.#options
     if (this.#last.id === finalBatch) return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
+    if (request.mark !== undefined) return this.#mark(waiting, request.mark)
     const batch = (this.#open ??= this.#begin())
     this.#turn.touch()
     if (request.command === announceCommand) return this.#announce(waiting, batch)
+    const verdict = request.options && calls?.admit(waiting, this.#newest.offset, batch.now)
+    if (verdict instanceof Promise) return void verdict.then(() => waiting.isOver || this.#execute(waiting))
+    if (verdict !== undefined)
+      return this.#holdUnwritten(waiting, { kind: 'answered', answer: verdict, offset: this.#newest.offset })
+    const start = this.#records.length
     try {
       const { now } = batch
       const leading = { now, up, random, memories: this.#memories, others: this.#others, call: request }
-      const start = this.#records.length
-      const { state, count, answer, again } = engine.decide(this.#newest, request, leading, this.#records)
+      const decision = engine.decide(this.#newest, request, leading, this.#records)
+      const { state, count, answer, again } = decision
       // The log keeps it beside the records, in case the command is repeated.
-      if (count > 0 && answer.length > limits.maxBatchBytes) {
-        this.#records.length = start
+      if (count > 0 && answer.length > limits.maxBatchBytes)
         throw tooLarge(request.command, answer.length, limits.maxBatchBytes)
-      }
+      const hasReceipt = calls?.executed(waiting, decision, batch, () => this.#records.written(start))
       waiting.unsettled += 1
       waiting.outcome = again ? undefined : { kind: 'answered', answer, offset: state.offset }
       if (again) this.#scheduleStep(waiting)
-      if (count === 0) {
+      if (count === 0 && hasReceipt !== true) {
         this.#unwritten.push(waiting)
         return
       }
@@ -231,13 +240,30 @@ export class CommandExecutor {
         batch.answerBytes += answer.length
       }
     } catch (error) {
-      waiting.unsettled += 1
-      waiting.outcome = failure(request.command, error)
+      this.#records.length = start
       logCommandError(this.#options.logger ?? silentLogger, request.command, error)
-      this.#unwritten.push(waiting)
-      return
+      return this.#holdUnwritten(waiting, failure(request.command, error))
     }
     if (Math.max(this.#records.length, batch.answerBytes) >= limits.maxBatchBytes) this.#send()
+  }
+
+  /** The outcome depends on the newest state, so it is sent when that state is committed. */
+  #holdUnwritten(waiting: PendingCommand, outcome: Reply): void {
+    waiting.unsettled += 1
+    waiting.outcome = outcome
+    this.#unwritten.push(waiting)
+  }
+
+  /** Appends a batch of its own with a mark of the history. */
+  #mark(waiting: PendingCommand, mark: HistoryMark): void {
+    this.#sendIfUsed()
+    const batch = (this.#open = this.#begin())
+    const { offset } = batch.state
+    batch.history = { mark: mark.kind === 'begin' ? { ...mark, offset } : mark, metadata: [], receipts: [] }
+    batch.commands.push(waiting)
+    waiting.unsettled += 1
+    waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset }
+    this.#send()
   }
 
   #recordSchema({ state, announced }: ExecutedBatch): void {
@@ -266,7 +292,7 @@ export class CommandExecutor {
 
   /** Appends the final batch of a store that has moved. */
   #endStore(waiting: PendingCommand): void {
-    if (this.#records.length > 0 || this.#open?.announced.length) this.#send()
+    this.#sendIfUsed()
     const batch = this.#begin()
     this.#open = undefined
     waiting.unsettled += 1
@@ -291,7 +317,7 @@ export class CommandExecutor {
 
   #endTurn(): void {
     if (this.#isOver) return
-    if (this.#records.length > 0 || this.#open?.announced.length) this.#send()
+    this.#sendIfUsed()
     this.#open = undefined
     if (this.#unwritten.length === 0) return
     const unwritten = this.#unwritten
@@ -323,6 +349,10 @@ export class CommandExecutor {
     )
   }
 
+  #sendIfUsed(): void {
+    if (this.#records.length > 0 || this.#open?.announced.length || this.#open?.history) this.#send()
+  }
+
   /** Appends the open batch, in pieces if one command wrote more than fits. */
   #send(): void {
     const executed = this.#open
@@ -351,8 +381,8 @@ export class CommandExecutor {
   ): boolean {
     const header = { id, previous: this.#last.id, now: executed.now, continues, isContinued: !isLast }
     this.#bytes.length = 0
-    const { answered, announced } = isLast ? executed : nothing
-    writeBatch(this.#bytes, { ...header, records, answered, announced })
+    const { answered, announced, history } = isLast ? executed : nothing
+    writeBatch(this.#bytes, { ...header, records, answered, announced, history })
     if (!this.#options.ordering.append(this.#bytes.written())) return false
     this.#last = header
     this.#sent.push({ id, executed: isLast ? executed : undefined })

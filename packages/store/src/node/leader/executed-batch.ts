@@ -1,4 +1,6 @@
 import type { Announcement, Answered, BatchId } from '../../protocol/batch-codec.ts'
+import type { Receipt } from '../../protocol/history/archive.ts'
+import type { HistoryMark, MetadataRange } from '../../protocol/history/batch-history.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { PendingCommand } from './pending-command.ts'
 
@@ -13,6 +15,9 @@ export interface ExecutedBatch {
   readonly commands: PendingCommand[]
   /** Commands that wrote nothing and read this batch's state. */
   readonly unwritten: PendingCommand[]
+  history:
+    | { mark?: HistoryMark; readonly metadata: MetadataRange[]; readonly receipts: Receipt[] }
+    | undefined
 }
 
 /** A batch that was appended and is not committed yet. */
@@ -33,5 +38,14 @@ export interface OwnBatch {
 
 /** A batch without commands, on top of `state`. */
 export function emptyBatch(state: State, now: number): ExecutedBatch {
-  return { now, state, answered: [], answerBytes: 0, announced: [], commands: [], unwritten: [] }
+  return {
+    now,
+    state,
+    answered: [],
+    answerBytes: 0,
+    announced: [],
+    commands: [],
+    unwritten: [],
+    history: undefined,
+  }
 }

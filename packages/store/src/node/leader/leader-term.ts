@@ -1,6 +1,7 @@
 import { type Clock, limitRepeats, type Logger, type Random } from '@quorate/base'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
+import type { CallChecks } from './call-checks.ts'
 import { CommandExecutor, type ExecutorLimits, type Folded } from './command-executor.ts'
 import { LeaderUptime } from './leader-uptime.ts'
 import { PeriodicCommands } from './periodic-commands.ts'
@@ -22,7 +23,7 @@ export class LeaderTerm {
   readonly #own: PeriodicCommands
   #time: LeaderUptime | undefined
 
-  constructor(options: LeaderTermOptions, number: number, folded: Folded) {
+  constructor(options: LeaderTermOptions, number: number, folded: Folded, calls?: CallChecks) {
     const { engine, ordering, clock, random, logger, limits } = options
     this.number = number
     const couldAnswer = (): Promise<unknown> => Promise.all([ordering.confirm(), this.executor.drained()])
@@ -30,7 +31,7 @@ export class LeaderTerm {
     const up = (): number => (this.#time ??= new LeaderUptime(clock, couldAnswer)).upMs
     if ([...engine.commands.values()].some(({ every }) => every !== undefined)) up()
     this.executor = new CommandExecutor(
-      { engine, ordering, clock, random, logger: limitRepeats(logger, clock), limits, up },
+      { engine, ordering, clock, random, logger: limitRepeats(logger, clock), limits, up, calls },
       folded,
     )
     this.#own = new PeriodicCommands(engine, clock, this.executor, (command, code, message) =>

@@ -1,13 +1,26 @@
 import type { Request } from '../../state-machine/engine.ts'
 import type { CommandRequest, Reply } from '../../protocol/reply.ts'
+import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Ending } from './in-flight.ts'
 
 /** Steps of one command that may be uncommitted: enough to avoid waiting for the disk, but bounded. */
 export const maxStepsInFlight = 4
 
+/** The progress of the checks before a call with options is executed. */
+export interface CheckedOptions {
+  /** When it stops waiting for the index. */
+  readonly dueMs: number
+  /** No event up to this offset fails its condition. */
+  after: number
+  /** The hashes for its receipt, if it has an idempotency key. */
+  readonly hashes: { readonly key: Buffer; readonly input: Buffer } | undefined
+  isAdmitted: boolean
+}
+
 /** A command whose caller is waiting. */
 export class PendingCommand implements Ending {
-  readonly request: Request & Partial<CommandRequest>
+  /** With a `mark`, it appends that instead of running a command. */
+  readonly request: Request & Partial<CommandRequest> & { readonly mark?: HistoryMark }
   readonly reply: Promise<Reply>
   /** The result, which is sent once it is committed. Undefined before execution, and between the steps of a multi-step command. */
   outcome: Reply | undefined
@@ -16,6 +29,8 @@ export class PendingCommand implements Ending {
   /** Its next step is scheduled. */
   isDue = false
   isOver = false
+  /** How far its options are checked. */
+  checked: CheckedOptions | undefined
   #resolve: (reply: Reply) => void = () => undefined
 
   constructor(request: PendingCommand['request']) {

@@ -57,6 +57,21 @@ export const storeMetrics = [
     help: 'Times that a reader given to `follow` failed',
   },
   {
+    name: 'store_indexed_offset',
+    kind: 'gauge',
+    help: 'Offset up to which the events of a permanent history are indexed',
+  },
+  {
+    name: 'store_index_rebuilds',
+    kind: 'counter',
+    help: 'Times that the event index was discarded, after damage or a change of tags',
+  },
+  {
+    name: 'store_projection_failures',
+    kind: 'counter',
+    help: 'Projections that stopped on an error. Alert on any increase',
+  },
+  {
     name: 'store_state_mismatches',
     kind: 'counter',
     help: 'Comparisons that found replicas with different state hashes at the same offset. Alert on any increase',

@@ -7,6 +7,7 @@ import { Sessions } from '../leader/sessions.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { StoreError } from '../../errors.ts'
+import { type HistoryState, withMark, withReplacement } from '../../protocol/history/history-state.ts'
 import type { OrderedBatch } from '../../protocol/ordering.ts'
 import { readReplicated, type Replicated, ReplicatedReader, writeReplicated } from './snapshot.ts'
 
@@ -41,6 +42,7 @@ export class Replica {
   /** Has read what is unfinished, if that takes the place of everything. */
   #replacement: ReplicatedReader | undefined
   #folded: Folded
+  #history: HistoryState | undefined
   #executor: CommandExecutor | undefined
 
   constructor(options: ReplicaOptions) {
@@ -52,6 +54,11 @@ export class Replica {
     return this.#folded
   }
 
+  /** Undefined unless the store has permanent history, or is getting it. */
+  get history(): HistoryState | undefined {
+    return this.#history
+  }
+
   /** No multi-batch transaction is in progress. */
   get isBetweenChanges(): boolean {
     return this.#unfinished.length === 0
@@ -61,12 +68,12 @@ export class Replica {
   get isPartlyRestored(): boolean {
     // After a restart from a snapshot only the bytes tell: those of a snapshot start with 0, and those of records never do.
     const isReplacing = this.#replacement !== undefined || this.#unfinished[0]?.[0] === 0
-    return isReplacing && this.#folded.state.offset === 0
+    return (isReplacing || this.#history?.phase === 'copying') && this.#folded.state.offset === 0
   }
 
   /** Everything that a snapshot holds. Its `sessions` keep changing. */
   get replicated(): Replicated {
-    return { ...this.#folded, sessions: this.#sessions, unfinished: this.#unfinished }
+    return { ...this.#folded, sessions: this.#sessions, unfinished: this.#unfinished, history: this.#history }
   }
 
   get sessions(): Sessions<Uint8Array> {
@@ -82,9 +89,11 @@ export class Replica {
   apply(batches: readonly OrderedBatch[]): void {
     const records: Uint8Array[] = []
     const settle: (() => void)[] = []
-    for (const { bytes } of batches) {
+    for (const { position, bytes } of batches) {
       const batch = read(bytes)
       const own = this.#fold(batch, records)
+      const mark = batch.history?.mark
+      if (mark !== undefined) this.#history = withMark(this.#history, mark, { id: batch.id, position })
       if (own !== undefined) settle.push(own)
     }
     if (records.length > 0) this.#options.onStep({ state: this.#folded.state, records })
@@ -155,7 +164,8 @@ export class Replica {
       nodeId: recordedSchemaId,
       outline: replacement.memberSchemas.get(recordedSchemaId) ?? '',
     }
-    this.#take({ ...replacement, last, memberSchemas: withAnnouncements(memberSchemas, [schema]) })
+    const history = withReplacement(this.#history, replacement.history)
+    this.#take({ ...replacement, history, last, memberSchemas: withAnnouncements(memberSchemas, [schema]) })
     steps.length = 0
     onLoaded(this.#folded.state)
   }
@@ -170,7 +180,8 @@ export class Replica {
     }
   }
 
-  #take({ state, last, memberSchemas, sessions, unfinished }: Replicated): void {
+  #take({ state, last, memberSchemas, sessions, unfinished, history }: Replicated): void {
+    this.#history = history
     this.#folded = { state, last, memberSchemas }
     this.#sessions = sessions
     this.#unfinished = [...unfinished]

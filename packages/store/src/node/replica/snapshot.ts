@@ -1,7 +1,11 @@
 import { type Clock, sleep } from '@quorate/base'
 import { storedSchemaIn } from '../../protocol/announcements.ts'
-import { writeBytes } from '../../protocol/batch-codec.ts'
-import { VarintReader, writeVarint } from '../../protocol/varint.ts'
+import {
+  type HistoryState,
+  readHistoryState,
+  writeHistoryState,
+} from '../../protocol/history/history-state.ts'
+import { VarintReader, writeBytes, writeVarint } from '../../protocol/varint.ts'
 import type { Folded } from '../leader/command-executor.ts'
 import { type SessionEntry, Sessions } from '../leader/sessions.ts'
 import type { Machine } from '../../state-machine/machine.ts'
@@ -16,9 +20,11 @@ export interface Replicated extends Folded {
   readonly sessions: Sessions<Uint8Array>
   /** The records of a transaction that continues in the next batch. */
   readonly unfinished: readonly Uint8Array[]
+  readonly history?: HistoryState | undefined
 }
 
-const version = 1
+/** Earlier releases refuse the second, and so cannot compact a permanent history. */
+const versions = { plain: 1, withHistory: 2 } as const
 const lengthBytes = 4
 /** What is loaded in one go: a millisecond or two of work. */
 const sliceBytes = 32_768
@@ -134,7 +140,8 @@ async function* slices(
   }
 }
 
-function encodeHead({ last, memberSchemas, unfinished, sessions }: Replicated): Uint8Array {
+function encodeHead({ last, memberSchemas, unfinished, sessions, history }: Replicated): Uint8Array {
+  const version = history === undefined ? versions.plain : versions.withHistory
   const out = new ByteWriter()
   out.length = lengthBytes
   for (const number of [version, last.id, last.now, unfinished.length]) writeVarint(out, number)
@@ -153,6 +160,7 @@ function encodeHead({ last, memberSchemas, unfinished, sessions }: Replicated): 
       writeBytes(out, answer)
     }
   }
+  if (history !== undefined) writeHistoryState(out, history)
   out.bytes.writeUInt32BE(out.length - lengthBytes)
   return out.written()
 }
@@ -161,16 +169,18 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
   try {
     const reader = new VarintReader(bytes)
     const written = reader.varint()
-    if (written !== version) throw invalid(`it has version ${written}; this release reads version ${version}`)
+    if (written !== versions.plain && written !== versions.withHistory)
+      throw invalid(`it has version ${written}; this release reads up to version ${versions.withHistory}`)
     const last = { id: reader.varint(), now: reader.varint() }
-    const unfinished = times(reader, () => copied(reader))
-    const memberSchemas = new Map(times(reader, () => [reader.varint(), copied(reader).toString()] as const))
+    const unfinished = reader.list(() => copied(reader))
+    const memberSchemas = new Map(reader.list(() => [reader.varint(), copied(reader).toString()] as const))
     const forgottenBefore = reader.varint()
     const sessions = Sessions.restore(
-      times(reader, () => decodeSession(reader)),
+      reader.list(() => decodeSession(reader)),
       forgottenBefore,
     )
-    return { last, memberSchemas, unfinished, sessions }
+    const history = written === versions.withHistory ? readHistoryState(reader) : undefined
+    return { last, memberSchemas, unfinished, sessions, history }
   } catch (error) {
     throw error instanceof RangeError ? invalid(error.message) : error
   }
@@ -179,16 +189,8 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
 function decodeSession(reader: VarintReader): SessionEntry<Uint8Array> {
   const [id, bornAt] = [reader.varint(), reader.varint()]
   const [acknowledged, lastUsedAt] = [reader.varint(), reader.varint()]
-  const answers = times(reader, () => [reader.varint(), copied(reader)] as const)
+  const answers = reader.list(() => [reader.varint(), copied(reader)] as const)
   return { id, bornAt, acknowledged, lastUsedAt, answers }
-}
-
-/** Reads a count, and then that many items. The available bytes bound it, whatever the count claims. */
-function times<Thing>(reader: VarintReader, read: () => Thing): Thing[] {
-  const count = reader.varint()
-  const things: Thing[] = []
-  while (things.length < count) things.push(read())
-  return things
 }
 
 function copied(reader: VarintReader): Buffer {

@@ -9,8 +9,12 @@ import {
   writeBatch,
 } from '../../protocol/batch-codec.ts'
 import { StoreError } from '../../errors.ts'
+import { type HistoryMark, importMarks, markOf } from '../../protocol/history/batch-history.ts'
+import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
 import type { Follower, Leadership, OrderedBatch, Ordering } from '../../protocol/ordering.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+import { type Replicated, writeReplicated } from './snapshot.ts'
 
 /** Dependencies of a {@link StoreCopy}. */
 export interface StoreCopyOptions {
@@ -35,7 +39,7 @@ const maxWaitingBytes = 268_435_456
 const maxLagMs = 100
 
 /**
- * Replaces the state in a log backend: it appends a snapshot, and then any batches that the source commits meanwhile.
+ * Replaces the state in a log backend: it appends a permanent history, if there is one, a snapshot, and then any batches that the source commits meanwhile.
  *
  * The target's node follows the log from the start, and learns that it leads only at `finish`.
  */
@@ -51,6 +55,7 @@ export class StoreCopy {
   #waitingBytes = 0
   #sentCount = 0
   #lastId = noBatch
+  #now = 0
   #failure: StoreError | undefined
   #changed = Promise.withResolvers<void>()
   /** Serializes the writes. */
@@ -93,12 +98,33 @@ export class StoreCopy {
     }
   }
 
-  /** Starts writing a snapshot, as `writeReplicated` encodes it, whose last record has the timestamp `now`. */
-  begin(contents: AsyncIterable<Uint8Array>, now: number, after: LastBatch = { id: noBatch, now: 0 }): void {
+  /** Starts writing after the batch `after`, the last in the target's log. */
+  begin(after: LastBatch): void {
     this.#phase = 'writing'
     this.#lastId = after.id
+    this.#now = after.now
     if (after.id === finalBatch) this.#fail('its store has moved elsewhere')
-    this.#enqueue(() => this.#writeState(contents, Math.max(now, after.now)))
+  }
+
+  /** Starts a new permanent history in the target. @throws STORE_HISTORY_UNSUPPORTED */
+  beginHistory(): void {
+    assertRetainsHistory(this.#options.ordering)
+    this.#enqueue(() => this.#writeMark(markOf('begin-copy')))
+  }
+
+  /** Queues entries of that history, each piece with whole entries. */
+  addHistory(pieces: AsyncIterable<Uint8Array>): void {
+    this.#enqueue(async () => {
+      for await (const piece of pieces)
+        for (const mark of importMarks(piece, this.#maxBatchBytes)) await this.#writeMark(mark)
+    })
+  }
+
+  /** Queues a snapshot of `replicated`, which may change after the call. `now` is the timestamp of its batches. */
+  addState(engine: Machine, replicated: Replicated, now: number): void {
+    const contents = writeReplicated(engine, replicated)
+    const mark = replicated.history && markOf('resume', replicated.state.offset)
+    this.#enqueue(() => this.#writeState(contents, Math.max(now, this.#now), mark))
   }
 
   /** Queues batches that the source has committed. */
@@ -107,9 +133,12 @@ export class StoreCopy {
     this.#waitingBytes += bytes
     if (this.#waitingBytes > maxWaitingBytes) this.#fail('it cannot keep up with the writes to the source')
     this.#enqueue(async () => {
-      for (const batch of batches.map((each) => readBatch(each.bytes)))
+      for (const batch of batches.map((each) => readBatch(each.bytes))) {
+        if (batch.history?.mark)
+          this.#fail('the source is switching on permanent history. Try again afterwards')
         // The target has its own members.
         if (batch.id !== finalBatch) await this.#write({ ...batch, announced: [] })
+      }
       this.#waitingBytes -= bytes
     })
   }
@@ -149,8 +178,22 @@ export class StoreCopy {
     this.#writing.catch(() => undefined)
   }
 
-  async #writeState(contents: AsyncIterable<Uint8Array>, now: number): Promise<void> {
-    const { maxBatchBytes = 1_048_576 } = this.#options.ordering
+  get #maxBatchBytes(): number {
+    return this.#options.ordering.maxBatchBytes ?? 1_048_576
+  }
+
+  #writeMark(mark: HistoryMark): Promise<void> {
+    const header = { id: noBatch, previous: noBatch, now: this.#now, continues: false, isContinued: false }
+    const history = { mark, metadata: [], receipts: [] }
+    return this.#write({ ...header, records: new Uint8Array(), answered: [], announced: [], history })
+  }
+
+  async #writeState(
+    contents: AsyncIterable<Uint8Array>,
+    now: number,
+    mark: HistoryMark | undefined,
+  ): Promise<void> {
+    const maxBatchBytes = this.#maxBatchBytes
     const header = { id: noBatch, previous: noBatch, now, replaces: true, answered: [], announced: [] }
     let continues = false
     for await (const piece of contents) {
@@ -162,7 +205,8 @@ export class StoreCopy {
         continues = true
       }
     }
-    await this.#write({ ...header, continues, isContinued: false, records: new Uint8Array() })
+    const history = mark && { mark, metadata: [], receipts: [] }
+    await this.#write({ ...header, continues, isContinued: false, records: new Uint8Array(), history })
   }
 
   /** Appends a batch after the last one, under a new id. */

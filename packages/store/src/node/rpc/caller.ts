@@ -2,6 +2,7 @@ import { type Clock, EarliestTimer, type Random } from '@quorate/base'
 import type { Asker } from '../../protocol/asker.ts'
 import { type CommandRequest, errorOf, type Reply } from '../../protocol/reply.ts'
 import type { SessionName } from '../../protocol/batch-codec.ts'
+import { assertNotRejected } from '../../protocol/history/rejection.ts'
 import { type Ending, InFlight } from '../leader/in-flight.ts'
 import { StoreError } from '../../errors.ts'
 import type { Leadership } from '../../protocol/ordering.ts'
@@ -25,6 +26,7 @@ type Answered = Extract<Reply, { readonly kind: 'answered' }>
 interface Call extends Ending {
   readonly command: string
   readonly input: Uint8Array
+  readonly options: CommandRequest['options']
   readonly onBehalfOf: Asker | undefined
   readonly dueMs: number
   readonly take: (answer: Uint8Array) => unknown
@@ -73,6 +75,7 @@ export class Caller {
     command: string,
     input: Uint8Array,
     take: (answer: Uint8Array) => Answer,
+    options?: CommandRequest['options'],
     onBehalfOf?: Asker,
   ): Promise<Answer> {
     return new Promise<any>((resolve, reject) => {
@@ -83,6 +86,7 @@ export class Caller {
       const call: Call = {
         command,
         input,
+        options,
         onBehalfOf,
         dueMs,
         take,
@@ -138,9 +142,9 @@ export class Caller {
     const { leaderId, term } = this.#leadership ?? {}
     if (leaderId === undefined || term === undefined) return
     const attempt = ++call.attempt
-    const { session, sequence, command, input, onBehalfOf } = call
+    const { session, sequence, command, input, options, onBehalfOf } = call
     const acknowledged = this.#acknowledged(call)
-    const request = { term, session, sequence, acknowledged, command, input, onBehalfOf }
+    const request = { term, session, sequence, acknowledged, command, input, options, onBehalfOf }
     const wasUncertain = call.isUncertain
     call.isUncertain = true
     this.#options.send(leaderId, request).then(
@@ -182,6 +186,7 @@ export class Caller {
     if (call.answered === undefined) return
     const { take, resolve, reject } = this.#settle(call)
     try {
+      assertNotRejected(call.answered.answer)
       resolve(take(call.answered.answer))
     } catch (error) {
       reject(error)

@@ -1,6 +1,8 @@
 import { clusterAction } from '@quorate/raft-rpc'
 import { missingNeed, type Need, RpcError } from '@quorate/transport'
 import { announceCommand, endCommand } from '../../protocol/announcements.ts'
+import { decodePageRequest, eventsCommand, historyCommand } from '../../protocol/history/pages.ts'
+import type { Query } from '../../protocol/history/query.ts'
 import { type CommandRequest, notLeader, failure, type Reply } from '../../protocol/reply.ts'
 import type { Request } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
@@ -9,14 +11,16 @@ import type { Asker } from '../../protocol/asker.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 
 /** Commands of the nodes themselves. */
-const ofNodes: ReadonlySet<string> = new Set([announceCommand, endCommand])
+const ofNodes: ReadonlySet<string> = new Set([announceCommand, endCommand, historyCommand])
+
+type GuardedRequest = Pick<CommandRequest, 'onBehalfOf' | 'options' | keyof Request>
 
 /** Authorizes commands. */
 export class CommandGuard {
-  readonly #engine: Pick<Machine, 'decodeInput'>
+  readonly #engine: Pick<Machine, 'decodeInput' | 'events'>
   readonly #authorization: StoreAuthorization
 
-  constructor(engine: Pick<Machine, 'decodeInput'>, authorization: StoreAuthorization) {
+  constructor(engine: Pick<Machine, 'decodeInput' | 'events'>, authorization: StoreAuthorization) {
     this.#engine = engine
     this.#authorization = authorization
   }
@@ -27,10 +31,7 @@ export class CommandGuard {
    *
    * @param asker - the sender; undefined for this process itself
    */
-  refusal(
-    request: Pick<CommandRequest, 'onBehalfOf' | keyof Request>,
-    asker: Asker | undefined,
-  ): Reply | undefined {
+  refusal(request: GuardedRequest, asker: Asker | undefined): Reply | undefined {
     const { onBehalfOf } = request
     try {
       if (asker !== undefined)
@@ -45,7 +46,7 @@ export class CommandGuard {
 
   /** @throws STORE_NOT_AUTHORIZED */
   #assertAllowed(
-    request: Request,
+    request: GuardedRequest,
     asker: Asker,
     needs: readonly Need[] = this.#needsOf(request, asker),
   ): void {
@@ -59,11 +60,32 @@ export class CommandGuard {
     throw new StoreError('STORE_NOT_AUTHORIZED', message, { operation, resourceType })
   }
 
-  #needsOf(request: Request, { principal }: Asker): readonly Need[] {
-    const { command } = request
+  #needsOf(request: GuardedRequest, { principal }: Asker): readonly Need[] {
+    const { command, options } = request
     if (ofNodes.has(command)) return [clusterAction]
+    if (command === eventsCommand) {
+      const { isFromNode, isOfReceipts, query } = decodePageRequest(request.input)
+      return isFromNode === true || isOfReceipts === true
+        ? [clusterAction]
+        : this.#eventNeeds(query, principal)
+    }
     const input = this.#engine.decodeInput(request)
     // Nothing is done for what is not understood.
-    return input === undefined ? [] : this.#authorization.commandNeeds({ principal, command, input })
+    const needs = input === undefined ? [] : this.#authorization.commandNeeds({ principal, command, input })
+    if (options?.isFromNode === true) return [...needs, clusterAction]
+    // A failed condition shows that a matching event exists.
+    return options?.condition ? [...needs, ...this.#eventNeeds(options.condition.query, principal)] : needs
+  }
+
+  /** @throws STORE_NOT_AUTHORIZED */
+  #eventNeeds(query: Query, principal: Asker['principal']): readonly Need[] {
+    const filters = query.map(({ tags, typeIds }) => ({
+      tags,
+      types: [...new Set(typeIds.map((id) => this.#engine.events.nameOf(id)))],
+    }))
+    const needs = this.#authorization.eventNeeds?.({ principal, filters })
+    if (needs !== undefined) return needs
+    const message = `${principal} may not read these events: the store's authorization does not allow it in eventNeeds`
+    throw new StoreError('STORE_NOT_AUTHORIZED', message)
   }
 }

@@ -2,6 +2,7 @@ import { type Attempt, callsOf, type Execute } from '../../state-machine/command
 import { Refusal } from '../../state-machine/commands/refusal.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
+import { parseCall } from '../../protocol/history/call-options.ts'
 import type { Caller } from './caller.ts'
 
 /** The commands of a definition, in the two ways in which they can be called. */
@@ -10,22 +11,31 @@ export interface Commands<D extends Definition> {
   readonly attempt: Attempt<D>
 }
 
-/** The commands of `engine`, called through `caller`. `watch` receives every call in flight. */
+/** Options of {@link commandsOf}. */
+export interface CommandsOptions {
+  /** Receives every call in flight. */
+  readonly watch?: ((call: Promise<unknown>) => Promise<unknown>) | undefined
+  /** See `Call.isFromNode`. @default false */
+  readonly isFromNode?: boolean
+}
+
+/** The commands of `engine`, called through `caller`. */
 export function commandsOf<D extends Definition>(
   engine: Engine<D>,
   caller: Pick<Caller, 'call'>,
-  watch: (call: Promise<unknown>) => Promise<unknown> = (call) => call,
+  { watch = (call) => call, isFromNode = false }: CommandsOptions = {},
 ): Commands<D> {
   const calls = (take: (answer: Uint8Array) => unknown): object => {
-    const call = (command: string, input: unknown): Promise<unknown> => {
+    const call = (command: string, input: unknown, given: unknown): Promise<unknown> => {
       try {
-        return caller.call(command, engine.encodeInput(command, input), take)
+        const options = parseCall(given, engine.events, isFromNode)
+        return caller.call(command, engine.encodeInput(command, input), take, options)
       } catch (error) {
         // What cannot be sent is a rejection too. An async function would cost every call two more promise jobs.
         return Promise.reject(error)
       }
     }
-    return callsOf(engine.commands.keys(), (command, input) => watch(call(command, input)))
+    return callsOf(engine.commands.keys(), (command, input, options) => watch(call(command, input, options)))
   }
   const answerOf = (answer: Uint8Array): unknown => engine.decodeAnswer(answer)
   return {

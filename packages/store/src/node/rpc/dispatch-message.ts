@@ -1,6 +1,5 @@
 import { encodeView, type NodeView } from '../../protocol/messages/view-message.ts'
 import type { CommandRequest, Reply } from '../../protocol/reply.ts'
-import type { Request } from '../../state-machine/engine.ts'
 import { answerForwarded } from './forwarder.ts'
 import { answerRead } from '../../protocol/messages/read-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
@@ -10,7 +9,7 @@ export interface MessageHandlers {
   /** Executes a command, if this node is the leader. */
   command(request: CommandRequest): Promise<Reply>
   /** Runs a command on what this node has. */
-  read(request: Request): Reply
+  read(request: CommandRequest): Reply | Promise<Reply>
   view(): NodeView
   /** Compares the report of another node with what was folded here. */
   audit(report: Uint8Array): Uint8Array

@@ -48,7 +48,16 @@ export class TransactionCaller {
   }
 
   /** See `Store.within`. */
-  call<Answer>(command: string, input: Uint8Array, take: (answer: Uint8Array) => Answer): Promise<Answer> {
+  call<Answer>(
+    command: string,
+    input: Uint8Array,
+    take: (answer: Uint8Array) => Answer,
+    options?: object,
+  ): Promise<Answer> {
+    if (options !== undefined) {
+      const message = `${command}: within() does not support unchanged, idempotencyKey or metadata; the command was not executed`
+      throw new StoreError('STORE_TRANSACTION_UNSUPPORTED', message, { command })
+    }
     const { clock, timeoutMs } = this.#options
     const deadline = new AbortController()
     const cancel = clock.setTimer(timeoutMs, () => deadline.abort(timedOut(command, timeoutMs)))

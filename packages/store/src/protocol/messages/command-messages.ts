@@ -1,6 +1,6 @@
 import type { Asker } from '../asker.ts'
-import { writeBytes } from '../batch-codec.ts'
-import { VarintReader, writeVarint } from '../varint.ts'
+import { readCall, writeCall } from '../history/call-options.ts'
+import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
 import type { CommandRequest, Reply } from '../reply.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { messageType } from './message-type.ts'
@@ -9,7 +9,9 @@ import { messageType } from './message-type.ts'
 export type BundledReply = Reply | { readonly kind: 'pending' }
 
 const version = 1
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
+/** Wraps a command that has options. A leader of an earlier release refuses it, instead of ignoring them. */
+const withOptions = '.call'
+const scratch = new ByteWriter()
 /** The place of a kind is its number on the wire. */
 const kinds = ['answered', 'failed', 'not-leader', 'outcome-unknown', 'session-expired', 'pending'] as const
 
@@ -22,7 +24,8 @@ export function encodeRequests(requests: readonly CommandRequest[]): Uint8Array 
   if (onBehalfOf !== undefined) writeAsker(out, onBehalfOf)
   for (const number of [version, term, session.id, session.bornAt, acknowledged]) writeVarint(out, number)
   let last = { command: first.command, bytes: Buffer.from(first.command) }
-  for (const { sequence, command, input } of requests) {
+  for (const request of requests) {
+    const { sequence, command, input } = wrapped(request)
     writeVarint(out, sequence)
     if (command !== last.command) last = { command, bytes: Buffer.from(command) }
     writeBytes(out, last.bytes)
@@ -45,7 +48,7 @@ export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
   let written = reader.varint()
   let onBehalfOf: Asker | undefined
   if (written === messageType.onBehalf) {
-    onBehalfOf = { principal: text(reader), remoteAddress: text(reader) }
+    onBehalfOf = { principal: reader.text(), remoteAddress: reader.text() }
     written = reader.varint()
   }
   assertVersion(written)
@@ -55,9 +58,10 @@ export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
   const requests: CommandRequest[] = []
   while (reader.left > 0) {
     const sequence = reader.varint()
-    const command = text(reader)
+    const command = reader.text()
     const input = reader.take(reader.varint())
-    requests.push({ term, session, acknowledged, sequence, command, input, onBehalfOf })
+    const request = { term, session, acknowledged, sequence, command, input, onBehalfOf }
+    requests.push(command === withOptions ? unwrapped(request) : request)
   }
   return requests
 }
@@ -92,7 +96,7 @@ function decodeReply(reader: VarintReader): BundledReply {
     case 'answered':
       return { kind, answer: reader.take(reader.varint()), offset: reader.varint() }
     case 'failed':
-      return { kind, code: text(reader), message: text(reader) }
+      return { kind, code: reader.text(), message: reader.text() }
     case 'session-expired':
       return { kind, offset: reader.varint() }
     case 'not-leader':
@@ -103,8 +107,19 @@ function decodeReply(reader: VarintReader): BundledReply {
   throw new RangeError(`unknown reply kind ${number}`)
 }
 
-function text(reader: VarintReader): string {
-  return decoder.decode(reader.take(reader.varint()))
+function wrapped(request: CommandRequest): Pick<CommandRequest, 'sequence' | 'command' | 'input'> {
+  const { sequence, command, input, options } = request
+  if (options === undefined) return request
+  scratch.length = 0
+  writeText(scratch, command)
+  writeBytes(scratch, input)
+  writeCall(scratch, options)
+  return { sequence, command: withOptions, input: scratch.written() }
+}
+
+function unwrapped(request: CommandRequest): CommandRequest {
+  const from = new VarintReader(request.input)
+  return { ...request, command: from.text(), input: from.bytes(), options: readCall(from) }
 }
 
 function writeAsker(out: ByteWriter, { principal, remoteAddress }: Asker): void {

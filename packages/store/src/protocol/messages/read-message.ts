@@ -1,6 +1,6 @@
 import { decodeReplies, decodeRequests, encodeReplies, encodeRequests } from './command-messages.ts'
 import type { Request } from '../../state-machine/engine.ts'
-import type { Reply } from '../reply.ts'
+import type { CommandRequest, Reply } from '../reply.ts'
 import { messageType } from './message-type.ts'
 
 /** It belongs to no term or session, so a retry reads again. */
@@ -12,10 +12,13 @@ export function encodeRead(request: Request): Uint8Array {
 }
 
 /** Handles it with `answer`. @throws RangeError for a malformed message */
-export function answerRead(bytes: Uint8Array, answer: (request: Request) => Reply): Uint8Array {
+export async function answerRead(
+  bytes: Uint8Array,
+  answer: (request: CommandRequest) => Reply | Promise<Reply>,
+): Promise<Uint8Array> {
   const [request] = decodeRequests(bytes.subarray(1))
   if (request === undefined) throw new RangeError('the read request contains no command')
-  return encodeReplies([answer(request)])
+  return encodeReplies([await answer(request)])
 }
 
 /** @throws RangeError */

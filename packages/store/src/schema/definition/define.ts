@@ -21,6 +21,7 @@ import type {
   Value,
 } from './parts.ts'
 import { declared, type Fields, type FieldsOrObject } from './fields.ts'
+import type { EventOptions, Indexed } from './events.ts'
 import type { Migration } from './migration.ts'
 import type { Rows } from './rows.ts'
 
@@ -77,8 +78,8 @@ export function value<T extends z.ZodType>(id: number, schema: T, initial: z.out
 }
 
 /**
- * Declares an event: a record of something that happened. By itself it changes nothing and is visible only to readers of the
- * log. With `changes`, it derives table writes that need no records of their own.
+ * Declares an event: a record of something that happened. By itself it changes nothing. A store with permanent history
+ * finds it by its type and its `tags`. With `changes`, it derives table writes that need no records of their own.
  *
  *     const OrderShipped = event(3, { id: z.string() }).changes({ orders }, (tx, { id }) =>
  *       tx.orders.patch(id, { shipped: true }),
@@ -87,8 +88,10 @@ export function value<T extends z.ZodType>(id: number, schema: T, initial: z.out
 export function event<const Id extends number, F extends Fields>(
   id: Id,
   fields: FieldsOrObject<F>,
+  { tags, upcasts, ...unknown }: EventOptions<NoInfer<F>> = {},
 ): PlainEvent<F, Id> {
-  const plain = { kind: 'event', id, ...declared(fields), uses: {} } as const
+  const indexed: Indexed = { tags, upcasts, unknownOptions: Object.keys(unknown) }
+  const plain = { kind: 'event', id, ...declared(fields), uses: {}, ...indexed } as const
   return {
     ...plain,
     changes<U extends Uses>(uses: U, fold: (tx: Tx<U>, event: Row<F>, at: At) => unknown) {

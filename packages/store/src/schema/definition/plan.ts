@@ -1,6 +1,7 @@
 import type { Any } from './any.ts'
 import { StoreError } from '../../errors.ts'
-import type { AnyCommand, Data, Definition, Scope, Uses } from './parts.ts'
+import type { Indexed } from './events.ts'
+import type { AnyCommand, Data, Definition, Event, Scope, Uses } from './parts.ts'
 
 /** A part that has records of its own. */
 type Recorded = Exclude<Data, Scope<Any> | { readonly kind: 'memory' }>
@@ -51,6 +52,13 @@ export function planOf(definition: Definition): Plan {
   const visit = (inner: Definition, ids: readonly number[], prefix: string): ScopePlan => {
     const scope = { definition: inner, slots: new Map<object, Slot>(), scopes: new Map<object, ScopePlan>() }
     const names = new Map<number, string>()
+    const claim = (id: number, name: string): void => {
+      if (!Number.isInteger(id) || id < 0 || id > 0xffff_ffff)
+        throw invalid(`${prefix}${name}: ${id} is not a record id; use 1, 2, 3 ...`)
+      const other = names.get(id)
+      if (other !== undefined) throw invalid(`${prefix}${other} and ${prefix}${name} share record id ${id}`)
+      names.set(id, name)
+    }
     for (const [name, part] of Object.entries(inner)) {
       const path = prefix + name
       if (name === '' || name === '__proto__' || name.includes('.'))
@@ -60,16 +68,16 @@ export function planOf(definition: Definition): Plan {
       if (part.kind === 'command') commands.set(path, { command: part, scope })
       if (part.kind === 'command' || part.kind === 'memory') continue
       const { id } = part
-      if (!Number.isInteger(id) || id < 0 || id > 0xffff_ffff)
-        throw invalid(`${path}: ${id} is not a record id; use 1, 2, 3 ...`)
-      const other = names.get(id)
-      if (other !== undefined) throw invalid(`${prefix}${other} and ${path} share record id ${id}`)
-      names.set(id, name)
+      claim(id, name)
       if (part.kind === 'scope') scope.scopes.set(part, visit(part.definition, [...ids, id], `${path}.`))
       else {
         const slot = { part, index: slots.length, ids: [...ids, id], name: path, scope }
         slots.push(slot)
         scope.slots.set(part, slot)
+        for (const earlier of part.kind === 'event' ? earlierVersionsOf(part, path) : []) {
+          claim(earlier.id, `${name}'s upcast`)
+          slots.push({ part: earlier, index: slots.length, ids: [...ids, earlier.id], name: path, scope })
+        }
       }
     }
     for (const [name, part] of Object.entries(inner))
@@ -77,6 +85,23 @@ export function planOf(definition: Definition): Plan {
     return scope
   }
   return { root: visit(definition, [], ''), slots, commands }
+}
+
+/** An event for each upcast, with its own record id and fields. @throws STORE_DEFINITION_INVALID for invalid options */
+function earlierVersionsOf(event: Event<Any> & Indexed, name: string): (Event<Any> & Indexed)[] {
+  const { tags, upcasts = [], unknownOptions: [unknown] = [] } = event
+  if (unknown !== undefined)
+    throw invalid(`${name}: an event has no option '${unknown}'; its options are tags and upcasts`)
+  if (tags !== undefined && typeof tags !== 'function')
+    throw invalid(`${name}: tags must be a function that returns the tags of an event`)
+  if (
+    !Array.isArray(upcasts) ||
+    !upcasts.every((each) => each?.kind === 'upcast' && typeof each.up === 'function')
+  )
+    throw invalid(`${name}: upcasts must be an array of upcast(id, fields, up)`)
+  return upcasts.map(({ id, fields, object, up }) =>
+    Object.assign({}, event, { id, fields, object, readAs: { event, up } }),
+  )
 }
 
 /** The slots that `uses` reaches, directly or through events and scopes. */

@@ -9,7 +9,7 @@ export function differences(older: Outline, newer: Outline): string[] {
     const now = newer[id]
     if (now === undefined)
       return [`${was.name}: record id ${id} was removed, but the log may still have its records`]
-    return [...partDifferences(was, now), ...addedUses(was, now, older, newer)]
+    return partDifferences(was, now).concat(addedUses(was, now, older, newer))
   })
 }
 
@@ -46,7 +46,8 @@ export function partDifferences(was: Part, now: Part): string[] {
   if (was.kind === 'event' && now.kind === 'event' && was.changes && !now.changes)
     return [`${name} no longer has \`changes\`; old records still need them`]
   return fieldProblems(was.fields, now.fields).map(
-    ({ field, text }) => `${name}.${field} ${text}; keep the ${now.kind}, and add one with a new record id`,
+    ({ field, text }) =>
+      `${name}.${field} ${text}; keep the ${now.kind}, and add one with a new record id${now.kind === 'event' ? ' (see upcast)' : ''}`,
   )
 }
 

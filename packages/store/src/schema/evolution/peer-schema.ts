@@ -41,12 +41,12 @@ export class PeerSchema {
    * It preserves unknown tables, values and fields. It cannot derive the effects of an unknown record, or read a value of an
    * unexpected type.
    */
-  canFold(ids: readonly number[], from: ByteReader): boolean {
+  canFold(ids: readonly number[], from: ByteReader, mustBeKnown: boolean = false): boolean {
     const part = this.#outline[ids.join('.')]
     const count = from.array() - 2
     from.skip()
     const itsAction = from.number()
-    if (part === undefined) return itsAction !== action.fold
+    if (part === undefined) return itsAction !== action.fold && !mustBeKnown
     if (itsAction === action.fold && part.kind === 'table') return this.#canFoldMigrated(part, count, from)
     if (itsAction === action.fold && 'fields' in part && count > part.fields.length) return false
     if (itsAction === action.fold && part.kind === 'event' && !part.changes) return false

@@ -1,5 +1,6 @@
 import type { Any } from '../../schema/definition/any.ts'
 import type { AnyCommand, Command, NewRow, Scope } from '../../schema/definition/parts.ts'
+import type { CallOptions, EventType } from '../../schema/definition/events.ts'
 import type { Fields } from '../../schema/definition/fields.ts'
 import type { Again } from './command.ts'
 import type { Refusal } from './refusal.ts'
@@ -15,28 +16,36 @@ export type Runnable<D> = {
   [Name in keyof D]: D[Name] extends AnyCommand ? Name : D[Name] extends Scope<Any> ? Name : never
 }[keyof D]
 
+/**
+ * A command as its caller sees it. The form without options comes last, so that the function can still be passed to `map`.
+ */
+interface Callable<I extends Fields, Result, Type extends string> {
+  (input: Input<I>[0], options: CallOptions<Type> | undefined): Promise<Result>
+  (...input: Input<I>): Promise<Result>
+}
+
 /** Every command, by name. A refusal rejects the promise. */
-export type Execute<D> = {
+export type Execute<D, Type extends string = EventType<D>> = {
   readonly [Name in Runnable<D>]: D[Name] extends Command<Any, infer I, infer Answer>
-    ? (...input: Input<I>) => Promise<Exclude<Answer, Refusal | Again>>
+    ? Callable<I, Exclude<Answer, Refusal | Again>, Type>
     : D[Name] extends Scope<infer Inner>
-      ? Execute<Inner>
+      ? Execute<Inner, Type>
       : never
 }
 
 /** Every command, by name. A refusal is returned as part of the typed result. */
-export type Attempt<D> = {
+export type Attempt<D, Type extends string = EventType<D>> = {
   readonly [Name in Runnable<D>]: D[Name] extends Command<Any, infer I, infer Answer>
-    ? (...input: Input<I>) => Promise<Exclude<Answer, Again>>
+    ? Callable<I, Exclude<Answer, Again>, Type>
     : D[Name] extends Scope<infer Inner>
-      ? Attempt<Inner>
+      ? Attempt<Inner, Type>
       : never
 }
 
 /** Functions for commands, by their names: `scope.name` is `name` in `scope`. Each does `call`. */
 export function callsOf(
   commands: Iterable<string>,
-  call: (command: string, input: unknown) => unknown,
+  call: (command: string, input: unknown, options: unknown) => unknown,
 ): object {
   const calls: Record<string, unknown> = {}
   for (const command of commands) {
@@ -47,7 +56,7 @@ export function callsOf(
       if (!Object.hasOwn(scope, outer)) scope[outer] = {}
       scope = scope[outer] as Record<string, unknown>
     }
-    scope[name] = (input: unknown) => call(command, input)
+    scope[name] = (input: unknown, options?: unknown) => call(command, input, options)
   }
   return calls
 }

@@ -1,5 +1,6 @@
 import type { CommandPlan } from '../../schema/definition/plan.ts'
 import type { Compiled } from '../apply/compiled.ts'
+import type { WrittenEvent } from '../events/event-catalog.ts'
 import type { State } from '../image/state.ts'
 import { type Leading, Transaction } from './transaction.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -19,6 +20,8 @@ export interface Decision {
   readonly refused: boolean
   /** Commit these writes, let other commands run, then run it again with the same input. `answer` is then meaningless. */
   readonly again: boolean
+  /** The events among the records, if the definition has tags. */
+  readonly events?: readonly WrittenEvent[]
 }
 
 /** Runs a command whose input is checked, and appends what it writes to `out`. See `Engine.decide`. */

@@ -190,10 +190,10 @@ export class Transaction extends RecordApplier {
     }
   }
 
-  #checkOthers({ slot }: PartHandler, start: number): void {
+  #checkOthers({ slot, mustBeKnown }: PartHandler, start: number): void {
     for (const other of this.#leading.others ?? []) {
       const record = this.compiled.reader.reset(this.#out.bytes, start, this.#out.length)
-      if (other.canFold(slot.ids, record)) continue
+      if (other.canFold(slot.ids, record, mustBeKnown)) continue
       this.#out.length = start
       const message = `a member runs a definition that cannot read this ${slot.name} record; retry when all members are upgraded`
       throw new StoreError('STORE_UPGRADE_PENDING', message, { part: slot.name })

@@ -1,25 +1,56 @@
 import type { Any } from '../../schema/definition/any.ts'
 import type { Event, Followed } from '../../schema/definition/parts.ts'
 import { type Slot, slotsUsed } from '../../schema/definition/plan.ts'
-import { type ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import type { FieldsCodec } from '../../schema/codecs/fields.ts'
+import { fieldsCodecOf } from '../../schema/codecs/schema.ts'
+import type { Indexed, Upcast } from '../../schema/definition/events.ts'
+import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import { action } from '../../schema/record.ts'
-import type { PartShape } from '../../schema/codecs/shape.ts'
+import type { FieldShapes, PartShape } from '../../schema/codecs/shape.ts'
 import { DataHandler } from './data-handler.ts'
-import type { Access, Folding, PartHandler } from './part-handler.ts'
+import type { Access, Folding, PartHandler, Shown } from './part-handler.ts'
 
-/** Has tables follow from events. An event has no image of its own. */
+const scratch = new ByteWriter()
+
+/** Runs the `changes` of an event, and reads an earlier version as the current one. An event has no image of its own. */
 export class EventHandler extends DataHandler implements PartHandler {
   readonly empty = undefined
   readonly shape: PartShape
+  readonly typeId: string
+  readonly tags: Indexed['tags']
+  /** The upcast, if this is an earlier version. */
+  readonly up: Upcast['up'] | undefined
+  /** A member that does not know this event would leave it out of streams and conditions. */
+  readonly mustBeKnown: boolean
   readonly #follow: Followed['follow'] | undefined
+  readonly #currentFields: FieldsCodec | undefined
 
   /** @throws ValueError */
-  constructor(slot: Slot, event: Event<Any> & Partial<Followed>) {
+  constructor(slot: Slot, event: Event<Any> & Partial<Followed> & Indexed) {
     super(slot, event, event.follow === undefined ? action.tell : action.fold)
+    this.typeId = slot.ids.join('.')
+    this.tags = event.tags
+    this.up = event.readAs?.up
+    this.mustBeKnown = event.tags !== undefined || event.upcasts !== undefined
     this.#follow = event.follow
+    this.#currentFields = event.readAs && fieldsCodecOf(event.readAs.event)
     const changes = event.follow !== undefined
     const uses = Array.from(slotsUsed(slot.scope, event.uses), ({ ids }) => ids.join('.')).toSorted()
-    this.shape = { kind: 'event', changes, ...(changes && { uses }), fields: this.fields.shapes }
+    this.shape = { kind: 'event', changes, ...(changes && { uses }), fields: this.storedFields }
+  }
+
+  get storedFields(): FieldShapes {
+    return this.fields.shapes
+  }
+
+  /** Reads the rest of a record, in the current version. @throws UnreadableBytesError, ValueError, and what the upcast throws */
+  dataOf(itsAction: number, count: number, from: ByteReader): unknown {
+    return this.#current(this.read(itsAction, count, from))
+  }
+
+  override show(itsAction: number, count: number, from: ByteReader): Shown {
+    return { data: this.dataOf(itsAction, count, from) }
   }
 
   fold(itsAction: number, count: number, from: ByteReader, folding: Folding): void {
@@ -30,12 +61,21 @@ export class EventHandler extends DataHandler implements PartHandler {
     if (itsAction === action.tell) return
     if (this.#follow === undefined)
       throw new UnreadableBytesError('it changed tables, and the event no longer has `changes`')
-    folding.follow(this.slot, this.#follow, data)
+    folding.follow(this.slot, this.#follow, this.#current(data))
   }
 
   *snapshot(): Generator<void, void, undefined> {}
 
   writer(access: Access): unknown {
     return (data: unknown) => access.write(this, { data })
+  }
+
+  /** Encoding the upcast's result validates it, and fills in defaults. */
+  #current(stored: unknown): unknown {
+    if (this.#currentFields === undefined) return stored
+    const data = this.up?.(stored as never)
+    scratch.length = 0
+    const count = this.#currentFields.write(scratch, data, 'stored')
+    return this.#currentFields.read(new ByteReader().reset(scratch.written()), count)
   }
 }

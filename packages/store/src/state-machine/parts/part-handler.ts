@@ -43,6 +43,8 @@ export interface PartHandler {
   readonly shape: PartShape
   /** The schema of what a command writes, if it has conversions. */
   readonly converting: Schema | undefined
+  /** Its records are written only when every member's definition has the part. */
+  readonly mustBeKnown?: boolean
   /** Reads the remaining `count` values of a record, and applies it. @throws UnreadableBytesError */
   fold(action: number, count: number, from: ByteReader, folding: Folding): void
   /** Reads the rest of a record; of a snapshot's group of rows, one for each row; undefined for a marker. @throws UnreadableBytesError */

@@ -1,0 +1,47 @@
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { hasHistory, prefixBytes } from './backup-format.ts'
+import { type BackupSource, readSource, writeDestination } from './backup-io.ts'
+
+/** A backup that can be read twice if it holds a history. */
+export interface Spooled extends AsyncDisposable {
+  readonly source: BackupSource
+}
+
+/**
+ * Copies a stream with a permanent history to a temporary file. A restore reads it once to verify it and once to write it, and
+ * it need not fit into memory.
+ *
+ * @throws STORE_BACKUP_IO, the stream's error, the signal's reason
+ */
+export async function spool(from: BackupSource, signal: AbortSignal | undefined): Promise<Spooled> {
+  const keep = async (): Promise<void> => undefined
+  if (typeof from === 'string') return { source: from, [Symbol.asyncDispose]: keep }
+  const rest = readSource(from, signal)
+  const first: Uint8Array[] = []
+  for (let bytes = 0; bytes < prefixBytes;) {
+    const { done, value } = await rest.next()
+    if (done === true) break
+    // The decoder reports a stream that yields text.
+    first.push(value instanceof Uint8Array ? Buffer.from(value) : value)
+    bytes += value instanceof Uint8Array ? value.length : Infinity
+  }
+  async function* whole(): AsyncGenerator<Uint8Array, void, undefined> {
+    try {
+      yield* first
+      yield* rest
+    } finally {
+      await rest.return()
+    }
+  }
+  if (!first.every((piece) => piece instanceof Uint8Array) || !hasHistory(Buffer.concat(first)))
+    return { source: whole(), [Symbol.asyncDispose]: keep }
+  const directory = await mkdtemp(join(tmpdir(), 'quorate-restore-'))
+  const remove = (): Promise<void> => rm(directory, { recursive: true, force: true })
+  const source = join(directory, 'backup')
+  await writeDestination(source, whole(), signal).catch((error: unknown) =>
+    remove().then(() => Promise.reject(error)),
+  )
+  return { source, [Symbol.asyncDispose]: remove }
+}

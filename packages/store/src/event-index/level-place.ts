@@ -1,0 +1,113 @@
+import { mkdtemp, readdir, rename, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { errorCode } from '@quorate/base'
+import type { Level } from 'level'
+import { IndexDamagedError, type IndexPlace, type IndexStorage } from './storage.ts'
+
+/** Bytes of LevelDB's write buffer. Its write-ahead logs hold at most two of them. */
+export const writeBufferBytes = 8_388_608
+
+const temporaryPrefix = 'quorate-events-'
+
+/** Keeps an index in LevelDB, in the subdirectory `event-index` of `parent`. */
+export function levelPlace(parent: string): IndexPlace {
+  const path = join(parent, 'event-index')
+  return {
+    async open(isFresh) {
+      if (isFresh) await remove(path)
+      return storageOn(await openLevel(path))
+    },
+  }
+}
+
+/** Keeps an index in a temporary directory, which is deleted with the store or else by a later process. */
+export function temporaryPlace(): IndexPlace {
+  let parent: string | undefined
+  return {
+    async open(isFresh) {
+      if (parent === undefined) await removeAbandoned()
+      parent ??= await mkdtemp(join(tmpdir(), `${temporaryPrefix}${process.pid}-`))
+      return levelPlace(parent).open(isFresh)
+    },
+    release: async () => void (parent !== undefined && (await rm(parent, { recursive: true, force: true }))),
+  }
+}
+
+async function openLevel(path: string): Promise<Level<string, Uint8Array>> {
+  // Most stores have no permanent history, and need not load it.
+  const { Level } = await import('level')
+  const options = { writeBufferSize: writeBufferBytes, maxFileSize: 8_388_608, compression: false }
+  const database = new Level<string, Uint8Array>(path, { valueEncoding: 'buffer', ...options })
+  try {
+    await database.open()
+    return database
+  } catch (error) {
+    const cause = (error as Error).cause ?? error
+    // A manifest that names a missing file gives an I/O error.
+    throw String(cause).endsWith('No such file or directory')
+      ? new IndexDamagedError(String(cause))
+      : classified(cause)
+  }
+}
+
+function storageOn(database: Level<string, Uint8Array>): IndexStorage {
+  const rethrow = (error: unknown): never => {
+    throw classified(error)
+  }
+  return {
+    get(key) {
+      try {
+        return database.getSync(key)
+      } catch (error) {
+        return rethrow(error)
+      }
+    },
+    getMany: (keys) => database.getMany(keys).catch(rethrow),
+    write(entries) {
+      const batch = database.batch()
+      for (const [key, value] of entries) batch.put(key, value)
+      // After a power cut, LevelDB can have a later write without an earlier one that was not synced.
+      return batch.write({ sync: true }).catch(rethrow)
+    },
+    close: () => database.close(),
+  }
+}
+
+function classified(error: unknown): unknown {
+  const isDamage =
+    errorCode(error) === 'LEVEL_CORRUPTION' || /Corruption|Invalid argument/.test(String(error))
+  return isDamage ? new IndexDamagedError(String(error), { cause: error }) : error
+}
+
+/** Renames first, so that a crash cannot leave half of a database. */
+async function remove(path: string): Promise<void> {
+  const removed = `${path}.removed`
+  await rm(removed, { recursive: true, force: true })
+  await rename(path, removed).catch(
+    (error: unknown) => errorCode(error) === 'ENOENT' || Promise.reject(error),
+  )
+  await rm(removed, { recursive: true, force: true })
+}
+
+/** Deletes the temporary indexes of killed processes. A failure only leaves one in place. */
+async function removeAbandoned(): Promise<void> {
+  for (const name of await readdir(tmpdir())) {
+    const [, pid] = new RegExp(`^${temporaryPrefix}(\\d+)-`).exec(name) ?? []
+    if (pid === undefined || isRunning(Number(pid))) continue
+    const path = join(tmpdir(), name)
+    // A process in another container may share the directory, and then holds the lock.
+    await openLevel(join(path, 'event-index'))
+      .then((database) => database.close())
+      .then(() => rm(path, { recursive: true, force: true }))
+      .catch(() => undefined)
+  }
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch (error) {
+    return errorCode(error) !== 'ESRCH'
+  }
+}

@@ -1,0 +1,44 @@
+import type { EventOf, EventQuery, EventType } from '../../schema/definition/events.ts'
+
+/** Options of `subscribe`. */
+export interface SubscribeOptions<Type extends string = string> extends EventQuery<Type> {
+  /** Ends a subscription. `events` rejects with its reason, so that a partial read does not look complete. */
+  readonly signal?: AbortSignal | undefined
+}
+
+/** Options of `events`. */
+export interface EventsOptions<Type extends string = string> extends SubscribeOptions<Type> {
+  /** The last offset to return. @default the present, which is also the maximum */
+  readonly until?: number | undefined
+  /** Returns the same events, newest first. @default false */
+  readonly backwards?: boolean | undefined
+  /** The most events to return. @default all */
+  readonly limit?: number | undefined
+}
+
+/** Reads the permanent history of a store. Events of types that only a newer definition has are skipped. */
+export interface EventStreams<D> {
+  /**
+   * Iterates over the committed events that match, in order, up to the present. On a node, the present is its `offset`: call
+   * `barrier` first for a linearizable read. A client's read is always linearizable.
+   *
+   * @throws STORE_QUERY_INVALID; STORE_HISTORY_DISABLED, STORE_UPGRADE_PENDING: the store has no permanent history yet;
+   *   STORE_HISTORY_GONE: it begins after `after`, at `details.offset`; STORE_HISTORY_LOST: `after` is among the writes that a
+   *   restore or recovery lost; STORE_INDEX_FAILED, STORE_NOT_AUTHORIZED, STORE_NO_LEADER, STORE_UNREACHABLE, STORE_CLOSED
+   */
+  events<Type extends EventType<D>>(
+    options: EventsOptions<Type> & { readonly types: readonly Type[] },
+  ): AsyncIterable<Extract<EventOf<D>, { readonly type: Type }>>
+  events(options?: EventsOptions<EventType<D>>): AsyncIterable<EventOf<D>>
+
+  /**
+   * Iterates over the committed events that match, in order, and then waits for new ones. It never skips or repeats one, and reads
+   * only as fast as its consumer. It outlasts elections and lost connections, and ends when `signal` aborts or on `close`.
+   *
+   * @throws STORE_MOVED after the last event; STORE_FAILED; the errors of `events`, except the last three
+   */
+  subscribe<Type extends EventType<D>>(
+    options: SubscribeOptions<Type> & { readonly types: readonly Type[] },
+  ): AsyncIterable<Extract<EventOf<D>, { readonly type: Type }>>
+  subscribe(options?: SubscribeOptions<EventType<D>>): AsyncIterable<EventOf<D>>
+}

@@ -1,0 +1,116 @@
+import { type Clock, sleep } from '@quorate/base'
+import { StoreError } from '../../errors.ts'
+import type { EventIndex } from '../../event-index/event-index.ts'
+import type { Indexer } from '../../event-index/indexer.ts'
+import { finalBatch } from '../../protocol/batch-codec.ts'
+import { receiptLifetimeMs } from '../../protocol/history/archive.ts'
+import { type HistoryState, offsetFault } from '../../protocol/history/history-state.ts'
+import type { Page, PageRequest } from '../../protocol/history/pages.ts'
+import { moved } from '../../protocol/reply.ts'
+import type { Replica } from '../replica/replica.ts'
+
+/** Dependencies of {@link localPage}. */
+export interface LocalPagesSource {
+  readonly indexer: Indexer
+  readonly replica: Pick<Replica, 'folded' | 'history'>
+  readonly barrier: (signal: AbortSignal | undefined) => Promise<unknown>
+  readonly assertOpen: () => void
+  readonly clock: Clock
+}
+
+const maxEvents = 512
+const maxWaitMs = 10_000
+/** Milliseconds after which a request that waits for the index gets an empty page, so that a remote caller does not time out. */
+const indexWaitMs = 200
+
+/**
+ * Reads a page from this node's index. The history must be complete.
+ *
+ * @throws STORE_HISTORY_GONE, STORE_HISTORY_LOST, STORE_MOVED, the indexer's failure, and what `barrier` and `assertOpen` throw
+ */
+export async function localPage(
+  source: LocalPagesSource,
+  given: PageRequest,
+  signal: AbortSignal | undefined,
+): Promise<Page> {
+  const { indexer, replica, clock } = source
+  const isAhead = given.isOfReceipts !== true && given.after > replica.folded.state.offset
+  if (given.isLinearizable === true || isAhead) await source.barrier(signal)
+  const beganMs = clock.now()
+  const request = { ...given }
+  for (;;) {
+    source.assertOpen()
+    signal?.throwIfAborted()
+    const { state, last } = replica.folded
+    const { index } = indexer
+    let page: Page | undefined
+    try {
+      page = await (request.isOfReceipts === true ? receiptsIn : eventsIn)(source, request)
+    } catch (error) {
+      if (error instanceof StoreError) throw error
+      if (indexer.index === index) indexer.report(error)
+    }
+    if (page === undefined && indexer.failure !== undefined) throw indexer.failure
+    const isNews =
+      page?.entries.length || (request.reportsProgress === true && page?.reached !== request.after)
+    if (page !== undefined && (isNews || request.waitMs === 0 || request.backwards === true)) {
+      // A search that found nothing has not yielded to the event loop yet.
+      if (page.entries.length === 0 && page.reached !== page.end) await sleep(clock, 0)
+      return page
+    }
+    if (page?.reached === state.offset && last.id === finalBatch)
+      throw new StoreError(moved.code, moved.message)
+    request.after = page?.reached ?? request.after
+    const leftMs = beganMs + (Math.min(request.waitMs, maxWaitMs) || indexWaitMs) - clock.now()
+    if (leftMs <= 0)
+      return page ?? noProgress(request, request.isOfReceipts === true ? Infinity : state.offset)
+    const hasMore = page !== undefined && (page.reached < page.end || replica.folded.last !== last)
+    await (hasMore ? sleep(clock, 0) : indexer.changed(leftMs, signal))
+  }
+}
+
+/** The page of a node that cannot read yet. */
+export function noProgress({ after, until, backwards }: PageRequest, offset: number): Page {
+  const end = Math.min(until, offset, Number.MAX_SAFE_INTEGER)
+  return { entries: [], reached: backwards === true ? end : after, end }
+}
+
+/** @returns undefined if the index is not far enough */
+async function eventsIn(
+  { indexer, replica }: LocalPagesSource,
+  request: PageRequest,
+): Promise<Page | undefined> {
+  const { query, backwards = false } = request
+  const history = replica.history as HistoryState
+  const { offset } = replica.folded.state
+  const end = Math.min(request.until, offset)
+  // The newest events can be read even if the oldest are gone.
+  const after = backwards && end > history.start ? Math.max(request.after, history.start) : request.after
+  const fault = offsetFault(history, after, offset)
+  if (fault !== undefined) throw fault
+  if (after >= end) return { entries: [], reached: backwards ? end : after, end }
+  const until = Math.min(end, indexer.offset)
+  if (backwards ? until < end : until <= after) return undefined
+  const index = indexer.index as EventIndex
+  const { offsets, reached } = index.search(query, {
+    after,
+    until,
+    backwards,
+    limit: Math.min(request.limit, maxEvents),
+  })
+  const entries = await index.events(offsets)
+  if (entries.length === offsets.length) return { entries, reached, end }
+  return { entries, reached: entries.at(-1)!.offset - Number(backwards), end }
+}
+
+async function receiptsIn(
+  { indexer, replica }: LocalPagesSource,
+  { after }: PageRequest,
+): Promise<Page | undefined> {
+  if (!indexer.isCurrent) return undefined
+  const index = indexer.index as EventIndex
+  const from = after > 0 ? after : index.receiptsBefore(replica.folded.last.now - receiptLifetimeMs)
+  const end = index.receiptCount
+  const entries = await index.receipts(from, maxEvents)
+  return { entries, reached: from + entries.length, end }
+}

@@ -1,0 +1,195 @@
+import { hash } from 'node:crypto'
+import { type Clock, sleep } from '@quorate/base'
+import { anonymous } from '@quorate/transport'
+import { StoreError } from '../../errors.ts'
+import type { EventIndex } from '../../event-index/event-index.ts'
+import type { Indexer } from '../../event-index/indexer.ts'
+import { receiptLifetimeMs } from '../../protocol/history/archive.ts'
+import {
+  type Call,
+  type Condition,
+  decodeSampleTags,
+  encodeSampleTags,
+} from '../../protocol/history/call-options.ts'
+import { type HistoryState, offsetFault } from '../../protocol/history/history-state.ts'
+import { encodeRejection } from '../../protocol/history/rejection.ts'
+import type { Decision } from '../../state-machine/commands/run.ts'
+import type { EventCatalog, TypeId } from '../../state-machine/events/event-catalog.ts'
+import type { ExecutedBatch } from './executed-batch.ts'
+import type { CheckedOptions, PendingCommand } from './pending-command.ts'
+import { UncommittedEvents } from './uncommitted-events.ts'
+
+/** Dependencies of {@link CallChecks}. */
+export interface CallChecksOptions {
+  readonly catalog: EventCatalog
+  readonly indexer: Indexer
+  readonly history: () => HistoryState | undefined
+  /** The offset of the committed image. */
+  readonly committed: () => number
+  readonly clock: Clock
+  /** Milliseconds for which a call waits for the index. */
+  readonly waitMs: number
+  /** Without one, every caller may name any principal, so a node's own calls count as anonymous. */
+  readonly hasAuthorization: boolean
+}
+
+const hashBytes = 16
+const maxReceiptBytes = 65_536
+
+/** Enforces the options of calls on the leader, for one term: retries first, then conditions. */
+export class CallChecks {
+  readonly #options: CallChecksOptions
+  readonly #uncommitted = new UncommittedEvents()
+  /** The calls in flight, by their idempotency keys. */
+  readonly #running = new Map<string, PendingCommand>()
+
+  constructor(options: CallChecksOptions) {
+    this.#options = options
+  }
+
+  /**
+   * Decides whether a call with options runs. If so, the executor must run it in the same tick.
+   *
+   * @param newest - the offset of the leader's state, including uncommitted records
+   * @returns undefined to run it; its result or rejection; or a promise after which to ask again
+   */
+  admit(pending: PendingCommand, newest: number, now: number): Uint8Array | Promise<unknown> | undefined {
+    const { indexer, clock, committed } = this.#options
+    const { condition, idempotencyKey } = pending.request.options as Call
+    const checked = (pending.checked ??= this.#begin(pending))
+    if (checked.isAdmitted || (condition === undefined && idempotencyKey === undefined)) return undefined
+    const key = checked.hashes?.key.toString('latin1')
+    const first = key === undefined ? undefined : this.#running.get(key)
+    if (first?.isOver === false) return first.reply
+    const index = indexer.isCurrent ? indexer.index : undefined
+    if (index === undefined) {
+      const failure = indexer.failure ?? (clock.now() >= checked.dueMs ? indexPending() : undefined)
+      return failure ? encodeRejection(failure) : indexer.changed(checked.dueMs - clock.now())
+    }
+    try {
+      this.#uncommitted.retain(committed(), newest)
+      const verdict =
+        firstResult(index, checked, now) ?? (condition && this.#check(index, condition, checked, newest))
+      if (verdict !== undefined) return verdict
+    } catch (error) {
+      if (error instanceof StoreError) return encodeRejection(error)
+      indexer.report(error)
+      return Promise.resolve()
+    }
+    checked.isAdmitted = true
+    if (key === undefined) return undefined
+    this.#running.set(key, pending)
+    void pending.reply.then(() => this.#running.get(key) === pending && this.#running.delete(key))
+    return undefined
+  }
+
+  /**
+   * Notes the events of a command, and adds its metadata and its receipt to `batch`.
+   *
+   * @returns whether it added a receipt, which must be committed even if the command wrote nothing
+   * @throws STORE_COMMAND_MISPLACED, STORE_ANSWER_INVALID; nothing was added
+   */
+  executed(
+    pending: PendingCommand,
+    decision: Decision,
+    batch: ExecutedBatch,
+    records: () => Uint8Array,
+  ): boolean {
+    const { catalog, history, committed } = this.#options
+    if (history() === undefined) return false
+    const { options, command } = pending.request
+    const { state, count, answer, again } = decision
+    const hashes = again ? undefined : pending.checked?.hashes
+    if (again && options?.condition !== undefined) {
+      const message = `${command} returned again, so it is not atomic and cannot be called with \`unchanged\`; nothing was written`
+      throw new StoreError('STORE_COMMAND_MISPLACED', message)
+    }
+    if (hashes !== undefined && answer.length > maxReceiptBytes) {
+      const message = `the result of ${command} is ${answer.length} bytes; the limit with an idempotencyKey is ${maxReceiptBytes}`
+      throw new StoreError('STORE_ANSWER_INVALID', message, { bytes: answer.length })
+    }
+    const after = state.offset - count
+    const events = count === 0 ? [] : (decision.events ?? catalog.written(records(), after))
+    this.#uncommitted.retain(committed(), after)
+    for (const event of events) this.#uncommitted.add(event)
+    const bytes = events.length > 0 && options?.metadata.length ? options.metadata : undefined
+    if (bytes === undefined && hashes === undefined) return false
+    batch.history ??= { metadata: [], receipts: [] }
+    if (bytes !== undefined) batch.history.metadata.push({ after, until: state.offset, bytes })
+    if (hashes !== undefined) batch.history.receipts.push({ ...hashes, answer })
+    batch.answerBytes += (bytes?.length ?? 0) + (hashes === undefined ? 0 : answer.length + 2 * hashBytes)
+    return hashes !== undefined
+  }
+
+  #begin({ request: { command, input, onBehalfOf, options } }: PendingCommand): CheckedOptions {
+    const { clock, waitMs, hasAuthorization } = this.#options
+    const { isFromNode, idempotencyKey, condition } = options as Call
+    const ofNodes = hasAuthorization ? null : anonymous
+    const principal = isFromNode ? ofNodes : (onBehalfOf?.principal ?? anonymous)
+    const hashes =
+      idempotencyKey === undefined
+        ? undefined
+        : { key: hashOf(JSON.stringify([principal, command, idempotencyKey])), input: hashOf(input) }
+    return { dueMs: clock.now() + waitMs, after: condition?.after ?? 0, hashes, isAdmitted: false }
+  }
+
+  /** @returns a promise if the search is not finished @throws the reason why the call fails */
+  #check(
+    index: EventIndex,
+    condition: Condition,
+    checked: CheckedOptions,
+    newest: number,
+  ): Promise<void> | undefined {
+    const { history, committed, clock } = this.#options
+    const { query, after } = condition
+    const fault = offsetFault(history() as HistoryState, after, newest)
+    if (fault !== undefined) throw fault
+    this.#assertSameTags(index, condition)
+    const until = committed()
+    const { offsets, reached } = index.search(query, { after: checked.after, until, limit: 1 })
+    checked.after = Math.max(checked.after, reached)
+    if (offsets.length === 0 && reached < until) return sleep(clock, 0)
+    const offset = offsets[0] ?? this.#uncommitted.find(query, after)?.offset
+    if (offset === undefined) return undefined
+    const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
+    throw new StoreError('STORE_CONDITION_FAILED', message, { offset })
+  }
+
+  /** A condition on a tag that only the caller's definition gives would always hold here. @throws STORE_UPGRADE_PENDING */
+  #assertSameTags(index: EventIndex, { query, sampleTags }: Condition): void {
+    const { catalog } = this.#options
+    const own = encodeSampleTags(catalog)
+    if (sampleTags === own || Buffer.compare(sampleTags, own) === 0) return
+    const mayMatch = (typeId: TypeId): boolean =>
+      query.some(
+        ({ tags, typeIds }) => tags.length > 0 && (typeIds.length === 0 || typeIds.includes(typeId)),
+      ) &&
+      (index.hasEventsOf(typeId) ||
+        this.#uncommitted.find([{ tags: [], typeIds: [typeId] }], 0) !== undefined)
+    for (const [typeId, checksums] of decodeSampleTags(sampleTags)) {
+      const known = catalog.sampleTags.get(typeId) ?? []
+      if (checksums.every((checksum) => known.includes(checksum)) || !mayMatch(typeId)) continue
+      const type = catalog.nameOf(typeId)
+      const message = `the leader does not give events of ${type} the tags that this caller does; retry when both run the same definition`
+      throw new StoreError('STORE_UPGRADE_PENDING', message, { type })
+    }
+  }
+}
+
+/** The result of an earlier call with the same idempotency key. @throws STORE_IDEMPOTENCY_MISMATCH */
+function firstResult(index: EventIndex, { hashes }: CheckedOptions, now: number): Uint8Array | undefined {
+  const receipt = hashes && index.receipt(hashes.key)
+  if (receipt === undefined || now - receipt.timeMs > receiptLifetimeMs) return undefined
+  if (hashes?.input.equals(receipt.input)) return receipt.answer
+  const message = 'this idempotencyKey was used with another input; nothing was written'
+  throw new StoreError('STORE_IDEMPOTENCY_MISMATCH', message)
+}
+
+function hashOf(data: string | Uint8Array): Buffer {
+  return hash('sha256', data, 'buffer').subarray(0, hashBytes)
+}
+
+function indexPending(): StoreError {
+  const message = 'the leader is still indexing the history; the command was not executed. Retry later'
+  return new StoreError('STORE_INDEX_PENDING', message)
+}

@@ -1,0 +1,46 @@
+import { matches, type Query } from '../../protocol/history/query.ts'
+import type { WrittenEvent } from '../../state-machine/events/event-catalog.ts'
+
+/** The events that the leader has written and that are not committed, and so not in its index. */
+export class UncommittedEvents {
+  /** In the order of their offsets, as is each list. */
+  readonly #all: WrittenEvent[] = []
+  readonly #byTag = new Map<string, WrittenEvent[]>()
+
+  add(event: WrittenEvent): void {
+    this.#all.push(event)
+    for (const tag of event.tags) {
+      const tagged = this.#byTag.get(tag)
+      if (tagged === undefined) this.#byTag.set(tag, [event])
+      else tagged.push(event)
+    }
+  }
+
+  /** Forgets the events that are committed, and those after `newest`, which were rolled back. */
+  retain(committed: number, newest: number): void {
+    const all = this.#all
+    while ((all.at(-1)?.offset ?? 0) > newest) this.#unlist(all.pop()!, 'pop')
+    if (!(all[0] !== undefined && all[0].offset <= committed)) return
+    const count = all.findIndex(({ offset }) => offset > committed)
+    for (const event of all.splice(0, count < 0 ? all.length : count)) this.#unlist(event, 'shift')
+  }
+
+  /** An event after offset `after` that matches. */
+  find(query: Query, after: number): WrittenEvent | undefined {
+    for (const filter of query) {
+      const [tag] = filter.tags
+      const candidates = tag === undefined ? this.#all : this.#byTag.get(tag)
+      const found = candidates?.findLast((event) => event.offset <= after || matches(filter, event))
+      if (found !== undefined && found.offset > after) return found
+    }
+    return undefined
+  }
+
+  #unlist({ tags }: WrittenEvent, end: 'pop' | 'shift'): void {
+    for (const tag of tags) {
+      const tagged = this.#byTag.get(tag)!
+      tagged[end]()
+      if (tagged.length === 0) this.#byTag.delete(tag)
+    }
+  }
+}

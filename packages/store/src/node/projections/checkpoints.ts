@@ -1,0 +1,78 @@
+import { type Clock, sleep } from '@quorate/base'
+import type { EventIndex } from '../../event-index/event-index.ts'
+import type { Indexer } from '../../event-index/indexer.ts'
+import type { State } from '../../state-machine/image/state.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+
+/** The tables of a projection after every event up to `offset`. */
+export interface Checkpoint {
+  readonly state: State
+  readonly offset: number
+}
+
+/** Names the pieces of the latest checkpoint. */
+interface Pointer {
+  readonly fingerprint: string
+  readonly offset: number
+  /** Checkpoints alternate between two sets of keys, so that an interrupted one leaves the previous one whole. */
+  readonly slot: number
+  readonly pieces: number
+}
+
+const flushBytes = 4_194_304
+
+/** Stores the checkpoints of one projection in the node's index. They are discarded with it, for example when tags change. */
+export class Checkpoints {
+  /** The size of the latest checkpoint. */
+  bytes = 0
+  readonly #indexer: Indexer
+  readonly #engine: Machine
+  readonly #clock: Clock
+  readonly #name: string
+  readonly #fingerprint: string
+
+  constructor(indexer: Indexer, engine: Machine, clock: Clock, name: string, fingerprint: string) {
+    this.#indexer = indexer
+    this.#engine = engine
+    this.#clock = clock
+    this.#name = name
+    this.#fingerprint = fingerprint
+  }
+
+  /** @returns undefined if there is none of this version of the projection @throws IndexDamagedError */
+  async load(index: EventIndex): Promise<Checkpoint | undefined> {
+    const pointer = this.#pointer(index)
+    if (pointer?.fingerprint !== this.#fingerprint) return undefined
+    const loader = this.#engine.loader()
+    for (let number = 0; number < pointer.pieces; number++) {
+      const [piece] = await index.storage.requireAll([this.#key(pointer.slot, number)])
+      loader.add(piece!)
+      this.bytes += piece!.length
+    }
+    return { state: loader.finish(), offset: pointer.offset }
+  }
+
+  /** @throws Error if the index is closed or fails meanwhile */
+  async save(index: EventIndex, { state, offset }: Checkpoint): Promise<void> {
+    const slot = 1 - (this.#pointer(index)?.slot ?? 0)
+    let pieces = 0
+    this.bytes = 0
+    for (const piece of this.#engine.snapshot(state)) {
+      index.storage.put(this.#key(slot, pieces++), piece)
+      this.bytes += piece.length
+      await (index.bufferedBytes >= flushBytes ? this.#indexer.flush(index) : sleep(this.#clock, 0))
+    }
+    const pointer: Pointer = { fingerprint: this.#fingerprint, offset, slot, pieces }
+    index.storage.put(`p ${this.#name}`, Buffer.from(JSON.stringify(pointer)))
+    await this.#indexer.flush(index)
+  }
+
+  #pointer(index: EventIndex): Pointer | undefined {
+    const bytes = index.storage.get(`p ${this.#name}`)
+    return bytes && (JSON.parse(Buffer.from(bytes).toString()) as Pointer)
+  }
+
+  #key(slot: number, number: number): string {
+    return `p${slot}.${number} ${this.#name}`
+  }
+}

@@ -1,0 +1,187 @@
+import { hash } from 'node:crypto'
+import { type Clock, errorCode, type Logger, NewestValue, sleep } from '@quorate/base'
+import { StoreError } from '../../errors.ts'
+import type { Indexer } from '../../event-index/indexer.ts'
+import { parseQuery, type Query } from '../../protocol/history/query.ts'
+import type { Image, Uses } from '../../schema/definition/parts.ts'
+import { nameFault } from '../../schema/tags.ts'
+import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import type { EventReader } from '../events/event-reader.ts'
+import { type Checkpoint, Checkpoints } from './checkpoints.ts'
+import { ProjectionMachine } from './projection-machine.ts'
+import type { Projection, RunningProjection } from './projection.ts'
+
+/** Dependencies of a {@link ProjectionRunner}. */
+export interface ProjectionRunnerOptions {
+  readonly catalog: EventCatalog
+  readonly reader: EventReader
+  /** Without one, the projection is built at every start. */
+  readonly indexer: Indexer | undefined
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly onFailure: () => void
+  readonly onClosed: () => void
+}
+
+/** A checkpoint is saved after this many events, or one for every 64 bytes of the last if that is more. */
+const minEventsBetween = 1_000
+const bytesPerEvent = 64
+const retryMs = 1_000
+
+/** Builds one projection from the history, and then follows it. */
+export class ProjectionRunner<Tables extends Uses> implements RunningProjection<Tables> {
+  readonly failed: Promise<Error>
+  readonly #options: ProjectionRunnerOptions
+  readonly #name: string
+  readonly #query: Query
+  readonly #machine: ProjectionMachine
+  readonly #checkpoints: Checkpoints | undefined
+  readonly #current: NewestValue<Checkpoint>
+  readonly #stop = new AbortController()
+  readonly #resolveFailed: (error: Error) => void
+  #failure: StoreError | undefined
+  #running: Promise<void> | undefined
+  #saving: Promise<void> | undefined
+  #savedOffset: number
+  #unsavedEvents = 0
+  #closing: Promise<void> | undefined
+
+  /** @throws STORE_DEFINITION_INVALID, STORE_QUERY_INVALID */
+  constructor(projection: Projection<Tables>, options: ProjectionRunnerOptions) {
+    const { name, handlers, options: given } = projection
+    const fault = nameFault(name)
+    if (fault !== undefined)
+      throw new StoreError('STORE_DEFINITION_INVALID', `the name of a projection: ${fault}`)
+    const { catalog, indexer, clock } = options
+    const types = Object.keys(handlers).filter((type) => handlers[type] !== undefined)
+    const { query, after } = parseQuery({ ...given, types }, catalog, `projection ${name}`, ['version'])
+    this.#options = options
+    this.#name = name
+    this.#query = query
+    this.#machine = new ProjectionMachine(projection)
+    const { engine } = this.#machine
+    const sources = query.flatMap(({ typeIds }) => typeIds.map((id) => catalog.sourceOf(id)))
+    const parts = [
+      engine.outline,
+      query,
+      after,
+      given.version ?? 0,
+      types.map((type) => String(handlers[type])),
+      sources,
+    ]
+    this.#checkpoints =
+      indexer && new Checkpoints(indexer, engine, clock, name, hash('sha256', JSON.stringify(parts)))
+    this.#current = new NewestValue({ state: engine.migrated(engine.empty), offset: after })
+    this.#savedOffset = after
+    ;({ promise: this.failed, resolve: this.#resolveFailed } = Promise.withResolvers<Error>())
+  }
+
+  get image(): Image<Tables> {
+    return this.#machine.engine.imageOf(this.#current.current.state) as Image<Tables>
+  }
+
+  get offset(): number {
+    return this.#current.current.offset
+  }
+
+  /** Resolves when the checkpoint is loaded, if there is one. The projection then catches up in the background. */
+  start(): Promise<void> {
+    const loaded = this.#load()
+    this.#running = loaded.then(() => this.#run()).finally(() => this.#current.close())
+    return loaded
+  }
+
+  async reached(offset: number, { signal }: { readonly signal?: AbortSignal } = {}): Promise<Image<Tables>> {
+    if (!(offset >= 0)) throw new TypeError(`reached: ${String(offset)} is not an offset`)
+    for await (const current of this.#current.read(signal)) if (current.offset >= offset) return this.image
+    signal?.throwIfAborted()
+    throw (
+      this.#failure ??
+      new StoreError(
+        'STORE_CLOSED',
+        `the projection ${this.#name} was closed before it reached offset ${offset}`,
+      )
+    )
+  }
+
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close())
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
+  async #close(): Promise<void> {
+    this.#stop.abort()
+    await this.#running
+    await this.#saving
+    if (this.offset > this.#savedOffset) await this.#save()
+    this.#options.onClosed()
+  }
+
+  async #load(): Promise<void> {
+    const { indexer, logger } = this.#options
+    await indexer?.until(() => indexer.index !== undefined, this.#stop.signal)
+    try {
+      const loaded = indexer?.index && (await this.#checkpoints?.load(indexer.index))
+      if (loaded === undefined) return
+      this.#current.set(loaded)
+      this.#savedOffset = loaded.offset
+    } catch (err) {
+      logger.warn(
+        { err, projection: this.#name },
+        'cannot load the checkpoint of a projection; building it again',
+      )
+    }
+  }
+
+  async #run(): Promise<void> {
+    const { clock } = this.#options
+    const { signal } = this.#stop
+    for (;;) {
+      try {
+        return await this.#follow()
+      } catch (cause) {
+        // The indexer has reported it, and keeps trying.
+        if (errorCode(cause) !== 'STORE_INDEX_FAILED') return this.#fail(this.offset + 1, cause)
+        await sleep(clock, retryMs, signal).catch(() => undefined)
+      }
+    }
+  }
+
+  async #follow(): Promise<void> {
+    const { reader } = this.#options
+    for await (const page of reader.follow(this.#query, this.offset, this.#stop.signal, true)) {
+      const events = [...reader.decode(page)]
+      const { state, failure } = this.#machine.apply(this.#current.current.state, events)
+      this.#current.set({ state, offset: failure === undefined ? page.reached : failure.event.offset - 1 })
+      if (failure !== undefined) return this.#fail(failure.event.offset, failure.cause)
+      this.#unsavedEvents += events.length
+      if (this.#unsavedEvents >= Math.max(minEventsBetween, (this.#checkpoints?.bytes ?? 0) / bytesPerEvent))
+        this.#saving ??= this.#save().finally(() => (this.#saving = undefined))
+    }
+  }
+
+  async #save(): Promise<void> {
+    const { indexer, logger } = this.#options
+    const checkpoint = this.#current.current
+    if (indexer?.index === undefined) return
+    this.#unsavedEvents = 0
+    try {
+      await this.#checkpoints?.save(indexer.index, checkpoint)
+      this.#savedOffset = checkpoint.offset
+    } catch (err) {
+      logger.warn({ err, projection: this.#name }, 'cannot save the checkpoint of a projection')
+    }
+  }
+
+  #fail(offset: number, cause: unknown): void {
+    const projection = this.#name
+    const message = `the projection ${projection} stopped at offset ${offset}: ${String(cause)}`
+    this.#failure = new StoreError('STORE_PROJECTION_FAILED', message, { projection, offset }, { cause })
+    this.#options.logger.error({ code: this.#failure.code, err: cause, projection, offset }, message)
+    this.#options.onFailure()
+    this.#resolveFailed(this.#failure)
+  }
+}

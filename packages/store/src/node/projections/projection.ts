@@ -1,0 +1,73 @@
+import type { EventOf, EventType } from '../../schema/definition/events.ts'
+import type { Definition, Image, Synchronous, Tx, Uses } from '../../schema/definition/parts.ts'
+
+/** Options of {@link projection}. */
+export interface ProjectionOptions {
+  /**
+   * Change it to have the projection built again. A change of its tables or of the text of its handlers has that effect too, but
+   * one of the functions that they call does not.
+   * @default 0
+   */
+  readonly version?: number | string
+  /** Only events with all of these tags are handled. @default any tags */
+  readonly tags?: readonly string[]
+  /** Only events after this offset are handled. A store whose history begins later needs it. @default 0 */
+  readonly after?: number
+}
+
+/** A read model that is derived from events. See {@link projection}. */
+export interface Projection<Tables extends Uses> {
+  readonly kind: 'projection'
+  readonly name: string
+  readonly tables: Tables
+  readonly handlers: Readonly<Record<string, ((tx: never, event: never) => unknown) | undefined>>
+  readonly options: ProjectionOptions
+}
+
+/** A projection that a node keeps up to date. */
+export interface RunningProjection<Tables extends Uses> extends AsyncDisposable {
+  /** The tables after every event up to `offset`. It is immutable. */
+  readonly image: Image<Tables>
+  /** It lags behind the store's offset, and far behind while the projection is being built. */
+  readonly offset: number
+  /**
+   * Resolves with the image once it has every event up to `offset`.
+   *
+   * @throws STORE_PROJECTION_FAILED, STORE_CLOSED, or the signal's reason
+   */
+  reached(offset: number, options?: { readonly signal?: AbortSignal }): Promise<Image<Tables>>
+  /**
+   * Resolves with STORE_PROJECTION_FAILED if the projection stops on an error, which is its `cause`. The image stays as it was
+   * before the event at `details.offset`.
+   */
+  readonly failed: Promise<Error>
+  /** Stops it, and saves a checkpoint. Idempotent. */
+  close(): Promise<void>
+}
+
+/**
+ * Declares a read model: tables of its own, and a handler for each event that changes them. `store.project` runs it.
+ *
+ *     const balances = projection('balances', { Deposited }, { totals }, {
+ *       Deposited: (tx, { data }) => tx.totals.set({ id: data.account, cents: data.cents }),
+ *     })
+ *
+ * Handlers must be synchronous and deterministic. As in an event's `changes`, no transform runs on their writes.
+ *
+ * @param name - identifies its checkpoint: 1 to 255 bytes
+ * @param _events - the store's definition, or the events of it under the same names. It types the handlers
+ */
+export function projection<Events extends Definition, Tables extends Uses>(
+  name: string,
+  _events: Events,
+  tables: Tables,
+  handlers: {
+    readonly [Type in EventType<Events>]?: (
+      tx: Tx<Tables>,
+      event: Extract<EventOf<Events>, { readonly type: Type }>,
+    ) => Synchronous | void
+  },
+  options: ProjectionOptions = {},
+): Projection<Tables> {
+  return { kind: 'projection', name, tables, handlers: { ...handlers }, options: { ...options } }
+}

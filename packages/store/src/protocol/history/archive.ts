@@ -1,0 +1,77 @@
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import { VarintReader, writeBytes, writeVarint } from '../varint.ts'
+
+/** The result of a command that was called with an idempotency key. */
+export interface Receipt {
+  /** A hash of the principal, the command and the key. */
+  readonly key: Uint8Array
+  /** A hash of the input. */
+  readonly input: Uint8Array
+  readonly answer: Uint8Array
+}
+
+/** An event outside its batch. */
+export interface ArchivedEvent {
+  readonly offset: number
+  readonly timeMs: number
+  readonly record: Uint8Array
+  /** Empty if there is none. */
+  readonly metadata: Uint8Array
+}
+
+/** A receipt outside its batch. */
+export interface ArchivedReceipt extends Receipt {
+  /** The offset of the image after its batch. */
+  readonly offset: number
+  readonly timeMs: number
+}
+
+/** The unit of the history in the index, in backups, in moves and in responses. */
+export type ArchiveEntry = ArchivedEvent | ArchivedReceipt
+
+/** Milliseconds for which a receipt answers a retry. */
+export const receiptLifetimeMs = 7 * 86_400_000
+
+const kinds = { event: 1, receipt: 2 } as const
+
+/** Appends one entry. docs/formats/events.md describes its bytes. */
+export function writeEntry(out: ByteWriter, entry: ArchiveEntry): void {
+  writeVarint(out, 'record' in entry ? kinds.event : kinds.receipt)
+  writeVarint(out, entry.timeMs)
+  writeVarint(out, entry.offset)
+  if (!('record' in entry)) return writeReceipt(out, entry)
+  writeBytes(out, entry.record)
+  writeBytes(out, entry.metadata)
+}
+
+/** Reads the next entry, whose parts are views. @throws RangeError */
+export function readEntry(from: VarintReader): ArchiveEntry {
+  const [kind, timeMs, offset] = [from.varint(), from.varint(), from.varint()]
+  if (kind === kinds.receipt) return { timeMs, offset, ...readReceipt(from) }
+  if (kind !== kinds.event) throw new RangeError(`unknown kind ${kind} of a history entry`)
+  return { timeMs, offset, record: from.bytes(), metadata: from.bytes() }
+}
+
+export function writeReceipt(out: ByteWriter, { key, input, answer }: Receipt): void {
+  for (const bytes of [key, input, answer]) writeBytes(out, bytes)
+}
+
+/** @throws RangeError */
+export function readReceipt(from: VarintReader): Receipt {
+  return { key: from.bytes(), input: from.bytes(), answer: from.bytes() }
+}
+
+/** Entries back to back. */
+export function encodeEntries(entries: readonly ArchiveEntry[]): Uint8Array {
+  const out = new ByteWriter(65_536)
+  for (const entry of entries) writeEntry(out, entry)
+  return out.written()
+}
+
+/** @throws RangeError */
+export function decodeEntries(bytes: Uint8Array): ArchiveEntry[] {
+  const from = new VarintReader(bytes)
+  const entries: ArchiveEntry[] = []
+  while (from.left > 0) entries.push(readEntry(from))
+  return entries
+}

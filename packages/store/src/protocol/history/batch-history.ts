@@ -1,0 +1,82 @@
+import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import { type VarintReader, writeBytes, writeVarint } from '../varint.ts'
+import { readReceipt, type Receipt, writeReceipt } from './archive.ts'
+
+/** The place of a kind is its number in a batch, where 0 means that there is no mark. */
+const markKinds = ['begin', 'begin-copy', 'import', 'import-part', 'end', 'resume'] as const
+
+/**
+ * A step in starting a permanent history. The log is retained from a `begin`. Imports then bring the earlier events, because the
+ * log before it differs from node to node.
+ */
+export interface HistoryMark {
+  /**
+   * - `begin`: the records after this batch belong to the history. `offset` is the offset of the image.
+   * - `begin-copy`: the same for a store that a restore or a move is about to fill.
+   * - `import`: `bytes` are entries, or complete those of the `import-part` marks just before.
+   * - `end`: the imports are complete, and the history has every event after `offset`.
+   * - `resume`: the snapshot that ends in this batch has a history, and `offset` is the offset of its image.
+   */
+  readonly kind: (typeof markKinds)[number]
+  readonly offset: number
+  readonly bytes: Uint8Array
+}
+
+/** The metadata of the events that one command wrote. */
+export interface MetadataRange {
+  /** The offsets before its first record and of its last. */
+  readonly after: number
+  readonly until: number
+  readonly bytes: Uint8Array
+}
+
+/** What a batch of version 2 adds. */
+export interface BatchHistory {
+  readonly mark?: HistoryMark | undefined
+  /** In the order of their offsets. */
+  readonly metadata: readonly MetadataRange[]
+  readonly receipts: readonly Receipt[]
+}
+
+/** A mark without bytes. */
+export function markOf(kind: HistoryMark['kind'], offset = 0): HistoryMark {
+  return { kind, offset, bytes: new Uint8Array() }
+}
+
+/** The marks that import `entries`, each of at most `maxBytes`. */
+export function* importMarks(entries: Uint8Array, maxBytes: number): Generator<HistoryMark, void, undefined> {
+  for (let from = 0; from < entries.length; from += maxBytes) {
+    const kind = from + maxBytes < entries.length ? 'import-part' : 'import'
+    yield { kind, offset: 0, bytes: entries.subarray(from, from + maxBytes) }
+  }
+}
+
+/** docs/formats/events.md describes the bytes. */
+export function writeBatchHistory(out: ByteWriter, { mark, metadata, receipts }: BatchHistory): void {
+  writeVarint(out, mark === undefined ? 0 : 1 + markKinds.indexOf(mark.kind))
+  if (mark !== undefined) {
+    writeVarint(out, mark.offset)
+    writeBytes(out, mark.bytes)
+  }
+  writeVarint(out, metadata.length)
+  for (const { after, until, bytes } of metadata) {
+    writeVarint(out, after)
+    writeVarint(out, until - after)
+    writeBytes(out, bytes)
+  }
+  writeVarint(out, receipts.length)
+  for (const receipt of receipts) writeReceipt(out, receipt)
+}
+
+/** @throws RangeError */
+export function readBatchHistory(from: VarintReader): BatchHistory {
+  const number = from.varint()
+  const kind = markKinds[number - 1]
+  if (number > 0 && kind === undefined) throw new RangeError(`unknown history mark ${number}`)
+  const mark = kind && { kind, offset: from.varint(), bytes: from.bytes() }
+  const metadata = from.list(() => {
+    const after = from.varint()
+    return { after, until: after + from.varint(), bytes: from.bytes() }
+  })
+  return { mark, metadata, receipts: from.list(() => readReceipt(from)) }
+}

@@ -1,0 +1,141 @@
+import { inspect } from 'node:util'
+import { StoreError } from '../../errors.ts'
+import { ByteReader } from '../../schema/bytes/byte-reader.ts'
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import { isPlainObject, readPlain, writePlain } from '../../schema/codecs/plain-value.ts'
+import { ValueError } from '../../schema/codecs/value-error.ts'
+import type { CallOptions, EventMetadata } from '../../schema/definition/events.ts'
+import { nameFault } from '../../schema/tags.ts'
+import type { EventCatalog, TypeId } from '../../state-machine/events/event-catalog.ts'
+import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
+import { parseQuery, type Query, readQuery, writeQuery } from './query.ts'
+
+/** The option `unchanged`. */
+export interface Condition {
+  readonly query: Query
+  readonly after: number
+  /** The caller's `EventCatalog.sampleTags`, encoded. */
+  readonly sampleTags: Uint8Array
+}
+
+/** Validated options of a call. */
+export interface Call {
+  /** A node's own process made the call. Such calls share their idempotency keys, whichever node leads. */
+  readonly isFromNode: boolean
+  readonly condition: Condition | undefined
+  readonly idempotencyKey: string | undefined
+  /** Empty if there is none. */
+  readonly metadata: Uint8Array
+}
+
+const maxMetadataBytes = 4_096
+const optionKeys = ['unchanged', 'idempotencyKey', 'metadata']
+const noBytes = new Uint8Array()
+const noMetadata: EventMetadata = Object.freeze({})
+const scratch = new ByteWriter()
+const encodedSamples = new WeakMap<EventCatalog, Uint8Array>()
+
+/**
+ * Validates and copies the second argument of a command.
+ *
+ * @returns undefined if it has no option. So does an argument that is not a plain object, such as the index that `map` passes
+ * @throws STORE_INPUT_INVALID, STORE_QUERY_INVALID
+ */
+export function parseCall(given: unknown, catalog: EventCatalog, isFromNode: boolean): Call | undefined {
+  if (typeof given !== 'object' || given === null || Array.isArray(given)) return undefined
+  const unknown = isPlainObject(given)
+    ? Object.keys(given).find((key) => !optionKeys.includes(key))
+    : undefined
+  if (unknown !== undefined)
+    throw invalid(`a command has no option ${inspect(unknown)}; its options are ${optionKeys.join(', ')}`)
+  const { unchanged, idempotencyKey, metadata } = given as CallOptions
+  if (unchanged === undefined && idempotencyKey === undefined && metadata === undefined) return undefined
+  const condition =
+    unchanged === undefined
+      ? undefined
+      : { ...parseQuery(unchanged, catalog, 'unchanged'), sampleTags: encodeSampleTags(catalog) }
+  return {
+    isFromNode,
+    condition,
+    idempotencyKey: checkedKey(idempotencyKey),
+    metadata: encodeMetadata(metadata),
+  }
+}
+
+/** docs/formats/events.md describes the bytes. */
+export function writeCall(out: ByteWriter, { isFromNode, condition, idempotencyKey, metadata }: Call): void {
+  writeVarint(out, Number(isFromNode) + (condition === undefined ? 0 : 2))
+  writeText(out, idempotencyKey ?? '')
+  writeBytes(out, metadata)
+  if (condition === undefined) return
+  writeVarint(out, condition.after)
+  writeQuery(out, condition.query)
+  writeBytes(out, condition.sampleTags)
+}
+
+/** Reads and validates a peer's options. @throws Error */
+export function readCall(from: VarintReader): Call {
+  const flags = from.varint()
+  if (flags > 3) throw new RangeError(`unknown call options ${flags}`)
+  const idempotencyKey = checkedKey(from.text() || undefined)
+  const sent = from.bytes()
+  // Every reader of the events must be able to decode it.
+  const metadata = sent.length === 0 ? noBytes : encodeMetadata(decodeMetadata(sent))
+  const condition =
+    flags < 2 ? undefined : { after: from.varint(), query: readQuery(from), sampleTags: from.bytes() }
+  return { isFromNode: flags % 2 === 1, condition, idempotencyKey, metadata }
+}
+
+/** @throws UnreadableBytesError */
+export function decodeMetadata(bytes: Uint8Array): EventMetadata {
+  return bytes.length === 0 ? noMetadata : (readPlain(new ByteReader().reset(bytes)) as EventMetadata)
+}
+
+export function encodeSampleTags(catalog: EventCatalog): Uint8Array {
+  const known = encodedSamples.get(catalog)
+  if (known !== undefined) return known
+  const out = new ByteWriter()
+  for (const [typeId, checksums] of catalog.sampleTags) {
+    writeText(out, typeId)
+    for (const number of [checksums.length, ...checksums]) writeVarint(out, number)
+  }
+  encodedSamples.set(catalog, out.written())
+  return out.written()
+}
+
+/** @throws RangeError */
+export function decodeSampleTags(bytes: Uint8Array): Map<TypeId, readonly number[]> {
+  const from = new VarintReader(bytes)
+  const samples = new Map<TypeId, readonly number[]>()
+  while (from.left > 0)
+    samples.set(
+      from.text(),
+      from.list(() => from.varint()),
+    )
+  return samples
+}
+
+function checkedKey(key: string | undefined): string | undefined {
+  const fault = key === undefined ? undefined : nameFault(key)
+  if (fault === undefined) return key
+  throw invalid(`idempotencyKey: ${fault}`)
+}
+
+function encodeMetadata(metadata: unknown): Uint8Array {
+  if (metadata === undefined) return noBytes
+  if (!isPlainObject(metadata)) throw invalid('metadata: expected a plain object')
+  scratch.length = 0
+  try {
+    writePlain(scratch, metadata)
+  } catch (error) {
+    throw error instanceof ValueError
+      ? invalid(`${['metadata', ...error.path].join('.')}: ${error.message}`)
+      : error
+  }
+  if (scratch.length <= maxMetadataBytes) return scratch.copy()
+  throw invalid(`metadata: it has ${scratch.length} bytes; the limit is ${maxMetadataBytes}`)
+}
+
+function invalid(message: string): StoreError {
+  return new StoreError('STORE_INPUT_INVALID', message)
+}

@@ -1,0 +1,22 @@
+import { z } from 'zod'
+import { StoreError, type StoreErrorCode } from '../../errors.ts'
+
+/** MessagePack never uses this byte, so no result starts with it. */
+const marker = 0xc1
+
+const schema = z.object({ code: z.string(), message: z.string(), details: z.record(z.string(), z.unknown()) })
+
+/**
+ * Encodes an error in place of a result. Unlike a failed reply, it keeps its details, and the caller's image catches up before
+ * the call rejects, so that a retry reads the event that it conflicted with.
+ */
+export function encodeRejection({ code, message, details }: StoreError): Uint8Array {
+  return Buffer.concat([Uint8Array.of(marker), Buffer.from(JSON.stringify({ code, message, details }))])
+}
+
+/** @throws the error in `answer`, if {@link encodeRejection} wrote it */
+export function assertNotRejected(answer: Uint8Array): void {
+  if (answer[0] !== marker) return
+  const { code, message, details } = schema.parse(JSON.parse(Buffer.from(answer.subarray(1)).toString()))
+  throw new StoreError(code as StoreErrorCode, message, details)
+}
