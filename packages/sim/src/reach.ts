@@ -91,6 +91,14 @@ const storeReachNames = [
   'newerFieldsCarried',
   'recordsReadAgain',
   'historiesGone',
+  'historiesBegun',
+  'historiesBegunLate',
+  'eventsAppended',
+  'conditionsFailed',
+  'keysRepeated',
+  'streamsRead',
+  'eventsDelivered',
+  'indexesDamaged',
 ] as const
 
 /** What happens only where instances of a service run on the nodes. */

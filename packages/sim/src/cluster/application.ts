@@ -74,7 +74,11 @@ export interface Host {
    * @param stateHash - the hash of the current state, equal on all nodes at the same offset
    * @throws what `openRaft` throws
    */
-  openRaft(stateMachine: Required<StateMachine>, stateHash: () => number): RaftNode
+  openRaft(
+    stateMachine: Required<StateMachine>,
+    stateHash: () => number,
+    more?: Pick<RaftOptions, 'retainFrom'>,
+  ): RaftNode
   /** Requests of the application's own between its processes, on the same network as those of Raft. */
   openChannel<Request, Response>(name: string): Channel<Request, Response>
   /**

@@ -3,6 +3,7 @@ import type { SeededRandom } from '@quorate/base/testing'
 import {
   openRaft,
   type RaftNode,
+  type RaftOptions,
   type RaftRequest,
   type RaftResponse,
   type RaftStatus,
@@ -96,9 +97,17 @@ export class SimulatedProcess implements Host {
     return this.#isServing ? this.raft.status() : undefined
   }
 
-  openRaft(stateMachine: Required<StateMachine>, stateHash: () => number): RaftNode {
+  openRaft(
+    stateMachine: Required<StateMachine>,
+    stateHash: () => number,
+    more: Pick<RaftOptions, 'retainFrom'> = {},
+  ): RaftNode {
     try {
-      this.#raft = openRaft({ ...this.raftOptions, stateMachine: this.#watched(stateMachine, stateHash) })
+      this.#raft = openRaft({
+        ...this.raftOptions,
+        ...more,
+        stateMachine: this.#watched(stateMachine, stateHash),
+      })
       return this.#raft
     } catch (error) {
       this.#refusal = error as Error

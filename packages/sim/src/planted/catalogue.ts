@@ -1,6 +1,7 @@
 import { brokerBugs } from './bugs/brokers.ts'
 import { coordinationBugs } from './bugs/coordination.ts'
 import { electionBugs } from './bugs/elections.ts'
+import { eventBugs } from './bugs/events.ts'
 import { liarBugs } from './bugs/liars.ts'
 import { proposalBugs } from './bugs/proposals.ts'
 import { quorumBugs } from './bugs/quorums.ts'
@@ -25,6 +26,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...liarBugs,
   ...sessionBugs,
   ...storeBugs,
+  ...eventBugs,
   ...coordinationBugs,
   ...brokerBugs,
   ...recordBugs,

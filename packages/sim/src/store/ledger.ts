@@ -58,8 +58,36 @@ const inSlices = command({ slices, done }, request, (tx, { id }) => {
   return id
 })
 
+const posted = event(
+  11,
+  { id: z.int(), streams: z.array(z.int()) },
+  { tags: ({ streams }) => streams.map((stream) => `stream:${stream}`) },
+)
+
+/** Streams that exist only as events. `post` returns the offset of its event. */
+export const streamParts = {
+  posted,
+  post: command({ posted }, posted.fields, (tx, input, at) => {
+    tx.posted(input)
+    return at.offset
+  }),
+}
+
 /** Every kind of part and command whose bugs are observable. */
-const parts = { registers, counters, cells, slices, last, done, counted, swap, count, fill, inSlices }
+const parts = {
+  ...streamParts,
+  registers,
+  counters,
+  cells,
+  slices,
+  last,
+  done,
+  counted,
+  swap,
+  count,
+  fill,
+  inSlices,
+}
 
 const olderMarks = table(8, { key: z.int(), id: z.int() }, { key: 'key' })
 

@@ -11,6 +11,8 @@ import { commandLink } from './command-link.ts'
 export interface HostedStoreOptions<D extends Definition> extends ApplicationOptions {
   readonly engine: StoreNodeOptions<D>['engine']
   readonly limits: StoreNodeOptions<D>['limits']
+  /** @default it has no permanent history */
+  readonly events?: Pick<StoreNodeOptions<D>, 'indexPlace' | 'wantsHistory'>
   /** See `CommandLinkOptions`. */
   readonly answered: Set<string>
   /** Sees what is committed before the store does. */
@@ -28,7 +30,7 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
   const link = commandLink(host, { reach: monitor.reach, answered, timeoutMs: fetchTimeoutMs })
   const ordering = new RaftOrdering({
     raft: host.raftOptions,
-    open: (stateMachine) => openRaft(stateMachine),
+    open: (stateMachine, retainFrom) => openRaft(stateMachine, retainFrom),
     link,
     timeoutMs: commandTimeoutMs,
   })
@@ -41,7 +43,7 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
     }
   }
   const ports = { clock: host.clock, random, logger: silentLogger }
-  const store = new StoreNode<D>({ engine, ordering, ...ports, commandTimeoutMs, limits })
+  const store = new StoreNode<D>({ engine, ordering, ...ports, commandTimeoutMs, limits, ...options.events })
   // The process has already seen why it does not open. A real one would exit.
   store.open().catch(() => link.serve(() => new Promise(() => undefined)))
   void store.failed.then((error) => {
@@ -51,7 +53,7 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
   })
   return store
 
-  function openRaft(stateMachine: Required<StateMachine>): RaftNode {
+  function openRaft(stateMachine: Required<StateMachine>, retainFrom: () => number | undefined): RaftNode {
     const apply: StateMachine['apply'] = (batches) => {
       for (const batch of batches) options.onCommitted?.(batch)
       stateMachine.apply(batches)
@@ -60,10 +62,8 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
       await stateMachine.load(...snapshot)
       options.onLoaded?.()
     }
-    const raft = host.openRaft({ ...stateMachine, apply, load }, () => {
-      const { stateHash, offset } = store
-      return mix(mix(stateHash, stateHash / 2 ** 32), offset)
-    })
+    const hashOf = (): number => mix(mix(store.stateHash, store.stateHash / 2 ** 32), store.offset)
+    const raft = host.openRaft({ ...stateMachine, apply, load }, hashOf, { retainFrom })
     const propose = raft.propose.bind(raft)
     raft.propose = (...proposal) => {
       monitor.touch(host.node)

@@ -5,16 +5,22 @@ import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
 import type { CommandHistory, IssuedCommand } from './command-history.ts'
 import type { CommittedChanges } from './committed-changes.ts'
+import type { EventModel } from './event-model.ts'
+import { indexPlaceOf } from './index-disk.ts'
 import { checkNotes, ledgers, type Release } from './ledger.ts'
 import { openOnHost } from './open-on-host.ts'
 import { readAgain } from './read-again.ts'
 import type { Rollout } from './rollout.ts'
+import { StreamUser } from './stream-user.ts'
 
 /** What the stores of a cluster share. */
 export interface StoreServiceOptions extends ApplicationOptions {
   readonly history: CommandHistory
   readonly committed: CommittedChanges
   readonly rollout: Rollout
+  readonly model: EventModel
+  /** A process that starts after this offset has the option `history`. */
+  readonly historyFrom: number
   /** See `CommandLinkOptions`. */
   readonly answered: Set<string>
 }
@@ -40,6 +46,7 @@ const notDone = new Set(['STORE_NO_LEADER', 'STORE_OVERLOADED', 'STORE_UPGRADE_P
 /** The store of one process, and its callers. */
 export class StoreService implements Service {
   openWrites = 0
+  readonly streams: StreamUser
   readonly #host: Host
   readonly #options: StoreServiceOptions
   readonly #release: Release
@@ -48,12 +55,16 @@ export class StoreService implements Service {
   constructor(host: Host, options: StoreServiceOptions) {
     this.#host = host
     this.#options = options
-    const { committed, monitor, rollout } = options
+    const { committed, monitor, rollout, random, history, historyFrom } = options
     this.#release = rollout.next(host.node.id)
     monitor.trace(host.node.id, 'release', -1, -1, -1, this.#release)
     const hosted = {
       ...options,
       limits,
+      events: {
+        indexPlace: indexPlaceOf(host, random, monitor.reach),
+        wantsHistory: history.knownEnd >= historyFrom,
+      },
       onCommitted: (batch: Batch) => monitor.check(() => committed.onCommitted(batch)),
       onLoaded: () => this.#onLoaded(),
     }
@@ -61,6 +72,7 @@ export class StoreService implements Service {
       this.#release === 'older'
         ? openOnHost(host, { ...hosted, engine: engineOf(ledgers.older) })
         : openOnHost(host, { ...hosted, engine: engineOf(ledgers.newer) })
+    this.streams = new StreamUser(host, this.#store, options.model, options)
     void this.#follow()
   }
 
@@ -80,6 +92,7 @@ export class StoreService implements Service {
 
   call(kind: Kind, key: number, onOutcome: () => void = () => undefined): void {
     this.#host.enter(() => {
+      this.streams.step()
       const command = this.#options.history.issue()
       this.openWrites += 1
       this.#attempt(kind, command, key).then(

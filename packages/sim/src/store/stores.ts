@@ -3,6 +3,7 @@ import type { NodeId } from '@quorate/raft'
 import type { ApplicationFactory, Client } from '../cluster/application.ts'
 import { CommandHistory } from './command-history.ts'
 import { CommittedChanges } from './committed-changes.ts'
+import { EventModel } from './event-model.ts'
 import { Rollout } from './rollout.ts'
 import { StoreService } from './store-service.ts'
 
@@ -12,15 +13,19 @@ export const stores: ApplicationFactory = (options) => {
   const rollout = new Rollout(random, monitor.reach)
   const services = new Map<NodeId, StoreService>()
   const history = new CommandHistory()
+  const model = new EventModel()
   const committed = new CommittedChanges(monitor.reach, (change) => {
     history.onRecords(change.records, change.offset)
     rollout.onCommitted(change)
+    model.onCommitted(change)
   })
   const shared = {
     ...options,
     history,
     rollout,
     committed,
+    model,
+    historyFrom: random.pick([0, 0, 0, 50, 100, 200, 400, Infinity]),
     answered: new Set<string>(),
   }
   return {
@@ -29,6 +34,10 @@ export const stores: ApplicationFactory = (options) => {
       services.set(host.node.id, service)
       return service
     },
+    missing: () =>
+      [...services.values()]
+        .map(({ isCurrent, streams }) => (isCurrent ? streams.missing : undefined))
+        .find(Boolean),
     openClient: (random) => new StoreClient(random, () => [...services.values()]),
   }
 }

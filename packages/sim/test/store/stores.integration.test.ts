@@ -14,7 +14,8 @@ t.test('stores lose and repeat nothing under node faults and upgrades', async (t
     'recordsReadAgain',
   ] as const
   const programs = ['upgrades', 'downgrades', 'newerEvents', 'newerFieldsCarried'] as const
-  for (const name of [...nodes, ...programs, 'commandsAheadOfMember'] as const)
+  const events = ['eventsAppended', 'conditionsFailed', 'keysRepeated', 'eventsDelivered'] as const
+  for (const name of [...nodes, ...programs, ...events, 'commandsAheadOfMember'] as const)
     t.ok(
       runs.some(({ reach }) => reach[name] > 0),
       name,

@@ -56,7 +56,7 @@ export async function neverCalled(): Promise<void> {
   await store.execute.remov({ name: 'dark' })
   // @ts-expect-error 'nmae' does not exist in type '...name: ...'.
   await store.execute.remove({ nmae: 'dark' })
-  // @ts-expect-error Expected 1 arguments, but got 0.
+  // @ts-expect-error Expected 1-2 arguments, but got 0.
   await store.execute.remove()
 
   // @ts-expect-error Type 'Promise<number>' is not assignable to type 'void | Synchronous'.

@@ -1,0 +1,60 @@
+import type { PlantedBug } from '../planted-bug.ts'
+
+const bug = (name: string, file: string, find: string, replace: string): PlantedBug => ({
+  name,
+  package: 'store',
+  edits: [{ file, find, replace }],
+})
+
+/** Bugs in the permanent history, in subscriptions, and in conditions and idempotency keys. */
+export const eventBugs: readonly PlantedBug[] = [
+  bug(
+    'compacts the log of a permanent history',
+    'node/events/event-history.ts',
+    "history.phase === 'importing' ? 0 : history.position",
+    "history.phase === 'importing' ? 0 : undefined",
+  ),
+  bug(
+    'indexes the start of a transaction whose leader was lost',
+    'event-index/log-cursor.ts',
+    'if (!continues) this.#parts = []',
+    '',
+  ),
+  bug(
+    'reads events from an index that is behind',
+    'node/events/local-pages.ts',
+    'const until = Math.min(end, indexer.offset)',
+    'const until = indexer.offset < 0 ? -1 : end',
+  ),
+  bug(
+    'lets a subscription skip an event between two pages',
+    'node/events/event-reader.ts',
+    '[page.reached, 0, page.entries.length === 0]',
+    '[page.reached + Number(page.reached < page.end), 0, page.entries.length === 0]',
+  ),
+  bug(
+    'lets a subscription repeat an event',
+    'node/events/event-reader.ts',
+    '[page.reached, 0, page.entries.length === 0]',
+    '[page.reached - Number(page.entries.length > 1), 0, page.entries.length === 0]',
+  ),
+  bug(
+    'checks a condition against committed events only',
+    'node/leader/call-checks.ts',
+    'offsets[0] ?? this.#uncommitted.find(query, after)?.offset',
+    'offsets[0]',
+  ),
+  bug(
+    'fails a condition on an uncommitted event of another stream',
+    'node/leader/call-checks.ts',
+    'this.#uncommitted.find(query, after)?.offset',
+    'this.#uncommitted.find([{ tags: [], typeIds: [] }], after)?.offset',
+  ),
+  bug('forgets an idempotency key', 'node/leader/call-checks.ts', 'firstResult(index, checked, now) ??', ''),
+  bug(
+    'executes an idempotency key again while it is in flight',
+    'node/leader/call-checks.ts',
+    'if (first?.isOver === false) return first.reply',
+    '',
+  ),
+]
