@@ -56,7 +56,9 @@ function pathsOf(checker: ts.TypeChecker, type: ts.Type, depth: number): string[
     .getProperties()
     .filter(isPublic)
     .flatMap((property) => {
-      const next = checker.getTypeOfSymbol(property).getNonNullableType()
+      const declared = checker.getTypeOfSymbol(property)
+      // A program that passes no type argument gets the default.
+      const next = ((declared.isTypeParameter() && declared.getDefault()) || declared).getNonNullableType()
       const isMethod = next.getCallSignatures().length > 0
       return below(`.${property.name}`, next, isMethod ? depth - 1 : Math.min(depth - 1, 1))
     })

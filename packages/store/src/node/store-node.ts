@@ -12,13 +12,15 @@ import type { Change, ChangesOptions } from './watch/change.ts'
 import type { NodeView } from '../protocol/messages/view-message.ts'
 import { ChangeFeed } from './watch/change-feed.ts'
 import type { Replicated } from './replica/snapshot.ts'
-import type { StoreCopy } from './replica/store-copy.ts'
+import { noBatch } from '../protocol/batch-codec.ts'
+import { Mover } from './mover.ts'
+import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
 import { Steps } from './watch/steps.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
 import type { Folded } from './leader/command-executor.ts'
 import { LeaderTerm } from './leader/leader-term.ts'
 import { warnOfAddedChanges } from './schema/added-changes.ts'
-import { endCommand, recordedSchemaId } from '../protocol/announcements.ts'
+import { recordedSchemaId } from '../protocol/announcements.ts'
 import { announceSchema } from './rpc/announce-schema.ts'
 import { readLocally } from './rpc/local-read.ts'
 import type { CommandRequest, Reply } from '../protocol/reply.ts'
@@ -68,6 +70,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #steps: Steps
   readonly #newest: NewestValue<State>
   readonly #caller: Caller
+  readonly #mover: Mover
   readonly #guard: CommandGuard | undefined
   readonly #auditor: Auditor
   readonly #schema: SchemaGuard
@@ -80,8 +83,6 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #transactions: TransactionCallers
   readonly #resolveFailed: (error: Error) => void
   #term: LeaderTerm | undefined
-  /** Receives every committed batch during a move. */
-  #copy: StoreCopy | undefined
   #closing: Promise<void> | undefined
   /** The error for every call after the store has closed or failed. */
   #ended: StoreError | undefined
@@ -143,6 +144,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       barrier: (signal) => this.barrier(signal && { signal }),
       ended: () => this.#ended,
     })
+    this.#mover = new Mover(this, this.#caller)
     const onFailure = (): void => meter?.add('store_projection_failures', 1)
     this.#projections = new Projections(this.eventHistory, {
       catalog: engine.events,
@@ -185,7 +187,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
         if (this.#meter === undefined) this.#replica.apply(batches)
         else this.#meter.timeFold(() => this.#replica.apply(batches))
         this.eventHistory.applied(batches)
-        this.#copy?.add(batches)
+        this.#mover.applied(batches)
       },
       retainFrom: () => this.eventHistory.retainFrom(),
       snapshot: () => {
@@ -307,9 +309,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   /** The committed state of this node. @throws STORE_CLOSED, STORE_FAILED */
-  replicated(): Replicated {
+  replicated(): Replicated & {
+    /** @deprecated Use `memberSchemas`. */
+    readonly programs: Replicated['memberSchemas']
+  } {
     this.#assertOpen()
-    return this.#replica.replicated
+    const { replicated } = this.#replica
+    return { ...replicated, programs: replicated.memberSchemas }
   }
 
   /** @throws STORE_RESTORE_INCOMPLETE: serving this store would present an interrupted restore as an empty one */
@@ -317,22 +323,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
     if (this.#replica.isPartlyRestored) throw restoreIncomplete()
   }
 
-  /** Passes every batch that is applied from now on to `copy`, until the returned function is called. */
-  copyTo(copy: StoreCopy): () => void {
-    if (this.#copy !== undefined) throw copy.error('another move of this store is in progress')
-    this.#copy = copy
-    return () => (this.#copy = undefined)
-  }
-
-  /** Makes the leader refuse every later command with STORE_MOVED. */
-  async endStore(): Promise<void> {
-    try {
-      await this.#caller.call(endCommand, new Uint8Array(), () => undefined)
-    } catch (error) {
-      // An earlier copy ended the store and then failed.
-      if (errorCode(error) !== 'STORE_MOVED') throw error
-      await this.barrier()
-    }
+  /** See {@link Mover.move}. */
+  moveTo(
+    copy: StoreCopy,
+    after: LastBatch = { id: noBatch, now: 0 },
+    isReady = (): Promise<void> => Promise.resolve(),
+  ): Promise<void> {
+    return this.#mover.move(copy, after, isReady)
   }
 
   async hasQuorum(): Promise<boolean> {

@@ -92,10 +92,10 @@ export const coordinationBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'node/leader/command-executor.ts',
-        find: 'if (count === 0) {',
+        find: 'if (count === 0 && hasReceipt !== true) {',
         replace: `if (count === 0 && request.command === 'renew')
         return this.#reply(waiting, { kind: 'answered', answer, offset: 0 })
-      if (count === 0) {`,
+      if (count === 0 && hasReceipt !== true) {`,
       },
     ],
   },

@@ -49,8 +49,8 @@ export const storeBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'node/replica/replica.ts',
-        find: 'unfinished: this.#unfinished }',
-        replace: 'unfinished: [] }',
+        find: 'unfinished: this.#unfinished,',
+        replace: 'unfinished: [],',
       },
     ],
   },

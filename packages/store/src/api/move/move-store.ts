@@ -1,5 +1,3 @@
-import type { StoreCopy } from '../../node/replica/store-copy.ts'
-import type { StoreNode } from '../../node/store-node.ts'
 import type { Store } from '../../node/store.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { nodeOf } from '../node-of.ts'
@@ -30,45 +28,11 @@ export async function moveStore<D extends Definition>(from: Store<D>, to: StoreO
   // The target builds its image during the copy. Opening it afterwards would make clients wait for a replay.
   return openGated(source.parts.engine, options, 'STORE_COPY_FAILED', async (copy, target) => {
     await takeOverEmpty(copy, target)
-    await copyAndEnd(source, target, copy)
+    // Conditions need the target's index as soon as the source has ended.
+    await source.moveTo(copy, target.replicated().last, () => target.eventHistory.untilIndexed())
     if (target.stateHash !== source.stateHash || target.offset !== source.offset)
       throw copy.error('it differs from the source, which has ended. Move the store again, to another place')
   })
-}
-
-async function copyAndEnd<D extends Definition>(
-  source: StoreNode<D>,
-  target: StoreNode<D>,
-  copy: StoreCopy,
-): Promise<void> {
-  const { reader } = source.eventHistory
-  copy.begin(target.replicated().last)
-  // A node that lags may not know of the history yet.
-  await source.barrier()
-  if (source.replicated().history !== undefined) await source.eventHistory.untilOn()
-  const [start, copied] = [source.historyStart, source.offset]
-  if (start !== undefined) {
-    // Most of the history goes first, so that the source's writes need not queue up meanwhile.
-    copy.beginHistory()
-    copy.addHistory(reader.archive(start, copied))
-    await copy.written()
-  }
-  const replicated = source.replicated()
-  const { offset } = replicated.state
-  const stop = source.copyTo(copy)
-  try {
-    if (start !== undefined)
-      for (const rest of [reader.archive(copied, offset), reader.receipts(offset)]) copy.addHistory(rest)
-    copy.addState(source.engine, replicated, replicated.last.now)
-    await copy.written()
-    // Conditions need the target's index as soon as the source has ended.
-    await target.eventHistory.untilIndexed()
-    await copy.caughtUp()
-    await source.endStore()
-    await copy.written()
-  } finally {
-    stop()
-  }
 }
 
 /** The earlier name of {@link moveStore}. */

@@ -1,0 +1,86 @@
+import { errorCode } from '@quorate/base'
+import { endCommand } from '../protocol/announcements.ts'
+import type { OrderedBatch } from '../protocol/ordering.ts'
+import type { Machine } from '../state-machine/machine.ts'
+import type { EventHistory } from './events/event-history.ts'
+import type { Replicated } from './replica/snapshot.ts'
+import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
+import type { Caller } from './rpc/caller.ts'
+
+/** The node whose store is moved. */
+export interface MoveSource {
+  readonly engine: Machine
+  readonly eventHistory: EventHistory
+  readonly historyStart: number | undefined
+  readonly offset: number
+  replicated(): Replicated
+  barrier(): Promise<unknown>
+}
+
+/** Copies a running store and then ends it. See `moveStore`. */
+export class Mover {
+  readonly #source: MoveSource
+  readonly #caller: Pick<Caller, 'call'>
+  #isMoving = false
+  /** Receives every committed batch, once it has the state before them. */
+  #copy: StoreCopy | undefined
+
+  constructor(source: MoveSource, caller: Pick<Caller, 'call'>) {
+    this.#source = source
+    this.#caller = caller
+  }
+
+  applied(batches: readonly OrderedBatch[]): void {
+    this.#copy?.add(batches)
+  }
+
+  /** @param after - the last batch in the target's log @param isReady - resolves when the target can take over */
+  async move(copy: StoreCopy, after: LastBatch, isReady: () => Promise<void>): Promise<void> {
+    if (this.#isMoving) throw copy.error('another move of this store is in progress')
+    this.#isMoving = true
+    try {
+      copy.begin(after)
+      await this.#copyAll(copy)
+      await isReady()
+      await copy.caughtUp()
+      await this.#endStore()
+      await copy.written()
+    } finally {
+      this.#isMoving = false
+      this.#copy = undefined
+    }
+  }
+
+  async #copyAll(copy: StoreCopy): Promise<void> {
+    const source = this.#source
+    const { reader } = source.eventHistory
+    // A node that lags may not know of the history yet.
+    await source.barrier()
+    if (source.replicated().history !== undefined) await source.eventHistory.untilOn()
+    const [start, copied] = [source.historyStart, source.offset]
+    if (start !== undefined) {
+      // Most of the history goes first, so that the source's writes need not queue up meanwhile.
+      copy.beginHistory()
+      copy.addHistory(reader.archive(start, copied))
+      await copy.written()
+    }
+    const replicated = source.replicated()
+    const { offset } = replicated.state
+    this.#copy = copy
+    if (start !== undefined)
+      for (const rest of [reader.archive(copied, offset), reader.receipts(offset)]) copy.addHistory(rest)
+    copy.addState(source.engine, replicated, replicated.last.now)
+    await copy.written()
+  }
+
+  /** Makes the leader refuse every later command with STORE_MOVED. */
+  async #endStore(): Promise<void> {
+    try {
+      await this.#caller.call(endCommand, new Uint8Array(), () => undefined)
+    } catch (error) {
+      // An earlier copy ended the store and then failed.
+      if (errorCode(error) !== 'STORE_MOVED') throw error
+      await this.#source.barrier()
+    }
+  }
+}
