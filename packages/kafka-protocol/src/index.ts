@@ -16,7 +16,9 @@ export {
   verifyBatch,
 } from './records/batch-header.ts'
 export type { BatchHeader } from './records/batch-header.ts'
-export { encodeBatch, rewriteBatch } from './records/encode-batch.ts'
-export type { NewBatchHeader, NewRecord, RewriteOptions } from './records/encode-batch.ts'
+export { encodeBatch } from './records/encode-batch.ts'
+export type { NewBatchHeader, NewRecord } from './records/encode-batch.ts'
 export { readRecords, RecordCursor } from './records/record-cursor.ts'
 export type { KafkaRecord, RecordHeader, RecordLimits } from './records/record-cursor.ts'
+export { BatchRewriter, rewriteBatch } from './records/rewrite-batch.ts'
+export type { RewriteOptions } from './records/rewrite-batch.ts'

@@ -37,14 +37,16 @@ export function decodeRequestHeader(frame: Uint8Array): RequestHeader {
  * Decodes the request that follows `header`. Byte arrays are views of the frame.
  *
  * @param maxElements - limit for the elements of all arrays together
+ * @param maxTextBytes - limit for the bytes of all strings together
  * @throws INVALID_REQUEST, UNSUPPORTED_VERSION
  */
 export function decodeRequest<Api extends KafkaApi>(
   api: Api,
   header: RequestHeader,
   maxElements = 100_000,
+  maxTextBytes = Infinity,
 ): KafkaRequest<Api> {
-  const reader = new Reader(header.rest, supportedDialect(api, header.version), maxElements)
+  const reader = new Reader(header.rest, supportedDialect(api, header.version), maxElements, maxTextBytes)
   if (reader.dialect.isFlexible) reader.taggedFields()
   return api.request.read(reader) as KafkaRequest<Api>
 }

@@ -72,6 +72,7 @@ export const string = new Field<string>({
   read(reader) {
     const length = reader.length(2)
     if (length < 0) return null
+    reader.admitText(length)
     const text =
       length > maxStringBytes
         ? undefined

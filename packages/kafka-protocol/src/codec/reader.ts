@@ -17,13 +17,16 @@ export class Reader {
   readonly buffer: Buffer
   readonly dialect: Dialect
   readonly #maxElements: number
+  readonly #maxTextBytes: number
   #position = 0
   #elements = 0
+  #textBytes = 0
 
-  constructor(bytes: Uint8Array, dialect: Dialect, maxElements: number) {
+  constructor(bytes: Uint8Array, dialect: Dialect, maxElements: number, maxTextBytes = Infinity) {
     this.buffer = asBuffer(bytes)
     this.dialect = dialect
     this.#maxElements = maxElements
+    this.#maxTextBytes = maxTextBytes
   }
 
   get position(): number {
@@ -60,6 +63,13 @@ export class Reader {
   admit(elements: number): void {
     this.#elements += elements
     if (this.#elements > this.#maxElements) throw malformed(`more than ${this.#maxElements} array elements`)
+  }
+
+  /** Counts the bytes of a string against the message's limit, before it is allocated. */
+  admitText(bytes: number): void {
+    this.#textBytes += bytes
+    if (this.#textBytes > this.#maxTextBytes)
+      throw malformed(`more than ${this.#maxTextBytes} bytes of strings`)
   }
 
   /** Reads a section of tagged fields. `read` consumes a field that it knows and returns true; other fields are skipped. */

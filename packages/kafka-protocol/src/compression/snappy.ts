@@ -1,26 +1,38 @@
 import { snappyAddon } from '../native.ts'
+import type { Codec } from './codec.ts'
 import { tooLarge } from './too-large.ts'
 
 /** Java clients wrap blocks in the xerial framing: this magic, two version numbers, then size-prefixed blocks. */
 const xerialMagic = Buffer.from('82534e4150505900', 'hex')
 const xerialHeaderBytes = 16
 
-/** Decompresses a bare snappy block or a xerial stream. Sizes are checked before anything is allocated. */
-export function decompressSnappy(input: Buffer, maxBytes: number): Buffer {
-  const blocks = xerialMagic.equals(input.subarray(0, xerialMagic.length)) ? xerialBlocks(input) : [input]
-  if (blocks.reduce((sum, block) => sum + declaredSize(block), 0) > maxBytes) throw tooLarge(maxBytes)
-  return Buffer.concat(blocks.map((block) => snappyAddon().uncompressSync(block) as Buffer))
+/** A bare snappy block or a xerial stream. Sizes are checked before anything is allocated. */
+export const snappy: Codec = {
+  *split(section, maxBytes) {
+    let bytes = 0
+    for (const block of isXerial(section) ? xerialBlocks(section) : [section]) {
+      bytes += declaredSize(block)
+      if (bytes > maxBytes) throw tooLarge(maxBytes)
+      yield block
+    }
+  },
+  decompressSync: (part) => snappyAddon().uncompressSync(part) as Buffer,
+  decompress: (part) => snappyAddon().uncompress(part) as Promise<Buffer>,
+  compressSync: (input) => snappyAddon().compressSync(input),
+  compress: (input) => snappyAddon().compress(input),
 }
 
-function xerialBlocks(input: Buffer): Buffer[] {
-  const blocks: Buffer[] = []
-  for (let position = xerialHeaderBytes; position < input.length;) {
-    const end = position + 4 + input.readUInt32BE(position)
-    if (end > input.length) throw new RangeError('a block is truncated')
-    blocks.push(input.subarray(position + 4, end))
+function isXerial(section: Buffer): boolean {
+  return xerialMagic.equals(section.subarray(0, xerialMagic.length))
+}
+
+function* xerialBlocks(section: Buffer): Generator<Buffer, void, undefined> {
+  for (let position = xerialHeaderBytes; position < section.length;) {
+    const end = position + 4 + section.readUInt32BE(position)
+    if (end > section.length) throw new RangeError('a block is truncated')
+    yield section.subarray(position + 4, end)
     position = end
   }
-  return blocks
 }
 
 function declaredSize(block: Buffer): number {

@@ -1,5 +1,5 @@
 import { writeInt64 } from '../bytes.ts'
-import { compress, type Compression, compressions } from '../compression/compression.ts'
+import { compressSync, type Compression, compressions } from '../compression/compression.ts'
 import {
   Attribute,
   type BatchHeader,
@@ -9,7 +9,7 @@ import {
   setAttribute,
   stampBatch,
 } from './batch-header.ts'
-import { RecordCursor, type RecordHeader, type RecordLimits } from './record-cursor.ts'
+import type { RecordHeader } from './record-cursor.ts'
 
 /** A record to encode. */
 export interface NewRecord {
@@ -49,46 +49,25 @@ export function encodeBatch(records: readonly NewRecord[], fields: NewBatchHeade
   header.writeInt16BE(fields.producerEpoch ?? -1, Position.producerEpoch)
   header.writeInt32BE(fields.baseSequence ?? -1, Position.baseSequence)
   const encoded = records.map((record, index) => encodeRecord(record, index, baseTimestamp))
-  return assemble(header, encoded, fields.compression ?? 'none')
+  const compression = compressionOf(records.length, fields.compression ?? 'none')
+  return assemble(header, records.length, compression, compressSync(compression, Buffer.concat(encoded)))
 }
 
-/** Options of {@link rewriteBatch}. */
-export interface RewriteOptions extends RecordLimits {
-  /** Selects the records to retain. @default all */
-  readonly keep?: (record: RecordCursor) => boolean
-  /** @default the batch's own */
-  readonly compression?: Compression
+/** Clients expect an empty batch to be a bare header, as Kafka writes it. */
+export function compressionOf(recordCount: number, requested: Compression): Compression {
+  return recordCount === 0 ? 'none' : requested
 }
 
-/**
- * Removes records from a batch, changes its compression, or both. Retained records keep their exact bytes. The batch keeps
- * its offset range and producer fields even if no record is left. `maxTimestamp` becomes that of the retained records, if any.
- *
- * @returns `batch` itself if nothing changes
- * @throws CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE
- */
-export function rewriteBatch(batch: Uint8Array, options: RewriteOptions): Uint8Array {
-  const cursor = new RecordCursor(batch, options)
-  const { keep, compression = cursor.header.compression } = options
-  const retained: Buffer[] = []
-  let maxTimestamp = -1
-  while (cursor.next()) {
-    if (keep !== undefined && !keep(cursor)) continue
-    retained.push(cursor.encoded)
-    maxTimestamp = Math.max(maxTimestamp, cursor.timestamp)
-  }
-  if (retained.length === cursor.header.recordCount && compression === cursor.header.compression) return batch
-  const header = Buffer.from(batch.subarray(0, Position.records))
-  if (retained.length > 0) writeInt64(header, Position.maxTimestamp, maxTimestamp)
-  return assemble(header, retained, compression)
-}
-
-function assemble(header: Buffer, records: readonly Buffer[], requested: Compression): Buffer {
-  // Clients expect an empty batch to be a bare header, as Kafka writes it.
-  const compression = records.length === 0 ? 'none' : requested
+/** Completes `header` and joins it with a records section that is already compressed. */
+export function assemble(
+  header: Buffer,
+  recordCount: number,
+  compression: Compression,
+  section: Buffer,
+): Buffer {
   setAttribute(header, Attribute.compression, compressions.indexOf(compression))
-  header.writeInt32BE(records.length, Position.recordCount)
-  const batch = Buffer.concat([header, compress(compression, Buffer.concat(records))])
+  header.writeInt32BE(recordCount, Position.recordCount)
+  const batch = Buffer.concat([header, section])
   sealBatch(batch)
   return batch
 }

@@ -1,5 +1,5 @@
 import { asBuffer } from '../bytes.ts'
-import { decompress } from '../compression/compression.ts'
+import { decompress, decompressSync } from '../compression/compression.ts'
 import { KafkaProtocolError } from '../protocol-error.ts'
 import { type BatchHeader, Position, readBatchHeader } from './batch-header.ts'
 
@@ -24,6 +24,12 @@ export interface RecordLimits {
   readonly maxDecompressedBytes?: number
 }
 
+const defaultMaxBytes = 64 * 1024 * 1024
+
+/** Passes the result of {@link RecordCursor.open} to the constructor. */
+const decompressed = Symbol('decompressed')
+type Opened = RecordLimits & { readonly [decompressed]?: Buffer }
+
 /**
  * Iterates over the records of one batch without allocating per record. A batch for which `next()` has returned false is
  * well-formed: every length fits, offsets ascend within the batch's range, and the record count is correct.
@@ -46,10 +52,23 @@ export class RecordCursor {
   #valueEnd = 0
 
   /** Decompresses the batch. @throws CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE */
-  constructor(batch: Uint8Array, { maxDecompressedBytes = 64 * 1024 * 1024 }: RecordLimits = {}) {
+  constructor(batch: Uint8Array, limits: RecordLimits = {}) {
+    const { maxDecompressedBytes = defaultMaxBytes, [decompressed]: bytes } = limits as Opened
     this.header = readBatchHeader(batch)
-    const section = asBuffer(batch).subarray(Position.records, this.header.byteLength)
-    this.#bytes = decompress(this.header.compression, section, maxDecompressedBytes)
+    this.#bytes =
+      bytes ?? decompressSync(this.header.compression, sectionOf(batch, this.header), maxDecompressedBytes)
+  }
+
+  /** Like the constructor, but decompresses on the thread pool. */
+  static async open(
+    batch: Uint8Array,
+    { maxDecompressedBytes = defaultMaxBytes }: RecordLimits = {},
+  ): Promise<RecordCursor> {
+    const header = readBatchHeader(batch)
+    const opened: Opened = {
+      [decompressed]: await decompress(header.compression, sectionOf(batch, header), maxDecompressedBytes),
+    }
+    return new RecordCursor(batch, opened)
   }
 
   /** Moves to the next record, or returns false after the last one. @throws INVALID_RECORD */
@@ -146,6 +165,10 @@ export class RecordCursor {
   #invalid(problem: string): KafkaProtocolError {
     return new KafkaProtocolError('INVALID_RECORD', `record ${this.index} of the batch ${problem}`)
   }
+}
+
+function sectionOf(batch: Uint8Array, { byteLength }: BatchHeader): Buffer {
+  return asBuffer(batch).subarray(Position.records, byteLength)
 }
 
 /** Decodes every record of one batch. @throws CORRUPT_MESSAGE, INVALID_RECORD, MESSAGE_TOO_LARGE */
