@@ -1,5 +1,5 @@
 import { fields, flag, integer, matching, optional, text } from '@quorate/base'
-import type { PeerIdentity } from '../transport.ts'
+import type { Peer, PeerIdentity } from '../transport.ts'
 import { defineApi } from './api.ts'
 import type { Principal } from './principal.ts'
 
@@ -19,7 +19,7 @@ export interface LoginMechanism {
    *
    * @returns a function to call with each client message. It rejects if the login fails; the reason is logged, not sent
    */
-  readonly begin: () => (message: Uint8Array) => Promise<LoginStep>
+  readonly begin: (client?: Pick<Peer, 'remoteAddress'>) => (message: Uint8Array) => Promise<LoginStep>
 }
 
 /** The client side of a SASL mechanism. */

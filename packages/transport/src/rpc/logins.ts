@@ -40,7 +40,7 @@ export class Logins {
 
   readonly logIn: LogIn = async ({ mechanism, message }, peer) => {
     const login = this.#loginOf(peer)
-    const next = login.next ?? this.#begin(mechanism)
+    const next = login.next ?? this.#begin(mechanism, peer)
     // A client that sends two messages at once begins two logins, neither of which succeeds.
     login.next = undefined
     const step = await next(message).catch((err: unknown) => this.#fail(err, mechanism, peer))
@@ -69,10 +69,10 @@ export class Logins {
     return login
   }
 
-  #begin(name: string): (message: Uint8Array) => Promise<LoginStep> {
+  #begin(name: string, { remoteAddress }: Peer): (message: Uint8Array) => Promise<LoginStep> {
     const { mechanisms = [] } = this.#authentication
     const mechanism = mechanisms.find((each) => each.name === name)
-    if (mechanism !== undefined) return mechanism.begin()
+    if (mechanism !== undefined) return mechanism.begin({ remoteAddress })
     const known = mechanisms.map((each) => each.name)
     throw new RpcError(
       'RPC_LOGIN_FAILED',

@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises'
 import t from 'tap'
 import { plainMechanism, scramCredential } from '../../../src/index.ts'
 
@@ -17,4 +18,15 @@ t.test('PLAIN rejects wrong passwords, unknown users, impersonation and malforme
   await t.rejects(logIn('admin\0alice\0sécret'), /authorization identity/)
   for (const message of ['', 'alice', '\0alice\0', '\0\0sécret', '\0alice\0sécret\0'])
     await t.rejects(logIn(message), /malformed/)
+})
+
+t.test('waiting logins delay neither the disk nor the logins of another host', async (t) => {
+  let failed = 0
+  const guess = () => plain.begin({ remoteAddress: '10.0.0.1:1' })(Buffer.from('\0alice\0guess'))
+  const guesses = Array.from({ length: 200 }, () => guess().catch(() => failed++))
+  await stat(import.meta.filename)
+  await stat(import.meta.filename)
+  await plain.begin({ remoteAddress: '10.0.0.2:1' })(Buffer.from('\0alice\0sécret'))
+  t.ok(failed < 100, `${failed} logins came first`)
+  await Promise.all(guesses)
 })
