@@ -17,6 +17,9 @@ export type {
 export { BrokerError } from './errors.ts'
 export type { BrokerErrorCode } from './errors.ts'
 export type { BrokerStateName } from './lifecycle/lifecycle.ts'
+export { memoryBudget } from './memory/memory-budget.ts'
+export type { MemoryBudget } from './memory/memory-budget.ts'
+export type { MemoryLease, MemoryPool } from './memory/memory-pool.ts'
 export { brokerMetrics } from './observing/metrics.ts'
 export type {
   BrokerCounter,
@@ -44,6 +47,7 @@ export type {
   ListOffsetRequest,
   PartitionId,
   Replicas,
+  ReplicasHealth,
   ReplicaStatus,
 } from './replicas/replicas.ts'
 export { replicationHandlers, replicationNeeds } from './replication/handlers.ts'

@@ -1,16 +1,19 @@
 import { type BackoffLimits, type Clock, limitRepeats, type Logger, type Random } from '@quorate/base'
 import { clusterConfig } from '@quorate/controller'
-import { maintain } from './cleanup/maintenance.ts'
+import { Maintenance } from './cleanup/maintenance.ts'
 import { partitionKey, type PartitionName } from './delta-applier/local-partitions.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
 import { storageFailed } from './errors.ts'
+import { memoryBudget } from './memory/memory-budget.ts'
+import { RecordWork } from './memory/record-work.ts'
 import { clientRequests } from './replicas/client-requests.ts'
 import { LeaderReviews } from './replicas/leader-reviews.ts'
 import { LeadershipWatches } from './replicas/leadership-watches.ts'
+import { noReplica, type RequestContext } from './replicas/led-replica.ts'
 import type { ParsedReplicationOptions } from './replication/options.ts'
 import { ReplicaSet } from './replicas/replica-set.ts'
 import type { Replica } from './replicas/replica.ts'
-import type { Replicas } from './replicas/replicas.ts'
+import type { Replicas, ReplicasHealth } from './replicas/replicas.ts'
 import { Waits } from './replicas/waits.ts'
 import { WriteBuffer } from './replicas/write-buffer.ts'
 import { FetchSessions } from './replication/fetch-sessions.ts'
@@ -48,13 +51,17 @@ export class ReplicaManager {
   readonly #waits: Waits
   readonly #watches: LeadershipWatches
   readonly #fetchers: ReplicaFetchers
+  readonly #maintenance: Maintenance
+  #isDiskFull = false
   #claim: Promise<unknown> | undefined
-  #maintenance: Promise<void> | undefined
+  #maintaining: Promise<void> | undefined
 
   constructor(options: ReplicaManagerOptions) {
     const { clock, isServing, replicaFetchWaitMs, replicaLagTimeMaxMs: maxLagMs } = options
     const logger = limitProblems(options.logger, clock)
     const buffer = new WriteBuffer(options.maxBufferedBytes)
+    const memory = memoryBudget(options.memoryBudgetBytes)
+    const work = new RecordWork(clock, memory.decompressed, options.maxDecompressedBytes)
     const fail = (error: unknown): void => options.onFailure(error as Error)
     const reviews = new LeaderReviews(
       clock,
@@ -70,6 +77,7 @@ export class ReplicaManager {
       wallTime: () => clock.wallTime(),
       buffer: (bytes) => buffer.add(bytes),
       isEligible: (id, epoch) => isActive(set.image, id) && set.image.brokers.get(id)?.brokerEpoch === epoch,
+      onWritten: () => (this.#isDiskFull = false),
       onFailure: (log, error, isDiskFull) => this.#storageFailed(log, error, isDiskFull),
       onRoleChange: (replica) => this.#roleChanged(replica),
       onProposal: ({ partition }) => options.onProposal(partition),
@@ -92,15 +100,28 @@ export class ReplicaManager {
       requestTimeoutMs: replicaFetchWaitMs + maxLagMs / 3,
       addressOf: (brokerId) => this.#addressOf(brokerId),
     })
+    const producerExpirationMs = (): number => Number(clusterConfig(set.image, 'producer.id.expiration.ms'))
+    this.#maintenance = new Maintenance(
+      { ...options, logger, work, replicas: () => set.values(), producerExpirationMs },
+      this.#closing.signal,
+    )
+    const requests: RequestContext = {
+      ...options,
+      logger,
+      buffer,
+      memory,
+      work,
+      waits: this.#waits,
+      find: (partition) => this.#find(partition),
+      exists: ({ topicId, partitionId }) => set.image.partitions.get([topicId, partitionId]) !== undefined,
+    }
     this.replicas = {
-      ...clientRequests({
-        ...options,
-        logger,
-        buffer,
-        waits: this.#waits,
-        find: (partition) => this.#find(partition),
-        exists: ({ topicId, partitionId }) => set.image.partitions.get([topicId, partitionId]) !== undefined,
-      }),
+      ...clientRequests(requests),
+      compact: async (partition) => {
+        const replica = this.#find(partition)
+        return replica === undefined ? noReplica(requests, partition) : this.#maintenance.cleanUpNow(replica)
+      },
+      health: () => this.#health(),
       watchLeadership: (topicName, listener) => {
         const unwatch = this.#watches.add(topicName, listener)
         this.#watches.refresh(set.values())
@@ -125,12 +146,7 @@ export class ReplicaManager {
   }
 
   start(): void {
-    const set = this.#set
-    const producerExpirationMs = (): number => Number(clusterConfig(set.image, 'producer.id.expiration.ms'))
-    this.#maintenance = maintain(
-      { ...this.#options, logger: this.#logger, replicas: () => set.values(), producerExpirationMs },
-      this.#closing.signal,
-    )
+    this.#maintaining = this.#maintenance.run()
   }
 
   /** See {@link claimStorage}. */
@@ -148,13 +164,20 @@ export class ReplicaManager {
   async close(): Promise<void> {
     this.#closing.abort(new Error('the broker is stopping'))
     this.sessions.close()
-    await Promise.allSettled([this.#claim, this.#maintenance])
+    await Promise.allSettled([this.#claim, this.#maintaining])
     await this.#set.close()
     await this.#fetchers.close()
   }
 
   #find({ topicId, partitionId }: PartitionName): Replica | undefined {
     return this.#set.get(partitionKey(topicId, partitionId))
+  }
+
+  #health(): ReplicasHealth {
+    let underMinIsrPartitions = 0
+    for (const replica of this.#set.values())
+      if (replica.leader?.isUnderMinIsr(replica.config.minInsyncReplicas)) underMinIsrPartitions++
+    return { underMinIsrPartitions, isDiskFull: this.#isDiskFull }
   }
 
   #roleChanged(replica: Replica): void {
@@ -165,6 +188,7 @@ export class ReplicaManager {
 
   #storageFailed(log: string, err: unknown, isDiskFull: boolean): void {
     const name = this.#set.get(log)?.name ?? log
+    this.#isDiskFull ||= isDiskFull
     if (isDiskFull)
       this.#logger.error({ err, partition: name }, 'the disk is full; writes fail until space is freed')
     else this.#options.onFailure(storageFailed(name, err))

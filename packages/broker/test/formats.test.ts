@@ -7,8 +7,8 @@ import { replicaFetchApi } from '../src/replication/replica-fetch-api.ts'
 import { claimStorage } from '../src/storage/ownership.ts'
 
 /** The bytes of a released format. `REWRITE=1` may create a fixture, but a released one never changes. */
-function fixture(name: string, current: Uint8Array): Buffer {
-  const file = new URL(`fixtures/1/${name}.hex`, import.meta.url)
+function fixture(name: string, current: Uint8Array, format = 1): Buffer {
+  const file = new URL(`fixtures/${format}/${name}.hex`, import.meta.url)
   if (process.env['REWRITE'] === '1') writeFileSync(file, `${Buffer.from(current).toString('hex')}\n`)
   return Buffer.from(readFileSync(file, 'utf8').trim(), 'hex')
 }
@@ -59,7 +59,6 @@ t.test('a replica fetch keeps its bytes', async (t) => {
     logStartOffset: 4,
     highWatermark: 5,
   }
-  const positions = [{ ...subscription, lastFetchedEpoch: -1 }]
   const answer = {
     kind: 2,
     divergingEpoch: 6,
@@ -67,15 +66,24 @@ t.test('a replica fetch keeps its bytes', async (t) => {
     producers,
     records: Buffer.from('batch'),
   }
-  const bodies = {
-    request: { brokerId: 11, brokerEpoch: 12, sessionId: 13, sequence: 14, maxWaitMs: 500, positions },
-    response: { answers: [{ ...subscription, ...answer }] },
-  }
-  for (const side of ['request', 'response'] as const) {
-    const codec = replicaFetchApi.versions[0]![side] as BodyCodec<unknown>
-    const written = Buffer.alloc(codec.byteLength(bodies[side]))
-    codec.write(bodies[side], written, 0)
-    const bytes = fixture(`replica-fetch-${side}`, written)
-    t.same([written, codec.read(bytes)], [bytes, bodies[side]], side)
+  for (const [version, replicatedOffset] of [-1, 15].entries()) {
+    const bodies = {
+      request: {
+        brokerId: 11,
+        brokerEpoch: 12,
+        sessionId: 13,
+        sequence: 14,
+        maxWaitMs: 500,
+        positions: [{ ...subscription, lastFetchedEpoch: -1, replicatedOffset }],
+      },
+      response: { answers: [{ ...subscription, ...answer, replicatedOffset }] },
+    }
+    for (const side of ['request', 'response'] as const) {
+      const codec = replicaFetchApi.versions[version]![side] as BodyCodec<unknown>
+      const written = Buffer.alloc(codec.byteLength(bodies[side]))
+      codec.write(bodies[side], written, 0)
+      const bytes = fixture(`replica-fetch-${side}`, written, version + 1)
+      t.same([written, codec.read(bytes)], [bytes, bodies[side]], `${side} of version ${version}`)
+    }
   }
 })

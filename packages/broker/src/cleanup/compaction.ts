@@ -1,119 +1,156 @@
 import { hash } from 'node:crypto'
-import { type Batch, type Clock, nextOffset, type Offset, sleep } from '@quorate/base'
-import { readBatchHeader, RecordCursor, rewriteBatch } from '@quorate/kafka-protocol'
-import type { CleanerState } from '../partition/checkpoint.ts'
-import { largestBatchBytes, type TopicConfig } from '../partition/topic-config.ts'
-import type { ReplicaLog } from '../replicas/replica-log.ts'
+import { type Batch, type Clock, type Logger, nextOffset, type Offset, sleep } from '@quorate/base'
+import { KafkaProtocolError, readBatchHeader, type RecordCursor } from '@quorate/kafka-protocol'
+import type { RecordWork } from '../memory/record-work.ts'
+import { largestBatchBytes } from '../partition/topic-config.ts'
+import type { Replica } from '../replicas/replica.ts'
 import { payloadBytes } from '../storage/batch-list.ts'
+import { compactableEnd } from './compactable.ts'
 
 /** What a compaction works with. */
 export interface CompactionContext {
   readonly clock: Clock
+  readonly logger: Logger
   readonly signal: AbortSignal
-  readonly maxDecompressedBytes: number
+  readonly work: RecordWork
   /** Time between two checks of one log. */
   readonly intervalMs: number
-}
-
-/** The offset of the last record of each key, among the records from the clean offset to `endOffset`. */
-interface KeyMap {
-  readonly latest: ReadonlyMap<string, Offset>
-  readonly endOffset: Offset
 }
 
 /** Bounds the memory of one pass to about 50 MB. The next pass continues where it ended. */
 const maxKeys = 500_000
 const longestPlainKey = 32
 
-/** Runs one pass of compaction over the committed records, if one is due. Every replica compacts its own log. */
+/**
+ * Runs one pass of compaction over the committed records, if one is due. Every replica compacts its own log.
+ *
+ * @param forcedEnd - compacts the records before this offset even if they are not due
+ */
 export async function compact(
-  log: ReplicaLog,
-  config: TopicConfig,
+  replica: Replica,
   context: CompactionContext,
+  forcedEnd?: Offset,
 ): Promise<void> {
-  const nowMs = context.clock.wallTime()
+  const { log, config } = replica
+  const { clock, intervalMs, signal } = context
+  const nowMs = clock.wallTime()
   const isDirty = Math.max(log.cleaner.cleanOffset, log.startOffset) < log.highWatermark
   if (isDirty && log.cleaner.dirtySinceMs < 0) log.cleaner = { ...log.cleaner, dirtySinceMs: nowMs }
   const { cleaner, removals } = log
+  // A replica that missed a tombstone would keep the deleted value for good, and serve it once it leads.
   const dropsTombstones =
-    cleaner.tombstonesSinceMs >= 0 && nowMs >= cleaner.tombstonesSinceMs + config.deleteRetentionMs
-  // The oldest uncompacted record may have arrived a whole interval before the check that noticed it.
-  const isOverdue = nowMs - cleaner.dirtySinceMs + context.intervalMs >= config.maxCompactionLagMs
-  const isDue = isOverdue || isWorthCompacting(cleaner, log.stored?.sizeBytes ?? 0, config, nowMs)
-  if (!dropsTombstones && !(isDirty && isDue)) return
-  const keys = await mapKeys(log, config, context)
-  if (!dropsTombstones && keys.latest.size === 0 && keys.endOffset <= cleaner.cleanOffset) return
-  const filter = new RecordFilter(keys, log.startOffset, dropsTombstones ? cleaner.tombstoneOffset : 0)
+    cleaner.tombstonesSinceMs >= 0 &&
+    nowMs >= cleaner.tombstonesSinceMs + config.deleteRetentionMs &&
+    log.replicatedOffset >= cleaner.tombstoneOffset
+  const pause = (): Promise<void> => sleep(clock, 0, signal)
+  const dueEnd = forcedEnd ?? (await compactableEnd(log, config, { nowMs, intervalMs, pause }))
+  const pass = new Pass(replica, context, dropsTombstones ? cleaner.tombstoneOffset : 0)
+  const endOffset = await pass.mapKeys(Math.min(dueEnd, log.highWatermark))
+  if (!dropsTombstones && endOffset <= Math.max(cleaner.cleanOffset, log.startOffset)) return
   let cleanBytes = 0
-  for await (const batches of log.scan(log.startOffset, keys.endOffset)) {
-    const retained = compactBatches(batches, log, filter, context)
+  for await (const batches of log.scan(log.startOffset, endOffset)) {
+    const retained = await pass.filter(batches)
     const isChanged = batches.some(({ payload }, index) => payload !== retained[index]?.payload)
     if (isChanged && !(await log.replace(retained, removals))) return
     cleanBytes += payloadBytes(retained)
-    await sleep(context.clock, 0, context.signal)
+    await pause()
   }
   if (log.removals !== removals) return
   const tombstones =
     cleaner.tombstonesSinceMs >= 0 && !dropsTombstones
       ? cleaner
-      : {
-          tombstoneOffset: keys.endOffset,
-          tombstonesSinceMs: filter.hasTombstones ? context.clock.wallTime() : -1,
-        }
-  const dirtySinceMs = keys.endOffset < log.highWatermark ? cleaner.dirtySinceMs : -1
-  log.cleaner = { ...cleaner, ...tombstones, cleanOffset: keys.endOffset, cleanBytes, dirtySinceMs }
+      : { tombstoneOffset: endOffset, tombstonesSinceMs: pass.hasTombstones ? clock.wallTime() : -1 }
+  // The records after a complete pass are a new segment, whose age starts now.
+  const remainderSinceMs = endOffset === dueEnd && dueEnd > cleaner.cleanOffset ? nowMs : cleaner.dirtySinceMs
+  const dirtySinceMs = endOffset < log.highWatermark ? remainderSinceMs : -1
+  log.cleaner = { ...cleaner, ...tombstones, cleanOffset: endOffset, cleanBytes, dirtySinceMs }
 }
 
-/** Kafka never compacts a segment before it is rolled, and applications count on that delay. */
-function isWorthCompacting(
-  cleaner: CleanerState,
-  sizeBytes: number,
-  config: TopicConfig,
-  nowMs: number,
-): boolean {
-  const dirtyBytes = sizeBytes > cleaner.cleanBytes ? sizeBytes - cleaner.cleanBytes : sizeBytes
-  const ageMs = nowMs - cleaner.dirtySinceMs
-  const isRolled = dirtyBytes >= config.segmentBytes || ageMs >= config.segmentMs
-  return isRolled && dirtyBytes >= sizeBytes * config.minCleanableDirtyRatio
-}
-
-async function mapKeys(log: ReplicaLog, config: TopicConfig, context: CompactionContext): Promise<KeyMap> {
-  const { clock, signal } = context
-  const { highWatermark } = log
-  const newestMs = config.minCompactionLagMs > 0 ? clock.wallTime() - config.minCompactionLagMs : Infinity
-  const latest = new Map<string, Offset>()
-  let endOffset = Math.max(log.cleaner.cleanOffset, log.startOffset)
-  for await (const batches of log.scan(endOffset, highWatermark)) {
-    for (const batch of batches) {
-      if (batch.timestampMs > newestMs || latest.size >= maxKeys) return { latest, endOffset }
-      for (const record = new RecordCursor(batch.payload, context); record.next();)
-        if (record.keyLength >= 0) latest.set(keyName(record.key!), record.offset)
-      endOffset = nextOffset(batch)
-    }
-    await sleep(clock, 0, signal)
-  }
-  return { latest, endOffset }
-}
-
-/** A hash is longer than any plain key, so the two kinds cannot collide. */
-function keyName(key: Buffer): string {
-  return key.length <= longestPlainKey ? key.toString('latin1') : hash('sha256', key, 'base64')
-}
-
-/** Decides which records survive a pass. */
-class RecordFilter {
+/** Decides which records survive one pass. */
+class Pass {
+  /** Whether a retained tombstone can be dropped by a later pass. */
   hasTombstones = false
-  readonly #latest: KeyMap['latest']
+  /** The offset of the last record of each key, among the records that were not compacted before. */
+  readonly #latest = new Map<string, Offset>()
+  readonly #replica: Replica
+  readonly #context: CompactionContext
   readonly #startOffset: Offset
-  readonly #tombstoneOffset: Offset
+  readonly #lastOffset: Offset
+  /** The tombstones below it are dropped. */
+  #tombstoneOffset: Offset
 
-  constructor({ latest }: KeyMap, startOffset: Offset, tombstoneOffset: Offset) {
-    this.#latest = latest
-    this.#startOffset = startOffset
+  constructor(replica: Replica, context: CompactionContext, tombstoneOffset: Offset) {
+    this.#replica = replica
+    this.#context = context
+    this.#startOffset = replica.log.startOffset
+    this.#lastOffset = replica.log.highWatermark - 1
     this.#tombstoneOffset = tombstoneOffset
   }
 
-  readonly keep = ({ key, offset, valueLength }: RecordCursor): boolean => {
+  /** @returns where the pass ends: at `to`, or earlier if records are too young or their keys too many */
+  async mapKeys(to: Offset): Promise<Offset> {
+    const { log, config } = this.#replica
+    const { clock, signal, work } = this.#context
+    const newestMs = config.minCompactionLagMs > 0 ? clock.wallTime() - config.minCompactionLagMs : Infinity
+    const latest = this.#latest
+    let endOffset = Math.max(log.cleaner.cleanOffset, log.startOffset)
+    const visit = ({ key, offset }: RecordCursor): boolean => {
+      if (offset < endOffset) return true
+      if (key !== null) latest.set(keyName(key), offset)
+      endOffset = offset + 1
+      return latest.size < maxKeys
+    }
+    for await (const batches of log.scan(endOffset, to)) {
+      for (const batch of batches) {
+        if (batch.timestampMs > newestMs) return endOffset
+        signal.throwIfAborted()
+        await work.scan(batch.payload, visit).catch(ignoreUnreadable)
+        if (latest.size >= maxKeys) return endOffset
+        endOffset = nextOffset(batch)
+      }
+      await sleep(clock, 0, signal)
+    }
+    return endOffset
+  }
+
+  /** Returns batches that cover the same offsets and epochs. A removed batch's offsets go to the batch after it. */
+  async filter(batches: readonly Batch[]): Promise<Batch[]> {
+    const retained: Batch[] = []
+    let { baseOffset } = batches[0]!
+    for (const [index, batch] of batches.entries()) {
+      const payload = await this.#rewrite(batch)
+      const header = readBatchHeader(payload)
+      const next = batches[index + 1]
+      const canMerge = next?.epoch === batch.epoch && nextOffset(next) - baseOffset < 2 ** 31
+      if (header.recordCount === 0 && canMerge && !this.#replica.log.producers.remembers(header)) continue
+      retained.push({ ...batch, baseOffset, count: nextOffset(batch) - baseOffset, payload })
+      baseOffset = nextOffset(batch)
+    }
+    return retained
+  }
+
+  async #rewrite({ payload, baseOffset }: Batch): Promise<Uint8Array> {
+    const { work, logger, signal } = this.#context
+    signal.throwIfAborted()
+    try {
+      const rewritten = await work.rewrite(payload, this.#keep)
+      // Our compressor can be weaker than the producer's.
+      return rewritten.length > largestBatchBytes ? payload : rewritten
+    } catch (err) {
+      ignoreUnreadable(err)
+      logger.warn(
+        { err, partition: this.#replica.name, baseOffset },
+        'compaction keeps a batch that it cannot read',
+      )
+      // It may hold a value that a later tombstone deletes.
+      this.#tombstoneOffset = 0
+      return payload
+    }
+  }
+
+  readonly #keep = ({ key, offset, valueLength }: RecordCursor): boolean => {
+    // Some consumers never move past a log that ends with an empty batch.
+    if (offset === this.#lastOffset) return true
     if (key === null || offset < this.#startOffset) return false
     if (offset < (this.#latest.get(keyName(key)) ?? -1)) return false
     if (valueLength >= 0) return true
@@ -123,25 +160,12 @@ class RecordFilter {
   }
 }
 
-/** Returns batches that cover the same offsets and epochs. A removed batch's offsets go to the batch after it. */
-function compactBatches(
-  batches: readonly Batch[],
-  log: ReplicaLog,
-  { keep }: RecordFilter,
-  { maxDecompressedBytes }: CompactionContext,
-): Batch[] {
-  const retained: Batch[] = []
-  let { baseOffset } = batches[0]!
-  for (const [index, batch] of batches.entries()) {
-    const rewritten = rewriteBatch(batch.payload, { keep, maxDecompressedBytes })
-    // Our compressor can be weaker than the producer's.
-    const payload = rewritten.length > largestBatchBytes ? batch.payload : rewritten
-    const header = readBatchHeader(payload)
-    const next = batches[index + 1]
-    const canMerge = next?.epoch === batch.epoch && nextOffset(next) - baseOffset < 2 ** 31
-    if (header.recordCount === 0 && canMerge && !log.producers.remembers(header)) continue
-    retained.push({ ...batch, baseOffset, count: nextOffset(batch) - baseOffset, payload })
-    baseOffset = nextOffset(batch)
-  }
-  return retained
+/** An earlier release, or a higher `maxDecompressedBytes`, may have accepted a batch that is invalid now. */
+function ignoreUnreadable(error: unknown): void {
+  if (!(error instanceof KafkaProtocolError)) throw error
+}
+
+/** A hash is longer than any plain key, so the two kinds cannot collide. */
+function keyName(key: Buffer): string {
+  return key.length <= longestPlainKey ? key.toString('latin1') : hash('sha256', key, 'base64')
 }

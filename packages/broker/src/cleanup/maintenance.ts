@@ -1,7 +1,10 @@
-import { type Clock, type Logger, sleep } from '@quorate/base'
+import { type Clock, type Logger, type Offset, sleep } from '@quorate/base'
 import { inTurns } from '../delta-applier/in-turns.ts'
+import { errorMessage } from '../errors.ts'
+import type { RecordWork } from '../memory/record-work.ts'
+import { failure, type PartitionResult } from '../partition/failure.ts'
 import type { Replica } from '../replicas/replica.ts'
-import { compact } from './compaction.ts'
+import { compact, type CompactionContext } from './compaction.ts'
 import { enforceRetention } from './retention.ts'
 
 /** What the background work of a broker's replicas needs. Times are milliseconds. */
@@ -11,7 +14,7 @@ export interface MaintenanceOptions {
   readonly retentionCheckIntervalMs: number
   readonly compactionIntervalMs: number
   readonly producerExpirationMs: () => number
-  readonly maxDecompressedBytes: number
+  readonly work: RecordWork
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -19,11 +22,64 @@ export interface MaintenanceOptions {
 /** Replicas that are checkpointed at once, and so share a sync. */
 const checkpointsAtOnce = 500
 
-/** Writes checkpoints, enforces retention and compacts, until `signal` aborts. */
-export async function maintain(options: MaintenanceOptions, signal: AbortSignal): Promise<void> {
-  const { clock, logger, maxDecompressedBytes, compactionIntervalMs } = options
-  const compaction = { clock, signal, maxDecompressedBytes, intervalMs: compactionIntervalMs }
-  const every = async (intervalMs: number, atOnce: number, task: (replica: Replica) => Promise<void>) => {
+/** The background work of a broker's replicas: checkpoints, retention and compaction. */
+export class Maintenance {
+  readonly #options: MaintenanceOptions
+  readonly #compaction: CompactionContext
+  /** One pass runs at a time, which bounds the memory for keys. */
+  #lastPass: Promise<unknown> = Promise.resolve()
+
+  constructor(options: MaintenanceOptions, signal: AbortSignal) {
+    const { clock, logger, work, compactionIntervalMs: intervalMs } = options
+    this.#options = options
+    this.#compaction = { clock, logger, work, signal, intervalMs }
+  }
+
+  /** Runs until the signal aborts. */
+  async run(): Promise<void> {
+    const { clock, checkpointIntervalMs, retentionCheckIntervalMs, compactionIntervalMs } = this.#options
+    // Each loop ends only with the signal's reason.
+    await Promise.allSettled([
+      this.#every(checkpointIntervalMs, checkpointsAtOnce, ({ log }) => log.checkpointIfWorthwhile()),
+      this.#every(retentionCheckIntervalMs, 16, (replica) => {
+        replica.log.producers.expire(clock.wallTime() - this.#options.producerExpirationMs())
+        return enforceRetention(replica, clock.wallTime())
+      }),
+      this.#every(compactionIntervalMs, 1, (replica) => this.#compact(replica)),
+    ])
+    await this.#lastPass
+  }
+
+  /** Implements `Replicas.compact`. */
+  async cleanUpNow(replica: Replica): Promise<PartitionResult<object>> {
+    const { log, name } = replica
+    const { highWatermark } = log
+    try {
+      await enforceRetention(replica, this.#options.clock.wallTime())
+      // A pass that has too many keys ends early.
+      for (let before = -1; log.cleaner.cleanOffset > before;) {
+        before = log.cleaner.cleanOffset
+        await this.#compact(replica, highWatermark)
+      }
+      return {}
+    } catch (error) {
+      const code = isActive(replica) ? 'KAFKA_STORAGE_ERROR' : 'NOT_LEADER_OR_FOLLOWER'
+      return failure(code, `cannot clean up ${name}: ${errorMessage(error)}`)
+    }
+  }
+
+  async #compact(replica: Replica, forcedEnd?: Offset): Promise<void> {
+    if (!replica.config.compacts) return
+    // The topic may have become compacted since the leader last computed the replicated offset.
+    replica.review()
+    const pass = this.#lastPass.then(() => compact(replica, this.#compaction, forcedEnd))
+    // The caller receives the failure through `pass`.
+    this.#lastPass = pass.catch(() => undefined)
+    await pass
+  }
+
+  async #every(intervalMs: number, atOnce: number, task: (replica: Replica) => Promise<void>): Promise<void> {
+    const { clock, logger, signal } = this.#compaction
     const attempt = (replica: Replica): Promise<void> =>
       task(replica).catch((err: unknown) => {
         // A role change or a deletion can remove what the task was reading.
@@ -34,7 +90,7 @@ export async function maintain(options: MaintenanceOptions, signal: AbortSignal)
       await sleep(clock, intervalMs, signal)
       const stored: Replica[] = []
       const select = (replica: Replica): void => void (replica.log.stored && stored.push(replica))
-      await inTurns(options.replicas(), select, { clock, signal })
+      await inTurns(this.#options.replicas(), select, { clock, signal })
       for (let from = 0; from < stored.length; from += atOnce) {
         await Promise.all(
           stored
@@ -46,18 +102,6 @@ export async function maintain(options: MaintenanceOptions, signal: AbortSignal)
       }
     }
   }
-  const loops = [
-    every(options.checkpointIntervalMs, checkpointsAtOnce, ({ log }) => log.checkpoint()),
-    every(options.retentionCheckIntervalMs, 16, (replica) => {
-      replica.log.producers.expire(clock.wallTime() - options.producerExpirationMs())
-      return enforceRetention(replica, clock.wallTime())
-    }),
-    every(compactionIntervalMs, 1, async ({ log, config }) => {
-      if (config.compacts) await compact(log, config, compaction)
-    }),
-  ]
-  // Each loop ends only with the signal's reason.
-  await Promise.allSettled(loops)
 }
 
 function isActive({ leader, following }: Replica): boolean {

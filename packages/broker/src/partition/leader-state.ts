@@ -74,6 +74,12 @@ export class LeaderState {
     return this.#highWatermark
   }
 
+  /** The end of the committed records that every replica has, also those outside the ISR. */
+  get replicatedOffset(): Offset {
+    const ends = this.#partition.replicas.map((id) => this.#followers.get(id)?.endOffset ?? this.#endOffset)
+    return Math.max(0, Math.min(this.#highWatermark, ...ends))
+  }
+
   /** The ISR change whose outcome is not known yet. */
   get proposal(): IsrChange | undefined {
     return this.#proposal

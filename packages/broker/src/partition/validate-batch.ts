@@ -2,11 +2,11 @@ import {
   type BatchHeader,
   KafkaProtocolError,
   readBatchHeader,
-  RecordCursor,
-  rewriteBatch,
+  type RecordCursor,
   stampTimestamp,
   verifyBatch,
 } from '@quorate/kafka-protocol'
+import type { RecordWork } from '../memory/record-work.ts'
 import { failure, type PartitionFailure, type PartitionResult } from './failure.ts'
 import type { TopicConfig } from './topic-config.ts'
 
@@ -14,7 +14,7 @@ import type { TopicConfig } from './topic-config.ts'
 export interface BatchRules {
   readonly config: TopicConfig
   readonly wallTimeMs: number
-  readonly maxDecompressedBytes: number
+  readonly work: RecordWork
 }
 
 /** A batch that is ready to be given its offset. */
@@ -26,9 +26,14 @@ export interface ValidBatch {
 const maxRecordErrors = 1_000
 
 /** Checks every record of a produced batch, and applies the topic's timestamp type and compression. May modify `bytes`. */
-export function validateBatch(bytes: Uint8Array, rules: BatchRules): PartitionResult<ValidBatch> {
+export async function validateBatch(
+  bytes: Uint8Array,
+  rules: BatchRules,
+): Promise<PartitionResult<ValidBatch>> {
   try {
-    return sizeFailure(bytes, rules.config) ?? headerFailure(verifyBatch(bytes)) ?? prepare(bytes, rules)
+    return (
+      sizeFailure(bytes, rules.config) ?? headerFailure(verifyBatch(bytes)) ?? (await prepare(bytes, rules))
+    )
   } catch (error) {
     if (error instanceof KafkaProtocolError) return failure(error.code, error.message)
     throw error
@@ -57,41 +62,59 @@ function headerFailure(header: BatchHeader): PartitionFailure | undefined {
   return undefined
 }
 
-function prepare(batch: Uint8Array, rules: BatchRules): PartitionResult<ValidBatch> {
-  const { config, wallTimeMs } = rules
-  const cursor = new RecordCursor(batch, rules)
-  if (cursor.header.isLogAppendTime && !config.isLogAppendTime)
-    return failure('INVALID_TIMESTAMP', 'a producer must not set the timestamp type to LogAppendTime')
-  const maxTimestamp = checkRecords(cursor, rules)
-  if (typeof maxTimestamp !== 'number') return maxTimestamp
-  const { compression = cursor.header.compression } = config
-  const bytes =
-    compression === cursor.header.compression ? batch : rewriteBatch(batch, { ...rules, compression })
+async function prepare(batch: Uint8Array, rules: BatchRules): Promise<PartitionResult<ValidBatch>> {
+  const { config, wallTimeMs, work } = rules
+  const header = readBatchHeader(batch)
+  // The topic decides the timestamp type. The flag would hide the records' own timestamps from the check.
+  if (header.isLogAppendTime) stampTimestamp(batch, header.maxTimestamp, false)
+  const check = new RecordCheck(rules)
+  const { compression = header.compression } = config
+  let bytes = batch
+  if (compression === header.compression) await work.scan(batch, check.visit)
+  else bytes = await work.rewrite(batch, check.visit, compression)
+  if (check.failure !== undefined) return check.failure
   if (config.isLogAppendTime) stampTimestamp(bytes, wallTimeMs, true)
-  else if (maxTimestamp !== cursor.header.maxTimestamp) stampTimestamp(bytes, maxTimestamp, false)
-  else if (bytes === batch) return { bytes, header: cursor.header }
+  else if (check.maxTimestamp !== header.maxTimestamp) stampTimestamp(bytes, check.maxTimestamp, false)
   return sizeFailure(bytes, config) ?? { bytes, header: readBatchHeader(bytes) }
 }
 
-/** Returns the largest timestamp, or the records that the topic does not accept. */
-function checkRecords(cursor: RecordCursor, { config, wallTimeMs }: BatchRules): number | PartitionFailure {
-  const earliest = config.isLogAppendTime ? -Infinity : wallTimeMs - config.timestampBeforeMaxMs
-  const latest = config.isLogAppendTime ? Infinity : wallTimeMs + config.timestampAfterMaxMs
-  const recordErrors: { batchIndex: number; message: string }[] = []
-  let error: PartitionFailure['error'] = 'INVALID_RECORD'
-  let maxTimestamp = -1
-  while (recordErrors.length < maxRecordErrors && cursor.next()) {
-    const { timestamp, index: batchIndex } = cursor
-    if (timestamp > maxTimestamp) maxTimestamp = timestamp
-    if (config.compacts && cursor.keyLength < 0) {
-      recordErrors.push({ batchIndex, message: 'a compacted topic does not accept a record without a key' })
-    } else if (timestamp !== -1 && (timestamp < earliest || timestamp > latest)) {
-      error = 'INVALID_TIMESTAMP'
-      const message = `timestamp ${timestamp} is outside the accepted range [${earliest}, ${latest}]`
-      recordErrors.push({ batchIndex, message })
+/** Finds the largest timestamp of a batch, and the records that the topic does not accept. */
+class RecordCheck {
+  maxTimestamp = -1
+  readonly #needsKey: boolean
+  readonly #earliest: number
+  readonly #latest: number
+  readonly #recordErrors: { batchIndex: number; message: string }[] = []
+  #error: PartitionFailure['error'] = 'INVALID_RECORD'
+
+  constructor({ config, wallTimeMs }: BatchRules) {
+    this.#needsKey = config.compacts
+    this.#earliest = config.isLogAppendTime ? -Infinity : wallTimeMs - config.timestampBeforeMaxMs
+    this.#latest = config.isLogAppendTime ? Infinity : wallTimeMs + config.timestampAfterMaxMs
+  }
+
+  get failure(): PartitionFailure | undefined {
+    const recordErrors = this.#recordErrors
+    const [first] = recordErrors
+    if (first === undefined) return undefined
+    return {
+      error: this.#error,
+      message: `record ${first.batchIndex} is invalid: ${first.message}`,
+      recordErrors,
     }
   }
-  const [first] = recordErrors
-  if (first === undefined) return maxTimestamp
-  return { error, message: `record ${first.batchIndex} is invalid: ${first.message}`, recordErrors }
+
+  readonly visit = ({ timestamp, index: batchIndex, keyLength }: RecordCursor): boolean => {
+    const recordErrors = this.#recordErrors
+    if (recordErrors.length === maxRecordErrors) return false
+    if (timestamp > this.maxTimestamp) this.maxTimestamp = timestamp
+    if (this.#needsKey && keyLength < 0) {
+      recordErrors.push({ batchIndex, message: 'a compacted topic does not accept a record without a key' })
+    } else if (timestamp !== -1 && (timestamp < this.#earliest || timestamp > this.#latest)) {
+      this.#error = 'INVALID_TIMESTAMP'
+      const message = `timestamp ${timestamp} is outside the accepted range [${this.#earliest}, ${this.#latest}]`
+      recordErrors.push({ batchIndex, message })
+    }
+    return true
+  }
 }

@@ -5,22 +5,49 @@ import { validateBatch } from '../partition/validate-batch.ts'
 import { leadershipLost, type LedReplica, ledReplica, type RequestContext } from './led-replica.ts'
 import type { Appended, AppendRequest } from './replicas.ts'
 
-type Position = Pick<ProducerBatch, 'baseOffset' | 'lastOffsetDelta' | 'maxTimestamp'>
+/** Where a batch is in the log, unless the log has been rolled back since. */
+interface Position extends Pick<ProducerBatch, 'baseOffset' | 'lastOffsetDelta' | 'maxTimestamp'> {
+  readonly rollbacks: number
+}
 
-/** Implements `Replicas.append`. Everything up to the assignment of offsets is synchronous. */
+/** Implements `Replicas.append`. */
 export async function append(
   context: RequestContext,
   request: AppendRequest,
 ): Promise<PartitionResult<Appended>> {
-  const led = ledReplica(context, request)
-  if (led.error !== undefined) return led
-  const position = overload(context, request) ?? enqueue(context, led, request)
-  if ('error' in position) return position
+  const { batch, onQueued } = request
+  const { buffer, waits } = context
+  const led = overload(context, request) ?? ledReplica(context, request)
+  if (led.error !== undefined) {
+    onQueued?.(led)
+    return led
+  }
+  const release = waits.reserve()
+  buffer.add(batch.length)
+  try {
+    const position = await led.replica.inAppendOrder(() =>
+      enqueue(context, led, request)
+        .catch((err: unknown) => internalFailure(context, led, err))
+        .finally(() => buffer.add(-batch.length)),
+    )
+    onQueued?.('error' in position ? position : undefined)
+    return 'error' in position ? position : await acknowledged(context, led, position, request)
+  } finally {
+    release()
+  }
+}
+
+/** Waits for the disk, and with `acks: -1` for the ISR. */
+async function acknowledged(
+  context: RequestContext,
+  led: LedReplica,
+  position: Position,
+  request: AppendRequest,
+): Promise<PartitionResult<Appended>> {
   const { replica } = led
   const { log, config } = replica
-  const { rollbacks } = log
   const { acks, timeoutMs = 30_000 } = request
-  const { baseOffset } = position
+  const { baseOffset, rollbacks } = position
   const endOffset = baseOffset + position.lastOffsetDelta + 1
   const logAppendTimeMs = config.isLogAppendTime ? position.maxTimestamp : -1
   let isDurable = false
@@ -34,15 +61,15 @@ export async function append(
       return { baseOffset, endOffset, logAppendTimeMs, logStartOffset: log.startOffset }
     return acks === -1 ? underMinIsr(led, 'NOT_ENOUGH_REPLICAS_AFTER_APPEND') : undefined
   }
-  const replicas = [replica]
-  const result = acks === -1 ? await context.waits.until({ replicas, check, timeoutMs }) : undefined
+  const wait = { replicas: [replica], isReserved: true }
+  const result = acks === -1 ? await context.waits.until({ ...wait, check, timeoutMs }) : undefined
   if (result !== undefined) return result
   // As in Kafka, the timeout does not cover the leader's own write.
   const timedOut = (): PartitionFailure =>
     failure('REQUEST_TIMED_OUT', `${replica.name} was not replicated within ${timeoutMs} ms`)
   const checkOnce = (): PartitionResult<Appended> | undefined =>
     check() ?? (isDurable ? timedOut() : undefined)
-  return (await context.waits.until({ replicas, check: checkOnce, timeoutMs: Infinity })) ?? timedOut()
+  return (await context.waits.until({ ...wait, check: checkOnce, timeoutMs: Infinity })) ?? timedOut()
 }
 
 function overload({ waits, buffer }: RequestContext, { batch }: AppendRequest): PartitionFailure | undefined {
@@ -52,23 +79,34 @@ function overload({ waits, buffer }: RequestContext, { batch }: AppendRequest): 
 }
 
 /** Gives the batch its offsets and queues it, or finds the original of a duplicate. */
-function enqueue(
-  { clock, maxDecompressedBytes }: RequestContext,
+async function enqueue(
+  context: RequestContext,
   led: LedReplica,
   { batch, acks }: AppendRequest,
-): Position | PartitionFailure {
+): Promise<Position | PartitionFailure> {
+  const { clock, work } = context
   const { log, config } = led.replica
-  const rejection = acks === -1 ? underMinIsr(led, 'NOT_ENOUGH_REPLICAS') : undefined
+  const valid = await validateBatch(batch, { config, wallTimeMs: clock.wallTime(), work })
+  const rejection =
+    leadershipLost(context, led) ?? (acks === -1 ? underMinIsr(led, 'NOT_ENOUGH_REPLICAS') : undefined)
   if (rejection !== undefined) return rejection
-  const valid = validateBatch(batch, { config, wallTimeMs: clock.wallTime(), maxDecompressedBytes })
   if (valid.error !== undefined) return valid
   const { bytes, header } = valid
+  const { rollbacks, nextOffset: baseOffset } = log
   const known = log.producers.check(header)
-  if (known !== undefined) return known
-  const baseOffset = log.nextOffset
+  if (known !== undefined) return 'error' in known ? known : { ...known, rollbacks }
   stampBatch(bytes, baseOffset, led.leader.leaderEpoch)
   log.append(bytes, header, baseOffset, led.leader.leaderEpoch)
-  return { baseOffset, lastOffsetDelta: header.lastOffsetDelta, maxTimestamp: header.maxTimestamp }
+  return { baseOffset, lastOffsetDelta: header.lastOffsetDelta, maxTimestamp: header.maxTimestamp, rollbacks }
+}
+
+function internalFailure(
+  { logger }: RequestContext,
+  { replica }: LedReplica,
+  err: unknown,
+): PartitionFailure {
+  logger.error({ err, partition: replica.name }, 'cannot append a batch')
+  return failure('UNKNOWN_SERVER_ERROR', `cannot append to ${replica.name}; see the broker's log`)
 }
 
 function underMinIsr(

@@ -5,10 +5,13 @@ import { deleteRecords, endOffsetForEpoch, listOffset } from './offsets.ts'
 import type { Replicas } from './replicas.ts'
 
 /** Binds the requests of clients to the replicas of one broker. */
-export function clientRequests(context: RequestContext): Omit<Replicas, 'watchLeadership'> {
+export function clientRequests(
+  context: RequestContext,
+): Omit<Replicas, 'compact' | 'health' | 'watchLeadership'> {
   return {
+    memory: context.memory,
     append: (request) => append(context, request),
-    drained: () => context.buffer.drained(),
+    drained: () => context.buffer.drained() ?? context.waits.drained(),
     fetch: (request) => fetch(context, request),
     listOffset: (request) => listOffset(context, request),
     deleteRecords: (request) => deleteRecords(context, request),

@@ -1,5 +1,7 @@
 import type { Clock, Logger } from '@quorate/base'
 import { errorMessage } from '../errors.ts'
+import type { MemoryBudget } from '../memory/memory-budget.ts'
+import type { RecordWork } from '../memory/record-work.ts'
 import { failure, type PartitionFailure, type PartitionResult } from '../partition/failure.ts'
 import type { LeaderState } from '../partition/leader-state.ts'
 import type { Replica } from './replica.ts'
@@ -14,7 +16,8 @@ export interface RequestContext {
   readonly logger: Logger
   readonly waits: Waits
   readonly buffer: WriteBuffer
-  readonly maxDecompressedBytes: number
+  readonly memory: MemoryBudget
+  readonly work: RecordWork
   readonly isServing: () => boolean
   readonly find: (request: LeaderRequest) => Replica | undefined
   /** Whether the metadata has the partition, on any broker. */
@@ -29,15 +32,10 @@ export interface LedReplica {
 
 /** Finds the replica that a client may use for `request`. */
 export function ledReplica(context: RequestContext, request: LeaderRequest): PartitionResult<LedReplica> {
-  const { topicId, partitionId, currentLeaderEpoch = -1 } = request
+  const { currentLeaderEpoch = -1 } = request
   if (!context.isServing()) return notServing(context)
   const replica = context.find(request)
-  if (replica === undefined) {
-    const name = `partition ${partitionId} of topic ${topicId}`
-    return context.exists(request)
-      ? failure('NOT_LEADER_OR_FOLLOWER', `broker ${context.brokerId} has no replica of ${name}`)
-      : failure('UNKNOWN_TOPIC_OR_PARTITION', `${name} does not exist`)
-  }
+  if (replica === undefined) return noReplica(context, request)
   const { leaderEpoch } = replica.partition
   if (currentLeaderEpoch >= 0 && currentLeaderEpoch !== leaderEpoch)
     return failure(
@@ -45,6 +43,14 @@ export function ledReplica(context: RequestContext, request: LeaderRequest): Par
       `the request has leader epoch ${currentLeaderEpoch}, but ${replica.name} is in epoch ${leaderEpoch}`,
     )
   return replica.leader === undefined ? notLeader(context, replica) : { replica, leader: replica.leader }
+}
+
+/** The failure of a request for a partition that has no replica on this broker. */
+export function noReplica(context: RequestContext, request: LeaderRequest): PartitionFailure {
+  const name = `partition ${request.partitionId} of topic ${request.topicId}`
+  return context.exists(request)
+    ? failure('NOT_LEADER_OR_FOLLOWER', `broker ${context.brokerId} has no replica of ${name}`)
+    : failure('UNKNOWN_TOPIC_OR_PARTITION', `${name} does not exist`)
 }
 
 /** The failure of a request whose leadership has ended since it began, if it has. */

@@ -1,5 +1,5 @@
 import type { Offset } from '@quorate/base'
-import { readBatchHeader, RecordCursor } from '@quorate/kafka-protocol'
+import { readBatchHeader } from '@quorate/kafka-protocol'
 import { epochEnding } from '../partition/divergence.ts'
 import { failure, type PartitionResult } from '../partition/failure.ts'
 import {
@@ -37,12 +37,15 @@ export async function listOffset(
     )
   if (timestamp === Timestamp.latest)
     return { offset: log.highWatermark, timestamp: -1, leaderEpoch: leader.leaderEpoch }
+  const lease = await context.memory.responses.acquire(replica.config.maxBatchBytes)
   try {
     const wanted = timestamp === Timestamp.largest ? await largestTimestamp(context, log) : timestamp
     const found = wanted < 0 ? notFound : await firstRecordAt(context, log, wanted)
     return leadershipLost(context, led) ?? found
   } catch (error) {
     return readFailure(context, led, error)
+  } finally {
+    lease?.resize(0)
   }
 }
 
@@ -56,9 +59,13 @@ async function firstRecordAt(
   for await (const batches of log.scan(from ?? Infinity, log.highWatermark))
     for (const { payload, epoch } of batches) {
       if (readBatchHeader(payload).maxTimestamp < timestamp) continue
-      for (const record = new RecordCursor(payload, context); record.next();)
-        if (record.timestamp >= timestamp && record.offset >= log.startOffset)
-          return { offset: record.offset, timestamp: record.timestamp, leaderEpoch: epoch }
+      let found = notFound
+      await context.work.scan(payload, (record) => {
+        if (record.timestamp < timestamp || record.offset < log.startOffset) return true
+        found = { offset: record.offset, timestamp: record.timestamp, leaderEpoch: epoch }
+        return false
+      })
+      if (found !== notFound) return found
     }
   return notFound
 }

@@ -7,7 +7,7 @@ import {
   neverCleaned,
 } from '../partition/checkpoint.ts'
 import { type ProducerEntry, ProducerStates } from '../partition/producer-states.ts'
-import { payloadBytes } from '../storage/batch-list.ts'
+import { batchOverheadBytes, payloadBytes } from '../storage/batch-list.ts'
 import type { PartitionLog, PartitionStorage } from '../storage/partition-log.ts'
 
 /** What the logs of one broker share. */
@@ -16,12 +16,16 @@ export interface LogContext {
   readonly wallTime: () => number
   /** Counts bytes that begin to wait for the disk, or (negative) have stopped waiting. */
   readonly buffer: (bytes: number) => void
+  /** Records were written. */
+  readonly onWritten: () => void
   /** A change failed. After a full disk nothing was written; after anything else the log takes no more changes. */
   readonly onFailure: (name: string, error: unknown, isDiskFull: boolean) => void
 }
 
 /** Bounds what must be replayed after a crash. */
 const checkpointEveryBytes = 16 * 1024 * 1024
+/** The bytes of checkpoint that an interval with any change pays for. */
+const checkpointBytesPerInterval = 4 * 1024
 const scanBytes = 256 * 1024
 
 /** Resolves after all promise jobs of the current event, so that the work they cause can be batched. */
@@ -45,6 +49,10 @@ export class ReplicaLog {
   rollbacks = 0
   /** Counts the changes that removed records, other than compaction. */
   removals = 0
+  /** Every replica of the partition has the records below this offset. Tracked for compacted topics only, and not stored. */
+  replicatedOffset: Offset = 0
+  /** The memory that the last read cost for each byte of payload. It starts at the cost of the smallest batches. */
+  memoryPerByte = 5
   readonly #name: string
   readonly #context: LogContext
   readonly #onChange: () => void
@@ -54,6 +62,8 @@ export class ReplicaLog {
   #isClosed = false
   #saved = { offset: 0, highWatermark: 0, cleaner: neverCleaned }
   #unsavedBytes = 0
+  /** What a periodic checkpoint may cost: the appended bytes and an allowance for each interval since the last one. */
+  #checkpointCredit = 0
 
   constructor(name: string, context: LogContext, onChange: () => void) {
     this.#name = name
@@ -109,7 +119,11 @@ export class ReplicaLog {
   }
 
   async read(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
-    return this.#stored === undefined || from >= this.endOffset ? [] : this.#stored.read(from, maxBytes)
+    if (this.#stored === undefined || from >= this.endOffset) return []
+    const batches = await this.#stored.read(from, maxBytes)
+    if (batches.length > 0)
+      this.memoryPerByte = 1 + (batches.length * batchOverheadBytes) / payloadBytes(batches)
+    return batches
   }
 
   /** Reads, in small groups, the batches that overlap a range. */
@@ -166,9 +180,19 @@ export class ReplicaLog {
 
   /** Writes a checkpoint if the last one is out of date. */
   async checkpoint(): Promise<void> {
-    const { offset, highWatermark, cleaner } = this.#saved
-    if (offset === this.endOffset && highWatermark === this.highWatermark && cleaner === this.cleaner) return
+    if (this.#isSaved) return
     await this.#change((log) => this.#save((checkpoint) => log.write({ checkpoint })))
+  }
+
+  /**
+   * Writes a checkpoint if enough has changed to pay for it. Each one holds the whole producer table, so a large one is written
+   * less often. Until then the log itself records the changes, and they are replayed after a crash.
+   */
+  async checkpointIfWorthwhile(): Promise<void> {
+    if (this.#isSaved) return
+    this.#checkpointCredit += checkpointBytesPerInterval
+    const isPaidFor = this.#checkpointCredit >= (this.#stored?.checkpoint?.length ?? 0)
+    if (isPaidFor || this.#saved.cleaner.cleanOffset !== this.cleaner.cleanOffset) await this.checkpoint()
   }
 
   /** Finishes the queued changes and closes the stored log. With `erase`, deletes it too. */
@@ -178,6 +202,11 @@ export class ReplicaLog {
     if (this.#stored === undefined) return
     await this.#stored.close()
     if (erase) await this.#context.storage.delete(this.#name)
+  }
+
+  get #isSaved(): boolean {
+    const { offset, highWatermark, cleaner } = this.#saved
+    return offset === this.endOffset && highWatermark === this.highWatermark && cleaner === this.cleaner
   }
 
   async #flush(log: PartitionLog): Promise<void> {
@@ -192,6 +221,8 @@ export class ReplicaLog {
       this.#context.buffer(-bytes)
     }
     this.endOffset = log.endOffset
+    this.#context.onWritten()
+    this.#checkpointCredit += bytes
     this.#unsavedBytes += bytes
     if (this.#unsavedBytes < checkpointEveryBytes) return
     this.#unsavedBytes = 0
@@ -202,6 +233,7 @@ export class ReplicaLog {
     const saved = { offset: this.endOffset, highWatermark: this.highWatermark, cleaner: this.cleaner }
     await write(encodeCheckpoint({ ...saved, producers: this.producers.before(saved.offset) }))
     this.#saved = saved
+    this.#checkpointCredit = 0
   }
 
   async #moveEnd(
@@ -210,6 +242,7 @@ export class ReplicaLog {
     write: (checkpoint: Uint8Array) => Promise<void>,
   ): Promise<void> {
     this.removals++
+    this.replicatedOffset = 0
     const highWatermark = Math.min(this.highWatermark, offset)
     const cleaner = offset < this.cleaner.cleanOffset ? neverCleaned : this.cleaner
     await write(encodeCheckpoint({ offset, highWatermark, cleaner, producers }))

@@ -30,6 +30,7 @@ export class Replica {
   #watchers: Set<() => void> | undefined
   /** Counts role changes, so that one that waited for the log can tell that it is obsolete. */
   #roleChanges = 0
+  #lastAppend: Promise<unknown> | undefined
 
   constructor(partition: LocalPartition, context: ReplicaContext) {
     this.key = partitionKey(partition.topicId, partition.partitionId)
@@ -56,9 +57,16 @@ export class Replica {
     this.#watchers?.delete(watcher)
   }
 
+  /** Runs `task` after those of earlier appends, so that a batch which is slow to validate keeps its place. */
+  inAppendOrder<Result>(task: () => Promise<Result>): Promise<Result> {
+    const result = this.#lastAppend?.then(task, task) ?? task()
+    return (this.#lastAppend = result)
+  }
+
   /** Takes the role that `partition` gives it, once the writes of its previous role are finished. */
   assign(partition: LocalPartition): void {
     this.partition = partition
+    this.log.replicatedOffset = 0
     this.resign()
     const roleChanges = this.#roleChanges
     const begin = (): void => {
@@ -76,6 +84,7 @@ export class Replica {
 
   /** Applies a change within the same leader epoch. */
   update(partition: LocalPartition): void {
+    if (partition.replicas.some((id) => !this.partition.replicas.includes(id))) this.log.replicatedOffset = 0
     this.partition = partition
     this.leader?.partitionChanged(partition, this.#context.clock.now())
     this.review()
@@ -96,11 +105,12 @@ export class Replica {
     const { leader, log } = this
     if (leader !== undefined) {
       const { clock, isEligible, maxLagMs, onProposal, onUnsettled } = this.#context
-      const { minInsyncReplicas } = this.config
+      const { minInsyncReplicas, compacts } = this.config
       const nowMs = clock.now()
       leader.appended(log.endOffset, nowMs)
       if (leader.decide({ nowMs, maxLagMs, minInsyncReplicas, isEligible }) !== undefined) onProposal(this)
       log.highWatermark = leader.highWatermark
+      log.replicatedOffset = compacts ? leader.replicatedOffset : 0
       if (!leader.isSettled) onUnsettled(this)
     }
     if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher()

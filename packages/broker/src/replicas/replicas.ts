@@ -1,5 +1,7 @@
 import type { CancelSignal, Offset } from '@quorate/base'
-import type { PartitionResult } from '../partition/failure.ts'
+import type { MemoryBudget } from '../memory/memory-budget.ts'
+import type { MemoryLease } from '../memory/memory-pool.ts'
+import type { PartitionFailure, PartitionResult } from '../partition/failure.ts'
 import type { ProducerStatus } from '../partition/producer-states.ts'
 
 /** Identifies a partition. */
@@ -25,6 +27,8 @@ export interface AppendRequest extends LeaderRequest {
   readonly acks: 0 | 1 | -1
   /** Milliseconds that `acks: -1` waits for the followers before REQUEST_TIMED_OUT. @default 30_000 */
   readonly timeoutMs?: number
+  /** Called once the batch is validated and waits for the disk, or with the failure if it is rejected. */
+  readonly onQueued?: (failure: PartitionFailure | undefined) => void
 }
 
 /** Where a batch was appended. A retry by an idempotent producer gets the position of the original. */
@@ -47,7 +51,7 @@ export interface FetchPartition extends LeaderRequest {
 export interface FetchRequest {
   /** Read in this order until `maxBytes` is reached. */
   readonly partitions: readonly FetchPartition[]
-  /** Limit for the whole response. The first batch is returned even if it exceeds a limit. */
+  /** Limit for the whole response, which the memory budget can lower. The first batch is returned even if it exceeds a limit. */
   readonly maxBytes: number
   /** The fetch waits until this many bytes are available, a partition fails, or `maxWaitMs` has passed. @default 1 */
   readonly minBytes?: number
@@ -60,6 +64,11 @@ export interface FetchRequest {
   readonly upTo?: 'high-watermark' | 'log-end'
   /** Ends the wait early; the fetch then resolves with what it has. */
   readonly signal?: CancelSignal
+  /**
+   * Receives the memory of the returned batches, which the caller must release when it no longer holds them.
+   * @default the memory is released when the fetch resolves
+   */
+  readonly onLease?: (lease: MemoryLease) => void
 }
 
 /** The records of one partition. */
@@ -110,6 +119,14 @@ export interface ReplicaStatus {
   readonly logEndOffset: Offset
 }
 
+/** Conditions under which a broker rejects writes. */
+export interface ReplicasHealth {
+  /** Led partitions whose ISR is smaller than `min.insync.replicas`. */
+  readonly underMinIsrPartitions: number
+  /** A write failed for lack of space, and no records were written since. */
+  readonly isDiskFull: boolean
+}
+
 /** This broker became the leader of a partition, or stopped being it. */
 export interface LeadershipChange extends PartitionId {
   readonly topicName: string
@@ -125,6 +142,9 @@ export interface LeadershipChange extends PartitionId {
  * NOT_LEADER_OR_FOLLOWER (also while the broker is fenced), FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH or KAFKA_STORAGE_ERROR.
  */
 export interface Replicas {
+  /** The budget of `memoryBudgetBytes`. A listener counts its requests and responses against it. */
+  readonly memory: MemoryBudget
+
   /**
    * Validates and appends a batch. Its place in the partition is fixed when this call returns, so the caller can start its next
    * request without waiting for the promise.
@@ -136,8 +156,9 @@ export interface Replicas {
   append(request: AppendRequest): Promise<PartitionResult<Appended>>
 
   /**
-   * Backpressure: a promise while more than half of `maxBufferedBytes` waits for the disk, otherwise `undefined`. Wait for it
-   * before reading a producer's next request. Appends beyond the limit fail with REQUEST_TIMED_OUT.
+   * Backpressure: a promise while more than half of `maxBufferedBytes` waits for the disk or `maxWaitingRequests` is nearly
+   * reached, otherwise `undefined`. Appends beyond those limits fail with REQUEST_TIMED_OUT. Others may be waiting too, so call it
+   * again after each wait, and append as soon as it returns `undefined`.
    */
   drained(): Promise<void> | undefined
 
@@ -160,6 +181,16 @@ export interface Replicas {
 
   /** Lists the idempotent producers of a partition. */
   producers(request: LeaderRequest): Promise<PartitionResult<{ readonly producers: ProducerStatus[] }>>
+
+  /**
+   * Enforces retention and compacts this broker's replica now, whatever `segment.ms`, `segment.bytes` and `min.cleanable.dirty.ratio`
+   * say. It does what the topic's `cleanup.policy` allows, and respects `min.compaction.lag.ms` and `delete.retention.ms`. The
+   * replica may be a follower.
+   */
+  compact(partition: PartitionId): Promise<PartitionResult<object>>
+
+  /** Looks at every local replica, so call it at the interval of a monitoring system. */
+  health(): ReplicasHealth
 
   /** Describes a replica, leader or follower. Returns `undefined` if this broker has none. */
   status(partition: PartitionId): ReplicaStatus | undefined

@@ -8,6 +8,8 @@ export interface Wait<Result> {
   readonly check: () => Result | undefined
   readonly timeoutMs: number
   readonly signal?: CancelSignal | undefined
+  /** The request has its place from {@link Waits.reserve}. */
+  readonly isReserved?: boolean
 }
 
 /** The client requests that wait for replicas (Kafka's purgatory). */
@@ -15,6 +17,8 @@ export class Waits {
   readonly #clock: Clock
   readonly #limit: number
   readonly #checks = new Set<() => void>()
+  #count = 0
+  #drained: PromiseWithResolvers<void> | undefined
 
   constructor(clock: Clock, limit: number) {
     this.#clock = clock
@@ -22,16 +26,45 @@ export class Waits {
   }
 
   get isFull(): boolean {
-    return this.#checks.size >= this.#limit
+    return this.#count >= this.#limit
+  }
+
+  /** A promise while the limit is near. The last tenth is left to appends that cannot wait, such as committed offsets. */
+  drained(): Promise<void> | undefined {
+    return this.#isNearlyFull ? (this.#drained ??= Promise.withResolvers()).promise : undefined
+  }
+
+  /** Counts a request until the returned function is called. */
+  reserve(): () => void {
+    this.#count++
+    return () => {
+      this.#count--
+      if (this.#isNearlyFull) return
+      this.#drained?.resolve()
+      this.#drained = undefined
+    }
+  }
+
+  get #isNearlyFull(): boolean {
+    return this.#count >= this.#limit * 0.9
   }
 
   /** Resolves with the result, or with `undefined` after the timeout, when the signal aborts, or at the limit. */
-  until<Result>({ replicas, check, timeoutMs, signal }: Wait<Result>): Promise<Result | undefined> {
+  until<Result>({
+    replicas,
+    check,
+    timeoutMs,
+    signal,
+    isReserved = false,
+  }: Wait<Result>): Promise<Result | undefined> {
     const known = check()
-    if (known !== undefined || this.isFull || signal?.aborted === true) return Promise.resolve(known)
+    if (known !== undefined || (this.isFull && !isReserved) || signal?.aborted === true)
+      return Promise.resolve(known)
+    const release = isReserved ? undefined : this.reserve()
     return new Promise((resolve) => {
       const finish = (result?: Result): void => {
         cancelTimer()
+        release?.()
         signal?.removeEventListener('abort', giveUp)
         this.#checks.delete(recheck)
         for (const replica of replicas) replica.unwatch(recheck)

@@ -8,9 +8,9 @@ export class WriteBuffer {
     this.#maxBytes = maxBytes
   }
 
-  /** An empty buffer takes a batch of any size. */
+  /** A drained buffer takes a batch of any size. */
   hasRoomFor(bytes: number): boolean {
-    return this.#bytes === 0 || this.#bytes + bytes <= this.#maxBytes
+    return this.#bytes <= this.#maxBytes / 2 || this.#bytes + bytes <= this.#maxBytes
   }
 
   /** A promise while the buffer is more than half full. */

@@ -15,6 +15,7 @@ export function positionOf({ partition: { topicId, partitionId, leaderEpoch }, l
     lastFetchedEpoch: log.epochs.at(-1)?.epoch ?? -1,
     logStartOffset: log.startOffset,
     highWatermark: log.highWatermark,
+    replicatedOffset: log.replicatedOffset,
   }
 }
 
@@ -72,6 +73,7 @@ async function appendRecords(replica: Replica, answer: Answer): Promise<boolean>
   await log.busy
   if (replica.following !== following) return true
   log.highWatermark = Math.max(log.highWatermark, Math.min(answer.highWatermark, log.endOffset))
+  log.replicatedOffset = Math.max(0, Math.min(answer.replicatedOffset, log.highWatermark))
   if (answer.logStartOffset > log.startOffset) await log.deleteBefore(answer.logStartOffset)
   return log.rollbacks === rollbacks
 }

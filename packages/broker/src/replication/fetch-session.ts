@@ -49,7 +49,7 @@ export class FetchSession {
   readonly #early = new Map<string, Position>()
   /** Subscriptions to answer now, oldest first. */
   readonly #ready = new Set<Subscription>()
-  /** Subscriptions whose only news is the high watermark. They are answered once per wait time. */
+  /** Subscriptions whose only news is the high watermark or the replicated offset. They are answered once per wait time. */
   readonly #stale = new Set<Subscription>()
   #refreshedMs: number
   /** Ends the wait of the one request that is held. */
@@ -132,7 +132,11 @@ export class FetchSession {
     ) {
       this.#ready.add(subscription)
       this.#release?.()
-    } else if (position.highWatermark < log.highWatermark) this.#stale.add(subscription)
+    } else if (
+      position.highWatermark < log.highWatermark ||
+      (position.replicatedOffset >= 0 && position.replicatedOffset !== log.replicatedOffset)
+    )
+      this.#stale.add(subscription)
   }
 
   #remove(subscription: Subscription): void {
@@ -174,8 +178,16 @@ export class FetchSession {
   ): Promise<{ readonly answer: NewAnswer; readonly bytes: number }> {
     const { log } = replica
     const { topicId, partitionId, leaderEpoch, fetchOffset } = position
-    const { highWatermark, startOffset: logStartOffset } = log
-    const common = { topicId, partitionId, leaderEpoch, fetchOffset, highWatermark, logStartOffset }
+    const { highWatermark, startOffset: logStartOffset, replicatedOffset } = log
+    const common = {
+      topicId,
+      partitionId,
+      leaderEpoch,
+      fetchOffset,
+      highWatermark,
+      logStartOffset,
+      replicatedOffset,
+    }
     if (diverging === 'reset' || fetchOffset < logStartOffset) {
       const producers = log.producers.before(logStartOffset)
       return { answer: { ...common, kind: AnswerKind.reset, producers }, bytes: producers.length * 300 }

@@ -30,6 +30,11 @@ export interface ReplicationOptions {
   readonly retentionCheckIntervalMs?: number
   /** How often compacted topics are checked for work. @default 15_000 */
   readonly compactionIntervalMs?: number
+  /**
+   * Bytes for the requests, decompressed records, reads and responses of all clients together; at least 1 MiB. Beyond it, clients
+   * wait in order or get fewer records. @default 256 MiB
+   */
+  readonly memoryBudgetBytes?: number
   /** Bytes that may wait for the disk, over all partitions. @default 64 MiB */
   readonly maxBufferedBytes?: number
   /** Bytes that one batch may decompress to. @default 64 MiB */
@@ -54,6 +59,7 @@ export const replicationOptionsCheck = onlyFields({
   checkpointIntervalMs: withDefault(milliseconds, 5_000),
   retentionCheckIntervalMs: withDefault(milliseconds, 300_000),
   compactionIntervalMs: withDefault(milliseconds, 15_000),
+  memoryBudgetBytes: withDefault(integer(mebibyte), 256 * mebibyte),
   maxBufferedBytes: withDefault(integer(1, 512 * mebibyte), 64 * mebibyte),
   maxDecompressedBytes: withDefault(integer(1, 1024 * mebibyte), 64 * mebibyte),
   maxWaitingRequests: withDefault(integer(1), 100_000),

@@ -15,7 +15,7 @@ import { producerEntries } from '../partition/checkpoint.ts'
 
 /** What a follower must do with the answer for one partition. */
 export const AnswerKind = {
-  /** Append `records`, which may be empty, and adopt the high watermark and the log start offset. */
+  /** Append `records`, which may be empty, and adopt the leader's offsets. */
   records: 0,
   /** Truncate by `divergingEpoch` and `divergingEndOffset`. */
   truncate: 1,
@@ -26,6 +26,9 @@ export const AnswerKind = {
 } as const
 
 const subscription = { topicId: string, partitionId: int32, leaderEpoch: int32, fetchOffset: int64 }
+
+/** -1 from a broker that speaks only version 0. */
+const replicatedOffset = int64.since(1).default(-1)
 
 const request = struct({
   brokerId: int32,
@@ -38,6 +41,7 @@ const request = struct({
     lastFetchedEpoch: int32,
     logStartOffset: int64,
     highWatermark: int64,
+    replicatedOffset,
   }),
 })
 
@@ -47,6 +51,7 @@ const response = struct({
     kind: int8,
     highWatermark: int64,
     logStartOffset: int64,
+    replicatedOffset,
     divergingEpoch: int32,
     divergingEndOffset: int64,
     producers: producerEntries,
@@ -63,10 +68,9 @@ export type NewAnswer = NonNullable<Encodable<typeof response>['answers']>[numbe
 /** The limit for the positions of a request and for the answers of a response. */
 export const maxPartitionsPerMessage = 5_000
 
-const dialect = { version: 0, isFlexible: false }
-
 /** Record batches stay separate pieces, so a response never copies them. */
-function codecOf<Format extends Field>(format: Format): BodyCodec<Encodable<Format>> {
+function codecOf<Format extends Field>(format: Format, version: number): BodyCodec<Encodable<Format>> {
+  const dialect = { version, isFlexible: false }
   const encoded = new WeakMap<object, Uint8Array[]>()
   const pieces = (body: Encodable<Format>): Uint8Array[] => {
     const known = encoded.get(body as object) ?? format.encodePieces(body, dialect)
@@ -86,10 +90,8 @@ export const replicaFetchApi: Api<ReplicaFetchRequest, { readonly answers: reado
   defineApi({
     key: 1_030,
     name: 'replica-fetch',
-    versions: [
-      {
-        request: codecOf(request) as BodyCodec<ReplicaFetchRequest>,
-        response: codecOf(response) as BodyCodec<{ readonly answers: readonly NewAnswer[] }>,
-      },
-    ],
+    versions: [0, 1].map((version) => ({
+      request: codecOf(request, version) as BodyCodec<ReplicaFetchRequest>,
+      response: codecOf(response, version) as BodyCodec<{ readonly answers: readonly NewAnswer[] }>,
+    })),
   })

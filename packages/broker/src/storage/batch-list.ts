@@ -1,5 +1,8 @@
 import { type Batch, encodedBytes, nextOffset, type Offset } from '@quorate/base'
 
+/** The memory that a batch costs beside its payload. */
+export const batchOverheadBytes = 256
+
 /** The index of the batch that holds `offset`, or of the first one after it. */
 export function batchIndex(batches: readonly Batch[], offset: Offset): number {
   let [low, high] = [0, batches.length]

@@ -1,5 +1,5 @@
 import type { Batch, Offset } from '@quorate/base'
-import { batchIndex, sliceBatches } from './batch-list.ts'
+import { batchIndex, batchOverheadBytes, sliceBatches } from './batch-list.ts'
 
 /** The newest batches of one log, contiguous up to its end. */
 export type Tail = Batch[]
@@ -9,9 +9,6 @@ interface CachedWrite {
   readonly lastOffset: Offset
   readonly bytes: number
 }
-
-/** What a cached batch costs beside its payload. */
-const batchOverheadBytes = 256
 
 /** Keeps the most recent writes of all logs, so that followers and consumers that keep up do not read the disk. */
 export class TailCache {

@@ -61,8 +61,10 @@ t.test('compaction keeps the last record of each key, and tombstones for delete.
   for (const id of [11, 12]) t.same(await cluster.stored(id), expected)
   t.same(await cluster.consume(3), expected.slice(1), 'a fetch in a gap continues after it')
   await cluster.clock.advance(4_000)
-  t.same(await cluster.consume(), expected.slice(0, -1))
+  t.same(await cluster.consume(), expected, 'the last record of a log stays')
   t.match(await cluster.append(['d=1']), { baseOffset: 8 })
+  await cluster.clock.advance(8_000)
+  for (const id of [11, 12]) t.same(await cluster.stored(id), [...expected.slice(0, -1), '8:d=1'])
 })
 
 t.test('compaction leaves records that are too young or not committed', async (t) => {

@@ -31,6 +31,7 @@ t.test(
       lastFetchedEpoch: 0,
       logStartOffset: 0,
       highWatermark: 0,
+      replicatedOffset: 0,
     }
     t.match(await fetch({ positions: [position] }), {
       answers: [{ kind: 1, divergingEpoch: 0, divergingEndOffset: 1 }],

@@ -1,5 +1,5 @@
 import { sleep } from '@quorate/base'
-import { compressions, encodeBatch, readBatchHeader } from '@quorate/kafka-protocol'
+import { compressions, encodeBatch, readBatchHeader, verifyBatch } from '@quorate/kafka-protocol'
 import t from 'tap'
 import { type FetchRequest, memoryPartitionStorage } from '../../src/index.ts'
 import { batchOf, ok, RecordCluster, textsOf } from '../support/record-cluster.ts'
@@ -74,7 +74,7 @@ t.test('an invalid batch gets its error code, and nothing is appended', async (t
     ['INVALID_RECORD', batchOf(['k=v'], { isTransactional: true })],
     ['INVALID_RECORD', batchOf(['k=v'], { producerId: 1, producerEpoch: 0 })],
     ['INVALID_TIMESTAMP', batchOf(['k=v'], { timestamp: future })],
-    ['INVALID_TIMESTAMP', batchOf(['k=v'], { isLogAppendTime: true })],
+    ['INVALID_TIMESTAMP', batchOf(['k=v'], { isLogAppendTime: true, timestamp: future, maxTimestamp: 0 })],
     ['MESSAGE_TOO_LARGE', batchOf([`k=${'v'.repeat(1_000)}`])],
     ['MESSAGE_TOO_LARGE', batchOf([`k=${'v'.repeat(20_000)}`], { compression: 'gzip' })],
   ]
@@ -234,5 +234,30 @@ t.test(
     })
     await cluster.untilLeader(12)
     t.same(await cluster.consume(), ['0:a'])
+  },
+)
+
+t.test("a batch that is flagged LogAppendTime is stored with its records' own timestamps", async (t) => {
+  const cluster = await RecordCluster.create(t, [11])
+  ok(await cluster.append(batchOf(['a'], { isLogAppendTime: true, timestamp: 5, maxTimestamp: 9 })))
+  const [batch] = ok((await fetch(cluster, 0))[0]).batches
+  t.has(verifyBatch(batch!), { isLogAppendTime: false, maxTimestamp: 5 })
+})
+
+t.test(
+  'health reports partitions under the minimum ISR, and a full disk until a write succeeds',
+  async (t) => {
+    const cluster = await RecordCluster.create(t, [11, 12], { 'min.insync.replicas': 2 })
+    t.same(cluster.replicas().health(), { underMinIsrPartitions: 0, isDiskFull: false })
+    const log = await cluster.storages.get(11)!.open(`${cluster.id.topicId}-0`)
+    const write = log.write.bind(log)
+    log.write = () => Promise.reject(Object.assign(new Error('full'), { code: 'LOG_DISK_FULL' }))
+    await cluster.append(['a'])
+    await cluster.clock.settle(cluster.process(12).close())
+    await cluster.untilIsr(11)
+    t.same(cluster.replicas().health(), { underMinIsrPartitions: 1, isDiskFull: true })
+    log.write = write
+    ok(await cluster.append(['b'], { acks: 1 }))
+    t.equal(cluster.replicas().health().isDiskFull, false)
   },
 )

@@ -1,0 +1,46 @@
+import { type MemoryPool, OrderedPool } from './memory-pool.ts'
+
+/**
+ * The memory that a broker spends on its clients. Each stage of a request has a fixed share, and a request takes them in the order
+ * of these members. It therefore never waits for memory that is held by a request which waits for its own.
+ */
+export interface MemoryBudget {
+  readonly maxBytes: number
+  readonly usedBytes: number
+  /** Requests that wait for memory. */
+  readonly waiting: number
+  /** A quarter: requests as they arrived, until they are answered. */
+  readonly requests: MemoryPool
+  /** An eighth: the same for requests above a sixteenth of `requests`, which would otherwise hold up all others. */
+  readonly largeRequests: MemoryPool
+  /** An eighth: the objects that requests are decoded into. */
+  readonly decoded: MemoryPool
+  /** Three eighths: records that are being read, and responses until they are sent. */
+  readonly responses: MemoryPool
+  /** An eighth: the records of large batches while they are decompressed. */
+  readonly decompressed: MemoryPool
+}
+
+/** Creates a budget of `maxBytes`. A broker creates its own; this is for a listener that opens before its broker. */
+export function memoryBudget(maxBytes: number): MemoryBudget {
+  const eighths = (count: number): MemoryPool => new OrderedPool(Math.floor((maxBytes * count) / 8))
+  const pools = {
+    requests: eighths(2),
+    largeRequests: eighths(1),
+    decoded: eighths(1),
+    responses: eighths(3),
+    decompressed: eighths(1),
+  }
+  const total = (name: 'usedBytes' | 'waiting'): number =>
+    Object.values(pools).reduce((sum, pool) => sum + pool[name], 0)
+  return {
+    ...pools,
+    maxBytes,
+    get usedBytes() {
+      return total('usedBytes')
+    },
+    get waiting() {
+      return total('waiting')
+    },
+  }
+}

@@ -1,0 +1,187 @@
+import { type Batch, nextOffset, type Offset } from '@quorate/base'
+import { failure, type PartitionFailure, type PartitionResult } from '../partition/failure.ts'
+import { batchOverheadBytes } from '../storage/batch-list.ts'
+import {
+  leadershipLost,
+  type LedReplica,
+  ledReplica,
+  readFailure,
+  type RequestContext,
+} from './led-replica.ts'
+import type { Fetched, FetchPartition, FetchRequest } from './replicas.ts'
+
+/** The limit of one response, whatever the client asks for. */
+const largestResponseBytes = 50 * 1024 * 1024
+/** A batch of this size is a header without records. */
+const emptyBatchBytes = 61
+/** The least that is read at a time while empty batches are skipped. */
+const skipBytes = 64 * 1024
+
+/** The progress of one partition during a fetch. */
+interface Cursor {
+  readonly partition: FetchPartition
+  state: PartitionResult<LedReplica>
+  offset: Offset
+  /** The bytes between the fetch offset and `offset`, without empty batches. */
+  bytes: number
+  batches: Uint8Array[]
+  /** The batch before `offset`, if it is empty. */
+  emptyBatch: Uint8Array | undefined
+}
+
+/**
+ * The positions of one fetch, and the batches that it has read. It leaves out the empty batches that compaction keeps for the
+ * replicas' sake: runs of them crash kafka-go, and kafkajs never moves past one.
+ */
+export class Reading {
+  /** The bytes of all batches so far, dropped ones included. */
+  bytes = 0
+  /** The memory of the batches that are not dropped. */
+  heldBytes = 0
+  /** A partition failed or reached a size limit, so the response is due. */
+  isFinal = false
+  /** Bytes that were read and not used. A request with many tiny limits must not cause unbounded reads. */
+  #discardedBytes = 0
+  #memoryLeft = 0
+  readonly #context: RequestContext
+  readonly #cursors: readonly Cursor[]
+  readonly #maxBytes: number
+  readonly #limit: 'endOffset' | 'highWatermark'
+
+  constructor(context: RequestContext, { partitions, maxBytes, upTo }: FetchRequest) {
+    this.#context = context
+    this.#cursors = partitions.map((partition) => openCursor(context, partition))
+    this.#maxBytes = Math.min(maxBytes, largestResponseBytes)
+    this.#limit = upTo === 'log-end' ? 'endOffset' : 'highWatermark'
+  }
+
+  /** The largest batch that the next read may meet, or 0 if there is nothing to read. */
+  get batchBytes(): number {
+    let bytes = 0
+    for (const { state, offset } of this.#cursors)
+      if (state.error === undefined && offset < state.replica.log[this.#limit])
+        bytes = Math.max(bytes, state.replica.config.maxBatchBytes + batchOverheadBytes)
+    return bytes
+  }
+
+  replicas(): LedReplica['replica'][] {
+    return this.#cursors.flatMap(({ state }) => (state.error === undefined ? [state.replica] : []))
+  }
+
+  hasNews(): boolean {
+    if (!this.#context.isServing()) return true
+    return this.#cursors.some(
+      ({ state, offset }) =>
+        state.error !== undefined ||
+        state.replica.leader !== state.leader ||
+        offset < state.replica.log[this.#limit],
+    )
+  }
+
+  /** Reads until the request's limits or `memoryBytes` are reached. */
+  async advance(memoryBytes: number): Promise<void> {
+    this.#memoryLeft = memoryBytes
+    for (const cursor of this.#cursors) {
+      const { state } = cursor
+      if (state.error === undefined) {
+        if (this.#memoryLeft > 0 && cursor.offset < state.replica.log[this.#limit])
+          await this.#read(cursor, state)
+        cursor.state = leadershipLost(this.#context, state) ?? cursor.state
+      }
+      this.isFinal ||= cursor.state.error !== undefined
+    }
+  }
+
+  dropBatches(): void {
+    if (this.heldBytes > 0) for (const cursor of this.#cursors) cursor.batches = []
+    this.heldBytes = 0
+  }
+
+  /** Returns to the fetch offsets, to read the dropped batches again. */
+  rewind(): void {
+    for (const cursor of this.#cursors)
+      if (cursor.bytes > 0) Object.assign(cursor, { offset: cursor.partition.fetchOffset, bytes: 0 })
+    this.bytes = this.#discardedBytes = 0
+  }
+
+  results(): PartitionResult<Fetched>[] {
+    return this.#cursors.map(({ state, batches: read, bytes, emptyBatch }) => {
+      if (state.error !== undefined) return state
+      const { highWatermark, startOffset: logStartOffset, endOffset: logEndOffset } = state.replica.log
+      // A consumer needs the last empty batch to reach the end of the log.
+      const batches = bytes === 0 && emptyBatch !== undefined ? [emptyBatch] : read
+      return leadershipLost(this.#context, state) ?? { batches, highWatermark, logStartOffset, logEndOffset }
+    })
+  }
+
+  async #read(cursor: Cursor, led: LedReplica): Promise<void> {
+    const { log } = led.replica
+    const limit = log[this.#limit]
+    try {
+      for (;;) {
+        const room = Math.max(this.#room(cursor), cursor.emptyBatch === undefined ? 0 : skipBytes)
+        const affordable = Math.ceil(this.#memoryLeft / log.memoryPerByte)
+        const isFull = (this.bytes > 0 && room <= 0) || this.#discardedBytes > largestResponseBytes
+        const isReadable = !isFull && cursor.offset >= log.startOffset
+        const batches = isReadable ? await log.read(cursor.offset, Math.min(room, affordable)) : []
+        if (cursor.offset < log.startOffset) return void (cursor.state = outOfRange(led, cursor.offset))
+        const isTaken =
+          batches.length > 0 && batches.every((each) => each.baseOffset < limit && this.#take(cursor, each))
+        if (cursor.offset >= limit || this.#memoryLeft <= 0) return
+        // A read that ended at the estimate of the memory, or that found only empty batches, is continued.
+        if (!isTaken || (affordable >= room && cursor.bytes > 0)) return void (this.isFinal = true)
+      }
+    } catch (error) {
+      const wasDeleted = cursor.offset < log.startOffset
+      cursor.state = wasDeleted ? outOfRange(led, cursor.offset) : readFailure(this.#context, led, error)
+    }
+  }
+
+  /** What the request's limits leave for a partition. */
+  #room({ partition, bytes }: Cursor): number {
+    return Math.min(partition.maxBytes - bytes, this.#maxBytes - this.bytes)
+  }
+
+  /** @returns false if the batch does not fit */
+  #take(cursor: Cursor, batch: Batch): boolean {
+    const { payload } = batch
+    const { length } = payload
+    cursor.emptyBatch = length === emptyBatchBytes ? Uint8Array.from(payload) : undefined
+    if (cursor.emptyBatch !== undefined) {
+      this.#discardedBytes += length
+      cursor.offset = nextOffset(batch)
+      return true
+    }
+    // The first batch of a response is exempt from the limits, so that a consumer always makes progress (KIP-74).
+    if (length > this.#room(cursor) && this.bytes > 0) {
+      this.#discardedBytes += length
+      return false
+    }
+    const cost = length + batchOverheadBytes
+    const isAffordable = cost <= this.#memoryLeft || this.heldBytes === 0
+    this.#memoryLeft -= cost
+    if (!isAffordable) return false
+    // The next batch is probably as large, and would be read in vain.
+    if (this.#memoryLeft < cost) this.#memoryLeft = 0
+    cursor.batches.push(payload)
+    cursor.offset = nextOffset(batch)
+    cursor.bytes += length
+    this.bytes += length
+    this.heldBytes += cost
+    return true
+  }
+}
+
+function openCursor(context: RequestContext, partition: FetchPartition): Cursor {
+  const { fetchOffset: offset } = partition
+  const led = ledReplica(context, partition)
+  const isOutOfRange =
+    led.error === undefined && !(offset >= led.replica.log.startOffset && offset <= led.replica.log.endOffset)
+  const state = isOutOfRange ? outOfRange(led, offset) : led
+  return { partition, state, offset, bytes: 0, batches: [], emptyBatch: undefined }
+}
+
+function outOfRange({ replica: { name, log } }: LedReplica, offset: Offset): PartitionFailure {
+  const message = `offset ${offset} is outside the range [${log.startOffset}, ${log.endOffset}] of ${name}`
+  return failure('OFFSET_OUT_OF_RANGE', message)
+}
