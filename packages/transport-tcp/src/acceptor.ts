@@ -30,7 +30,7 @@ export class Acceptor {
 
   /** A socket was accepted. */
   admit(socket: Socket): void {
-    const { logger, maxConnectionsPerAddress } = this.#settings.options
+    const { logger, maxConnectionsPerAddress, admit } = this.#settings.options
     const { remoteAddress } = socket
     const count = this.#countByAddress.get(remoteAddress ?? '') ?? 0
     if (remoteAddress === undefined || count >= maxConnectionsPerAddress) {
@@ -49,8 +49,18 @@ export class Acceptor {
       if (left === 0) this.#countByAddress.delete(remoteAddress)
       else this.#countByAddress.set(remoteAddress, left)
     })
-    if (this.#secure === undefined) this.#accept(socket, undefined)
-    else this.#secure(socket)
+    if (admit === undefined) return this.#start(socket)
+    const closed = new AbortController()
+    socket.once('close', () => closed.abort())
+    // A reset while it waits is followed by 'close'.
+    socket.on('error', () => undefined)
+    admit(remoteAddress, closed.signal).then(
+      (isAdmitted) => (isAdmitted && !socket.destroyed ? this.#start(socket) : void socket.destroy()),
+      (err: unknown) => {
+        logger.error({ err, remoteAddress }, 'cannot decide whether to serve a connection')
+        socket.destroy()
+      },
+    )
   }
 
   /** Resolves when every connection is drained and gone, or `signal` aborts. */
@@ -63,6 +73,11 @@ export class Acceptor {
     this.#closed = true
     await this.#connections.close()
     for (const socket of this.#sockets) socket.destroy()
+  }
+
+  #start(socket: Socket): void {
+    if (this.#secure === undefined) this.#accept(socket, undefined)
+    else this.#secure(socket)
   }
 
   #accept(socket: Socket, identity: PeerIdentity | undefined): void {

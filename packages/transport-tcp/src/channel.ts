@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import { FrameKind, frameByteLength, TransportError } from '@quorate/transport'
 import type { Address, FrameLink, OutgoingFrame, PeerIdentity } from '@quorate/transport'
 import { disconnected } from './errors.ts'
-import { FrameParser, type OnFrame } from './frame-parser.ts'
+import { type Allowance, FrameParser, type OnFrame } from './frame-parser.ts'
 import { FrameWriter } from './frame-writer.ts'
 import type { ResolvedTcpOptions } from './options.ts'
 import { PREAMBLE, PreambleReader } from './preamble.ts'
@@ -26,7 +26,12 @@ export interface ChannelSettings {
   readonly chunksAreReused?: boolean
   /** Largest frame that arrives before {@link Channel.trust}. @default maxFrameBytes */
   readonly maxStrangerFrameBytes?: number | undefined
+  /** Set under flow control. It must pause the channel when it returns 0. */
+  readonly allowance?: Allowance | undefined
 }
+
+/** Under flow control, a response is written in slices of this size. */
+const sliceBytes = 256 * 1024
 
 /** A socket that carries frames, with its preamble, parser, writer, deadlines and shutdown. */
 export class Channel implements FrameLink {
@@ -48,13 +53,14 @@ export class Channel implements FrameLink {
   #paused = false
   /** The rest of the chunk that was being parsed when reading was paused. */
   #unread: Uint8Array[] = []
+  #hasPeerEnded = false
   #resumes = 0
   #trusted = false
   #flushes = 0
 
   constructor(
     socket: Socket,
-    { remoteAddress, chunksAreReused = false, maxStrangerFrameBytes = Infinity }: ChannelSettings,
+    { remoteAddress, chunksAreReused = false, maxStrangerFrameBytes = Infinity, allowance }: ChannelSettings,
     options: ResolvedTcpOptions,
     events: ChannelEvents,
   ) {
@@ -70,10 +76,12 @@ export class Channel implements FrameLink {
     }
     const maxFrameBytes = Math.min(options.maxFrameBytes, maxStrangerFrameBytes)
     this.#parser = new FrameParser(maxFrameBytes, onFrame, chunksAreReused, options.framing)
-    this.#writer = new FrameWriter(socket, () => {
+    this.#parser.allowance = allowance
+    const onSent = (): void => {
       this.#flushes++
       events.onSent?.()
-    })
+    }
+    this.#writer = new FrameWriter(socket, onSent, allowance && sliceBytes)
     const { clock, frameTimeoutMs, writeTimeoutMs } = options
     this.#reading = new ProgressWatch(clock, {
       timeoutMs: frameTimeoutMs,
@@ -89,8 +97,13 @@ export class Channel implements FrameLink {
     })
     const { promise, resolve } = Promise.withResolvers<void>()
     this.gone = promise
+    // A size-prefixed peer may disconnect without awaiting responses, so the frames that it has sent are delivered first.
+    if (!this.#isMultiplexed) socket.allowHalfOpen = true
     socket
-      .on('end', () => this.fail(disconnected(remoteAddress)))
+      .on('end', () => {
+        this.#hasPeerEnded = true
+        if (this.#isMultiplexed || this.#unread.length === 0) this.fail(disconnected(remoteAddress))
+      })
       .on('error', (error) => this.fail(disconnected(remoteAddress, error)))
       .on('close', () => {
         this.fail(disconnected(remoteAddress))
@@ -164,8 +177,7 @@ export class Channel implements FrameLink {
   /** Delivers no frame and reads nothing until {@link resume}, so that TCP slows the peer down. */
   pause(): void {
     this.#paused = true
-    // A size-prefixed peer may disconnect without awaiting responses, so frames that were already read are still delivered.
-    if (this.#isMultiplexed) this.#parser.halt()
+    this.#parser.halt()
     this.#socket.pause()
   }
 
@@ -175,6 +187,7 @@ export class Channel implements FrameLink {
     const unread = this.#unread
     this.#unread = []
     for (const chunk of unread) this.receive(chunk)
+    if (this.#hasPeerEnded && this.#unread.length === 0) this.fail(disconnected(this.remoteAddress))
     if (this.#paused) return
     this.#reading.look()
     this.#socket.resume()
@@ -214,6 +227,13 @@ export class Channel implements FrameLink {
       return this.fail(error as Error)
     }
     if (!this.#ended) this.#reading.look()
+  }
+
+  /** Call it from the socket's `data` event. A socket whose buffer is full stops reading, so a paused one holds a chunk less. */
+  giveBackUnread(): void {
+    const last = this.#unread.at(-1)
+    if (last !== undefined && last.byteLength >= this.#socket.readableHighWaterMark)
+      this.#socket.unshift(this.#unread.pop())
   }
 
   #keep(unread: Uint8Array): void {

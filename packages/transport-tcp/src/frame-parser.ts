@@ -6,6 +6,9 @@ const NOTHING = new Uint8Array(0)
 /** Called for every complete frame. The payload belongs to the callee. */
 export type OnFrame = (kind: FrameKind, id: number, payload: Uint8Array) => void
 
+/** See `FlowControl.allowance`. */
+export type Allowance = (frameBytes: number, arrivedBytes: number) => number
+
 // The payload buffer is at most this many times the size of what has arrived.
 const GROWTH = 4
 
@@ -18,6 +21,8 @@ const GROWTH = 4
 export class FrameParser {
   /** Largest payload from now on. */
   maxFrameBytes: number
+  /** If set, it decides how much is allocated. It must halt the parser when it returns 0. */
+  allowance: Allowance | undefined
   readonly #onFrame: OnFrame
   readonly #chunksAreReused: boolean
   readonly #framing: Framing
@@ -60,7 +65,7 @@ export class FrameParser {
     return this.#payload.byteLength
   }
 
-  /** Called from within `onFrame`: no further frame from this {@link push}. */
+  /** Called from within `onFrame` or `allowance`: no further frame from this {@link push}. */
   halt(): void {
     this.#halted = true
   }
@@ -131,18 +136,21 @@ export class FrameParser {
 
   #readPayload(chunk: Uint8Array, position: number): number {
     const bytes = Math.min(this.#payloadBytes - this.#arrivedBytes, chunk.length - position)
+    const arrived = this.#arrivedBytes + bytes
+    const capacity = this.allowance?.(this.#payloadBytes, arrived) ?? GROWTH * arrived
+    if (capacity === 0) return position
     // A plain Uint8Array also when the chunk is a Buffer, so that all transports hand out the same type.
     const part = new Uint8Array(chunk.buffer, chunk.byteOffset + position, bytes)
     if (bytes === this.#payloadBytes) this.#complete(this.#chunksAreReused ? part.slice() : part)
-    else this.#assemble(part)
+    else this.#assemble(part, capacity)
     return position + bytes
   }
 
   /** Appends a part of the payload. */
-  #assemble(part: Uint8Array): void {
+  #assemble(part: Uint8Array, capacity: number): void {
     const arrived = this.#arrivedBytes + part.length
     if (this.#payload.length < arrived) {
-      const grown = new Uint8Array(Math.min(this.#payloadBytes, GROWTH * arrived))
+      const grown = new Uint8Array(Math.min(this.#payloadBytes, capacity))
       grown.set(this.#payload.subarray(0, this.#arrivedBytes))
       this.#payload = grown
     }

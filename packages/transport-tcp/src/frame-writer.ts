@@ -14,6 +14,7 @@ const MAX_COPIED_BYTES = 4 * 1024
 export class FrameWriter {
   readonly #socket: Writable
   readonly #onSent: () => void
+  readonly #sliceBytes: number
   /** Only ever written forward; once full it is left to the socket and the collector, never reused. */
   #block = Buffer.alloc(0)
   #flushedTo = 0
@@ -21,9 +22,15 @@ export class FrameWriter {
   #pieces: Uint8Array[] = []
   #unflushedBytes = 0
   #scheduled = false
+  /** The socket is writing a slice, and the next one waits for that. */
+  #isWritingSlice = false
 
-  /** @param onSent called when what was written has been handed to the operating system */
-  constructor(socket: Writable, onSent: () => void) {
+  /**
+   * @param onSent called when what was written has been handed to the operating system
+   * @param sliceBytes the most that the socket is given at a time, so that progress is visible within a large frame
+   */
+  constructor(socket: Writable, onSent: () => void, sliceBytes = Infinity) {
+    this.#sliceBytes = sliceBytes
     this.#socket = socket
     this.#onSent = onSent
   }
@@ -60,16 +67,36 @@ export class FrameWriter {
 
   /** Hands everything to the socket now. */
   flush(): void {
+    this.#send(Infinity)
+  }
+
+  #send(maxBytes: number): void {
     this.#endPiece()
-    const pieces = this.#pieces
-    if (pieces.length === 0 || this.#socket.destroyed) return
-    this.#pieces = []
-    this.#unflushedBytes = 0
+    if (this.#pieces.length === 0 || this.#socket.destroyed) return
+    this.#isWritingSlice = this.#unflushedBytes > maxBytes
+    const pieces = this.#isWritingSlice ? this.#takeSlice(maxBytes) : this.#pieces.splice(0)
+    this.#unflushedBytes = this.#isWritingSlice ? this.#unflushedBytes - maxBytes : 0
     const last = pieces.pop()
     if (pieces.length > 0) this.#socket.cork()
     for (const piece of pieces) this.#socket.write(piece)
-    this.#socket.write(last, this.#onSent)
+    this.#socket.write(last, this.#isWritingSlice ? this.#onSliceSent : this.#onSent)
     if (pieces.length > 0) this.#socket.uncork()
+  }
+
+  readonly #onSliceSent = (): void => {
+    this.#isWritingSlice = false
+    this.#onSent()
+    this.#send(this.#sliceBytes)
+  }
+
+  /** Removes exactly `bytes` from the front of the pieces, which hold more than that. */
+  #takeSlice(bytes: number): Uint8Array[] {
+    let [count, left] = [0, bytes]
+    while (this.#pieces[count]!.byteLength <= left) left -= this.#pieces[count++]!.byteLength
+    const divided = this.#pieces[count]!
+    const slice = this.#pieces.splice(0, count + 1, divided.subarray(left))
+    slice[count] = divided.subarray(0, left)
+    return slice
   }
 
   #append(piece: Uint8Array): void {
@@ -103,7 +130,7 @@ export class FrameWriter {
     // After the pending promise jobs, so that responses that are ready together are sent together.
     process.nextTick(() => {
       this.#scheduled = false
-      this.flush()
+      if (!this.#isWritingSlice) this.#send(this.#sliceBytes)
     })
   }
 }

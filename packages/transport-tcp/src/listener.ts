@@ -6,11 +6,14 @@ import { formatAddress, parseAddress } from './address.ts'
 import { listenError } from './errors.ts'
 import type { ServerSettings } from './server-connection.ts'
 
+/** A paused socket goes on reading until it holds this much. */
+const readAheadBytes = 16 * 1024
+
 /** Listens at `address`. @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
 export async function openListener(address: Address, settings: ServerSettings): Promise<Listener> {
   const { host, port } = parseAddress(address)
   const acceptor = new Acceptor(settings)
-  const server = createServer((socket) => acceptor.admit(socket))
+  const server = createServer({ highWaterMark: readAheadBytes }, (socket) => acceptor.admit(socket))
   const { logger, maxConnections } = settings.options
   server.maxConnections = maxConnections
   await bound(server, host, port).catch((error: Error) => {

@@ -1,4 +1,5 @@
 import {
+  callable,
   type Checked,
   type Clock,
   integer,
@@ -13,6 +14,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
+import type { ControlledConnection, FlowControl } from './flow-control.ts'
 import type { Framing } from './frame.ts'
 import { type TlsOptions, tlsOptions } from './tls/options.ts'
 
@@ -60,6 +62,13 @@ export interface TcpOptions {
   readonly maxConnections?: number
   /** Connections per listener from one IP address; further ones are closed immediately. @default 10_000 */
   readonly maxConnectionsPerAddress?: number
+  /**
+   * Decides on each connection within those two limits, before anything is read from it. The connection waits until the promise
+   * resolves, and is closed if the result is false. `closed` aborts when it is gone. @default every connection is served
+   */
+  readonly admit?: (ipAddress: string, closed: AbortSignal) => Promise<boolean>
+  /** Creates the flow control of each accepted connection. It replaces `maxBufferedBytes`, which closes connections. @default none */
+  readonly flowControl?: (connection: ControlledConnection) => FlowControl
   /** Concurrent handlers per connection. At the limit, the server stops reading from it. @default 1_024 */
   readonly maxInFlightRequests?: number
   /** Requests in flight on one connection; more get TRANSPORT_OVERLOADED. @default 65_536 */
@@ -104,6 +113,8 @@ export const tcpOptions = refined(
     closeTimeoutMs: withDefault(milliseconds, 1_000),
     maxConnections: withDefault(count, 10_000),
     maxConnectionsPerAddress: withDefault(count, 10_000),
+    admit: optional(callable<NonNullable<TcpOptions['admit']>>()),
+    flowControl: optional(callable<NonNullable<TcpOptions['flowControl']>>()),
     maxInFlightRequests: withDefault(count, 1_024),
     maxPendingRequests: withDefault(count, 65_536),
     maxWriteQueueBytes: withDefault(count, 64 * 1024 * 1024),

@@ -5,6 +5,7 @@ import { formatAddress } from './address.ts'
 import type { BufferedBytes, BufferingConnection } from './buffered-bytes.ts'
 import { Channel } from './channel.ts'
 import { disconnected } from './errors.ts'
+import type { ControlledConnection, FlowControl } from './flow-control.ts'
 import type { ResolvedTcpOptions } from './options.ts'
 import { ProgressWatch } from './progress-watch.ts'
 
@@ -17,13 +18,16 @@ export interface ServerSettings {
 }
 
 /** A connection that was accepted. */
-export class ServerConnection implements BufferingConnection {
+export class ServerConnection implements BufferingConnection, ControlledConnection {
   /** Resolves when the socket is gone. */
   readonly gone: Promise<void>
   readonly #channel: Channel
   readonly #options: ResolvedTcpOptions
   readonly #end: AnsweringEnd
   readonly #buffered: BufferedBytes
+  readonly #flow: FlowControl | undefined
+  /** Flow control has stopped the reading. */
+  #isHeld = false
   #bufferedBytes = 0
   #closesWhenIdle = false
 
@@ -46,17 +50,22 @@ export class ServerConnection implements BufferingConnection {
     const cancelStrangerTimer = asksWhoIsThere
       ? clock.setTimer(strangerTimeoutMs, () => this.#refuseStranger(strangerTimeoutMs))
       : () => undefined
-    this.#channel = new Channel(socket, { remoteAddress, ...listenOptions }, options, {
+    const flow = (this.#flow = options.flowControl?.(this))
+    const allowance =
+      flow &&
+      ((frameBytes: number, arrivedBytes: number) => this.#hold(flow.allowance(frameBytes, arrivedBytes)))
+    this.#channel = new Channel(socket, { remoteAddress, ...listenOptions, allowance }, options, {
       onReady: cancelHandshakeTimer,
       onFrame: (kind, id, payload) => {
         this.#end.receive(kind, id, payload)
         this.#regulate()
       },
-      onSent: () => this.#regulate(),
+      onSent: () => this.#update(),
       onEnd: (reason) => {
         cancelHandshakeTimer()
         cancelStrangerTimer()
         idle.cancel()
+        flow?.end()
         buffered.delete(this)
         this.#count()
         if (reason !== undefined) this.#report(reason, remoteAddress)
@@ -64,7 +73,10 @@ export class ServerConnection implements BufferingConnection {
       },
     })
     this.#channel.identity = identity
-    this.#end = new AnsweringEnd(this.#channel, handler, () => this.#regulate())
+    const controlled: RequestHandler = flow
+      ? (frame, context) => flow.handle(frame, context, handler)
+      : handler
+    this.#end = new AnsweringEnd(this.#channel, controlled, () => this.#update())
     const idle = new ProgressWatch(clock, {
       timeoutMs: idleTimeoutMs,
       pending: () => idleTimeoutMs > 0 && !this.#channel.ended,
@@ -75,6 +87,7 @@ export class ServerConnection implements BufferingConnection {
     })
     socket.on('data', (chunk: Uint8Array) => {
       this.#channel.receive(chunk)
+      if (flow !== undefined) this.#channel.giveBackUnread()
       this.#count()
     })
     buffered.add(this)
@@ -86,6 +99,15 @@ export class ServerConnection implements BufferingConnection {
   /** The bytes of incoming requests, requests in progress and queued responses. */
   get bufferedBytes(): number {
     return this.#bufferedBytes
+  }
+
+  get queuedBytes(): number {
+    return this.#channel.queuedBytes
+  }
+
+  resume(): void {
+    this.#isHeld = false
+    this.#regulate()
   }
 
   drain(): void {
@@ -109,13 +131,25 @@ export class ServerConnection implements BufferingConnection {
     this.#channel.fail(new TransportError('TRANSPORT_PROTOCOL', message))
   }
 
+  #hold(allowance: number): number {
+    this.#isHeld = allowance === 0
+    if (this.#isHeld) this.#channel.pause()
+    return allowance
+  }
+
+  #update(): void {
+    this.#flow?.update()
+    this.#regulate()
+  }
+
   /** Applies backpressure: reads only while running handlers and queued responses are within their limits. */
   #regulate(): void {
     this.#count()
     if (this.#closesWhenIdle && this.#end.running === 0) return void this.close()
     const { maxInFlightRequests, maxWriteQueueBytes } = this.#options
     const waitingBytes = this.#end.runningBytes + this.#channel.queuedBytes
-    const full = this.#end.running >= maxInFlightRequests || waitingBytes > maxWriteQueueBytes / 2
+    const full =
+      this.#isHeld || this.#end.running >= maxInFlightRequests || waitingBytes > maxWriteQueueBytes / 2
     if (full === this.#channel.paused || this.#channel.ended) return
     if (full) this.#channel.pause()
     else this.#channel.resume()

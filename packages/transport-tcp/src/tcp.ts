@@ -20,7 +20,7 @@ export function tcp(options: TcpOptions = {}): Transport {
   const secure = resolved.tls && new SecureConnector(resolved.tls, resolved.logger)
   return {
     async listen(address, handler, listenOptions = {}) {
-      const buffered = new BufferedBytes(resolved.maxBufferedBytes)
+      const buffered = new BufferedBytes(resolved.flowControl ? Infinity : resolved.maxBufferedBytes)
       return openListener(address, { handler, options: resolved, listenOptions, buffered })
     },
     async connect(address, { signal } = {}) {
