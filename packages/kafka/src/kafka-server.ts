@@ -10,6 +10,7 @@ import { type GroupReader, groupReader } from './coordinator/group-reader.ts'
 import { handlers } from './handlers/all-handlers.ts'
 import { ClientCall } from './handlers/client-call.ts'
 import type { Call, Handler, Services } from './handlers/handler.ts'
+import { clientLimits } from './listener/client-limits.ts'
 import { bind, type Header } from './listener/kafka-api.ts'
 import { type Listener, openListener } from './listener/listener.ts'
 import { type KafkaServerOptions, type ParsedOptions, parseOptions } from './options.ts'
@@ -80,7 +81,12 @@ class Server implements KafkaServer {
 
   async listen(): Promise<void> {
     const { listeners, store, clock } = this.#options
-    const shared = { features: () => featuresOf(store), clock, logger: this.#logger }
+    const limits = clientLimits({
+      ...this.#options,
+      broker: () => this.#services?.broker,
+      logger: this.#logger,
+    })
+    const shared = { features: () => featuresOf(store), limits, clock, logger: this.#logger }
     for (const listener of listeners) {
       const bound = handlers.map((handler) => this.#bind(handler, listener.name))
       this.#listeners.push(await openListener(listener, { ...shared, handlers: bound }))

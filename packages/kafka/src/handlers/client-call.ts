@@ -1,9 +1,8 @@
 import type { RpcContext } from '@quorate/transport'
 import type { Header } from '../listener/kafka-api.ts'
+import type { RequestMemory } from '../listener/request-memory.ts'
 import type { ClientAccess } from '../security/access.ts'
 import type { Call } from './handler.ts'
-
-const ignore = (): void => undefined
 
 /** A class, because an object literal with a getter is slow to create. The signal is only created when a handler reads it. */
 export class ClientCall implements Call {
@@ -13,17 +12,27 @@ export class ClientCall implements Call {
   readonly remoteAddress: string
   readonly listener: string
   readonly access: ClientAccess
+  readonly memory: RequestMemory
   readonly release: () => void
   readonly #context: RpcContext
 
-  constructor({ version, clientId }: Header, context: RpcContext, listener: string, access: ClientAccess) {
+  constructor(
+    { version, clientId, memory }: Header,
+    context: RpcContext,
+    listener: string,
+    access: ClientAccess,
+  ) {
     this.version = version
     this.clientId = clientId ?? ''
     this.principal = context.principal
     this.remoteAddress = context.peer.remoteAddress
     this.listener = listener
     this.access = access
-    this.release = context.release ?? ignore
+    this.memory = memory
+    this.release = () => {
+      context.release?.()
+      memory.passTurn()
+    }
     this.#context = context
   }
 

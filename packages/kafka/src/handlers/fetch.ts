@@ -1,41 +1,43 @@
-import { sleep } from '@quorate/base'
 import type { Fetched, FetchPartition } from '@quorate/broker'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import { Fetch } from '@quorate/kafka-protocol/messages'
 import { codeOf, type Failure, failure, isFailure } from '../failure.ts'
 import { type Call, serve, type Services } from './handler.ts'
+import { groupRepeats } from './repeats.ts'
+import { throttle } from './throttle.ts'
 import { topicIdFor } from './topic-lookup.ts'
 import { isZstd } from './zstd.ts'
 
 type Topic = KafkaRequest<typeof Fetch>['topics'][number]
 
-/** Kafka's default for `fetch.max.bytes`. */
-const maxResponseBytes = 55 * 1024 * 1024
 const firstVersionWithStorageError = 6
 const firstVersionWithZstd = 10
 const firstVersionWithTopicIds = 13
 
 /** Never opens a fetch session (KIP-227). The response has session id 0, so clients keep sending full requests. */
 export const fetch = serve(Fetch, async (request, call, services) => {
-  const { quotas, replicas, clock } = services
+  const { quotas, replicas } = services
   if (request.sessionEpoch > 0) return { errorCode: KafkaCode.FETCH_SESSION_ID_NOT_FOUND }
-  const overQuotaMs = quotas.charge('consumer_byte_rate', call, 0)
-  if (overQuotaMs > 0) await sleep(clock, overQuotaMs, call.signal)
+  const overQuotaMs = await throttle('consumer_byte_rate', call, services)
+  if (overQuotaMs > 0) return { throttleTimeMs: overQuotaMs }
 
-  const topicIds = request.topics.map((topic) => resolve(topic, call, services))
-  const partitions = request.topics.flatMap((topic, index) => partitionsOf(topic, topicIds[index]!))
-  const maxBytes = Math.min(request.maxBytes, maxResponseBytes, quotas.burstBytes('consumer_byte_rate', call))
+  const { memory } = call
+  const topics = distinctTopics(request.topics)
+  const topicIds = topics.map((topic) => resolve(topic, call, services))
+  const partitions = topics.flatMap((topic, index) => partitionsOf(topic, topicIds[index]!))
+  const maxBytes = Math.min(request.maxBytes, quotas.burstBytes('consumer_byte_rate', call))
   const results = await replicas.fetch({
     partitions,
     maxBytes: Math.max(0, maxBytes),
     minBytes: Math.max(0, Math.min(request.minBytes, maxBytes)),
     maxWaitMs: topicIds.some(isFailure) ? 0 : Math.max(0, request.maxWaitMs),
-    signal: call.signal,
+    signal: memory.waitSignal(call.signal),
+    onLease: (lease) => memory.keep(memory.budget.responses, lease),
   })
 
   let next = 0
-  const responses = request.topics.map((topic, index) => {
+  const responses = topics.map((topic, index) => {
     const topicId = topicIds[index]
     const partitionResponses = topic.partitions.map(({ partition }) =>
       responseOf(partition, isFailure(topicId) ? topicId : results[next++]!, call),
@@ -46,6 +48,16 @@ export const fetch = serve(Fetch, async (request, call, services) => {
   services.traffic.bytesOut += bytes
   return { responses, throttleTimeMs: quotas.charge('consumer_byte_rate', call, bytes) }
 })
+
+/** The last position of a repeated partition counts. */
+function distinctTopics(topics: readonly Topic[]): Topic[] {
+  return groupRepeats(
+    topics,
+    ({ topic, topicId }) => topic || topicId,
+    ({ partitions }) => partitions,
+    ({ partition }) => partition,
+  ).map(({ topic, partitions }) => ({ ...topic, partitions: partitions.map((same) => same.at(-1)!) }))
+}
 
 function resolve({ topic, topicId }: Topic, call: Call, services: Services): string | Failure {
   if (call.version < firstVersionWithTopicIds) return topicIdFor('read', topic, call, services)

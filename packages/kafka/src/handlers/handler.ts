@@ -8,6 +8,7 @@ import type { ProducerIds } from '../cluster/producer-ids.ts'
 import type { TopicCreator } from '../cluster/topic-creator.ts'
 import type { GroupCoordinator } from '../coordinator/group-coordinator.ts'
 import type { Outcome } from '../listener/kafka-api.ts'
+import type { RequestMemory } from '../listener/request-memory.ts'
 import type { ClientAccess } from '../security/access.ts'
 import type { ByteQuotas } from '../security/byte-quotas.ts'
 import type { Settings } from '../settings.ts'
@@ -22,6 +23,8 @@ export interface Call {
   /** Name of the listener that received the request. */
   readonly listener: string
   readonly access: ClientAccess
+  /** Counts what the request holds against the broker's budget. */
+  readonly memory: RequestMemory
   /** Aborts when the connection closes. */
   readonly signal: AbortSignal
   /** Lets the connection's next request start. Responses keep their order. */

@@ -19,6 +19,8 @@ type Lookup = Topic | (Failure & { readonly name: string | null; readonly topicI
 
 /** Partitions that are described before other work gets a turn. */
 const partitionsPerTurn = 5_000
+/** The heap for a topic or a partition while the response is built. */
+const entryBytes = 384
 /** Topics that one request creates. The client asks again for the rest. */
 const maxCreatedTopics = 100
 const maxPartitionsPerPage = 2_000
@@ -31,10 +33,15 @@ export const metadata = serve(Metadata, async (request, call, services) => {
   const { controller, store, broker } = services
   const before = await controller.currentImage()
   const wantsAll = request.topics === null || (version === 0 && request.topics.length === 0)
-  const lookups = wantsAll
+  const lookups: readonly Lookup[] = wantsAll
     ? Array.from(before.topics).filter(({ name }) => access.allows('describe', 'topic', name))
     : await lookUpAll(request, call, services)
   const image = wantsAll ? before : store.image
+  const entries = lookups.reduce(
+    (sum, topic) => sum + 1 + (isFailure(topic) ? 0 : image.partitions.rows.count(topic.topicId)),
+    0,
+  )
+  await call.memory.reserve(call.memory.budget.responses, entries * entryBytes)
   const live = liveBrokersOn(image, call.listener)
   const topics = []
   let described = 0

@@ -1,5 +1,5 @@
-import { afterOthers, sleep } from '@quorate/base'
-import type { Appended, PartitionFailure } from '@quorate/broker'
+import { afterOthers } from '@quorate/base'
+import type { Appended, AppendRequest, PartitionFailure } from '@quorate/broker'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import { InitProducerId, Produce } from '@quorate/kafka-protocol/messages'
@@ -7,6 +7,8 @@ import { RpcError } from '@quorate/transport'
 import { offsetsTopic } from '../cluster/topic-creator.ts'
 import { codeOf, type Failure, failure, isFailure, statusOf } from '../failure.ts'
 import { type Call, serve, type Services } from './handler.ts'
+import { groupRepeats } from './repeats.ts'
+import { throttle } from './throttle.ts'
 import { catchUpFor, topicIdFor } from './topic-lookup.ts'
 import { isZstd } from './zstd.ts'
 
@@ -15,57 +17,99 @@ type Result = Appended | (Failure & Pick<PartitionFailure, 'recordErrors'>)
 
 const firstVersionWithZstd = 7
 const firstVersionWithStorageError = 4
-/** Validating a batch decompresses it, so a small request can take long. */
+/** A request can have 100,000 batches. */
 const turnMs = 10
+/** The rejected records that one response names. */
+const maxRecordErrors = 1_000
 const noTransactions = failure('UNSUPPORTED_VERSION', 'transactions are not supported')
 
 export const produce = serve(Produce, async (request, call, services) => {
   const { topicData, acks } = request
-  const { quotas, clock, traffic } = services
-  const overQuotaMs = quotas.charge('producer_byte_rate', call, 0)
-  if (overQuotaMs > 0) await sleep(clock, overQuotaMs, call.signal)
+  const { quotas, traffic } = services
+  await throttle('producer_byte_rate', call, services)
   await catchUpFor(
     topicData.map(({ name }) => name),
     services,
   )
-  const appends = await startAppends(request, call, services)
+  const started = await startAppends(request, call, services)
   const bytes = sizeOf(request)
   traffic.bytesIn += bytes
   const throttleTimeMs = quotas.charge('producer_byte_rate', call, bytes)
   // Every batch has its offsets now, so the producer's next request can share the disk write and the replication round.
   call.release()
-  const results = await Promise.all(appends.map((ofTopic) => Promise.all(ofTopic)))
-  for (const ofTopic of results)
-    for (const result of ofTopic)
-      if (!isFailure(result)) traffic.messagesIn += result.endOffset - result.baseOffset
+  const results = await Promise.all(
+    started.map(({ partitions }) => Promise.all(partitions.map(({ result }) => result))),
+  )
   if (acks === 0) return closeOnFailure(results.flat())
   return {
     throttleTimeMs,
-    responses: topicData.map(({ name, partitionData }, topic) => ({
+    responses: started.map(({ name, partitions }, topic) => ({
       name,
-      partitionResponses: partitionData.map(({ index }, at) => responseOf(index, results[topic]![at]!, call)),
+      partitionResponses: partitions.map(({ index }, at) => responseOf(index, results[topic]![at]!, call)),
     })),
   }
 })
 
-/** Hands the batches to their partitions in order, pausing while the disk is behind or other connections need a turn. */
-async function startAppends(request: Request, call: Call, services: Services): Promise<Promise<Result>[][]> {
-  const { replicas, clock } = services
-  const appends: Promise<Result>[][] = []
-  let turnEndsMs = clock.now() + turnMs
-  for (const { name, partitionData } of request.topicData) {
-    const topicId = topicIdFor('write', name, call, services)
-    const ofTopic: Promise<Result>[] = []
-    for (const { index: partitionId, records } of partitionData) {
-      await replicas.drained()
-      ofTopic.push(append({ name, topicId, partitionId, records }, request, call, services))
-      if (clock.now() < turnEndsMs) continue
-      await afterOthers()
-      turnEndsMs = clock.now() + turnMs
-    }
-    appends.push(ofTopic)
+interface StartedTopic {
+  readonly name: string
+  readonly partitions: { readonly index: number; readonly result: Promise<Result> }[]
+}
+
+/**
+ * Hands the batches to their partitions one at a time, pausing while the disk is behind or other connections need a turn. The
+ * batches of a repeated partition are appended in order until one is rejected, and share one result.
+ */
+async function startAppends(request: Request, call: Call, services: Services): Promise<StartedTopic[]> {
+  const { replicas, clock, traffic } = services
+  const started: StartedTopic[] = []
+  let recordErrorsLeft = maxRecordErrors
+  const account = (result: Result): Result => {
+    if (!isFailure(result)) traffic.messagesIn += result.endOffset - result.baseOffset
+    if (!isFailure(result) || result.recordErrors === undefined) return result
+    const recordErrors = result.recordErrors.slice(0, recordErrorsLeft)
+    recordErrorsLeft -= recordErrors.length
+    return { ...result, recordErrors }
   }
-  return appends
+  let turnEndsMs = clock.now() + turnMs
+  const topics = groupRepeats(
+    request.topicData,
+    ({ name }) => name,
+    ({ partitionData }) => partitionData,
+    ({ index }) => index,
+  )
+  for (const {
+    topic: { name },
+    partitions,
+  } of topics) {
+    const topicId = topicIdFor('write', name, call, services)
+    const topic: StartedTopic = { name, partitions: [] }
+    for (const batches of partitions) {
+      const results: Promise<Result>[] = []
+      for (const { index: partitionId, records } of batches) {
+        if (clock.now() >= turnEndsMs) {
+          await afterOthers()
+          turnEndsMs = clock.now() + turnMs
+        }
+        // Other producers wake up too, and may fill the buffer again.
+        for (let drained = replicas.drained(); drained !== undefined; drained = replicas.drained())
+          await drained
+        const { queued, result } = append({ name, topicId, partitionId, records }, request, call, services)
+        results.push(result.then(account))
+        if (!(await queued)) break
+      }
+      topic.partitions.push({
+        index: batches[0]!.index,
+        result: results.length === 1 ? results[0]! : combined(results),
+      })
+    }
+    started.push(topic)
+  }
+  return started
+}
+
+async function combined(results: readonly Promise<Result>[]): Promise<Result> {
+  const all = await Promise.all(results)
+  return all.find(isFailure) ?? all[0]!
 }
 
 interface Batch {
@@ -75,12 +119,25 @@ interface Batch {
   readonly records: Uint8Array | null
 }
 
-async function append(
+/** `queued` resolves with whether the batch was accepted, before it is written. */
+function append(
+  batch: Batch,
+  request: Request,
+  call: Call,
+  { replicas }: Services,
+): { readonly queued: Promise<boolean>; readonly result: Promise<Result> } {
+  const checked = appendRequestOf(batch, request, call)
+  if (isFailure(checked)) return { queued: Promise.resolve(false), result: Promise.resolve(checked) }
+  const { promise: queued, resolve } = Promise.withResolvers<boolean>()
+  const result = replicas.append({ ...checked, onQueued: (rejection) => resolve(rejection === undefined) })
+  return { queued, result }
+}
+
+function appendRequestOf(
   { name, topicId, partitionId, records }: Batch,
   { acks, timeoutMs, transactionalId }: Request,
   { version }: Call,
-  { replicas }: Services,
-): Promise<Result> {
+): AppendRequest | Failure {
   if (isFailure(topicId)) return topicId
   if (acks !== 0 && acks !== 1 && acks !== -1)
     return failure('INVALID_REQUIRED_ACKS', `acks must be 0, 1 or -1, not ${acks}`)
@@ -89,7 +146,7 @@ async function append(
   if (records === null) return failure('INVALID_RECORD', 'the request has no batch for this partition')
   if (version < firstVersionWithZstd && isZstd(records))
     return failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd requires Produce version ${firstVersionWithZstd}`)
-  return replicas.append({ topicId, partitionId, batch: records, acks, timeoutMs: Math.max(0, timeoutMs) })
+  return { topicId, partitionId, batch: records, acks, timeoutMs: Math.max(0, timeoutMs) }
 }
 
 function sizeOf({ topicData }: Request): number {

@@ -11,6 +11,7 @@ import {
 import { tcp, type TlsOptions } from '@quorate/transport-tcp'
 import { endPointName } from '../cluster/end-points.ts'
 import type { Features } from './api-versions.ts'
+import type { ClientLimits } from './client-limits.ts'
 import { kafkaFormat } from './wire-format.ts'
 
 /** An address at which a broker serves Kafka clients. */
@@ -32,6 +33,7 @@ export interface KafkaListenerOptions {
 export interface ListenerContext {
   readonly handlers: readonly HandledApi[]
   readonly features: () => Features
+  readonly limits: ClientLimits
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -45,6 +47,8 @@ export interface Listener extends Pick<RpcServer, 'close' | 'drain'> {
 const maxFrameBytes = 100 * 1024 * 1024
 /** The transport stops reading from a connection at this many pipelined requests. */
 const maxRequestsPerConnection = 64
+/** For the limits that refuse one client because of others. `ClientLimits` makes clients wait instead. */
+const unlimited = Number.MAX_SAFE_INTEGER
 
 /** @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID; TypeError for TLS credentials that cannot be used */
 export async function openListener(
@@ -52,7 +56,7 @@ export async function openListener(
   context: ListenerContext,
 ): Promise<Listener> {
   const { name, host, port, tls, mechanisms = [] } = options
-  const { handlers, features, clock, logger } = context
+  const { handlers, features, limits, clock, logger } = context
   const usesSasl = mechanisms.length > 0
   const requiresCertificate = tls !== undefined && tls.requireClientCertificate !== false
   const transport = tcp({
@@ -60,6 +64,9 @@ export async function openListener(
     maxFrameBytes,
     maxWriteQueueBytes: 2 * maxFrameBytes,
     maxInFlightRequests: maxRequestsPerConnection,
+    maxConnections: unlimited,
+    maxConnectionsPerAddress: unlimited,
+    ...limits.transportOptions,
     ...(tls && { tls }),
     clock,
     logger,
@@ -67,12 +74,16 @@ export async function openListener(
   const server = await serveRpc({
     transport: usesSasl ? transport : withoutLoginPhase(transport),
     address: host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
-    format: kafkaFormat({ mechanisms: mechanisms.map((mechanism) => mechanism.name), features }),
+    format: kafkaFormat({
+      mechanisms: mechanisms.map((mechanism) => mechanism.name),
+      features,
+      requestOf: limits.requestOf,
+    }),
     handlers,
     ...((usesSasl || requiresCertificate) && {
       authentication: { identify: certificatePrincipals(), mechanisms },
     }),
-    maxInFlightRequests: 100_000,
+    maxInFlightRequests: unlimited,
     clock,
     logger,
   })

@@ -9,35 +9,44 @@ import {
 import { ApiVersions, SaslAuthenticate } from '@quorate/kafka-protocol/messages'
 import { RpcError, type WireFormat } from '@quorate/transport'
 import { apiVersions, type Features } from './api-versions.ts'
-import type { Decoded, Header, ServedApi } from './kafka-api.ts'
+import type { ClientLimits } from './client-limits.ts'
+import type { Header, Received, ServedApi } from './kafka-api.ts'
 import { SaslSessions } from './sasl-sessions.ts'
 
 /** What a listener tells clients before they have authenticated. */
-export interface FormatOptions {
+export interface FormatOptions extends Pick<ClientLimits, 'requestOf'> {
   /** Names of the enabled SASL mechanisms. */
   readonly mechanisms: readonly string[]
   readonly features: () => Features
 }
 
+/** Limits for one request. They bound the heap that decoding it takes. */
+const maxElements = 100_000
+const maxTextBytes = 16 * 1024 * 1024
+
 /** Kafka's protocol as a wire format of the RPC layer. It has no generic error response, so every refusal closes the connection. */
-export function kafkaFormat({ mechanisms, features }: FormatOptions): WireFormat<Header> {
+export function kafkaFormat({ mechanisms, features, requestOf }: FormatOptions): WireFormat<Header> {
   const sasl = new SaslSessions(mechanisms)
   const tables = new Map<number, KafkaApi>()
   return {
     isOrdered: true,
     openApis: (served, logIn) => [apiVersions(served, features), ...sasl.apis(logIn)],
     readHeader(frame, peer) {
-      if (sasl.expectsBareToken(peer)) return bareTokenHeader(frame)
+      const memory = requestOf(peer)
+      if (sasl.expectsBareToken(peer)) return { ...bareTokenHeader(frame), memory }
       const header = parse(() => decodeRequestHeader(frame))
       sasl.assertExpected(peer, header.apiKey)
       const isTooNew = header.apiKey === ApiVersions.key && header.version > ApiVersions.versions[1]
-      return isTooNew ? { ...header, version: 0, isTooNew } : header
+      return isTooNew ? { ...header, memory, version: 0, isTooNew } : { ...header, memory }
     },
-    readBody(frame, header, api): Decoded {
+    readBody(frame, header, api): Received {
       const { table } = api as ServedApi
       tables.set(table.key, table)
-      if (header.isBareToken) return { header, request: { authBytes: frame } }
-      return { header, request: parse(() => decodeRequest(table, header), table.name) }
+      if (header.isBareToken) return { header, decode: () => ({ authBytes: frame }) }
+      return {
+        header,
+        decode: () => parse(() => decodeRequest(table, header, maxElements, maxTextBytes), table.name),
+      }
     },
     writeAnswer(response, header) {
       if (response === undefined) return []
@@ -48,7 +57,7 @@ export function kafkaFormat({ mechanisms, features }: FormatOptions): WireFormat
   }
 }
 
-function bareTokenHeader(rest: Uint8Array): Header {
+function bareTokenHeader(rest: Uint8Array): Omit<Header, 'memory'> {
   return {
     apiKey: SaslAuthenticate.key,
     version: 0,

@@ -1,0 +1,91 @@
+import type { MemoryBudget, MemoryLease, MemoryPool } from '@quorate/broker'
+import type { Holding, Stalls } from './stalls.ts'
+
+/** What the requests of one connection share. */
+export interface ConnectionAccount {
+  /** What is left of the bytes that a connection may use without the budget. */
+  ownBytes: number
+  readonly stalls: Stalls
+  /** The connection's next request may start. */
+  passTurn(request: RequestMemory): void
+}
+
+/** A fetch that holds memory may be answered early after a second. */
+const waitPatience = 4
+
+/** The memory of one request, from its first bytes until its response is queued. */
+export class RequestMemory {
+  readonly budget: MemoryBudget
+  readonly #account: ConnectionAccount
+  readonly #leases: { readonly pool: MemoryPool; readonly lease: MemoryLease }[] = []
+  #holdings: readonly Holding[] = []
+  #ownBytes = 0
+  #isFinished = false
+
+  constructor(budget: MemoryBudget, account: ConnectionAccount) {
+    this.budget = budget
+    this.#account = account
+  }
+
+  /** Takes `bytes` from the connection's own memory or from `pool`, if that needs no wait. */
+  tryReserve(pool: MemoryPool, bytes: number): boolean {
+    if (bytes <= this.#account.ownBytes && !this.#isFinished) {
+      this.#account.ownBytes -= bytes
+      this.#ownBytes += bytes
+      return true
+    }
+    const lease = pool.tryAcquire(bytes)
+    if (lease !== undefined) this.keep(pool, lease)
+    return lease !== undefined
+  }
+
+  /** Like {@link RequestMemory.tryReserve}, but waits its turn. It reserves nothing if the signal aborts first. */
+  async reserve(pool: MemoryPool, bytes: number, signal?: AbortSignal): Promise<void> {
+    const lease = this.tryReserve(pool, bytes) ? undefined : await pool.acquire(bytes, signal)
+    if (lease !== undefined) this.keep(pool, lease)
+  }
+
+  /** Releases `lease` with the request. */
+  keep(pool: MemoryPool, lease: MemoryLease): void {
+    if (this.#isFinished) lease.resize(0)
+    else this.#leases.push({ pool, lease })
+  }
+
+  /** Reports what the request holds now as held by its client, in place of any earlier report. */
+  watch(patience: number, evict: () => void): void {
+    this.unwatch()
+    this.#holdings = this.#leases.map(({ pool, lease }) => ({ pool, lease, patience, evict, idleChecks: 0 }))
+    for (const holding of this.#holdings) this.#account.stalls.add(holding)
+  }
+
+  unwatch(): void {
+    for (const holding of this.#holdings) this.#account.stalls.delete(holding)
+    this.#holdings = []
+  }
+
+  progressed(): void {
+    for (const holding of this.#holdings) holding.idleChecks = 0
+  }
+
+  /** A signal for a wait whose length the client chooses. It also aborts when others need the memory of this request. */
+  waitSignal(closed: AbortSignal): AbortSignal {
+    if (this.#leases.length === 0) return closed
+    const needed = new AbortController()
+    this.watch(waitPatience, () => needed.abort())
+    return AbortSignal.any([closed, needed.signal])
+  }
+
+  /** Lets the connection's next request start. */
+  passTurn(): void {
+    this.#account.passTurn(this)
+  }
+
+  /** Releases everything. Idempotent. */
+  finish(): void {
+    this.#isFinished = true
+    this.unwatch()
+    this.#account.ownBytes += this.#ownBytes
+    this.#ownBytes = 0
+    for (const { lease } of this.#leases.splice(0)) lease.resize(0)
+  }
+}
