@@ -26,13 +26,13 @@ export interface KafkaSettings {
   /** Groups in one partition of `__consumer_offsets`. A request that would create another gets POLICY_VIOLATION. @default 10_000 */
   readonly maxGroupsPerPartition?: number
   /** Connections of all Kafka listeners together; further ones wait (`max.connections`). A dynamic config overrides it. @default 10_000 */
-  readonly maxConnections?: number
+  readonly maxConnections?: number | undefined
   /** Connections from one IP address; further ones are closed (`max.connections.per.ip`). @default no limit */
-  readonly maxConnectionsPerIp?: number
+  readonly maxConnectionsPerIp?: number | undefined
   /** Limits for single hosts, as in `10.0.0.1:200,gateway:500` (`max.connections.per.ip.overrides`). @default none */
-  readonly maxConnectionsPerIpOverrides?: string
+  readonly maxConnectionsPerIpOverrides?: string | undefined
   /** New connections per second; further ones wait (`max.connection.creation.rate`). @default no limit */
-  readonly maxConnectionCreationRate?: number
+  readonly maxConnectionCreationRate?: number | undefined
 }
 
 /** {@link KafkaSettings} with every default filled in. */
@@ -57,13 +57,13 @@ export const kafkaSettings = z
     groupMaxSessionTimeoutMs: milliseconds.default(1_800_000),
     groupMaxSize: z.int().min(1).default(10_000),
     maxGroupsPerPartition: z.int().min(1).default(10_000),
-    maxConnections: z.int().min(0).exactOptional(),
-    maxConnectionsPerIp: z.int().min(0).exactOptional(),
+    maxConnections: z.int().min(0).optional(),
+    maxConnectionsPerIp: z.int().min(0).optional(),
     maxConnectionsPerIpOverrides: z
       .string()
       .regex(/^(?:[^,]+:\s*\d+\s*(?:,|$))*$/, 'expected host:count entries, separated by commas')
-      .exactOptional(),
-    maxConnectionCreationRate: z.int().min(0).exactOptional(),
+      .optional(),
+    maxConnectionCreationRate: z.int().min(0).optional(),
   })
   .refine((settings) => settings.groupMinSessionTimeoutMs <= settings.groupMaxSessionTimeoutMs, {
     error: 'must not exceed groupMaxSessionTimeoutMs',

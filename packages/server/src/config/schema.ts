@@ -54,6 +54,10 @@ const kafka = kafkaSettings.safeExtend({
   replicaLagTimeMaxMs: milliseconds.default(30_000),
   retentionCheckIntervalMs: milliseconds.default(300_000),
   compactionIntervalMs: milliseconds.default(15_000),
+  memoryBudgetBytes: z
+    .int()
+    .min(2 ** 20)
+    .default(256 * 2 ** 20),
 })
 
 /** docs/monitoring.md describes these keys. */

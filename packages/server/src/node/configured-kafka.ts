@@ -34,8 +34,14 @@ export async function openConfiguredKafka(
       'Restore the section. To discard the records of this broker, delete that directory',
     )
   }
-  const { listeners, replicaLagTimeMaxMs, retentionCheckIntervalMs, compactionIntervalMs, ...settings } =
-    config.kafka
+  const {
+    listeners,
+    replicaLagTimeMaxMs,
+    retentionCheckIntervalMs,
+    compactionIntervalMs,
+    memoryBudgetBytes,
+    ...settings
+  } = config.kafka
   for (const { name, tls, saslMechanisms } of listeners)
     if (tls === undefined && saslMechanisms.length > 0)
       logger.warn(
@@ -45,7 +51,7 @@ export async function openConfiguredKafka(
   const options = {
     listeners: listeners.map(listenerOf),
     settings,
-    replication: { replicaLagTimeMaxMs, retentionCheckIntervalMs, compactionIntervalMs },
+    replication: { replicaLagTimeMaxMs, retentionCheckIntervalMs, compactionIntervalMs, memoryBudgetBytes },
     logDir: path,
     storage: await openPartitionStorage({ path, logger }),
   }

@@ -33,6 +33,10 @@ const kafkaNumbers = {
   replicaLagTimeMaxMs: 'replica.lag.time.max.ms',
   retentionCheckIntervalMs: 'log.retention.check.interval.ms',
   compactionIntervalMs: 'log.cleaner.backoff.ms',
+  memoryBudgetBytes: 'quorate.memory.budget.bytes',
+  maxConnections: 'max.connections',
+  maxConnectionsPerIp: 'max.connections.per.ip',
+  maxConnectionCreationRate: 'max.connection.creation.rate',
 }
 
 /** The property behind each key of a config, for messages. */
@@ -51,6 +55,7 @@ const origins: Readonly<Record<string, string>> = {
   superUsers: 'super.users',
   rack: 'broker.rack',
   offsetsRetentionMs: 'offsets.retention.minutes',
+  maxConnectionsPerIpOverrides: 'max.connections.per.ip.overrides',
 }
 
 /** Translates the text of a KRaft `server.properties`. `name` is its path. @throws CONFIG_INVALID */
@@ -147,6 +152,7 @@ function kafkaSection(file: Properties, clients: readonly Listener[]): object {
       ...listenerSecurity(file, listener),
     })),
     autoCreateTopics: file.boolean('auto.create.topics.enable') ?? true,
+    maxConnectionsPerIpOverrides: file.text('max.connections.per.ip.overrides'),
     offsetsRetentionMs: retentionMinutes && retentionMinutes * 60_000,
   }
 }
