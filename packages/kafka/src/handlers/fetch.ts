@@ -56,7 +56,11 @@ function distinctTopics(topics: readonly Topic[]): Topic[] {
     ({ topic, topicId }) => topic || topicId,
     ({ partitions }) => partitions,
     ({ partition }) => partition,
-  ).map(({ topic, partitions }) => ({ ...topic, partitions: partitions.map((same) => same.at(-1)!) }))
+  ).map(({ topic, partitions }) => ({
+    topic: topic.topic,
+    topicId: topic.topicId,
+    partitions: partitions.map((same) => same.at(-1)!),
+  }))
 }
 
 function resolve({ topic, topicId }: Topic, call: Call, services: Services): string | Failure {

@@ -6,7 +6,7 @@ import {
   encodeResponse,
   type KafkaApi,
 } from '@quorate/kafka-protocol/codec'
-import { ApiVersions, SaslAuthenticate } from '@quorate/kafka-protocol/messages'
+import { ApiVersions, Produce, SaslAuthenticate } from '@quorate/kafka-protocol/messages'
 import { RpcError, type WireFormat } from '@quorate/transport'
 import { apiVersions, type Features } from './api-versions.ts'
 import type { ClientLimits } from './client-limits.ts'
@@ -22,7 +22,9 @@ export interface FormatOptions extends Pick<ClientLimits, 'requestOf'> {
 
 /** Limits for one request. They bound the heap that decoding it takes. */
 const maxElements = 100_000
-const maxTextBytes = 16 * 1024 * 1024
+const maxTextBytes = 8 * 1024 * 1024
+/** Only records can usefully be larger. Other byte fields are copied on their way to the coordinator or the controller. */
+const maxBytesWithoutRecords = 16 * 1024 * 1024
 
 /** Kafka's protocol as a wire format of the RPC layer. It has no generic error response, so every refusal closes the connection. */
 export function kafkaFormat({ mechanisms, features, requestOf }: FormatOptions): WireFormat<Header> {
@@ -42,6 +44,11 @@ export function kafkaFormat({ mechanisms, features, requestOf }: FormatOptions):
     readBody(frame, header, api): Received {
       const { table } = api as ServedApi
       tables.set(table.key, table)
+      if (table !== Produce && frame.length > maxBytesWithoutRecords)
+        throw new RpcError(
+          'RPC_INVALID_REQUEST',
+          `${table.name}: the request exceeds ${maxBytesWithoutRecords} bytes`,
+        )
       if (header.isBareToken) return { header, decode: () => ({ authBytes: frame }) }
       return {
         header,
