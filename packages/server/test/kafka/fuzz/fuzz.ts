@@ -1,18 +1,10 @@
-import { silentLogger } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
-import { topicNamed } from '@quorate/controller'
 import { stampTimestamp } from '@quorate/kafka-protocol'
-import {
-  decodeRequest,
-  decodeRequestHeader,
-  decodeResponse,
-  type KafkaApi,
-} from '@quorate/kafka-protocol/codec'
+import { decodeRequest, decodeRequestHeader } from '@quorate/kafka-protocol/codec'
 import * as api from '@quorate/kafka-protocol/messages'
-import { startKafka } from '../../../src/embedded/index.ts'
-import { batchOf, fetchValues, produce } from '../support/requests.ts'
 import { type WireClient, wireClient } from '../support/wire-client.ts'
-import { sampleFrames, topic } from './samples.ts'
+import { sampleFrames } from './samples.ts'
+import { startTarget, verifyResponse } from './target.ts'
 
 export interface FuzzResult {
   answered: number
@@ -24,7 +16,6 @@ export interface FuzzResult {
 
 const connections = 16
 const patienceMs = 200
-const tables = new Map(Object.values<KafkaApi>(api).map((table) => [table.key, table]))
 const extremes = [
   '00',
   'ff',
@@ -45,16 +36,9 @@ const extremes = [
  */
 export async function fuzz({ seed, requests }: { seed: number; requests: number }): Promise<FuzzResult> {
   const result: FuzzResult = { answered: 0, closed: 0, waiting: 0, problems: [] }
-  const error = (fields: object, message: string) =>
-    void result.problems.push(`${message}: ${String((fields as { err?: Error }).err?.stack)}`)
-  await using kafka = await startKafka({
-    topics: [{ name: topic, partitions: 2 }, 'bystander'],
-    sessionTimeoutMs: 30_000,
-    settings: { autoCreateTopics: false, groupMinSessionTimeoutMs: 0, groupMaxSessionTimeoutMs: 100 },
-    logger: { ...silentLogger, error },
-  })
-  const address = kafka.bootstrapServers[0]!
-  const samples = sampleFrames(topicNamed(kafka.store.image, topic)!.topicId)
+  await using target = await startTarget()
+  const { address } = target
+  const samples = sampleFrames(target.topicId)
   const random = seededRandom(seed)
   const below = (limit: number) => Math.floor(random() * limit)
   let left = requests
@@ -67,11 +51,7 @@ export async function fuzz({ seed, requests }: { seed: number; requests: number 
     }
   }
   await Promise.all(Array.from({ length: connections }, work))
-
-  using client = await wireClient(address)
-  await produce(client, 'bystander', batchOf(['alive']))
-  const { values } = await fetchValues(client, 'bystander')
-  if (values.join() !== 'alive') result.problems.push('the broker no longer stores records')
+  result.problems.push(...(await target.check()).problems)
   return result
 }
 
@@ -88,10 +68,7 @@ async function exchange(client: WireClient, frame: Buffer, result: FuzzResult): 
   }
   result.answered++
   try {
-    const { apiKey, version, correlationId } = decodeRequestHeader(frame)
-    const table = tables.get(apiKey)!
-    const decoded = decodeResponse(table, version > table.versions[1] ? 0 : version, response)
-    if (decoded.correlationId !== correlationId) throw new Error('wrong correlation id')
+    verifyResponse(frame, response)
   } catch (error) {
     result.problems.push(`invalid response to ${frame.toString('hex')}: ${String(error)}`)
   }
