@@ -1094,6 +1094,9 @@ importers:
       '@quorate/example-raft-kv':
         specifier: workspace:^
         version: link:../examples/raft-kv
+      '@quorate/kafka-protocol':
+        specifier: workspace:^
+        version: link:../packages/kafka-protocol
       '@quorate/log':
         specifier: workspace:^
         version: link:../packages/log

@@ -9,6 +9,10 @@ else if (target === 'net') await import('./net/command.ts')
 else if (target === 'upgrade') await import('./upgrade/command.ts')
 else if (target === 'backup') await import('./backup/command.ts')
 else if (target === 'migration') await import('./migration/command.ts')
+else if (target === 'kafka' && process.argv.includes('--overload'))
+  await import('./kafka/overload/command.ts')
+else if (target === 'kafka' && process.argv.includes('--compacted'))
+  await import('./kafka/compacted/command.ts')
 else if (target === 'kafka') await import('./kafka/command.ts')
 else {
   process.stderr.write(
