@@ -21,8 +21,8 @@ export const recordBugs: readonly PlantedBug[] = [
     'acknowledges an append that a full disk rolled back',
     {
       file: 'replicas/append.ts',
-      find: 'const { rollbacks } = log',
-      replace: 'let { rollbacks } = log',
+      find: 'const { baseOffset, rollbacks } = position',
+      replace: 'let { baseOffset, rollbacks } = position',
     },
     {
       file: 'replicas/append.ts',
@@ -31,7 +31,7 @@ export const recordBugs: readonly PlantedBug[] = [
     },
   ),
   bug('serves consumers above the high watermark', {
-    file: 'replicas/fetch.ts',
+    file: 'replicas/reading.ts',
     find: "upTo === 'log-end'",
     replace: 'true',
   }),
