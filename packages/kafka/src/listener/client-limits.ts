@@ -4,6 +4,7 @@ import { ConfigResource, type ControllerImage } from '@quorate/controller'
 import type { Peer } from '@quorate/transport'
 import type { TcpOptions } from '@quorate/transport-tcp'
 import type { Settings } from '../settings.ts'
+import { Admission } from './admission.ts'
 import { ConnectionFlow } from './connection-flow.ts'
 import { type ConnectionConfig, ConnectionLimits } from './connection-limits.ts'
 import type { RequestMemory } from './request-memory.ts'
@@ -22,6 +23,7 @@ export interface ClientLimitsOptions {
 /** The limits on connections and memory that all listeners of a broker share. */
 export interface ClientLimits {
   readonly transportOptions: Required<Pick<TcpOptions, 'admit' | 'flowControl'>>
+  readonly admission: Admission
   /** The memory of the request that a connection has started last. */
   readonly requestOf: (peer: Peer) => RequestMemory
 }
@@ -50,6 +52,7 @@ export function clientLimits({ broker, store, settings, clock, logger }: ClientL
       admit: new ConnectionLimits({ config, clock, logger }).admit,
       flowControl: (connection) => new ConnectionFlow(connection, context),
     },
+    admission: new Admission(),
     requestOf: (peer) => requests.get(peer)!,
   }
 }

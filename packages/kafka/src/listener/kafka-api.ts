@@ -1,6 +1,7 @@
 import type { KafkaApi, KafkaRequest, KafkaResponse, RequestHeader } from '@quorate/kafka-protocol/codec'
 import type { Api, HandledApi, RpcContext } from '@quorate/transport'
-import { limitErrorMessages, requestCost } from './request-cost.ts'
+import type { Admitted } from './admission.ts'
+import { largeCost, limitErrorMessages } from './request-cost.ts'
 import type { RequestMemory } from './request-memory.ts'
 
 /** A request header as the wire format reads it. */
@@ -20,8 +21,8 @@ export interface ServedApi extends Api {
 /** What the wire format makes of a request. */
 export interface Received {
   readonly header: Header
-  /** @throws RPC_INVALID_REQUEST */
-  readonly decode: () => unknown
+  /** Decodes the request. @throws RPC_INVALID_REQUEST */
+  readonly admit: () => Promise<Admitted>
 }
 
 /** What a handler receives. */
@@ -39,9 +40,6 @@ export type Outcome<Table extends KafkaApi> =
 /** The message table has validated the body already. */
 const unchecked = (body: unknown): unknown => body
 
-/** A request that costs less has too few elements to repeat much. */
-const repetitiveCost = 256 * 1024
-
 /** Binds a handler to every version of a message table. The handler starts once there is memory for the decoded request. */
 export function bind<Table extends KafkaApi>(
   table: Table,
@@ -54,35 +52,11 @@ export function bind<Table extends KafkaApi>(
     response: unchecked,
   }))
   const api: ServedApi = { key, name, minVersion, versions: formats, table }
-  const admit = async (received: Received, context: RpcContext): Promise<unknown> => {
-    const { header } = received
-    const { cost, request = await decodeLater(received, cost) } = tryDecode(table, received)
+  const admitted = async ({ header, admit }: Received, context: RpcContext): Promise<unknown> => {
+    const { cost, request } = await admit()
     const response = await handler({ header, request: request as KafkaRequest<Table> }, context)
-    if (cost >= repetitiveCost) limitErrorMessages(response)
+    if (cost >= largeCost) limitErrorMessages(response)
     return response
   }
-  return { api, handler: admit as HandledApi['handler'] }
-}
-
-/** Drops the decoded request if it has to wait, so that it waits as bytes. */
-function tryDecode(
-  table: KafkaApi,
-  { header: { memory }, decode }: Received,
-): { cost: number; request?: unknown } {
-  const request = decode()
-  const cost = requestCost(table, request)
-  return !mustWaitForResponses(memory, cost) && memory.tryReserve(memory.budget.decoded, cost)
-    ? { cost, request }
-    : { cost }
-}
-
-async function decodeLater({ header: { memory }, decode }: Received, cost: number): Promise<unknown> {
-  await memory.reserve(memory.budget.decoded, cost)
-  if (mustWaitForResponses(memory, cost)) (await memory.budget.responses.acquire(1))?.resize(0)
-  return decode()
-}
-
-/** A response is counted only once it exists, so a request that may get a large one waits while earlier ones exceed their share. */
-function mustWaitForResponses({ budget: { responses } }: RequestMemory, cost: number): boolean {
-  return cost >= repetitiveCost && responses.usedBytes > responses.maxBytes
+  return { api, handler: admitted as HandledApi['handler'] }
 }

@@ -77,7 +77,7 @@ export async function openListener(
     format: kafkaFormat({
       mechanisms: mechanisms.map((mechanism) => mechanism.name),
       features,
-      requestOf: limits.requestOf,
+      ...limits,
     }),
     handlers,
     ...((usesSasl || requiresCertificate) && {

@@ -27,6 +27,9 @@ const listings: ReadonlySet<KafkaApi> = new Set<KafkaApi>([
 ])
 const listingBytes = 2 * 1024 * 1024
 
+/** A request that costs less has too few elements for a large response. */
+export const largeCost = 256 * 1024
+
 /** Error messages that one response may carry. Further errors have only their code. */
 const maxErrorCharacters = 1024 * 1024
 

@@ -14,7 +14,7 @@ import type { Header, Received, ServedApi } from './kafka-api.ts'
 import { SaslSessions } from './sasl-sessions.ts'
 
 /** What a listener tells clients before they have authenticated. */
-export interface FormatOptions extends Pick<ClientLimits, 'requestOf'> {
+export interface FormatOptions extends Pick<ClientLimits, 'admission' | 'requestOf'> {
   /** Names of the enabled SASL mechanisms. */
   readonly mechanisms: readonly string[]
   readonly features: () => Features
@@ -27,7 +27,12 @@ const maxTextBytes = 8 * 1024 * 1024
 const maxBytesWithoutRecords = 16 * 1024 * 1024
 
 /** Kafka's protocol as a wire format of the RPC layer. It has no generic error response, so every refusal closes the connection. */
-export function kafkaFormat({ mechanisms, features, requestOf }: FormatOptions): WireFormat<Header> {
+export function kafkaFormat({
+  mechanisms,
+  features,
+  admission,
+  requestOf,
+}: FormatOptions): WireFormat<Header> {
   const sasl = new SaslSessions(mechanisms)
   const tables = new Map<number, KafkaApi>()
   return {
@@ -49,10 +54,13 @@ export function kafkaFormat({ mechanisms, features, requestOf }: FormatOptions):
           'RPC_INVALID_REQUEST',
           `${table.name}: the request exceeds ${maxBytesWithoutRecords} bytes`,
         )
-      if (header.isBareToken) return { header, decode: () => ({ authBytes: frame }) }
+      const decode = (): unknown =>
+        header.isBareToken
+          ? { authBytes: frame }
+          : parse(() => decodeRequest(table, header, maxElements, maxTextBytes), table.name)
       return {
         header,
-        decode: () => parse(() => decodeRequest(table, header, maxElements, maxTextBytes), table.name),
+        admit: () => admission.admit({ table, decode, memory: header.memory, frameBytes: frame.length }),
       }
     },
     writeAnswer(response, header) {

@@ -14,7 +14,12 @@ const smallBudget = { memoryBudgetBytes: 16 * 2 ** 20 }
 const value = 'v'.repeat(200_000)
 
 async function brokerWith(t: Test, replication: StartKafkaOptions['replication'] = {}) {
-  const kafka = await startKafka({ topics: ['t', 'idle'], replication, sessionTimeoutMs: 60_000 })
+  const kafka = await startKafka({
+    directory: t.testdir(),
+    topics: ['t', 'idle'],
+    replication,
+    sessionTimeoutMs: 60_000,
+  })
   t.teardown(() => kafka.close())
   const port = Number(kafka.bootstrapServers[0]!.split(':')[1])
   const open = async () => {
