@@ -17,6 +17,9 @@ const transactionKeyType = 1
 const firstVersionWithManyKeys = 4
 const firstVersionWithManyMembers = 3
 
+/** A rebalance lasts as long as its members choose. Clients retry after this error. */
+const shortOfMemory = failure('COORDINATOR_NOT_AVAILABLE', 'the broker needs the memory of this request')
+
 export const findCoordinator = serve(FindCoordinator, async (request, call, services) => {
   const { controller, topicCreator, store, logger } = services
   const { clientId, remoteAddress } = call
@@ -52,14 +55,19 @@ export const joinGroup = serve(JoinGroup, async (request, call, { groups, random
   const clientHost = `/${remoteAddress.replaceAll(/^\[|]?:\d+$/g, '')}`
   const result =
     call.access.denial('read', 'group', request.groupId) ??
-    (await groups.submit('join', { ...request, version, clientId, clientHost, nonce: randomId(random) }))
+    (await call.memory.unlessNeeded(
+      groups.submit('join', { ...request, version, clientId, clientHost, nonce: randomId(random) }),
+      shortOfMemory,
+    ))
   return isFailure(result)
     ? { errorCode: codeOf(result), memberId: request.memberId, protocolName: null }
     : result
 })
 
-export const syncGroup = serve(SyncGroup, async (request, { access }, { groups }) => {
-  const result = access.denial('read', 'group', request.groupId) ?? (await groups.submit('sync', request))
+export const syncGroup = serve(SyncGroup, async (request, { access, memory }, { groups }) => {
+  const result =
+    access.denial('read', 'group', request.groupId) ??
+    (await memory.unlessNeeded(groups.submit('sync', request), shortOfMemory))
   return isFailure(result) ? { errorCode: codeOf(result) } : result
 })
 

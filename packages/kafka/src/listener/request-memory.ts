@@ -10,7 +10,7 @@ export interface ConnectionAccount {
   passTurn(request: RequestMemory): void
 }
 
-/** A fetch that holds memory may be answered early after a second. */
+/** A waiting request that holds memory may be answered early after a second. */
 const waitPatience = 4
 
 /** The memory of one request, from its first bytes until its response is queued. */
@@ -73,6 +73,15 @@ export class RequestMemory {
     const needed = new AbortController()
     this.watch(waitPatience, () => needed.abort())
     return AbortSignal.any([closed, needed.signal])
+  }
+
+  /** The same for a wait that cannot be cancelled. It resolves with `fallback` when others need the memory. */
+  unlessNeeded<Result>(wait: Promise<Result>, fallback: Result): Promise<Result> {
+    if (this.#leases.length === 0) return wait
+    return new Promise((resolve, reject) => {
+      this.watch(waitPatience, () => resolve(fallback))
+      wait.then(resolve, reject)
+    })
   }
 
   /** Lets the connection's next request start. */
