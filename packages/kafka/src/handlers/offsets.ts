@@ -5,10 +5,12 @@ import { codeOf, type Failure, failure, isFailure } from '../failure.ts'
 import type { CommitRequest, PartitionOffset, TopicPartition } from '../groups/events.ts'
 import { offsetKey } from '../groups/group.ts'
 import { type Call, serve, type Services } from './handler.ts'
+import { groupRepeats } from './repeats.ts'
 import { catchUpFor, topicIdFor } from './topic-lookup.ts'
 
 /** Kafka's default for `offset.metadata.max.bytes`. */
 const maxMetadataLength = 4_096
+const maxTopicNameLength = 249
 const firstVersionWithManyGroups = 8
 const firstVersionWithGroupError = 2
 
@@ -70,7 +72,10 @@ async function offsetsOf(groupId: string, wanted: WantedTopics, call: Call, { gr
   const partitions = wanted && distinctPartitions(wanted)
   const found =
     access.denial('describe', 'group', groupId) ??
-    (await groups.submit('fetchOffsets', { groupId, ...(partitions && { partitions }) }))
+    (await groups.submit('fetchOffsets', {
+      groupId,
+      ...(partitions && { partitions: partitions.filter(canExist) }),
+    }))
   if (isFailure(found) && version >= firstVersionWithGroupError) return { groupId, errorCode: codeOf(found) }
   // Offsets of a deleted topic must not apply to a new topic with the same name.
   const current = (isFailure(found) ? [] : found).filter(({ topicId }) => store.image.topics.get(topicId))
@@ -81,17 +86,28 @@ async function offsetsOf(groupId: string, wanted: WantedTopics, call: Call, { gr
     const failed = isFailure(found) ? found : access.denial('describe', 'topic', name)
     return {
       name,
-      partitions: ofTopic.map((each) => entryOf(each, failed ?? committed.get(offsetKey(each)))),
+      partitions: ofTopic.map((each) =>
+        entryOf(each, failed ?? (canExist(each) ? committed.get(offsetKey(each)) : undefined)),
+      ),
     }
   })
   return { groupId, topics }
 }
 
 function distinctPartitions(topics: NonNullable<WantedTopics>): TopicPartition[] {
-  const all = topics.flatMap(({ name: topic, partitionIndexes }) =>
-    partitionIndexes.map((partition) => ({ topic, partition })),
+  return groupRepeats(
+    topics,
+    ({ name }) => name,
+    ({ partitionIndexes }) => partitionIndexes,
+    (partition) => partition,
+  ).flatMap(({ topic: { name }, partitions }) =>
+    partitions.map(([partition]) => ({ topic: name, partition: partition! })),
   )
-  return [...new Map(all.map((each) => [offsetKey(each), each])).values()]
+}
+
+/** A longer name has no offsets, and copying it into the key of each of its partitions would take gigabytes. */
+function canExist({ topic }: TopicPartition): boolean {
+  return topic.length <= maxTopicNameLength
 }
 
 function entryOf(

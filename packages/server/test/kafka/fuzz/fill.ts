@@ -129,6 +129,12 @@ function* fillingsOf(value: unknown, path: Path): Generator<Filling> {
     yield filling('distinct', (old: unknown[]) => copies(old[0], varied))
     if (sizeOf(value[0]).textBytes > 0)
       yield filling('long names', (old: unknown[]) => copies(lengthened(old[0]), varied))
+    if (path.at(-1) === 'partitionData')
+      yield filling('repeated invalid records', () => {
+        const future = Array.from({ length: 1_000 }, () => ({ value: null, timestamp: 2 ** 52 }))
+        const partition = { index: 0, records: encodeBatch(future, { compression: 'zstd' }) }
+        return Array.from({ length: 20_000 }, () => partition)
+      })
     if (path.length > 1) {
       const lengthenParent = (request: unknown) =>
         replaced(request, path.slice(0, -1), (parent) => lengthened(parent))

@@ -2,7 +2,14 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { encodeBatch, splitBatches } from '@quorate/kafka-protocol'
 import { encodeRequest } from '@quorate/kafka-protocol/codec'
-import { ApiVersions, Fetch, ListOffsets, Produce } from '@quorate/kafka-protocol/messages'
+import {
+  ApiVersions,
+  Fetch,
+  FindCoordinator,
+  JoinGroup,
+  ListOffsets,
+  Produce,
+} from '@quorate/kafka-protocol/messages'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { startKafka, type StartKafkaOptions } from '../../../src/embedded/index.ts'
@@ -18,6 +25,7 @@ async function brokerWith(t: Test, replication: StartKafkaOptions['replication']
     directory: t.testdir(),
     topics: ['t', 'idle'],
     replication,
+    settings: { groupInitialRebalanceDelayMs: 600_000 },
     sessionTimeoutMs: 60_000,
   })
   t.teardown(() => kafka.close())
@@ -160,4 +168,21 @@ t.test('a response has a limited amount of error text', async (t) => {
   const results = responses[0]!.partitionResponses
   t.same(new Set(errorsOf(results)), new Set(['UNKNOWN_TOPIC_OR_PARTITION']))
   t.same([results[0]!.errorMessage?.length, results.at(-1)!.errorMessage], [1_000, null])
+})
+
+t.test('large requests that wait for a rebalance do not hold up producers', async (t) => {
+  const { open, openMany } = await brokerWith(t, smallBudget)
+  const producer = await open()
+  await until(
+    async () =>
+      errorsOf((await producer.request(FindCoordinator, { coordinatorKeys: ['g'] })).coordinators)[0] ===
+      'NONE',
+  )
+  const protocols = [{ name: 'range', metadata: Buffer.from(value) }]
+  const join = { sessionTimeoutMs: 600_000, rebalanceTimeoutMs: 600_000, protocolType: 'consumer', protocols }
+  const joins = (await openMany(25)).map((client, index) =>
+    client.request(JoinGroup, { ...join, groupId: `g${index}` }, 3),
+  )
+  t.same(errorsOf([await Promise.any(joins)]), ['COORDINATOR_NOT_AVAILABLE'])
+  t.equal((await produce(producer, 't', batchOf([value]))).error, 'NONE')
 })
