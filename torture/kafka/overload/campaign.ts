@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { ApiVersions } from '@quorate/kafka-protocol/messages'
 import { ProcessCluster, quorate, withAdmin } from '../cluster.ts'
 import { Connection } from './connection.ts'
-import { consume, firstPositions, partitions, produce } from './healthy.ts'
+import { Batches, consume, firstPositions, partitions } from './healthy.ts'
 import { PeakMemory } from './peak-memory.ts'
 import { unhealthyClients } from './unhealthy.ts'
 
@@ -10,8 +10,9 @@ import { unhealthyClients } from './unhealthy.ts'
 export interface OverloadOptions {
   /** Multiplies the number of clients of every kind. */
   readonly scale: number
-  /** Batches of 1 MB that each producer sends. */
+  /** Batches that each producer sends, and their size. */
   readonly batches: number
+  readonly batchBytes: number
   readonly directory: string
   readonly report: (line: string) => void
 }
@@ -86,6 +87,7 @@ class Load implements Disposable {
   evicted = 0
   readonly #address: string
   readonly #options: OverloadOptions
+  readonly #batches: Batches
   readonly #open: Connection[] = []
   /** The offsets of the batches that were sent, by producer and sequence. */
   readonly #sent = new Map<string, number | undefined>()
@@ -94,13 +96,15 @@ class Load implements Disposable {
   constructor(address: string, options: OverloadOptions) {
     this.#address = address
     this.#options = options
+    this.#batches = new Batches(options.batchBytes)
   }
 
   async run(): Promise<void> {
     const { scale, report } = this.#options
     const [bystander] = await this.#connect(1)
+    const backlog = new Batches(1_000_000)
     for (let producerId = 0; producerId < partitions; producerId++)
-      await produce(bystander!, { topic: 'backlog', producerId, sequence: 0, acks: -1 })
+      await backlog.produce(bystander!, { topic: 'backlog', producerId, sequence: 0, acks: -1 })
     const [producers, consumers] = [await this.#connect(500 * scale), await this.#connect(100 * scale)]
     const unhealthy = []
     for (const { count, bytes } of Object.values(unhealthyClients))
@@ -151,7 +155,7 @@ class Load implements Disposable {
     const acks = producerId % 10 === 0 ? 0 : -1
     for (let sequence = 0; sequence < this.#options.batches; sequence++) {
       const offset = await this.#timed('Produce', () =>
-        produce(connection, { topic: 'burst', producerId, sequence, acks }),
+        this.#batches.produce(connection, { topic: 'burst', producerId, sequence, acks }),
       )
       this.#sent.set(`${producerId} ${sequence}`, offset)
     }

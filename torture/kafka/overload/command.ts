@@ -1,7 +1,10 @@
 /**
- * Overloads one broker that has a heap of 256 MiB. Needs Linux, and 0.5 GB of disk for each batch and unit of scale:
+ * Overloads one broker that has a heap of 256 MiB. Needs Linux and 2 GB of disk:
  *
- *     pnpm torture kafka --overload [--scale N] [--batches N] [--json]
+ *     pnpm torture kafka --overload [--scale N] [--batches N] [--batch-bytes N] [--json]
+ *
+ * Batches have 1 MB divided by the scale. Clients and broker share one kernel, which drops packets once the waiting batches exceed
+ * `net.ipv4.tcp_mem`.
  *
  * Exits with 1 if a healthy client gets an error, a batch is lost, or resident memory exceeds the documented limit.
  */
@@ -18,20 +21,25 @@ const { values } = parseArgs({
     overload: { type: 'boolean' },
     scale: { type: 'string', default: '1' },
     batches: { type: 'string', default: '4' },
+    'batch-bytes': { type: 'string' },
     json: { type: 'boolean', default: false },
   },
 })
 const report = (line: string): void => void process.stderr.write(`${line}\n`)
 const [scale, batches] = [Number(values.scale), Number(values.batches)]
-if (![scale, batches].every((value) => Number.isSafeInteger(value) && value > 0) || scale > 12) {
-  report('--batches must be a positive integer, and --scale an integer from 1 to 12')
+const batchBytes = Number(values['batch-bytes'] ?? Math.ceil(1_000_000 / scale))
+if (![scale, batches, batchBytes].every((value) => Number.isSafeInteger(value) && value > 0) || scale > 12) {
+  report('--batches and --batch-bytes must be positive integers, and --scale an integer from 1 to 12')
   process.exit(1)
 }
 
 const directory = await mkdtemp(join(tmpdir(), 'quorate-torture-'))
 report(`kafka overload: after a failure, the data and logs remain in ${directory}`)
-const { figures, violations } = await runOverload({ scale, batches, directory, report })
-printRows({ ...figures, violations: violations.length }, values.json ? { scale, batches } : undefined)
+const { figures, violations } = await runOverload({ scale, batches, batchBytes, directory, report })
+printRows(
+  { ...figures, violations: violations.length },
+  values.json ? { scale, batches, batchBytes } : undefined,
+)
 for (const violation of new Set(violations)) report(violation)
 if (violations.length === 0) await rm(directory, { recursive: true })
 else process.exitCode = 1

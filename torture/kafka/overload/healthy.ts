@@ -16,12 +16,7 @@ const versions = { produce: 8, fetch: 11 } as const
 const headerBytes = 61
 const Field = { producerId: 43, baseSequence: 53 } as const
 
-const timestamp = Date.now()
-/** All producers send this batch, each with its own header, so that thousands of them need little memory. */
-const batch = encodeBatch([{ value: randomBytes(1_000_000), timestamp }], { producerEpoch: 0 })
-const prefixes = new Map<string, Buffer>()
-
-/** A batch of 1 MB, by its producer and sequence. */
+/** One batch, by its producer and sequence. Each producer writes to one partition. */
 export interface Write {
   readonly topic: string
   readonly producerId: number
@@ -29,33 +24,47 @@ export interface Write {
   readonly acks: 0 | -1
 }
 
-/** The pieces of a Produce request. Each producer writes to one partition. */
-export function produceFrame({ topic, producerId, sequence, acks }: Write): Buffer[] {
-  const index = producerId % partitions
-  const key = `${topic} ${index} ${acks}`
-  if (!prefixes.has(key)) {
-    const topicData = [{ name: topic, partitionData: [{ index, records: batch }] }]
-    prefixes.set(
-      key,
-      Buffer.from(
-        frameOf(Produce, versions.produce, { acks, timeoutMs: 30_000, topicData }).subarray(0, -batch.length),
-      ),
-    )
-  }
-  batch.writeBigInt64BE(BigInt(producerId), Field.producerId)
-  batch.writeInt32BE(sequence, Field.baseSequence)
-  stampTimestamp(batch, timestamp, false)
-  return [Buffer.concat([prefixes.get(key)!, batch.subarray(0, headerBytes)]), batch.subarray(headerBytes)]
-}
+/** Batches of one size. They share their records and differ in their headers, so that thousands of them need little memory. */
+export class Batches {
+  readonly #timestamp = Date.now()
+  readonly #batch: Buffer
+  readonly #prefixes = new Map<string, Buffer>()
 
-/** @returns the batch's offset, or `undefined` with acks=0 @throws Error for any error code */
-export async function produce(connection: Connection, write: Write): Promise<number | undefined> {
-  await connection.write(...produceFrame(write))
-  if (write.acks === 0) return undefined
-  const { responses } = await connection.read(Produce, versions.produce)
-  const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!
-  if (errorCode !== 0) throw new Error(`Produce failed with ${kafkaCodeName(errorCode)}`)
-  return baseOffset
+  constructor(bytes: number) {
+    this.#batch = encodeBatch([{ value: randomBytes(bytes), timestamp: this.#timestamp }], {
+      producerEpoch: 0,
+    })
+  }
+
+  /** The pieces of a Produce request. */
+  frame({ topic, producerId, sequence, acks }: Write): Buffer[] {
+    const batch = this.#batch
+    const index = producerId % partitions
+    const key = `${topic} ${index} ${acks}`
+    if (!this.#prefixes.has(key)) {
+      const topicData = [{ name: topic, partitionData: [{ index, records: batch }] }]
+      const frame = frameOf(Produce, versions.produce, { acks, timeoutMs: 30_000, topicData })
+      this.#prefixes.set(key, Buffer.from(frame.subarray(0, -batch.length)))
+    }
+    batch.writeBigInt64BE(BigInt(producerId), Field.producerId)
+    batch.writeInt32BE(sequence, Field.baseSequence)
+    // This recomputes the checksum.
+    stampTimestamp(batch, this.#timestamp, false)
+    return [
+      Buffer.concat([this.#prefixes.get(key)!, batch.subarray(0, headerBytes)]),
+      batch.subarray(headerBytes),
+    ]
+  }
+
+  /** @returns the batch's offset, or `undefined` with acks=0 @throws Error for any error code */
+  async produce(connection: Connection, write: Write): Promise<number | undefined> {
+    await connection.write(...this.frame(write))
+    if (write.acks === 0) return undefined
+    const { responses } = await connection.read(Produce, versions.produce)
+    const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!
+    if (errorCode !== 0) throw new Error(`Produce failed with ${kafkaCodeName(errorCode)}`)
+    return baseOffset
+  }
 }
 
 /** A Fetch of every partition with the Java client's default sizes. `positions` has the order of the partitions. */

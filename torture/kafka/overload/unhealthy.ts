@@ -1,9 +1,11 @@
 import { ApiVersions } from '@quorate/kafka-protocol/messages'
 import { frameOf } from './connection.ts'
-import { fetchFrame, firstPositions, produceFrame } from './healthy.ts'
+import { Batches, fetchFrame, firstPositions } from './healthy.ts'
 
 const repeated = (frame: Buffer, length: number): Buffer => Buffer.concat(Array.from({ length }, () => frame))
-const produce = Buffer.concat(produceFrame({ topic: 'absent', producerId: 0, sequence: 0, acks: -1 }))
+const produce = Buffer.concat(
+  new Batches(500_000).frame({ topic: 'absent', producerId: 0, sequence: 0, acks: -1 }),
+)
 const longPoll = fetchFrame('idle', firstPositions(), { maxWaitMs: 3_600_000 })
 const hugeSize = Buffer.from('06000000', 'hex')
 
