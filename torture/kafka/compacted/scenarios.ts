@@ -1,7 +1,7 @@
 import type { Random } from '@quorate/base'
 
 /** A key and its value, or `null` for a tombstone. */
-export type Update = readonly [key: string, value: string | null]
+type Update = readonly [key: string, value: string | null]
 
 /** The writes of one round, as batches. Each scenario leaves a layout that some client has failed on. */
 export interface Scenario {
