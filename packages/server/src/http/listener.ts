@@ -1,12 +1,13 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
-import type { AddressInfo, Socket } from 'node:net'
+import type { AddressInfo } from 'node:net'
 import { errorCode, type Logger } from '@quorate/base'
 import { type Address, TransportError } from '@quorate/transport'
 import type { TlsCredentials, TlsCredentialsSource } from '@quorate/transport-tcp'
 import { joinAddress } from '../config/address.ts'
 import type { Reply } from './access.ts'
+import { Connections } from './connections.ts'
 import type { NodeHttpOptions } from './options.ts'
 
 /** A bound HTTP or HTTPS server. */
@@ -16,10 +17,7 @@ export interface HttpListener {
   close(): Promise<void>
 }
 
-const maxConnections = 256
 const maxHeaderSize = 8_192
-/** A connection carries one request, so this one limit covers slow handshakes, requests and readers. Each chunk that a stream sends restarts it. */
-const maxStallMs = 10_000
 
 /** Listens, and responds with the result of `respond`. @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
 export async function listen(
@@ -28,21 +26,11 @@ export async function listen(
   logger: Logger,
 ): Promise<HttpListener> {
   const server = tls === undefined ? createServer({ maxHeaderSize }) : secureServer(tls.credentials, logger)
-  server.maxConnections = maxConnections
   server.maxRequestsPerSocket = 1
-  // By the client's address, because a request over TLS has another socket than its connection.
-  const connections = new Map<string, { readonly socket: Socket; readonly timer: NodeJS.Timeout }>()
-  server.on('connection', (socket) => {
-    const [key, timer] = [keyOf(socket), setTimeout(() => socket.destroy(), maxStallMs)]
-    connections.set(key, { socket, timer })
-    socket.once('close', () => {
-      clearTimeout(timer)
-      if (connections.get(key)?.socket === socket) connections.delete(key)
-    })
-  })
-  server.on('drop', () => logger.warn({ maxConnections }, 'the HTTP listener has too many connections'))
+  const connections = new Connections(logger)
+  server.on('connection', (socket) => connections.add(socket))
   server.on('request', (request, response) => {
-    const timer = connections.get(keyOf(request.socket))?.timer
+    const onSent = connections.begin(request.socket)
     const failed = (err: unknown): Reply => {
       logger.error({ err }, 'an HTTP request failed')
       return { status: 500, body: "the request failed; see the node's log" }
@@ -57,7 +45,7 @@ export async function listen(
           connection: 'close',
           ...headers,
         })
-        if (typeof body !== 'string') return stream(body, response, () => timer?.refresh())
+        if (typeof body !== 'string') return stream(body, response, onSent)
         response.end(body.endsWith('\n') ? body : `${body}\n`)
       })
       .catch((err: unknown) => {
@@ -80,13 +68,9 @@ export async function listen(
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve())
-        for (const { socket } of connections.values()) socket.destroy()
+        connections.closeAll()
       }),
   }
-}
-
-function keyOf({ localAddress, remoteAddress, remotePort }: Socket): string {
-  return `${localAddress} ${remoteAddress} ${remotePort}`
 }
 
 /** Takes a chunk only when the socket has sent the previous one, so a client that stops reading holds one chunk. */
