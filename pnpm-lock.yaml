@@ -962,6 +962,9 @@ importers:
       '@quorate/base':
         specifier: workspace:^
         version: link:../packages/base
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../testkit
       '@types/node':
         specifier: 'catalog:'
         version: 24.19.2

@@ -154,8 +154,11 @@ t.test('the consensus core does no I/O: it imports nothing but itself, plain dat
 
 t.test('time and randomness come in through ports', async (t) => {
   const forbidden = /\b(Date\.now|Math\.random|setTimeout|setInterval|performance\.now|randomUUID)\s*\(/
-  // These adapters hold the machine's own time; the server is where the ports are filled with it.
-  const adapters = new Set(['packages/base/src/clock.ts'])
+  // The first holds the machine's own time, and the second detects defaults that read it; the server is where the ports are filled with it.
+  const adapters = new Set([
+    'packages/base/src/clock.ts',
+    'packages/store/src/schema/zod/constant-default.ts',
+  ])
   const offenders = sourcesOf('*')
     .filter((file) => !file.startsWith('packages/server/') && !adapters.has(file))
     .filter((file) => {
@@ -163,6 +166,20 @@ t.test('time and randomness come in through ports', async (t) => {
       return forbidden.test(code)
     })
   t.same(offenders, [])
+})
+
+t.test('published code works in the realm of a test framework, and under its fake timers', async (t) => {
+  // Jest and Vitest share Uint8Array with the main realm, so `instanceof` is right for it.
+  const otherRealm = /\binstanceof ((Range|Type|Syntax|Aggregate)?Error|Promise|Date|Map|Set)\b/
+  const fakeable =
+    /(?<![\w.])(set(Timeout|Interval|Immediate)|queueMicrotask|process\.nextTick)\(|'node:timers/
+  // The command runs in a process of its own.
+  const isExempt = /^packages\/(sim\/|server\/src\/(bin\.ts|cli\/))/
+  const offenders = sources('packages/*/{src,compat}/**/*.ts').filter((file) => {
+    const code = readFileSync(join(root, file), 'utf8').replaceAll(/\/\*.*?\*\/|\/\/[^\n]*/gs, '')
+    return !isExempt.test(file) && (otherRealm.test(code) || fakeable.test(code))
+  })
+  t.same(offenders, [], 'use isInstance, defer or a Clock from @quorate/base')
 })
 
 /** Files of one package that import each other in a loop, types included: each loop once, in alphabetical order. */

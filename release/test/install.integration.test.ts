@@ -4,14 +4,21 @@ import { join } from 'node:path'
 import t from 'tap'
 import { installFromGit } from '../install.ts'
 import { checkBundles, checkCommand, checkEntryPoints, checkExample } from '../installed-project.ts'
+import { frameworks, installFrameworks, runFramework } from '../test-frameworks.ts'
 
-t.test('an install from git with npm gives the libraries, their types and the command', async (t) => {
-  // Outside the checkout, where nothing can be resolved from its node_modules.
-  const directory = mkdtempSync(join(tmpdir(), 'quorate-install-'))
-  t.teardown(() => rmSync(directory, { recursive: true, force: true }))
-  const project = installFromGit('npm', join(import.meta.dirname, '..', '..'), directory)
-  t.doesNotThrow(() => checkExample(project), "the README's example")
-  t.doesNotThrow(() => checkEntryPoints(project), 'every entry point')
-  t.doesNotThrow(() => checkBundles(project), 'ESM and CommonJS bundles')
-  await t.resolves(checkCommand(project), 'the command')
-})
+t.test(
+  'an install from git with npm gives the libraries, their types and the command, and works in Jest and Vitest',
+  async (t) => {
+    // Outside the checkout, where nothing can be resolved from its node_modules.
+    const directory = mkdtempSync(join(tmpdir(), 'quorate-install-'))
+    t.teardown(() => rmSync(directory, { recursive: true, force: true }))
+    const project = installFromGit('npm', join(import.meta.dirname, '..', '..'), directory)
+    t.doesNotThrow(() => checkExample(project), "the README's example")
+    t.doesNotThrow(() => checkEntryPoints(project), 'every entry point')
+    t.doesNotThrow(() => checkBundles(project), 'ESM and CommonJS bundles')
+    await t.resolves(checkCommand(project), 'the command')
+    installFrameworks(project)
+    for (const [name, command] of Object.entries(frameworks))
+      await t.resolves(runFramework(project, command), name)
+  },
+)

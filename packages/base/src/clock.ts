@@ -1,3 +1,12 @@
+import {
+  realClearImmediate,
+  realClearTimeout,
+  realNow,
+  realSetImmediate,
+  realSetTimeout,
+  realWallTime,
+} from './real-timers.ts'
+
 /** Cancels a timer or subscription. Calling it twice, or too late, does nothing. */
 export type Cancel = () => void
 
@@ -17,7 +26,7 @@ export type Random = () => number
 /** The longest delay of `setTimeout`; a longer one fires immediately. */
 const longestTimeoutMs = 2 ** 31 - 1
 
-/** The system clock. */
+/** The system clock. It ignores the fake timers of test frameworks. */
 export const systemClock: Clock = machineClock({ keepsProcess: true })
 
 /** The system clock for background work: its timers do not keep the process alive. */
@@ -25,8 +34,8 @@ export const backgroundClock: Clock = machineClock({ keepsProcess: false })
 
 function machineClock({ keepsProcess }: { readonly keepsProcess: boolean }): Clock {
   const clock: Clock = {
-    now: () => performance.now(),
-    wallTime: () => Date.now(),
+    now: realNow,
+    wallTime: realWallTime,
     setTimer(delayMs, callback) {
       if (delayMs > longestTimeoutMs) {
         let cancel = clock.setTimer(longestTimeoutMs, () => {
@@ -37,12 +46,12 @@ function machineClock({ keepsProcess }: { readonly keepsProcess: boolean }): Clo
       // An unreferenced immediate does not wake the event loop, so it would wait for the next unrelated event.
       if (delayMs <= 0 && keepsProcess) {
         // setTimeout waits at least a millisecond, which is too long for work that only yields between steps.
-        const turn = setImmediate(callback)
-        return () => clearImmediate(turn)
+        const turn = realSetImmediate(callback)
+        return () => realClearImmediate(turn)
       }
-      const timer = setTimeout(callback, delayMs)
+      const timer = realSetTimeout(callback, delayMs)
       if (!keepsProcess) timer.unref()
-      return () => clearTimeout(timer)
+      return () => realClearTimeout(timer)
     },
   }
   return clock

@@ -1,3 +1,5 @@
+import { defer, realSetImmediate } from './real-timers.ts'
+
 /**
  * Defers work until the end of the current event-loop tick, after all promise jobs and the jobs that they queue.
  *
@@ -17,8 +19,8 @@ export class Turn {
     if (this.#touched) return
     this.#touched = true
     // A tick that is queued from a promise job runs after the last of them; one queued before would run ahead of them.
-    queueMicrotask(() =>
-      process.nextTick(() => {
+    defer.microtask(() =>
+      defer.tick(() => {
         this.#touched = false
         this.#end()
       }),
@@ -30,10 +32,10 @@ export class Turn {
 export function afterSending(action: () => void): void {
   // All ticks run before the next promise job, so the first of these jobs and ticks only wait for those of the responses. The
   // last of their jobs queues the tick that writes the sockets, which runs before the second tick here.
-  queueMicrotask(() => process.nextTick(() => process.nextTick(action)))
+  defer.microtask(() => defer.tick(() => defer.tick(action)))
 }
 
 /** Yields to the event loop, so that long work does not delay I/O and timers. */
 export function afterOthers(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve))
+  return new Promise((resolve) => realSetImmediate(resolve))
 }

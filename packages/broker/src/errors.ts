@@ -1,3 +1,5 @@
+import { isInstance } from '@quorate/base'
+
 /**
  * The codes of {@link BrokerError}. BROKER_NOT_SERVING and BROKER_FETCH_REJECTED are codes of an `RpcError`.
  * docs/reference/errors/broker.md explains each.
@@ -40,5 +42,5 @@ export function storageFailed(log: string, cause: unknown): BrokerError {
 
 /** The message of any thrown value. */
 export function errorMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error)
+  return isInstance(error, Error) ? error.message : String(error)
 }

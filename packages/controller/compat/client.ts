@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import {
   backoffMs,
   functionOption,
@@ -209,7 +210,7 @@ class Client implements ControllerClient {
       return { kind: 'answered', response: await this.#at(target).rpc.request(api, body, options) }
     } catch (error) {
       options.signal.throwIfAborted()
-      if (!(error instanceof Error)) throw error
+      if (!isInstance(error, Error)) throw error
       if (error instanceof RpcError && error.code === 'NOT_CONTROLLER') {
         return { kind: 'redirected', leaderId: error.details['leaderId'], error }
       }

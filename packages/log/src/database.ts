@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { LogError } from './errors.ts'
 
 /** One operation of an atomic write. */
@@ -62,7 +63,7 @@ export async function reading<Result>(read: () => Promise<Result>): Promise<Resu
   try {
     return await read()
   } catch (cause) {
-    const code = cause instanceof Error && 'code' in cause ? String(cause.code) : ''
+    const code = isInstance(cause, Error) && 'code' in cause ? String(cause.code) : ''
     if (code === 'LEVEL_CORRUPTION')
       throw new LogError('LOG_CORRUPT', 'the database reported corruption during a read', {}, { cause })
     if (code === 'LEVEL_DATABASE_NOT_OPEN' || code === 'LEVEL_ITERATOR_NOT_OPEN')

@@ -82,15 +82,24 @@ function callback<Value>(fallback: (value: Value) => void) {
       try {
         given(value)
       } catch (error) {
-        process.emitWarning(error instanceof Error ? error : String(error))
+        emitWarning(error)
       }
     })
+}
+
+function emitWarning(error: unknown): void {
+  try {
+    process.emitWarning(error as Error)
+  } catch {
+    // Node.js accepts only strings and the errors of its own realm, which under Jest is not ours.
+    process.emitWarning(String(error))
+  }
 }
 
 /** The background work of a database. */
 export const housekeepingShape = {
   housekeepingIntervalMs: milliseconds.default(5 * 60_000),
-  onError: callback<Error>((error) => process.emitWarning(error)),
+  onError: callback<Error>(emitWarning),
   onMigrationProgress: callback<MigrationProgress>(() => {}),
 }
 

@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { Packr } from 'msgpackr'
 import { z } from 'zod'
 import type { RecordOf, RecordType, RecordTypes } from './definition.ts'
@@ -71,7 +72,7 @@ export class RecordCodec<Types extends RecordTypes> {
       const [, entries] = payloadSchema.parse(packr.unpack(payload))
       return entries.map((entry) => this.#record(...entry))
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error)
+      const problem = isInstance(error, Error) ? error.message : String(error)
       const message = `a committed batch cannot be decoded: ${problem}`
       throw new StoreError('STORE_RECORD_UNREADABLE', message, {}, { cause: error })
     }

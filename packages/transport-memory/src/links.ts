@@ -1,4 +1,4 @@
-import type { Clock, Random } from '@quorate/base'
+import { type Clock, defer, type Random } from '@quorate/base'
 
 /**
  * The delay of a frame. A number is exact. Otherwise it is exponential above `minMs` with mean `meanMs`, which reorders frames.
@@ -86,7 +86,7 @@ export class Links {
   }
 
   #arriveAfter(delayMs: number, { from, to, lost }: Passage, arrive: () => void): void {
-    if (delayMs === 0) return queueMicrotask(arrive)
+    if (delayMs === 0) return defer.microtask(arrive)
     this.#options.clock.setTimer(delayMs, () => {
       if (this.isBlocked(from, to)) lost?.()
       else arrive()

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net'
+import { isInstance } from '@quorate/base'
 import { AcceptedConnections, type PeerIdentity } from '@quorate/transport'
 import { ServerConnection, type ServerSettings } from './server-connection.ts'
 import { peerIdentity } from './tls/identity.ts'
@@ -22,7 +23,7 @@ export class Acceptor {
       secureListener({ tls, logger, handshakeTimeoutMs }, (socket) => {
         // Where certificates are optional, an unverified one gets this far.
         const identity = socket.authorized ? peerIdentity(socket) : undefined
-        if (!(identity instanceof Error)) return this.#accept(socket, identity)
+        if (!isInstance(identity, Error)) return this.#accept(socket, identity)
         logger.warn({ err: identity, remoteAddress: socket.remoteAddress }, 'a TLS handshake failed')
         socket.destroy()
       })

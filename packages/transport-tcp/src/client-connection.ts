@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { RequestingEnd, TransportError } from '@quorate/transport'
 import type { Address, Connection } from '@quorate/transport'
 import { connect, type Socket, type TcpNetConnectOpts } from 'node:net'
@@ -68,7 +69,7 @@ export async function openConnection(
   })
   socket.once(secure === undefined ? 'connect' : 'secureConnect', () => {
     const identity = secure?.identity(socket)
-    if (identity instanceof Error) return channel.fail(identity)
+    if (isInstance(identity, Error)) return channel.fail(identity)
     channel.identity = identity
     channel.sendPreamble()
   })

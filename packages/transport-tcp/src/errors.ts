@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { TransportError } from '@quorate/transport'
 import type { Address, TransportErrorCode } from '@quorate/transport'
 
@@ -10,7 +11,7 @@ import type { Address, TransportErrorCode } from '@quorate/transport'
 export function connectError(address: Address, reason: Error): Error {
   if (!(reason instanceof TransportError) || reason.code !== 'TRANSPORT_DISCONNECTED') return reason
   const { cause } = reason
-  const causes: readonly unknown[] = cause instanceof AggregateError ? cause.errors : [cause]
+  const causes: readonly unknown[] = isInstance(cause, AggregateError) ? cause.errors : [cause]
   if (causes.every((error) => codeOf(error) === 'ECONNREFUSED')) {
     return new TransportError('TRANSPORT_REFUSED', `no process listens at ${address}`, { cause })
   }
@@ -23,10 +24,9 @@ export function connectError(address: Address, reason: Error): Error {
   if (code.startsWith('ERR_SSL_')) {
     return new TransportError('TRANSPORT_PROTOCOL', `${address} does not speak TLS 1.3`, { cause })
   }
-  const why =
-    cause instanceof Error
-      ? cause.message
-      : 'it closed the connection immediately. It may require TLS or another certificate, or have too many connections'
+  const why = isInstance(cause, Error)
+    ? cause.message
+    : 'it closed the connection immediately. It may require TLS or another certificate, or have too many connections'
   return new TransportError('TRANSPORT_UNREACHABLE', `cannot connect to ${address}: ${why}`, { cause })
 }
 
@@ -46,5 +46,5 @@ export function disconnected(address: Address, cause?: Error): TransportError {
 }
 
 function codeOf(error: unknown): unknown {
-  return error instanceof Error && 'code' in error ? error.code : undefined
+  return isInstance(error, Error) && 'code' in error ? error.code : undefined
 }

@@ -1,4 +1,5 @@
 import type { Writable } from 'node:stream'
+import { defer } from '@quorate/base'
 import type { FrameKind, OutgoingFrame } from '@quorate/transport'
 import { COVERED_HEADER_BYTES, HEADER_BYTES, LENGTH_BYTES } from './frame.ts'
 
@@ -128,7 +129,7 @@ export class FrameWriter {
     if (this.#scheduled) return
     this.#scheduled = true
     // After the pending promise jobs, so that responses that are ready together are sent together.
-    process.nextTick(() => {
+    defer.tick(() => {
       this.#scheduled = false
       if (!this.#isWritingSlice) this.#send(this.#sliceBytes)
     })

@@ -1,6 +1,6 @@
 import { brokerHeartbeatApi, brokerRegistrationApi } from '@quorate/controller'
 import type { ControllerClient, Endpoint } from '@quorate/controller'
-import type { Offset } from '@quorate/base'
+import { isInstance, type Offset } from '@quorate/base'
 import { backoffMs } from '@quorate/transport'
 import type { Api, Cancel, Clock, Logger, Random } from '@quorate/transport'
 import { BrokerError, errorCode, errorMessage } from '../errors.ts'
@@ -276,7 +276,7 @@ function registrationTimeout(
   { initialRegistrationTimeoutMs }: LifecycleTiming,
   cause: unknown,
 ): BrokerError {
-  const reason = cause instanceof Error ? cause.message : 'no controller answered'
+  const reason = isInstance(cause, Error) ? cause.message : 'no controller answered'
   return new BrokerError(
     'BROKER_REGISTRATION_TIMEOUT',
     `broker ${brokerId} could not register within ${initialRegistrationTimeoutMs} ms: ${reason}`,

@@ -1,3 +1,4 @@
+import { defer } from '@quorate/base'
 import type { Replica } from './replica.ts'
 import type { LeadershipChange } from './replicas.ts'
 
@@ -48,7 +49,7 @@ export class LeadershipWatches {
       listener({ topicId, topicName, partitionId, isLeader, leaderEpoch })
     } catch (error) {
       // The broker may be in the middle of a state change.
-      queueMicrotask(() => this.#onError(error))
+      defer.microtask(() => this.#onError(error))
     }
   }
 }

@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { StoreError } from '@quorate/store'
 import type { Partition } from '../state/partition.ts'
 import { ControllerRecord } from './controller-record.ts'
@@ -34,7 +35,7 @@ export function foldRecords(image: ControllerImage, records: Iterable<Controller
   } catch (error) {
     if (!(error instanceof StoreError) || error.code !== 'STORE_FOLD_FAILED') throw error
     const index = Number(error.details['offset']) - start
-    const reason = error.cause instanceof Error ? error.cause.message : error.message
+    const reason = isInstance(error.cause, Error) ? error.cause.message : error.message
     throw invalid(
       `record ${index} (${parsed[index]?.type}) does not fit the image: ${reason}`,
       { index },

@@ -1,5 +1,5 @@
 import { channel } from 'node:diagnostics_channel'
-import type { Clock } from '@quorate/base'
+import { type Clock, defer } from '@quorate/base'
 import type { CoordinationMetrics } from './metrics.ts'
 
 /** A lock of an instance; `name` is as in `queues()`. */
@@ -88,6 +88,6 @@ function publisherOf<Name extends keyof CoordinationEvents>(
   const events = channel(name)
   return (event) => {
     // A subscriber may take a lock, which must not happen in the middle of a step.
-    if (events.hasSubscribers) queueMicrotask(() => events.publish(event))
+    if (events.hasSubscribers) defer.microtask(() => events.publish(event))
   }
 }

@@ -1,5 +1,6 @@
 import { open, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { isInstance } from '@quorate/base'
 import { ByteReader } from '../format/varint.ts'
 import type { Finding } from '../recovery-report.ts'
 import { scanRecordLog } from './record-log.ts'
@@ -76,7 +77,7 @@ export async function auditManifest(directory: string): Promise<ManifestAudit> {
       await file.close()
     }
   } catch (error) {
-    if (error instanceof RangeError)
+    if (isInstance(error, RangeError))
       return { finding: bad('manifest', name, `the manifest is invalid: ${error.message}`) }
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
     return { finding: bad('manifest', name, 'the manifest that CURRENT names is missing') }

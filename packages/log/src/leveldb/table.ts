@@ -1,4 +1,5 @@
 import { open } from 'node:fs/promises'
+import { isInstance } from '@quorate/base'
 import { ByteReader } from '../format/varint.ts'
 import { maskedChecksum } from './coding.ts'
 import { type ByteSource, FileWindow } from './file-window.ts'
@@ -62,7 +63,7 @@ export async function verifyTable(table: ByteSource): Promise<TableDamage | unde
     if (position !== footerAt) throw new RangeError('blocks do not reach the footer')
     return undefined
   } catch (error) {
-    if (!(error instanceof RangeError)) throw error
+    if (!isInstance(error, RangeError)) throw error
     const { position, what } = reading
     return {
       position: Math.min(position, table.length),

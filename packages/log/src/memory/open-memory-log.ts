@@ -1,4 +1,4 @@
-import { backgroundClock } from '@quorate/base'
+import { backgroundClock, defer } from '@quorate/base'
 import type { Clock } from '@quorate/base'
 import { z } from 'zod'
 import { withLegacyClock } from '../compat/legacy-clock.ts'
@@ -15,7 +15,7 @@ const schema = z.strictObject({
       z.literal('manual'),
       z.custom<(sync: () => void) => void>((value) => typeof value === 'function', 'must be a function'),
     ])
-    .default(() => (sync: () => void) => queueMicrotask(sync)),
+    .default(() => (sync: () => void) => defer.microtask(sync)),
   clock: port<Pick<Clock, 'wallTime'>>('Clock', 'wallTime').default(backgroundClock),
   ...limitsShape,
 })

@@ -1,5 +1,6 @@
 import { access, constants, readdir, realpath, rename, rm } from 'node:fs/promises'
 import { basename } from 'node:path'
+import { isInstance } from '@quorate/base'
 import { makeDirectory, syncDirectory } from '@quorate/base/durable-file'
 import { guardDirectory } from '../disk/guard.ts'
 import { layoutOf } from '../disk/layout.ts'
@@ -148,7 +149,7 @@ function openError(path: string, error: unknown): LogError {
   if (error instanceof LogError)
     return error.code === 'LOG_CORRUPT' ? damagedError(path, [findingOf(error)], { cause: error }) : error
   // abstract-level wraps what the database said.
-  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : (error as Error)
+  const cause = isInstance(error, Error) && isInstance(error.cause, Error) ? error.cause : (error as Error)
   const code = 'code' in cause ? String(cause.code) : ''
   const options = { cause: error }
   if (code === 'ENOENT') return notFound(path, error)

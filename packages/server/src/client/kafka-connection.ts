@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { connect, isIP, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
-import { errorCode } from '@quorate/base'
+import { errorCode, systemClock } from '@quorate/base'
 import { kafkaCodeName } from '@quorate/kafka-protocol'
 import {
   type Decoded,
@@ -89,9 +89,8 @@ export class KafkaConnection {
     const frame = encodeRequest(api, header, body)
     const size = Buffer.alloc(4)
     size.writeInt32BE(frame.length)
-    const timer = setTimeout(
-      () => this.#socket.destroy(new Error(`no response within ${timeoutMs / 1000} s`)),
-      timeoutMs,
+    const cancel = systemClock.setTimer(timeoutMs, () =>
+      this.#socket.destroy(new Error(`no response within ${timeoutMs / 1000} s`)),
     )
     try {
       this.#socket.write(Buffer.concat([size, frame]))
@@ -107,7 +106,7 @@ export class KafkaConnection {
         { cause },
       )
     } finally {
-      clearTimeout(timer)
+      cancel()
     }
   }
 

@@ -26,7 +26,9 @@ export async function startKafka(options: StartKafkaOptions = {}): Promise<Kafka
   // Raft needs a directory even when the records are in memory.
   const root =
     parsed.directory === undefined ? await mkdtemp(join(tmpdir(), 'quorate-')) : resolve(parsed.directory)
-  const clusterId = (await readIdentity(join(root, hostOf(controllerId))))?.clusterId ?? randomId()
+  const stored =
+    parsed.directory === undefined ? undefined : await readIdentity(join(root, hostOf(controllerId)))
+  const clusterId = stored?.clusterId ?? randomId()
   const cluster = new EmbeddedCluster({ options: parsed, root, clusterId, network: new ClusterNetwork() })
   try {
     await cluster.start()

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import { TLSSocket } from 'node:tls'
-import { errorCode, type Logger } from '@quorate/base'
+import { errorCode, isInstance, type Logger } from '@quorate/base'
 import type { Viewer } from '@quorate/console'
 import type { Access, Authentication, LoginMechanism } from '@quorate/transport'
 import { peerIdentity } from '@quorate/transport-tcp'
@@ -87,7 +87,7 @@ export class AccessCheck {
     let principal: string | undefined
     if (headers.authorization === undefined) {
       const identity = socket.authorized ? peerIdentity(socket) : undefined
-      if (identity !== undefined && !(identity instanceof Error)) principal = security.identify(identity)
+      if (identity !== undefined && !isInstance(identity, Error)) principal = security.identify(identity)
     } else if (security.passwords !== undefined) {
       if (this.#logins >= maxLogins)
         return { status: 429, body: 'too many logins are in progress', headers: { 'retry-after': '1' } }

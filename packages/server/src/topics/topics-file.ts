@@ -1,4 +1,4 @@
-import { setImmediate } from 'node:timers/promises'
+import { afterOthers } from '@quorate/base'
 import { ServerError } from '../errors.ts'
 import { mebibyte, readText, tooLarge } from '../files/read-text.ts'
 import { readYaml, type YamlPart } from '../files/read-yaml.ts'
@@ -61,7 +61,7 @@ export async function readTopicsFile(
     collector.add(part)
     if (++count % 1_000 !== 0) continue
     onProgress?.(count)
-    await setImmediate()
+    await afterOthers()
     signal?.throwIfAborted()
   }
   return collector.finish(path)

@@ -1,4 +1,5 @@
 import { inspect } from 'node:util'
+import { isInstance } from '@quorate/base'
 import type { Asker } from './asker.ts'
 import { StoreError } from '../errors.ts'
 import type { SessionName } from './batch-codec.ts'
@@ -56,7 +57,7 @@ export const moved = {
 export function failure(command: string, error: unknown): Failure {
   if (error instanceof StoreError)
     return { kind: 'failed', code: error.code, message: error.message, cause: error }
-  const thrown = error instanceof Error ? `${error.name}: ${error.message}` : inspect(error, { depth: 1 })
+  const thrown = isInstance(error, Error) ? `${error.name}: ${error.message}` : inspect(error, { depth: 1 })
   return {
     kind: 'failed',
     code: 'STORE_COMMAND_FAILED',

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { isInstance } from '@quorate/base'
 import { aborted, echo, observed, rejectsWith, silence } from './harness.ts'
 import type { Scenario } from './harness.ts'
 
@@ -20,7 +21,7 @@ export const faultScenarios: readonly Scenario[] = [
       await assert.rejects(connection.request(Uint8Array.of(2)))
       await request
       await aborted(signal)
-      assert.ok((await connection.closed) instanceof Error)
+      assert.ok(isInstance(await connection.closed, Error))
       const again = await harness.connect(listener)
       assert.deepEqual([...(await again.request(Uint8Array.of(3)))], [3])
     },

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { afterOthers } from '@quorate/base'
 import { TransportError } from '../errors.ts'
 import type { TransportErrorCode } from '../errors.ts'
 import type { Address, Connection, Listener, ListenOptions, RequestHandler, Transport } from '../transport.ts'
@@ -121,11 +122,7 @@ export function aborted(signal: AbortSignal): Promise<void> {
 
 /** Lets the event loop run for a few ticks. */
 export async function turns(count: number): Promise<void> {
-  for (let i = 0; i < count; i++) {
-    await new Promise((resolve) => {
-      setImmediate(resolve)
-    })
-  }
+  for (let i = 0; i < count; i++) await afterOthers()
 }
 
 /** Bytes that vary by position, so that reordering is detected. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { isInstance } from '@quorate/base'
 import { aborted, echo, observed, rejectsWith, silence, turns } from './harness.ts'
 import type { Scenario } from './harness.ts'
 
@@ -51,7 +52,7 @@ export const lifecycleScenarios: readonly Scenario[] = [
       await listener.close()
       await request
       await aborted(signal)
-      assert.ok((await connection.closed) instanceof Error)
+      assert.ok(isInstance(await connection.closed, Error))
       await rejectsWith('TRANSPORT_CLOSED', connection.request(new Uint8Array(1)))
       await rejectsWith('TRANSPORT_REFUSED', harness.underTest.transport.connect(listener.address))
     },
@@ -79,7 +80,7 @@ export const lifecycleScenarios: readonly Scenario[] = [
       await Promise.all([listener.close(), listener.close()])
       await listener.close()
       const reasons = await Promise.all(connections.map((connection) => connection.closed))
-      assert.ok(reasons.every((reason) => reason instanceof Error))
+      assert.ok(reasons.every((reason) => isInstance(reason, Error)))
     },
   },
   {
@@ -92,12 +93,12 @@ export const lifecycleScenarios: readonly Scenario[] = [
       const request = connection.request(new Uint8Array(1))
       await called
       const draining = listener.drain()
-      assert.ok((await idle.closed) instanceof Error, 'a connection without requests ends at once')
+      assert.ok(isInstance(await idle.closed, Error), 'a connection without requests ends at once')
       await rejectsWith('TRANSPORT_REFUSED', harness.underTest.transport.connect(listener.address))
       answer.resolve(Uint8Array.of(7))
       assert.deepEqual([...(await request)], [7])
       await draining
-      assert.ok((await connection.closed) instanceof Error)
+      assert.ok(isInstance(await connection.closed, Error))
       await rejectsWith('TRANSPORT_CLOSED', connection.request(new Uint8Array(1)))
     },
   },
@@ -139,7 +140,7 @@ export const lifecycleScenarios: readonly Scenario[] = [
       })
       const bystander = await harness.connect(listener)
       await rejectsWith('TRANSPORT_DISCONNECTED', connection.request(Uint8Array.of(1)))
-      assert.ok((await connection.closed) instanceof Error)
+      assert.ok(isInstance(await connection.closed, Error))
       const second = await harness.connect(listener)
       await rejectsWith('TRANSPORT_DISCONNECTED', second.request(Uint8Array.of(2)))
       await bystander.request(Uint8Array.of(3))

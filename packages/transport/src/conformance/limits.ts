@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { isInstance } from '@quorate/base'
 import { echo, pattern, rejectsWith } from './harness.ts'
 import type { Scenario } from './harness.ts'
 
@@ -35,7 +36,7 @@ export const limitScenarios: readonly Scenario[] = [
         async () => new Uint8Array(harness.underTest.maxFrameBytes + 1),
       )
       await rejectsWith('TRANSPORT_DISCONNECTED', connection.request(new Uint8Array(1)))
-      assert.ok((await connection.closed) instanceof Error)
+      assert.ok(isInstance(await connection.closed, Error))
     },
   },
   {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { isInstance } from '@quorate/base'
 import type { Peer, RequestHandler } from '../transport.ts'
 import { echo, rejectsWith } from './harness.ts'
 import type { Scenario } from './harness.ts'
@@ -33,7 +34,7 @@ export const peerScenarios: readonly Scenario[] = [
       })
       const bystander = await harness.connect(listener)
       await rejectsWith('TRANSPORT_DISCONNECTED', connection.request(Uint8Array.of(1)))
-      assert.ok((await connection.closed) instanceof Error)
+      assert.ok(isInstance(await connection.closed, Error))
       await bystander.request(Uint8Array.of(2))
     },
   },

@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { TransportError } from '../errors.ts'
 import type { OutgoingFrame, Peer, RequestContext, RequestHandler } from '../transport.ts'
 
@@ -91,7 +92,7 @@ export class IncomingRequests {
 }
 
 function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error))
+  return isInstance(error, Error) ? error : new Error(String(error))
 }
 
 /** The context of a handler. The signal is created lazily, because most handlers never use it. */

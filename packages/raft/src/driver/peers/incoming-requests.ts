@@ -1,4 +1,4 @@
-import { type Batch, errorCode } from '@quorate/base'
+import { type Batch, errorCode, isInstance } from '@quorate/base'
 import type { Effect } from '../../core/effects.ts'
 import { refusal } from '../../core/refusals.ts'
 import type { FetchResponse, RaftRequest, RaftResponse } from '../../messages.ts'
@@ -74,7 +74,7 @@ export class IncomingRequests {
 
   #read({ requestId, response, from }: ReplyBatches): void {
     const batches = this.#storage.read(from, Infinity)
-    if (!(batches instanceof Promise)) return this.#send(requestId, response, batches)
+    if (!isInstance(batches, Promise)) return this.#send(requestId, response, batches)
     batches.then(
       (read) => this.#send(requestId, response, read),
       (error: unknown) => {

@@ -5,6 +5,7 @@ import {
   batchHeaderBytes,
   type Clock,
   type Epoch,
+  isInstance,
   nextOffset,
   type Offset,
 } from '@quorate/base'
@@ -148,7 +149,7 @@ export class Delivery {
       if (clock.now() - startMs >= sliceMs) return this.#resumeAfter(afterOthers())
       if (this.#read[0]?.baseOffset !== this.appliedOffset) {
         const batches = storage.read(this.appliedOffset, this.#committedOffset)
-        if (batches instanceof Promise) return this.#resumeAfter(this.#takeLater(batches))
+        if (isInstance(batches, Promise)) return this.#resumeAfter(this.#takeLater(batches))
         this.#take(batches, this.#committedOffset)
       }
       if (this.#read.length > 0) this.#applyPiece()
@@ -228,7 +229,7 @@ export class Delivery {
 
 /** An `async` method may not have done its work when it returns, and its errors would go unnoticed. */
 function assertDone(method: string, returned: unknown): void {
-  if (!(returned instanceof Promise)) return
+  if (!isInstance(returned, Promise)) return
   returned.catch(() => undefined)
   const message = `\`${method}\` of the state machine returned a promise; it must be synchronous`
   throw new RaftError('RAFT_STATE_MACHINE_INVALID', message)

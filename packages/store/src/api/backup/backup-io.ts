@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs'
 import { open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { afterOthers, randomId, systemRandom } from '@quorate/base'
+import { afterOthers, isInstance, randomId, systemRandom } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
 import { StoreError } from '../../errors.ts'
 
@@ -91,7 +91,7 @@ function isPath(given: unknown): boolean {
 }
 
 function asIoError(error: unknown, verb: 'read' | 'write', path: string): unknown {
-  if (!(error instanceof Error && 'syscall' in error)) return error
+  if (!(isInstance(error, Error) && 'syscall' in error)) return error
   return new StoreError(
     'STORE_BACKUP_IO',
     `cannot ${verb} ${path}: ${error.message}`,

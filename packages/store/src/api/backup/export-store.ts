@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { type Replicated, writeReplicated } from '../../node/replica/snapshot.ts'
 import type { Store } from '../../node/store.ts'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
@@ -75,7 +76,7 @@ function toJson(this: Readonly<Record<string, unknown>>, key: string, value: unk
   // `value` has been through `toJSON`, which turns a Buffer into an object.
   const original = this[key]
   if (original instanceof Uint8Array) return Buffer.from(original).toString('base64')
-  if (value instanceof Set || value instanceof Map) return [...value]
+  if (isInstance(value, Set) || isInstance(value, Map)) return [...value]
   if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value)))
     return String(value)
   return value

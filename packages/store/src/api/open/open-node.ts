@@ -1,4 +1,4 @@
-import { errorCode } from '@quorate/base'
+import { errorCode, isInstance } from '@quorate/base'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import { levelPlace, temporaryPlace } from '../../event-index/level-place.ts'
@@ -51,7 +51,7 @@ export async function openNode<D extends Definition>(
   } catch (error) {
     await store.close()
     // A backend takes a snapshot that it cannot load for a damaged one.
-    const cause = error instanceof Error ? error.cause : undefined
+    const cause = isInstance(error, Error) ? error.cause : undefined
     throw errorCode(cause) === 'STORE_DEFINITION_CHANGED' ? cause : error
   }
 }

@@ -1,4 +1,5 @@
 import { channel } from 'node:diagnostics_channel'
+import { defer } from '@quorate/base'
 import type { Any } from '../../schema/definition/any.ts'
 import type { Store } from '../store.ts'
 
@@ -75,5 +76,5 @@ export function publish<Name extends keyof StoreEvents>(name: Name, message: () 
   if (!events.hasSubscribers) return
   const published = message()
   // A subscriber may close the store, which must not happen in the middle of a step.
-  queueMicrotask(() => events.publish(published))
+  defer.microtask(() => events.publish(published))
 }

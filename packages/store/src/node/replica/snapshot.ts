@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@quorate/base'
+import { type Clock, isInstance, sleep } from '@quorate/base'
 import { storedSchemaIn } from '../../protocol/announcements.ts'
 import {
   type HistoryState,
@@ -182,7 +182,7 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
     const history = written === versions.withHistory ? readHistoryState(reader) : undefined
     return { last, memberSchemas, unfinished, sessions, history }
   } catch (error) {
-    throw error instanceof RangeError ? invalid(error.message) : error
+    throw isInstance(error, RangeError) ? invalid(error.message) : error
   }
 }
 

@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { immutableDate } from './immutable.ts'
 import { cachedString, maxCachedLength } from './string-cache.ts'
 
@@ -141,7 +142,7 @@ export class ByteReader {
   date(): Date {
     const byte = this.next
     const value = this.extension()
-    if (!(value instanceof Date)) throw unexpected('a date', byte)
+    if (!isInstance(value, Date)) throw unexpected('a date', byte)
     return value
   }
 

@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import type { ByteReader } from '../bytes/byte-reader.ts'
 import { ByteWriter } from '../bytes/byte-writer.ts'
 import type { Schema } from '../zod/walk.ts'
@@ -128,7 +129,7 @@ export const bytesCodec = primitive(
 )
 export const dateCodec = primitive(
   'date',
-  (value) => value instanceof Date && !Number.isNaN(value.getTime()),
+  (value) => isInstance(value, Date) && !Number.isNaN(value.getTime()),
   (out, value: Date) => out.date(value),
   (from) => from.date(),
 )
@@ -171,7 +172,7 @@ export function valuesCodec(values: ReadonlySet<unknown>): Codec {
 /** A value as JSON, for the outline. */
 export function jsonOf(value: unknown): unknown {
   const text = JSON.stringify(value, (_, item: unknown) => {
-    if (item instanceof Set || item instanceof Map) return [...item]
+    if (isInstance(item, Set) || isInstance(item, Map)) return [...item]
     return typeof item === 'bigint' ? `${item}n` : item
   }) as string | undefined
   return text === undefined ? null : JSON.parse(text)

@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { Packr } from 'msgpackr'
 import { ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import { immutableDate, immutableMap, immutableSet } from '../bytes/immutable.ts'
@@ -65,10 +66,10 @@ function toWire(value: unknown, depth: number): unknown {
       throw inside('__proto__', new ValueError(`'__proto__' is not allowed as a property name`))
     return new Map(Object.keys(value).map((name) => [wellFormed(name), nested(value[name], name)]))
   }
-  if (value instanceof Set) return [tag.set, ...[...value].map(nested)]
-  if (value instanceof Map) return [tag.map, ...[...value].flat().map((item, i) => nested(item, i >> 1))]
+  if (isInstance(value, Set)) return [tag.set, ...[...value].map(nested)]
+  if (isInstance(value, Map)) return [tag.map, ...[...value].flat().map((item, i) => nested(item, i >> 1))]
   if (value instanceof Uint8Array) return Buffer.isBuffer(value) ? [tag.buffer, value] : value
-  if (value instanceof Date && !Number.isNaN(value.getTime())) return value
+  if (isInstance(value, Date) && !Number.isNaN(value.getTime())) return value
   throw cannotStore(value)
 }
 
@@ -95,8 +96,8 @@ function fromWire(wire: unknown, depth: number, isImage: boolean): unknown {
   if (typeof wire !== 'object' || wire === null) return wire
   if (depth > maxDepth) throw new UnreadableBytesError(`they are nested more than ${maxDepth} deep`)
   if (wire instanceof Uint8Array) return new Uint8Array(wire)
-  if (wire instanceof Date && !Number.isNaN(wire.getTime())) return isImage ? immutableDate(wire) : wire
-  if (wire instanceof Map) {
+  if (isInstance(wire, Date) && !Number.isNaN(wire.getTime())) return isImage ? immutableDate(wire) : wire
+  if (isInstance(wire, Map)) {
     const object: Record<string, unknown> = {}
     for (const [name, item] of wire) {
       if (typeof name !== 'string' || name === '__proto__') throw damaged()

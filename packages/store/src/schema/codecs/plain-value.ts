@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { type ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import type { ByteWriter } from '../bytes/byte-writer.ts'
 import { cannotStore, inside, ValueError } from './value-error.ts'
@@ -28,7 +29,7 @@ export function writePrimitive(out: ByteWriter, value: unknown): void {
   }
   if (value === null) return out.nil()
   if (value instanceof Uint8Array) return out.binary(value)
-  if (value instanceof Date && !Number.isNaN(value.getTime())) return out.date(value)
+  if (isInstance(value, Date) && !Number.isNaN(value.getTime())) return out.date(value)
   throw cannotStore(value)
 }
 

@@ -14,6 +14,8 @@ export function isConstantDefault(make: () => unknown): boolean {
   if (readsClock) return false
   // `default(Date.now)` holds the function itself, so the watch does not see it. If the value could be a time, let the clock advance.
   if (typeof value === 'number' && value > 1e12) {
+    // Under a test's fake timers it does not advance.
+    if (value === Date.now()) return false
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2)
   }
   for (let i = 1; i < samples; i++) if (!isDeepStrictEqual(make(), value)) return false

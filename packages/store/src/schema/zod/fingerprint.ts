@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib'
+import { isInstance } from '@quorate/base'
 import { childrenOf, defOf, eachNested, type Schema } from './walk.ts'
 
 /** Entries of zod's definitions that restrict values. Messages and other metadata do not. */
@@ -38,7 +39,7 @@ function describe(schema: Schema): string {
   const checks = (def.checks ?? []).map(({ _zod }) => restrictionsOf(_zod.def))
   const children = childrenOf(schema).map(([step, child]) => [step, defOf(child).type])
   return JSON.stringify([restrictionsOf(def), checks, children, schema._zod.pattern], (_, value: unknown) =>
-    typeof value === 'function' || typeof value === 'bigint' || value instanceof RegExp
+    typeof value === 'function' || typeof value === 'bigint' || isInstance(value, RegExp)
       ? String(value).replaceAll(/\s+/g, ' ')
       : value,
   )

@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import type { Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { Range } from '../../schema/definition/tables.ts'
 
@@ -23,7 +24,7 @@ export function indexPart(value: unknown): KeyPart {
   // `<` compares a bigint with a number, but `===` does not, so each integer gets one form.
   if (typeof value === 'bigint')
     return Number.isSafeInteger(Number(value)) ? Number(value) : (value as unknown as number)
-  return value instanceof Date ? indexPart(value.getTime()) : unordered
+  return isInstance(value, Date) ? indexPart(value.getTime()) : unordered
 }
 
 /** The same for the bound of a query: one value, or the values of the first fields. */

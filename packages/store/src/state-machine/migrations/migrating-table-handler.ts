@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { type ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -123,7 +124,7 @@ export class MigratingTableHandler extends TableHandler {
           )
       } catch (cause) {
         const path = cause instanceof ValueError && cause.path.length > 0 ? `${cause.path.join('.')}: ` : ''
-        const problem = cause instanceof Error ? cause.message : String(cause)
+        const problem = isInstance(cause, Error) ? cause.message : String(cause)
         throw this.failure(key, path + problem, version, cause)
       }
     }
