@@ -1,10 +1,13 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, renameSync } from 'node:fs'
+import { hash } from 'node:crypto'
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 
 const cache = join(homedir(), '.cache', 'quorate', 'kafka-tools')
-const jars = join(cache, 'jars')
+const pom = join(import.meta.dirname, 'java', 'pom.xml')
+/** A change of the dependencies gets a new directory. */
+const jars = join(cache, `jars-${hash('sha256', readFileSync(pom)).slice(0, 8)}`)
 
 /** Whether Apache Kafka's broker and tools can run. The first call downloads them with Maven. Says what is missing otherwise. */
 export function prepareKafkaJars(): boolean {
@@ -18,7 +21,7 @@ export function prepareKafkaJars(): boolean {
   }
   if (existsSync(jars)) return true
   mkdirSync(cache, { recursive: true })
-  cpSync(join(import.meta.dirname, 'java', 'pom.xml'), join(cache, 'pom.xml'))
+  cpSync(pom, join(cache, 'pom.xml'))
   const goal = ['-q', '-B', 'dependency:copy-dependencies', '-DoutputDirectory=incomplete']
   execFileSync('mvn', goal, { cwd: cache, stdio: ['ignore', 2, 2] })
   renameSync(join(cache, 'incomplete'), jars)
