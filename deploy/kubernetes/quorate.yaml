@@ -19,6 +19,7 @@ data:
       - { id: 1, address: 'quorate-1.quorate.${env:NAMESPACE}.svc:9093' }
       - { id: 2, address: 'quorate-2.quorate.${env:NAMESPACE}.svc:9093' }
     kafka:
+      offsetsTopicReplicationFactor: 3
       listeners:
         - name: CLIENT
           host: 0.0.0.0

@@ -10,7 +10,7 @@ export interface KafkaSettings {
   readonly offsetsTopicPartitions?: number
   /**
    * Replicas of `__consumer_offsets`. Groups are unavailable until this many brokers have registered.
-   * @default -1, the cluster's default for topics
+   * @default -1: the registered brokers up to 3, or `default.replication.factor` if that is more
    */
   readonly offsetsTopicReplicationFactor?: number
   /** Milliseconds for which committed offsets are retained after their group has become empty. @default 604_800_000 */

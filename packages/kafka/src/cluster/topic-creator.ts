@@ -1,4 +1,5 @@
 import type { Logger } from '@quorate/base'
+import { ConfigResource, type ControllerImage } from '@quorate/controller'
 import type { Asker } from '@quorate/store'
 import { type Failure, isFailure } from '../failure.ts'
 import type { Settings } from '../settings.ts'
@@ -6,6 +7,8 @@ import type { ControllerLink } from './controller-link.ts'
 
 /** The topic that stores groups and their committed offsets. */
 export const offsetsTopic = '__consumer_offsets'
+
+const safeReplicas = 3
 
 /** Creates topics on first use. Concurrent requests for one topic share one command. */
 export class TopicCreator {
@@ -32,7 +35,7 @@ export class TopicCreator {
 
   async #create(name: string, client: Asker): Promise<Failure | undefined> {
     const isInternal = name === offsetsTopic
-    const topics = [isInternal ? this.#offsetsTopic() : { name }]
+    const topics = [isInternal ? this.#offsetsTopic(await this.#controller.currentImage()) : { name }]
     const result = await this.#controller.forward(
       isInternal ? undefined : client,
       async (execute) => (await execute.createTopics({ topics })).topics[0],
@@ -43,11 +46,28 @@ export class TopicCreator {
     return result
   }
 
-  #offsetsTopic() {
+  /** Without a setting, a low `default.replication.factor` must not put every group's offsets on one disk. */
+  #replicationFactor({ brokers, configs }: ControllerImage): number {
+    const { offsetsTopicReplicationFactor: configured } = this.#settings
+    if (configured !== -1) return configured
+    const usable = Array.from(brokers).filter(({ inControlledShutdown }) => !inControlledShutdown).length
+    const topicDefault = Number(
+      configs.get([ConfigResource.broker, '', 'default.replication.factor'])?.value ?? 1,
+    )
+    const replicas = Math.max(topicDefault, Math.min(safeReplicas, usable))
+    if (replicas < safeReplicas)
+      this.#logger.warn(
+        { replicas },
+        `${offsetsTopic} gets fewer than ${safeReplicas} replicas, because only ${usable} brokers have registered. Reassign it when you add brokers`,
+      )
+    return replicas
+  }
+
+  #offsetsTopic(image: ControllerImage) {
     return {
       name: offsetsTopic,
       numPartitions: this.#settings.offsetsTopicPartitions,
-      replicationFactor: this.#settings.offsetsTopicReplicationFactor,
+      replicationFactor: this.#replicationFactor(image),
       configs: [
         { name: 'cleanup.policy', value: 'compact' },
         { name: 'compression.type', value: 'producer' },
