@@ -1,10 +1,11 @@
+import { constants } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { errorCode, type Logger } from '@quorate/base'
 import { type Address, TransportError } from '@quorate/transport'
-import type { TlsCredentials, TlsCredentialsSource } from '@quorate/transport-tcp'
+import type { TlsCredentials } from '@quorate/transport-tcp'
 import { joinAddress } from '../config/address.ts'
 import type { Reply } from './access.ts'
 import { Connections } from './connections.ts'
@@ -25,7 +26,7 @@ export async function listen(
   respond: (request: IncomingMessage) => Promise<Reply>,
   logger: Logger,
 ): Promise<HttpListener> {
-  const server = tls === undefined ? createServer({ maxHeaderSize }) : secureServer(tls.credentials, logger)
+  const server = tls === undefined ? createServer({ maxHeaderSize }) : secureServer(tls, logger)
   server.maxRequestsPerSocket = 1
   const connections = new Connections(logger)
   server.on('connection', (socket) => connections.add(socket))
@@ -93,13 +94,27 @@ async function stream(
 }
 
 /** Requests a client certificate but does not require one, because probes have none. */
-function secureServer(source: TlsCredentialsSource, logger: Logger): Server {
+function secureServer(
+  { credentials: source, minVersion = 'TLSv1.3' }: NonNullable<NodeHttpOptions['tls']>,
+  logger: Logger,
+): Server {
+  const contextOf = ({ certificate: cert, key, passphrase, authorities }: TlsCredentials) =>
+    // Without `ca`, Node.js would trust every public authority. A reload can lose `authorities` too.
+    ({
+      cert,
+      key,
+      passphrase,
+      ca: authorities ?? [],
+      minVersion,
+      ciphers: 'ECDHE+AESGCM:ECDHE+CHACHA20',
+      secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
+    })
   const read = (): TlsCredentials => (typeof source === 'function' ? source() : source)
   let current = read()
   const server = createSecureServer({
     ...contextOf(current),
     maxHeaderSize,
-    requestCert: true,
+    requestCert: current.authorities !== undefined,
     rejectUnauthorized: false,
   })
   server.prependListener('connection', () => {
@@ -111,8 +126,4 @@ function secureServer(source: TlsCredentialsSource, logger: Logger): Server {
     }
   })
   return server
-}
-
-function contextOf({ certificate: cert, key, passphrase, authorities: ca }: TlsCredentials) {
-  return { cert, key, passphrase, ca }
 }

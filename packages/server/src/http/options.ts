@@ -10,6 +10,6 @@ export interface NodeHttpOptions {
   readonly allowedHosts?: readonly string[]
   /** Whether to serve the web console at `/`. It shows records to every client that may read them. @default true */
   readonly console?: boolean
-  /** Serves HTTPS. `/metrics` and the console then require a client certificate or a password; the probes never do. @default plain HTTP */
-  readonly tls?: Pick<TlsOptions, 'credentials'>
+  /** Serves HTTPS. `/metrics` and the console then require a client certificate from `authorities` or a password; the probes never do. @default plain HTTP */
+  readonly tls?: Pick<TlsOptions, 'credentials' | 'minVersion'>
 }
