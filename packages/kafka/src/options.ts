@@ -61,6 +61,7 @@ const listener = onlyFields({
   advertised: optional(onlyFields({ host: text(255), port: integer(1, 65_535) })),
   tls: optional(object<TlsOptions>()),
   mechanisms: optional(list(withMethods<LoginMechanism>('begin'))),
+  loginLifetimeMs: optional(integer(0, 1e12)),
 })
 
 const optionsCheck = onlyFields({

@@ -27,6 +27,8 @@ export interface KafkaListenerOptions {
   readonly tls?: TlsOptions
   /** SASL mechanisms. If there are any, a client without a certificate must log in. @default none */
   readonly mechanisms?: readonly LoginMechanism[]
+  /** Milliseconds after which a client must repeat its SASL login, or 0 for never (`connections.max.reauth.ms`). @default 3_600_000 */
+  readonly loginLifetimeMs?: number
 }
 
 /** What all listeners of a broker share. */
@@ -81,7 +83,11 @@ export async function openListener(
     }),
     handlers,
     ...((usesSasl || requiresCertificate) && {
-      authentication: { identify: certificatePrincipals(), mechanisms },
+      authentication: {
+        identify: certificatePrincipals(),
+        mechanisms,
+        loginLifetimeMs: (options.loginLifetimeMs ?? 3_600_000) || Infinity,
+      },
     }),
     maxInFlightRequests: unlimited,
     clock,

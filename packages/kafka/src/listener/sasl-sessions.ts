@@ -72,7 +72,11 @@ export class SaslSessions {
     try {
       const { message, isOver, lifetimeMs = 0 } = await logIn({ mechanism, message: token }, peer)
       if (isOver) this.#states.delete(peer)
-      return { errorMessage: null, authBytes: message, sessionLifetimeMs: lifetimeMs }
+      return {
+        errorMessage: null,
+        authBytes: message,
+        sessionLifetimeMs: lifetimeMs === Infinity ? 0 : lifetimeMs,
+      }
     } catch (error) {
       this.#states.set(peer, 'failed')
       // Clients treat SASL_AUTHENTICATION_FAILED as fatal, and retry after a closed connection.

@@ -9,6 +9,7 @@ export interface TlsPaths {
   /** The passphrase of an encrypted `key`. */
   readonly keyPassword?: string | undefined
   readonly authorities?: string | undefined
+  readonly minVersion?: TlsOptions['minVersion']
 }
 
 /** TCP with the PEM files at these paths. @throws TLS_FILES_INVALID */
@@ -22,14 +23,14 @@ export function tlsTransport(
 
 /** TLS options with the PEM files at these paths, which are read and validated now. @throws TLS_FILES_INVALID */
 export function tlsFromFiles(
-  { keyPassword: passphrase, ...paths }: TlsPaths,
+  { keyPassword: passphrase, minVersion, ...paths }: TlsPaths,
   options: Omit<TlsOptions, 'credentials'>,
 ): TlsOptions {
   try {
     const present = Object.fromEntries(
       Object.entries({ ...paths, passphrase }).filter(([, path]) => path !== undefined),
     )
-    const tls = { ...options, credentials: tlsFiles(present) }
+    const tls = { ...options, ...(minVersion && { minVersion }), credentials: tlsFiles(present) }
     // Creating a transport validates the credentials and opens nothing.
     tcp({ tls })
     return tls

@@ -22,6 +22,7 @@ const tls = z.strictObject({
   key: z.string().min(1),
   keyPassword: z.string().min(1).optional(),
   authorities: z.string().min(1),
+  minVersion: z.enum(['TLSv1.2', 'TLSv1.3']).optional(),
 })
 
 /** A SASL mechanism. */
@@ -46,6 +47,7 @@ const kafkaListener = clientListener.extend({
     .max(3)
     .default([]),
   requireClientCertificate: z.boolean().optional(),
+  loginLifetimeMs: z.int().min(0).max(1e12).optional(),
 })
 
 /** docs/kafka.md describes these keys. */
@@ -90,9 +92,11 @@ export const configSchema = z.strictObject({
   clientListeners: z.array(clientListener).max(8).default([]),
   kafka: kafka.optional(),
   http: http.optional(),
-  controllers: z.array(controller).min(1).max(99),
+  controllers: z.array(controller).max(99).default([]),
+  controllerAddresses: z.array(address).min(1).max(99).optional(),
   tls: tls.optional(),
   saslMechanisms: z.array(saslMechanism).max(2).default([]),
+  loginLifetimeMs: z.int().min(1_000).max(1e12).optional(),
   authorizer: z.enum(['StandardAuthorizer']).optional(),
   superUsers: z.array(principal).max(1_000).default([]),
   allowEveryoneIfNoAclFound: z.boolean().default(false),
@@ -129,6 +133,16 @@ export function findInconsistency(config: Config): Inconsistency | undefined {
   if (new Set(roles).size !== roles.length) {
     return { path: ['roles'], what: `"roles" lists "${roles[0]}" twice` }
   }
+  if (config.controllerAddresses === undefined && controllers.length === 0)
+    return {
+      path: ['controllers'],
+      what: '"controllers" is required; a node that is only a broker can set "controllerAddresses" instead',
+    }
+  if (config.controllerAddresses !== undefined && (controllers.length > 0 || roles.includes('controller')))
+    return {
+      path: ['controllerAddresses'],
+      what: '"controllerAddresses" replaces "controllers", and only on a node that is not a controller',
+    }
   const seen = new Set<number>()
   for (const [index, { id }] of controllers.entries()) {
     if (seen.has(id)) {

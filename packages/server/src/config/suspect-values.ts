@@ -1,7 +1,7 @@
 import type { Config, Inconsistency } from './schema.ts'
 
 const pathKeys = new Set(['dataDirectory', 'certificate', 'key', 'authorities'])
-const addressKeys = new Set(['address', 'advertised'])
+const addressKeys = new Set(['address', 'advertised', 'controllerAddresses'])
 
 /**
  * Values that fit the schema but are almost certainly mistakes. Earlier releases accepted them, so a formatted node only warns;
@@ -9,7 +9,7 @@ const addressKeys = new Set(['address', 'advertised'])
  */
 export function suspectValues(config: Config): readonly Inconsistency[] {
   return Array.from(stringsOf(config, [])).flatMap(({ path, text }) => {
-    const fault = faultOf(String(path.at(-1)), text)
+    const fault = faultOf(String(path.findLast((part) => typeof part === 'string')), text)
     return fault === undefined ? [] : [{ path, what: `"${path.join('.')}" ${fault}` }]
   })
 }

@@ -101,12 +101,26 @@ export class EmbeddedNode {
   }
 
   async #kafkaOptions(): Promise<NodeKafkaOptions> {
-    const { host, port: firstPort, tls, users, settings, replication } = this.#cluster.options
+    const {
+      host,
+      port: firstPort,
+      tls,
+      users,
+      loginLifetimeMs,
+      settings,
+      replication,
+    } = this.#cluster.options
     const port = this.address === '' ? firstPort && firstPort + this.id - 1 : splitAddress(this.address).port
     const saslMechanisms = users && (['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)
     return {
       listeners: [
-        { name: 'CLIENT', host, port, ...(tls && { tls }), ...(saslMechanisms && { saslMechanisms }) },
+        {
+          name: 'CLIENT',
+          host,
+          port,
+          ...(tls && { tls }),
+          ...(saslMechanisms && { saslMechanisms, loginLifetimeMs }),
+        },
       ],
       ...(await this.#openStorage()),
       settings,

@@ -33,6 +33,8 @@ export interface StartKafkaOptions {
   readonly configs?: Readonly<Record<string, boolean | number | string>>
   /** Passwords by user name. Clients must then log in with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. @default no authentication */
   readonly users?: Readonly<Record<string, string>>
+  /** Milliseconds after which a client must repeat its login, or 0 for never. @default 3_600_000 */
+  readonly loginLifetimeMs?: number
   /** Enforces ACLs on every principal but these, such as `User:admin`. Requires `users`. @default ACLs are not enforced */
   readonly superUsers?: readonly string[]
   /** TLS for the listeners. It requires client certificates unless `requireClientCertificate` is false. @default no encryption */
@@ -82,6 +84,7 @@ const schema = z
       .default([]),
     configs,
     users: z.record(z.string().min(1), z.string().min(1)).optional(),
+    loginLifetimeMs: z.int().min(0).max(1e12).default(3_600_000),
     superUsers: z.array(z.string().regex(/^[^:]+:./, 'expected a principal, such as User:admin')).optional(),
     tls: object<TlsOptions>().optional(),
     sessionTimeoutMs: z.int().min(100).default(3_000),

@@ -49,7 +49,7 @@ export async function openConfiguredKafka(
         'this Kafka listener has SASL without TLS: its traffic is not encrypted',
       )
   const options = {
-    listeners: listeners.map(listenerOf),
+    listeners: listeners.map((listener) => listenerOf(listener, config)),
     settings,
     replication: { replicaLagTimeMaxMs, retentionCheckIntervalMs, compactionIntervalMs, memoryBudgetBytes },
     logDir: path,
@@ -58,13 +58,22 @@ export async function openConfiguredKafka(
   return { options, [Symbol.asyncDispose]: () => options.storage.close() }
 }
 
-function listenerOf(listener: ListenerConfig): NodeKafkaListener {
-  const { name, host, port, advertised, tls, saslMechanisms } = listener
+function listenerOf(listener: ListenerConfig, node: Config): NodeKafkaListener {
+  const {
+    name,
+    host,
+    port,
+    advertised,
+    tls,
+    saslMechanisms,
+    loginLifetimeMs = node.loginLifetimeMs,
+  } = listener
   return {
     name,
     host: host.replace(/^\[(.*)]$/, '$1'),
     port,
     saslMechanisms,
+    ...(loginLifetimeMs !== undefined && { loginLifetimeMs }),
     ...(advertised !== undefined && { advertised: splitAddress(advertised) }),
     ...(tls && { tls: tlsFromFiles(tls, { requireClientCertificate: requiresCertificate(listener) }) }),
   }

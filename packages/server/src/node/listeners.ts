@@ -16,6 +16,7 @@ import type { NodeOptions } from './options.ts'
 interface Security {
   readonly tls?: Config['tls']
   readonly saslMechanisms: readonly ScramMechanism[]
+  readonly loginLifetimeMs?: number | undefined
 }
 
 /** Kafka's numbers. */
@@ -27,14 +28,14 @@ export function listenersOf(
   logger: Logger,
 ): Required<Pick<NodeOptions, 'clientListeners' | 'endPoints' | 'listen' | 'saslMechanisms'>> &
   Pick<NodeOptions, 'authentication' | 'http' | 'transport'> {
-  const { clientListeners, http, listener, saslMechanisms, tls } = config
+  const { clientListeners, http, listener, loginLifetimeMs, saslMechanisms, tls } = config
   return {
     ...(config.tls && securityOf(config, logger)),
     ...(http && { http: { ...http, ...(tls && { tls: tlsFromFiles(tls, {}) }) } }),
     listen: joinAddress(listener),
     saslMechanisms,
     clientListeners: clientListeners.map((one) => ({
-      ...securityOf(one, logger),
+      ...securityOf({ ...one, loginLifetimeMs }, logger),
       saslMechanisms: one.saslMechanisms,
       listen: joinAddress(one),
       ...(one.advertised !== undefined && { advertised: one.advertised }),
@@ -65,7 +66,7 @@ export function openListeners({
 }
 
 function securityOf(
-  { saslMechanisms, tls }: Security,
+  { loginLifetimeMs, saslMechanisms, tls }: Security,
   logger: Logger,
 ): { readonly transport: Transport } & Pick<NodeOptions, 'authentication'> {
   if (tls === undefined) return { transport: tcp({ logger }) }
@@ -73,7 +74,10 @@ function securityOf(
   const requireClientCertificate = saslMechanisms.length === 0
   return {
     transport: tlsTransport(tls, { requireClientCertificate }, { logger }),
-    authentication: { identify: certificatePrincipals() },
+    authentication: {
+      identify: certificatePrincipals(),
+      ...(loginLifetimeMs !== undefined && { loginLifetimeMs }),
+    },
   }
 }
 

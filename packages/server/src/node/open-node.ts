@@ -7,6 +7,7 @@ import type { Address } from '@quorate/transport'
 import { joinAddress, splitAddress } from '../config/address.ts'
 import { ServerError } from '../errors.ts'
 import { AclAuthorization } from './acl-authorization.ts'
+import { findControllers } from './find-controllers.ts'
 import { introduceController } from './introduce-controller.ts'
 import { type BrokerRole, openBrokerRole } from './open-broker-role.ts'
 import { openNodeConsole } from './open-console.ts'
@@ -52,7 +53,7 @@ const defaultReplicationFactor = 3
  *
  * The node binds its address before it writes to disk. If a step fails, everything that was opened is closed.
  *
- * @throws what `openStore` throws, such as TRANSPORT_ADDRESS_IN_USE; TypeError for invalid options
+ * @throws what `openStore` throws, such as TRANSPORT_ADDRESS_IN_USE; BOOTSTRAP_UNREACHABLE; TypeError for invalid options
  */
 export async function openNode(options: NodeOptions): Promise<Node> {
   const parts = closers()
@@ -65,12 +66,24 @@ export async function openNode(options: NodeOptions): Promise<Node> {
 }
 
 async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>): Promise<Node> {
-  const { path, id, clusterId, roles, controllers, start = 'bootstrap', endPoints = plaintextAt } = options
+  const {
+    path,
+    id,
+    clusterId,
+    roles,
+    controllerAddresses,
+    start = 'bootstrap',
+    endPoints = plaintextAt,
+  } = options
   const { clientListeners = [], clock = systemClock, random = systemRandom, logger = silentLogger } = options
   const ports = { clock, random, logger }
   const isController = roles.includes('controller')
   if (options.kafka !== undefined && !roles.includes('broker'))
     throw new TypeError('openNode: `kafka` requires the role broker')
+  if (controllerAddresses !== undefined && (isController || Object.keys(options.controllers).length > 0))
+    throw new TypeError(
+      'openNode: `controllerAddresses` requires empty `controllers`, and a node that is only a broker',
+    )
   const authorization = options.authorizer && new AclAuthorization(options.authorizer, logger)
   const definition = defineController({ defaultReplicationFactor, ...pick(options, 'sessionTimeoutMs') })
   let opened: Store<Controller> | undefined
@@ -86,6 +99,9 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
   }
   const monitor = await openHttp(options, { authorization, imageOf: () => opened?.image, clock, logger })
   const measured = monitor && { metrics: parts.add(monitor).metrics }
+  const controllers = controllerAddresses
+    ? await findControllers(controllerAddresses, options, ports)
+    : options.controllers
   const store = parts.add(
     await openStore(definition, {
       clock,

@@ -49,8 +49,15 @@ export interface NodeOptions {
   /** Nodes with another cluster id are refused. */
   readonly clusterId: string
   readonly roles: readonly Role[]
-  /** The addresses of the bootstrap voters, by id. Use the same value on every node. */
+  /** The addresses of the bootstrap voters, by id. Use the same value on every node. Empty with `controllerAddresses`. */
   readonly controllers: Readonly<Record<number, Address>>
+  /**
+   * For a node that is only a broker: addresses at which it asks for the voters, which needs Describe on the cluster. `openNode`
+   * waits up to `initialRegistrationTimeoutMs` for a response. @default it uses `controllers`
+   */
+  readonly controllerAddresses?: readonly Address[] | undefined
+  /** Ends the wait for `controllerAddresses`. */
+  readonly signal?: AbortSignal
   /** The address to listen on. Required for a node that is only a broker. @default its address among `controllers` */
   readonly listen?: Address
   /** The end points to register, given the bound address. Brokers replicate over the first. @default that address, as PLAINTEXT */

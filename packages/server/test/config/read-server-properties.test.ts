@@ -62,6 +62,31 @@ t.test('TLS, SASL and the authorizer are translated', async (t) => {
   t.has(mutual, [{ requireClientCertificate: true, tls: { authorities: 'trust.pem' } }])
 })
 
+t.test('TLS 1.2 and the lifetime of logins are translated', async (t) => {
+  const listener = (...lines: string[]) => parse(...scram, ...lines).config.kafka!.listeners[0]!
+  t.equal(listener().tls?.minVersion, undefined)
+  t.equal(listener('ssl.enabled.protocols=TLSv1.3', 'ssl.protocol=TLSv1.2').tls?.minVersion, undefined)
+  for (const line of [
+    'ssl.protocol=TLSv1.2',
+    'listener.name.plaintext.ssl.enabled.protocols=TLSv1.2, TLSv1.3',
+  ])
+    t.equal(listener(line).tls?.minVersion, 'TLSv1.2', line)
+  const key = 'connections.max.reauth.ms'
+  t.equal(listener().loginLifetimeMs, undefined)
+  t.equal(listener(`${key}=60000`).loginLifetimeMs, 60_000)
+  t.equal(listener(`${key}=0`).loginLifetimeMs, 0)
+  t.equal(listener(`${key}=9223372036854775807`).loginLifetimeMs, 0)
+  t.equal(listener(`${key}=0`, `listener.name.plaintext.scram-sha-512.${key}=5000`).loginLifetimeMs, 5_000)
+  t.match(parse(`${key}=60000`).notices[0], key, 'without SASL it is named as ignored')
+})
+
+t.test('with three controllers, the offsets topic waits for three brokers', async (t) => {
+  const replicas = (...lines: string[]) =>
+    parse('offsets.topic.replication.factor=', ...lines).config.kafka!.offsetsTopicReplicationFactor
+  t.equal(replicas('controller.quorum.voters=1@a:9093,2@b:9093,3@c:9093', 'default.replication.factor=1'), 3)
+  t.equal(replicas(), -1)
+})
+
 t.test('invalid values, and security that cannot be honoured, are refused by key', async (t) => {
   const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_a="hunter2";'
   const cases: readonly (readonly string[])[] = [
@@ -87,6 +112,8 @@ t.test('invalid values, and security that cannot be honoured, are refused by key
     ['create.topic.policy.class.name=com.example.Policy'],
     ['max.connections.per.ip=0'],
     [...scram, 'ssl.keystore.type=JKS'],
+    [...scram, 'ssl.enabled.protocols=TLSv1.1'],
+    [...scram, 'connections.max.reauth.ms=-1'],
     [...scram, 'sasl.enabled.mechanisms=GSSAPI,PLAIN'],
     [...scram, 'ssl.cipher.suites=TLS_AES_256_GCM_SHA384'],
     [...scram, 'ssl.principal.mapping.rules=RULE:^CN=(.*)$/$1/'],

@@ -1,3 +1,4 @@
+import { constants } from 'node:crypto'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import type { Logger } from '@quorate/base'
 import { pemFault } from './pem.ts'
@@ -25,15 +26,21 @@ export function currentCredentials(source: TlsCredentialsSource): TlsCredentials
   return typeof source === 'function' ? source() : source
 }
 
-/** Credentials as Node.js's TLS options. The minimum version is TLS 1.3. */
-export function contextOptions({
-  certificate,
-  key,
-  passphrase,
-  authorities,
-}: TlsCredentials): SecureContextOptions {
+/** For TLS 1.2, only what TLS 1.3 also offers: forward secrecy and authenticated encryption. */
+const tls12Ciphers = 'ECDHE+AESGCM:ECDHE+CHACHA20'
+
+/** Credentials as Node.js's TLS options. */
+export function contextOptions(
+  { certificate, key, passphrase, authorities }: TlsCredentials,
+  minVersion: 'TLSv1.2' | 'TLSv1.3' = 'TLSv1.3',
+): SecureContextOptions {
   return {
-    minVersion: 'TLSv1.3',
+    minVersion,
+    // A renegotiation could change the certificate after it has identified the peer.
+    ...(minVersion === 'TLSv1.2' && {
+      ciphers: tls12Ciphers,
+      secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
+    }),
     ...(certificate !== undefined && { cert: certificate }),
     ...(key !== undefined && { key }),
     ...(passphrase !== undefined && { passphrase }),

@@ -16,7 +16,7 @@ import {
   type TlsCredentialsSource,
 } from './credentials.ts'
 
-/** TLS options. Both sides must support TLS 1.3. */
+/** TLS options. */
 export interface TlsOptions {
   /** The PEM texts themselves, or `tlsFiles` for files that may be replaced while the program runs. */
   readonly credentials: TlsCredentialsSource
@@ -27,6 +27,8 @@ export interface TlsOptions {
   readonly requireClientCertificate?: boolean
   /** The host name or IP address that a listener's certificate must contain. @default the dialled host */
   readonly serverName?: string
+  /** `TLSv1.2` also admits peers that lack TLS 1.3, with ECDHE and AES-GCM or ChaCha20 only. @default 'TLSv1.3' */
+  readonly minVersion?: 'TLSv1.2' | 'TLSv1.3'
 }
 
 const pem = optional(matching<string>('PEM text', (given) => typeof given === 'string'))
@@ -54,6 +56,12 @@ export const tlsOptions = refined(
     credentials,
     requireClientCertificate: withDefault(flag, true),
     serverName: optional(text(255)),
+    minVersion: optional(
+      matching<'TLSv1.2' | 'TLSv1.3'>(
+        'TLSv1.2 or TLSv1.3',
+        (given) => given === 'TLSv1.2' || given === 'TLSv1.3',
+      ),
+    ),
   }),
   ({ credentials: source, requireClientCertificate }) =>
     !requireClientCertificate || currentCredentials(source).authorities !== undefined,

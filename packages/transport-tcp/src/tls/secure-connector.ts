@@ -15,11 +15,13 @@ import type { ResolvedTlsOptions } from './options.ts'
 /** Opens TLS connections. The server's certificate must come from a trusted authority and match the dialled name. */
 export class SecureConnector {
   readonly #serverName: string | undefined
+  readonly #minVersion: ResolvedTlsOptions['minVersion']
   readonly #newest: NewestCredentials
   #made: { readonly of: TlsCredentials; readonly context: SecureContext } | undefined
 
-  constructor({ credentials, serverName }: ResolvedTlsOptions, logger: Logger) {
+  constructor({ credentials, serverName, minVersion }: ResolvedTlsOptions, logger: Logger) {
     this.#serverName = serverName
+    this.#minVersion = minVersion
     this.#newest = new NewestCredentials(credentials, logger)
   }
 
@@ -51,7 +53,10 @@ export class SecureConnector {
   #context(): SecureContext {
     const credentials = this.#newest.get()
     if (this.#made?.of !== credentials)
-      this.#made = { of: credentials, context: createSecureContext(contextOptions(credentials)) }
+      this.#made = {
+        of: credentials,
+        context: createSecureContext(contextOptions(credentials, this.#minVersion)),
+      }
     return this.#made.context
   }
 }

@@ -28,7 +28,7 @@ export function secureListener(
     throw new TypeError('mutual TLS requires tls.credentials.authorities')
   // It never listens. Sockets are passed to it, so that limits apply before the first byte is decrypted.
   const server = createServer({
-    ...contextOptions(credentials),
+    ...contextOptions(credentials, tls.minVersion),
     // Without explicit authorities, Node.js would trust every public one.
     requestCert: credentials.authorities !== undefined,
     rejectUnauthorized: tls.requireClientCertificate,
@@ -44,7 +44,7 @@ export function secureListener(
     const current = newest.get()
     if (current !== credentials) {
       credentials = current
-      server.setSecureContext(contextOptions(current))
+      server.setSecureContext(contextOptions(current, tls.minVersion))
     }
     server.emit('connection', socket)
   }

@@ -34,6 +34,7 @@ export async function startCommand(configPath: string, terminal: Terminal): Prom
   let store: Node['store'] | undefined
   await using node = await openNode({
     ...rest,
+    signal: terminal.signal,
     handlers: oldClientHandlers(config, clusterId, () => store),
     path: directory.metadataPath,
     firstUsers: directory.firstUsers,
@@ -52,7 +53,11 @@ export async function startCommand(configPath: string, terminal: Terminal): Prom
       fetchTimeoutMs: config.fetchTimeoutMs,
       fetchMaxWaitMs: config.fetchMaxWaitMs,
     },
+  }).catch((error: unknown) => {
+    if (!terminal.signal.aborted || error !== terminal.signal.reason) throw error
+    return undefined
   })
+  if (node === undefined) return logger.info({}, 'stopping')
   store = node.store
   if (kafka !== undefined) tuneGarbageCollection()
   logger.info(

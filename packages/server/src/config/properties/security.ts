@@ -11,7 +11,8 @@ const listenerPrefix = /^listener\.name\.[^.]+\.(?:[\w-]+\.(?=sasl\.|connections
 
 /** Values of security keys that ask for no more than the node does anyway. */
 const satisfied: Readonly<Record<string, (value: string) => boolean>> = {
-  'connections.max.reauth.ms': (value) => Number(value) === 0 || Number(value) >= 3_600_000,
+  // Read where a listener has logins.
+  'connections.max.reauth.ms': () => true,
   'max.connections.per.ip': (value) => Number(value) > 0,
   'principal.builder.class': (value) => value.endsWith('.DefaultKafkaPrincipalBuilder'),
   'sasl.enabled.mechanisms': () => true,
@@ -19,10 +20,10 @@ const satisfied: Readonly<Record<string, (value: string) => boolean>> = {
     /^org\.apache\.kafka\.\S+\.(?:Scram|Plain)LoginModule\s/.test(value) && !/\suser_/.test(value),
   'sasl.mechanism.controller.protocol': () => true,
   'sasl.mechanism.inter.broker.protocol': () => true,
-  'ssl.enabled.protocols': (value) => value.includes('TLSv1.3'),
+  'ssl.enabled.protocols': (value) => /TLSv1\.[23]/.test(value),
   'ssl.endpoint.identification.algorithm': () => true,
   'ssl.principal.mapping.rules': (value) => value === 'DEFAULT',
-  'ssl.protocol': (value) => ['TLS', 'TLSv1.3'].includes(value),
+  'ssl.protocol': (value) => ['TLS', 'TLSv1.2', 'TLSv1.3'].includes(value),
 }
 
 /** Keys that {@link tlsOf} reads where they apply. A listener's own key can shadow them. */
@@ -48,7 +49,7 @@ export function nodeTls(file: Properties, { quorum, interBroker }: Listeners): o
 /** The security keys of a Kafka listener. @throws CONFIG_INVALID */
 export function listenerSecurity(file: Properties, { name, protocol }: Listener): object {
   const usesSasl = protocol.startsWith('SASL')
-  const sasl = usesSasl && { saslMechanisms: mechanismsOf(file, name) }
+  const sasl = usesSasl && loginsOf(file, name)
   if (!protocol.endsWith('SSL')) return { ...sasl }
   // As in Kafka, a SASL listener takes this key only with its prefix.
   const key = usesSasl ? prefixed(name, 'ssl.client.auth') : keyFor(file, name, 'ssl.client.auth')
@@ -98,6 +99,38 @@ export function refuseUnreadSecurity(file: Properties, { quorum, clients }: List
   }
 }
 
+/** A listener has one login lifetime: the shortest that the file gives to one of its mechanisms. */
+function loginsOf(file: Properties, listener: string): object {
+  const saslMechanisms = mechanismsOf(file, listener)
+  const lifetimes = saslMechanisms.map((mechanism) => {
+    const bare = 'connections.max.reauth.ms'
+    const key = file.firstOf(
+      prefixed(listener, `${mechanism.toLowerCase()}.${bare}`),
+      prefixed(listener, bare),
+      bare,
+    )
+    const ms = file.integer(key)
+    if (ms !== undefined && ms < 0) throw file.invalid(key, 'must not be negative')
+    return ms
+  })
+  if (lifetimes.every((ms) => ms === undefined)) return { saslMechanisms }
+  const shortest = Math.min(...lifetimes.map((ms = 3_600_000) => ms || Infinity))
+  return { saslMechanisms, loginLifetimeMs: shortest > 1e12 ? 0 : shortest }
+}
+
+/** Kafka enables TLS 1.2 by default. Here a file must name it. */
+function minVersionOf(file: Properties, listener: string): object {
+  const key = keyFor(file, listener, 'ssl.enabled.protocols')
+  const enabled = file.list(key)
+  if (enabled.length > 0 && !enabled.includes('TLSv1.2') && !enabled.includes('TLSv1.3'))
+    throw file.invalid(key, 'must list TLSv1.2 or TLSv1.3')
+  const protocolKey = keyFor(file, listener, 'ssl.protocol')
+  const protocol = file.text(protocolKey) ?? 'TLS'
+  if (!satisfied['ssl.protocol']!(protocol))
+    throw file.invalid(protocolKey, 'must be TLS, TLSv1.2 or TLSv1.3')
+  return (enabled.length > 0 ? enabled : [protocol]).includes('TLSv1.2') ? { minVersion: 'TLSv1.2' } : {}
+}
+
 function mechanismsOf(file: Properties, listener: string): readonly string[] {
   const key = keyFor(file, listener, 'sasl.enabled.mechanisms')
   const enabled = new Set(file.list(key).map((name) => name.toUpperCase()))
@@ -118,6 +151,7 @@ function tlsOf(file: Properties, listener: string, { verifiesPeers }: { verifies
     certificate: keystore,
     key: keystore,
     keyPassword: file.text(keyFor(file, listener, 'ssl.key.password')),
+    ...minVersionOf(file, listener),
     // With authorities, a certificate would be accepted in place of a login.
     ...(verifiesPeers && { authorities: store('truststore') }),
   }

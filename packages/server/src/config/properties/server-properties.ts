@@ -47,6 +47,7 @@ const origins: Readonly<Record<string, string>> = {
   roles: 'process.roles',
   dataDirectory: 'log.dirs',
   controllers: 'controller.quorum.voters',
+  controllerAddresses: 'controller.quorum.bootstrap.servers',
   listener: 'listeners',
   listeners: 'listeners',
   advertised: 'advertised.listeners',
@@ -71,18 +72,21 @@ export function parseServerProperties(text: string, name: string): ServerPropert
   file.required(idKey)
   const nodeId = file.integer(idKey)!
   const listeners = readListeners(file, roles)
+  const controllers = quorum(file, nodeId, listeners.controller)
   const config = validated(file, {
     nodeId,
     roles,
     clusterId: file.text('cluster.id'),
     dataDirectory: dataDirectory(file, roles),
     listener: nodeListener(file, listeners),
-    controllers: controllers(file, nodeId, listeners.controller),
+    ...controllers,
     tls: nodeTls(file, listeners),
     rack: file.text('broker.rack'),
     ...authorizerOf(file, listeners),
     ...quorumTimes(file),
-    ...(roles.includes('broker') && { kafka: kafkaSection(file, listeners.clients) }),
+    ...(roles.includes('broker') && {
+      kafka: kafkaSection(file, listeners.clients, Object.values(controllers).flat().length),
+    }),
   })
   const topicDefaults = readTopicDefaults(file)
   refuseUnreadSecurity(file, listeners)
@@ -123,27 +127,37 @@ function nodeListener(file: Properties, { controller, interBroker }: Listeners):
   return { host, port: fixed, advertised: joinAddress({ host: advertised.host, port: fixed }) }
 }
 
-function controllers(file: Properties, nodeId: number, own: Listener | undefined): readonly object[] {
+function quorum(file: Properties, nodeId: number, own: Listener | undefined): object {
   const key = file.firstOf('controller.quorum.voters', 'controller.quorum.bootstrap.servers')
   file.required(key)
   const entries = file.list(key)
-  if (key === 'controller.quorum.voters')
-    return entries.map((entry) => {
+  if (key === 'controller.quorum.voters') {
+    const controllers = entries.map((entry) => {
       const [, id, voter] = /^(\d+)@(.+)$/.exec(entry) ?? []
       if (address.safeParse(voter).success) return { id: Number(id), address: voter }
       throw file.invalid(key, 'must be a comma-separated list of id@host:port')
     })
-  const { host, port } = splitAddress(entries[0] ?? '')
-  const isOwn =
-    port === own?.advertised.port && ['localhost', '127.0.0.1', own.advertised.host].includes(host)
-  if (isOwn && entries.length === 1) return [{ id: nodeId, address: entries[0] }]
-  throw file.invalid(key, 'lacks the IDs of the controllers; set controller.quorum.voters=id@host:port,...')
+    return { controllers }
+  }
+  // Kafka accepts a listener name before an address, and ignores it.
+  const addresses = entries.map((entry) => entry.replace(/^[\w-]+:\/\//, ''))
+  if (own === undefined) return { controllerAddresses: addresses }
+  const { host, port } = splitAddress(addresses[0] ?? '')
+  const isOwn = port === own.advertised.port && ['localhost', '127.0.0.1', own.advertised.host].includes(host)
+  if (isOwn && addresses.length === 1) return { controllers: [{ id: nodeId, address: addresses[0] }] }
+  throw file.invalid(
+    key,
+    'lacks the IDs, which a controller needs; set controller.quorum.voters=id@host:port,...',
+  )
 }
 
-function kafkaSection(file: Properties, clients: readonly Listener[]): object {
+function kafkaSection(file: Properties, clients: readonly Listener[], controllerCount: number): object {
   const retentionMinutes = file.integer('offsets.retention.minutes')
   return {
     ...numbers(file, kafkaNumbers),
+    // Kafka's default is 3. Earlier releases served groups without this key, and a smaller cluster must keep doing so.
+    offsetsTopicReplicationFactor:
+      file.integer(kafkaNumbers.offsetsTopicReplicationFactor) ?? (controllerCount >= 3 ? 3 : -1),
     listeners: clients.map((listener) => ({
       name: listener.name,
       host: listener.host,
