@@ -19,7 +19,7 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: 'No controller is active, so metadata cannot change. Run quorate describe quorum.'
+          summary: 'No controller is active, so brokers stop serving producers and consumers. Run quorate describe quorum.'
       - alert: QuorateBrokerFenced
         expr: max(kafka_controller_kafkacontroller_fencedbrokercount{job="quorate"}) > 0
         for: 2m
@@ -38,6 +38,24 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $value }} partitions have a replica outside the ISR. Look for a stopped or slow broker.'
+      - alert: QuorateUnderMinIsrPartitions
+        expr: sum(kafka_server_replicamanager_underminisrpartitioncount{job="quorate"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $value }} partitions have fewer in-sync replicas than min.insync.replicas, and commit no records. Restart the missing brokers.'
+      - alert: QuorateDiskFull
+        expr: quorate_broker_disk_full{job="quorate"} == 1
+        for: 0s
+        labels: { severity: critical }
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} is full, so it stores no records. Free space or enlarge the volume.'
+      - alert: QuorateProduceFailures
+        expr: rate(kafka_server_brokertopicmetrics_failedproducerequests_total{job="quorate"}[2m]) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Produce requests keep failing on {{ $labels.instance }}. Read its log and those of the producers.'
       - alert: QuorateMetadataLag
         expr: quorate_metadata_lag_ms{job="quorate"} > 10000
         for: 1m

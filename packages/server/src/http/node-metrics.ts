@@ -1,8 +1,9 @@
-import type { Broker } from '@quorate/broker'
+import type { Broker, Replicas } from '@quorate/broker'
 import type { Controller } from '@quorate/controller'
 import type { KafkaServer } from '@quorate/kafka'
 import type { Store } from '@quorate/store'
 import { Counter, Gauge, type Registry } from 'prom-client'
+import { namesOf } from './metric-names.ts'
 import { registerTrafficMetrics } from './traffic-metrics.ts'
 
 /** The parts of a node that a scrape reads. */
@@ -21,41 +22,62 @@ type AddGauge = (name: string, help: string, read: () => number) => void
 
 const lagHelp = 'Upper bound on the age of the metadata on this node, in milliseconds'
 
-/** Registers the metrics that are read during a scrape. They use counts that the image maintains, and never scan partitions. */
+/** Registers the metrics that are read during a scrape. Apart from `health()`, they use maintained counts. */
 export function registerNodeMetrics(registry: Registry, node: MeasuredNode): void {
   const { broker, store } = node
-  const gauge: AddGauge = (name, help, read) =>
-    registry.registerMetric(
-      new Gauge({
-        name,
-        help,
-        registers: [],
-        collect() {
-          this.set(read())
-        },
-      }),
-    )
+  const gauge: AddGauge = (current, help, read) => {
+    for (const name of namesOf(current))
+      registry.registerMetric(
+        new Gauge({
+          name,
+          help,
+          registers: [],
+          collect() {
+            this.set(read())
+          },
+        }),
+      )
+  }
   gauge('quorate_ready', '1 while /readyz succeeds', () => Number(node.isReady()))
   gauge('quorate_metadata_lag_ms', lagHelp, node.lagMs)
   gauge(
-    'kafka_server_raftmetrics_number_of_voters',
+    'kafka_server_raft_metrics_number_of_voters',
     'Voters of the metadata quorum',
     () => store.members.view().members.filter(({ isVoter }) => isVoter).length,
   )
   if (node.isController) addControllerGauges(gauge, node)
   if (broker !== undefined) {
-    gauge('kafka_server_brokermetadatametrics_last_applied_record_lag_ms', lagHelp, node.lagMs)
+    gauge('kafka_server_broker_metadata_metrics_last_applied_record_lag_ms', lagHelp, node.lagMs)
     gauge(
       'kafka_server_replicamanager_partitioncount',
       'Replicas on this broker',
       () => broker.partitions.size,
     )
   }
+  if (broker?.replicas !== undefined) addReplicaGauges(gauge, broker.replicas)
   if (node.kafka !== undefined) registerTrafficMetrics(registry, node.kafka.traffic)
   registry.registerMetric(replicaLag(node))
   // prom-client's default metrics start observers that cannot be stopped when an embedded node closes.
   gauge('process_resident_memory_bytes', 'Resident memory of the process', () => process.memoryUsage.rss())
   registry.registerMetric(cpuTime())
+}
+
+function addReplicaGauges(gauge: AddGauge, replicas: Replicas): void {
+  gauge(
+    'kafka_server_replicamanager_underminisrpartitioncount',
+    'Led partitions whose ISR is smaller than min.insync.replicas',
+    () => replicas.health().underMinIsrPartitions,
+  )
+  gauge('quorate_broker_disk_full', '1 from a write that failed for lack of space until one succeeds', () =>
+    Number(replicas.health().isDiskFull),
+  )
+  gauge(
+    'quorate_broker_memory_budget_bytes',
+    'Memory budget for requests, reads and responses',
+    () => replicas.memory.maxBytes,
+  )
+  gauge('quorate_broker_memory_used_bytes', 'Bytes in use of that budget', () => replicas.memory.usedBytes)
+  gauge('quorate_broker_memory_waiting', 'Requests that wait for that budget', () => replicas.memory.waiting)
 }
 
 function addControllerGauges(gauge: AddGauge, { id, store, lagMs }: MeasuredNode): void {

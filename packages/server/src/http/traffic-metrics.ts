@@ -18,7 +18,7 @@ export function registerTrafficMetrics(registry: Registry, traffic: KafkaTraffic
         },
       }),
     )
-  const total = (key: 'bytesIn' | 'bytesOut' | 'messagesIn', help: string): void =>
+  const total = (key: Exclude<keyof KafkaTraffic, 'requests'>, help: string): void =>
     counter(`kafka_server_brokertopicmetrics_${key.toLowerCase()}_total`, help, [], () => [
       [{}, traffic[key]],
     ])
@@ -29,6 +29,8 @@ export function registerTrafficMetrics(registry: Registry, traffic: KafkaTraffic
   total('bytesIn', 'Record bytes received from producers')
   total('bytesOut', 'Record bytes sent to consumers')
   total('messagesIn', 'Records appended for producers')
+  total('failedProduceRequests', 'Produce requests in which a partition failed')
+  total('failedFetchRequests', 'Fetch requests in which a partition failed')
   byApi('kafka_network_requestmetrics_requests_total', 'count', 'Completed requests of Kafka clients')
   byApi('quorate_kafka_request_time_ms_total', 'totalTimeMs', 'Time spent on those requests, including waits')
 }

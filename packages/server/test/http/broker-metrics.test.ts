@@ -1,0 +1,90 @@
+import { join } from 'node:path'
+import { freeAddress } from '@quorate/base/testing'
+import { openPartitionStorage } from '@quorate/broker'
+import { until } from '@quorate/testkit'
+import t from 'tap'
+import { openNode } from '../../src/node/open-node.ts'
+import { batchOf, fetchValues, produce } from '../kafka/support/requests.ts'
+import { wireClient } from '../kafka/support/wire-client.ts'
+import { get } from './support.ts'
+
+t.test('metrics show that writes fail, and keep the names of release c3848d5', async (t) => {
+  const root = t.testdir()
+  let freeBytes = 2 ** 40
+  await using storage = await openPartitionStorage({
+    path: join(root, 'partitions'),
+    diskSpace: { freeBytes: async () => freeBytes },
+  })
+  const common = { clusterId: 'c', controllers: { 1: await freeAddress() } }
+  const listeners = [{ name: 'CLIENT', host: '127.0.0.1', port: 0 }]
+  await using node = await openNode({
+    ...common,
+    path: join(root, '1'),
+    id: 1,
+    roles: ['controller', 'broker'],
+    kafka: { listeners, storage },
+    http: { port: 0 },
+  })
+  await using other = await openNode({
+    ...common,
+    path: join(root, '2'),
+    id: 2,
+    roles: ['broker'],
+    listen: '127.0.0.1:0',
+  })
+  await Promise.all([node.ready(), other.ready()])
+  const strict = {
+    name: 'strict',
+    assignments: [{ partitionIndex: 0, brokerIds: [1, 2] }],
+    configs: [{ name: 'min.insync.replicas', value: '2' }],
+  }
+  await node.store.execute.createTopics({
+    topics: [strict, { name: 'orders', assignments: [{ partitionIndex: 0, brokerIds: [1] }] }],
+  })
+  const valueOf = async (name: string) =>
+    Number(
+      new RegExp(`^${name} (.*)$`, 'm').exec((await get(`http://${node.httpAddress}/metrics`)).body)?.[1],
+    )
+  const health = () =>
+    Promise.all(
+      [
+        'kafka_server_replicamanager_underminisrpartitioncount',
+        'kafka_server_brokertopicmetrics_failedproducerequests_total',
+        'quorate_broker_disk_full',
+      ].map(valueOf),
+    )
+  using client = await wireClient(node.kafkaAddresses[0]!)
+  t.equal((await produce(client, 'orders', batchOf(['a']))).error, 'NONE')
+  t.equal((await produce(client, 'missing', batchOf(['a']))).error, 'UNKNOWN_TOPIC_OR_PARTITION')
+  t.equal((await fetchValues(client, 'orders', 9)).error, 'OFFSET_OUT_OF_RANGE')
+  t.same(await health(), [0, 0, 0])
+  t.equal(await valueOf('kafka_server_brokertopicmetrics_failedfetchrequests_total'), 0)
+
+  await other.close()
+  await until(async () => (await health())[0] === 1)
+  t.equal((await produce(client, 'strict', batchOf(['a']))).error, 'NOT_ENOUGH_REPLICAS')
+  t.same(await health(), [1, 1, 0])
+  freeBytes = 0
+  await until(async () => (await produce(client, 'orders', batchOf(['a']))).error === 'KAFKA_STORAGE_ERROR')
+  t.same(await health(), [1, 2, 1])
+  freeBytes = 2 ** 40
+
+  const raft = [
+    'current_leader',
+    'current_vote',
+    'current_epoch',
+    'high_watermark',
+    'log_end_offset',
+    'log_end_epoch',
+    'number_of_voters',
+  ]
+  for (const [prefixes, names] of [
+    [['raftmetrics', 'raft_metrics'], raft],
+    [
+      ['brokermetadatametrics', 'broker_metadata_metrics'],
+      ['last_applied_record_offset', 'last_applied_record_lag_ms'],
+    ],
+  ] as const)
+    for (const name of prefixes.flatMap((prefix) => names.map((one) => `kafka_server_${prefix}_${one}`)))
+      t.ok((await valueOf(name)) >= 0, name)
+})
