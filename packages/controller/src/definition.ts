@@ -53,7 +53,7 @@ export function defineController(given: ControllerSettings = {}) {
     electUncleanLeaders: electUncleanLeaders(settings),
     alterPartitionReassignments: alterPartitionReassignments(settings),
     assignReplicasToDirectories: assignReplicasToDirectories(settings),
-    ...descriptions,
+    ...descriptions(settings),
   }
 }
 

@@ -1,3 +1,4 @@
+import type { Settings } from '../operations/settings.ts'
 import { countReplicas } from './count-replicas.ts'
 import { describeCluster } from './describe-cluster.ts'
 import { describeFeatures } from './describe-features.ts'
@@ -14,17 +15,17 @@ import { listConfigured, readConfigs } from './resource-configs.ts'
  * Read-only commands, which any node can serve. Large results are paged: `next` is the input for the next page, or null after
  * the last.
  */
-export const descriptions = {
+export const descriptions = (settings: Settings) => ({
   describeCluster,
   describeTopics,
   describePartitions,
   countReplicas,
   describeFeatures,
   describeProducerIds,
-  readConfigs,
+  readConfigs: readConfigs(settings),
   listConfigured,
   listAcls,
   listCredentials,
   listQuotas,
   listReassignments,
-}
+})

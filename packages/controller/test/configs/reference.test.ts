@@ -1,7 +1,9 @@
 import t from 'tap'
 import { assertPage } from '../../../../test/support/documented-page.ts'
+import { ConfigResource } from '../../src/index.ts'
 import { brokerConfigs } from '../../src/operations/configs/broker-configs.ts'
 import type { ConfigDefinitions } from '../../src/operations/configs/config-type.ts'
+import { explainConfig } from '../../src/operations/configs/explain-config.ts'
 import { clientMetricsConfigs, groupConfigs } from '../../src/operations/configs/group-configs.ts'
 import { topicConfigs } from '../../src/operations/configs/topic-configs.ts'
 
@@ -26,9 +28,22 @@ function tableOf(definitions: ConfigDefinitions): string {
     .join('\n')
 }
 
+/** One row for each reason why configs of a kind have no effect. */
+function rowsWithoutEffect(kind: string, resourceType: number, definitions: ConfigDefinitions): string {
+  const ignored = [...definitions.keys()].toSorted().flatMap((name) => {
+    const { warning } = explainConfig({ resourceType, resourceName: '' }, name)
+    return warning === undefined ? [] : [{ name, reason: warning.split('no effect: ')[1]! }]
+  })
+  return Array.from(
+    Map.groupBy(ignored, ({ reason }) => reason),
+    ([reason, same]) =>
+      `| ${kind} | ${same.map(({ name }) => `\`${name}\``).join(', ')} | ${reason[0]!.toUpperCase()}${reason.slice(1)} |`,
+  ).join('\n')
+}
+
 const reference = `# Topic, broker and group configs
 
-The configs that \`incrementalAlterConfigs\` accepts, as in Apache Kafka 4.1. The controller stores all of them; [Replication and storage](../replication.md#retention-and-compaction) lists those that brokers apply. Generated from the sources by \`REWRITE=1 node packages/controller/test/configs/reference.test.ts\`.
+The configs that \`incrementalAlterConfigs\` accepts, as in Apache Kafka 4.1. The controller stores all of them, but [some have no effect](#configs-without-effect). Generated from the sources by \`REWRITE=1 node packages/controller/test/configs/reference.test.ts\`.
 
 ## Topics
 
@@ -38,7 +53,7 @@ ${tableOf(topicConfigs)}
 
 ## Brokers
 
-For one broker, or for all of them under an empty name. Other names are stored without validation, for broker plugins.
+For one broker, or for all of them under an empty name. Other names are stored without validation. Unless it is set, \`default.replication.factor\` is the number of brokers, at most 3, on nodes of \`quorate start\`.
 
 ${tableOf(brokerConfigs)}
 
@@ -49,6 +64,20 @@ ${tableOf(groupConfigs)}
 ## Client metrics subscriptions
 
 ${tableOf(clientMetricsConfigs)}
+
+## Configs without effect
+
+These are accepted so that Kafka's tools and provisioners work. The \`quorate\` commands and \`startKafka\` warn when one is set. Kafka's protocol has no warnings, so a broker logs one instead, and DescribeConfigs says "No effect" in the config's documentation.
+
+| Of | Configs | Why |
+| --- | --- | --- |
+${rowsWithoutEffect('Topic', ConfigResource.topic, topicConfigs)}
+${rowsWithoutEffect('Broker', ConfigResource.broker, brokerConfigs)}
+${rowsWithoutEffect('Group', ConfigResource.group, groupConfigs)}
+${rowsWithoutEffect('Client metrics', ConfigResource.clientMetrics, clientMetricsConfigs)}
+| Broker | Any name that is not listed above, such as \`leader.replication.throttled.rate\` | There are no broker plugins and no replication throttles |
+| One broker | Every config other than the four \`max.connection\` limits | It applies only when it is set for the whole cluster |
+| Topic, broker | \`max.message.bytes\` and \`message.max.bytes\` above 8 MiB | Larger batches are refused |
 `
 
 t.test('the config reference matches the sources', async (t) => {

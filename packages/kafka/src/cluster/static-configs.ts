@@ -46,6 +46,14 @@ export function staticConfigs(
     config('group.min.session.timeout.ms', 'INT', settings.groupMinSessionTimeoutMs),
     config('group.max.session.timeout.ms', 'INT', settings.groupMaxSessionTimeoutMs),
     config('group.max.size', 'INT', settings.groupMaxSize),
+    ...(
+      [
+        ['max.connections', 'INT', settings.maxConnections],
+        ['max.connections.per.ip', 'INT', settings.maxConnectionsPerIp],
+        ['max.connections.per.ip.overrides', 'STRING', settings.maxConnectionsPerIpOverrides],
+        ['max.connection.creation.rate', 'INT', settings.maxConnectionCreationRate],
+      ] as const
+    ).flatMap(([name, type, value]) => (value === undefined ? [] : [config(name, type, value)])),
   ]
 }
 

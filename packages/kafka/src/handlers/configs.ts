@@ -9,7 +9,9 @@ import {
 import type { KafkaResponse } from '@quorate/kafka-protocol/codec'
 import { AlterConfigs, DescribeConfigs, IncrementalAlterConfigs } from '@quorate/kafka-protocol/messages'
 import type { Image } from '@quorate/store'
-import { staticConfigs, staticSource } from '../cluster/static-configs.ts'
+import { ConfigEntries } from '../cluster/config-entries.ts'
+import { warnOfIgnoredConfigs } from '../cluster/config-warnings.ts'
+import { staticConfigs } from '../cluster/static-configs.ts'
 import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
 import { type Call, serve, type Services } from './handler.ts'
 
@@ -17,20 +19,6 @@ interface Resource {
   readonly resourceType: number
   readonly resourceName: string
 }
-
-/** Config types, indexed by their number in the protocol. */
-const configTypes = [
-  undefined,
-  'BOOLEAN',
-  'STRING',
-  'INT',
-  'SHORT',
-  'LONG',
-  'DOUBLE',
-  'LIST',
-  'CLASS',
-  'PASSWORD',
-]
 
 /** The description of a resource is hundreds of times larger than its name. */
 const maxDescribedResources = 10_000
@@ -57,10 +45,15 @@ function configsOf(
   image: Image<Controller>,
   resource: Resource,
   keys: readonly string[],
-  { broker, settings, logDir }: Services,
+  { broker, settings, defaultReplicationFactor, logDir }: Services,
 ): readonly DescribedConfig[] | Failure {
   const { resourceType, resourceName } = resource
-  const stored = describe(image, resource, keys)
+  const stored = describe(
+    image,
+    resource,
+    keys,
+    Math.max(1, Math.min(defaultReplicationFactor, image.brokers.size)),
+  )
   if (isFailure(stored) || resourceType !== ConfigResource.broker || resourceName === '') return stored
   if (Number(resourceName) !== broker.id)
     return failure(
@@ -77,42 +70,45 @@ function configsOf(
 
 export const describeConfigs = serve(DescribeConfigs, async (request, call, services) => {
   const image = await services.controller.currentImage()
-  const entry = ({ name, value, source, isSensitive, synonyms, type }: DescribedConfig) => ({
-    name,
-    value,
-    readOnly: source === staticSource,
-    configSource: source,
-    isSensitive,
-    synonyms: request.includeSynonyms ? synonyms : [],
-    configType: configTypes.indexOf(type),
-    documentation: null,
-  })
+  const entries = new ConfigEntries(request)
   const results: NonNullable<KafkaResponse<typeof DescribeConfigs>['results']>[number][] = []
-  for (const { configurationKeys: keys, ...resource } of request.resources) {
+  // A resource that is named again is described once, with all the keys that were asked for.
+  for (const same of Map.groupBy(request.resources, keyOf).values()) {
+    const { configurationKeys: _, ...resource } = same[0]!
+    const lists = same.map(({ configurationKeys }) => configurationKeys ?? [])
+    const keys = lists.some((list) => list.length === 0) ? [] : [...new Set(lists.flat())]
     const configs =
       (results.length < maxDescribedResources ? undefined : tooManyResources) ??
       denial(call, 'describeConfigs', resource) ??
-      configsOf(image, resource, keys ?? [], services)
-    results.push({ ...resource, ...statusOf(configs), configs: isFailure(configs) ? [] : configs.map(entry) })
+      configsOf(image, resource, keys, services)
+    results.push({
+      ...resource,
+      ...statusOf(configs),
+      configs: isFailure(configs) ? [] : configs.map((config) => entries.of(resource, config)),
+    })
     if (results.length % resourcesPerTurn === 0) await afterOthers()
   }
   return { results }
 })
 
-export const alterConfigs = serve(AlterConfigs, async ({ resources, validateOnly }, call, { controller }) => {
-  const results = await controller.forwardEach(
-    call,
-    resources,
-    (resource) => denial(call, 'alterConfigs', resource),
-    async (execute, accepted) =>
-      inOrderOf(accepted, await execute.legacyAlterConfigs({ resources: accepted, validateOnly })),
-  )
-  return responseOf(resources, results)
-})
+export const alterConfigs = serve(
+  AlterConfigs,
+  async ({ resources, validateOnly }, call, { controller, logger }) => {
+    const results = await controller.forwardEach(
+      call,
+      resources,
+      (resource) => denial(call, 'alterConfigs', resource),
+      async (execute, accepted) =>
+        inOrderOf(accepted, await execute.legacyAlterConfigs({ resources: accepted, validateOnly })),
+    )
+    if (!validateOnly) warnOfAccepted(resources, results, logger)
+    return responseOf(resources, results)
+  },
+)
 
 export const incrementalAlterConfigs = serve(
   IncrementalAlterConfigs,
-  async (request, call, { controller }) => {
+  async (request, call, { controller, logger }) => {
     const { resources, validateOnly } = request
     const results = await controller.forwardEach(
       call,
@@ -121,9 +117,19 @@ export const incrementalAlterConfigs = serve(
       async (execute, accepted) =>
         inOrderOf(accepted, await execute.incrementalAlterConfigs({ resources: accepted, validateOnly })),
     )
+    if (!validateOnly) warnOfAccepted(resources, results, logger)
     return responseOf(resources, results)
   },
 )
+
+function warnOfAccepted(
+  resources: readonly (Resource & { readonly configs: Parameters<typeof warnOfIgnoredConfigs>[1] })[],
+  results: readonly unknown[],
+  logger: Services['logger'],
+): void {
+  for (const [index, resource] of resources.entries())
+    if (!isFailure(results[index])) warnOfIgnoredConfigs(resource, resource.configs, logger)
+}
 
 /** The controller returns one result for a resource that is named twice. */
 function inOrderOf(resources: readonly Resource[], results: readonly Resource[]): Resource[] {

@@ -43,6 +43,7 @@ export interface Services {
   readonly quotas: ByteQuotas
   readonly traffic: Traffic
   readonly settings: Settings
+  readonly defaultReplicationFactor: number
   /** Where the partitions are stored, as DescribeLogDirs reports it. */
   readonly logDir: string
   /** Limits repeated messages, since clients can cause them at will. */

@@ -1,3 +1,4 @@
+import { statfs } from 'node:fs/promises'
 import { topicNamed } from '@quorate/controller'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import {
@@ -8,7 +9,7 @@ import {
 } from '@quorate/kafka-protocol/messages'
 import { offsetsTopic } from '../cluster/topic-creator.ts'
 import { codeOf, type Failure, failure, isFailure } from '../failure.ts'
-import { serve } from './handler.ts'
+import { serve, type Services } from './handler.ts'
 import { catchUpFor, topicIdFor } from './topic-lookup.ts'
 
 const firstVersionWithOffsetNotAvailable = 5
@@ -104,27 +105,58 @@ export const deleteRecords = serve(DeleteRecords, async (request, call, services
   return { topics: await Promise.all(request.topics.map(deleteFrom)) }
 })
 
-export const describeLogDirs = serve(DescribeLogDirs, (request, { access }, { store, replicas, logDir }) => {
-  const denied = access.denial('describe', 'cluster')
-  if (denied !== undefined) return { errorCode: codeOf(denied) }
-  const { image } = store
-  const wanted =
-    request.topics ??
-    Array.from(image.topics, ({ name, topicId }) => ({
-      topic: name,
-      partitions: Array.from({ length: image.partitions.rows.count(topicId) }, (_, index) => index),
-    }))
-  const topics = wanted.map(({ topic: name, partitions }) => {
-    const topicId = topicNamed(image, name)?.topicId ?? ''
+export const describeLogDirs = serve(
+  DescribeLogDirs,
+  async (request, { access }, { store, replicas, logDir, logger }) => {
+    const denied = access.denial('describe', 'cluster')
+    if (denied !== undefined) return { errorCode: codeOf(denied) }
+    const { image } = store
+    const wanted =
+      request.topics ??
+      Array.from(image.topics, ({ name, topicId }) => ({
+        topic: name,
+        partitions: Array.from({ length: image.partitions.rows.count(topicId) }, (_, index) => index),
+      }))
+    const topics = Array.from(
+      Map.groupBy(wanted, ({ topic }) => topic),
+      ([name, same]) => {
+        const partitions = [...new Set(same.flatMap((one) => one.partitions))]
+        const topicId = topicNamed(image, name)?.topicId ?? ''
+        return {
+          name,
+          partitions: partitions.flatMap((partitionId) => {
+            const status = replicas.status({ topicId, partitionId })
+            if (status === undefined) return []
+            const offsetLag = Math.max(0, status.highWatermark - status.logEndOffset)
+            return [{ partitionIndex: partitionId, partitionSize: status.sizeBytes, offsetLag }]
+          }),
+        }
+      },
+    )
     return {
-      name,
-      partitions: partitions.flatMap((partitionId) => {
-        const status = replicas.status({ topicId, partitionId })
-        if (status === undefined) return []
-        const offsetLag = Math.max(0, status.highWatermark - status.logEndOffset)
-        return [{ partitionIndex: partitionId, partitionSize: status.sizeBytes, offsetLag }]
-      }),
+      results: [
+        {
+          logDir,
+          ...(await spaceOf(logDir, logger)),
+          topics: topics.filter(({ partitions }) => partitions.length > 0),
+        },
+      ],
     }
-  })
-  return { results: [{ logDir, topics: topics.filter(({ partitions }) => partitions.length > 0) }] }
-})
+  },
+)
+
+/** The size of a directory's file system. Without it, the response has -1 for unknown. */
+async function spaceOf(
+  logDir: string,
+  logger: Services['logger'],
+): Promise<{ totalBytes?: number; usableBytes?: number }> {
+  if (logDir === 'memory') return {}
+  try {
+    const { bsize, blocks, bavail } = await statfs(logDir)
+    const bytes = (count: number): number => Math.min(count * bsize, Number.MAX_SAFE_INTEGER)
+    return { totalBytes: bytes(blocks), usableBytes: bytes(bavail) }
+  } catch (err) {
+    logger.warn({ err, logDir }, 'cannot read the size of the log directory')
+    return {}
+  }
+}

@@ -1,6 +1,13 @@
-import { ConfigResource, describeConfigs } from '@quorate/controller'
+import {
+  ConfigResource,
+  type ControllerImage,
+  describeConfigs,
+  foldRecords,
+  topicNamed,
+} from '@quorate/controller'
 import { zeroUuid } from '@quorate/kafka-protocol/codec'
 import { CreatePartitions, CreateTopics, DeleteTopics } from '@quorate/kafka-protocol/messages'
+import { warnOfIgnoredConfigs } from '../cluster/config-warnings.ts'
 import { offsetsTopic } from '../cluster/topic-creator.ts'
 import { codeOf, type Failure, failure, isFailure, statusOf, throttleTimeOf } from '../failure.ts'
 import { type Call, serve, type Services } from './handler.ts'
@@ -16,20 +23,45 @@ export const createTopics = serve(CreateTopics, async ({ topics, validateOnly },
   return {
     throttleTimeMs: throttleTimeOf(results),
     topics: Array.from(results, (result, index) => {
-      const { name } = topics[index]!
+      const { name, configs } = topics[index]!
       if (isFailure(result)) return { name, ...statusOf(result) }
+      if (!validateOnly)
+        warnOfIgnoredConfigs(
+          { resourceType: ConfigResource.topic, resourceName: name },
+          configs,
+          services.logger,
+        )
       const denied = call.access.allows('describeConfigs', 'topic', name)
         ? undefined
         : failure('TOPIC_AUTHORIZATION_FAILED', 'the configs may not be described')
       const created = { name, errorMessage: null, topicId: validateOnly ? zeroUuid : result.topicId }
       if (denied !== undefined) return { ...created, topicConfigErrorCode: codeOf(denied) }
-      return { ...result, ...created, configs: configsOf(name, services) }
+      const { image } = services.store
+      return {
+        ...result,
+        ...created,
+        configs: configsOf(name, validateOnly ? withTopic(image, name, configs) : image),
+      }
     }),
   }
 })
 
-function configsOf(resourceName: string, { store }: Services) {
-  const configs = describeConfigs(store.image, { resourceType: ConfigResource.topic, resourceName })
+/** The image as it would be after a topic's creation. */
+function withTopic(
+  image: ControllerImage,
+  resourceName: string,
+  configs: readonly { readonly name: string; readonly value: string | null }[],
+): ControllerImage {
+  if (topicNamed(image, resourceName) !== undefined) return image
+  const resource = { type: 'ConfigRecord', resourceType: ConfigResource.topic, resourceName } as const
+  return foldRecords(image, [
+    { type: 'TopicRecord', topicId: zeroUuid, name: resourceName },
+    ...configs.flatMap(({ name, value }) => (value === null ? [] : [{ ...resource, name, value }])),
+  ]).image
+}
+
+function configsOf(resourceName: string, image: ControllerImage) {
+  const configs = describeConfigs(image, { resourceType: ConfigResource.topic, resourceName })
   if (isFailure(configs)) return []
   return configs.map(({ name, value, source, isSensitive }) => ({
     name,

@@ -28,7 +28,7 @@ export const describeClientQuotas = serve(
   },
 )
 
-export const alterClientQuotas = serve(AlterClientQuotas, async (request, call, { controller }) => {
+export const alterClientQuotas = serve(AlterClientQuotas, async (request, call, { controller, logger }) => {
   const denied = call.access.denial('alterConfigs', 'cluster')
   // The Java client sends NaN as the value of a removal.
   const entries = request.entries.map(({ entity, ops }) => ({
@@ -42,6 +42,10 @@ export const alterClientQuotas = serve(AlterClientQuotas, async (request, call, 
     (execute, accepted) =>
       execute.alterClientQuotas({ entries: accepted, validateOnly: request.validateOnly }),
   )
+  for (const [index, { ops }] of entries.entries())
+    for (const { key, remove } of request.validateOnly || isFailure(results[index]) ? [] : ops)
+      if (!remove && (key === 'request_percentage' || key === 'connection_creation_rate'))
+        logger.warn({ quota: key }, `${key} has no effect: this quota is not enforced`)
   return { entries: Array.from(entries, ({ entity }, index) => ({ entity, ...statusOf(results[index]) })) }
 })
 

@@ -4,6 +4,7 @@ import { ServerError } from '../errors.ts'
 import { renderTable } from '../render/table.ts'
 import { chunks } from './chunks.ts'
 import { pages } from '../client/pages.ts'
+import { configWarnings } from './config-warnings.ts'
 import type { Controllers } from './controllers.ts'
 import { nameOf } from './names.ts'
 import { refusalFields, refusalOf } from './outcome.ts'
@@ -156,6 +157,13 @@ export function configKindOf(word: string): ConfigKind {
     'USAGE',
     `unknown resource type "${word}"`,
     `Use one of ${Object.keys(configKinds).join(', ')}`,
+  )
+}
+
+/** The warnings about changes that were accepted but have no effect. */
+export function changeWarnings(changes: z.output<typeof configChangesOutput>): string[] {
+  return changes.flatMap(({ kind, name, set }) =>
+    configWarnings(configKinds[kind], name, Object.entries(set)),
   )
 }
 

@@ -63,6 +63,14 @@ export async function changeQuotas(
   }))
 }
 
+/** The warnings about quotas that were stored but are not enforced. */
+export function quotaWarnings(changed: ShownQuotas): string[] {
+  return changed
+    .flatMap(({ quotas }) => Object.keys(quotas))
+    .filter((key) => key === 'request_percentage' || key === 'connection_creation_rate')
+    .map((key) => `${key} has no effect: this quota is not enforced`)
+}
+
 /** One line a quota. */
 export function quotasTable(all: ShownQuotas): string {
   const rows = all

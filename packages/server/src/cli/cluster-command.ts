@@ -44,6 +44,8 @@ export interface ResultView<Result> {
   readonly view: (result: Result) => string
   /** The items that may have been refused. @default the result, or its elements if it is a list */
   readonly outcomes?: (result: Result) => readonly Outcome[]
+  /** Warnings about a result of which nothing was refused, given the command's arguments. */
+  readonly warnings?: (result: Result, ...given: never[]) => readonly string[]
   /** Throws if the printed result is a failure. */
   readonly check?: (result: Result) => void
 }
@@ -55,7 +57,7 @@ export interface ResultView<Result> {
 export function requestAction<Result>(
   terminal: Terminal,
   ask: (client: ClusterClient, ...given: never[]) => Promise<Result>,
-  { view, check, outcomes = (result) => [result].flat() as readonly Outcome[] }: ResultView<Result>,
+  { view, check, warnings, outcomes = (result) => [result].flat() as readonly Outcome[] }: ResultView<Result>,
 ): (...given: readonly unknown[]) => Promise<void> {
   return (...everything) => {
     // Commander passes the command itself after the options.
@@ -69,6 +71,7 @@ export function requestAction<Result>(
       const text = json ? JSON.stringify(result, undefined, 2) : isNothing ? '' : view(result)
       for (const line of json ? [text] : text.split('\n')) if (line !== '') terminal.print(line)
       failIfRefused(all)
+      for (const warning of warnings?.(result, ...(given as never[])) ?? []) terminal.warn?.(warning)
       check?.(result)
     })
   }

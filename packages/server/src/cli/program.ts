@@ -1,5 +1,6 @@
 import { Argument, Command } from 'commander'
 import { ServerError } from '../errors.ts'
+import { escapeControls } from '../render/escape.ts'
 import { version } from '../version.ts'
 import { addAccessCommands } from './commands/access.ts'
 import { addBackupCommands } from './commands/backup.ts'
@@ -23,7 +24,7 @@ import { escaping, type Terminal } from './terminal.ts'
  *
  * Whatever goes wrong ends as one line for `fail`, `error CODE: what. What to do.`, and an exit code other than 0.
  *
- * @param fail takes that line; it belongs on standard error
+ * @param fail takes that line, and warnings; they belong on standard error
  * @returns the exit code: 0 on success, 2 for a usage error, 130 when interrupted, 1 for any other failure
  */
 export async function runProgram(
@@ -32,7 +33,10 @@ export async function runProgram(
   fail: (line: string) => void,
 ): Promise<number> {
   try {
-    await buildProgram(escaping(terminal)).parseAsync([...fromKafkaHabits(argv)], { from: 'user' })
+    const warn = (text: string): void => fail(`warning: ${escapeControls(text)}`)
+    await buildProgram({ ...escaping(terminal), warn }).parseAsync([...fromKafkaHabits(argv)], {
+      from: 'user',
+    })
     return 0
   } catch (error) {
     const isInterrupted = terminal.signal.aborted && error === terminal.signal.reason

@@ -22,6 +22,8 @@ export interface Terminal {
   writeLog(line: string): void
   /** Notifies the parent process. */
   announce(message: ReadyMessage): void
+  /** Writes a warning to standard error. `runProgram` supplies it. */
+  readonly warn?: (text: string) => void
   /** Shows progress, replacing the previous report. Absent if standard error is not a terminal. */
   readonly report?: (text: string) => void
   /** Prompts without echo. Absent if standard input is not a terminal. */

@@ -1,4 +1,4 @@
-import { type Logger, silentLogger } from '@quorate/base'
+import { type Logger, warningLogger } from '@quorate/base'
 import { type KafkaSettings, kafkaSettings } from '@quorate/kafka'
 import type { TlsOptions } from '@quorate/transport-tcp'
 import { z } from 'zod'
@@ -48,7 +48,7 @@ export interface StartKafkaOptions {
   readonly settings?: KafkaSettings
   /** Intervals and limits of replication, retention and compaction. */
   readonly replication?: NodeKafkaOptions['replication']
-  /** Any pino logger fits, and so does `console`. @default nothing is logged */
+  /** Any pino logger fits, and so does `console`. @default nothing is logged, but a config without effect causes a process warning */
   readonly logger?: Logger
 }
 
@@ -93,7 +93,7 @@ const schema = z
       .transform((given): z.input<typeof kafkaSettings> => ({ ...testSettings, ...given }))
       .pipe(kafkaSettings),
     replication: object<NonNullable<NodeKafkaOptions['replication']>>().default({}),
-    logger: object<Logger>().default(silentLogger),
+    logger: object<Logger>().default(() => warningLogger(['CONFIG_WITHOUT_EFFECT'])),
   })
   .refine(({ users, superUsers }) => users !== undefined || superUsers === undefined, {
     error: 'requires `users`: ACLs need authenticated clients',

@@ -2,6 +2,7 @@ import { pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
 import { ConfigOperation, ConfigResource, type Controller, ScramMechanism } from '@quorate/controller'
 import type { Store } from '@quorate/store'
+import { configWarnings, topicWarnings } from '../admin/config-warnings.ts'
 import { RefusedError } from '../errors.ts'
 import type { ClusterOptions } from './options.ts'
 
@@ -14,7 +15,7 @@ const hashes = [
 /** Writes the configs, users and topics of the options to a running cluster. @throws RefusedError with Kafka's code */
 export async function seedCluster(
   { execute }: Store<Controller>,
-  { configs, users = {}, topics }: ClusterOptions,
+  { configs, users = {}, topics, logger }: ClusterOptions,
 ): Promise<void> {
   const changes = entriesOf(configs).map(({ name, value }) => ({
     name,
@@ -39,6 +40,11 @@ export async function seedCluster(
     })
     assertAccepted(`create topic ${topic.name}`, ...created.topics)
   }
+  for (const warning of [
+    ...configWarnings(ConfigResource.broker, '', Object.entries(configs)),
+    ...topicWarnings(topics),
+  ])
+    logger.warn({ code: 'CONFIG_WITHOUT_EFFECT' }, warning)
 }
 
 function entriesOf(configs: ClusterOptions['configs']): { name: string; value: string }[] {

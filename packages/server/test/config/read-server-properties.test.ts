@@ -80,6 +80,13 @@ t.test('TLS 1.2 and the lifetime of logins are translated', async (t) => {
   t.match(parse(`${key}=60000`).notices[0], key, 'without SASL it is named as ignored')
 })
 
+t.test('connection limits are translated, and a batch size that cannot be honoured is named', async (t) => {
+  const limits = ['max.connections=100', 'max.connections.per.ip=5', 'max.connections.per.ip.overrides=a:9']
+  const { config, notices } = parse(...limits, 'message.max.bytes=15728640')
+  t.has(config.kafka, { maxConnections: 100, maxConnectionsPerIp: 5, maxConnectionsPerIpOverrides: 'a:9' })
+  t.match(notices, [/^(?!.*max\.connections)/, 'f:22: message.max.bytes has no effect above 8388608'])
+})
+
 t.test('with three controllers, the offsets topic waits for three brokers', async (t) => {
   const replicas = (...lines: string[]) =>
     parse('offsets.topic.replication.factor=', ...lines).config.kafka!.offsetsTopicReplicationFactor

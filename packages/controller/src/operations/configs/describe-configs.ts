@@ -44,11 +44,13 @@ type Described = Pick<Image<typeof cluster>, 'configs' | 'topics'>
  * only those that are set.
  *
  * @param names - restricts the result to these configs; an empty list means all, as in Kafka
+ * @param defaultReplicationFactor - what a new topic gets while `default.replication.factor` is unset
  */
 export function describeConfigs(
   image: Described,
   resource: Resource,
   names?: readonly string[],
+  defaultReplicationFactor = 1,
 ): readonly DescribedConfig[] | Failure {
   const { resourceType, resourceName } = resource
   const definitions = definitionsOf.get(resourceType)
@@ -65,7 +67,7 @@ export function describeConfigs(
   const known = isCluster ? own.keys() : new Set([...definitions.keys(), ...own.keys()])
   return Array.from(known)
     .filter((name) => names === undefined || names.length === 0 || names.includes(name))
-    .map((name) => describe(image, resource, name, own.get(name)))
+    .map((name) => describe(image, resource, name, own.get(name), defaultReplicationFactor))
 }
 
 /** Whether a config's values are hidden: passwords, and configs that Kafka does not define. */
@@ -79,8 +81,13 @@ function describe(
   { resourceType, resourceName }: Resource,
   name: string,
   own: string | undefined,
+  defaultReplicationFactor: number,
 ): DescribedConfig {
-  const definition = definitionsOf.get(resourceType)!.get(name)
+  const known = definitionsOf.get(resourceType)!.get(name)
+  const definition =
+    known && name === 'default.replication.factor'
+      ? { ...known, default: String(defaultReplicationFactor) }
+      : known
   const isSensitive = isSecret(resourceType, name)
   const shown = (value: string | null): string | null =>
     isSensitive || value === null ? null : asRead(definition!.type, value)

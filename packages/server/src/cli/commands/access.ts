@@ -3,7 +3,13 @@ import type { Terminal } from '../terminal.ts'
 import type { AclOptions } from '../../admin/acl-options.ts'
 import { aclsTable, addAcls, listAcls, removeAcls } from '../../admin/acls.ts'
 import { pairsOf } from '../../admin/names.ts'
-import { changeQuotas, listQuotas, type QuotaOptions, quotasTable } from '../../admin/quotas.ts'
+import {
+  changeQuotas,
+  listQuotas,
+  type QuotaOptions,
+  quotasTable,
+  quotaWarnings,
+} from '../../admin/quotas.ts'
 import {
   listUsers,
   type Mechanism,
@@ -124,7 +130,7 @@ function addQuotaCommands(quotas: Command, terminal: Terminal): void {
         terminal,
         (client, given: readonly string[], options: QuotaOptions) =>
           changeQuotas(client, options, { set: pairsOf(given) }),
-        { view },
+        { view, warnings: quotaWarnings },
       ),
     )
   withEntity(clusterCommand(quotas.command('remove')))

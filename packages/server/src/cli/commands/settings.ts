@@ -3,6 +3,7 @@ import type { Terminal } from '../terminal.ts'
 import { ServerError } from '../../errors.ts'
 import {
   changeConfigs,
+  changeWarnings,
   configChangesTable,
   configKindOf,
   configsTable,
@@ -71,7 +72,7 @@ function addConfigCommands(configs: Command, terminal: Terminal): void {
             dryRun: options.dryRun ?? false,
           })
         },
-        { view: configChangesTable },
+        { view: configChangesTable, warnings: changeWarnings },
       ),
     )
   withEntity(clusterCommand(configs.command('unset')))

@@ -5,6 +5,7 @@ import { readTopicsFile } from '../../topics/topics-file.ts'
 import { carryOut, failIfImpossible, planApply } from '../../admin/apply/apply-topics.ts'
 import { appliedOf, planLines } from '../../admin/apply/output.ts'
 import { isDone } from '../../admin/apply/plan.ts'
+import { topicWarnings } from '../../admin/config-warnings.ts'
 import { pairsOf } from '../../admin/names.ts'
 import type { Outcome } from '../../admin/outcome.ts'
 import { createTopic, deleteTopics, growTopic, listTopics } from '../../admin/topics.ts'
@@ -54,6 +55,8 @@ export function addTopicCommands(program: Command, terminal: Terminal): void {
             configs: Object.fromEntries(pairsOf(config)),
           }),
         {
+          warnings: (_, name: string, { config = [] }: CreateOptions) =>
+            topicWarnings([{ name, configs: Object.fromEntries(pairsOf(config)) }]),
           view: (created) =>
             linesOf(created, ({ name, size }) => {
               const { partitions, replicationFactor } = size!
@@ -111,6 +114,7 @@ async function apply(
   await withClient(options, terminal, async (client) => {
     const plan = await planApply(client, file, { prune, reassign }, report)
     if (!json) for (const line of planLines(plan, file)) terminal.print(line)
+    for (const warning of topicWarnings(file.topics)) terminal.warn?.(warning)
     if (!dryRun && !isDone(plan)) {
       await carryOut(client, plan, report)
       if (!json) terminal.print('done')

@@ -1,3 +1,5 @@
+import { ConfigResource } from '@quorate/controller'
+import { configWarnings } from '../../admin/config-warnings.ts'
 import { joinAddress, splitAddress } from '../address.ts'
 import { address, type Config, configSchema, findInconsistency } from '../schema.ts'
 import { suspectValues } from '../suspect-values.ts'
@@ -90,7 +92,10 @@ export function parseServerProperties(text: string, name: string): ServerPropert
   })
   const topicDefaults = readTopicDefaults(file)
   refuseUnreadSecurity(file, listeners)
-  return { config, notices: notices(file), topicDefaults }
+  const capped = topicDefaults.flatMap(({ name: key, value }) =>
+    configWarnings(ConfigResource.broker, '', [[key, value]]).map((warning) => file.at(key, warning)),
+  )
+  return { config, notices: [...notices(file), ...capped], topicDefaults }
 }
 
 function numbers(
@@ -152,6 +157,11 @@ function quorum(file: Properties, nodeId: number, own: Listener | undefined): ob
 }
 
 function kafkaSection(file: Properties, clients: readonly Listener[], controllerCount: number): object {
+  if (file.integer('max.connections.per.ip') === 0)
+    throw file.invalid(
+      'max.connections.per.ip',
+      "cannot be 0: an allowlist would not cover the node's own listener",
+    )
   const retentionMinutes = file.integer('offsets.retention.minutes')
   return {
     ...numbers(file, kafkaNumbers),

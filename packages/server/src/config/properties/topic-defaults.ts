@@ -12,6 +12,7 @@ const keys: Readonly<Record<string, { readonly pattern: RegExp; readonly expecte
   'default.replication.factor': positive,
   'min.insync.replicas': positive,
   'unclean.leader.election.enable': { pattern: /^(?:true|false)$/i, expected: 'true or false' },
+  'producer.id.expiration.ms': positive,
   'message.max.bytes': integer,
   'compression.type': {
     pattern: /^(?:producer|uncompressed|gzip|snappy|lz4|zstd)$/,
