@@ -5,6 +5,7 @@
  */
 export { assignedTopics } from './coordinator/group-reader.ts'
 export type { AssignedTopic, GroupDescription, GroupReader } from './coordinator/group-reader.ts'
+export type { FaultInjector } from './faults.ts'
 export { openKafkaServer } from './kafka-server.ts'
 export type { KafkaServer } from './kafka-server.ts'
 export type { KafkaListenerOptions } from './listener/listener.ts'

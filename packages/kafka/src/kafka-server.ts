@@ -1,4 +1,4 @@
-import { limitRepeats, type Logger, sleep } from '@quorate/base'
+import { errorCode, limitRepeats, type Logger, sleep } from '@quorate/base'
 import type { Broker, EndPoint } from '@quorate/broker'
 import { type HandledApi, type RpcContext, RpcError } from '@quorate/transport'
 import { ControllerLink } from './cluster/controller-link.ts'
@@ -7,6 +7,7 @@ import { ProducerIds } from './cluster/producer-ids.ts'
 import { TopicCreator } from './cluster/topic-creator.ts'
 import { GroupCoordinator } from './coordinator/group-coordinator.ts'
 import { type GroupReader, groupReader } from './coordinator/group-reader.ts'
+import { withFaults } from './faults.ts'
 import { handlers } from './handlers/all-handlers.ts'
 import { ClientCall } from './handlers/client-call.ts'
 import type { Call, Handler, Services } from './handlers/handler.ts'
@@ -80,7 +81,7 @@ class Server implements KafkaServer {
   }
 
   async listen(): Promise<void> {
-    const { listeners, store, clock } = this.#options
+    const { listeners, store, faults, clock } = this.#options
     const limits = clientLimits({
       ...this.#options,
       broker: () => this.#services?.broker,
@@ -88,7 +89,9 @@ class Server implements KafkaServer {
     })
     const shared = { features: () => featuresOf(store), limits, clock, logger: this.#logger }
     for (const listener of listeners) {
-      const bound = handlers.map((handler) => this.#bind(handler, listener.name))
+      const bound = handlers.map((handler) =>
+        this.#bind(faults ? withFaults(handler, faults) : handler, listener.name),
+      )
       this.#listeners.push(await openListener(listener, { ...shared, handlers: bound }))
     }
   }
@@ -97,7 +100,7 @@ class Server implements KafkaServer {
     const { replicas } = broker
     if (replicas === undefined) throw new TypeError('serve: the broker must be opened with `replication`')
     if (this.#services !== undefined) throw new TypeError('serve: this server has a broker already')
-    const { store, settings, logDir, clock, random } = this.#options
+    const { store, settings, defaultReplicationFactor, logDir, clock, random } = this.#options
     const logger = this.#logger
     const controller = new ControllerLink(store, clock)
     this.#services = {
@@ -111,6 +114,7 @@ class Server implements KafkaServer {
       quotas: new ByteQuotas(store, clock),
       traffic: this.traffic,
       settings,
+      defaultReplicationFactor,
       logDir,
       logger,
       clock,
@@ -141,7 +145,17 @@ class Server implements KafkaServer {
       services.broker.throwIfNotServing()
       const beganMs = clock.now()
       try {
-        return await handler.handle(request, this.#callOf(handler, listener, header, context), services)
+        const response = await handler.handle(
+          request,
+          this.#callOf(handler, listener, header, context),
+          services,
+        )
+        this.traffic.countFailures(handler.table.name, response)
+        return response
+      } catch (error) {
+        // With acks=0, a failure closes the connection.
+        if (errorCode(error) === 'KAFKA_PRODUCE_FAILED') this.traffic.failedProduceRequests += 1
+        throw error
       } finally {
         requests.count += 1
         requests.totalTimeMs += clock.now() - beganMs

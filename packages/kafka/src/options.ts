@@ -22,6 +22,7 @@ import type { Store } from '@quorate/store'
 import type { LoginMechanism } from '@quorate/transport'
 import type { TlsOptions } from '@quorate/transport-tcp'
 import { z } from 'zod'
+import type { FaultInjector } from './faults.ts'
 import type { KafkaListenerOptions } from './listener/listener.ts'
 import type { KafkaAuthorization } from './security/access.ts'
 import { type KafkaSettings, kafkaSettings, type Settings } from './settings.ts'
@@ -35,8 +36,12 @@ export interface KafkaServerOptions {
   /** @default every authenticated client may do everything */
   readonly authorization?: KafkaAuthorization
   readonly settings?: KafkaSettings
-  /** The directory that DescribeLogDirs reports. @default 'memory' */
+  /** The controllers' setting of this name, which DescribeConfigs reports. @default 1 */
+  readonly defaultReplicationFactor?: number
+  /** The directory that DescribeLogDirs reports, with the size of its file system. @default 'memory' */
   readonly logDir?: string
+  /** For tests of clients: delays requests or makes them fail. @default none */
+  readonly faults?: FaultInjector
   /** Any pino logger fits. @default silentLogger */
   readonly logger?: Logger
   /** @default systemClock */
@@ -46,7 +51,8 @@ export interface KafkaServerOptions {
 }
 
 /** {@link KafkaServerOptions} with every default filled in. */
-export interface ParsedOptions extends Required<Omit<KafkaServerOptions, 'authorization'>> {
+export interface ParsedOptions extends Required<Omit<KafkaServerOptions, 'authorization' | 'faults'>> {
+  readonly faults?: FaultInjector
   readonly authorization?: KafkaAuthorization
   readonly settings: Settings
 }
@@ -73,7 +79,9 @@ const optionsCheck = onlyFields({
   ),
   authorization: optional(withMethods<KafkaAuthorization>('isAllowed', 'isAllowedSomewhere')),
   settings: withDefault(object<KafkaSettings>(), {}),
+  defaultReplicationFactor: withDefault(integer(1), 1),
   logDir: withDefault(text(4_096), 'memory'),
+  faults: optional(callable<FaultInjector>()),
   logger: loggerOption,
   clock: withDefault(withMethods<Clock>('now', 'wallTime', 'setTimer'), systemClock),
   random: withDefault(callable<Random>(), systemRandom),

@@ -9,6 +9,7 @@ import { type DataDirectory, openDirectory } from '../directory/open-directory.t
 import { type Node, openNode } from '../node/open-node.ts'
 import type { NodeKafkaOptions } from '../node/options.ts'
 import { addressOf, type ClusterNetwork, hostOf } from './cluster-network.ts'
+import type { Faults } from './faults.ts'
 import type { ClusterOptions } from './options.ts'
 
 /** What the nodes of an embedded cluster share. */
@@ -17,6 +18,7 @@ export interface ClusterContext {
   readonly root: string
   readonly clusterId: string
   readonly network: ClusterNetwork
+  readonly faults: Faults
 }
 
 /** The controller is a node of its own, so that any number of brokers can be killed. */
@@ -125,6 +127,7 @@ export class EmbeddedNode {
       ...(await this.#openStorage()),
       settings,
       replication,
+      faults: this.#cluster.faults.injectorOf(this.id),
     }
   }
 

@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+export type { FaultOptions, InjectedFault } from './faults.ts'
 export type { KafkaBroker, KafkaCluster } from './kafka-cluster.ts'
 export type { StartKafkaOptions, TopicOptions } from './options.ts'
 export { startKafka } from './start-kafka.ts'

@@ -1,5 +1,6 @@
 import type { Controller } from '@quorate/controller'
 import type { Store } from '@quorate/store'
+import type { FaultOptions, InjectedFault } from './faults.ts'
 
 /** A broker of a {@link KafkaCluster}. */
 export interface KafkaBroker {
@@ -33,6 +34,31 @@ export interface KafkaCluster extends AsyncDisposable {
   isolate(brokerId: number): void
   /** Ends all isolation, and resolves when every running broker serves clients again. */
   heal(): Promise<void>
+  /**
+   * Makes the next requests of an API fail or wait. A request gets the oldest fault that matches it. Faults outlast a broker's restart.
+   *
+   * @throws TypeError for invalid options
+   */
+  injectFault(options: FaultOptions): InjectedFault
+  /** Cancels all injected faults. */
+  clearFaults(): void
+  /**
+   * Makes another broker the leader and preferred replica of a partition, and resolves when every serving broker knows. A broker
+   * that is not a replica replaces the leader, after it has copied the records.
+   *
+   * @param brokerId - @default another serving broker, preferably one in the ISR
+   * @returns the id of the new leader
+   * @throws RangeError for an unknown partition or a broker that is not serving; a RefusedError with LEADER_NOT_AVAILABLE, or with
+   *   REQUEST_TIMED_OUT after a minute
+   */
+  moveLeader(topic: string, partition?: number, brokerId?: number): Promise<number>
+  /**
+   * Runs compaction and retention on a topic now, as its `cleanup.policy` says. It does not wait for `segment.ms`, `segment.bytes` or
+   * `min.cleanable.dirty.ratio`, but respects `min.compaction.lag.ms` and `delete.retention.ms`.
+   *
+   * @throws RangeError for an unknown topic
+   */
+  compact(topic: string): Promise<void>
   /** Stops every node, and releases all ports, timers and files. Without `directory`, the data is discarded. Idempotent. */
   close(): Promise<void>
 }

@@ -9,8 +9,10 @@ import { ServerError } from '../errors.ts'
 import { randomId } from '../random-id.ts'
 import { ClusterNetwork, hostOf } from './cluster-network.ts'
 import { type ClusterContext, controllerId, EmbeddedNode } from './embedded-node.ts'
+import { type FaultOptions, Faults, type InjectedFault } from './faults.ts'
 import type { KafkaBroker, KafkaCluster } from './kafka-cluster.ts'
 import { parseOptions, type StartKafkaOptions } from './options.ts'
+import { compactTopic, moveLeader, type RunningCluster } from './partitions.ts'
 import { seedCluster } from './seed-cluster.ts'
 
 const pollMs = 10
@@ -29,7 +31,13 @@ export async function startKafka(options: StartKafkaOptions = {}): Promise<Kafka
   const stored =
     parsed.directory === undefined ? undefined : await readIdentity(join(root, hostOf(controllerId)))
   const clusterId = stored?.clusterId ?? randomId()
-  const cluster = new EmbeddedCluster({ options: parsed, root, clusterId, network: new ClusterNetwork() })
+  const cluster = new EmbeddedCluster({
+    options: parsed,
+    root,
+    clusterId,
+    network: new ClusterNetwork(),
+    faults: new Faults(),
+  })
   try {
     await cluster.start()
     return cluster
@@ -115,6 +123,24 @@ class EmbeddedCluster implements KafkaCluster {
       while (this.#brokers.some(isFenced)) await sleep(systemClock, pollMs, this.#closing.signal)
     })
 
+  readonly injectFault = (options: FaultOptions): InjectedFault => {
+    this.#closing.signal.throwIfAborted()
+    return this.#context.faults.add(options, (id) => this.#broker(id))
+  }
+
+  readonly clearFaults = (): void => this.#context.faults.clear()
+
+  readonly moveLeader = async (topic: string, partition = 0, brokerId?: number): Promise<number> =>
+    moveLeader(
+      this.#running(),
+      topic,
+      partition,
+      brokerId === undefined ? undefined : this.#broker(brokerId).id,
+    )
+
+  readonly compact = (topic: string): Promise<void> =>
+    this.#change(() => compactTopic(this.#running(), topic))
+
   readonly close = (): Promise<void> => (this.#closed ??= this.#close());
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -143,6 +169,11 @@ class EmbeddedCluster implements KafkaCluster {
     // The caller receives the failure.
     this.#lastChange = change.catch(() => undefined)
     return change
+  }
+
+  #running(): RunningCluster {
+    const brokers = () => this.#brokers.flatMap(({ node }) => node ?? [])
+    return { store: this.store, brokers, signal: this.#closing.signal }
   }
 
   #broker(id: number): EmbeddedNode {

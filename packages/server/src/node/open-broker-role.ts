@@ -16,6 +16,7 @@ export interface BrokerRole {
 export interface BrokerContext {
   readonly broker: BrokerOptions & { readonly clock: Clock; readonly random: Random; readonly logger: Logger }
   readonly authorization: AclAuthorization | undefined
+  readonly defaultReplicationFactor: number
   /** Asked when the node closes: whether to move leaders first, and whether to let running requests finish. */
   readonly shutdown: () => { readonly controlled: boolean; readonly drain: boolean }
 }
@@ -23,7 +24,7 @@ export interface BrokerContext {
 /** Opens a broker. With the `kafka` option, it stores records and serves Kafka clients. Everything is added to `parts`. */
 export async function openBrokerRole(
   { kafka: options, ...network }: NodeOptions,
-  { broker: brokerOptions, authorization, shutdown }: BrokerContext,
+  { broker: brokerOptions, authorization, defaultReplicationFactor, shutdown }: BrokerContext,
   parts: Closers,
 ): Promise<BrokerRole> {
   const closeLater = (broker: Broker): Broker => {
@@ -36,16 +37,18 @@ export async function openBrokerRole(
   const { openKafkaServer } = await import('@quorate/kafka')
   const { store, clock, random, logger } = brokerOptions
   const ports = { clock, random, logger }
-  const { listeners, storage, replication, logDir, settings } = options
+  const { listeners, storage, replication, logDir, settings, faults } = options
   const kafka = await openKafkaServer({
     ...ports,
     store,
+    defaultReplicationFactor,
     listeners: Array.from(listeners, ({ saslMechanisms = [], ...listener }) => ({
       ...listener,
       mechanisms: userMechanisms(saslMechanisms, () => store.image),
     })),
     ...(authorization && { authorization }),
     ...(settings && { settings }),
+    ...(faults && { faults }),
     ...(logDir !== undefined && { logDir }),
   })
   parts.add({ close: () => kafka.close(shutdown()) })

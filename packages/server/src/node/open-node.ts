@@ -176,7 +176,11 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
   }
   const shutdown = () => ({ controlled: isControlled && !isWholeCluster(store, id), drain: isControlled })
   role = roles.includes('broker')
-    ? await openBrokerRole(options, { broker: brokerOptions, authorization, shutdown }, parts)
+    ? await openBrokerRole(
+        options,
+        { broker: brokerOptions, authorization, defaultReplicationFactor, shutdown },
+        parts,
+      )
     : undefined
   const broker = role?.broker
 

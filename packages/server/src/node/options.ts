@@ -1,7 +1,7 @@
 import type { Clock, Logger, Random } from '@quorate/base'
 import type { EndPoint, PartitionStorage, ReplicationOptions } from '@quorate/broker'
 import type { Credential } from '@quorate/controller'
-import type { KafkaListenerOptions, KafkaSettings } from '@quorate/kafka'
+import type { FaultInjector, KafkaListenerOptions, KafkaSettings } from '@quorate/kafka'
 import type { RaftTuning } from '@quorate/raft'
 import type { ClientListener } from '@quorate/store'
 import type {
@@ -36,6 +36,8 @@ export interface NodeKafkaOptions {
   /** The directory that Kafka's tools show for `storage`. @default 'memory' */
   readonly logDir?: string
   readonly settings?: KafkaSettings
+  /** For tests of clients: delays requests or makes them fail. @default none */
+  readonly faults?: FaultInjector
   /** Intervals and limits of replication, retention and compaction. */
   readonly replication?: Omit<ReplicationOptions, 'connect' | 'listenerName' | 'storage'>
 }
