@@ -1,17 +1,19 @@
 /**
- * Runs python3-kafka, the Java client and Apache Kafka's tools against four Quorate processes:
+ * Runs python3-kafka, the Java client, Apache Kafka's tools, Streams, Connect and MirrorMaker 2 against four Quorate processes:
  *
- *     pnpm interop [python] [groups] [topics] [configs] [acls] [reassignments] [quorum]
+ *     pnpm interop [python] [groups] [topics] [configs] [acls] [reassignments] [quorum] [streams] [connect] [mirror]
  *
- * Needs Java 17, Maven, and python3-kafka for /usr/bin/python3 or for the interpreter in PYTHON. Exits with 1 if a check fails.
+ * Needs JDK 17, Maven, and python3-kafka for /usr/bin/python3 or for the interpreter in PYTHON. Exits with 1 if a check fails.
  */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ProcessCluster, quorate } from '../cluster.ts'
 import { prepareKafkaJars } from '../java.ts'
-import { checks } from './checks.ts'
+import { applications } from './applications.ts'
+import { checks as tools } from './checks.ts'
 
+const checks = { ...tools, ...applications }
 const known = Object.keys(checks)
 const names = process.argv.length > 2 ? process.argv.slice(2) : known
 if (!names.every((name) => known.includes(name))) {
