@@ -1,4 +1,4 @@
-import { afterOthers, errorCode, type NewestValue } from '@quorate/base'
+import { afterOthers, errorCode, isInstance, type NewestValue } from '@quorate/base'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import type { State } from '../../state-machine/image/state.ts'
@@ -48,7 +48,7 @@ export class ChangeFeed<D extends Definition> {
       for await (const newest of this.#options.newest.read(options.signal)) {
         while (last !== newest) {
           const pending = this.next(last, newest, options)
-          const { change, state } = pending instanceof Promise ? await pending : pending
+          const { change, state } = isInstance(pending, Promise) ? await pending : pending
           if (options.signal?.aborted) return
           yield change
           last = state

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, NewestValue, type Random } from '@quorate/base'
+import { type Clock, isInstance, type Logger, NewestValue, type Random } from '@quorate/base'
 import type { ChangesOptions } from './change.ts'
 import type { ChangeFeed } from './change-feed.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
@@ -45,7 +45,7 @@ export class ReaderChain<D extends Definition> implements Following {
           start: feed.resume(after),
           read: async (last, newest) => {
             const pending = feed.next(last, newest, { signal, readLog })
-            const { change, state } = pending instanceof Promise ? await pending : pending
+            const { change, state } = isInstance(pending, Promise) ? await pending : pending
             signal.throwIfAborted()
             await read(change, { signal })
             return state

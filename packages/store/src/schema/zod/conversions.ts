@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { z } from 'zod'
 import { defOf, eachNested, resolved, type Schema } from './walk.ts'
 
@@ -141,8 +142,8 @@ export function mapElements(
   const at = (element: unknown, step: string | number, index: number): unknown =>
     map(element, schemasAt(containers, step), index)
   if (Array.isArray(value)) return value.map((element, i) => at(element, i, i))
-  if (value instanceof Set) return new Set([...value].map((element, i) => at(element, 'element', i)))
-  if (!(value instanceof Map)) return undefined
+  if (isInstance(value, Set)) return new Set([...value].map((element, i) => at(element, 'element', i)))
+  if (!isInstance(value, Map)) return undefined
   return new Map([...value].map(([key, element], i) => [at(key, 'key', i), at(element, 'element', i)]))
 }
 

@@ -1,4 +1,5 @@
 import { inspect } from 'node:util'
+import { isInstance } from '@quorate/base'
 import { maxDepth } from '../../schema/bytes/byte-reader.ts'
 import { immutableMap, immutableSet } from '../../schema/bytes/immutable.ts'
 import { isPlainObject } from '../../schema/codecs/plain-value.ts'
@@ -112,7 +113,7 @@ function trackContents(
   })
   if (copy === undefined) return stored
   if (Array.isArray(copy)) return Object.freeze(copy)
-  return copy instanceof Set ? immutableSet(copy) : immutableMap(copy)
+  return isInstance(copy, Set) ? immutableSet(copy) : immutableMap(copy)
 }
 
 /** A stored or parsed object that a command has seen. Its fields are private, so `isDeepStrictEqual` finds any two equal. */
