@@ -13,7 +13,10 @@ function original<Value>(name: string, value: Value): Value {
 const hasImmediate = typeof setImmediate === 'function'
 const realPerformance = original('performance', performance)
 const microtask = original('queueMicrotask', queueMicrotask)
-const tick = typeof process === 'object' ? original('nextTick', process.nextTick) : microtask
+const tick =
+  typeof process === 'object'
+    ? original('nextTick', (process as { nextTick: typeof microtask }).nextTick)
+    : microtask
 
 export const realSetTimeout: typeof setTimeout = original('setTimeout', setTimeout)
 export const realClearTimeout: typeof clearTimeout = original('clearTimeout', clearTimeout)

@@ -41,7 +41,7 @@ export function withFaults(handler: Handler, inject: FaultInjector): Handler {
       listsAll || mentions(request, [name, ...Array.from(topics.where({ name }), ({ topicId }) => topicId)])
     const { error, topic, delayMs = 0 } = inject(table.name, namesTopic) ?? {}
     if (delayMs > 0) await sleep(services.clock, delayMs, call.signal)
-    if (error === undefined) return handler.handle(request as never, call, services)
+    if (error === undefined) return handler.handle(request, call, services)
     const injected = failure(error, 'this error was injected')
     if (openApis.has(table.name)) return { errorCode: codeOf(injected) }
     // A listing omits a denied topic, but reports an error for one that the client names.
@@ -51,9 +51,9 @@ export function withFaults(handler: Handler, inject: FaultInjector): Handler {
       )
     const named = listsAll ? { ...request, topics: visible() } : request
     const access = new FailingAccess(call.access, injected, topic)
-    return handler.handle(named as never, { ...call, signal: call.signal, access }, services)
+    return handler.handle(named, { ...call, signal: call.signal, access }, services)
   }
-  return { table, handle: handle as Handler['handle'] }
+  return { table, handle }
 }
 
 function listsAllTopics(api: string, topics: unknown, version: number): boolean {

@@ -3,7 +3,7 @@ import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync, writeFile
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
 import { eventually, launch, terminate } from '@quorate/testkit'
-import { type KafkaMessage, type Message, Partitioners } from 'kafkajs'
+import kafkajs, { type KafkaMessage, type Message, Partitioners } from 'kafkajs'
 import { apacheKafka, clientOf, ProcessCluster, withAdmin } from '../cluster.ts'
 import { javaOptions } from '../java.ts'
 import type { Target } from './checks.ts'
@@ -30,7 +30,11 @@ async function send(brokers: readonly string[], topic: string, messages: Message
     retry: { retries: 10 },
   })
   await producer.connect()
-  await producer.send({ topic, messages }).finally(() => producer.disconnect())
+  try {
+    await producer.send({ topic, messages })
+  } finally {
+    await producer.disconnect()
+  }
 }
 
 /** Takes two offsets of partition 1: a record and the abort marker. */
@@ -232,7 +236,9 @@ export const applications: Readonly<Record<string, (target: Target) => Promise<v
       })),
       messages.slice(100),
     )
-    const resources = [{ type: 2, name: topic, configNames: ['retention.ms'] }]
+    const resources = [
+      { type: kafkajs.ConfigResourceTypes.TOPIC, name: topic, configNames: ['retention.ms'] },
+    ]
     const described = await withAdmin(brokers, (admin) =>
       admin.describeConfigs({ resources, includeSynonyms: false }),
     )

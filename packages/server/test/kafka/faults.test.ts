@@ -13,7 +13,10 @@ import { wireClient } from './support/wire-client.ts'
 const kafka = await startKafka({
   brokers: 3,
   topics: [
-    ...[sampleTopic, 'orders', 'retried', 'slow'],
+    sampleTopic,
+    'orders',
+    'retried',
+    'slow',
     { name: 'single', replicationFactor: 1 },
     { name: 'prices', configs: { 'cleanup.policy': 'compact' } },
   ],

@@ -26,7 +26,8 @@ t.test('TLS 1.2 is an opt-in, without weak ciphers', async (t) => {
   await t.rejects(handshake(lenient.bootstrapServers[0]!, { ciphers: 'ECDHE-ECDSA-AES128-SHA' }))
   for (const ssl of [old, { ...old, maxVersion: 'TLSv1.3' } as const]) {
     const admin = kafkajs(lenient, { ssl }).admin()
-    t.same(await admin.listTopics().finally(() => admin.disconnect()), ['orders'])
+    t.same(await admin.listTopics(), ['orders'])
+    await admin.disconnect()
   }
 })
 

@@ -32,9 +32,9 @@ const topicEffects: ReadonlyMap<string, string> = new Map(
     'retention.bytes': 'The size of a partition above which its oldest records are deleted; -1 for no limit',
     'retention.ms': 'The age at which records are deleted; -1 for no limit',
     'segment.bytes':
-      'The size of the uncompacted records at which compaction may start; retention does not wait for it',
+      'The newest records are not compacted until they reach this size; retention does not wait for it',
     'segment.ms':
-      'The age of the uncompacted records at which compaction may start; retention does not wait for it',
+      'The newest records are not compacted until they reach this age; retention does not wait for it',
     'unclean.leader.election.enable':
       'Whether a replica outside the ISR may become the leader, at the risk of losing records',
   }),
