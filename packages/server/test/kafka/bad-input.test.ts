@@ -87,7 +87,10 @@ t.test('input beyond the limits of the controller gets an error code', async (t)
 })
 
 t.test('repeating a name does not multiply the work or the response', async (t) => {
-  const resources = Array.from({ length: 10_001 }, () => ({ resourceType: 2, resourceName: 'absent' }))
+  const resources = Array.from({ length: 20_002 }, (_, n) => ({
+    resourceType: 2,
+    resourceName: `absent-${n >> 1}`,
+  }))
   const { results } = await bystander.request(DescribeConfigs, { resources })
   t.same(errorsOf(results.slice(-2)), ['UNKNOWN_TOPIC_OR_PARTITION', 'POLICY_VIOLATION'])
   const partitions = [0, 0].map((partitionIndex) => ({ partitionIndex, timestamp: -1 }))

@@ -32,6 +32,8 @@ t.test('a resource that is named many times is described once', async (t) => {
     ...['retention.ms', 'segment.ms'].map((key) => Object.assign({ configurationKeys: [key] }, topic)),
   ]
   const { results } = await client.request(api.DescribeConfigs, { resources, includeSynonyms: true })
+  // A diff of 10,000 results would take minutes.
+  if (results.length !== 2) return void t.fail(`${results.length} results`)
   t.same(
     results.map(({ resourceName, errorCode }) => [resourceName, errorCode]),
     [
