@@ -1,11 +1,12 @@
 import {
   ConfigResource,
   type ControllerImage,
+  type ControllerRecord,
   describeConfigs,
   foldRecords,
   topicNamed,
 } from '@quorate/controller'
-import { zeroUuid } from '@quorate/kafka-protocol/codec'
+import { type KafkaRequest, zeroUuid } from '@quorate/kafka-protocol/codec'
 import { CreatePartitions, CreateTopics, DeleteTopics } from '@quorate/kafka-protocol/messages'
 import { warnOfIgnoredConfigs } from '../cluster/config-warnings.ts'
 import { offsetsTopic } from '../cluster/topic-creator.ts'
@@ -20,6 +21,8 @@ export const createTopics = serve(CreateTopics, async ({ topics, validateOnly },
     ({ name }) => (mayCreateAll ? undefined : call.access.denial('create', 'topic', name)),
     async (execute, accepted) => (await execute.createTopics({ topics: accepted, validateOnly })).topics,
   )
+  const accepted = topics.filter((_, index) => !isFailure(results[index]))
+  const image = validateOnly ? withTopics(services.store.image, accepted) : services.store.image
   return {
     throttleTimeMs: throttleTimeOf(results),
     topics: Array.from(results, (result, index) => {
@@ -36,28 +39,31 @@ export const createTopics = serve(CreateTopics, async ({ topics, validateOnly },
         : failure('TOPIC_AUTHORIZATION_FAILED', 'the configs may not be described')
       const created = { name, errorMessage: null, topicId: validateOnly ? zeroUuid : result.topicId }
       if (denied !== undefined) return { ...created, topicConfigErrorCode: codeOf(denied) }
-      const { image } = services.store
       return {
         ...result,
         ...created,
-        configs: configsOf(name, validateOnly ? withTopic(image, name, configs) : image),
+        configs: configsOf(name, image),
       }
     }),
   }
 })
 
-/** The image as it would be after a topic's creation. */
-function withTopic(
+/** The image as it would be after the creation of topics, without their partitions. */
+function withTopics(
   image: ControllerImage,
-  resourceName: string,
-  configs: readonly { readonly name: string; readonly value: string | null }[],
+  topics: KafkaRequest<typeof CreateTopics>['topics'],
 ): ControllerImage {
-  if (topicNamed(image, resourceName) !== undefined) return image
-  const resource = { type: 'ConfigRecord', resourceType: ConfigResource.topic, resourceName } as const
-  return foldRecords(image, [
-    { type: 'TopicRecord', topicId: zeroUuid, name: resourceName },
-    ...configs.flatMap(({ name, value }) => (value === null ? [] : [{ ...resource, name, value }])),
-  ]).image
+  const records = topics.flatMap(({ name: resourceName, configs }, index): ControllerRecord[] => {
+    if (topicNamed(image, resourceName) !== undefined) return []
+    const resource = { type: 'ConfigRecord', resourceType: ConfigResource.topic, resourceName } as const
+    const topic: ControllerRecord[] = [
+      { type: 'TopicRecord', topicId: `validated-${index}`, name: resourceName },
+    ]
+    return topic.concat(
+      configs.flatMap(({ name, value }) => (value === null ? [] : [{ ...resource, name, value }])),
+    )
+  })
+  return foldRecords(image, records).image
 }
 
 function configsOf(resourceName: string, image: ControllerImage) {
