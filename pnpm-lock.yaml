@@ -330,9 +330,16 @@ importers:
       '@event-driven-io/emmett':
         specifier: 'catalog:'
         version: 0.42.0(@types/async-retry@1.4.9)(async-retry@1.3.3)(commander@14.0.3)(uuid@10.0.0)
-      '@quorate/log':
+      '@quorate/store':
         specifier: workspace:^
-        version: link:../../packages/log
+        version: link:../../packages/store
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@quorate/transport-memory':
+        specifier: workspace:^
+        version: link:../../packages/transport-memory
 
   examples/feature-flags:
     dependencies:

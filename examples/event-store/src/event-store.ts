@@ -4,118 +4,138 @@ import type {
   Event,
   EventStore,
   ReadEvent,
-  ReadEventMetadataWithoutGlobalPosition,
+  ReadEventMetadataWithGlobalPosition,
 } from '@event-driven-io/emmett'
-import { LogError } from '@quorate/log'
-import type { Batch, Log, LogSet } from '@quorate/log'
+import { command, event, type Store, StoreError } from '@quorate/store'
+import { z } from 'zod'
 
-type Metadata = ReadEventMetadataWithoutGlobalPosition
+type Metadata = ReadEventMetadataWithGlobalPosition
+
+/** Emmett has no schemas, so one type holds all of its events. The name of the stream is the tag. */
+const Recorded = event(
+  1,
+  { stream: z.string(), version: z.int(), json: z.string() },
+  { tags: ({ stream }) => [stream] },
+)
+
+/** Appends events after `version`, and returns the offset of the last. */
+const append = command(
+  { Recorded },
+  { stream: z.string(), version: z.int(), events: z.array(z.string()) },
+  (tx, { stream, version, events }, at) => {
+    for (const [index, json] of events.entries()) tx.Recorded({ stream, version: version + index + 1, json })
+    return at.offset
+  },
+)
+
+/** The definition. Open it with `history: 'permanent'`. */
+export const streams = { Recorded, append }
 
 /** Emmett's `EventStore`, with a subscription to all streams. */
-export interface LogEventStore extends EventStore<Metadata> {
-  /** Every event in write order, and then each new one. To resume, pass the last processed `position` as `after`. */
+export interface ReplicatedEventStore extends EventStore<Metadata> {
+  /** Every event in commit order, and then each new one. To resume, pass the last processed `globalPosition` as `after`. */
   subscribe(options?: {
-    readonly after?: number
+    readonly after?: bigint
     readonly signal?: AbortSignal
-  }): AsyncIterable<{ readonly event: ReadEvent<Event, Metadata>; readonly position: number }>
+  }): AsyncIterable<ReadEvent<Event, Metadata>>
 }
 
-/** A stream is a log of `set`, an event is a batch of JSON, and the stream's version is the log's end offset. */
-export function eventStoreOn(set: LogSet): LogEventStore {
-  // A set opens each log once, so concurrent calls share the opening.
-  const logs = new Map<string, Promise<Log | undefined>>()
-
-  /** The stream's log, or what `fallback` makes if there is none. Only open logs stay in the map. */
-  function logOf(name: string, fallback?: () => Promise<Log>): Promise<Log | undefined> {
-    const open = (): Promise<Log | undefined> => set.open(name).catch(unlessMissing)
-    const known = logs.get(name)?.catch(open) ?? open()
-    const opening = known.then((log) => log ?? fallback?.())
-    const forget = (): void => void (logs.get(name) === opening && logs.delete(name))
-    logs.set(name, opening)
-    opening.then((log) => log ?? forget(), forget)
-    return opening
+/** Serves Emmett's interface from any node of a store. No stream is held in memory, and every read is linearizable. */
+export function eventStoreOn(store: Store<typeof streams>): ReplicatedEventStore {
+  /** The last event of a stream that this node has. */
+  async function headOf(stream: string): Promise<{ readonly version: number; readonly offset: number }> {
+    for await (const { data, offset } of store.events({ tags: [stream], backwards: true, limit: 1 }))
+      return { version: data.version, offset }
+    return { version: 0, offset: 0 }
   }
 
-  async function create(name: string): Promise<Log> {
-    await set.create(name)
-    return set.open(name)
-  }
-
-  const store: LogEventStore = {
-    async appendToStream(name, events, { expectedStreamVersion: expected, schema } = {}) {
-      const exact = expected === emmett.STREAM_DOES_NOT_EXIST ? 0n : expected
-      const log = await logOf(name, () => {
-        checkVersion(0, expected)
-        return create(name)
-      })
-      if (typeof exact !== 'bigint') checkVersion(log!.endOffset, expected)
-      const stored = emmett.downcastRecordedMessages(events.map(withId), schema?.versioning as never)
-      const batches = stored.map((event) => ({ payload: Buffer.from(JSON.stringify(event)) }))
-      try {
-        const expectedEndOffset = typeof exact === 'bigint' ? Number(exact) : undefined
-        const [first = log!.endOffset] = await log!.append(batches, { expectedEndOffset })
-        const createdNewStream = first === 0 && events.length > 0
-        return { nextExpectedStreamVersion: BigInt(first + events.length), createdNewStream }
-      } catch (error) {
-        if (!(error instanceof LogError) || error.code !== 'LOG_CONFLICT') throw error
-        throw new emmett.ExpectedVersionConflictError(BigInt(error.details['endOffset'] as number), expected!)
+  const eventStore: ReplicatedEventStore = {
+    async appendToStream(stream, given, { expectedStreamVersion: expected, schema } = {}) {
+      const stored = emmett.downcastRecordedMessages(given.map(withId), schema?.versioning as never)
+      const events = stored.map((each) => JSON.stringify(each))
+      for (let isCurrent = false; ; isCurrent = true) {
+        const { version, offset } = await headOf(stream)
+        // This node may be behind the one that the caller has read from.
+        if (
+          !isCurrent &&
+          !emmett.matchesExpectedVersion(BigInt(version), expected ?? emmett.NO_CONCURRENCY_CHECK, 0n)
+        ) {
+          await store.barrier()
+          continue
+        }
+        checkVersion(version, expected)
+        try {
+          const unchanged = { tags: [stream], after: offset }
+          const last = await store.execute.append({ stream, version, events }, { unchanged })
+          return {
+            nextExpectedStreamVersion: BigInt(version + events.length),
+            lastEventGlobalPosition: BigInt(last),
+            createdNewStream: version === 0 && events.length > 0,
+          }
+        } catch (error) {
+          // After this error, the node has the event that caused it.
+          if (!(error instanceof StoreError) || error.code !== 'STORE_CONDITION_FAILED') throw error
+        }
       }
     },
 
-    async readStream(name, { from = 0n, to, maxCount, expectedStreamVersion, schema } = {}) {
-      const log = await logOf(name)
-      const version = log?.endOffset ?? 0
-      checkVersion(version, expectedStreamVersion)
+    async readStream(stream, { from = 0n, to, maxCount, expectedStreamVersion, schema } = {}) {
+      await store.barrier()
       const end = Math.min(
-        version,
-        Number(to ?? version),
-        Number(maxCount === undefined ? version : from + maxCount),
+        Number(to ?? Infinity),
+        maxCount === undefined ? Infinity : Number(from + maxCount),
       )
       const events: ReadEvent<never, Metadata>[] = []
-      for (let offset = Number(from); offset < end; offset = Number(from) + events.length)
-        for (const batch of (await log!.read(offset)).slice(0, end - offset))
-          events.push(eventOf(name, batch))
+      let version = 0
+      // The newest event has the stream's version, and the events before `from` are not needed.
+      for await (const { data, offset } of store.events({ tags: [stream], backwards: true })) {
+        version ||= data.version
+        if (data.version <= from) break
+        if (data.version <= end) events.push(eventOf(data, offset))
+      }
+      checkVersion(version, expectedStreamVersion)
       return {
-        events: emmett.upcastRecordedMessages(events, schema?.versioning),
+        events: emmett.upcastRecordedMessages(events.toReversed(), schema?.versioning),
         currentStreamVersion: BigInt(version),
         streamExists: version > 0,
       }
     },
 
-    async aggregateStream(name, { evolve, initialState, read }) {
-      const { events, currentStreamVersion, streamExists } = await store.readStream(name, read)
-      const state = events.reduce((before, event) => evolve(before, event), initialState())
+    async aggregateStream(stream, { evolve, initialState, read }) {
+      const { events, currentStreamVersion, streamExists } = await eventStore.readStream(stream, read)
+      const state = events.reduce((before, each) => evolve(before, each), initialState())
       return { state, currentStreamVersion, streamExists }
     },
 
-    async streamExists(name) {
-      return ((await logOf(name))?.endOffset ?? 0) > 0
+    async streamExists(stream) {
+      await store.barrier()
+      return (await headOf(stream)).version > 0
     },
 
-    async *subscribe(options) {
-      for await (const { name, batch, position } of set.tail(options))
-        yield { event: eventOf(name, batch), position }
+    async *subscribe({ after = 0n, signal } = {}) {
+      for await (const { data, offset } of store.subscribe({ after: Number(after), signal }))
+        yield eventOf(data, offset)
     },
   }
-  return store
+  return eventStore
 }
 
-function checkVersion(endOffset: number, expected: emmett.ExpectedStreamVersion | undefined): void {
-  emmett.assertExpectedVersionMatchesCurrent(BigInt(endOffset), expected, 0n)
+function checkVersion(version: number, expected: emmett.ExpectedStreamVersion | undefined): void {
+  emmett.assertExpectedVersionMatchesCurrent(BigInt(version), expected, 0n)
 }
 
-function withId(event: Event): never {
-  const metadata = { messageId: randomUUID(), ...('metadata' in event ? (event.metadata as object) : {}) }
-  return { ...event, kind: 'Event', metadata } as never
+function withId(given: Event): never {
+  const metadata = { messageId: randomUUID(), ...('metadata' in given ? (given.metadata as object) : {}) }
+  return { ...given, kind: 'Event', metadata } as never
 }
 
-function eventOf(streamName: string, { payload, baseOffset }: Batch): ReadEvent<never, Metadata> {
-  const event = JSON.parse(Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength).toString())
-  event.metadata.streamName = streamName
-  event.metadata.streamPosition = BigInt(baseOffset + 1)
-  return event as never
-}
-
-function unlessMissing(error: unknown): undefined {
-  if (!(error instanceof LogError) || error.code !== 'LOG_NOT_FOUND') throw error
+function eventOf(
+  { stream, version, json }: { readonly stream: string; readonly version: number; readonly json: string },
+  offset: number,
+): ReadEvent<never, Metadata> {
+  const read = JSON.parse(json)
+  read.metadata.streamName = stream
+  read.metadata.streamPosition = BigInt(version)
+  read.metadata.globalPosition = BigInt(offset)
+  return read as never
 }

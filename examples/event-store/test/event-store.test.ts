@@ -2,23 +2,36 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import * as emmett from '@event-driven-io/emmett'
 import type { Event, EventStore } from '@event-driven-io/emmett'
-import { createLogSet, openLogSet } from '@quorate/log'
+import { openStore } from '@quorate/store'
+import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
-import { eventStoreOn } from '../src/event-store.ts'
+import { eventStoreOn, streams } from '../src/event-store.ts'
 
 type Counted = Event<'Counted', { by: number }>
 
 const counted = (...amounts: number[]): Counted[] => amounts.map((by) => ({ type: 'Counted', data: { by } }))
 
-/** The outcomes of a series of calls, without what differs between stores. */
-async function outcomes(store: EventStore): Promise<unknown[]> {
+/** The outcomes of a series of calls, each on the next node, without what differs between stores. */
+async function outcomes(stores: readonly EventStore[]): Promise<unknown[]> {
+  let store = stores[0]!
   const append = (expectedStreamVersion: emmett.ExpectedStreamVersion, ...amounts: number[]) =>
-    store.appendToStream('a', counted(...amounts), { expectedStreamVersion })
+    store
+      .appendToStream('a', counted(...amounts), { expectedStreamVersion })
+      .then(({ nextExpectedStreamVersion, createdNewStream }) => [
+        nextExpectedStreamVersion,
+        createdNewStream,
+      ])
   const read = async (options?: emmett.ReadStreamOptions) => {
     const { events, ...rest } = await store.readStream('a', options)
     return [
       rest,
-      events.map(({ type, data, metadata }) => [type, data, metadata.streamName, metadata.streamPosition]),
+      events.map(({ type, data, metadata }) => [
+        type,
+        data,
+        metadata.streamName,
+        metadata.streamPosition,
+        metadata.globalPosition,
+      ]),
     ]
   }
   const upcast = (event: Event): Event => ({ ...event, data: { upcast: true } })
@@ -49,29 +62,42 @@ async function outcomes(store: EventStore): Promise<unknown[]> {
       }),
   ]
   const results: unknown[] = []
-  for (const call of calls) results.push(await Promise.resolve().then<unknown>(call).catch(String))
+  for (const call of calls) {
+    store = stores[results.length % stores.length]!
+    results.push(await Promise.resolve().then<unknown>(call).catch(String))
+  }
   return results
 }
 
-t.test("it behaves like Emmett's in-memory store", async (t) => {
-  const path = t.testdir()
-  await createLogSet({ path })
-  await using set = await openLogSet({ path })
-  t.strictSame(await outcomes(eventStoreOn(set)), await outcomes(emmett.getInMemoryEventStore()))
+const [directory, network, peers] = [t.testdir(), memoryNetwork(), { 1: 'one', 2: 'two', 3: 'three' }]
+const nodes = await Promise.all(
+  [1, 2, 3].map((id) =>
+    openStore(streams, {
+      id,
+      peers,
+      path: `${directory}/${id}`,
+      transport: network.transport(`node ${id}`),
+      history: 'permanent',
+      commandTimeoutMs: 30_000,
+    }),
+  ),
+)
+t.teardown(() => Promise.all(nodes.map((node) => node.close())))
+const stores = nodes.map((node) => eventStoreOn(node))
+
+t.test("three nodes behave like Emmett's in-memory store", async (t) => {
+  t.strictSame(await outcomes(stores), await outcomes([emmett.getInMemoryEventStore()]))
 })
 
 t.test('of concurrent first appends to a stream, exactly one succeeds', async (t) => {
-  const path = t.testdir()
-  await createLogSet({ path })
-  await using set = await openLogSet({ path })
-  const store = eventStoreOn(set)
   const expected = [5n, emmett.STREAM_DOES_NOT_EXIST, 0n, emmett.STREAM_DOES_NOT_EXIST]
-  const appends = expected.map((expectedStreamVersion) =>
-    store
-      .appendToStream('a', counted(1), { expectedStreamVersion })
-      .then(() => 'stored', emmett.isExpectedVersionConflictError),
+  const appends = expected.map((expectedStreamVersion, index) =>
+    stores[index % 3]!.appendToStream('b', counted(1), { expectedStreamVersion }).then(
+      () => 'stored',
+      emmett.isExpectedVersionConflictError,
+    ),
   )
-  t.strictSame(await Promise.all(appends), [true, 'stored', true, true])
+  t.strictSame((await Promise.all(appends)).map(String).toSorted(), ['stored', 'true', 'true', 'true'])
 })
 
 t.test('the program keeps its events from one run to the next', async (t) => {
