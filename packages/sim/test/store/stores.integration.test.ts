@@ -5,7 +5,7 @@ import { stores } from '../../src/store/stores.ts'
 
 t.test('stores lose and repeat nothing under node faults and upgrades', async (t) => {
   const runs: ScenarioReport[] = []
-  for (const seed of [4, 5, 6, 38]) runs.push(await runScenario(seed, { application: stores }))
+  for (const seed of [4, 5, 6, 17, 38]) runs.push(await runScenario(seed, { application: stores }))
   const nodes = [
     'commandsAnswered',
     'commandsForwarded',

@@ -169,7 +169,9 @@ export class Indexer {
       } catch (error) {
         isDamaged ||= error instanceof IndexDamagedError
         failures = clock.now() - beganMs > retry.maxMs ? 1 : failures + 1
-        if (!signal.aborted) this.#failed(error, failures)
+        // A node can start from a snapshot of an import that was later abandoned, and whose log is gone.
+        const isAbandoned = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && history.phase !== 'complete'
+        if (!signal.aborted && !isAbandoned) this.#failed(error, failures)
       }
       await this.#closeIndex()
       if (failures > 1)

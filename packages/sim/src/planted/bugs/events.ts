@@ -27,10 +27,10 @@ export const eventBugs: readonly PlantedBug[] = [
     'const until = indexer.offset < 0 ? -1 : end',
   ),
   bug(
-    'lets a subscription skip an event between two pages',
-    'node/events/event-reader.ts',
-    '[page.reached, 0, page.entries.length === 0]',
-    '[page.reached + Number(page.reached < page.end), 0, page.entries.length === 0]',
+    'lets a subscription skip the events that commit while it reads',
+    'node/events/local-pages.ts',
+    'return { entries, reached, end }\n  return',
+    'return { entries, reached: request.waitMs > 0 ? replica.folded.state.offset : reached, end }\n  return',
   ),
   bug(
     'lets a subscription repeat an event',
