@@ -153,6 +153,40 @@ t.test('a value that is computed from a converted one is refused until it is mar
   )
 })
 
+t.test('a value that is computed in a copy is refused, and an unchanged one is kept', async (t) => {
+  const copiers = [
+    (row: Any) => ({ ...row }),
+    (row: Any) => Object.assign({}, row),
+    (row: Any) => structuredClone(row),
+    (row: Any) => JSON.parse(JSON.stringify(row)),
+  ]
+  for (const copyOf of copiers) {
+    const raise = (tx: Any): void => {
+      const copy = copyOf(tx.carts.get(1))
+      copy.price += 1
+      tx.carts.set(copy)
+    }
+    t.throws(() => after(raise), inDoubt('carts.price'))
+    const destructure = (tx: Any): void => {
+      const { price, ...rest } = copyOf(tx.carts.get(1))
+      tx.carts.set({ ...rest, price: price * 2 })
+    }
+    t.throws(() => after(destructure), inDoubt('carts.price'))
+    t.strictSame(after((tx) => tx.carts.set({ ...copyOf(tx.carts.get(1)), parts: [] })).cart, {
+      ...cart,
+      parts: [],
+    })
+  }
+  const first = (tx: Any): void => {
+    const { secret, ...rest } = tx.carts.get(1).login
+    tx.carts.patch(1, { login: { ...rest, secret: `${secret}!` } })
+  }
+  t.throws(() => after(first), inDoubt('carts.login.secret'))
+  const fromInput = (tx: Any, input: Any): void =>
+    tx.carts.set({ ...tx.carts.get(1), price: input.price * 2 })
+  t.equal(after(fromInput, { price: z.number() }, { price: 3 }).cart.price, 600)
+})
+
 t.test('an input that equals a stored value is refused, unless it has another use', async (t) => {
   const input = { id: z.int(), price: z.number() }
   const update = (tx: Any, changes: Any): void => tx.carts.set({ ...tx.carts.get(1), ...changes })

@@ -128,7 +128,7 @@ class Write {
     const isInDoubt =
       isUpdate ||
       matches.some(({ verdict }) => verdict !== 'other') ||
-      (matches.length === 0 && this.#mayBeDerived(value, conversions))
+      (matches.length === 0 && this.#mayBeDerived(value, conversions, at.name))
     if (!isInDoubt) return false
     const conversion = conversions.find((each) => attempt(each, value) !== undefined)
     if (conversion === undefined)
@@ -155,12 +155,13 @@ class Write {
     return uses > reads || this.#isInInput(value)
   }
 
-  #mayBeDerived(value: unknown, conversions: readonly Schema[]): boolean {
+  #mayBeDerived(value: unknown, conversions: readonly Schema[], name: string | undefined): boolean {
     const provenance = this.#provenance
+    if (!conversions.some((conversion) => provenance.mayDerive(value, conversion))) return false
+    // From 0, `+=` gives its operand.
     return (
-      conversions.some((conversion) => provenance.mayDerive(value, conversion)) &&
-      !this.#isInInput(value) &&
-      !provenance.hasInText('literals', value)
+      provenance.hasInText('updated', name) ||
+      !(this.#isInInput(value) || provenance.hasInText('literals', value))
     )
   }
 

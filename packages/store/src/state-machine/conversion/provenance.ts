@@ -38,14 +38,14 @@ export class Provenance {
   }
 
   /** The command has read outputs without a getter. */
-  see(outputs: readonly Output[], reads = 1): void {
+  see(outputs: readonly Output[], reads = 1, isOperand = true): void {
     for (const { value, conversion } of outputs) {
       const sightings = this.#sightings.get(value) ?? []
       this.#sightings.set(value, sightings)
       const known = sightings.find((sighting) => sighting.conversion === conversion)
       if (known === undefined) sightings.push({ value, conversion, reads })
       else known.reads += reads
-      if (reads === 0) continue
+      if (!isOperand) continue
       const operands = this.#operands.get(typeOf(value)) ?? new Set<Schema>()
       this.#operands.set(typeOf(value), operands.add(conversion))
     }
@@ -83,7 +83,7 @@ export class Provenance {
     return count > 1 || (count === 1 && !this.#keys.has(value) && !isUsed())
   }
 
-  /** Whether the text of a running command has `item` among its literals or assignments. */
+  /** Whether the text of a running command has `item` among its literals or properties. */
   hasInText(kind: keyof SourceText, item: unknown): boolean {
     for (const { run } of this.#calls.slice(this.#scanned)) this.#functions.add(run)
     this.#scanned = this.#calls.length
@@ -91,8 +91,11 @@ export class Provenance {
   }
 
   #catchUp(): void {
-    for (const { from, outputs, isCopy } of this.#reads.splice(0))
-      this.see(outputs, isCopy ? 0 : from.isInput ? Infinity : 1)
+    for (const { from, name, outputs, isCopy } of this.#reads.splice(0)) {
+      // A copy has no getters, so only the text shows whether the command reads this property from it.
+      if (isCopy) this.see(outputs, 0, this.hasInText('accessed', name))
+      else this.see(outputs, from.isInput ? Infinity : 1)
+    }
   }
 }
 

@@ -21,6 +21,7 @@ export interface Tracked {
 /** A command has read a property that holds outputs. */
 export interface Read {
   readonly from: Origin
+  readonly name: string
   readonly outputs: readonly Output[]
   /** It was read by a spread, which says nothing about whether the command computes with it. */
   isCopy: boolean
@@ -167,7 +168,7 @@ export class Origin {
 
   #read(name: string): unknown {
     const { value, outputs } = this.property(name)
-    reads?.push({ from: this, outputs, isCopy: false })
+    reads?.push({ from: this, name, outputs, isCopy: false })
     return value
   }
 
