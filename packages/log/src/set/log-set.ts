@@ -12,10 +12,15 @@ export interface SetAppend {
   readonly expectedEndOffset?: Offset | undefined
 }
 
-/** Where a tail of a set begins. */
+/** Where a tail of a set begins and ends. */
 export interface SetTailOptions {
   /** The `position` of the last batch that was processed. @default 0, the beginning */
   readonly after?: number
+  /**
+   * The last position to yield. The tail ends there even if that batch was deleted, so `until: set.position` reads up to the
+   * present. @default no end
+   */
+  readonly until?: number
   /** Ends the iteration, also while it waits. */
   readonly signal?: AbortSignal
 }
@@ -25,7 +30,7 @@ export interface SetBatch {
   /** The name of its log. */
   readonly name: string
   readonly batch: Batch
-  /** Ascends in write order across all logs, and stays the same after reopening. Positions may have gaps. */
+  /** Ascends in call order across all logs, and stays the same after reopening. Positions may have gaps. */
   readonly position: number
 }
 
@@ -70,11 +75,12 @@ export interface LogSet extends AsyncDisposable {
 
   /**
    * Yields the batches of all logs, open or not, in write order: first the stored ones, then each new one when it is
-   * durable. To resume, pass the last processed `position` as `after`. Batches that share a sync are ordered by log.
+   * durable. To resume, pass the last processed `position` as `after`.
+   * The order is that of the calls, and the batches of one `append` are next to each other.
    *
    * Batches that were truncated or deleted before the tail reads them are skipped, and truncations are not reported.
    * The batches of a `replace` count as newly written. The tail holds up to one storage segment (32 MiB) in memory. It
-   * ends when the signal aborts or the set is closed.
+   * ends at `until`, when the signal aborts, or when the set is closed.
    *
    * @throws TypeError for invalid options; while iterating, LOG_OFFSET_OUT_OF_RANGE (`after` is above `position`),
    *   LOG_CORRUPT, LOG_IO, and LOG_FAILED after the last durable batch

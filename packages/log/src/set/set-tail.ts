@@ -13,6 +13,7 @@ const parallelReads = 16
 
 const schema = z.strictObject({
   after: z.int().min(0).default(0),
+  until: z.int().min(0).default(Infinity),
   signal: z.instanceof(AbortSignal).optional(),
 })
 
@@ -22,11 +23,16 @@ export function tailOfSet(
   closed: AbortSignal,
   options: SetTailOptions = {},
 ): AsyncIterable<SetBatch> {
-  const { after, signal } = parse(schema, options)
-  return follow(engine, after, signal === undefined ? closed : AbortSignal.any([closed, signal]))
+  const { after, until, signal } = parse(schema, options)
+  return follow(engine, after, until, signal === undefined ? closed : AbortSignal.any([closed, signal]))
 }
 
-async function* follow(engine: Engine, after: number, signal: AbortSignal): AsyncGenerator<SetBatch> {
+async function* follow(
+  engine: Engine,
+  after: number,
+  until: number,
+  signal: AbortSignal,
+): AsyncGenerator<SetBatch> {
   if (after > engine.position) {
     const message = `cannot tail after position ${after}: the set ends at position ${engine.position}`
     throw new LogError('LOG_OFFSET_OUT_OF_RANGE', message, { after, position: engine.position })
@@ -45,8 +51,9 @@ async function* follow(engine: Engine, after: number, signal: AbortSignal): Asyn
   signal.addEventListener('abort', notify)
   const isOver = (): boolean => signal.aborted
   try {
-    while (!isOver()) {
+    while (!isOver() && cursor.position < until) {
       if (cursor.candidates.size === 0) {
+        if (engine.position >= until) return
         if (engine.writer.failure !== undefined) throw engine.writer.failure
         await new Promise<void>((resolve) => {
           wake = resolve
@@ -58,7 +65,7 @@ async function* follow(engine: Engine, after: number, signal: AbortSignal): Asyn
         throw error
       })
       for (const batch of batches) {
-        if (isOver()) return
+        if (isOver() || batch.position > until) return
         yield batch
       }
     }
@@ -91,6 +98,11 @@ class Cursor {
     this.#engine = engine
     this.#position = position
     this.candidates = new Set(engine.volume.logs.values())
+  }
+
+  /** Every batch up to here was read, or no longer exists. */
+  get position(): number {
+    return this.#position
   }
 
   /** The unread batches of the oldest segment that has any, in write order. */

@@ -24,11 +24,21 @@ interface Draft {
   /** Before the appended batches while the write is planned, and with them once it is encoded. */
   state: LogState
   readonly suffix: Suffix
-  readonly contents: BufferedBatches[]
-  chunks: readonly PlannedChunk[]
+  /** The log's last entry of `Log.segments`, with the chunks that are planned so far. */
+  active: LogState['active']
   /** What must be stored besides the chunks. */
   record: 'entry' | 'deletion' | undefined
   readonly truncateTo: Offset | undefined
+}
+
+/** Consecutive batches of one log in the order of the calls. A chunk has consecutive positions, so it never spans two runs. */
+interface Run {
+  readonly draft: Draft
+  /** Its batches among the headers of the draft's suffix. */
+  readonly from: number
+  to: number
+  readonly contents: BufferedBatches[]
+  chunks: readonly PlannedChunk[]
 }
 
 const noChunks: readonly PlannedChunk[] = []
@@ -48,6 +58,7 @@ export class WritePlan {
   readonly #buffers: EncodeBuffers
   readonly #timestampMs: number
   readonly #drafts = new Map<StoredLog, Draft>()
+  readonly #runs: Run[] = []
   #encoded: EncodeTarget | undefined
 
   /** Batches without a time get `timestampMs`. */
@@ -135,9 +146,15 @@ export class WritePlan {
   #add(part: Part): void {
     const { log, request, contents: added } = part
     if (log.failure !== undefined) throw log.failure
-    const { suffix, contents } = this.#draftOf(log)
-    part.result = suffix.add(request)
+    const draft = this.#draftOf(log)
+    const from = draft.suffix.headers.length
+    part.result = draft.suffix.add(request)
     if (added === undefined) return
+    if (this.#runs.at(-1)?.draft !== draft)
+      this.#runs.push({ draft, from, to: from, contents: [], chunks: noChunks })
+    const run = this.#runs.at(-1)!
+    const { contents } = run
+    run.to = draft.suffix.headers.length
     // Neighbouring payloads are copied together.
     const last = contents.at(-1)
     if (last?.bytes === added.bytes && last.end === added.start) last.end = added.end
@@ -146,31 +163,38 @@ export class WritePlan {
 
   #encode(): void {
     let bytes = 0
-    for (const draft of this.#drafts.values()) {
-      draft.chunks = planChunks(draft.suffix.headers, draft.state.active, draft.log.limits)
-      for (const chunk of draft.chunks) bytes += chunk.bytes
+    for (const run of this.#runs) {
+      const { draft, from, to } = run
+      const { headers } = draft.suffix
+      run.chunks = planChunks(
+        to - from === headers.length ? headers : headers.slice(from, to),
+        draft.active,
+        draft.log.limits,
+      )
+      draft.active = run.chunks.at(-1)?.segment ?? draft.active
+      for (const chunk of run.chunks) bytes += chunk.bytes
     }
     const target = (this.#encoded = this.#buffers.take(bytes))
     const output = { volume: this.#volume, operations: this.operations, target, position: 0 }
+    for (const { draft, chunks, contents } of this.#runs) {
+      const { stored } = draft.log
+      draft.state = appendChunks(output, draft.state, { log: stored.id, chunks, contents }, draft.state.tail)
+      if (chunks.length > 0) this.#volume.changed.add(stored)
+    }
     for (const [stored, draft] of this.#drafts)
       if (draft.record === 'deletion') this.#delete(stored)
       else this.#encodeLog(output, stored, draft)
     this.position = this.#volume.sequence - 1
   }
 
+  /** Stores what has changed besides the chunks. An entry must follow the chunks that it includes. */
   #encodeLog(output: WriteOutput, stored: StoredLog, draft: Draft): void {
     const { volume, operations } = output
-    const { chunks, contents, suffix } = draft
     const before = stored.planned.tail
-    const { tail } = suffix
+    const { tail } = draft.suffix
     const { hardState, checkpoint } = tail
     const count = operations.length
-    stored.planned = draft.state = appendChunks(
-      output,
-      draft.state,
-      { log: stored.id, chunks, contents },
-      tail,
-    )
+    stored.planned = draft.state = { ...draft.state, tail }
     if (draft.record === 'entry') operations.push(volume.putEntry(stored))
     if (hardState !== undefined && hardState !== before.hardState) {
       operations.push(volume.put(stored.id, slot.hardState, encodeHardState(hardState)))
@@ -199,7 +223,7 @@ export class WritePlan {
 
   #newDraft(log: WriteTarget, state: LogState, truncateTo: Offset | undefined): Draft {
     const suffix = new Suffix(state.tail, this.#timestampMs)
-    const draft: Draft = { log, state, suffix, contents: [], chunks: noChunks, record: undefined, truncateTo }
+    const draft: Draft = { log, state, suffix, active: state.active, record: undefined, truncateTo }
     this.#drafts.set(log.stored, draft)
     return draft
   }

@@ -80,6 +80,8 @@ export class WriteQueue {
         for (; scanned < count; scanned += 1)
           for (const part of [entries[scanned]!, ...(entries[scanned]!.others ?? [])])
             logs.add(part.log.stored)
+        // A replacement takes its positions before the appends of its write do.
+        if (request.kind === 'replace' && batches > 0) break
         if (logs.has(log.stored) || (!canRead && needsRead(request))) break
       }
       bytes += size.bytes
