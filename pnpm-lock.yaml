@@ -651,6 +651,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2

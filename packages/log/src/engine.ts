@@ -2,8 +2,9 @@ import type { Clock, HardState } from '@quorate/base'
 import type { Admission } from './disk/disk-space.ts'
 import { LogError } from './errors.ts'
 import { Housekeeping } from './housekeeping/housekeeping.ts'
-import { policies, Reclaimer } from './housekeeping/reclaimer.ts'
-import type { ReclaimPolicy } from './housekeeping/reclaimer.ts'
+import { policies } from './housekeeping/choose-segments.ts'
+import { Reclaimer } from './housekeeping/reclaimer.ts'
+import type { ReclaimPolicy } from './housekeeping/choose-segments.ts'
 import type { Metrics } from './metrics.ts'
 import { HighWater } from './recovery/high-water.ts'
 import type { LogObserver } from './volume/stored-log.ts'
@@ -27,6 +28,9 @@ export interface EngineOptions extends WriterLimits {
 /** Closing flushes a larger active segment to a table, so that the next opening need not replay it. */
 const maxUnflushedBytes = 1024 * 1024
 
+/** How long after a removal its space is looked at. Removals often come in bursts. */
+const reclaimDelayMs = 1000
+
 /** A volume that is open for writing: its writer and its background work. */
 export class Engine {
   readonly volume: Volume
@@ -42,6 +46,10 @@ export class Engine {
   readonly #housekeeping: Housekeeping
   // An earlier process may have left some.
   #hasGarbage = true
+  /** Whether something was removed since the last pass for a full disk. */
+  #mayFreeMore = true
+  readonly #admission: Admission | undefined
+  #cancelReclaim: (() => void) | undefined
   #closing: Promise<void> | undefined
 
   /** @param highWaterPath Given if the database is the log's own LevelDB. */
@@ -56,6 +64,7 @@ export class Engine {
     this.volume = volume
     this.position = volume.sequence - 1
     this.#options = options
+    this.#admission = admission
     const disk = (this.#disk = new VolumeDisk(volume, { ownsMemtable: isOwn }))
     this.#highWater = isOwn ? this.#openHighWater(highWaterPath) : undefined
     const writer = (this.writer = new GroupWriter({
@@ -71,6 +80,9 @@ export class Engine {
       events: {
         committed: (plan) => this.#committed(plan),
         sealed: () => this.#reclaimUnderLoad(),
+        refused: () => {
+          if (this.#mayFreeMore) this.#reclaimSoon()
+        },
         failed: (failure) => this.#failed(failure),
       },
     }))
@@ -105,6 +117,7 @@ export class Engine {
 
   async #close(): Promise<void> {
     const { volume, writer } = this
+    this.#cancelReclaim?.()
     await Promise.all([this.#housekeeping.stop(), this.#reclaimer.stop(), this.#highWater?.stop()])
     await writer.close()
     const needsMark = this.#highWater?.isDirty === true
@@ -155,7 +168,10 @@ export class Engine {
     if (plan.operations.length === 0) return
     this.position = plan.position
     this.#highWater?.written()
-    this.#hasGarbage ||= plan.leavesGarbage
+    if (plan.leavesGarbage) {
+      this.#hasGarbage = this.#mayFreeMore = true
+      this.#reclaimSoon()
+    }
     for (const watcher of this.watchers) watcher.written(plan)
   }
 
@@ -168,6 +184,17 @@ export class Engine {
     return this.#reclaimer.reclaim(policy).catch((error: unknown) => {
       this.#hasGarbage = true
       throw error
+    })
+  }
+
+  #reclaimSoon(): void {
+    if (this.#cancelReclaim !== undefined || this.#closing !== undefined) return
+    this.#cancelReclaim = this.#options.clock.setTimer(reclaimDelayMs, () => {
+      this.#cancelReclaim = undefined
+      if (this.#reclaimer.isRunning) return this.#reclaimSoon()
+      if (this.#admission?.isFull !== true) return this.#reclaimUnderLoad()
+      this.#mayFreeMore = false
+      this.#reclaim(policies.requested).catch((error) => this.report(error))
     })
   }
 

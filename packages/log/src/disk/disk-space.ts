@@ -15,16 +15,22 @@ export function diskSpaceOf(path: string): DiskSpace {
 
 /** Decides whether there is room for what is to be written. */
 export interface Admission {
+  /** Whether the last batches were refused. */
+  readonly isFull: boolean
   /** Takes note of `bytes` of batches that are about to be written. @throws LOG_DISK_FULL */
   admit(bytes: number): void
   /** Checks now that `bytes` are free for temporary use, which may include `minFreeBytes`. @throws LOG_DISK_FULL */
   require(bytes: number, purpose: string): Promise<void>
+  /** How many bytes of batches can be copied now, if the copies use `minFreeBytes` too. */
+  roomForCopies(): Promise<number>
   /** Checks the free space again if the last result is old. Call it once per write, because reading the clock has a cost too. */
   refresh(): void
 }
 
 // A batch is in the write-ahead log first, and in a table too before the write-ahead log goes.
 const storedTimes = 2
+/** Copies leave this much for summaries, tombstones and votes. */
+const metadataBytes = 1024 * 1024
 const checkIntervalMs = 1_000
 
 /** The reserve of a gauge, and its source of free space. */
@@ -43,6 +49,7 @@ interface DiskGaugeOptions {
  * meanwhile: `minFreeBytes` must cover what they write in a second.
  */
 class DiskGauge implements Admission {
+  isFull = false
   readonly #options: DiskGaugeOptions
   #freeBytes = Infinity
   #roomBytes = Infinity
@@ -57,6 +64,7 @@ class DiskGauge implements Admission {
   admit(bytes: number): void {
     const taken = bytes * storedTimes
     const refused = this.#givenBytes + taken > this.#roomBytes
+    this.isFull = refused
     if (!refused) this.#givenBytes += taken
     if (refused || this.#givenBytes > this.#roomBytes / 2) void this.check()
     if (refused) throw this.#full(bytes)
@@ -68,6 +76,11 @@ class DiskGauge implements Admission {
     if (bytes <= freeBytes) return
     const message = `${purpose} needs ${bytes} bytes of disk space, but ${freeBytes} are free: free some and try again`
     throw new LogError('LOG_DISK_FULL', message, { bytes, freeBytes })
+  }
+
+  async roomForCopies(): Promise<number> {
+    await this.check()
+    return Math.max(0, this.#freeBytes - metadataBytes) / storedTimes
   }
 
   refresh(): void {

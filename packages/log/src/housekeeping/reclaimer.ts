@@ -3,35 +3,20 @@ import type { Operation } from '../database.ts'
 import type { Admission } from '../disk/disk-space.ts'
 import { LogError } from '../errors.ts'
 import type { KeyBounds } from '../format/keys.ts'
-import { liveShare, overlay } from '../storage/extent.ts'
+import { overlay } from '../storage/extent.ts'
 import type { Extent } from '../storage/extent.ts'
 import { extentsOf, nextRun, stateOf } from '../storage/log-state.ts'
 import { ExtentReader } from '../volume/extent-reader.ts'
 import type { StoredLog } from '../volume/stored-log.ts'
 import { rangesOf } from '../volume/summary-codec.ts'
-import { recordOverheadBytes } from '../volume/volume.ts'
 import type { Volume } from '../volume/volume.ts'
 import { chunkOf, putChunk } from '../writing/encode-chunks.ts'
 import type { GroupWriter } from '../writing/group-writer.ts'
 import type { VolumeDisk } from '../writing/volume-disk.ts'
+import { chooseSegments } from './choose-segments.ts'
+import type { ReclaimPolicy, SegmentUse } from './choose-segments.ts'
 
 const mebibyte = 1024 * 1024
-
-/** Which segments a pass frees. */
-export interface ReclaimPolicy {
-  /** Segments in which at most this share is still needed. The rest of them is copied to the active segment. */
-  readonly maxLiveShare: number
-  /** The pass does nothing unless it frees this much. */
-  readonly minBytes: number
-  readonly includesActive: boolean
-}
-
-/** Under load, only nearly dead segments are worth it: retention will probably drop the rest of the others soon. */
-export const policies = {
-  underLoad: { maxLiveShare: 0.1, minBytes: 96 * mebibyte, includesActive: false },
-  periodic: { maxLiveShare: 0.6, minBytes: 0, includesActive: true },
-  requested: { maxLiveShare: 0.9, minBytes: 0, includesActive: true },
-} as const satisfies Record<string, ReclaimPolicy>
 
 // Appends wait during a step, so these bound their delay.
 const maxMovedBytes = 4 * mebibyte
@@ -85,22 +70,47 @@ export class Reclaimer {
     const { volume, writer, disk } = this.#parts
     if (this.#stopped) return
     await this.#erase()
-    const segments = choose(volume, policy)
+    const segments = chooseSegments(volume, policy)
+    if (segments.length === 0) return
     const active = volume.segment
     if (segments.some(({ segment }) => segment === active))
       await writer.exclusive(async () => (volume.segment === active ? disk.seal() : undefined))
     let obstacle: LogError | undefined
     while (segments.length > 0 && !this.#stopped) {
-      const round = new Set<number>()
-      for (let bytes = 0; bytes < maxBytesOfRound && segments.length > 0; bytes += segments.shift()!.bytes)
-        round.add(segments[0]!.segment)
+      const round = await this.#nextRound(segments)
       const error = await this.#evacuate(round)
       obstacle ??= error
       if (this.#stopped) break
       await writer.exclusive(() => this.#retire(round))
       await this.#erase()
     }
+    // Refused appends resume without waiting for the next check.
+    await this.#parts.admission?.roomForCopies()
     if (obstacle !== undefined) throw obstacle
+  }
+
+  /**
+   * Takes as many of `segments` as the disk has room to copy. On a full disk the copies use the reserve, and each round makes
+   * room for a larger one.
+   *
+   * @throws LOG_DISK_FULL
+   */
+  async #nextRound(segments: SegmentUse[]): Promise<Set<number>> {
+    let room = (await this.#parts.admission?.roomForCopies()) ?? Infinity
+    const round: number[] = []
+    for (let bytes = 0; bytes < maxBytesOfRound && segments.length > 0;) {
+      const [{ liveBytes }] = segments as [SegmentUse]
+      // Appends take room meanwhile, so only the first segment may use all of it.
+      if (liveBytes > (round.length === 0 ? room : room / 2)) break
+      const use = segments.shift()!
+      round.push(use.segment)
+      bytes += use.bytes
+      room -= liveBytes
+    }
+    if (round.length > 0) return new Set(round.toSorted((a, b) => a - b))
+    const bytes = Math.ceil(segments[0]!.liveBytes)
+    const message = `freeing a storage segment needs room for a copy of ${bytes} bytes: free some space outside the log`
+    throw new LogError('LOG_DISK_FULL', message, { bytes })
   }
 
   /** Moves the live extents out of `segments`. @returns why some of them had to stay */
@@ -144,8 +154,7 @@ export class Reclaimer {
 
   /** Plans a copy of `extent` in the active segment. The batches keep their sequence numbers. */
   async #move(operations: Operation[], log: StoredLog, extent: Extent): Promise<void> {
-    const { volume, admission } = this.#parts
-    admission?.admit(Math.ceil(extent.bytes * liveShare(extent)))
+    const { volume } = this.#parts
     const chunks = await new ExtentReader(volume, log.id).rest(extent)
     const run = nextRun(log.planned.run)
     const place = { segment: volume.segment, run, origin: extent.origin, group: extent.group }
@@ -206,20 +215,4 @@ export class Reclaimer {
     })
     return compaction
   }
-}
-
-/** The segments to free, ascending. */
-function choose(volume: Volume, policy: ReclaimPolicy): { segment: number; bytes: number }[] {
-  const live = new Map<number, number>()
-  const add = (segment: number, bytes: number): unknown => live.set(segment, (live.get(segment) ?? 0) + bytes)
-  for (const { planned, checkpointHome } of volume.logs.values()) {
-    add(checkpointHome, planned.tail.checkpoint?.byteLength ?? 0)
-    for (const extent of extentsOf(planned))
-      add(extent.segment, (extent.bytes + extent.chunks * recordOverheadBytes) * liveShare(extent))
-  }
-  const all = Array.from(volume.sealed, ([segment, { bytes }]) => ({ segment, bytes }))
-  if (policy.includesActive && volume.segmentBytes > 0)
-    all.push({ segment: volume.segment, bytes: volume.segmentBytes })
-  const chosen = all.filter(({ segment, bytes }) => (live.get(segment) ?? 0) <= bytes * policy.maxLiveShare)
-  return chosen.reduce((sum, { bytes }) => sum + bytes, 0) >= policy.minBytes ? chosen : []
 }

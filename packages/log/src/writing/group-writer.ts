@@ -40,6 +40,8 @@ interface WriterEvents {
   committed(plan: WritePlan): void
   /** A full segment was sealed. */
   sealed(): void
+  /** Batches were refused for lack of disk space. */
+  refused(): void
   failed(failure: Error): void
 }
 
@@ -102,7 +104,7 @@ export class GroupWriter {
     entry.signal?.throwIfAborted()
     const { bytes, batchCount } = entry.size
     // Votes, truncations and everything that frees space are accepted on a full disk.
-    if (batchCount > 0) this.#parts.admission?.admit(bytes)
+    if (batchCount > 0) this.#admit(bytes)
     this.#room.enter(bytes)
     this.#copyPayloads(entry)
     if (entry.others !== undefined) for (const part of entry.others) this.#copyPayloads(part)
@@ -135,6 +137,15 @@ export class GroupWriter {
     this.#reject(this.#queue.takeAll(), failure)
     for (const { reject } of this.#tasks.splice(0)) reject(failure)
     return failure
+  }
+
+  #admit(bytes: number): void {
+    try {
+      this.#parts.admission?.admit(bytes)
+    } catch (error) {
+      this.#parts.events.refused()
+      throw error
+    }
   }
 
   #checkOpen(): void {

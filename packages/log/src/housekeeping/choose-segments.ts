@@ -1,0 +1,68 @@
+import { liveShare } from '../storage/extent.ts'
+import { extentsOf } from '../storage/log-state.ts'
+import { recordOverheadBytes } from '../volume/volume.ts'
+import type { Volume } from '../volume/volume.ts'
+
+const mebibyte = 1024 * 1024
+
+/** Which segments a pass frees. */
+export interface ReclaimPolicy {
+  /** Segments in which at most this share is still needed. The rest of them is copied to the active segment. */
+  readonly maxLiveShare: number
+  /** The pass does nothing unless it frees this much, or the volume exceeds its bound. */
+  readonly minBytes: number
+  readonly includesActive: boolean
+}
+
+/** Under load, only nearly dead segments are worth it: retention will probably drop the rest of the others soon. */
+export const policies = {
+  underLoad: { maxLiveShare: 0.1, minBytes: 96 * mebibyte, includesActive: false },
+  periodic: { maxLiveShare: 0.6, minBytes: 0, includesActive: true },
+  requested: { maxLiveShare: 0.9, minBytes: 0, includesActive: true },
+} as const satisfies Record<string, ReclaimPolicy>
+
+/** Under every policy, the dead bytes stay below this share of the live ones plus this slack. */
+const bound = { share: 0.5, slackBytes: 96 * mebibyte }
+
+/** A storage segment, and how much of it is still needed. */
+export interface SegmentUse {
+  readonly segment: number
+  readonly bytes: number
+  readonly liveBytes: number
+}
+
+/** The segments to free, those that are cheapest to copy first. */
+export function chooseSegments(volume: Volume, policy: ReclaimPolicy): SegmentUse[] {
+  const shareOf = ({ bytes, liveBytes }: SegmentUse): number => liveBytes / Math.max(1, bytes)
+  const all = usesOf(volume, policy.includesActive).toSorted((a, b) => shareOf(a) - shareOf(b))
+  const live = all.reduce((sum, { liveBytes }) => sum + liveBytes, 0)
+  let dead = all.reduce((sum, { bytes }) => sum + bytes, 0) - live
+  // Going well below the bound keeps the passes apart.
+  const target = dead > bound.share * live + bound.slackBytes ? (bound.share * live) / 2 : Infinity
+  const chosen: SegmentUse[] = []
+  for (const use of all) {
+    if (shareOf(use) > policy.maxLiveShare && dead <= target) break
+    chosen.push(use)
+    dead -= use.bytes - use.liveBytes
+  }
+  const isWorthIt = target < Infinity || chosen.reduce((sum, { bytes }) => sum + bytes, 0) >= policy.minBytes
+  return isWorthIt ? chosen : []
+}
+
+function usesOf(volume: Volume, includesActive: boolean): SegmentUse[] {
+  const live = new Map<number, number>()
+  const add = (segment: number, bytes: number): unknown => live.set(segment, (live.get(segment) ?? 0) + bytes)
+  for (const { planned, checkpointHome } of volume.logs.values()) {
+    add(checkpointHome, planned.tail.checkpoint?.byteLength ?? 0)
+    for (const extent of extentsOf(planned))
+      add(extent.segment, (extent.bytes + extent.chunks * recordOverheadBytes) * liveShare(extent))
+  }
+  const all = Array.from(volume.sealed, ([segment, { bytes }]) => ({ segment, bytes }))
+  if (includesActive && volume.segmentBytes > 0)
+    all.push({ segment: volume.segment, bytes: volume.segmentBytes })
+  return all.map(({ segment, bytes }) => ({
+    segment,
+    bytes,
+    liveBytes: Math.min(bytes, live.get(segment) ?? 0),
+  }))
+}
