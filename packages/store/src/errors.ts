@@ -29,6 +29,7 @@ export type StoreErrorCode =
   | 'STORE_LOG_UNAVAILABLE'
   | 'STORE_MEMBERS_FIXED'
   | 'STORE_MEMBERS_REFUSED'
+  | 'STORE_MEMORY_FULL'
   | 'STORE_MIGRATION_FAILED'
   | 'STORE_MOVED'
   | 'STORE_NO_LEADER'
@@ -62,7 +63,9 @@ export type StoreWarningCode =
   | 'STORE_CLUSTER_SPLIT'
   | 'STORE_FOREIGN_DATA'
   | 'STORE_INDEX_DAMAGED'
+  | 'STORE_MEMORY_LOW'
   | 'STORE_NOT_A_VOTER'
+  | 'STORE_RULE_VIOLATED'
   | 'STORE_STATE_MISMATCH'
 
 /** An error of a store. `code` is stable, `message` is for people, and `details` is for programs. */

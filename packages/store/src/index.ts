@@ -63,6 +63,9 @@ export type {
   OrderedOptions,
   StoreOptions,
 } from './api/open/options.ts'
+export { dryRunUpgrade } from './api/dry-run-upgrade.ts'
+export type { DryRunOptions, DryRunReport } from './api/dry-run-upgrade.ts'
+export type { RejectedRow } from './state-machine/migrations/dry-run.ts'
 export { stateMachineOf } from './api/state-machine.ts'
 export type { StateMachine } from './api/state-machine.ts'
 export { partOf } from './api/part-of.ts'

@@ -44,6 +44,7 @@ import type { Members } from '../protocol/members.ts'
 import { Observer } from './metrics/observer.ts'
 import { StoreMeter } from './metrics/store-meter.ts'
 import { Replica, type Step } from './replica/replica.ts'
+import { DefaultCheck } from './schema/default-check.ts'
 import { MigrationRunner } from './schema/migration-runner.ts'
 import { SchemaGuard } from './schema/schema-guard.ts'
 import type { Store } from './store.ts'
@@ -74,6 +75,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #guard: CommandGuard | undefined
   readonly #auditor: Auditor
   readonly #schema: SchemaGuard
+  readonly #defaults: DefaultCheck
   readonly #migrations: MigrationRunner
   readonly #meter: StoreMeter | undefined
   readonly #observer: Observer
@@ -116,8 +118,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
       onChange: (state) => this.#auditor.reached(state),
       onLoaded: (state) => this.#onLoaded(state),
     })
-    this.#schema = new SchemaGuard(engine, () => this.#replica.folded)
-    this.#migrations = new MigrationRunner(options, () => this.#replica.folded)
+    this.#schema = new SchemaGuard(options, () => this.#replica.folded)
+    this.#defaults = new DefaultCheck(options, () => this.#replica.folded)
+    this.#migrations = new MigrationRunner(
+      options,
+      () => this.#replica.folded,
+      () => this.barrier(),
+    )
     const forward = forwardThrough(ordering, engine, () => meter?.add('store_forwarded_commands', 1))
     this.#caller = new Caller({
       clock,
@@ -203,7 +210,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     if (follow !== undefined) return
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.
     if (ordering.members === undefined) this.assertComplete()
-    this.#schema.verify()
+    await this.#schema.opened(() => this.barrier())
     const { engine, logger } = this.#options
     warnOfAddedChanges(this.#replica.folded.memberSchemas.get(recordedSchemaId), engine.outline, logger)
   }
@@ -360,7 +367,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#term?.end()
     const { folded } = this.#replica
     this.#term = leadership.isOwn
-      ? new LeaderTerm(this.#options, leadership.term, folded, this.eventHistory.newChecks())
+      ? new LeaderTerm(
+          { ...this.#options, meter: this.#meter },
+          leadership.term,
+          folded,
+          this.eventHistory.newChecks(),
+        )
       : undefined
     this.#replica.setExecutor(this.#term?.executor)
     this.#auditor.leadership(leadership.leaderId)
@@ -399,7 +411,10 @@ export class StoreNode<D extends Definition> implements Store<D> {
       return Promise.resolve({ ...known, offset })
     if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'not-leader' })
     const resume = (): Promise<Reply> => this.#answer(request, asker)
-    const held = this.eventHistory.hold(request, resume) ?? this.#migrations.hold(request.command, resume)
+    const held =
+      this.eventHistory.hold(request, resume) ??
+      this.#defaults.hold(request.command, resume) ??
+      this.#migrations.hold(request.command, resume)
     if (held !== undefined) return held
     const reply = this.#term.executor.answer(askedBy(request, asker))
     return this.#meter?.executes(reply) ?? reply

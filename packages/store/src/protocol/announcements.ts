@@ -25,8 +25,9 @@ export function schemaUpdate(
   engine: Machine,
   memberSchemas: ReadonlyMap<number, string>,
   state: State,
+  hasPassedRules = false,
 ): Announcement | undefined {
-  const outline = engine.schema.update(memberSchemas.get(recordedSchemaId), state)
+  const outline = engine.schema.update(memberSchemas.get(recordedSchemaId), state, hasPassedRules)
   return outline === undefined ? undefined : { nodeId: recordedSchemaId, outline }
 }
 
@@ -34,14 +35,30 @@ export function schemaUpdate(
  * What this release can read and a member of an earlier one cannot. The leader uses a feature only when every member has
  * announced it. The names are part of the wire format.
  */
-const features = ['history'] as const
+const features = ['history', 'online-migration'] as const
 
 /** One of the features that members announce. */
 export type Feature = (typeof features)[number]
 
-/** What a member announces: the outline of its definition with one more key, which earlier releases ignore. */
-export function announcementOf({ outline }: Pick<Machine, 'outline'>): string {
-  return JSON.stringify({ ...outline, features })
+/** What a member announces beside its outline and its features. Earlier releases announce neither. */
+export interface MemberFacts {
+  /** The checksum of its definition, with the rules. */
+  readonly definition?: unknown
+  readonly maxImageBytes?: unknown
+}
+
+/** What a member announces: the outline of its definition with some more keys, which earlier releases ignore. */
+export function announcementOf(
+  { outline, schema }: Pick<Machine, 'outline' | 'schema'>,
+  maxImageBytes?: number,
+): string {
+  return JSON.stringify({ ...outline, features, definition: schema.checksum, maxImageBytes })
+}
+
+/** The facts of each member that has announced itself. */
+export function memberFactsOf(memberSchemas: ReadonlyMap<number, string>): Map<number, MemberFacts> {
+  const members = [...memberSchemas].filter(([id]) => id !== recordedSchemaId)
+  return new Map(members.map(([id, announcement]) => [id, JSON.parse(announcement) as MemberFacts]))
 }
 
 /** Whether the member that made `announcement` runs a release with `feature`. */
@@ -69,10 +86,11 @@ export function peerSchemasOf(
   engine: Machine,
   memberSchemas: ReadonlyMap<number, string>,
 ): readonly PeerSchema[] {
-  const own = announcementOf(engine)
+  // The keys of an outline are record ids, and every other key follows them.
+  const own = `${JSON.stringify(engine.outline).slice(0, -1)},"features":`
   const others = new Set(
     [...memberSchemas].flatMap(([id, outline]) =>
-      id === recordedSchemaId || outline === own ? [] : [outline],
+      id === recordedSchemaId || outline.startsWith(own) ? [] : [outline],
     ),
   )
   return [...others].map((outline) => new PeerSchema(JSON.parse(outline) as Outline))

@@ -19,6 +19,7 @@ import { RecordApplier } from './apply/record-applier.ts'
 import { appendRecord, type PartHandler, type Shown } from './parts/part-handler.ts'
 import type { State } from './image/state.ts'
 import type { Leading } from './commands/transaction.ts'
+import { imageGrowth } from './image-growth.ts'
 import { byScope } from './parts/by-scope.ts'
 import { ByteReader, UnreadableBytesError } from '../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
@@ -97,7 +98,7 @@ export class Engine<D extends Definition = Definition> {
   decide(state: State, { command, input }: Request, leading: Leading, out: ByteWriter): Decision {
     // Only the leader itself may migrate: a caller's request has a session.
     if (command === migrateCommand && leading.call?.session === undefined && leading.others !== undefined)
-      return this.migrations.step(state, leading, out, (records) => this.fold(state, records, leading))
+      return this.migrations.step(state, input, leading, out, (records) => this.fold(state, records, leading))
     return this.#alone(() => {
       const found = this.#compiled.plan.commands.get(command)
       const given = found && bodyOf(found.command).input.unpack(input, command)
@@ -167,6 +168,11 @@ export class Engine<D extends Definition = Definition> {
     return byScope(handlers, plan.root, (handler) =>
       handler.changes?.(older.images[handler.slot.index], newer.images[handler.slot.index]),
     ) as RowChanges<D>
+  }
+
+  /** See {@link imageGrowth}. */
+  growth(older: State, newer: State): Generator<number, void, undefined> {
+    return imageGrowth(this.#compiled.handlers, older, newer)
   }
 
   /** The decoded records, without those that only newer definitions know. @throws STORE_RECORD_UNREADABLE */

@@ -48,6 +48,7 @@ export function tallyEngine(): Engine {
     fold: (state: Tally, records: Uint8Array) => fold(state, linesOf(records)),
     imageOf: (state: Tally) => state.amounts,
     changes: () => ({}),
+    growth: () => [].values(),
     recordsOf: (records: Uint8Array) => linesOf(records).map((line) => parse(line) as unknown),
     *snapshot(state: Tally) {
       yield bytesOf(state)

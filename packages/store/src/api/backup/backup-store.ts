@@ -1,5 +1,6 @@
 import { writeReplicated } from '../../node/replica/snapshot.ts'
 import type { Store } from '../../node/store.ts'
+import { recordedSchemaId } from '../../protocol/announcements.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { nodeOf } from '../node-of.ts'
 import { type BackupInfo, encodeBackup } from './backup-format.ts'
@@ -43,7 +44,10 @@ export async function backupStore<D extends Definition>(
     const replicated = { ...node.replicated(), unfinished: [] }
     const { offset } = replicated.state
     const cluster = ordering.members && { clusterId: ordering.members.view().clusterId }
-    const header = { offset, createdAtMs: clock.wallTime(), ...cluster, outline: engine.outline }
+    // During an upgrade, this node's definition is ahead of the stored data.
+    const recorded = replicated.memberSchemas.get(recordedSchemaId)
+    const outline = engine.schema.storedOutline(recorded, replicated.state)
+    const header = { offset, createdAtMs: clock.wallTime(), ...cluster, outline }
     const { reader } = node.eventHistory
     async function* history(start: number): AsyncGenerator<Uint8Array, void, undefined> {
       yield* reader.archive(start, offset, signal)

@@ -1,17 +1,12 @@
 import { StoreError } from '../../errors.ts'
 import { type Replicated, ReplicatedReader } from '../../node/replica/snapshot.ts'
 import { recordedSchemaId } from '../../protocol/announcements.ts'
+import type { Outline } from '../../schema/codecs/shape.ts'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
-import { differences } from '../../schema/evolution/outline-changes.ts'
+import { differences, reconcile } from '../../schema/evolution/outline-changes.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import {
-  type BackupHeader,
-  type BackupInfo,
-  type BackupPart,
-  decodeBackup,
-  invalid,
-} from './backup-format.ts'
+import { type BackupInfo, type BackupPart, decodeBackup, invalid } from './backup-format.ts'
 import { type BackupSource, readSource } from './backup-io.ts'
 
 /** Options of {@link verifyBackup}. */
@@ -67,13 +62,20 @@ export async function readBackup(
   signal: AbortSignal | undefined,
 ): Promise<{ readonly info: BackupInfo; readonly replicated: Replicated }> {
   const reader = new ReplicatedReader(engine)
+  let stored: Outline = {}
   try {
     const info = await verified(readSource(from, signal), (part) => {
-      if (part.kind === 'header') assertReadable(part.header, engine)
+      if (part.kind === 'header') {
+        stored = part.header.outline
+        if (reconcile(stored, engine.outline, () => false).problems.length > 0) assertReadable(stored, engine)
+      }
       if (part.kind === 'snapshot') reader.add(part.piece)
     })
     const replicated = reader.finish()
-    engine.schema.verify(replicated.memberSchemas.get(recordedSchemaId), replicated.state, false)
+    const recorded = replicated.memberSchemas.get(recordedSchemaId)
+    // A rollback may lack what the newer definition added, as it may when it opens the store.
+    if (!engine.schema.hasWritten(recorded)) assertReadable(stored, engine)
+    engine.schema.verify(recorded, replicated.state, false)
     return { info, replicated }
   } catch (error) {
     const isUnloadable = error instanceof StoreError && error.code === 'STORE_SNAPSHOT_INVALID'
@@ -81,7 +83,7 @@ export async function readBackup(
   }
 }
 
-function assertReadable({ outline }: BackupHeader, engine: Machine): void {
+function assertReadable(outline: Outline, engine: Machine): void {
   const problems = differences(outline, engine.outline)
   if (problems.length === 0) return
   const message = `the definition cannot read the data in the backup: ${problems.join('; ')}`

@@ -26,6 +26,7 @@ export async function openNode<D extends Definition>(
   const limits = {
     ...stepLimits,
     maxPendingCommands,
+    maxImageBytes: options.maxImageBytes,
     // A shared log may lower its limit while the store runs.
     get maxBatchBytes(): number {
       return ordering.maxBatchBytes ?? maxBatchBytes

@@ -23,6 +23,7 @@ import type { StoreMetrics } from '../../node/metrics/metrics.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { ClientListener } from '../../backends/raft/client-listener.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
+import { defaultMaxImageBytes } from './heap-limit.ts'
 
 /** Options for every backend. */
 export interface CommonOptions {
@@ -39,6 +40,12 @@ export interface CommonOptions {
    * @default what the store has; a new store compacts its log
    */
   readonly history?: 'permanent'
+  /**
+   * The estimated heap bytes up to which the image may grow. The lowest value among the voters applies. The leader warns at 80%,
+   * and refuses writes that exceed it with STORE_MEMORY_FULL. `Infinity` disables the limit.
+   * @default half of the heap's old space (`--max-old-space-size`) beyond 32 MiB
+   */
+  readonly maxImageBytes?: number
   /** Receives the metrics of this node, which `storeMetrics` lists. @default nothing is measured */
   readonly metrics?: StoreMetrics
   /**
@@ -191,8 +198,11 @@ const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarn
   'STORE_HISTORY_INCOMPLETE',
   'STORE_INDEX_DAMAGED',
   'STORE_INDEX_FAILED',
+  'STORE_MEMORY_LOW',
+  'STORE_MIGRATION_FAILED',
   'STORE_NOT_A_VOTER',
   'STORE_PROJECTION_FAILED',
+  'STORE_RULE_VIOLATED',
   'STORE_STATE_DIVERGED',
   'STORE_STATE_MISMATCH',
   'STORE_TAGS_INVALID',
@@ -203,6 +213,7 @@ const common = {
   commandTimeoutMs: z.number().positive().default(4_000),
   maxPendingCommands: positive.default(10_000),
   history: z.literal('permanent').exactOptional(),
+  maxImageBytes: z.union([z.number().positive(), z.literal(Infinity)]).default(defaultMaxImageBytes),
   metrics: port<StoreMetrics>('set', 'add', 'record').exactOptional(),
   logger: port<Logger>('debug', 'info', 'warn', 'error')
     .default(() => warningLogger(alwaysReported))

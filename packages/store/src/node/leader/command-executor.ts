@@ -5,6 +5,7 @@ import type { Request } from '../../state-machine/engine.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Memories } from '../../state-machine/commands/transaction.ts'
 import { StoreError } from '../../errors.ts'
+import { migrateCommand } from '../../state-machine/migrations/migrations.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -14,6 +15,7 @@ import {
   decodeAnnouncement,
   endCommand,
   peerSchemasOf,
+  recordedSchemaId,
   schemaUpdate,
   withAnnouncements,
 } from '../../protocol/announcements.ts'
@@ -30,6 +32,9 @@ import type { CallChecks } from './call-checks.ts'
 import { Sessions } from './sessions.ts'
 import { emptyBatch, type ExecutedBatch, type OwnBatch, type SentBatch } from './executed-batch.ts'
 import { InFlight } from './in-flight.ts'
+import { MemoryGuard, smallestLimit } from './memory-guard.ts'
+import { RuleCheck } from './rule-check.ts'
+import type { StoreMeter } from '../metrics/store-meter.ts'
 import { maxStepsInFlight, PendingCommand } from './pending-command.ts'
 
 /** Limits of the leader. */
@@ -38,6 +43,8 @@ export interface ExecutorLimits {
   readonly maxPendingCommands: number
   /** Bytes of records that end a batch before its tick is over. A larger transaction spans several batches. */
   readonly maxBatchBytes: number
+  /** Estimated heap bytes of the image that this node can hold. @default no limit */
+  readonly maxImageBytes?: number
 }
 
 /** How far the log was folded. */
@@ -52,7 +59,7 @@ export interface Folded {
 /** Dependencies of a {@link CommandExecutor}. */
 export interface CommandExecutorOptions {
   readonly engine: Machine
-  readonly ordering: Pick<Ordering, 'append' | 'confirm'>
+  readonly ordering: Pick<Ordering, 'append' | 'confirm' | 'members'>
   readonly clock: Clock
   readonly random: Random
   /** @default silentLogger */
@@ -62,6 +69,7 @@ export interface CommandExecutorOptions {
   readonly limits: ExecutorLimits
   /** Enforces the options of calls. Without it, no call may have any. */
   readonly calls?: CallChecks | undefined
+  readonly meter?: StoreMeter | undefined
 }
 
 const nothing = { answered: [], announced: [], history: undefined } as const
@@ -95,6 +103,8 @@ export class CommandExecutor {
   /** Commands whose responses wait for a confirmation of leadership. */
   #unconfirmed: PendingCommand[] = []
   readonly #confirmTimer: EarliestTimer
+  readonly #rules: RuleCheck
+  readonly #memory: MemoryGuard
   #isOver = false
 
   constructor(options: CommandExecutorOptions, { state, last, memberSchemas }: Folded) {
@@ -105,6 +115,13 @@ export class CommandExecutor {
     this.#sentState = state
     this.#sentSchemas = memberSchemas
     this.#last = last
+    const ports = { ...options, logger: options.logger ?? silentLogger }
+    const latest = () => ({ state: this.#newest, recorded: this.#memberSchemas.get(recordedSchemaId) })
+    this.#rules = new RuleCheck({ ...ports, latest })
+    this.#rules.start()
+    const limit = (): number =>
+      smallestLimit(options.limits.maxImageBytes, options.ordering, this.#memberSchemas)
+    this.#memory = new MemoryGuard({ ...ports, limit }, state)
   }
 
   /** Executes a command of a session once, however often it is retried. */
@@ -153,6 +170,7 @@ export class CommandExecutor {
 
   /** Resumes from the committed state. Pending commands are told to retry. */
   restart({ state, last, memberSchemas }: Folded): void {
+    const hasOtherWriter = memberSchemas.get(recordedSchemaId) !== this.#memberSchemas.get(recordedSchemaId)
     this.#know(memberSchemas)
     for (const { outcome } of this.#sent.splice(0)) outcome?.resolve()
     this.#open = undefined
@@ -164,12 +182,15 @@ export class CommandExecutor {
     this.#sentState = state
     this.#sentSchemas = memberSchemas
     this.#last = last
+    if (hasOtherWriter) this.#rules.start()
     for (const waiting of this.#waiting) this.#reply(waiting, outcomeUnknown)
   }
 
   /** The term is over. */
   end(): void {
     this.#isOver = true
+    this.#rules.stop()
+    this.#memory.stop()
     this.restart({ state: this.#newest, last: this.#last, memberSchemas: this.#memberSchemas })
   }
 
@@ -222,6 +243,7 @@ export class CommandExecutor {
       // The log keeps it beside the records, in case the command is repeated.
       if (count > 0 && answer.length > limits.maxBatchBytes)
         throw tooLarge(request.command, answer.length, limits.maxBatchBytes)
+      if (count > 0) this.#admit(request, state, start)
       const hasReceipt = calls?.executed(waiting, decision, batch, () => this.#records.written(start))
       waiting.unsettled += 1
       waiting.outcome = again ? undefined : { kind: 'answered', answer, offset: state.offset }
@@ -266,8 +288,19 @@ export class CommandExecutor {
     this.#send()
   }
 
+  /** A migration is never refused. @throws STORE_MEMORY_FULL */
+  #admit({ command }: Request, state: State, start: number): void {
+    const refusal = this.#memory.admit(
+      this.#newest,
+      state,
+      this.#records.length - start,
+      command === migrateCommand,
+    )
+    if (refusal !== undefined) throw refusal
+  }
+
   #recordSchema({ state, announced }: ExecutedBatch): void {
-    const update = schemaUpdate(this.#options.engine, this.#memberSchemas, state)
+    const update = schemaUpdate(this.#options.engine, this.#memberSchemas, state, this.#rules.hasPassed)
     if (update === undefined) return
     announced.push(update)
     this.#know(withAnnouncements(this.#memberSchemas, [update]))
@@ -284,6 +317,7 @@ export class CommandExecutor {
     announced.push(announcement)
     // Effective before it is committed: that version folds everything that follows in the log.
     this.#know(withAnnouncements(this.#memberSchemas, [announcement]))
+    this.#memory.refresh()
     const { offset } = this.#newest
     waiting.unsettled += 1
     waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset }

@@ -2,6 +2,7 @@ import { type Clock, limitRepeats, type Logger, type Random } from '@quorate/bas
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { CallChecks } from './call-checks.ts'
+import type { StoreMeter } from '../metrics/store-meter.ts'
 import { CommandExecutor, type ExecutorLimits, type Folded } from './command-executor.ts'
 import { LeaderUptime } from './leader-uptime.ts'
 import { PeriodicCommands } from './periodic-commands.ts'
@@ -14,6 +15,7 @@ export interface LeaderTermOptions {
   readonly random: Random
   readonly logger: Logger
   readonly limits: ExecutorLimits
+  readonly meter?: StoreMeter | undefined
 }
 
 /** A term in which this node is the leader, from when all earlier records are folded until the next term. */
@@ -24,14 +26,14 @@ export class LeaderTerm {
   #time: LeaderUptime | undefined
 
   constructor(options: LeaderTermOptions, number: number, folded: Folded, calls?: CallChecks) {
-    const { engine, ordering, clock, random, logger, limits } = options
+    const { engine, ordering, clock, random, logger, limits, meter } = options
     this.number = number
     const couldAnswer = (): Promise<unknown> => Promise.all([ordering.confirm(), this.executor.drained()])
     // Most stores never use it, and confirming costs messages. Periodic commands run by this time.
     const up = (): number => (this.#time ??= new LeaderUptime(clock, couldAnswer)).upMs
     if ([...engine.commands.values()].some(({ every }) => every !== undefined)) up()
     this.executor = new CommandExecutor(
-      { engine, ordering, clock, random, logger: limitRepeats(logger, clock), limits, up, calls },
+      { engine, ordering, clock, random, logger: limitRepeats(logger, clock), limits, up, calls, meter },
       folded,
     )
     this.#own = new PeriodicCommands(engine, clock, this.executor, (command, code, message) =>

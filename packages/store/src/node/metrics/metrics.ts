@@ -29,6 +29,16 @@ export const storeMetrics = [
     help: 'Timestamp of the last record in that snapshot, since 1970',
   },
   {
+    name: 'store_image_bytes',
+    kind: 'gauge',
+    help: 'Estimated heap bytes of the image, when this node last led',
+  },
+  {
+    name: 'store_image_limit_bytes',
+    kind: 'gauge',
+    help: 'The lowest `maxImageBytes` of the voters, when this node last led',
+  },
+  {
     name: 'store_command_latency_ms',
     kind: 'distribution',
     help: 'Time from the call of a command to its result, refusals included',

@@ -1,13 +1,17 @@
 import { announceCommand, announcementOf, encodeAnnouncement } from '../../protocol/announcements.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import type { Folded } from '../leader/command-executor.ts'
+import type { ExecutorLimits, Folded } from '../leader/command-executor.ts'
 import type { SchemaGuard } from '../schema/schema-guard.ts'
 import type { Caller } from './caller.ts'
 
 /** The node that announces. */
 export interface AnnouncingNode {
-  readonly parts: { readonly engine: Pick<Machine, 'outline'>; readonly ordering: Ordering }
+  readonly parts: {
+    readonly engine: Pick<Machine, 'outline' | 'schema'>
+    readonly ordering: Ordering
+    readonly limits: ExecutorLimits
+  }
   barrier(): Promise<unknown>
   replicated(): Folded
 }
@@ -38,10 +42,10 @@ export async function announceSchema(
 }
 
 async function announce(node: AnnouncingNode, caller: Pick<Caller, 'call'>): Promise<void> {
-  const { engine, ordering } = node.parts
+  const { engine, ordering, limits } = node.parts
   // Without an id or a member list, the announcement could never be withdrawn.
   if (ordering.nodeId < 0 || ordering.members === undefined) return
-  const outline = announcementOf(engine)
+  const outline = announcementOf(engine, limits.maxImageBytes)
   if (node.replicated().memberSchemas.get(ordering.nodeId) === outline) return
   await caller.call(
     announceCommand,

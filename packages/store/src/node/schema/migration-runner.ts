@@ -5,12 +5,13 @@ import {
   encodeAnnouncement,
   peerSchemasOf,
   recordedSchemaId,
+  supports,
 } from '../../protocol/announcements.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Reply } from '../../protocol/reply.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { migrationPending } from '../../state-machine/migrations/migrating-table-handler.ts'
-import { migrateCommand } from '../../state-machine/migrations/migrations.ts'
+import { migrateCommand, migrateInput } from '../../state-machine/migrations/migrations.ts'
 import type { CommandExecutor, Folded } from '../leader/command-executor.ts'
 
 /** Dependencies of a {@link MigrationRunner}. */
@@ -26,13 +27,19 @@ const pollMs = 20
 /** How long a leader waits for a blocking node before it checks that the node is still a member. */
 const departureMs = 10_000
 
-/** Runs pending migrations while this node leads, and holds back the commands that need them. */
+/**
+ * Converts the rows of pending migrations in the background on every node, so that any of them can take over without a pause.
+ * While this node leads, it also rewrites them. It holds back the commands that need a table before it accepts writes.
+ */
 export class MigrationRunner {
   readonly #options: MigrationRunnerOptions
   readonly #folded: () => Folded
-  #leaderId: number | undefined
-  #executor: CommandExecutor | undefined
-  /** Why the migration failed in this node's term. */
+  readonly #catchUp: () => Promise<unknown>
+  /** A new object for each change of leadership. Undefined while no leader is known. */
+  #term: { readonly executor: CommandExecutor | undefined } | undefined
+  /** Whether the conversion has caught up with the rows in this term. */
+  #isConverted = false
+  /** Why the migration cannot run. */
   #failure: StoreError | undefined
   /** Shared, so that commands resume in the order of their arrival. */
   #waiting: Promise<void> | undefined
@@ -41,40 +48,40 @@ export class MigrationRunner {
     | undefined
   #isStopped = false
 
-  constructor(options: MigrationRunnerOptions, folded: () => Folded) {
+  constructor(options: MigrationRunnerOptions, folded: () => Folded, catchUp: () => Promise<unknown>) {
     this.#options = options
     this.#folded = folded
+    this.#catchUp = catchUp
   }
 
   /** `executor` is given if this node leads. */
   leadership(leaderId: number | undefined, executor: CommandExecutor | undefined): void {
-    this.#leaderId = leaderId
-    this.#executor = executor
+    this.#term = leaderId === undefined ? undefined : { executor }
+    this.#isConverted = false
     this.#failure = undefined
-    if (executor !== undefined && this.#isPending) void this.#lead(executor)
+    if (this.#term !== undefined && this.#isPending) void this.#work(this.#term)
   }
 
   stop(): void {
     this.#isStopped = true
-    this.#executor = undefined
+    this.#term = undefined
   }
 
   /**
-   * Holds back a command that uses a table with a pending migration. A follower does not forward it either: an older leader
+   * Holds back a command that uses a table which cannot be written yet. A follower does not forward it either: an older leader
    * could misread its input.
    *
-   * @returns undefined if the command may run now; otherwise its reply, from `resume` if the migration completes in time
+   * @returns undefined if the command may run now; otherwise its reply, from `resume` if the table opens in time
    */
   hold(command: string, resume: () => Promise<Reply>): Promise<Reply> | undefined {
     const { migrations } = this.#options.engine
-    if (this.#waiting === undefined && migrations.awaitedBy(command, this.#folded().state) === undefined)
-      return undefined
+    if (this.#waiting === undefined && this.#closedTable(command) === undefined) return undefined
     if (!migrations.affects(command)) return undefined
     this.#waiting ??= this.#wait(this.#options.commandTimeoutMs / 2).finally(
       () => (this.#waiting = undefined),
     )
     return this.#waiting.then(() => {
-      const table = migrations.awaitedBy(command, this.#folded().state)
+      const table = this.#closedTable(command)
       if (table === undefined) return resume()
       const { code, message } = this.#failure ?? migrationPending(table)
       return { kind: 'failed', code, message }
@@ -82,20 +89,34 @@ export class MigrationRunner {
   }
 
   /**
-   * Waits for the migrations that this node runs itself.
+   * Waits until this node has converted its rows, and for the migrations that it runs itself.
    *
    * @param expectsLeader - whether this node can lead without any other
    * @throws STORE_MIGRATION_FAILED
    */
   async completed(expectsLeader: boolean): Promise<void> {
-    const { clock, commandTimeoutMs } = this.#options
+    const { engine, clock, commandTimeoutMs } = this.#options
     const dueMs = clock.now() + (expectsLeader ? commandTimeoutMs : 0)
+    while (!this.#isStopped && !engine.migrations.convertSome(this.#folded().state)) await sleep(clock, 0)
     while (this.#canProgress) {
-      const mayLead = this.#leaderId === undefined && clock.now() < dueMs
-      if (this.#executor === undefined && !mayLead) return
+      const mayLead = this.#term === undefined && clock.now() < dueMs
+      if (this.#term?.executor === undefined && !mayLead) return
       await sleep(clock, pollMs)
     }
-    if (this.#failure !== undefined) throw this.#failure
+    const runsItself = this.#term?.executor !== undefined && this.#blockedTable === undefined
+    if (this.#failure !== undefined && runsItself) throw this.#failure
+  }
+
+  /** A table that cannot be written yet, among those that `command` uses, or among all. */
+  #closedTable(command?: string): string | undefined {
+    // Once every member is upgraded, commands may read the other rows and repair those that fail.
+    if (this.#failure !== undefined && this.#isConverted && this.#blockedTable === undefined) return undefined
+    return this.#options.engine.migrations.closedTable(this.#folded().state, !this.#isConverting, command)
+  }
+
+  /** A command could make this leader convert all rows at once. */
+  get #isConverting(): boolean {
+    return this.#term?.executor !== undefined && !this.#isConverted
   }
 
   get #isPending(): boolean {
@@ -122,23 +143,32 @@ export class MigrationRunner {
   async #wait(timeoutMs: number): Promise<void> {
     const { clock } = this.#options
     const dueMs = clock.now() + timeoutMs
-    while (this.#canProgress && clock.now() < dueMs) await sleep(clock, pollMs)
+    while (
+      (this.#canProgress || this.#isConverting) &&
+      this.#closedTable() !== undefined &&
+      clock.now() < dueMs
+    )
+      await sleep(clock, pollMs)
   }
 
-  async #lead(executor: CommandExecutor): Promise<void> {
-    const { clock, logger } = this.#options
+  async #work(term: { readonly executor: CommandExecutor | undefined }): Promise<void> {
+    const { engine, clock, logger } = this.#options
+    const { executor } = term
+    // The log may hold the completion already. Without a leader's response, this node converts what it has.
+    if (executor === undefined) await this.#catchUp().catch(() => undefined)
     let checkMs = clock.now() + departureMs
-    while (this.#executor === executor && this.#isPending) {
+    while (this.#term === term && this.#isPending) {
+      const { state } = this.#folded()
+      if (!engine.migrations.convertSome(state)) {
+        await sleep(clock, 0)
+        continue
+      }
+      this.#isConverted = true
+      this.#setFailure(engine.migrations.failure(state))
       const table = this.#blockedTable
-      if (table === undefined) {
-        const reply = await executor.run({ command: migrateCommand, input: new Uint8Array() })
-        if (reply.kind === 'answered') return logger.info({}, 'the migrations are complete')
-        if (reply.kind === 'failed' && !['STORE_UPGRADE_PENDING', 'STORE_OVERLOADED'].includes(reply.code)) {
-          if (this.#executor === executor)
-            this.#failure = new StoreError('STORE_MIGRATION_FAILED', reply.message)
-          return logger.error({ code: 'STORE_MIGRATION_FAILED' }, reply.message)
-        }
-      } else if (clock.now() >= checkMs) {
+      if (executor !== undefined && table === undefined && this.#failure === undefined) {
+        if (await this.#rewrite(executor)) return
+      } else if (executor !== undefined && table !== undefined && clock.now() >= checkMs) {
         logger.info({ table }, `the migration of ${table} waits until all members are upgraded`)
         await this.#withdrawDeparted(executor).catch((err: unknown) =>
           logger.warn({ err }, 'the members could not be listed'),
@@ -147,6 +177,38 @@ export class MigrationRunner {
       }
       await sleep(clock, pollMs)
     }
+  }
+
+  /** @returns false if it should be tried again */
+  async #rewrite(executor: CommandExecutor): Promise<boolean> {
+    const reply = await executor.run({ command: migrateCommand, input: migrateInput(this.#canBeOnline) })
+    if (reply.kind === 'answered') this.#options.logger.info({}, 'the migrations are complete')
+    if (reply.kind !== 'failed') return reply.kind === 'answered'
+    // The next round reports a row that fails.
+    if (['STORE_UPGRADE_PENDING', 'STORE_OVERLOADED', 'STORE_MIGRATION_FAILED'].includes(reply.code))
+      return false
+    if (this.#term?.executor === executor)
+      this.#setFailure(new StoreError('STORE_MIGRATION_FAILED', reply.message))
+    return true
+  }
+
+  /** Whether every member runs a release that can fold writes during the rewrite. */
+  get #canBeOnline(): boolean {
+    const { nodeId, members } = this.#options.ordering
+    const { memberSchemas } = this.#folded()
+    const voters = (members?.view().members ?? []).flatMap(({ id, isVoter }) => (isVoter ? [id] : []))
+    return [...voters, ...memberSchemas.keys()].every(
+      (id) =>
+        id === nodeId ||
+        id === recordedSchemaId ||
+        supports(memberSchemas.get(id) ?? '{}', 'online-migration'),
+    )
+  }
+
+  #setFailure(failure: StoreError | undefined): void {
+    if (failure !== undefined && this.#failure === undefined)
+      this.#options.logger.error({ code: failure.code }, failure.message)
+    this.#failure = failure
   }
 
   /** A node that was removed will never announce the new definition. */

@@ -1,12 +1,14 @@
 import { z } from 'zod'
 import { defOf, type Schema } from '../zod/walk.ts'
 import { type Declared, declared, type Fields, type FieldsOrObject } from './fields.ts'
-import type { Row } from './row-types.ts'
+import type { Any } from './any.ts'
+import type { NewRow, Row } from './row-types.ts'
 
 /** One step in the history of a table. See {@link migration}. */
 export interface Migration extends Declared {
   readonly kind: 'migration'
   readonly up: (row: never) => unknown
+  readonly down?: ((row: never) => unknown) | undefined
 }
 
 /**
@@ -20,13 +22,17 @@ export interface Migration extends Declared {
  *
  * `up` returns the row for the next version of the table, with the same key, or `null` to delete it. The leader converts and
  * validates every row before it writes any, once all members run a definition with the migration.
+ *
+ * `down` is the inverse of `up`. With it, the table accepts writes during the rolling upgrade too, and stores them in the previous
+ * version. A row that `down` and then `up` would change is refused with STORE_UPGRADE_PENDING until the migration begins.
  * docs/reference/migrations.md has the details.
  */
 export function migration<F extends Fields>(
   from: FieldsOrObject<F>,
   up: (row: Row<F>) => Readonly<Record<string, unknown>> | null,
+  down?: (row: Any) => NewRow<F> | Row<F>,
 ): Migration {
-  return { kind: 'migration', ...declared(from), up }
+  return { kind: 'migration', ...declared(from), up, down }
 }
 
 const formerNames = new WeakMap<Schema, readonly string[]>()

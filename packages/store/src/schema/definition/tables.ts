@@ -27,8 +27,12 @@ type Beginning<K> = K extends readonly [infer First, ...unknown[]] ? Leading<K> 
 /** Rows in order. Strings sort by UTF-16 code unit and after numbers; in an index, absent values sort first. */
 export interface Ordered<K, R> extends Iterable<R> {
   range(range: Range<Beginning<K>>): Iterable<R>
-  /** With an array: the rows whose first fields equal it. With a string: the rows whose first field starts with that text. */
-  prefix(prefix: Beginning<K>): Iterable<R>
+  /**
+   * With an array: the rows whose first fields equal it. With a string: the rows whose first field starts with that text.
+   *
+   * @param text - only the rows whose first fields equal `prefix`, and whose next field starts with this text
+   */
+  prefix(prefix: Beginning<K>, text?: string): Iterable<R>
   first(): R | undefined
   last(): R | undefined
 }

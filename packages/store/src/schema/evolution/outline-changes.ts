@@ -1,5 +1,5 @@
 import type { FieldShapes, Outline, PartShape, TableShape } from '../codecs/shape.ts'
-import { changeOf, fieldProblems } from './shape-changes.ts'
+import { changeOf, fieldProblems, isChangedDefault } from './shape-changes.ts'
 
 type Part = Outline[string]
 
@@ -49,6 +49,23 @@ export function partDifferences(was: Part, now: Part): string[] {
     ({ field, text }) =>
       `${name}.${field} ${text}; keep the ${now.kind}, and add one with a new record id${now.kind === 'event' ? ' (see upcast)' : ''}`,
   )
+}
+
+/** The remedy for a default that looks constant in each process, and differs between them. */
+export const computedDefaultAdvice =
+  'if a default depends on the host or the environment, declare it with prefault(), which stores it with each write'
+
+/** The fields, as `part.field`, that have a default in both outlines, but not the same one. */
+export function differentDefaults(one: Outline, other: Outline): string[] {
+  return Object.entries(one).flatMap(([id, part]) => {
+    const counterpart = other[id]
+    if (!/^\d/.test(id) || counterpart?.kind !== part.kind) return []
+    const versions = (each: Part): readonly FieldShapes[] =>
+      each.kind === 'table' ? versionsOf(each) : [latestFields(each)]
+    return versions(part)
+      .flatMap((fields, version) => fieldProblems(fields, versions(counterpart)[version] ?? fields))
+      .flatMap(({ field, text }) => (isChangedDefault(text) ? [`${part.name}.${field}`] : []))
+  })
 }
 
 /** The fields of a table in each of its versions, oldest first. */

@@ -62,6 +62,11 @@ export function changeOf(was: Shape, now: Shape): string | undefined {
   return fits(from.core, to.core) ? undefined : `changed from ${nameOf(from.core)} to ${nameOf(to.core)}`
 }
 
+/** Whether a problem that {@link changeOf} has described is a default with another value. */
+export function isChangedDefault(problem: string): boolean {
+  return /had the default .*, which changed to /.test(problem)
+}
+
 /** Whether a default of `was`, at any depth, is optional in `now`. The stored values do not show that they are misread. */
 export function losesDefault(was: Shape, now: Shape): boolean {
   const after = omittedAs(now)

@@ -160,6 +160,7 @@ export class Transaction extends RecordApplier {
     this.settle()
     const start = this.#out.length
     this.#append(handler, record)
+    handler.adapt?.(this.#out, start, this.images[handler.slot.index])
     if (this.count >= this.#maxRecords || this.#out.length - this.#start > this.#maxBytes) {
       this.#out.length = start
       const message = `a command writes more than ${this.#maxRecords} records or ${this.#maxBytes} bytes`

@@ -68,11 +68,21 @@ export interface Span {
   readonly reverse?: boolean | undefined
 }
 
-/** The keys that begin with `prefix`. */
-export function spanOfPrefix(prefix: Key): Span {
+/** The keys that begin with `prefix`. With `text`, those whose first fields equal `prefix` and whose next one starts with `text`. */
+export function spanOfPrefix(prefix: Key, text?: string): Span {
+  if (text !== undefined) return spanOfText(listOf(prefix), text)
   return {
     start: (key) => compareKeys(key, prefix) >= 0,
     end: (key) => compareKeys(key, prefix) > 0 && !begins(key, prefix),
+  }
+}
+
+function spanOfText(fields: readonly KeyPart[], text: string): Span {
+  const lowest = [...fields, text]
+  const hasText = (key: Key): boolean => begins(key, fields) && begins(listOf(key).slice(fields.length), text)
+  return {
+    start: (key) => compareKeys(key, lowest) >= 0,
+    end: (key) => compareKeys(key, lowest) > 0 && !hasText(key),
   }
 }
 

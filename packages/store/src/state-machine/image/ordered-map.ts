@@ -95,6 +95,14 @@ export class OrderedMap<V> {
     return this.#walk(span, (node, at) => node[at + 1] as V)
   }
 
+  /** How many entries a span has, in logarithmic time. */
+  count({ start, end }: Span): number {
+    return (
+      (end === undefined ? this.size : this.#countBefore(end)) -
+      (start === undefined ? 0 : this.#countBefore(start))
+    )
+  }
+
   /** Like `values`, with their keys. */
   entries(span?: Span): Generator<readonly [Key, V], void, undefined> {
     return this.#walk(span, (node, at) => [node[at] as Key, node[at + 1] as V])
@@ -113,6 +121,14 @@ export class OrderedMap<V> {
         yield itemAt(node, at)
       }
     }
+  }
+
+  #countBefore(edge: Edge): number {
+    const path = this.#pathTo(edge, false)
+    let count = ((path.pop() as Step).at - first) / width
+    for (const { node, at } of path)
+      for (let i = first; i < at; i += width) count += sizeOf(node[i + 1] as Node)
+    return count
   }
 
   /** The path to the first entry after `edge`, or to the last one before it. */

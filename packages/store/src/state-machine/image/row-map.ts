@@ -5,7 +5,7 @@ import { differences } from './differences.ts'
 import { compareKeys, indexBound, indexPart, type Span, spanOfPrefix, spanOfRange } from './key-order.ts'
 import { type OrderedMap, orderedMap } from './ordered-map.ts'
 import { isSame } from './same.ts'
-import { hasAll } from './unique-values.ts'
+import { type Duplicate, hasAll } from './unique-values.ts'
 
 /** A row, when its fields are not known to the compiler. */
 export type AnyRow = Readonly<Record<string, unknown>>
@@ -19,6 +19,13 @@ export interface Layout {
   readonly unique: readonly (readonly string[])[]
   /** The type of the keys, if they all have one. */
   readonly keys: 'numbers' | 'strings' | 'any'
+}
+
+/** A way to find rows: by the known first fields of the key, or of the index `keys`. */
+interface Path {
+  readonly keys?: OrderedMap<Key> | undefined
+  readonly known: readonly KeyPart[]
+  readonly isInKeyOrder: boolean
 }
 
 /** Rows in the order of their keys, with their indexes. Immutable, but for the owner that is making it. */
@@ -66,8 +73,8 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   range(range: Range<Key>): Iterable<AnyRow> {
     return limited(() => this.#rows.values(spanOfRange(range)), range.limit)
   }
-  prefix(prefix: Key): Iterable<AnyRow> {
-    return limited(() => this.#rows.values(spanOfPrefix(prefix)))
+  prefix(prefix: Key, text?: string): Iterable<AnyRow> {
+    return limited(() => this.#rows.values(spanOfPrefix(prefix, text)))
   }
   first(): AnyRow | undefined {
     return firstOf(this.range({}))
@@ -85,7 +92,7 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
     const rowsOf = (span: Span): Generator<AnyRow, void, undefined> => this.#indexed(keys, span)
     return {
       range: (range) => limited(() => rowsOf(spanOfRange(indexRange(range))), range.limit),
-      prefix: (prefix) => limited(() => rowsOf(spanOfPrefix(indexBound(prefix)))),
+      prefix: (prefix, text) => limited(() => rowsOf(spanOfPrefix(indexBound(prefix), text))),
       first: () => firstOf(rowsOf({})),
       last: () => firstOf(rowsOf({ reverse: true })),
       [Symbol.iterator]: () => rowsOf({}),
@@ -97,11 +104,17 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   }
 
   /** Another row that has the values of `row` in a unique index. Values that `key` has already are not checked again. */
-  conflictWith(key: Key, row: AnyRow): { readonly fields: readonly string[]; readonly key: Key } | undefined {
-    const old = this.#rows.get(key)
-    for (const fields of this.#layout.unique) {
-      if (!hasAll(fields, row) || (old !== undefined && fields.every((name) => isSame(old[name], row[name]))))
-        continue
+  conflictWith(key: Key, row: AnyRow): Duplicate | undefined {
+    const { unique } = this.#layout
+    const old = unique.length === 0 ? undefined : this.#rows.get(key)
+    const changed = old && unique.filter((fields) => !fields.every((name) => isSame(old[name], row[name])))
+    return this.duplicateOf(key, row, changed)
+  }
+
+  /** The first other row that has the values of `row` in one of these unique indexes. */
+  duplicateOf(key: Key, row: AnyRow, unique = this.#layout.unique): Duplicate | undefined {
+    for (const fields of unique) {
+      if (!hasAll(fields, row)) continue
       for (const other of this.#index(fields).values(
         spanOfPrefix(fields.map((name) => indexPart(row[name]))),
       ))
@@ -118,20 +131,31 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
     return keys
   }
 
-  /** A superset of the rows with the values of `fields`, as narrow as the key and the indexes allow. */
+  /**
+   * A superset of the rows with the values of `fields`. The longest known prefix sets their order, which the `changes` of old
+   * events may depend on. Another index is used if it has fewer rows and cannot change that order.
+   */
   #candidates(fields: AnyRow): Iterable<AnyRow> {
     const { key, indexes } = this.#layout
-    let best = knownOf(typeof key === 'string' ? [key] : key, fields)
-    let keys: OrderedMap<Key> | undefined
+    const ofKey = knownOf(typeof key === 'string' ? [key] : key, fields)
+    const paths: Path[] = ofKey.length === 0 ? [] : [{ known: ofKey, isInKeyOrder: true }]
     for (const [place, index] of indexes.entries()) {
       const known = indexedOf(index, fields)
-      if (known.length <= best.length) continue
-      best = known
-      keys = this.#indexes[place]
+      if (known.length > 0)
+        paths.push({ keys: this.#indexes[place], known, isInKeyOrder: known.length === index.length })
     }
-    if (best.length === 0) return this
-    const span = spanOfPrefix(best)
-    return keys === undefined ? this.#rows.values(span) : this.#indexed(keys, span)
+    if (paths.length === 0) return this
+    // The key follows the fields of an index.
+    const spanOf = ({ keys, known, isInKeyOrder }: Path): Span =>
+      spanOfPrefix(keys !== undefined && isInKeyOrder ? [...known, ...ofKey] : known)
+    const longest = paths.reduce((best, path) => (path.known.length > best.known.length ? path : best))
+    let [best, fewest] = [longest, Infinity]
+    for (const path of paths.length > 1 ? paths : []) {
+      const count = (path.keys ?? this.#rows).count(spanOf(path))
+      const keepsOrder = path === longest || count <= 1 || (path.isInKeyOrder && longest.isInKeyOrder)
+      if (keepsOrder && count < fewest) [best, fewest] = [path, count]
+    }
+    return best.keys === undefined ? this.#rows.values(spanOf(best)) : this.#indexed(best.keys, spanOf(best))
   }
 
   *#indexed(keys: OrderedMap<Key>, span: Span): Generator<AnyRow, void, undefined> {

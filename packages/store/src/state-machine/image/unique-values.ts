@@ -17,6 +17,17 @@ export function describeValues(fields: readonly string[], row: Row): string {
   return fields.map((name) => `${name} ${inspect(row[name], { maxStringLength: 80 })}`).join(', ')
 }
 
+/** Another row with the same values in a unique index. */
+export interface Duplicate {
+  readonly fields: readonly string[]
+  readonly key: Key
+}
+
+/** Says that a stored row has a duplicate. */
+export function describeDuplicate({ fields, key }: Duplicate, row: Row): string {
+  return `${describeValues(fields, row)} must be unique, and row ${JSON.stringify(key)} has it too`
+}
+
 /** Finds duplicates among rows that are not in an index yet. */
 export class UniqueValues {
   readonly #indexes: readonly { readonly fields: readonly string[]; readonly keys: Map<string, Key> }[]
@@ -32,8 +43,7 @@ export class UniqueValues {
       const parts = fields.map((name) => indexPart(row[name]))
       const values = parts.map((part) => (typeof part === 'string' ? JSON.stringify(part) : part)).join()
       const other = keys.get(values)
-      if (other !== undefined)
-        return `${describeValues(fields, row)} must be unique, and row ${JSON.stringify(other)} has it too`
+      if (other !== undefined) return describeDuplicate({ fields, key: other }, row)
       keys.set(values, key)
     }
     return undefined

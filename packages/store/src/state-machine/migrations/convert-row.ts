@@ -36,7 +36,7 @@ export function convertRow(
     reportReadsTo(undefined)
     if (given === null) return null
     if (!isPlainObject(given))
-      throw new ValueError('`up` must return a row, or null to delete it, synchronously')
+      throw new ValueError('the function must return a row, synchronously; `up` may return null to delete it')
     const isStored = to.fields.converts ? (name: string) => isPassedOn(name, row, given, from, to) : undefined
     const prepared = hasConversions(to.schema)
       ? convertOnce(given, to.schema, new Provenance([], reads), { isStored, isLenient: true })

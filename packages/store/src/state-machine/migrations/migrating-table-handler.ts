@@ -1,6 +1,5 @@
-import { isInstance } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
-import { type ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
+import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { Migration } from '../../schema/definition/migration.ts'
@@ -15,7 +14,11 @@ import type { Folding, Shown } from '../parts/part-handler.ts'
 import { RowRecords } from '../parts/row-records.ts'
 import { TableHandler } from '../parts/table-handler.ts'
 import { convertRow } from './convert-row.ts'
-import { type OldRow, PendingRows } from './pending-rows.ts'
+import { PendingRows } from './pending-rows.ts'
+import type { OldRow } from './row-converter.ts'
+
+/** The action of the record from which commands write in the new version, while the other rows are still rewritten. */
+const onlineAction = action.setValue
 
 /**
  * A table with migrations. Its image is a {@link PendingRows} until the record that completes the last migration, and an
@@ -34,6 +37,8 @@ export class MigratingTableHandler extends TableHandler {
       within(`migrations.${version}`, () => {
         if (migration?.kind !== 'migration' || typeof migration.up !== 'function')
           throw new ValueError('expected migration(fields, up)')
+        if (migration.down !== undefined && typeof migration.down !== 'function')
+          throw new ValueError('`down` must be a function')
         return new RowRecords(slot, migration, table.key, version)
       }),
     )
@@ -41,42 +46,69 @@ export class MigratingTableHandler extends TableHandler {
     const [fields, ...migrated] = this.#versions.map((records) => records.fields.shapes)
     this.shape = { ...this.shape, fields: fields ?? [], migrated }
     // Only this class writes to it, and never as `Rows`.
-    this.empty = PendingRows.empty(this.layout, (key, old) => this.upgrade(key, old)) as unknown as Rows<
-      Key,
-      AnyRow
-    >
+    this.empty = PendingRows.empty(this) as unknown as Rows<Key, AnyRow>
   }
 
   override fold(outerAction: number, outerCount: number, from: ByteReader, folding: Folding): void {
     const { records, itsAction, count } = this.#readHead(outerAction, outerCount, from)
     const { images, owner, isFollowing } = folding
-    const { index, name } = this.slot
+    const { index } = this.slot
     const rows = images[index]
     const isLatest = records === this.records
     if (!(rows instanceof PendingRows)) {
       if (isLatest) return super.fold(itsAction, count, from, folding)
       throw new UnreadableBytesError(`it has version ${records.version}, after the table was migrated`)
     }
-    if (folding.isExecuting) throw migrationPending(name)
+    if (folding.isExecuting && isFollowing && !this.acceptsWrites(rows)) throw this.#closed(rows)
     if (itsAction === action.tell) {
-      images[index] = isLatest ? rows.contents.migrated : rows.withVersion(records.version)
+      const stage = { version: records.version, hasBegun: false, isProvisional: false }
+      images[index] = isLatest ? rows.contents.migrated : rows.withStage(stage, owner)
       // Until here, nodes hashed the effects of events under different versions of the table.
       folding.resetEffectsHash()
-    } else if (itsAction === records.setAction) {
-      const row = records.fields.read(from, count)
-      const key = this.keyOf(row)
+    } else if (itsAction === onlineAction)
+      images[index] = rows.withStage({ hasBegun: true, isOnline: isLatest }, owner)
+    else if (itsAction === records.setAction) {
+      const entry: OldRow = { version: records.version, row: records.fields.read(from, count) }
+      const key = this.keyOf(entry.row)
+      if (folding.isExecuting && this.hasConstraints) {
+        entry.upgraded = this.upgrade(key, entry)
+        const indexed = this.layout.unique.length > 0 ? rows.convertible : undefined
+        if (entry.upgraded !== null) this.assertConstraints(indexed, key, entry.upgraded)
+      }
+      // Each node derives the effects of an event from its own conversion of the row, so the leader rewrites those too.
       images[index] =
         isLatest && !isFollowing
-          ? rows.withMigrated(key, row, owner)
-          : rows.withOld(key, { version: records.version, row }, owner, isFollowing)
-    } else
-      images[index] = rows.withOld(records.readKey(itsAction, count, from), undefined, owner, isFollowing)
+          ? rows.withMigrated(key, entry.row, owner)
+          : rows.withOld(key, entry, owner, isFollowing)
+    } else images[index] = rows.without(records.readKey(itsAction, count, from), owner, isFollowing)
+  }
+
+  /** Whether commands can write before the migration is complete: in the latest version, or through `down` in the stored one. */
+  acceptsWrites({ contents: { isOnline, hasBegun, version } }: PendingRows): boolean {
+    return (
+      isOnline || (!hasBegun && this.#migrations.every(({ down }, i) => i < version || down !== undefined))
+    )
+  }
+
+  /** Until the rewrite begins, a command's record is replaced by one of the stored version, which every member reads. */
+  adapt(out: ByteWriter, start: number, rows: unknown): void {
+    if (!(rows instanceof PendingRows) || rows.contents.isOnline) return
+    const from = new ByteReader().reset(out.bytes, start, out.length)
+    const count = from.array() - 2
+    from.skip()
+    const record = this.show(from.number(), count, from) as Shown
+    out.length = start
+    // Deleting the rows that fail lets the migration run.
+    const isRepair = 'delete' in record && !rows.contents.hasBegun && rows.failure !== undefined
+    if (!isRepair && !this.acceptsWrites(rows)) throw this.#closed(rows)
+    const stored = 'set' in record ? { set: this.#downgrade(record.set as AnyRow, rows) } : record
+    this.#versions[rows.contents.version]?.write(out, stored, false)
   }
 
   /** Shows the rows of earlier versions as the migrations convert them. */
   override show(outerAction: number, outerCount: number, from: ByteReader): Shown | undefined {
     const { records, itsAction, count } = this.#readHead(outerAction, outerCount, from)
-    if (itsAction === action.tell) return undefined
+    if (itsAction === action.tell || itsAction === onlineAction) return undefined
     if (itsAction !== records.setAction) return { delete: records.readKey(itsAction, count, from) }
     const row = records.fields.read(from, count)
     const key = this.keyOf(row)
@@ -90,9 +122,10 @@ export class MigratingTableHandler extends TableHandler {
       yield this.writeCompletion(out)
       return yield* super.snapshot(out, image)
     }
-    const { old, migrated, version, isProvisional } = image.contents
+    const { old, migrated, version, isOnline, isProvisional } = image.contents
     if (isProvisional) throw migrationPending(this.slot.name)
     if (version > 0) yield this.writeCompletion(out, version)
+    if (isOnline) yield this.writeOnlineMarker(out)
     for (const entry of old.values())
       yield this.#versions[entry.version]?.write(out, { set: entry.row }, false)
     yield* super.snapshot(out, migrated)
@@ -111,6 +144,11 @@ export class MigratingTableHandler extends TableHandler {
     records.end(out, records.begin(out, action.tell), 0)
   }
 
+  /** Appends the record from which commands write in the latest version. Releases that would misread their deletions stop at it. */
+  writeOnlineMarker(out: ByteWriter): void {
+    this.records.end(out, this.records.begin(out, onlineAction), 0)
+  }
+
   /** Runs the remaining migrations on a row. @returns null if one deletes it @throws STORE_MIGRATION_FAILED */
   upgrade(key: Key, old: OldRow): AnyRow | null {
     let row: AnyRow | null = old.row
@@ -123,9 +161,7 @@ export class MigratingTableHandler extends TableHandler {
             'a migration cannot change the key; copy the rows to a new table with a command',
           )
       } catch (cause) {
-        const path = cause instanceof ValueError && cause.path.length > 0 ? `${cause.path.join('.')}: ` : ''
-        const problem = isInstance(cause, Error) ? cause.message : String(cause)
-        throw this.failure(key, path + problem, version, cause)
+        throw this.failure(key, describe(cause), version, cause)
       }
     }
     return row
@@ -136,6 +172,44 @@ export class MigratingTableHandler extends TableHandler {
     const part = this.slot.name
     const message = `${part}.migrations[${version}] failed on row ${JSON.stringify(key)}: ${problem}`
     return new StoreError('STORE_MIGRATION_FAILED', message, { part, key }, { cause })
+  }
+
+  #closed(rows: PendingRows): StoreError {
+    return rows.failure ?? migrationPending(this.slot.name)
+  }
+
+  /** A row in the stored version. @throws STORE_UPGRADE_PENDING: that version cannot hold it */
+  #downgrade(row: AnyRow, rows: PendingRows): AnyRow {
+    const { version } = rows.contents
+    const key = this.keyOf(row)
+    try {
+      let old: AnyRow | null = row
+      for (let i = this.#migrations.length - 1; i >= version; i--) {
+        const [to, from] = this.#versions.slice(i) as [RowRecords, RowRecords]
+        old = convertRow(old, this.#migrations[i]?.down as Migration['up'], from, to)
+        if (old === null || !isSame(this.keyOf(old), key))
+          throw new ValueError('`down` must return a row with the same key')
+      }
+      const back = this.upgrade(key, { version, row: old })
+      const lost = this.fields.fields.find(
+        ({ name }) => !isSame(back?.[name], row[name]) && !this.#isBackfill(name, row, rows),
+      )
+      if (lost !== undefined) throw new ValueError(`\`down\` and then \`up\` would change its ${lost.name}`)
+      return old
+    } catch (cause) {
+      const part = this.slot.name
+      const problem = `row ${JSON.stringify(key)} of ${part} does not fit the previous version: ${describe(cause)}`
+      const message = `${problem}; retry when all members are upgraded`
+      throw new StoreError('STORE_UPGRADE_PENDING', message, { part, key }, { cause })
+    }
+  }
+
+  /** Whether a field has the random or time-dependent value that `up` gave it. That value is provisional in any case. */
+  #isBackfill(name: string, row: AnyRow, rows: PendingRows): boolean {
+    const key = this.keyOf(row)
+    const entry = rows.contents.old.get(key)
+    if (!entry?.upgraded || !isSame(entry.upgraded[name], row[name])) return false
+    return !isSame(this.upgrade(key, entry)?.[name], row[name])
   }
 
   #readHead(
@@ -150,6 +224,11 @@ export class MigratingTableHandler extends TableHandler {
       throw new UnreadableBytesError(`it was written after migration ${version}, which this definition lacks`)
     return { records, itsAction: from.number(), count: count - 2 }
   }
+}
+
+function describe(cause: unknown): string {
+  const path = cause instanceof ValueError && cause.path.length > 0 ? `${cause.path.join('.')}: ` : ''
+  return path + (cause instanceof Error ? cause.message : String(cause))
 }
 
 /** The table cannot be written until its migration has run. */

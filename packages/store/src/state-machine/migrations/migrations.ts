@@ -1,4 +1,5 @@
-import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import type { StoreError } from '../../errors.ts'
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { type Slot, slotsUsed } from '../../schema/definition/plan.ts'
 import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
@@ -8,19 +9,25 @@ import type { Decision } from '../commands/run.ts'
 import type { Leading } from '../commands/transaction.ts'
 import type { State } from '../image/state.ts'
 import { MigratingTableHandler, migrationPending } from './migrating-table-handler.ts'
-import { Migrator } from './migrator.ts'
+import { rewriteSome } from './migrator.ts'
 import { PendingRows } from './pending-rows.ts'
 
 /** The multi-step command by which the leader migrates. No definition can have a command of this name. */
 export const migrateCommand = '.migrate'
+
+/** The input of {@link migrateCommand}. @param isOnline - whether every member can fold writes between its steps */
+export function migrateInput(isOnline: boolean): Uint8Array {
+  return isOnline ? Uint8Array.of(1) : new Uint8Array()
+}
+
+/** The rows that one step converts. A step of the rewrite changes each of its rows in two maps. */
+const convertedRows = 2500
 
 /** The migrations of a definition. Which of them are pending is part of the state. */
 export class Migrations {
   readonly #compiled: Compiled
   readonly #tables: readonly MigratingTableHandler[]
   readonly #used = new Map<string, readonly Slot[]>()
-  /** By the memories of a leader's term, so that a buffer is dropped with its term. */
-  readonly #migrators = new WeakMap<object, Migrator>()
 
   constructor(compiled: Compiled) {
     this.#compiled = compiled
@@ -47,10 +54,35 @@ export class Migrations {
     return this.#usedBy(command).length > 0
   }
 
-  /** The name of a pending table that `command` uses. */
-  awaitedBy(command: string, state: State): string | undefined {
+  /**
+   * The name of a pending table that cannot be written yet.
+   *
+   * @param command - only among the tables that it uses
+   * @param isConverted - false on a leader that is still converting the rows, where no pending table can be used
+   */
+  closedTable(state: State, isConverted: boolean, command?: string): string | undefined {
     if (this.#tables.length === 0) return undefined
-    return this.#usedBy(command).find(({ index }) => state.images[index] instanceof PendingRows)?.name
+    const used = command === undefined ? undefined : this.#usedBy(command)
+    return this.#pending(state).find(
+      (table) =>
+        used?.includes(table.slot) !== false && !(isConverted && table.acceptsWrites(rowsOf(table, state))),
+    )?.slot.name
+  }
+
+  /** Converts and validates some rows of the pending tables, and writes nothing. @returns whether all are converted */
+  convertSome(state: State): boolean {
+    return this.#pending(state).every(
+      (table) => rowsOf(table, state).convertSome(convertedRows) !== undefined,
+    )
+  }
+
+  /** Why the migrations cannot run, once {@link convertSome} has returned true. */
+  failure(state: State): StoreError | undefined {
+    for (const table of this.#pending(state)) {
+      const failure = rowsOf(table, state).convertSome(convertedRows)?.failure
+      if (failure !== undefined) return failure
+    }
+    return undefined
   }
 
   /** The name of a pending table whose migration one of `others` does not have. */
@@ -61,28 +93,40 @@ export class Migrations {
   }
 
   /**
-   * Runs one step of {@link migrateCommand}.
+   * Runs one step of {@link migrateCommand}. It writes nothing until every row is converted and valid.
    *
    * @throws STORE_UPGRADE_PENDING, STORE_MIGRATION_FAILED
    */
-  step(state: State, leading: Leading, out: ByteWriter, fold: (records: Uint8Array) => State): Decision {
+  step(
+    state: State,
+    input: Uint8Array,
+    leading: Leading,
+    out: ByteWriter,
+    fold: (records: Uint8Array) => State,
+  ): Decision {
     const blocked = this.blockedBy(leading.others ?? [], state)
     if (blocked !== undefined) throw migrationPending(blocked)
-    const known = this.#migrators.get(leading.memories)
-    const migrator = known?.continues(state) ? known : new Migrator(this.#pending(state), state)
-    this.#migrators.delete(leading.memories)
-    const records = migrator.step()
-    const next = records === undefined ? state : fold(records)
-    if (records !== undefined) out.raw(records)
-    migrator.applied(next)
-    const again = this.arePending(next)
-    if (again) this.#migrators.set(leading.memories, migrator)
+    let next = state
+    const [table] = this.#pending(state)
+    if (table !== undefined && this.convertSome(state)) {
+      const failure = this.failure(state)
+      if (failure !== undefined) throw failure
+      const records = new ByteWriter()
+      const isOnline = input[0] === 1
+      // One table is rewritten at a time, but all accept writes from the start.
+      for (const other of isOnline ? this.#pending(state).slice(1) : [])
+        if (rowsOf(table, state).contents.old.size > 0 && !rowsOf(other, state).contents.isOnline)
+          other.writeOnlineMarker(records)
+      rewriteSome(table, rowsOf(table, state), isOnline, records)
+      next = fold(records.written())
+      out.raw(records.written())
+    }
     return {
       state: next,
       count: next.offset - state.offset,
       answer: encodeResult(undefined),
       refused: false,
-      again,
+      again: this.arePending(next),
     }
   }
 
@@ -99,4 +143,8 @@ export class Migrations {
   #pending(state: State): MigratingTableHandler[] {
     return this.#tables.filter(({ slot }) => state.images[slot.index] instanceof PendingRows)
   }
+}
+
+function rowsOf({ slot }: MigratingTableHandler, state: State): PendingRows {
+  return state.images[slot.index] as PendingRows
 }

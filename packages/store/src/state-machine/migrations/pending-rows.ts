@@ -1,95 +1,116 @@
 import type { FieldNames, Key } from '../../schema/definition/parts.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
-import type { RowChange } from '../../schema/definition/rows.ts'
-import { differences } from '../image/differences.ts'
-import { type OrderedMap, orderedMap } from '../image/ordered-map.ts'
-import { type AnyRow, type Layout, RowMap } from '../image/row-map.ts'
+import type { StoreError } from '../../errors.ts'
+import { orderedMap } from '../image/ordered-map.ts'
+import { type AnyRow, RowMap } from '../image/row-map.ts'
+import {
+  type Conversion,
+  latestRow,
+  type MigratingTable,
+  type OldRow,
+  RowConverter,
+  type StoredRows,
+} from './row-converter.ts'
 
-/** A row that the leader has not rewritten yet. */
-export interface OldRow {
-  readonly version: number
-  readonly row: AnyRow
-  /** The row in the latest version, once it has been read. Null: the migration deletes it. */
-  upgraded?: AnyRow | null
-}
-
-/** Converts a row to the latest version. @throws STORE_MIGRATION_FAILED */
-export type Upgrade = (key: Key, old: OldRow) => AnyRow | null
-
-interface Contents {
-  readonly old: OrderedMap<OldRow>
-  /** The rows that the leader has rewritten. */
-  readonly migrated: RowMap
+interface Contents extends StoredRows {
   /** The last version whose migration is complete. */
   readonly version: number
+  /** A later version has records, so rows can no longer be written in `version`. */
+  readonly hasBegun: boolean
+  /** Commands write in the latest version while the leader rewrites the other rows. */
+  readonly isOnline: boolean
   /** An event changed the table under the new definition, so this node has rows that older members do not. */
   readonly isProvisional: boolean
 }
 
-/** What the successive states of one table share. */
-interface Lineage {
-  readonly layout: Layout
-  readonly upgrade: Upgrade
-  readonly isOfEngine?: true
-  /** The last state that was converted as a whole. The next one converts only the difference. */
-  converted?: Contents & { readonly rows: RowMap }
-  /** Stands in for the applier's owner, and is replaced when `converted` takes hold of the maps. */
-  owners?: { readonly given: object; readonly own: object } | undefined
-}
-
 /**
- * A table whose migration is not complete. It holds rows in their stored versions, and converts them only if they are read,
- * so replaying old records runs no migration.
+ * A table whose migration is not complete. It holds rows in their stored versions, and converts them only on demand, so
+ * replaying old records runs no migration.
  */
 export class PendingRows implements Ordered<Key, AnyRow> {
   readonly contents: Contents
-  readonly #lineage: Lineage
-  #rows: RowMap | undefined
+  readonly #table: MigratingTable
+  /** Shared by the successive states of one table. The empty table belongs to the engine, and must not keep any rows alive. */
+  readonly #converter: RowConverter | undefined
+  #conversion: Conversion | undefined
 
-  private constructor(contents: Contents, lineage: Lineage) {
+  private constructor(contents: Contents, table: MigratingTable, converter?: RowConverter) {
     this.contents = contents
-    this.#lineage = lineage
+    this.#table = table
+    this.#converter = converter
   }
 
-  static empty(layout: Layout, upgrade: Upgrade): PendingRows {
-    return new PendingRows(emptyContents(layout), { layout, upgrade, isOfEngine: true })
+  static empty(table: MigratingTable): PendingRows {
+    const rows = { old: orderedMap<OldRow>(table.layout.keys), migrated: new RowMap(table.layout) }
+    return new PendingRows(
+      { ...rows, version: 0, hasBegun: false, isOnline: false, isProvisional: false },
+      table,
+    )
   }
 
-  /** Sets a row of an earlier version or a provisional one, or deletes any row. */
-  withOld(key: Key, row: OldRow | undefined, given: object, isProvisional: boolean): PendingRows {
-    const owner = this.#ownerFor(given)
-    const { old, ...rest } = this.contents
-    const changed = row === undefined ? old.delete(key, owner) : old.set(key, row, owner)
-    return this.#with({ ...rest, old: changed, isProvisional: isProvisional || rest.isProvisional })
+  /** Sets a row of an earlier version, or a provisional one. */
+  withOld(key: Key, row: OldRow, given: object, isProvisional: boolean): PendingRows {
+    const { old, version } = this.contents
+    return this.#with(given, (owner) => ({
+      old: old.set(key, row, owner),
+      ...(isProvisional ? { isProvisional } : row.version > version && { hasBegun: true }),
+    }))
   }
 
-  /** Replaces an old row by the one that the leader wrote. */
+  /** Sets a row that the leader wrote in the latest version. */
   withMigrated(key: Key, row: AnyRow, given: object): PendingRows {
-    const owner = this.#ownerFor(given)
-    const { old, migrated, version, isProvisional } = this.contents
-    return this.#with({
+    const { old, migrated } = this.contents
+    return this.#with(given, (owner) => ({
       old: old.delete(key, owner),
       migrated: migrated.set(key, row, owner),
-      version,
-      isProvisional,
-    })
+      hasBegun: true,
+    }))
   }
 
-  /** The migration to an intermediate version is complete. */
-  withVersion(version: number): PendingRows {
-    return this.#with({ ...this.contents, version, isProvisional: false })
+  without(key: Key, given: object, isProvisional: boolean): PendingRows {
+    const { old, migrated } = this.contents
+    return this.#with(given, (owner) => ({
+      old: old.delete(key, owner),
+      migrated: migrated.delete(key, owner),
+      ...(isProvisional && { isProvisional }),
+    }))
+  }
+
+  /** A marker has changed the stage of the migration. */
+  withStage(stage: Partial<Omit<Contents, keyof StoredRows>>, given: object): PendingRows {
+    return this.#with(given, () => stage)
   }
 
   get(key: Key): AnyRow | undefined {
-    const old = this.contents.old.get(key)
-    if (old === undefined) return this.contents.migrated.get(key)
-    if (old.upgraded === undefined) old.upgraded = this.#lineage.upgrade(key, old)
-    return old.upgraded ?? undefined
+    return latestRow(this.#table, this.contents, key)
   }
 
-  /** All rows in the latest version, with their indexes. */
+  /** Also true for a row that cannot be converted, so that a command can delete it. */
+  has(key: Key): boolean {
+    return this.contents.old.get(key) !== undefined || this.contents.migrated.get(key) !== undefined
+  }
+
+  /** Converts up to `maxRows` of the rows that are not converted yet. @returns undefined if more are left */
+  convertSome(maxRows: number): Conversion | undefined {
+    const converter = this.#converter ?? new RowConverter(this.#table, this.contents)
+    return (this.#conversion ??= converter.advance(this.contents, maxRows))
+  }
+
+  /** Why the migration cannot run, as far as the rows have been converted. */
+  get failure(): StoreError | undefined {
+    return this.#converter?.failure
+  }
+
+  /** The rows that can be converted, in the latest version and with their indexes. */
+  get convertible(): RowMap {
+    return (this.convertSome(Infinity) as Conversion).rows
+  }
+
+  /** All rows in the latest version. @throws STORE_MIGRATION_FAILED */
   get converted(): RowMap {
-    return (this.#rows ??= this.#convert())
+    const { rows, failed, failure } = this.convertSome(Infinity) as Conversion
+    if (failed.size > 0) throw failure as StoreError
+    return rows
   }
 
   get size(): number {
@@ -101,8 +122,8 @@ export class PendingRows implements Ordered<Key, AnyRow> {
   range(range: Range<Key>): Iterable<AnyRow> {
     return this.converted.range(range)
   }
-  prefix(prefix: Key): Iterable<AnyRow> {
-    return this.converted.prefix(prefix)
+  prefix(prefix: Key, text?: string): Iterable<AnyRow> {
+    return this.converted.prefix(prefix, text)
   }
   first(): AnyRow | undefined {
     return this.converted.first()
@@ -117,40 +138,8 @@ export class PendingRows implements Ordered<Key, AnyRow> {
     return this.converted[Symbol.iterator]()
   }
 
-  #convert(): RowMap {
-    const lineage = this.#lineage
-    const before = lineage.converted ?? { ...emptyContents(lineage.layout), rows: new RowMap(lineage.layout) }
-    const { old, migrated } = this.contents
-    const owner = {}
-    let { rows } = before
-    const changes: Iterable<RowChange<Key, unknown>>[] = [
-      differences(before.old, old, Object.is),
-      migrated.since(before.migrated),
-    ]
-    for (const changed of changes) {
-      for (const { key } of changed) {
-        const row = this.get(key)
-        rows = row === undefined ? rows.delete(key, owner) : rows.set(key, row, owner)
-      }
-    }
-    lineage.owners = undefined
-    if (old.size + migrated.size > 0) lineage.converted = { ...this.contents, rows }
-    return rows
+  #with(given: object, change: (owner: object) => Partial<Contents>): PendingRows {
+    const converter = this.#converter ?? new RowConverter(this.#table, this.contents)
+    return new PendingRows({ ...this.contents, ...change(converter.ownerFor(given)) }, this.#table, converter)
   }
-
-  #ownerFor(given: object): object {
-    if (this.#lineage.owners?.given !== given) this.#lineage.owners = { given, own: {} }
-    return this.#lineage.owners.own
-  }
-
-  #with(contents: Contents): PendingRows {
-    const { layout, upgrade } = this.#lineage
-    // The empty table belongs to the engine. It must not keep the rows of a store alive.
-    const isFirst = this.#lineage.isOfEngine === true
-    return new PendingRows(contents, isFirst ? { layout, upgrade } : this.#lineage)
-  }
-}
-
-function emptyContents(layout: Layout): Contents {
-  return { old: orderedMap(layout.keys), migrated: new RowMap(layout), version: 0, isProvisional: false }
 }

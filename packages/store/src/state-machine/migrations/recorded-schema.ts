@@ -1,5 +1,7 @@
 import { StoreError } from '../../errors.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
+import { computedDefaultAdvice } from '../../schema/evolution/outline-changes.ts'
+import { isChangedDefault } from '../../schema/evolution/shape-changes.ts'
 
 /** What the log says about the definitions that wrote the data. */
 export interface RecordedSchema {
@@ -9,6 +11,8 @@ export interface RecordedSchema {
   readonly rules: Rules
   /** Checksums of the last few definitions that wrote, oldest first. Returning to one of them is a rollback. */
   readonly writers: readonly string[]
+  /** The checksum of a definition that has written although the stored rows have not passed its new rules. `rules` lacks those. */
+  readonly unverified?: string | undefined
 }
 
 /** Fingerprints by record id, then by field. */
@@ -18,19 +22,25 @@ export type Rules = Readonly<Record<string, Readonly<Record<string, string>>>>
  * The text for the log. It is an outline with one more key, since releases that do not know it take it for the announcement
  * of a member.
  */
-export function encodeRecordedSchema({ outline, rules, writers }: RecordedSchema): string {
-  return JSON.stringify({ ...outline, recorded: { version: 1, rules, writers } })
+export function encodeRecordedSchema({ outline, rules, writers, unverified }: RecordedSchema): string {
+  return JSON.stringify({ ...outline, recorded: { version: 1, rules, writers, unverified } })
 }
 
 /** Also reads the plain outline of an announcement, which has no rules. */
 export function decodeRecordedSchema(text: string): RecordedSchema {
   const { recorded, ...outline } = JSON.parse(text) as { readonly recorded?: Omit<RecordedSchema, 'outline'> }
-  return { outline, rules: recorded?.rules ?? {}, writers: recorded?.writers ?? [] }
+  return {
+    outline,
+    rules: recorded?.rules ?? {},
+    writers: recorded?.writers ?? [],
+    unverified: recorded?.unverified,
+  }
 }
 
 /** The definition would misread the stored data, or the data violates it. */
 export function definitionChanged(problems: readonly string[], cause?: unknown): StoreError {
-  const message = `the definition does not fit the stored data, which is unchanged: ${problems.join('; and ')}`
+  const hint = problems.some(isChangedDefault) ? `; or, ${computedDefaultAdvice}` : ''
+  const message = `the definition does not fit the stored data, which is unchanged: ${problems.join('; and ')}${hint}`
   return new StoreError(
     'STORE_DEFINITION_CHANGED',
     message,

@@ -5,14 +5,17 @@ import type { Outline } from '../../schema/codecs/shape.ts'
 import { partDifferences, reconcile, versionsOf } from '../../schema/evolution/outline-changes.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import type { State } from '../image/state.ts'
+import type { PartHandler } from '../parts/part-handler.ts'
+import { DryRun } from './dry-run.ts'
 import { PendingRows } from './pending-rows.ts'
 import {
   decodeRecordedSchema,
   definitionChanged,
   encodeRecordedSchema,
+  type RecordedSchema,
   type Rules,
 } from './recorded-schema.ts'
-import { rulesOf, verifyPart } from './stored-values.ts'
+import { type PartChange, rulesOf, type Violation, violationsOf } from './stored-values.ts'
 
 /** How many earlier definitions are recognized as a rollback. */
 const maxWriters = 16
@@ -67,40 +70,88 @@ export class SchemaCheck {
    * Validates the stored values of the fields that differ from the recorded schema.
    *
    * @param isRolling - several members are known, so returning to an earlier definition is part of a rolling upgrade
+   * @param isAnnounced - a member already runs this definition, so the previous one may have broken its rules since
+   * @returns the first row that breaks a new rule, if the cluster already runs this definition
    * @throws STORE_DEFINITION_CHANGED
    */
-  verify(recorded: string | undefined, state: State, isRolling: boolean): void {
+  verify(
+    recorded: string | undefined,
+    state: State,
+    isRolling: boolean,
+    isAnnounced = false,
+  ): Violation | undefined {
+    if (recorded === undefined) return undefined
+    const stored = decodeRecordedSchema(recorded)
+    const withoutRules = { ...stored, rules: {} }
+    const isUnverified = stored.unverified === this.checksum
+    const skipsRules = isRolling && !isUnverified && stored.writers.includes(this.checksum)
+    const violation = firstOf(this.#violations(skipsRules ? withoutRules : stored, state))
+    if (violation === undefined) return undefined
+    const misfit = isAnnounced || isUnverified ? firstOf(this.#violations(withoutRules, state)) : violation
+    if (misfit === undefined) return violation
+    throw definitionChanged([`${misfit.problem}; ${misfit.advice}`])
+  }
+
+  /** Validates the stored values against the rules that are not recorded yet, and yields once for each. */
+  *ruleViolations(
+    recorded: string | undefined,
+    state: State,
+  ): Generator<Violation | undefined, void, undefined> {
     if (recorded === undefined) return
-    const { outline, rules, writers } = decodeRecordedSchema(recorded)
-    const own = this.#ownRules()
-    const isRollback = writers.includes(own.checksum)
-    for (const handler of this.#compiled.handlers) {
-      const id = handler.slot.ids.join('.')
-      const [was, image] = [outline[id], state.images[handler.slot.index]]
-      // A migration validates every row itself.
-      if (was === undefined || image instanceof PendingRows) continue
-      const before = isRollback && isRolling ? undefined : rules[id]
-      const hasChanged = (rule: string): boolean =>
-        before !== undefined && before[rule] !== own.rules[id]?.[rule]
-      verifyPart(handler, image, { was, hasChanged, isRollback })
-    }
+    // The layout was verified at the start, and no leader writes what a member cannot read.
+    yield* this.#violations({ ...decodeRecordedSchema(recorded), outline: this.#outline }, state)
+  }
+
+  /** Checks the snapshot of a store with the recorded schema against this definition. */
+  dryRun(recorded: string): DryRun {
+    const stored = decodeRecordedSchema(recorded)
+    return new DryRun(this.#compiled, (handler) => this.#changeOf(handler, stored))
+  }
+
+  /** The outline that `state` was written with. A store of an earlier release has none recorded until its next write. */
+  storedOutline(recorded: string | undefined, state: State): Outline {
+    return decodeRecordedSchema(recorded ?? this.update(undefined, state, false) ?? '{}').outline
+  }
+
+  /** Whether this definition has written to the store, so that going back to it is a rollback. */
+  hasWritten(recorded: string | undefined): boolean {
+    return recorded !== undefined && decodeRecordedSchema(recorded).writers.includes(this.checksum)
+  }
+
+  /** Identifies the outline and the rules of this definition. */
+  get checksum(): string {
+    return this.#ownRules().checksum
   }
 
   /**
    * What the leader records beside the records that led to `state`.
    *
+   * @param hasPassed - whether {@link ruleViolations} has found nothing. Until then, changed rules are left out
    * @returns undefined if `recorded` is up to date
    */
-  update(recorded: string | undefined, state: State): string | undefined {
-    const stage = this.#stageOf(state)
+  update(recorded: string | undefined, state: State, hasPassed: boolean): string | undefined {
+    const stage = `${this.#stageOf(state)}${hasPassed ? '' : '?'}`
     if (this.#current?.stage === stage && this.#current.recorded === recorded) return undefined
     const stored = decodeRecordedSchema(recorded ?? '{}')
     const own = this.#ownRules()
     const outline = { ...this.#outline }
     const rules = { ...stored.rules, ...own.rules }
+    let unverified: string | undefined
     for (const { slot } of this.#compiled.handlers) {
       const id = slot.ids.join('.')
       const [image, part] = [state.images[slot.index], outline[id]]
+      const [before, now] = [stored.rules[id], Object.entries(own.rules[id] ?? {})]
+      const unchanged = now.filter(([rule, fingerprint]) => before?.[rule] === fingerprint)
+      // A migration validates every row itself.
+      if (
+        !hasPassed &&
+        before !== undefined &&
+        unchanged.length < now.length &&
+        !(image instanceof PendingRows)
+      ) {
+        rules[id] = Object.fromEntries(unchanged)
+        unverified = own.checksum
+      }
       // A migration that has written nothing can still be corrected or withdrawn.
       if (!hasNotBegun(image) || part?.kind !== 'table') continue
       const { migrated = [], ...first } = part
@@ -116,10 +167,29 @@ export class SchemaCheck {
       outline: reconcile(stored.outline, outline, () => false).merged,
       rules,
       writers,
+      unverified,
     })
     // The text that the log holds, if it is equal: comparing it again is then a comparison of pointers.
     this.#current = { recorded: text === recorded ? recorded : text, stage }
     return text === recorded ? undefined : text
+  }
+
+  *#violations(stored: RecordedSchema, state: State): Generator<Violation | undefined, void, undefined> {
+    for (const handler of this.#compiled.handlers) {
+      const change = this.#changeOf(handler, stored)
+      // A migration validates every row itself.
+      if (change !== undefined && !(state.images[handler.slot.index] instanceof PendingRows))
+        yield* violationsOf(handler, state, change)
+    }
+  }
+
+  #changeOf({ slot }: PartHandler, { outline, rules, writers }: RecordedSchema): PartChange | undefined {
+    const id = slot.ids.join('.')
+    const own = this.#ownRules()
+    const [was, before] = [outline[id], rules[id]]
+    const hasChanged = (rule: string): boolean =>
+      before !== undefined && before[rule] !== own.rules[id]?.[rule]
+    return was && { was, hasChanged, isRollback: writers.includes(own.checksum) }
   }
 
   /** Which migrations have written nothing yet. */
@@ -141,5 +211,10 @@ export class SchemaCheck {
 }
 
 function hasNotBegun(image: unknown): boolean {
-  return image instanceof PendingRows && image.contents.migrated.size === 0
+  return image instanceof PendingRows && image.contents.migrated.size === 0 && !image.contents.isOnline
+}
+
+function firstOf(violations: Iterable<Violation | undefined>): Violation | undefined {
+  for (const violation of violations) if (violation !== undefined) return violation
+  return undefined
 }

@@ -1,3 +1,5 @@
+import type { Key } from '../../schema/definition/parts.ts'
+import type { Rows } from '../../schema/definition/rows.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { PartShape, Shape } from '../../schema/codecs/shape.ts'
 import { latestFields, migrationAdvice } from '../../schema/evolution/outline-changes.ts'
@@ -6,11 +8,12 @@ import { fingerprintOf } from '../../schema/zod/fingerprint.ts'
 import { parse } from '../../schema/zod/parse.ts'
 import { storedSchema } from '../../schema/zod/variants.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
-import type { AnyRow } from '../image/row-map.ts'
-import { UniqueValues } from '../image/unique-values.ts'
+import { compareKeys } from '../image/key-order.ts'
+import { type AnyRow, RowMap } from '../image/row-map.ts'
+import type { State } from '../image/state.ts'
+import { describeDuplicate } from '../image/unique-values.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
 import { TableHandler } from '../parts/table-handler.ts'
-import { definitionChanged } from './recorded-schema.ts'
 
 /** The rule for a whole row or value. */
 const whole = '*'
@@ -36,24 +39,77 @@ export interface PartChange {
   readonly isRollback: boolean
 }
 
-/**
- * Validates the stored values whose rules have changed. Unchanged rules are not checked: the
- * effects of events are never validated, and a refinement may depend on the time.
- *
- * @throws STORE_DEFINITION_CHANGED
- */
-export function verifyPart(handler: PartHandler, image: unknown, change: PartChange): void {
-  const { name, part } = handler.slot
-  const stored = latestFields(change.was)
-  if (handler instanceof TableHandler) return verifyTable(handler, image as Iterable<AnyRow>, change)
-  const [was, now] = [stored[0]?.[1], latestFields(handler.shape)[0]?.[1]]
-  if (part.kind !== 'value' || was === undefined || now === undefined) return
-  const problem = validatorOf(part.schema as Schema, was, now, change.hasChanged(whole), change)?.(image)
-  if (problem !== undefined)
-    throw definitionChanged([`${name}${problem}; keep its schema, and add a value with a new record id`])
+/** A stored value that a definition rejects. */
+export interface Violation {
+  readonly problem: string
+  /** What makes the definition fit. */
+  readonly advice: string
+  /** Whether a later state has it too. */
+  persists(state: State): boolean
 }
 
-function verifyTable(table: TableHandler, rows: Iterable<AnyRow>, change: PartChange): void {
+/**
+ * Validates the stored values whose rules have changed, and yields once for each. Unchanged rules are not checked: the effects of
+ * events are never validated, and a refinement may depend on the time.
+ */
+export function* violationsOf(
+  handler: PartHandler,
+  state: State,
+  change: PartChange,
+): Generator<Violation | undefined, void, undefined> {
+  const { index, name } = handler.slot
+  if (!(handler instanceof TableHandler)) {
+    const problemIn = ({ images }: State): string | undefined => valueProblem(handler, images[index], change)
+    const problem = problemIn(state)
+    const advice = 'keep its schema, and add a value with a new record id'
+    if (problem !== undefined) yield { problem, advice, persists: (later) => problemIn(later) !== undefined }
+    return
+  }
+  const checkFields = fieldCheckOf(handler, change)
+  const unique = changedUnique(handler, change)
+  if (checkFields === undefined && unique.length === 0) return
+  const problemOf = (rows: unknown, key: Key, row: AnyRow): string | undefined => {
+    const other = rows instanceof RowMap ? rows.duplicateOf(key, row, unique) : undefined
+    const isLater = other !== undefined && compareKeys(other.key, key) < 0
+    return checkFields?.(row) ?? (isLater ? `: ${describeDuplicate(other, row)}` : undefined)
+  }
+  const violation = (key: Key, problem: string): Violation => ({
+    problem: `${name}${problem} (in row ${JSON.stringify(key)})`,
+    advice: migrationAdvice(name, latestFields(change.was)),
+    persists({ images }) {
+      const row = (images[index] as Rows<Key, AnyRow>).get(key)
+      return row !== undefined && problemOf(images[index], key, row) !== undefined
+    },
+  })
+  const rows = state.images[index] as Iterable<AnyRow>
+  for (const row of rows) {
+    const key = handler.keyOf(row)
+    const problem = problemOf(rows, key, row)
+    yield problem === undefined ? undefined : violation(key, problem)
+  }
+}
+
+/** What is wrong with the stored content of a `value`. Undefined for other parts. */
+export function valueProblem(handler: PartHandler, value: unknown, change: PartChange): string | undefined {
+  const { name, part } = handler.slot
+  const [was, now] = [latestFields(change.was)[0]?.[1], latestFields(handler.shape)[0]?.[1]]
+  if (part.kind !== 'value' || was === undefined || now === undefined) return undefined
+  return prefixed(
+    name,
+    validatorOf(part.schema as Schema, was, now, change.hasChanged(whole), change)?.(value),
+  )
+}
+
+/** The unique indexes of a table that are new. */
+export function changedUnique({ layout }: TableHandler, change: PartChange): (readonly string[])[] {
+  return layout.unique.filter((index) => change.hasChanged(uniqueRule(index)))
+}
+
+/** Says what is wrong with the fields of a stored row, in words that continue the table's name. Undefined if no rule has changed. */
+export function fieldCheckOf(
+  table: TableHandler,
+  change: PartChange,
+): ((row: AnyRow) => string | undefined) | undefined {
   const stored = latestFields(change.was)
   const { fields, refinement } = table.fields
   const checks = fields.flatMap(({ name, schema, codec }, i) => {
@@ -63,19 +119,8 @@ function verifyTable(table: TableHandler, rows: Iterable<AnyRow>, change: PartCh
     return validate ? [(row: AnyRow) => prefixed(`.${name}`, validate(row[name]))] : []
   })
   if (refinement !== undefined && change.hasChanged(whole)) checks.push((row) => violationOf(refinement, row))
-  const unique = table.layout.unique.filter((index) => change.hasChanged(uniqueRule(index)))
-  const values = new UniqueValues(unique)
-  if (unique.length > 0) checks.push((row) => prefixed(': ', values.add(table.keyOf(row), row)))
-  if (checks.length === 0) return
-  for (const row of rows) {
-    for (const check of checks) {
-      const problem = check(row)
-      if (problem === undefined) continue
-      const { name } = table.slot
-      const where = `in row ${JSON.stringify(table.keyOf(row))}`
-      throw definitionChanged([`${name}${problem} (${where}); ${migrationAdvice(name, stored)}`])
-    }
-  }
+  if (checks.length === 0) return undefined
+  return (row) => checks.reduce<string | undefined>((problem, check) => problem ?? check(row), undefined)
 }
 
 /** Says what is wrong with a stored value of a field. Undefined if the field has not changed in a way that needs a look. */

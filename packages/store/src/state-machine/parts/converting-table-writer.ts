@@ -28,8 +28,8 @@ export class ConvertingTableWriter extends TableWriter {
   override range(range: Range<Key>): Iterable<AnyRow> {
     return this.#allTracked(super.range(range))
   }
-  override prefix(prefix: Key): Iterable<AnyRow> {
-    return this.#allTracked(super.prefix(prefix))
+  override prefix(prefix: Key, text?: string): Iterable<AnyRow> {
+    return this.#allTracked(super.prefix(prefix, text))
   }
   override first(): AnyRow | undefined {
     return this.#tracked(super.first())
@@ -41,7 +41,7 @@ export class ConvertingTableWriter extends TableWriter {
     const ordered = super.by(index)
     return {
       range: (range) => this.#allTracked(ordered.range(range)),
-      prefix: (prefix) => this.#allTracked(ordered.prefix(prefix)),
+      prefix: (prefix, text) => this.#allTracked(ordered.prefix(prefix, text)),
       first: () => this.#tracked(ordered.first()),
       last: () => this.#tracked(ordered.last()),
       [Symbol.iterator]: () => this.#allTracked(ordered)[Symbol.iterator](),

@@ -51,6 +51,8 @@ export interface PartHandler {
   show(action: number, count: number, from: ByteReader): Shown | Shown[] | undefined
   /** Appends a record that was shown. @throws ValueError */
   write(out: ByteWriter, record: Shown, check: Check): void
+  /** May replace the record that a command has appended at `start`, or remove it and throw a StoreError. */
+  adapt?(out: ByteWriter, start: number, image: unknown): void
   /**
    * Applies a record that was just written without decoding it, if its bytes hold nothing more.
    *

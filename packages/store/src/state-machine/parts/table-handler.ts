@@ -35,7 +35,7 @@ export class TableHandler implements PartHandler {
   /** Custom rows whose fields are all plain, so that they can take a row as it was given or read it from the bytes. */
   readonly #isPacked: boolean
   /** Whether the leader must look at a parsed row before it is set. */
-  readonly #hasConstraints: boolean
+  protected readonly hasConstraints: boolean
 
   /** @throws ValueError */
   constructor(slot: Slot, table: AnyTable) {
@@ -47,7 +47,7 @@ export class TableHandler implements PartHandler {
     this.layout = layoutOf(slot.name, table, this.fields)
     this.#hasOwnRows = table.rows !== undefined
     this.#isPacked = this.#hasOwnRows && this.fields.fields.every(({ codec }) => codec.isPlain === true)
-    this.#hasConstraints = this.layout.unique.length > 0 || this.fields.converts
+    this.hasConstraints = this.layout.unique.length > 0 || this.fields.converts
     this.empty = (table.rows as AnyRows | undefined) ?? new RowMap(this.layout)
     this.shape = { kind: 'table', key: this.records.keyNames.length, fields: this.fields.shapes }
   }
@@ -65,7 +65,7 @@ export class TableHandler implements PartHandler {
       from.freezes = !this.#hasOwnRows
       const row = this.fields.read(from, count)
       const key = this.keyOf(row)
-      if (this.#hasConstraints && folding.isExecuting) this.#assertConstraints(rows, key, row)
+      if (this.hasConstraints && folding.isExecuting) this.assertConstraints(rows, key, row)
       images[index] = rows.set(key, row, owner)
     } else if (itsAction === action.fold && rows.readGroup !== undefined)
       images[index] = rows.readGroup(from, count, owner)
@@ -137,7 +137,8 @@ export class TableHandler implements PartHandler {
     return this.#hasOwnRows ? key : Object.freeze(key)
   }
 
-  #assertConstraints(rows: AnyRows, key: Key, row: AnyRow): void {
+  /** @throws STORE_RECORD_INVALID, STORE_UNIQUE_VIOLATION */
+  protected assertConstraints(rows: AnyRows | undefined, key: Key, row: AnyRow): void {
     const part = this.slot.name
     for (const name of this.records.keyNames) {
       const value = row[name]

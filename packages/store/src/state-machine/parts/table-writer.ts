@@ -44,8 +44,8 @@ export class TableWriter implements Ordered<Key, AnyRow> {
   range(range: Range<Key>): Iterable<AnyRow> {
     return this.#lasting.range(range)
   }
-  prefix(prefix: Key): Iterable<AnyRow> {
-    return this.#lasting.prefix(prefix)
+  prefix(prefix: Key, text?: string): Iterable<AnyRow> {
+    return this.#lasting.prefix(prefix, text)
   }
   first(): AnyRow | undefined {
     return this.#newest.first()

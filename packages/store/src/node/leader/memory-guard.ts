@@ -1,0 +1,141 @@
+import type { Clock, Logger } from '@quorate/base'
+import { StoreError } from '../../errors.ts'
+import { memberFactsOf } from '../../protocol/announcements.ts'
+import type { Ordering } from '../../protocol/ordering.ts'
+import type { State } from '../../state-machine/image/state.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+import type { StoreMeter } from '../metrics/store-meter.ts'
+
+/** Dependencies of a {@link MemoryGuard}. */
+export interface MemoryGuardOptions {
+  readonly engine: Pick<Machine, 'empty' | 'growth'>
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly meter?: StoreMeter | undefined
+  /** The lowest `maxImageBytes` among the voters. */
+  readonly limit: () => number
+}
+
+/** The share of the limit from which the leader warns, and weighs every write. */
+const warningShare = 0.8
+const refreshIntervalMs = 1000
+const warningIntervalMs = 60_000
+/** Further from the limit, writes are weighed together: at least this often, and before their records could fill the room. */
+const maxUnweighedCommands = 256
+const maxUnweighedBytes = 256 * 1024
+const maxHeapBytesPerRecordByte = 64
+/** The rows that a new leader weighs in one tick. */
+const rowsPerTick = 20_000
+
+/**
+ * Refuses the writes that would grow the image beyond the limit. Every voter holds the same image, so the leader can estimate it
+ * for all. Unlike the heap's own figures, the estimate follows a deletion at once.
+ */
+export class MemoryGuard {
+  readonly #options: MemoryGuardOptions
+  /** The state that `#bytes` describes, once the first weighing is complete. */
+  #weighed: State
+  #bytes = 0
+  #limit: number
+  #unweighedCommands = 0
+  #unweighedBytes = 0
+  #commandsPerWeighing = 1
+  #refreshedAtMs = -Infinity
+  #warnedAtMs = -Infinity
+  #cancel: (() => void) | undefined
+
+  constructor(options: MemoryGuardOptions, state: State) {
+    this.#options = options
+    this.#weighed = state
+    this.#limit = options.limit()
+    this.#weighSome(options.engine.growth(options.engine.empty, state))
+  }
+
+  /** The voters or their limits may have changed. */
+  refresh(): void {
+    this.#refreshedAtMs = this.#options.clock.now()
+    this.#limit = this.#options.limit()
+  }
+
+  /** A command has led from `before` to `after`, with records of `recordBytes`. @returns STORE_MEMORY_FULL, unless `isExempt` */
+  admit(before: State, after: State, recordBytes: number, isExempt: boolean): StoreError | undefined {
+    this.#unweighedCommands += 1
+    this.#unweighedBytes += recordBytes
+    const room = this.#limit * warningShare - this.#bytes
+    const isDue =
+      this.#unweighedCommands >= this.#commandsPerWeighing ||
+      this.#unweighedBytes >= Math.min(maxUnweighedBytes, room / maxHeapBytesPerRecordByte)
+    if (!isDue) return undefined
+    const [earlier, growth] = [this.#growth(this.#weighed, before), this.#growth(before, after)]
+    // A small event may add much, so the interval also follows the growth so far.
+    const perCommand = Math.max(1, growth, earlier / this.#unweighedCommands)
+    this.#commandsPerWeighing = Math.min(
+      2 * this.#unweighedCommands,
+      maxUnweighedCommands,
+      room / (4 * perCommand),
+    )
+    this.#unweighedCommands = this.#unweighedBytes = 0
+    this.#bytes += earlier
+    this.#weighed = before
+    // Voters may have joined or left.
+    if (this.#options.clock.now() >= this.#refreshedAtMs + refreshIntervalMs) this.refresh()
+    const isRefused = !isExempt && growth > 0 && this.#bytes + growth > this.#limit
+    if (!isRefused) [this.#weighed, this.#bytes] = [after, this.#bytes + growth]
+    this.#report()
+    if (!isRefused) return undefined
+    const message = `${this.#usage}, and this command would add ${Math.ceil(growth)} bytes; ${remedy}`
+    return new StoreError('STORE_MEMORY_FULL', message, { bytes: this.#bytes, limitBytes: this.#limit })
+  }
+
+  stop(): void {
+    this.#cancel?.()
+  }
+
+  get #usage(): string {
+    const [used, limit] = [this.#bytes, this.#limit].map((bytes) => (bytes / 2 ** 20).toFixed(1))
+    return `the image takes about ${used} of the ${limit} MiB that the smallest voter allows (maxImageBytes)`
+  }
+
+  #growth(older: State, newer: State): number {
+    let sum = 0
+    if (older !== newer) for (const bytes of this.#options.engine.growth(older, newer)) sum += bytes
+    return sum
+  }
+
+  #weighSome(terms: Iterator<number, void>): void {
+    // The timer holds `terms`, and so the image with which the term began.
+    this.#cancel = undefined
+    for (let rows = 0; rows < rowsPerTick; rows++) {
+      const term = terms.next()
+      if (term.done === true) return this.#report()
+      this.#bytes += term.value
+    }
+    this.#cancel = this.#options.clock.setTimer(0, () => this.#weighSome(terms))
+  }
+
+  #report(): void {
+    const { clock, logger, meter } = this.#options
+    const [bytes, limitBytes] = [this.#bytes, this.#limit]
+    meter?.set('store_image_bytes', bytes)
+    meter?.set('store_image_limit_bytes', limitBytes)
+    if (bytes < limitBytes * warningShare || clock.now() < this.#warnedAtMs + warningIntervalMs) return
+    this.#warnedAtMs = clock.now()
+    const message = `${this.#usage}, and writes that exceed that will be refused; ${remedy}`
+    logger.warn({ code: 'STORE_MEMORY_LOW', bytes, limitBytes }, message)
+  }
+}
+
+/** The lowest of this node's limit and those that the voters have announced. */
+export function smallestLimit(
+  own: number | undefined,
+  { members }: Pick<Ordering, 'members'>,
+  memberSchemas: ReadonlyMap<number, string>,
+): number {
+  const facts = memberFactsOf(memberSchemas)
+  const announced = (members?.view().members ?? []).map(
+    ({ id, isVoter }) => isVoter && facts.get(id)?.maxImageBytes,
+  )
+  return Math.min(own ?? Infinity, ...announced.filter((limit) => typeof limit === 'number'))
+}
+
+const remedy = 'delete rows, or restart the voters with a larger --max-old-space-size'

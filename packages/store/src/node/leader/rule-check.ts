@@ -1,0 +1,76 @@
+import type { Clock, Logger } from '@quorate/base'
+import type { State } from '../../state-machine/image/state.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+import type { Violation } from '../../state-machine/migrations/stored-values.ts'
+
+/** Dependencies of a {@link RuleCheck}. */
+export interface RuleCheckOptions {
+  readonly engine: Pick<Machine, 'schema'>
+  readonly clock: Clock
+  readonly logger: Logger
+  /** The leader's latest state and recorded schema. */
+  readonly latest: () => { readonly state: State; readonly recorded: string | undefined }
+}
+
+const rowsPerTick = 2000
+const recheckMs = 1000
+const warningIntervalMs = 60_000
+
+/**
+ * Validates the stored rows against the leader's new rules and unique indexes, in the background. A leader with the previous
+ * definition may have written since this node checked them at its start. Writes continue meanwhile, and obey the new rules.
+ */
+export class RuleCheck {
+  /** Whether the rules may be recorded. */
+  hasPassed = false
+  readonly #options: RuleCheckOptions
+  #cancel: (() => void) | undefined
+  #warnedAtMs = -Infinity
+
+  constructor(options: RuleCheckOptions) {
+    this.#options = options
+  }
+
+  /** Starts over. */
+  start(): void {
+    this.stop()
+    const { state, recorded } = this.#options.latest()
+    this.hasPassed = false
+    this.#checkSome(this.#options.engine.schema.ruleViolations(recorded, state))
+  }
+
+  stop(): void {
+    this.#cancel?.()
+  }
+
+  #checkSome(rows: Iterator<Violation | undefined, void>): void {
+    // The timer holds `rows`, and so an old image.
+    this.#cancel = undefined
+    for (let count = 0; count < rowsPerTick; count++) {
+      const { done, value: violation } = rows.next()
+      if (done === true) {
+        this.hasPassed = true
+        return
+      }
+      if (violation !== undefined) return this.#awaitRepair(violation)
+    }
+    this.#cancel = this.#options.clock.setTimer(0, () => this.#checkSome(rows))
+  }
+
+  #awaitRepair(violation: Violation): void {
+    const { clock, logger, latest } = this.#options
+    if (clock.now() >= this.#warnedAtMs + warningIntervalMs) {
+      this.#warnedAtMs = clock.now()
+      warnOfViolation(logger, violation)
+    }
+    this.#cancel = clock.setTimer(recheckMs, () =>
+      violation.persists(latest().state) ? this.#awaitRepair(violation) : this.start(),
+    )
+  }
+}
+
+/** Reports a stored row that breaks a rule of a definition that the cluster already runs. */
+export function warnOfViolation(logger: Logger, { problem }: Violation): void {
+  const message = `${problem}. The previous definition wrote it. New writes obey the rule; correct or delete the row`
+  logger.warn({ code: 'STORE_RULE_VIOLATED' }, message)
+}

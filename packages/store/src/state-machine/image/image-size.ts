@@ -1,0 +1,54 @@
+import { maxDepth } from '../../schema/bytes/byte-reader.ts'
+
+/** A value of at least this size is weighed once: images share their unchanged parts. */
+const largeBytes = 4096
+const largeValues = new WeakMap<object, number>()
+
+/**
+ * Estimates the heap bytes of an immutable value, on 64-bit V8. Shared strings count for each use. The contents of a typed array
+ * are outside the heap, and do not count.
+ */
+export function sizeOf(value: unknown, ancestors: object[] = []): number {
+  if (typeof value === 'string')
+    return 24 + value.length * (Buffer.byteLength(value) === value.length ? 1 : 2)
+  if (typeof value === 'number') return (value | 0) === value ? 0 : 16
+  if (typeof value === 'bigint') return 32
+  if (typeof value !== 'object' || value === null) return 0
+  if (value instanceof Date) return 112
+  if (ArrayBuffer.isView(value)) return 256
+  // The image of a fold may contain itself.
+  if (ancestors.length > 2 * maxDepth || ancestors.includes(value)) return 0
+  const known = largeValues.get(value)
+  if (known !== undefined) return known
+  ancestors.push(value)
+  const bytes = containerSize(value, ancestors)
+  ancestors.pop()
+  if (bytes >= largeBytes) largeValues.set(value, bytes)
+  return bytes
+}
+
+/** The bytes that a row takes in the trees of its table, without the row itself. */
+export function entrySize(keyFields: number, indexes: readonly (readonly string[])[]): number {
+  const treeSlot = 72
+  const keyArray = (fields: number): number => 64 + 8 * fields
+  let bytes = treeSlot + (keyFields > 1 ? keyArray(keyFields) : 0)
+  for (const index of indexes) bytes += treeSlot + keyArray(index.length + keyFields)
+  return bytes
+}
+
+function containerSize(value: object, ancestors: object[]): number {
+  let bytes = 48
+  if (Array.isArray(value)) for (const item of value) bytes += 8 + sizeOf(item, ancestors)
+  else if (value instanceof Set || value instanceof Map) {
+    bytes += 192
+    for (const [key, item] of value.entries())
+      bytes += 48 + sizeOf(item, ancestors) + (value instanceof Map ? sizeOf(key, ancestors) : 0)
+  } else {
+    const names = Object.keys(value)
+    // V8 turns an object with many properties into a hash table, and those of a record have names of their own.
+    const isTable = names.length > 16
+    for (const name of names)
+      bytes += (isTable ? 56 + sizeOf(name) : 12) + sizeOf(Reflect.get(value, name), ancestors)
+  }
+  return bytes
+}

@@ -1,0 +1,80 @@
+import { errorCode } from '@quorate/base'
+import t from 'tap'
+import { z } from 'zod'
+import { command, event, fold, openStore, table } from '../../../src/index.ts'
+import { threeNodes } from '../../support/three-nodes.ts'
+import { inMemory } from '../../support/versions.ts'
+import { captureWarnings } from '../../support/warnings.ts'
+
+const id = z.int()
+const rows = table(1, { id, text: z.string() }, { key: 'id' })
+const text = 'x'.repeat(10_000)
+const Added = event(2, { id }).changes({ rows }, (tx, added) => tx.rows.set({ ...added, text }))
+const list = fold(
+  3,
+  { text: z.string() },
+  {
+    empty: (): readonly string[] => [],
+    step: (all, added) => [...all, added.text],
+    snapshot: (all) => all.map((each) => ({ text: each })),
+  },
+)
+const definition = {
+  rows,
+  Added,
+  list,
+  put: command({ rows }, { id }, (tx, row) => tx.rows.set({ ...row, text })),
+  add: command({ Added }, { id }, (tx, row) => tx.Added(row)),
+  push: command({ list }, { id }, (tx) => tx.list.record({ text })),
+  remove: command({ rows }, { id }, (tx, row) => tx.rows.delete(row.id)),
+  count: command({ rows }, {}, (tx) => tx.rows.size),
+}
+const full = { code: 'STORE_MEMORY_FULL' }
+
+/** @returns how many writes succeeded */
+async function fill(write: (row: { id: number }) => Promise<unknown>): Promise<number> {
+  for (let count = 0; count < 1000; count++) {
+    const error = await write({ id: count }).then(
+      () => undefined,
+      (reason: unknown) => reason,
+    )
+    if (errorCode(error) === full.code) return count
+    if (error !== undefined) throw error
+  }
+  return Infinity
+}
+
+t.test('a full store warns, refuses growth, and accepts reads, replacements and deletions', async (t) => {
+  const warnings = captureWarnings(t)
+  const place = inMemory()
+  const open = async () => openStore(definition, { ...(await place()), maxImageBytes: 1_000_000 })
+  const first = await open()
+  t.equal(await fill(first.execute.put), 98)
+  t.match(warnings, [{ code: 'STORE_MEMORY_LOW' }])
+  await first.close()
+
+  await using store = await open()
+  await t.rejects(store.execute.put({ id: 98 }), full, 'also after a restart')
+  t.equal(await store.execute.count(), 98)
+  await store.execute.put({ id: 0 })
+  await store.execute.remove({ id: 0 })
+  await store.execute.put({ id: 98 })
+  t.equal(store.offset, 101, 'a refused command has written nothing')
+})
+
+t.test('the effects of events and the images of folds count too', async (t) => {
+  captureWarnings(t)
+  for (const name of ['add', 'push'] as const) {
+    await using store = await openStore(definition, { ...(await inMemory()()), maxImageBytes: 1_000_000 })
+    const count = await fill(store.execute[name])
+    t.ok(count > 90 && count < 100, `${name}: ${count}`)
+  }
+})
+
+t.test('the limit of the smallest voter applies', async (t) => {
+  const cluster = await threeNodes(t)
+  await cluster.openAll(definition, (node) => (node === 1 ? { maxImageBytes: 100_000 } : {}))
+  t.equal(await fill(cluster.node(2).execute.put), 9)
+  await cluster.upgrade(1, definition)
+  await t.resolves(cluster.node(2).execute.put({ id: 9 }), 'until it restarts with more')
+})
