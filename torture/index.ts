@@ -13,10 +13,12 @@ else if (target === 'kafka' && process.argv.includes('--overload'))
   await import('./kafka/overload/command.ts')
 else if (target === 'kafka' && process.argv.includes('--compacted'))
   await import('./kafka/compacted/command.ts')
+else if (target === 'rolling-migration') await import('./migration/rolling-command.ts')
+else if (target === 'memory') await import('./memory/command.ts')
 else if (target === 'kafka') await import('./kafka/command.ts')
 else {
   process.stderr.write(
-    'missing or unknown campaign; choose one of: log, quorum, store, coordination, cluster, net, upgrade, backup, kafka, migration\n',
+    'missing or unknown campaign; choose one of: log, quorum, store, coordination, cluster, net, upgrade, backup, kafka, migration, rolling-migration, memory\n',
   )
   process.exitCode = 1
 }
