@@ -1,55 +1,48 @@
-/** examples/event-store beside Emmett's SQLite store. Both sync every append, on the same disk, in turn. */
+/** examples/event-store beside Emmett's own stores: one node beside SQLite, and three beside PostgreSQL. All sync every append. */
 import { mkdtemp, rm } from 'node:fs/promises'
-import { createRequire } from 'node:module'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { eventStoreOn } from '@quorate/example-event-store'
-import type { LogEventStore } from '@quorate/example-event-store'
-import { createLogSet, openLogSet } from '@quorate/log'
+import { type Load, onOneNode, onPostgresql, onSqlite, onThreeNodes } from './event-store/stores.ts'
 import { closedLoop } from './log/loads.ts'
 import { median } from './table.ts'
 import type { Benchmark } from './table.ts'
 
-type Store = Pick<LogEventStore, 'appendToStream' | 'readStream'>
-type Load = (store: Store, seconds: number) => Promise<number>
-
-interface SqlitePeer {
-  sqliteConnection(options: { fileName: string }): { command(sql: string): Promise<unknown>; close(): void }
-  getSQLiteEventStore(options: object): Store
-}
-
 const event = { type: 'ItemAdded', data: { product: 'p'.repeat(36), quantity: 2, note: 'n'.repeat(120) } }
 
-const loads: readonly (readonly [row: string, unit: string, load: Load])[] = [
-  ['append at an expected version, 1 caller', 'appends/s', appending(1)],
-  ['append at an expected version, 64 callers', 'appends/s', appending(64)],
-  ['read a stream of 10 events', 'reads/s', reading(10)],
-  ['read a stream of 200 events', 'reads/s', reading(200)],
+/** With the ratios that are promised against SQLite and against PostgreSQL. */
+const loads: readonly (readonly [row: string, unit: string, load: Load, targets: readonly number[]])[] = [
+  ['append at an expected version, 1 caller', 'appends/s', appending(1), [1]],
+  ['append at an expected version, 64 callers', 'appends/s', appending(64), [1, 2]],
+  ['read a stream of 10 events', 'reads/s', reading(10), [1, 1]],
+  ['read a stream of 200 events', 'reads/s', reading(200), [1, 1]],
+]
+
+const pairs = [
+  { nodes: 'one node', onOurs: onOneNode, peer: "Emmett's SQLite store", onPeer: onSqlite },
+  { nodes: 'three nodes', onOurs: onThreeNodes, peer: "Emmett's PostgreSQL store", onPeer: onPostgresql },
 ]
 
 export const benchmark: Benchmark = async function* ({ runs, seconds }) {
-  const peer = loadPeer()
-  const directory = await mkdtemp(join(import.meta.dirname, 'node_modules', '.event-store-'))
-  try {
-    for (const [index, [row, unit, load]] of loads.entries()) {
+  for (const [pair, { nodes, onOurs, peer, onPeer }] of pairs.entries()) {
+    for (const [row, unit, load, targets] of loads) {
       const [ours, theirs]: [number[], number[]] = [[], []]
       for (let run = 0; run < runs; run += 1) {
-        const path = join(directory, `${index}-${run}`)
-        theirs.push(await onSqlite(peer, `${path}.db`, load, seconds))
-        await createLogSet({ path })
-        await using set = await openLogSet({ path })
-        ours.push(await load(eventStoreOn(set), seconds))
+        theirs.push(await inDirectory((path) => onPeer(path, load, seconds)))
+        ours.push(await inDirectory((path) => onOurs(path, load, seconds)))
       }
-      yield {
-        row,
-        unit,
-        value: median(ours),
-        peer: "Emmett's SQLite store",
-        peerValue: median(theirs),
-        target: 1,
-      }
+      const target = targets[pair]
+      const values = { value: median(ours), peerValue: median(theirs) }
+      yield { row: `${nodes}: ${row}`, unit, peer, ...values, ...(target !== undefined && { target }) }
     }
+  }
+}
+
+async function inDirectory(measure: (path: string) => Promise<number>): Promise<number> {
+  const path = await mkdtemp(join(tmpdir(), 'quorate-event-store-'))
+  try {
+    return await measure(path)
   } finally {
-    await rm(directory, { recursive: true })
+    await rm(path, { recursive: true })
   }
 }
 
@@ -63,47 +56,24 @@ function appending(callers: number): Load {
       })
       versions[caller] = result.nextExpectedStreamVersion
     }
-    await Promise.all(versions.map((_, caller) => append(caller)))
+    await closedLoop(callers, seconds / 2, append)
     return closedLoop(callers, seconds, append)
   }
 }
 
-/** The stream was written one event at a time, between the events of another stream. */
+/** The streams were written one event at a time, between each other's events, and are read in turn. */
 function reading(events: number): Load {
   return async (store, seconds) => {
+    const names = Array.from({ length: 2_000 / events }, (_, index) => `cart-${index}`)
     for (let index = 0; index < events; index += 1)
-      await Promise.all(['cart-0', 'cart-1'].map((name) => store.appendToStream(name, [event])))
-    return closedLoop(1, seconds, async () => {
-      const found = (await store.readStream('cart-0')).events.length
+      await Promise.all(names.map((name) => store.appendToStream(name, [event])))
+    let turn = 0
+    const read = async (): Promise<void> => {
+      const found = (await store.readStream(names[turn++ % names.length]!)).events.length
       if (found !== events) throw new Error(`read ${found} of ${events} events`)
-    })
-  }
-}
-
-/**
- * By default the peer opens a connection for each call, and concurrent appends compete for SQLite's lock. It gets one
- * connection instead, on which appends take turns because transactions cannot overlap.
- */
-async function onSqlite(peer: SqlitePeer, fileName: string, load: Load, seconds: number): Promise<number> {
-  const connection = peer.sqliteConnection({ fileName })
-  try {
-    await connection.command('PRAGMA journal_mode = WAL')
-    await connection.command('PRAGMA synchronous = FULL')
-    const store = peer.getSQLiteEventStore({ fileName, connectionOptions: { singleton: true, connection } })
-    let turn: Promise<unknown> = Promise.resolve()
-    const appendToStream: Store['appendToStream'] = (...call) =>
-      (turn = turn.then(() => store.appendToStream(...call))) as never
-    return await load({ appendToStream, readStream: (...call) => store.readStream(...call) }, seconds)
-  } finally {
-    connection.close()
-  }
-}
-
-function loadPeer(): SqlitePeer {
-  const home = join(import.meta.dirname, 'peers', 'emmett-sqlite')
-  try {
-    return createRequire(join(home, 'package.json'))('@event-driven-io/emmett-sqlite') as SqlitePeer
-  } catch (cause) {
-    throw new Error(`cannot load Emmett's SQLite store: run npm install --prefix ${home}`, { cause })
+    }
+    // By then, a node reads the events from LevelDB and no longer from its write buffer.
+    await closedLoop(1, 1.5, read)
+    return closedLoop(1, seconds, read)
   }
 }

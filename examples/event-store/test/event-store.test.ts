@@ -12,7 +12,9 @@ type Counted = Event<'Counted', { by: number }>
 const counted = (...amounts: number[]): Counted[] => amounts.map((by) => ({ type: 'Counted', data: { by } }))
 
 /** The outcomes of a series of calls, each on the next node, without what differs between stores. */
-async function outcomes(stores: readonly EventStore[]): Promise<unknown[]> {
+async function outcomes(
+  stores: readonly EventStore<emmett.ReadEventMetadataWithGlobalPosition>[],
+): Promise<unknown[]> {
   let store = stores[0]!
   const append = (expectedStreamVersion: emmett.ExpectedStreamVersion, ...amounts: number[]) =>
     store

@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { Refusal } from '@quorate/store'
 import { CommanderError } from 'commander'
 import { loginFailureOf } from '../admin/controllers.ts'
@@ -62,7 +63,7 @@ function codeAndMessage(error: unknown): { readonly code: string; readonly messa
     const { message = error.code } = error.details as { readonly message?: string }
     return { code: error.code, message }
   }
-  if (!(error instanceof Error)) return { code: 'INTERNAL', message: String(error) }
+  if (!isInstance(error, Error)) return { code: 'INTERNAL', message: String(error) }
   const { code } = error as { code?: unknown }
   return { code: typeof code === 'string' && code !== '' ? code : 'INTERNAL', message: error.message }
 }

@@ -4,7 +4,7 @@ import type { Ordering } from '../protocol/ordering.ts'
 import type { StoreAuthorization } from '../protocol/store-authorization.ts'
 import type { Definition } from '../schema/definition/parts.ts'
 import type { Engine } from '../state-machine/engine.ts'
-import type { ExecutorLimits } from './leader/command-executor.ts'
+import type { ExecutorLimits } from './leader/executor-options.ts'
 import type { StoreMetrics } from './metrics/metrics.ts'
 import type { StepLimits } from './watch/steps.ts'
 

@@ -1,6 +1,5 @@
-import { errorCode, limitRepeats, NewestValue } from '@quorate/base'
-import { askedBy, type Asker } from '../protocol/asker.ts'
-import { CommandGuard } from './rpc/command-guard.ts'
+import { errorCode } from '@quorate/base'
+import type { Asker } from '../protocol/asker.ts'
 import type { StoreNodeOptions } from './node-options.ts'
 import { Auditor, defaultAuditIntervalMs } from './audit/auditor.ts'
 import { dispatchMessage } from './rpc/dispatch-message.ts'
@@ -9,23 +8,19 @@ import { type Commands, commandsOf } from './rpc/commands-of.ts'
 import { forwardThrough } from './rpc/forward-through.ts'
 import { TransactionCallers } from './rpc/transaction-callers.ts'
 import type { Change, ChangesOptions } from './watch/change.ts'
-import type { NodeView } from '../protocol/messages/view-message.ts'
-import { ChangeFeed } from './watch/change-feed.ts'
 import type { Replicated } from './replica/snapshot.ts'
 import { noBatch } from '../protocol/batch-codec.ts'
+import { RequestHandler } from './request-handler.ts'
 import { Mover } from './mover.ts'
 import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
-import { Steps } from './watch/steps.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
-import type { Folded } from './leader/command-executor.ts'
+import type { Folded } from './leader/executor-options.ts'
 import { LeaderTerm } from './leader/leader-term.ts'
 import { warnOfAddedChanges } from './schema/added-changes.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'
 import { announceSchema } from './rpc/announce-schema.ts'
-import { readLocally } from './rpc/local-read.ts'
-import type { CommandRequest, Reply } from '../protocol/reply.ts'
+import type { Reply } from '../protocol/reply.ts'
 import type { Definition, Image, Uses } from '../schema/definition/parts.ts'
-import { eventsCommand } from '../protocol/history/pages.ts'
 import { EventHistory } from './events/event-history.ts'
 import type { EventsOptions, SubscribeOptions } from './events/event-streams.ts'
 import type { Projection, RunningProjection } from './projections/projection.ts'
@@ -34,17 +29,14 @@ import type { State } from '../state-machine/image/state.ts'
 import { StoreError } from '../errors.ts'
 import { closed, restoreIncomplete, stopped } from './node-errors.ts'
 import type { ChangeReader, Following } from './watch/following.ts'
-import { ReaderChain } from './watch/reader-chain.ts'
 import { confirmed } from './read-barrier.ts'
 import type { Follower, Leadership, Ordering } from '../protocol/ordering.ts'
 import type { HistoryOptions, PastRecord } from './watch/history.ts'
-import { Milestones } from './watch/milestones.ts'
-import { readHistory } from './watch/read-history.ts'
+import { PublishedState } from './watch/published-state.ts'
 import type { Members } from '../protocol/members.ts'
 import { Observer } from './metrics/observer.ts'
 import { StoreMeter } from './metrics/store-meter.ts'
 import { Replica, type Step } from './replica/replica.ts'
-import { DefaultCheck } from './schema/default-check.ts'
 import { MigrationRunner } from './schema/migration-runner.ts'
 import { SchemaGuard } from './schema/schema-guard.ts'
 import type { Store } from './store.ts'
@@ -54,11 +46,11 @@ import type { Store } from './store.ts'
  *
  * 1. `execute` validates and encodes the input. {@link Caller} numbers the request and sends it to the leader, again
  *    after a leader change.
- * 2. On the leader, `#answer` authorizes the request and looks for the result of an earlier attempt. The executor of the
+ * 2. On the leader, {@link RequestHandler} authorizes the request and looks for the result of an earlier attempt. The executor of the
  *    {@link LeaderTerm} runs the command and appends its records to the log backend.
  * 3. The backend passes each committed batch to `apply` on every node. {@link Replica} folds it and `#onStep` publishes
  *    the new image. The leader then sends the response.
- * 4. `Caller` resolves the call once `#publish` has shown it an image that contains the write.
+ * 4. `Caller` resolves the call once the node has published an image that contains the write.
  */
 export class StoreNode<D extends Definition> implements Store<D> {
   readonly execute: Execute<D>
@@ -68,20 +60,15 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #projections: Projections
   readonly #options: StoreNodeOptions<D>
   readonly #replica: Replica
-  readonly #steps: Steps
-  readonly #newest: NewestValue<State>
   readonly #caller: Caller
+  readonly #requests: RequestHandler
   readonly #mover: Mover
-  readonly #guard: CommandGuard | undefined
   readonly #auditor: Auditor
   readonly #schema: SchemaGuard
-  readonly #defaults: DefaultCheck
   readonly #migrations: MigrationRunner
   readonly #meter: StoreMeter | undefined
   readonly #observer: Observer
-  readonly #milestones: Milestones
-  readonly #feed: ChangeFeed<D>
-  readonly #readPorts: Pick<StoreNodeOptions<D>, 'clock' | 'random' | 'logger'>
+  readonly #published: PublishedState<D>
   readonly #transactions: TransactionCallers
   readonly #resolveFailed: (error: Error) => void
   #term: LeaderTerm | undefined
@@ -90,27 +77,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
   #ended: StoreError | undefined
 
   constructor(options: StoreNodeOptions<D>) {
-    const { engine, ordering, clock, random, limits, commandTimeoutMs, logger, metrics } = options
+    const { engine, ordering, clock, random, commandTimeoutMs, logger, metrics } = options
     this.#options = options
-    this.#readPorts = { clock, random, logger: limitRepeats(logger, clock) }
-    this.#guard = options.authorization && new CommandGuard(engine, options.authorization)
     const meter = metrics && new StoreMeter(metrics, clock, logger)
     this.#meter = meter
     this.#observer = new Observer({ store: this, nodeId: ordering.nodeId, clock, meter })
-    this.#steps = new Steps(engine.empty, limits)
-    this.#newest = new NewestValue(engine.empty)
     const { auditIntervalMs: intervalMs = defaultAuditIntervalMs } = options
     this.#auditor = new Auditor({ ...options, meter, intervalMs, onDiverged: (error) => this.#fail(error) })
-    const countRecords = (records: Uint8Array): number => engine.countRecords(records)
-    this.#milestones = new Milestones({ ordering, countRecords, folded: () => this.#replica.folded })
-    this.#feed = new ChangeFeed({
-      ...options,
-      steps: this.#steps,
-      newest: this.#newest,
-      milestones: this.#milestones,
-      restoredAt: () => this.restoredAt,
-      ended: () => this.#ended,
-    })
     this.#replica = new Replica({
       engine,
       clock,
@@ -118,13 +91,15 @@ export class StoreNode<D extends Definition> implements Store<D> {
       onChange: (state) => this.#auditor.reached(state),
       onLoaded: (state) => this.#onLoaded(state),
     })
-    this.#schema = new SchemaGuard(options, () => this.#replica.folded)
-    this.#defaults = new DefaultCheck(options, () => this.#replica.folded)
-    this.#migrations = new MigrationRunner(
-      options,
-      () => this.#replica.folded,
-      () => this.barrier(),
-    )
+    this.#published = new PublishedState({
+      ...options,
+      replica: this.#replica,
+      onFailure: this.#observer.readerFailed.bind(this.#observer),
+      ended: () => this.#ended,
+    })
+    const committed = (): Folded => this.#replica.folded
+    this.#schema = new SchemaGuard(options, committed)
+    this.#migrations = new MigrationRunner(options, committed, () => this.barrier())
     const forward = forwardThrough(ordering, engine, () => meter?.add('store_forwarded_commands', 1))
     this.#caller = new Caller({
       clock,
@@ -133,7 +108,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       offset: () => this.offset,
       appendFailure: () => ordering.appendFailure,
       send: (leaderId, request) => {
-        if (leaderId === ordering.nodeId) return this.#answer(request)
+        if (leaderId === ordering.nodeId) return this.#requests.answer(request)
         const send = (): Promise<Reply> => forward(leaderId, request)
         return (
           this.eventHistory.beforeSending(request)?.then(send) ??
@@ -146,11 +121,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
       ...options,
       meter,
       replica: this.#replica,
-      milestones: this.#milestones,
+      milestones: this.#published.milestones,
       caller: this.#caller,
       barrier: (signal) => this.barrier(signal && { signal }),
       ended: () => this.#ended,
     })
+    const parts = { replica: this.#replica, history: this.eventHistory, migrations: this.#migrations, meter }
+    this.#requests = new RequestHandler({ ...options, ...parts, term: () => this.#term })
     this.#mover = new Mover(this, this.#caller)
     const onFailure = (): void => meter?.add('store_projection_failures', 1)
     this.#projections = new Projections(this.eventHistory, {
@@ -159,10 +136,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       logger,
       onFailure,
     })
-    const folded = (): Folded => {
-      this.#assertOpen()
-      return this.#replica.folded
-    }
+    const folded = (): Folded => this.replicated()
     this.#transactions = new TransactionCallers({ ...options, folded, timeoutMs: commandTimeoutMs })
     const commands = commandsOf(engine, this.#caller, {
       watch: meter && ((call) => meter.called(call)),
@@ -181,16 +155,19 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const { ordering } = this.#options
     ordering.serve((message, asker) =>
       dispatchMessage(message, {
-        command: (request) => this.#answer(request, asker),
-        read: (request) => this.#read(request, asker),
-        view: () => this.#view(),
+        command: (request) => this.#requests.answer(request, asker),
+        read: (request) => {
+          this.#assertOpen()
+          return this.#requests.read(request, this.#published.newest.current, asker)
+        },
+        view: () => ({ ...this.members.view(), offset: this.offset, stateHash: this.stateHash }),
         audit: (report) => this.#auditor.answer(report),
       }),
     )
     const follower: Follower = {
       logger: this.#options.logger,
       apply: (batches) => {
-        this.#milestones.pass(batches, this.#replica)
+        this.#published.milestones.pass(batches, this.#replica)
         if (this.#meter === undefined) this.#replica.apply(batches)
         else this.#meter.timeFold(() => this.#replica.apply(batches))
         this.eventHistory.applied(batches)
@@ -221,11 +198,11 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   get image(): Image<D> {
-    return this.#options.engine.imageOf(this.#newest.current)
+    return this.#options.engine.imageOf(this.#published.newest.current)
   }
 
   get offset(): number {
-    return this.#newest.current.offset
+    return this.#published.newest.current.offset
   }
 
   get restoredAt(): number {
@@ -238,7 +215,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
 
   /** Equal on all nodes at the same offset, unless one has diverged. */
   get stateHash(): number {
-    return this.#newest.current.hash
+    return this.#published.newest.current.hash
   }
 
   get members(): Members {
@@ -262,31 +239,15 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   changes(options: ChangesOptions = {}): AsyncIterable<Change<D>> {
-    return this.#feed.read(options)
+    return this.#published.feed.read(options)
   }
 
   follow(readers: readonly ChangeReader<D>[], options: ChangesOptions = {}): Following {
-    const onFailure = this.#observer.readerFailed.bind(this.#observer)
-    const from = { ...this.#options, feed: this.#feed, newest: this.#newest, onFailure }
-    return new ReaderChain(from, readers, options)
+    return this.#published.follow(readers, options)
   }
 
-  async *history({ after = 0, until = this.offset, signal }: HistoryOptions = {}): AsyncGenerator<
-    PastRecord<D>,
-    void,
-    undefined
-  > {
-    this.#assertOpen()
-    try {
-      yield* readHistory({ ...this.#options, milestones: this.#milestones }, this.offset, {
-        after,
-        until,
-        signal,
-      })
-    } catch (error) {
-      this.#assertOpen()
-      throw error
-    }
+  history(options: HistoryOptions = {}): AsyncGenerator<PastRecord<D>, void, undefined> {
+    return this.#published.history({ ...options, until: options.until ?? this.offset })
   }
 
   events(options?: EventsOptions): AsyncIterable<any> {
@@ -365,14 +326,9 @@ export class StoreNode<D extends Definition> implements Store<D> {
       this.#schema.caughtUp()
     }
     this.#term?.end()
-    const { folded } = this.#replica
+    const [options, { folded }] = [{ ...this.#options, meter: this.#meter }, this.#replica]
     this.#term = leadership.isOwn
-      ? new LeaderTerm(
-          { ...this.#options, meter: this.#meter },
-          leadership.term,
-          folded,
-          this.eventHistory.newChecks(),
-        )
+      ? new LeaderTerm(options, leadership.term, folded, this.eventHistory.newChecks())
       : undefined
     this.#replica.setExecutor(this.#term?.executor)
     this.#auditor.leadership(leadership.leaderId)
@@ -384,60 +340,22 @@ export class StoreNode<D extends Definition> implements Store<D> {
       void announceSchema(this, this.#caller, this.#schema, (error) => this.#fail(error))
   }
 
-  #view(): NodeView {
-    const { offset, hash: stateHash } = this.#newest.current
-    return { ...this.members.view(), offset, stateHash }
-  }
-
-  #read(request: CommandRequest, asker: Asker | undefined): Reply | Promise<Reply> {
-    this.#assertOpen()
-    const { engine } = this.#options
-    return (
-      this.#guard?.refusal(request, asker) ??
-      (request.command === eventsCommand
-        ? this.eventHistory.serve(request.input)
-        : readLocally(engine, this.#newest.current, askedBy(request, asker), this.#readPorts))
-    )
-  }
-
-  /** Handles a command that was addressed to this node as the leader. */
-  #answer(request: CommandRequest, asker?: Asker): Promise<Reply> {
-    const refusal = this.#guard?.refusal(request, asker)
-    if (refusal !== undefined) return Promise.resolve(refusal)
-    if (this.#term?.number !== request.term) return Promise.resolve({ kind: 'not-leader' })
-    const known = this.#replica.sessions.recall(request.session, request.sequence)
-    const { offset } = this.#replica.folded.state
-    if (known.kind === 'answered' || known.kind === 'session-expired')
-      return Promise.resolve({ ...known, offset })
-    if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'not-leader' })
-    const resume = (): Promise<Reply> => this.#answer(request, asker)
-    const held =
-      this.eventHistory.hold(request, resume) ??
-      this.#defaults.hold(request.command, resume) ??
-      this.#migrations.hold(request.command, resume)
-    if (held !== undefined) return held
-    const reply = this.#term.executor.answer(askedBy(request, asker))
-    return this.#meter?.executes(reply) ?? reply
-  }
-
   #onStep(step: Step): void {
     this.#meter?.folded(step.state.offset - this.offset, step.records)
     this.#schema.applied()
-    this.#steps.add(step)
-    this.#publish(step.state)
+    this.#published.add(step)
+    this.#onPublished(step.state)
   }
 
   #onLoaded(state: State): void {
     this.#schema.applied()
-    this.#steps.reset(state)
-    this.#milestones.forget()
     this.#auditor.reached(state)
-    this.#publish(state)
+    this.#published.reset(state)
+    this.#onPublished(state)
     this.#observer.snapshotLoaded(this.#replica.folded)
   }
 
-  #publish(state: State): void {
-    this.#newest.set(state)
+  #onPublished(state: State): void {
     this.#meter?.set('store_offset', state.offset)
     this.#caller.folded(state.offset)
   }
@@ -476,6 +394,6 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#term?.end()
     this.#term = undefined
     this.#observer.leads(undefined)
-    this.#newest.close()
+    this.#published.newest.close()
   }
 }

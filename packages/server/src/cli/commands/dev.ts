@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { type Command, InvalidArgumentError } from 'commander'
 import type { KafkaCluster } from '../../embedded/kafka-cluster.ts'
 import { ServerError } from '../../errors.ts'
@@ -73,7 +74,7 @@ async function startCluster(
       ...(data !== undefined && { directory: data }),
     })
   } catch (cause) {
-    if (!(cause instanceof TypeError) || !cause.message.startsWith('startKafka: ')) throw cause
+    if (!isInstance(cause, TypeError) || !cause.message.startsWith('startKafka: ')) throw cause
     const what = cause.message.replace('startKafka: ', '').replace('`brokers`', '--brokers')
     throw new ServerError('USAGE', what, 'Leave --brokers out, or use another --data', { cause })
   }

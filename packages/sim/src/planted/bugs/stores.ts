@@ -7,8 +7,8 @@ export const storeBugs: readonly PlantedBug[] = [
     package: 'store',
     edits: [
       {
-        file: 'node/store-node.ts',
-        find: 'const known = this.#replica.sessions.recall(request.session, request.sequence)',
+        file: 'node/request-handler.ts',
+        find: 'const known = replica.sessions.recall(request.session, request.sequence)',
         replace: "const known = { kind: 'new' }",
       },
     ],

@@ -1,13 +1,11 @@
-import { type Clock, EarliestTimer, type Logger, type Random, silentLogger, Turn } from '@quorate/base'
-import { type BatchHeader, type BatchId, finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
+import { isInstance, silentLogger, Turn } from '@quorate/base'
+import { type BatchId, finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Request } from '../../state-machine/engine.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Memories } from '../../state-machine/commands/transaction.ts'
 import { StoreError } from '../../errors.ts'
 import { migrateCommand } from '../../state-machine/migrations/migrations.ts'
-import type { Machine } from '../../state-machine/machine.ts'
-import type { Ordering } from '../../protocol/ordering.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
 import {
@@ -28,49 +26,14 @@ import {
   type Reply,
 } from '../../protocol/reply.ts'
 import { logCommandError } from '../node-errors.ts'
-import type { CallChecks } from './call-checks.ts'
+import { Confirmations } from './confirmations.ts'
+import type { CommandExecutorOptions, Folded } from './executor-options.ts'
 import { Sessions } from './sessions.ts'
 import { emptyBatch, type ExecutedBatch, type OwnBatch, type SentBatch } from './executed-batch.ts'
 import { InFlight } from './in-flight.ts'
 import { MemoryGuard, smallestLimit } from './memory-guard.ts'
 import { RuleCheck } from './rule-check.ts'
-import type { StoreMeter } from '../metrics/store-meter.ts'
 import { maxStepsInFlight, PendingCommand } from './pending-command.ts'
-
-/** Limits of the leader. */
-export interface ExecutorLimits {
-  /** Commands that may wait for their results; more are refused with STORE_OVERLOADED. */
-  readonly maxPendingCommands: number
-  /** Bytes of records that end a batch before its tick is over. A larger transaction spans several batches. */
-  readonly maxBatchBytes: number
-  /** Estimated heap bytes of the image that this node can hold. @default no limit */
-  readonly maxImageBytes?: number
-}
-
-/** How far the log was folded. */
-export interface Folded {
-  readonly state: State
-  /** The outlines of the members' definitions, by node. */
-  readonly memberSchemas: ReadonlyMap<number, string>
-  /** The last batch, and its timestamp. */
-  readonly last: Pick<BatchHeader, 'id' | 'now'>
-}
-
-/** Dependencies of a {@link CommandExecutor}. */
-export interface CommandExecutorOptions {
-  readonly engine: Machine
-  readonly ordering: Pick<Ordering, 'append' | 'confirm' | 'members'>
-  readonly clock: Clock
-  readonly random: Random
-  /** @default silentLogger */
-  readonly logger?: Logger
-  /** How long this node has led, as commands see it. */
-  readonly up: () => number
-  readonly limits: ExecutorLimits
-  /** Enforces the options of calls. Without it, no call may have any. */
-  readonly calls?: CallChecks | undefined
-  readonly meter?: StoreMeter | undefined
-}
 
 const nothing = { answered: [], announced: [], history: undefined } as const
 
@@ -100,16 +63,17 @@ export class CommandExecutor {
   #last: Folded['last']
   /** Commands of this tick that wrote nothing. */
   #unwritten: PendingCommand[] = []
-  /** Commands whose responses wait for a confirmation of leadership. */
-  #unconfirmed: PendingCommand[] = []
-  readonly #confirmTimer: EarliestTimer
+  readonly #confirmations: Confirmations
   readonly #rules: RuleCheck
   readonly #memory: MemoryGuard
   #isOver = false
 
   constructor(options: CommandExecutorOptions, { state, last, memberSchemas }: Folded) {
     this.#options = options
-    this.#confirmTimer = new EarliestTimer(options.clock, () => this.#confirmAll())
+    this.#confirmations = new Confirmations(options, {
+      confirmed: (waiting) => this.#settle(waiting),
+      failed: (waiting) => this.#requestRetry(waiting),
+    })
     this.#know(memberSchemas)
     this.#newest = state
     this.#sentState = state
@@ -157,7 +121,7 @@ export class CommandExecutor {
     outcome?.resolve()
     const settle = (): void => {
       for (const waiting of executed?.commands ?? []) this.#settle(waiting)
-      if (executed !== undefined && executed.unwritten.length > 0) this.#confirm(executed.unwritten)
+      if (executed !== undefined && executed.unwritten.length > 0) this.#confirmations.add(executed.unwritten)
     }
     return { executed, settle }
   }
@@ -176,8 +140,7 @@ export class CommandExecutor {
     this.#open = undefined
     this.#records.length = 0
     this.#unwritten = []
-    this.#unconfirmed = []
-    this.#confirmTimer.cancel()
+    this.#confirmations.clear()
     this.#newest = state
     this.#sentState = state
     this.#sentSchemas = memberSchemas
@@ -231,7 +194,7 @@ export class CommandExecutor {
     this.#turn.touch()
     if (request.command === announceCommand) return this.#announce(waiting, batch)
     const verdict = request.options && calls?.admit(waiting, this.#newest.offset, batch.now)
-    if (verdict instanceof Promise) return void verdict.then(() => waiting.isOver || this.#execute(waiting))
+    if (isInstance(verdict, Promise)) return void verdict.then(() => waiting.isOver || this.#execute(waiting))
     if (verdict !== undefined)
       return this.#holdUnwritten(waiting, { kind: 'answered', answer: verdict, offset: this.#newest.offset })
     const start = this.#records.length
@@ -358,29 +321,8 @@ export class CommandExecutor {
     this.#unwritten = []
     // A result may be sent only when the state it read is committed and this node is confirmed as leader.
     const base = this.#sent.at(-1)?.executed
-    if (base === undefined) this.#confirm(unwritten)
+    if (base === undefined) this.#confirmations.add(unwritten)
     else base.unwritten.push(...unwritten)
-  }
-
-  #confirm(unwritten: readonly PendingCommand[]): void {
-    const { engine, clock } = this.#options
-    let delayMs = Infinity
-    for (const waiting of unwritten) {
-      this.#unconfirmed.push(waiting)
-      delayMs = Math.min(delayMs, engine.commands.get(waiting.request.command)?.answerDelayMs ?? 0)
-    }
-    if (delayMs > 0) this.#confirmTimer.arm(clock.now() + delayMs)
-    else this.#confirmAll()
-  }
-
-  #confirmAll(): void {
-    const unconfirmed = this.#unconfirmed
-    this.#unconfirmed = []
-    this.#confirmTimer.cancel()
-    this.#options.ordering.confirm().then(
-      () => unconfirmed.forEach((waiting) => this.#settle(waiting)),
-      () => this.#requestRetry(unconfirmed),
-    )
   }
 
   #sendIfUsed(): void {

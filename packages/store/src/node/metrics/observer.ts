@@ -1,6 +1,6 @@
 import type { Clock } from '@quorate/base'
 import type { Any } from '../../schema/definition/any.ts'
-import type { Folded } from '../leader/command-executor.ts'
+import type { Folded } from '../leader/executor-options.ts'
 import type { StoreError } from '../../errors.ts'
 import type { Store } from '../store.ts'
 import { publish, type StoreEvent } from './events.ts'

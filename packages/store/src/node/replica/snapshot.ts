@@ -6,7 +6,7 @@ import {
   writeHistoryState,
 } from '../../protocol/history/history-state.ts'
 import { VarintReader, writeBytes, writeVarint } from '../../protocol/varint.ts'
-import type { Folded } from '../leader/command-executor.ts'
+import type { Folded } from '../leader/executor-options.ts'
 import { type SessionEntry, Sessions } from '../leader/sessions.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { StoreError } from '../../errors.ts'

@@ -1,7 +1,7 @@
 import { announceCommand, announcementOf, encodeAnnouncement } from '../../protocol/announcements.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import type { ExecutorLimits, Folded } from '../leader/command-executor.ts'
+import type { ExecutorLimits, Folded } from '../leader/executor-options.ts'
 import type { SchemaGuard } from '../schema/schema-guard.ts'
 import type { Caller } from './caller.ts'
 

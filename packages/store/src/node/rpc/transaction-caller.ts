@@ -1,7 +1,7 @@
 import { backoffMs, type Clock, raceSignal, type Random, sleep } from '@quorate/base'
 import { schemaUpdate, withAnnouncements } from '../../protocol/announcements.ts'
 import { finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
-import type { Folded } from '../leader/command-executor.ts'
+import type { Folded } from '../leader/executor-options.ts'
 import { StoreError } from '../../errors.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering, OrderingTransaction } from '../../protocol/ordering.ts'

@@ -1,7 +1,7 @@
 import { assertInvariant } from '@quorate/base'
 import { readBatch } from '../../protocol/batch-codec.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import type { Folded } from '../leader/command-executor.ts'
+import type { Folded } from '../leader/executor-options.ts'
 
 /** The state that a caller's transaction sees: a committed state plus later batches, which may be uncommitted. */
 export class TransactionView {

@@ -12,7 +12,8 @@ import type { Reply } from '../../protocol/reply.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { migrationPending } from '../../state-machine/migrations/migrating-table-handler.ts'
 import { migrateCommand, migrateInput } from '../../state-machine/migrations/migrations.ts'
-import type { CommandExecutor, Folded } from '../leader/command-executor.ts'
+import type { CommandExecutor } from '../leader/command-executor.ts'
+import type { Folded } from '../leader/executor-options.ts'
 
 /** Dependencies of a {@link MigrationRunner}. */
 export interface MigrationRunnerOptions {

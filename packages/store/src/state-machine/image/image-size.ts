@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { maxDepth } from '../../schema/bytes/byte-reader.ts'
 
 /** A value of at least this size is weighed once: images share their unchanged parts. */
@@ -14,7 +15,7 @@ export function sizeOf(value: unknown, ancestors: object[] = []): number {
   if (typeof value === 'number') return (value | 0) === value ? 0 : 16
   if (typeof value === 'bigint') return 32
   if (typeof value !== 'object' || value === null) return 0
-  if (value instanceof Date) return 112
+  if (isInstance(value, Date)) return 112
   if (ArrayBuffer.isView(value)) return 256
   // The image of a fold may contain itself.
   if (ancestors.length > 2 * maxDepth || ancestors.includes(value)) return 0
@@ -39,10 +40,10 @@ export function entrySize(keyFields: number, indexes: readonly (readonly string[
 function containerSize(value: object, ancestors: object[]): number {
   let bytes = 48
   if (Array.isArray(value)) for (const item of value) bytes += 8 + sizeOf(item, ancestors)
-  else if (value instanceof Set || value instanceof Map) {
+  else if (isInstance(value, Set) || isInstance(value, Map)) {
     bytes += 192
     for (const [key, item] of value.entries())
-      bytes += 48 + sizeOf(item, ancestors) + (value instanceof Map ? sizeOf(key, ancestors) : 0)
+      bytes += 48 + sizeOf(item, ancestors) + (isInstance(value, Map) ? sizeOf(key, ancestors) : 0)
   } else {
     const names = Object.keys(value)
     // V8 turns an object with many properties into a hash table, and those of a record have names of their own.

@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -228,7 +229,7 @@ export class MigratingTableHandler extends TableHandler {
 
 function describe(cause: unknown): string {
   const path = cause instanceof ValueError && cause.path.length > 0 ? `${cause.path.join('.')}: ` : ''
-  return path + (cause instanceof Error ? cause.message : String(cause))
+  return path + (isInstance(cause, Error) ? cause.message : String(cause))
 }
 
 /** The table cannot be written until its migration has run. */

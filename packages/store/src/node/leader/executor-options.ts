@@ -1,0 +1,42 @@
+import type { Clock, Logger, Random } from '@quorate/base'
+import type { BatchHeader } from '../../protocol/batch-codec.ts'
+import type { Ordering } from '../../protocol/ordering.ts'
+import type { State } from '../../state-machine/image/state.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+import type { StoreMeter } from '../metrics/store-meter.ts'
+import type { CallChecks } from './call-checks.ts'
+
+/** Limits of the leader. */
+export interface ExecutorLimits {
+  /** Commands that may wait for their results; more are refused with STORE_OVERLOADED. */
+  readonly maxPendingCommands: number
+  /** Bytes of records that end a batch before its tick is over. A larger transaction spans several batches. */
+  readonly maxBatchBytes: number
+  /** Estimated heap bytes of the image that this node can hold. @default no limit */
+  readonly maxImageBytes?: number
+}
+
+/** How far the log was folded. */
+export interface Folded {
+  readonly state: State
+  /** The outlines of the members' definitions, by node. */
+  readonly memberSchemas: ReadonlyMap<number, string>
+  /** The last batch, and its timestamp. */
+  readonly last: Pick<BatchHeader, 'id' | 'now'>
+}
+
+/** Dependencies of a `CommandExecutor`. */
+export interface CommandExecutorOptions {
+  readonly engine: Machine
+  readonly ordering: Pick<Ordering, 'append' | 'confirm' | 'members'>
+  readonly clock: Clock
+  readonly random: Random
+  /** @default silentLogger */
+  readonly logger?: Logger
+  /** How long this node has led, as commands see it. */
+  readonly up: () => number
+  readonly limits: ExecutorLimits
+  /** Enforces the options of calls. Without it, no call may have any. */
+  readonly calls?: CallChecks | undefined
+  readonly meter?: StoreMeter | undefined
+}

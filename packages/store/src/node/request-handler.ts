@@ -1,0 +1,73 @@
+import { type Clock, limitRepeats, type Logger, type Random } from '@quorate/base'
+import { askedBy, type Asker } from '../protocol/asker.ts'
+import { eventsCommand } from '../protocol/history/pages.ts'
+import type { CommandRequest, Reply } from '../protocol/reply.ts'
+import type { State } from '../state-machine/image/state.ts'
+import type { EventHistory } from './events/event-history.ts'
+import type { LeaderTerm } from './leader/leader-term.ts'
+import type { StoreMeter } from './metrics/store-meter.ts'
+import type { StoreNodeOptions } from './node-options.ts'
+import type { Replica } from './replica/replica.ts'
+import { CommandGuard } from './rpc/command-guard.ts'
+import { readLocally } from './rpc/local-read.ts'
+import { DefaultCheck } from './schema/default-check.ts'
+import type { MigrationRunner } from './schema/migration-runner.ts'
+
+/** Dependencies of a {@link RequestHandler}. */
+export interface RequestHandlerOptions extends StoreNodeOptions<any> {
+  readonly replica: Replica
+  readonly history: EventHistory
+  readonly migrations: MigrationRunner
+  readonly meter: StoreMeter | undefined
+  /** The term that this node leads, if any. */
+  readonly term: () => LeaderTerm | undefined
+}
+
+/** Authorizes the commands and reads that are addressed to a node, and passes each to the part that executes it. */
+export class RequestHandler {
+  readonly #options: RequestHandlerOptions
+  readonly #guard: CommandGuard | undefined
+  readonly #defaults: DefaultCheck
+  readonly #readPorts: { readonly clock: Clock; readonly random: Random; readonly logger: Logger }
+
+  constructor(options: RequestHandlerOptions) {
+    const { engine, authorization, replica, clock, random, logger } = options
+    this.#options = options
+    this.#guard = authorization && new CommandGuard(engine, authorization)
+    this.#defaults = new DefaultCheck(options, () => replica.folded)
+    this.#readPorts = { clock, random, logger: limitRepeats(logger, clock) }
+  }
+
+  /** Handles a read of `state` or of the events, on any node. */
+  read(request: CommandRequest, state: State, asker: Asker | undefined): Reply | Promise<Reply> {
+    const { engine, history } = this.#options
+    return (
+      this.#guard?.refusal(request, asker) ??
+      (request.command === eventsCommand
+        ? history.serve(request.input)
+        : readLocally(engine, state, askedBy(request, asker), this.#readPorts))
+    )
+  }
+
+  /** Handles a command that was addressed to this node as the leader. */
+  answer(request: CommandRequest, asker?: Asker): Promise<Reply> {
+    const { replica, history, migrations, meter } = this.#options
+    const refusal = this.#guard?.refusal(request, asker)
+    if (refusal !== undefined) return Promise.resolve(refusal)
+    const term = this.#options.term()
+    if (term?.number !== request.term) return Promise.resolve({ kind: 'not-leader' })
+    const known = replica.sessions.recall(request.session, request.sequence)
+    const { offset } = replica.folded.state
+    if (known.kind === 'answered' || known.kind === 'session-expired')
+      return Promise.resolve({ ...known, offset })
+    if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'not-leader' })
+    const resume = (): Promise<Reply> => this.answer(request, asker)
+    const held =
+      history.hold(request, resume) ??
+      this.#defaults.hold(request.command, resume) ??
+      migrations.hold(request.command, resume)
+    if (held !== undefined) return held
+    const reply = term.executor.answer(askedBy(request, asker))
+    return meter?.executes(reply) ?? reply
+  }
+}

@@ -1,0 +1,80 @@
+import { NewestValue } from '@quorate/base'
+import type { Definition } from '../../schema/definition/parts.ts'
+import type { State } from '../../state-machine/image/state.ts'
+import type { StoreNodeOptions } from '../node-options.ts'
+import type { Replica, Step } from '../replica/replica.ts'
+import type { ChangesOptions } from './change.ts'
+import { ChangeFeed } from './change-feed.ts'
+import type { ChangeReader, Following } from './following.ts'
+import type { HistoryOptions, PastRecord } from './history.ts'
+import { Milestones } from './milestones.ts'
+import { readHistory } from './read-history.ts'
+import { ReaderChain, type ReaderChainOptions } from './reader-chain.ts'
+import { Steps } from './steps.ts'
+
+/** Dependencies of a {@link PublishedState}. */
+export interface PublishedStateOptions<D extends Definition> extends StoreNodeOptions<D> {
+  readonly replica: Pick<Replica, 'folded' | 'sessions'>
+  readonly onFailure: ReaderChainOptions<D>['onFailure']
+  /** Why the store has ended, if it has. */
+  readonly ended: () => Error | undefined
+}
+
+/** What a node shows to its readers: the newest state, the changes that led to it, and the records in its log. */
+export class PublishedState<D extends Definition> {
+  readonly newest: NewestValue<State>
+  readonly milestones: Milestones
+  readonly feed: ChangeFeed<D>
+  readonly #options: PublishedStateOptions<D>
+  readonly #steps: Steps
+
+  constructor(options: PublishedStateOptions<D>) {
+    const { engine, ordering, limits, replica } = options
+    const countRecords = (records: Uint8Array): number => engine.countRecords(records)
+    const steps = (this.#steps = new Steps(engine.empty, limits))
+    const newest = (this.newest = new NewestValue(engine.empty))
+    const milestones = (this.milestones = new Milestones({
+      ordering,
+      countRecords,
+      folded: () => replica.folded,
+    }))
+    this.#options = options
+    this.feed = new ChangeFeed({
+      ...options,
+      steps,
+      newest,
+      milestones,
+      restoredAt: () => replica.sessions.restoredAt,
+    })
+  }
+
+  add(step: Step): void {
+    this.#steps.add(step)
+    this.newest.set(step.state)
+  }
+
+  /** A snapshot has replaced the state. */
+  reset(state: State): void {
+    this.#steps.reset(state)
+    this.milestones.forget()
+    this.newest.set(state)
+  }
+
+  /** See `Store.follow`. */
+  follow(readers: readonly ChangeReader<D>[], options: ChangesOptions): Following {
+    return new ReaderChain({ ...this.#options, feed: this.feed, newest: this.newest }, readers, options)
+  }
+
+  /** See `Store.history`. */
+  async *history(options: HistoryOptions): AsyncGenerator<PastRecord<D>, void, undefined> {
+    const { ended } = this.#options
+    const { offset } = this.newest.current
+    const { after = 0, until = offset, signal } = options
+    try {
+      if (ended() !== undefined) throw ended()
+      yield* readHistory({ ...this.#options, milestones: this.milestones }, offset, { after, until, signal })
+    } catch (error) {
+      throw ended() ?? error
+    }
+  }
+}
