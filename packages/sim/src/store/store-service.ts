@@ -1,4 +1,4 @@
-import type { Batch } from '@quorate/base'
+import { type Batch, errorCode } from '@quorate/base'
 import { type Change, type RecordOf, Refusal, StoreError } from '@quorate/store'
 import { engineOf, type StoreNode } from '@quorate/store/testing'
 import { check, Violation } from '../checks/violation.ts'
@@ -179,8 +179,13 @@ export class StoreService implements Service {
   }
 
   async #follow(): Promise<void> {
-    for await (const change of this.#store.changes({ after: 0 }))
-      this.#options.monitor.check(() => this.#onChange(change))
+    try {
+      for await (const change of this.#store.changes({ after: 0 }))
+        this.#options.monitor.check(() => this.#onChange(change))
+    } catch (error) {
+      // It reads the log when it is behind, and the disk may fail it.
+      if (errorCode(error)?.startsWith('LOG_') !== true) throw error
+    }
   }
 
   #onChange(change: StoreChange): void {
