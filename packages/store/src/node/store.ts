@@ -58,7 +58,11 @@ export interface Store<D extends Definition> extends EventStreams<D>, AsyncDispo
    */
   within(transaction: object): Pick<Store<D>, 'execute' | 'attempt'>
 
-  /** Iterates over committed changes at the reader's pace. The first has the whole image, unless it resumes from `after`. */
+  /**
+   * Iterates over committed changes at the reader's pace. The first has the whole image, unless it resumes from `after`.
+   *
+   * @throws the backend's error, if the reader is behind and the log cannot be read
+   */
   changes(options?: ChangesOptions): AsyncIterable<Change<D>>
 
   /**
