@@ -3,7 +3,7 @@ import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync, writeFile
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
 import { eventually, launch, terminate } from '@quorate/testkit'
-import kafkajs, { type KafkaMessage, type Message, Partitioners } from 'kafkajs'
+import kafkajs, { type KafkaMessage, type Message, Partitioners, type Transaction } from 'kafkajs'
 import { apacheKafka, clientOf, ProcessCluster, withAdmin } from '../cluster.ts'
 import { javaOptions } from '../java.ts'
 import type { Target } from './checks.ts'
@@ -44,9 +44,12 @@ async function abortTransaction(brokers: readonly string[], topic: string): Prom
     createPartitioner: Partitioners.DefaultPartitioner,
     retry: { retries: 10 },
   })
-  await producer.connect()
   try {
-    const transaction = await producer.transaction()
+    let transaction!: Transaction
+    await eventually('the transaction coordinator is loaded', async () => {
+      await producer.connect()
+      return (transaction = await producer.transaction())
+    })
     await transaction.send({ topic, messages: [{ partition: 1, value: 'aborted' }] })
     await transaction.abort()
     await eventually('the abort marker is written', async () => {
