@@ -5,6 +5,7 @@ import { partitionKey, type PartitionName } from './delta-applier/local-partitio
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
 import { storageFailed } from './errors.ts'
 import { memoryBudget } from './memory/memory-budget.ts'
+import { OrderedPool } from './memory/memory-pool.ts'
 import { RecordWork } from './memory/record-work.ts'
 import { clientRequests } from './replicas/client-requests.ts'
 import { LeaderReviews } from './replicas/leader-reviews.ts'
@@ -39,6 +40,8 @@ export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions
 
 /** The longest time between two reviews of a leader whose ISR may have to change. */
 const reviewIntervalMs = 250
+/** Enough to keep the thread pool busy. */
+const concurrentReads = 4
 
 /** Connects the parts that hold a broker's records: replicas, client requests, both sides of replication, and cleanup. */
 export class ReplicaManager {
@@ -110,6 +113,7 @@ export class ReplicaManager {
       logger,
       buffer,
       memory,
+      readSlots: new OrderedPool(concurrentReads),
       work,
       waits: this.#waits,
       find: (partition) => this.#find(partition),

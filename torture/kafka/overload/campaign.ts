@@ -117,6 +117,13 @@ class Load implements Disposable {
       void connection.write(bytes)
       void connection.closed.then(() => (this.evicted += Number(!this.#isOver)))
     }
+    using _progress = setInterval(
+      () =>
+        report(
+          `${this.#sent.size} batches sent, ${this.consumed} consumed, ${this.evicted} stalled clients closed`,
+        ),
+      10_000,
+    )
     const watching = this.#healthy(() => this.#watch(bystander!))
     await Promise.all([
       ...producers.map((connection, index) => this.#healthy(() => this.#produce(connection, index))),

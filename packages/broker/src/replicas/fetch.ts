@@ -1,3 +1,4 @@
+import { afterOthers } from '@quorate/base'
 import type { MemoryLease } from '../memory/memory-pool.ts'
 import type { PartitionResult } from '../partition/failure.ts'
 import type { RequestContext } from './led-replica.ts'
@@ -8,6 +9,7 @@ import type { Fetched, FetchRequest } from './replicas.ts'
 const longestMemoryWaitMs = 10_000
 /** One fetch takes this part of the free memory, so responses shrink as more of them are in flight. */
 const shareOfFreeMemory = 1 / 8
+const largeReadBytes = 64 * 1024
 
 /**
  * Implements `Replicas.fetch`. Records are in memory only under a lease, and never during a wait: a fetch that finds too few
@@ -25,7 +27,7 @@ export async function fetch(
     const { batchBytes } = reading
     const lease = batchBytes > 0 ? await reserve(context, batchBytes, request) : undefined
     if (batchBytes > 0 && lease === undefined) return reading.results()
-    await reading.advance(lease?.bytes ?? 0)
+    await (lease === undefined ? reading.advance(0) : read(context, reading, lease))
     const timeoutMs = deadlineMs - context.clock.now()
     isDue ||= reading.isFinal || reading.bytes >= minBytes || timeoutMs <= 0 || signal?.aborted === true
     if (isDue && isFromStart) {
@@ -39,6 +41,17 @@ export async function fetch(
     isDue ||= (await context.waits.until({ replicas: reading.replicas(), check, timeoutMs, signal })) !== true
     if (isDue) reading.rewind()
   }
+}
+
+/**
+ * Few fetches read at a time, and a large read keeps its slot until the next turn of the event loop. A write needs the thread pool
+ * and several turns, so consumers that catch up would otherwise starve the producers.
+ */
+async function read({ readSlots }: RequestContext, reading: Reading, lease: MemoryLease): Promise<void> {
+  const slot = readSlots.tryAcquire(1) ?? (await readSlots.acquire(1))
+  await reading.advance(lease.bytes)
+  if (reading.heldBytes < largeReadBytes) slot?.resize(0)
+  else void afterOthers().then(() => slot?.resize(0))
 }
 
 /** Waits for room for one batch, and adds a share of what is free. */

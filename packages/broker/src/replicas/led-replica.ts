@@ -1,6 +1,7 @@
 import type { Clock, Logger } from '@quorate/base'
 import { errorMessage } from '../errors.ts'
 import type { MemoryBudget } from '../memory/memory-budget.ts'
+import type { MemoryPool } from '../memory/memory-pool.ts'
 import type { RecordWork } from '../memory/record-work.ts'
 import { failure, type PartitionFailure, type PartitionResult } from '../partition/failure.ts'
 import type { LeaderState } from '../partition/leader-state.ts'
@@ -17,6 +18,8 @@ export interface RequestContext {
   readonly waits: Waits
   readonly buffer: WriteBuffer
   readonly memory: MemoryBudget
+  /** Counts the fetches that are reading. */
+  readonly readSlots: MemoryPool
   readonly work: RecordWork
   readonly isServing: () => boolean
   readonly find: (request: LeaderRequest) => Replica | undefined

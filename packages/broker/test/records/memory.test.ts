@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import type { MemoryLease } from '../../src/index.ts'
 import { batchOf, ok, RecordCluster } from '../support/record-cluster.ts'
@@ -89,4 +90,13 @@ t.test('checkpoints of a large producer table cost no more than the changes betw
   await cluster.startBroker(11)
   await cluster.untilLeader(11)
   t.match(await cluster.append(batchFrom(5_029)), { baseOffset: 2_029 }, 'later producers are replayed')
+})
+
+t.test('a queue of large fetches is served over several turns of the event loop', async (t) => {
+  const { fetch } = await clusterWith(t, 1)
+  let answered = 0
+  const fetches = Array.from({ length: 50 }, () => fetch({ onLease: undefined }).then(() => answered++))
+  await setImmediate()
+  t.ok(answered < 10, `${answered} fetches in one turn`)
+  await Promise.all(fetches)
 })

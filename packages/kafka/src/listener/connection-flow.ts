@@ -1,3 +1,4 @@
+import { afterOthers } from '@quorate/base'
 import type { MemoryBudget } from '@quorate/broker'
 import {
   type OutgoingFrame,
@@ -22,6 +23,8 @@ export interface FlowContext {
 const ownBytes = 64 * 1024
 /** A request takes memory once this much of it has arrived, and each further such amount counts as progress. */
 const stepBytes = 16 * 1024
+/** Pipelined requests that start before other connections get a turn. */
+const requestsPerTurn = 32
 const largeRequestShare = 1 / 16
 /** A sender's bytes wait in the kernel, so a second of silence is its own doing. A consumer may pause between polls. */
 const patience = { sending: 1_000 / stallCheckMs, reading: 5_000 / stallCheckMs } as const
@@ -45,6 +48,7 @@ export class ConnectionFlow implements FlowControl, ConnectionAccount {
   #answered: RequestMemory[] = []
   #responses: Holding | undefined
   #isHeld = false
+  #resumes = 0
   #isEnded = false
 
   constructor(connection: ControlledConnection, context: FlowContext) {
@@ -115,7 +119,8 @@ export class ConnectionFlow implements FlowControl, ConnectionAccount {
     const isBlocked = this.#incoming === undefined ? this.#isBusy : this.#waitForMemory !== undefined
     if (!this.#isHeld || isBlocked || this.#isEnded) return
     this.#isHeld = false
-    this.#connection.resume()
+    if (++this.#resumes % requestsPerTurn > 0) this.#connection.resume()
+    else void afterOthers().then(() => this.#connection.resume())
   }
 
   #reserve(frameBytes: number): void {

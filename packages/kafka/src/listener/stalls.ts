@@ -13,7 +13,7 @@ export interface Holding {
   readonly evict: () => void
 }
 
-/** Checks are counted, not milliseconds, so that a pause of the broker is not blamed on its clients. */
+/** A late check counts for more, but for at most half of any limit, so that a pause of the broker is not blamed on its clients. */
 export const stallCheckMs = 250
 /** Checks in a row at which a pool had waiters, before anything is evicted from it. */
 const starvedChecks = 4
@@ -42,16 +42,19 @@ export class Stalls {
   }
 
   #schedule(): void {
-    if (this.#holdings.size > 0) this.#cancelTimer ??= this.#clock.setTimer(stallCheckMs, () => this.#check())
+    if (this.#holdings.size === 0 || this.#cancelTimer !== undefined) return
+    const startMs = this.#clock.now()
+    const check = (): void => this.#check(Math.max(1, (this.#clock.now() - startMs) / stallCheckMs))
+    this.#cancelTimer = this.#clock.setTimer(stallCheckMs, check)
   }
 
-  #check(): void {
+  #check(elapsed: number): void {
     this.#cancelTimer = undefined
     const before = this.#starved
     this.#starved = new Map()
-    for (const holding of this.#holdings) holding.idleChecks++
+    for (const holding of this.#holdings) holding.idleChecks += Math.min(elapsed, holding.patience / 2)
     for (const [pool, holdings] of Map.groupBy(this.#holdings, (holding) => holding.pool)) {
-      const checks = pool.waiting > 0 ? (before.get(pool) ?? 0) + 1 : 0
+      const checks = pool.waiting > 0 ? (before.get(pool) ?? 0) + Math.min(elapsed, starvedChecks / 2) : 0
       this.#starved.set(pool, checks)
       if (checks >= starvedChecks) this.#relieve(pool, holdings)
     }
