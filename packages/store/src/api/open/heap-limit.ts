@@ -13,6 +13,11 @@ export function defaultMaxImageBytes(): number {
   return Math.max(4 * mebibyte, Math.floor((oldSpaceBytes() - reservedBytes) / 2))
 }
 
+/** The bytes in use in the heap, garbage included. */
+export function heapBytes(): number {
+  return getHeapStatistics().used_heap_size
+}
+
 /** V8 reports only a limit that includes the young generation, which can be larger than a small old one. */
 function oldSpaceBytes(): number {
   const total = getHeapStatistics().heap_size_limit

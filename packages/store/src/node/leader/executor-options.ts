@@ -14,6 +14,8 @@ export interface ExecutorLimits {
   readonly maxBatchBytes: number
   /** Estimated heap bytes of the image that this node can hold. @default no limit */
   readonly maxImageBytes?: number
+  /** The bytes in use in this process's heap. @default unknown */
+  readonly heapBytes?: () => number
 }
 
 /** How far the log was folded. */

@@ -14,6 +14,8 @@ export interface MemoryGuardOptions {
   readonly meter?: StoreMeter | undefined
   /** The lowest `maxImageBytes` among the voters. */
   readonly limit: () => number
+  /** The bytes in use in this process's heap, which bound the image. @default unknown */
+  readonly heapBytes?: (() => number) | undefined
 }
 
 /** The share of the limit from which the leader warns, and weighs every write. */
@@ -33,8 +35,8 @@ const rowsPerTick = 20_000
  */
 export class MemoryGuard {
   readonly #options: MemoryGuardOptions
-  /** The state that `#bytes` describes, once the first weighing is complete. */
-  #weighed: State
+  /** The state that `#bytes` describes, once the first weighing is complete. Undefined while nothing is weighed. */
+  #weighed: State | undefined
   #bytes = 0
   #limit: number
   #unweighedCommands = 0
@@ -46,9 +48,8 @@ export class MemoryGuard {
 
   constructor(options: MemoryGuardOptions, state: State) {
     this.#options = options
-    this.#weighed = state
     this.#limit = options.limit()
-    this.#weighSome(options.engine.growth(options.engine.empty, state))
+    this.#beginIfNeeded(state)
   }
 
   /** The voters or their limits may have changed. */
@@ -66,6 +67,14 @@ export class MemoryGuard {
       this.#unweighedCommands >= this.#commandsPerWeighing ||
       this.#unweighedBytes >= Math.min(maxUnweighedBytes, room / maxHeapBytesPerRecordByte)
     if (!isDue) return undefined
+    // Voters may have joined or left.
+    if (this.#options.clock.now() >= this.#refreshedAtMs + refreshIntervalMs) this.refresh()
+    this.#beginIfNeeded(before)
+    if (this.#weighed === undefined) {
+      this.#commandsPerWeighing = Math.min(2 * this.#unweighedCommands, maxUnweighedCommands)
+      this.#unweighedCommands = this.#unweighedBytes = 0
+      return undefined
+    }
     const [earlier, growth] = [this.#growth(this.#weighed, before), this.#growth(before, after)]
     // A small event may add much, so the interval also follows the growth so far.
     const perCommand = Math.max(1, growth, earlier / this.#unweighedCommands)
@@ -77,8 +86,6 @@ export class MemoryGuard {
     this.#unweighedCommands = this.#unweighedBytes = 0
     this.#bytes += earlier
     this.#weighed = before
-    // Voters may have joined or left.
-    if (this.#options.clock.now() >= this.#refreshedAtMs + refreshIntervalMs) this.refresh()
     const isRefused = !isExempt && growth > 0 && this.#bytes + growth > this.#limit
     if (!isRefused) [this.#weighed, this.#bytes] = [after, this.#bytes + growth]
     this.#report()
@@ -89,6 +96,15 @@ export class MemoryGuard {
 
   stop(): void {
     this.#cancel?.()
+  }
+
+  /** Weighing slows small commands, so it is skipped while the whole heap is far below the limit and no metric needs it. */
+  #beginIfNeeded(state: State): void {
+    const { engine, meter, heapBytes } = this.#options
+    if (this.#weighed !== undefined) return
+    if (meter === undefined && heapBytes !== undefined && heapBytes() < this.#limit / 2) return
+    this.#weighed = state
+    this.#weighSome(engine.growth(engine.empty, state))
   }
 
   get #usage(): string {

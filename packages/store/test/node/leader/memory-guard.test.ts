@@ -1,7 +1,10 @@
-import { errorCode } from '@quorate/base'
+import { errorCode, silentLogger } from '@quorate/base'
+import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { z } from 'zod'
 import { command, event, fold, openStore, table } from '../../../src/index.ts'
+import { MemoryGuard } from '../../../src/node/leader/memory-guard.ts'
+import { Leader } from '../../support/leader.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import { inMemory } from '../../support/versions.ts'
 import { captureWarnings } from '../../support/warnings.ts'
@@ -69,6 +72,20 @@ t.test('the effects of events and the images of folds count too', async (t) => {
     const count = await fill(store.execute[name])
     t.ok(count > 90 && count < 100, `${name}: ${count}`)
   }
+})
+
+t.test('the leader begins to weigh the image when the heap has reached half of the limit', async (t) => {
+  const leader = new Leader(definition)
+  const ports = { engine: leader.engine, clock: manualClock(), logger: silentLogger }
+  const heapBytes = (): number => leader.image.rows.size * text.length
+  const guard = new MemoryGuard({ ...ports, limit: () => 1_000_000, heapBytes }, leader.state)
+  const count = await fill(async (row) => {
+    const before = leader.state
+    leader.run('put', row)
+    const refusal = guard.admit(before, leader.state, text.length, false)
+    if (refusal !== undefined) throw refusal
+  })
+  t.equal(count, 98)
 })
 
 t.test('the limit of the smallest voter applies', async (t) => {
