@@ -18,7 +18,9 @@ export const benchmark: Benchmark = async function* ({ runs }) {
   const run = async (task: 'fill' | 'measure', millions: number): Promise<Figures> => {
     const args = [task, join(directory, `${millions}`), `${millions}`]
     const child = startChild(join(import.meta.dirname, 'event-store', 'grown.ts'), args, ['--expose-gc'])
-    return (await nextMessage(child).finally(() => terminate(child))) as Figures
+    const figures = (await nextMessage(child)) as Figures
+    await terminate(child)
+    return figures
   }
   try {
     const [small, large]: [Figures[], Figures[]] = [[], []]

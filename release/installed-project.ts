@@ -58,14 +58,14 @@ export function checkBundles(project: InstalledProject): void {
     ['cjs', 'bundle.cjs'],
   ] as const) {
     const stdin = {
-      contents: contents.replace('./flags', `./${format}`),
+      contents: contents.replace('./bank', `./${format}`),
       loader: 'ts',
       resolveDir: project.directory,
     } as const
     const options = { bundle: true, platform: 'node', target: 'node22', logLevel: 'error' } as const
     buildSync({ ...options, stdin, format, external, outfile: join(project.directory, outfile) })
     const output = run(process.execPath, [outfile], project.directory)
-    if (!output.includes('percent: 20')) throw new Error(`the ${format} bundle printed ${output}`)
+    if (!output.includes('cents: 20')) throw new Error(`the ${format} bundle printed ${output}`)
   }
 }
 

@@ -5,7 +5,7 @@ import { errorCode } from '@quorate/base'
 import { freeAddress, type SeededRandom, seededRandom } from '@quorate/base/testing'
 import { eventually, until } from '@quorate/testkit'
 import { type PostgresqlServer, startPostgresql } from '@quorate/testkit/postgresql'
-import pg from 'pg'
+import { Pool } from 'pg'
 import { Process } from './processes.ts'
 import { accounts, load, ownRoot, type Place } from './task.ts'
 import { Writers } from './writers.ts'
@@ -39,7 +39,7 @@ export async function runEvents(options: EventsOptions): Promise<EventsReport> {
 class Campaign {
   readonly #options: EventsOptions
   readonly #connection: PostgresqlServer['connection']
-  readonly #pool: pg.Pool
+  readonly #pool: Pool
   readonly #random: SeededRandom
   readonly #nodes: readonly Process[]
   readonly #subscriber: Process
@@ -53,7 +53,7 @@ class Campaign {
     const { directory, seed } = options
     this.#options = options
     this.#connection = connection
-    this.#pool = new pg.Pool(connection)
+    this.#pool = new Pool(connection)
     this.#random = seededRandom(seed)
     this.#nodes = [1, 2, 3].map((id) => new Process('node.ts', join(directory, `node-${id}`)))
     this.#subscriber = new Process('subscriber.ts', join(directory, 'subscriber'), JSON.stringify(connection))
@@ -71,7 +71,7 @@ class Campaign {
       for (const [index, place] of first.entries()) await this.#replaceDisk(this.#nodes[index]!, place)
     })
     const shared = { connection: this.#connection, name: 'events' }
-    const indexed = [1, 2, 3].map((id) => ({ ...shared, indexPath: join(directory, `index-${id}`) }))
+    const indexed = Array.from([1, 2, 3], (id) => ({ ...shared, indexPath: join(directory, `index-${id}`) }))
     await this.#stage('move to PostgreSQL', async () => {
       await this.#move(indexed[0]!, shared)
       await Promise.all(this.#nodes.map((node, index) => node.restart({ place: indexed[index]! })))

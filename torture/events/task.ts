@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type * as StorePackage from '@quorate/store'
 import type { StoreOptions } from '@quorate/store'
 import type * as PostgresqlPackage from '@quorate/store-postgresql'
-import pg from 'pg'
+import { Pool, type PoolConfig } from 'pg'
 import type * as Zod from 'zod'
 
 /** A directory, or a store in PostgreSQL. */
@@ -15,7 +15,7 @@ export type Place =
       readonly peers?: Readonly<Record<number, string>>
       readonly start?: 'join'
     }
-  | { readonly connection: pg.PoolConfig; readonly name: string; readonly indexPath?: string }
+  | { readonly connection: PoolConfig; readonly name: string; readonly indexPath?: string }
 
 /** What a process runs. The campaign rewrites it between two starts. */
 export interface Task {
@@ -50,7 +50,7 @@ export function load(root: string) {
   const optionsOf = (place: Place): StoreOptions => {
     if ('path' in place) return place
     const { connection, name, ...rest } = place
-    return { log: postgresql({ pool: new pg.Pool(connection), name, listen: '127.0.0.1:0' }), ...rest }
+    return { log: postgresql({ pool: new Pool(connection), name, listen: '127.0.0.1:0' }), ...rest }
   }
   return { api, definition: { Paid, pay }, optionsOf }
 }

@@ -1,3 +1,4 @@
+import { openStore } from '@quorate/store'
 import { findEtcd, notInstalled, startEtcd } from '@quorate/testkit/etcd'
 import t from 'tap'
 import { places, sharedPlace } from '../../store/test/programs/everywhere.ts'
@@ -14,6 +15,12 @@ else {
     return () => etcd({ endpoints, name, listen: '127.0.0.1:0' })
   })
   places.splice(0, Infinity, place)
+  t.test('permanent history is refused because of the quota', (t) =>
+    t.rejects(openStore({}, { log: etcd({ endpoints, name: 'events' }), history: 'permanent' }), {
+      code: 'STORE_HISTORY_UNSUPPORTED',
+      message: /quota/,
+    }),
+  )
   // The programs of the store's own tests, as they are.
   for (const program of ['bank', 'flags', 'many-keys', 'orders', 'registry', 'scopes'])
     await import(`../../store/test/programs/${program}.test.ts`)

@@ -20,6 +20,6 @@ else {
   })
   places.splice(0, Infinity, place)
   // The programs of the store's own tests, as they are.
-  for (const program of ['bank', 'flags', 'many-keys', 'orders', 'registry', 'scopes'])
+  for (const program of ['bank', 'events', 'flags', 'many-keys', 'orders', 'registry', 'scopes'])
     await import(`../../store/test/programs/${program}.test.ts`)
 }

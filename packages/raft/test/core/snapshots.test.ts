@@ -39,7 +39,16 @@ t.test('a fetch from before the start of the log is answered with the newest sna
   t.match(reply, { type: 'fetch', snapshotId: id, batches: [] })
 })
 
-t.test('so is one whose last epoch ended before the start, wherever it is', async (t) => {
+t.test('a leader that retains its log sends a replica the snapshot at its start', async (t) => {
+  const harness = cutLeader()
+  const newest = { endOffset: 12, epoch: 3 }
+  harness.step({ type: 'snapshot-made', snapshotId: newest, oldest: id, retainsLog: true })
+  t.match(replies(harness.fetchFrom(2, 9, 3)), [{ snapshotId: id }])
+  harness.step({ type: 'snapshot-made', snapshotId: newest, oldest: id })
+  t.match(replies(harness.fetchFrom(3, 9, 3)), [{ snapshotId: newest }])
+})
+
+t.test('a fetch whose last epoch ended before the start gets a snapshot, wherever it is', async (t) => {
   const [reply] = replies(cutLeader().fetchFrom(2, 11, 2))
   t.match(reply, { snapshotId: id })
 })

@@ -232,7 +232,7 @@ t.test('a request without a cluster ID is refused, even for a super user', async
 t.test('an old epoch is refused, where there is one', async (t) => {
   for (const { name, oldEpoch } of rows.slice(0, quorum.handlers.length))
     t.equal(oldEpoch, 'FENCED_LEADER_EPOCH', name)
-  for (const { name, oldEpoch } of rows.slice(apis.length)) t.equal(oldEpoch, 'elsewhere', name)
+  for (const { name, oldEpoch } of rows.slice(apis.length)) t.equal(oldEpoch, 'not-leader', name)
 })
 
 t.test('an old epoch of a broker is refused', async (t) => {
@@ -251,7 +251,7 @@ function table(of: readonly Refusals[]): string {
       inWords(needs),
       unknown,
       needs.length === 0 ? '–' : withoutRight,
-      oldEpoch.replace('elsewhere', 'not executed'),
+      oldEpoch.replace('not-leader', 'not executed'),
       otherCluster,
     ].map((cell) => (/^[A-Z_]+$/.test(cell) ? `\`${cell}\`` : cell)),
   )

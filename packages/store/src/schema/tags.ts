@@ -1,9 +1,9 @@
 import { inspect } from 'node:util'
 
 /** Tags of one event or one filter. */
-export const maxTags = 32
+const maxTags = 32
 /** UTF-8 bytes of a tag or an idempotency key. */
-export const maxNameBytes = 255
+const maxNameBytes = 255
 
 /** Why `name` cannot be a tag or an idempotency key; undefined if it can. */
 export function nameFault(name: unknown): string | undefined {

@@ -4,9 +4,9 @@ import { command, event, refuse, table } from '../../src/index.ts'
 const money = { account: z.string(), cents: z.int(), note: z.string().optional() }
 const tags = ({ account }: { account: string }) => [`account:${account}`]
 
-export const Deposited = event(2, money, { tags })
-export const Withdrawn = event(3, money, { tags })
-export const Audited = event(4, {})
+const Deposited = event(2, money, { tags })
+const Withdrawn = event(3, money, { tags })
+const Audited = event(4, {})
 const limits = table(1, { account: z.string(), cents: z.int() }, { key: 'account' })
 
 /** The cents of some events, in order. */

@@ -22,7 +22,7 @@ t.teardown(() => store.close())
 const many = (count: number) => range(0, count).map(String)
 
 t.test('a bad query is refused by reads, subscriptions and conditions alike', async (t) => {
-  const queries: any[] = [
+  const queries = [
     { tags: 'account:ann' },
     { tags: [''] },
     { tags: [7] },
@@ -42,14 +42,14 @@ t.test('a bad query is refused by reads, subscriptions and conditions alike', as
     ...[-1, 0.5, NaN, '1', 1n].map((after) => ({ after })),
     null,
     'account:ann',
-  ]
+  ] as never[]
   const invalid = { code: 'STORE_QUERY_INVALID' }
   for (const query of queries) {
     await t.rejects(centsOf(store.events(query)), invalid)
     await t.rejects(centsOf(store.subscribe(query)), invalid)
     await t.rejects(store.execute.audit({}, { unchanged: query }), invalid)
   }
-  for (const query of [{ limit: -1 }, { until: 'now' }, { backwards: 1 }] as any[])
+  for (const query of [{ limit: -1 }, { until: 'now' }, { backwards: 1 }] as never[])
     await t.rejects(centsOf(store.events(query)), invalid)
   t.equal(store.offset, 0)
 })
@@ -57,7 +57,7 @@ t.test('a bad query is refused by reads, subscriptions and conditions alike', as
 t.test('bad tags and options write nothing', async (t) => {
   for (const tags of ['one', [''], [1], ['x'.repeat(256)], many(33), null])
     await t.rejects(store.execute.tag({ tags }), { code: 'STORE_TAGS_INVALID' })
-  const options: any[] = [
+  const options: unknown[] = [
     { idempotencyKey: '' },
     { idempotencyKey: 7 },
     { idempotencyKey: 'k'.repeat(256) },
@@ -66,7 +66,8 @@ t.test('bad tags and options write nothing', async (t) => {
     { metadata: { call: () => 1 } },
     { metadata: { text: 'x'.repeat(4_096) } },
   ]
-  for (const each of options) await t.rejects(store.execute.audit({}, each), { code: 'STORE_INPUT_INVALID' })
+  for (const each of options)
+    await t.rejects(store.execute.audit({}, each as never), { code: 'STORE_INPUT_INVALID' })
   await t.rejects(store.execute.large({}, { idempotencyKey: 'k' }), { code: 'STORE_ANSWER_INVALID' })
   await t.rejects(store.execute.stepwise({}, { unchanged: {} }), { code: 'STORE_COMMAND_MISPLACED' })
   t.equal(store.offset, 0)
@@ -74,7 +75,7 @@ t.test('bad tags and options write nothing', async (t) => {
 
 t.test('tags are compared as they are, and options are copied at the call', async (t) => {
   const tags = ['a', 'a\0', 'A', '__proto__', 'é', 'e\u0301', '🙂']
-  await Promise.all(tags.map((tag) => ({ tags: [tag, tag] })).map(store.execute.tag as any))
+  await Promise.all(tags.map((tag) => ({ tags: [tag, tag] })).map(store.execute.tag as never))
   for (const tag of tags)
     t.same(
       (await Array.fromAsync(store.events({ tags: [tag] }))).map((each) => each.tags),
