@@ -1,7 +1,8 @@
 import t from 'tap'
 import { z } from 'zod'
-import { command, event, openStore, projection, table, upcast } from '../../../src/index.ts'
+import { command, event, openStore, projection, sharedOrdering, table, upcast } from '../../../src/index.ts'
 import { centsOf, ledger, range } from '../../support/ledger.ts'
+import { SharedTable } from '../../support/shared-table.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 
 const history = 'permanent'
@@ -121,3 +122,23 @@ t.test('a projection that throws stops before that event, and the store goes on'
   const image = await fixed.reached(await store.execute.deposit({ account: 'ann', cents: 6 }))
   t.equal(image.totals.get('ann')?.cents, 21)
 })
+
+t.test(
+  'a condition on a tag that the leader does not give yet is refused, and never assumed to hold',
+  async (t) => {
+    const shared = new SharedTable(() => 0.5)
+    const open = (tags: Parameters<typeof paying>[0]) =>
+      openStore(paying(tags), {
+        log: sharedOrdering(shared.log(), { listen: '127.0.0.1:0' }),
+        history,
+        commandTimeoutMs: 30_000,
+      })
+    await using leader = await open(() => [])
+    await leader.execute.pay({ account: 'ann', cents: 1 })
+    await using upgraded = await open(({ account }) => [account])
+    const pay = () => upgraded.execute.pay({ account: 'ann', cents: 2 }, { unchanged: { tags: ['ann'] } })
+    await t.rejects(pay(), { code: 'STORE_UPGRADE_PENDING' })
+    await leader.close()
+    await t.rejects(pay(), { code: 'STORE_CONDITION_FAILED' })
+  },
+)
