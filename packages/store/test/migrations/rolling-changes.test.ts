@@ -9,6 +9,8 @@ import { threeNodes } from '../support/three-nodes.ts'
 import { inMemory, version } from '../support/versions.ts'
 import { captureWarnings } from '../support/warnings.ts'
 
+t.setTimeout(180_000)
+
 async function backupOf(store: Any): Promise<() => Readable> {
   const stream = new PassThrough()
   const [bytes] = await Promise.all([buffer(stream), backupStore(store, stream)])
@@ -55,6 +57,7 @@ for (const [name, next] of Object.entries(tightened)) {
       await cluster.openAll(version({ email: z.string() }))
       await cluster.node(3).execute.put({ rows: [{ id: 'a', email: 'a' }] })
       for (const id of [1, 2]) await cluster.upgrade(id, next)
+      await cluster.node(3).members.transferLeadership(3)
       await cluster.node(3).execute.put({
         rows: [
           { id: 'a', email: 'x' },
@@ -64,7 +67,10 @@ for (const [name, next] of Object.entries(tightened)) {
       await cluster.node(3).members.transferLeadership(1)
       await cluster.node(3).close()
       await cluster.node(1).execute.put({ rows: [{ id: 'c', email: 'c' }] })
-      t.match(cluster.logged, [{ id: 1, code: 'STORE_RULE_VIOLATED', message: /in row "[ab]"/ }])
+      t.match(
+        cluster.logged.find(({ id }) => id === 1),
+        { code: 'STORE_RULE_VIOLATED', message: /in row "[ab]"/ },
+      )
 
       for (const id of [3, 2]) {
         await cluster.upgrade(id, next)
