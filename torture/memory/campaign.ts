@@ -15,8 +15,12 @@ export interface MemoryReport {
 const rowsPerCommand = 100
 
 /** Writes to three voters until they refuse, restarts them, deletes rows and writes again. @throws Error if a voter ends */
-export async function fillHeaps(path: string, heapMb: number): Promise<MemoryReport> {
-  const execArgv = [`--max-old-space-size=${heapMb}`, '--expose-gc']
+export async function fillHeaps(
+  path: string,
+  heapMb: number,
+  flags: readonly string[] = [],
+): Promise<MemoryReport> {
+  const execArgv = [`--max-old-space-size=${heapMb}`, '--expose-gc', ...flags]
   await using voters = await Voters.create(join(import.meta.dirname, 'voter.ts'), path, execArgv)
   await using client = connectStore(definition, { peers: voters.peers, commandTimeoutMs: 60_000 })
   const stages: MemoryReport['stages'][number][] = []
