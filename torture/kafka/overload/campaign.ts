@@ -13,6 +13,7 @@ export interface OverloadOptions {
   /** Batches that each producer sends, and their size. */
   readonly batches: number
   readonly batchBytes: number
+  readonly heapMb: number
   readonly directory: string
   readonly report: (line: string) => void
 }
@@ -25,14 +26,17 @@ const connectionBytes = 256 * 1024
 /** The default `request.timeout.ms` of Kafka's clients. */
 const requestTimeoutMs = 30_000
 
-/** Runs all clients at once against one broker with a heap of 256 MiB. */
+/** Runs all clients at once against one broker. */
 export async function runOverload(
   options: OverloadOptions,
 ): Promise<{ figures: Record<string, number>; violations: string[] }> {
   const { directory, report, scale } = options
   const server = quorate()
   await using cluster = await ProcessCluster.format({
-    server: { ...server, start: (file) => server.start(file).toSpliced(1, 0, '--max-old-space-size=256') },
+    server: {
+      ...server,
+      start: (file) => server.start(file).toSpliced(1, 0, `--max-old-space-size=${options.heapMb}`),
+    },
     directory,
     nodes: 1,
     properties: { 'quorate.memory.budget.bytes': budgetBytes, 'auto.create.topics.enable': 'false' },
