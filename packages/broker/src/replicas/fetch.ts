@@ -10,6 +10,8 @@ const longestMemoryWaitMs = 10_000
 /** One fetch takes this part of the free memory, so responses shrink as more of them are in flight. */
 const shareOfFreeMemory = 1 / 8
 const largeReadBytes = 64 * 1024
+/** A Produce request can time out while it waits, and a fetch cannot, so producers get the larger share. */
+const turnsWhileProducersWait = 8
 
 /**
  * Implements `Replicas.fetch`. Records are in memory only under a lease, and never during a wait: a fetch that finds too few
@@ -47,11 +49,19 @@ export async function fetch(
  * Few fetches read at a time, and a large read keeps its slot until the next turn of the event loop. A write needs the thread pool
  * and several turns, so consumers that catch up would otherwise starve the producers.
  */
-async function read({ readSlots }: RequestContext, reading: Reading, lease: MemoryLease): Promise<void> {
+async function read(
+  { readSlots, memory }: RequestContext,
+  reading: Reading,
+  lease: MemoryLease,
+): Promise<void> {
   const slot = readSlots.tryAcquire(1) ?? (await readSlots.acquire(1))
   await reading.advance(lease.bytes)
   if (reading.heldBytes < largeReadBytes) slot?.resize(0)
-  else void afterOthers().then(() => slot?.resize(0))
+  else void afterTurns(memory.requests.waiting > 0 ? turnsWhileProducersWait : 1).then(() => slot?.resize(0))
+}
+
+async function afterTurns(turns: number): Promise<void> {
+  for (let turn = 0; turn < turns; turn++) await afterOthers()
 }
 
 /** Waits for room for one batch, and adds a share of what is free. */
