@@ -135,10 +135,11 @@ export class EventHistory {
 
   /** Lets the leader know that this node wants the history, before it gets a call that needs it. */
   beforeSending({ options }: CommandRequest): Promise<unknown> | undefined {
-    // The leader gives the call the same error.
-    return options === undefined || this.isOn || !this.#isWanted
-      ? undefined
-      : this.#ask().catch(() => undefined)
+    if (options === undefined || this.isOn || !this.#isWanted) return undefined
+    // The calls share one request, so that they stay in order. The leader gives each of them the request's error.
+    return (this.#asking ??= this.#ask()
+      .catch(() => undefined)
+      .finally(() => (this.#asking = undefined)))
   }
 
   /**
@@ -221,9 +222,7 @@ export class EventHistory {
 
   #ask(): Promise<void> {
     const input = Uint8Array.of(Number(this.#isWanted))
-    return (this.#asking ??= this.#options.caller
-      .call(historyCommand, input, () => undefined)
-      .finally(() => (this.#asking = undefined)))
+    return this.#options.caller.call(historyCommand, input, () => undefined)
   }
 
   async #keepAsking(): Promise<void> {

@@ -1,5 +1,5 @@
 import { cpSync, createReadStream, readdirSync, rmSync } from 'node:fs'
-import { systemClock } from '@quorate/base'
+import { sleep, systemClock } from '@quorate/base'
 import { openMemoryLog } from '@quorate/log/memory'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -185,6 +185,17 @@ t.test(
     await store.close()
   },
 )
+
+t.test('the first read waits for a leader as long as a command does', async (t) => {
+  const { path, peers } = await threePlaces(t)
+  const options = { path, id: 1, peers, ...permanent, commandTimeoutMs: 1_000 }
+  await using alone = await openStore(ledger, options)
+  // By now, the node's own request for the history has used most of its time.
+  await sleep(systemClock, 700)
+  const beganMs = systemClock.now()
+  await t.rejects(centsOf(alone.events()), { code: 'STORE_NO_LEADER' })
+  t.ok(systemClock.now() - beganMs >= 990)
+})
 
 t.test('a recovery keeps what the survivor has', async (t) => {
   const { path, peers } = await threePlaces(t)
