@@ -69,6 +69,8 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
   /** The run requires a stable leader, so no application may transfer leadership. */
   mustKeepLeader = false
   readonly reach: Reach = noReach()
+  /** Requests for a snapshot chunk so far. */
+  chunkRequests = 0
   readonly events: Trace
   readonly safety: SafetyChecker
   listener: Listener | undefined
@@ -248,6 +250,7 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
     if (request.type === 'fetch') offset = request.fetchOffset
     if (request.type === 'fetch-snapshot') {
       offset = request.position
+      this.chunkRequests += 1
       this.#onPull(from, to, request)
     }
     const detail = request.type === 'vote' && request.preVote ? 'pre-vote' : request.type

@@ -171,6 +171,9 @@ const limitParts = 200
 /** Milliseconds in which a node that may fetch one record at a time gets another one. */
 const catchUpMs = 10
 
+/** How much the time counts in which a snapshot is in transfer. A chunk may have as few as 20 bytes. */
+const transferWeight = 0.25
+
 async function makeProgress(
   cluster: Cluster,
   survivors: readonly SimulatedNode[],
@@ -188,10 +191,12 @@ async function makeProgress(
   }
   const expect = async (isReached: () => boolean, what: () => string): Promise<void> => {
     let isInTime = false
-    for (let part = 0; part < limitParts && !isInTime; part += 1) {
+    for (let part = 0; part < limitParts && !isInTime;) {
+      const { chunkRequests } = cluster.monitor
       // A full disk or a misdirected read may show only now. A node that stopped for it is restarted once more.
       for (const node of survivors) if (!node.isUp) await node.start()
       isInTime = await cluster.run(limitMs / limitParts, isReached)
+      part += cluster.monitor.chunkRequests > chunkRequests ? transferWeight : 1
     }
     check(isInTime, 'a healed majority makes progress', what)
   }
