@@ -1,6 +1,7 @@
 import { chmod } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
 import { eventStoreOn, type ReplicatedEventStore, streams } from '@quorate/example-event-store'
 import { openStore } from '@quorate/store'
@@ -80,6 +81,8 @@ export async function onPostgresql(path: string, load: Load, seconds: number): P
     return await load(store, seconds)
   } finally {
     await store.close()
+    // The peer's connections are still closing, and throw if the server stops first.
+    await setTimeout(500)
   }
 }
 

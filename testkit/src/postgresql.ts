@@ -85,7 +85,8 @@ export async function startPostgresql(
     await ended
   }
   // A test that dies leaves nothing behind that runs.
-  process.once('exit', () => server?.kill('SIGQUIT'))
+  const quit = (): void => void server?.kill('SIGQUIT')
+  process.once('exit', quit)
   await start()
   return {
     connection: { host: home, user: 'postgres', database: 'postgres' },
@@ -93,6 +94,7 @@ export async function startPostgresql(
     start,
     async [Symbol.asyncDispose]() {
       await end('SIGINT')
+      process.off('exit', quit)
       rmSync(home, { recursive: true, force: true })
     },
   }
