@@ -70,8 +70,11 @@ t.test('a secured cluster', async (t) => {
         ],
       )
       t.not(rows[0]!.coordinator, rows[1]!.coordinator)
-      const { nodes, problems, leaderId } = await read('admin', 'cluster', '', node)
-      t.same([leaderId, problems, nodes.map(({ roles }) => roles)], [1, [], Object.values(layout)])
+      // The latest sample of the quorum may be older than the brokers.
+      const overview = () => read('admin', 'cluster', '', node)
+      await eventually('no problem is shown', async () => (await overview()).problems.length === 0)
+      const { nodes, leaderId } = await overview()
+      t.same([leaderId, nodes.map(({ roles }) => roles)], [1, Object.values(layout)])
     }
   })
 
