@@ -10,6 +10,8 @@ const reservedBytes = 32 * mebibyte
  * until it has loaded it.
  */
 export function defaultMaxImageBytes(): number {
+  // A bundle for a browser has no `node:v8`. Its node only follows, and needs no limit.
+  if (typeof getHeapStatistics !== 'function') return Infinity
   return Math.max(4 * mebibyte, Math.floor((oldSpaceBytes() - reservedBytes) / 2))
 }
 
