@@ -31,7 +31,7 @@ function readmeExample({ root, scope }: InstalledProject): string {
 export function checkExample(project: InstalledProject): void {
   compileAndRun(project.directory, { readme: readmeExample(project) }, project.root)
   const output = run(process.execPath, ['readme.ts'], project.directory)
-  if (!output.includes('percent: 40'))
+  if (!output.includes('cents: 40'))
     throw new Error(`the second run did not find the first run's data: ${output}`)
 }
 
