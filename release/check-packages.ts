@@ -57,9 +57,9 @@ function checkAlone(one: PackedPackage, packed: readonly PackedPackage[], clone:
 /** Installs all packages in one project and runs the examples of their READMEs there. */
 function checkExamples(packed: readonly PackedPackage[], clone: FreshClone): void {
   const project = join(clone.directory, 'examples')
-  // Examples also import some of what our packages and their tests depend on.
+  // Examples also import some of what our packages and their tests depend on. The test kit is not published.
   const libraries = packed.flatMap(({ manifest: { dependencies, devDependencies } }) =>
-    Object.entries({ ...devDependencies, ...dependencies }),
+    Object.entries({ ...devDependencies, ...dependencies }).filter(([name]) => !name.startsWith('@quorate/')),
   )
   const ours = packed.map(({ name, manifest }) => [name, manifest.version] as const)
   emptyProject(project, Object.fromEntries([...libraries, ...ours]), packed)
