@@ -20,6 +20,8 @@ export interface MemoryPartitionStorageOptions {
 interface Usage {
   readonly maxBytes: number
   bytes: number
+  /** The size of the last append if it was refused, otherwise 1. */
+  wantedBytes: number
 }
 
 /**
@@ -30,7 +32,11 @@ interface Usage {
  */
 export function memoryPartitionStorage(options: MemoryPartitionStorageOptions = {}): PartitionStorage {
   const check = onlyFields({ maxBytes: withDefault(integer(1), 2 ** 31) })
-  const usage: Usage = { ...checkedOptions('memoryPartitionStorage', check, options), bytes: 0 }
+  const usage: Usage = {
+    ...checkedOptions('memoryPartitionStorage', check, options),
+    bytes: 0,
+    wantedBytes: 1,
+  }
   const logs = new Map<string, MemoryPartitionLog>()
   const close = async (): Promise<void> => {
     logs.clear()
@@ -42,6 +48,14 @@ export function memoryPartitionStorage(options: MemoryPartitionStorageOptions = 
     async delete(name) {
       usage.bytes -= logs.get(name)?.sizeBytes ?? 0
       logs.delete(name)
+    },
+    async rename(from, to) {
+      logs.set(to, logs.get(from)!)
+      logs.delete(from)
+    },
+    async space() {
+      const freeBytes = Math.max(0, usage.maxBytes - usage.bytes)
+      return { totalBytes: usage.maxBytes, freeBytes, isFull: freeBytes < usage.wantedBytes }
     },
     close,
     [Symbol.asyncDispose]: close,
@@ -64,7 +78,9 @@ class MemoryPartitionLog implements PartitionLog {
   async write({ truncateTo, batches = [], checkpoint }: PartitionWrite): Promise<void> {
     const added = payloadBytes(batches)
     const { bytes, maxBytes } = this.#usage
-    if (added > 0 && bytes + added > maxBytes) {
+    const isRefused = added > 0 && bytes + added > maxBytes
+    if (added > 0) this.#usage.wantedBytes = isRefused ? Math.min(added, maxBytes) : 1
+    if (isRefused) {
       const message = `the memory storage holds ${bytes} bytes and cannot take ${added} more; raise maxBytes (${maxBytes})`
       throw Object.assign(new Error(message), { code: 'LOG_DISK_FULL' })
     }

@@ -14,7 +14,11 @@ export interface PartitionWrite {
  * covers the offsets that compaction removed before it.
  *
  * A change is atomic and durable when its promise resolves, and the getters change only then. The broker makes one change at a
- * time. A change that rejects with the code LOG_DISK_FULL must have written nothing; any other failure stops the broker.
+ * time. The code of a rejection says what has failed:
+ *
+ * - LOG_DISK_FULL: the change wrote nothing, and may succeed later.
+ * - LOG_DAMAGED or LOG_CORRUPT: this log alone has lost data. The change wrote nothing. It can still be closed, renamed and deleted.
+ * - Any other failure of a change stops the broker.
  */
 export interface PartitionLog {
   readonly startOffset: Offset
@@ -43,6 +47,15 @@ export interface PartitionLog {
   close(): Promise<void>
 }
 
+/** How much room a {@link PartitionStorage} has. */
+export interface StorageSpace {
+  /** The size of the disk, if it is known. */
+  readonly totalBytes?: number
+  readonly freeBytes: number
+  /** Whether appends are refused. */
+  readonly isFull: boolean
+}
+
 /** The logs of one broker, by name. One broker uses it at a time. */
 export interface PartitionStorage extends AsyncDisposable {
   names(): Promise<string[]>
@@ -50,6 +63,10 @@ export interface PartitionStorage extends AsyncDisposable {
   open(name: string): Promise<PartitionLog>
   /** Deletes a log that exists and is closed. */
   delete(name: string): Promise<void>
+  /** Renames a log that exists and is closed, atomically and durably. No log has the name `to`. */
+  rename?(from: string, to: string): Promise<void>
+  /** Measures the room for appends. */
+  space?(): Promise<StorageSpace>
   /** Idempotent. */
   close(): Promise<void>
 }
