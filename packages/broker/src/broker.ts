@@ -109,7 +109,10 @@ class ClusterBroker implements Broker {
         listeners: options.endPoints,
         rack: options.rack ?? null,
         logDirs: options.logDirs,
-        claimStorage: options.replication && ((claim) => this.#records!.claimStorage(claim)),
+        storage: options.replication && {
+          claim: (claim) => this.#records!.claimStorage(claim),
+          hasKeptLogs: () => this.#records!.replicas.keptLogs.list().length > 0,
+        },
       },
       timing: options,
       store,
@@ -129,7 +132,7 @@ class ClusterBroker implements Broker {
       onIsrResized: (change) =>
         this.#gauges.increment(change > 0 ? 'broker_isr_expands' : 'broker_isr_shrinks'),
     })
-    this.#records = this.#replicaManager(options)
+    this.#records = this.#replicaManager(options, () => directories.send())
     this.#inSyncSets = new InSyncSets({
       proposer: this.#records?.proposer,
       brokerId: id,
@@ -141,7 +144,8 @@ class ClusterBroker implements Broker {
       logger,
       retryBackoff: { minMs: minRetryBackoffMs, maxMs: maxRetryBackoffMs },
     })
-    const directories = new DirectoryAssignments({
+    const directories: DirectoryAssignments = new DirectoryAssignments({
+      offline: this.#records?.failures,
       brokerId: id,
       incarnationId,
       logDirs: options.logDirs,
@@ -231,7 +235,10 @@ class ClusterBroker implements Broker {
     return this.close()
   }
 
-  #replicaManager(options: ParsedBrokerOptions): ReplicaManager | undefined {
+  #replicaManager(
+    options: ParsedBrokerOptions,
+    sendDirectories: () => Promise<void>,
+  ): ReplicaManager | undefined {
     const { replication, endPoints, clock, random, minRetryBackoffMs, maxRetryBackoffMs } = options
     if (replication === undefined) return undefined
     return new ReplicaManager({
@@ -239,6 +246,8 @@ class ClusterBroker implements Broker {
       listenerName: replication.listenerName ?? endPoints[0]!.name,
       brokerId: this.id,
       brokerEpoch: () => this.#driver.brokerEpoch,
+      store: options.store,
+      sendDirectories,
       isServing: () => this.serving,
       onProposal: (partition) => this.#inSyncSets.submit(partition),
       onFailure: (error) => this.#driver.stop(error),

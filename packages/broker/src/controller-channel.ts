@@ -2,12 +2,13 @@ import type { Controller, ControllerImage } from '@quorate/controller'
 import type { ChangeReader, Following, Store } from '@quorate/store'
 
 /**
- * All that a broker needs from the controllers: four requests and a feed of metadata. Every `Store<Controller>` is one. Implement
+ * All that a broker needs from the controllers: a few requests and a feed of metadata. Every `Store<Controller>` is one. Implement
  * it to run a broker against another source of metadata; `foldRecords` builds the images and their differences.
  */
 export interface ControllerChannel {
-  /** Requests that reject when the controller refuses them. */
-  readonly execute: Pick<Store<Controller>['execute'], 'assignReplicasToDirectories' | 'registerBroker'>
+  /** Requests that reject when the controller refuses them. The optional ones are needed only if the metadata can go back in time. */
+  readonly execute: Pick<Store<Controller>['execute'], 'assignReplicasToDirectories' | 'registerBroker'> &
+    Partial<Pick<Store<Controller>['execute'], 'holdPartitions' | 'reportLogEnds'>>
   /** Requests that resolve with a `Refusal` when the controller refuses them, and reject when the outcome is unknown. */
   readonly attempt: Pick<Store<Controller>['attempt'], 'alterPartition' | 'heartbeat'>
   /** Resolves with false if the controllers are certainly not running. A stopping broker then does not wait for them. */
@@ -17,6 +18,8 @@ export interface ControllerChannel {
   readonly image: ControllerImage
   /** The number of records in `image`. */
   readonly offset: number
+  /** The offset at which the metadata resumed after its last restore or recovery. @default 0, for none */
+  readonly restoredAt?: number
   /** Resolves once `image` has everything that was committed before the call. */
   barrier(options: { readonly signal: AbortSignal }): Promise<unknown>
   /** Yields the current image and then newer ones, until the signal aborts. The broker reads it until the cluster has an id. */

@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { errorCode, isInstance } from '@quorate/base'
 
 /**
  * The codes of {@link BrokerError}. BROKER_NOT_SERVING and BROKER_FETCH_REJECTED are codes of an `RpcError`.
@@ -8,6 +8,7 @@ export type BrokerErrorCode =
   | 'BROKER_CLOSED'
   | 'BROKER_DELTA_GAP'
   | 'BROKER_FETCH_REJECTED'
+  | 'BROKER_LOG_NOT_KEPT'
   | 'BROKER_NOT_SERVING'
   | 'BROKER_PUBLISH_FAILED'
   | 'BROKER_REGISTRATION_REFUSED'
@@ -38,6 +39,12 @@ export class BrokerError extends Error {
 export function storageFailed(log: string, cause: unknown): BrokerError {
   const message = `partition storage failed for ${log}: ${errorMessage(cause)}; repair or replace the disk, then restart the broker`
   return new BrokerError('BROKER_STORAGE_FAILED', message, { log }, { cause })
+}
+
+/** Whether a storage error says that one log has lost data, while the others keep working. */
+export function isDamage(error: unknown): boolean {
+  const code = errorCode(error)
+  return code === 'LOG_DAMAGED' || code === 'LOG_CORRUPT'
 }
 
 /** The message of any thrown value. */

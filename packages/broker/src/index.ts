@@ -41,6 +41,7 @@ export type {
   Fetched,
   FetchPartition,
   FetchRequest,
+  KeptLogs,
   LeaderRequest,
   LeadershipChange,
   ListedOffset,

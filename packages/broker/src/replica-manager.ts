@@ -4,6 +4,10 @@ import { Maintenance } from './cleanup/maintenance.ts'
 import { partitionKey, type PartitionName } from './delta-applier/local-partitions.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
 import { storageFailed } from './errors.ts'
+import { keepUnknownLogs, keptLogs } from './failures/kept-logs.ts'
+import { LocalFailures } from './failures/local-failures.ts'
+import type { ControllerChannel } from './controller-channel.ts'
+import { Throttle, throttledRate } from './replication/throttle.ts'
 import { memoryBudget } from './memory/memory-budget.ts'
 import { OrderedPool } from './memory/memory-pool.ts'
 import { RecordWork } from './memory/record-work.ts'
@@ -27,7 +31,10 @@ import { type Claim, claimStorage } from './storage/ownership.ts'
 export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions> {
   readonly brokerId: number
   readonly brokerEpoch: () => number | undefined
+  readonly store: Pick<ControllerChannel, 'execute' | 'image' | 'restoredAt'>
   readonly isServing: () => boolean
+  /** Tells the controller which replicas are out of service. */
+  readonly sendDirectories: () => Promise<void>
   /** A partition has an ISR change to send. */
   readonly onProposal: (partition: PartitionName) => void
   /** The broker must stop. */
@@ -47,20 +54,19 @@ const concurrentReads = 4
 export class ReplicaManager {
   readonly replicas: Replicas
   readonly sessions: FetchSessions
+  readonly failures: LocalFailures
   readonly #options: ReplicaManagerOptions
-  readonly #logger: Logger
   readonly #closing = new AbortController()
   readonly #set: ReplicaSet
   readonly #waits: Waits
   readonly #watches: LeadershipWatches
   readonly #fetchers: ReplicaFetchers
   readonly #maintenance: Maintenance
-  #isDiskFull = false
   #claim: Promise<unknown> | undefined
-  #maintaining: Promise<void> | undefined
+  #maintaining: Promise<unknown> | undefined
 
   constructor(options: ReplicaManagerOptions) {
-    const { clock, isServing, replicaFetchWaitMs, replicaLagTimeMaxMs: maxLagMs } = options
+    const { brokerId, clock, isServing, replicaFetchWaitMs, replicaLagTimeMaxMs: maxLagMs } = options
     const logger = limitProblems(options.logger, clock)
     const buffer = new WriteBuffer(options.maxBufferedBytes)
     const memory = memoryBudget(options.memoryBudgetBytes)
@@ -72,7 +78,15 @@ export class ReplicaManager {
       this.#closing.signal,
       fail,
     )
+    const onFailure = (log: string, error: unknown): void =>
+      options.onFailure(storageFailed(set.get(log)?.name ?? log, error))
+    const failures: LocalFailures = new LocalFailures({ ...options, logger, onFailure, replicas: () => set })
+    const throttle = (side: 'leader' | 'follower'): Throttle =>
+      new Throttle(clock, () => throttledRate(set.image, brokerId, side))
     const set = new ReplicaSet({
+      brokerId,
+      failures,
+      restoredAt: () => options.store.restoredAt ?? 0,
       storage: options.storage,
       clock,
       logger,
@@ -80,28 +94,31 @@ export class ReplicaManager {
       wallTime: () => clock.wallTime(),
       buffer: (bytes) => buffer.add(bytes),
       isEligible: (id, epoch) => isActive(set.image, id) && set.image.brokers.get(id)?.brokerEpoch === epoch,
-      onWritten: () => (this.#isDiskFull = false),
-      onFailure: (log, error, isDiskFull) => this.#storageFailed(log, error, isDiskFull),
+      onWritten: () => failures.disk.written(),
+      onDiskFull: () => failures.disk.refused(),
+      onDamage: (replica, error) => failures.repairs.begin(replica, error),
+      onFailure,
       onRoleChange: (replica) => this.#roleChanged(replica),
       onProposal: ({ partition }) => options.onProposal(partition),
       onUnsettled: (replica) => reviews.add(replica),
     })
     this.#options = options
-    this.#logger = logger
+    this.failures = failures
     this.#set = set
     this.#waits = new Waits(clock, options.maxWaitingRequests)
     this.#watches = new LeadershipWatches(isServing, fail)
     this.sessions = new FetchSessions(
-      { clock, logger, find: (key) => set.get(key) },
-      (brokerId) => set.image.brokers.get(brokerId)?.brokerEpoch,
+      { clock, logger, throttle: throttle('leader'), find: (key) => set.get(key) },
+      (id) => set.image.brokers.get(id)?.brokerEpoch,
     )
     this.#fetchers = new ReplicaFetchers({
       ...options,
       logger,
+      throttle: throttle('follower'),
       maxWaitMs: replicaFetchWaitMs,
       // A follower must be able to replace a dead connection before it leaves the ISR.
       requestTimeoutMs: replicaFetchWaitMs + maxLagMs / 3,
-      addressOf: (brokerId) => this.#addressOf(brokerId),
+      addressOf: (id) => this.#addressOf(id),
     })
     const producerExpirationMs = (): number => Number(clusterConfig(set.image, 'producer.id.expiration.ms'))
     this.#maintenance = new Maintenance(
@@ -125,6 +142,7 @@ export class ReplicaManager {
         const replica = this.#find(partition)
         return replica === undefined ? noReplica(requests, partition) : this.#maintenance.cleanUpNow(replica)
       },
+      keptLogs: keptLogs(failures.aside, logger),
       health: () => this.#health(),
       watchLeadership: (topicName, listener) => {
         const unwatch = this.#watches.add(topicName, listener)
@@ -150,12 +168,20 @@ export class ReplicaManager {
   }
 
   start(): void {
-    this.#maintaining = this.#maintenance.run()
+    // The measurements end only with the signal's reason.
+    this.#maintaining = Promise.allSettled([
+      this.#maintenance.run(),
+      this.failures.disk.run(this.#closing.signal),
+    ])
   }
 
   /** See {@link claimStorage}. */
   claimStorage(claim: Claim): Promise<boolean> {
-    return (this.#claim = claimStorage(this.#options.storage, claim))
+    const { brokerId, storage, store } = this.#options
+    const { aside } = this.failures
+    // After the first registration the logs are in use, and the replicas see what the metadata does to them.
+    const keep = async (): Promise<boolean> => !claim.isFirst || keepUnknownLogs(aside, store.image, brokerId)
+    return (this.#claim = claimStorage(storage, claim, keep))
   }
 
   /** The broker began or ceased to serve clients. */
@@ -168,6 +194,7 @@ export class ReplicaManager {
   async close(): Promise<void> {
     this.#closing.abort(new Error('the broker is stopping'))
     this.sessions.close()
+    this.failures.close()
     await Promise.allSettled([this.#claim, this.#maintaining])
     await this.#set.close()
     await this.#fetchers.close()
@@ -181,21 +208,24 @@ export class ReplicaManager {
     let underMinIsrPartitions = 0
     for (const replica of this.#set.values())
       if (replica.leader?.isUnderMinIsr(replica.config.minInsyncReplicas)) underMinIsrPartitions++
-    return { underMinIsrPartitions, isDiskFull: this.#isDiskFull }
+    const { aside, disk, held, repairs } = this.failures
+    return {
+      underMinIsrPartitions,
+      isDiskFull: disk.isFull,
+      failedWrites: disk.failedWrites,
+      damagedReplicas: repairs.replicas.size,
+      heldReplicas: held.size,
+      keptLogs: aside.kept().length,
+      totalBytes: disk.space?.totalBytes,
+      freeBytes: disk.space?.freeBytes,
+    }
   }
 
   #roleChanged(replica: Replica): void {
     this.#fetchers.replicaChanged(replica)
     this.sessions.replicaChanged(replica)
     this.#watches.refresh([replica])
-  }
-
-  #storageFailed(log: string, err: unknown, isDiskFull: boolean): void {
-    const name = this.#set.get(log)?.name ?? log
-    this.#isDiskFull ||= isDiskFull
-    if (isDiskFull)
-      this.#logger.error({ err, partition: name }, 'the disk is full; writes fail until space is freed')
-    else this.#options.onFailure(storageFailed(name, err))
+    this.failures.replicaChanged(replica)
   }
 
   #addressOf(brokerId: number): PeerAddress {

@@ -67,6 +67,8 @@ const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   allocateProducerIds: clusterAction,
   alterPartition: clusterAction,
   assignReplicasToDirectories: clusterAction,
+  holdPartitions: clusterAction,
+  reportLogEnds: clusterAction,
   // The leader runs these periodically.
   fenceSilentBrokers: clusterAction,
   balanceLeaders: clusterAction,
@@ -79,6 +81,7 @@ const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   deleteAcls: alter,
   alterUserScramCredentials: alter,
   electLeaders: alter,
+  adoptTopic: alter,
   alterPartitionReassignments: alter,
   alterClientQuotas: [onCluster('alterConfigs')],
   incrementalAlterConfigs: onConfigs('alterConfigs'),

@@ -13,6 +13,7 @@ import { descriptions } from './queries/parts.ts'
 import { featureOperations } from './operations/features/operations.ts'
 import { producerIdParts } from './operations/producer-ids/parts.ts'
 import { quotaParts } from './operations/quotas/parts.ts'
+import { restoreParts } from './operations/restore/parts.ts'
 import { tokenParts } from './operations/tokens/parts.ts'
 import { createPartitions } from './operations/topics/create-partitions.ts'
 import { createTopics } from './operations/topics/create-topics.ts'
@@ -53,6 +54,7 @@ export function defineController(given: ControllerSettings = {}) {
     electUncleanLeaders: electUncleanLeaders(settings),
     alterPartitionReassignments: alterPartitionReassignments(settings),
     assignReplicasToDirectories: assignReplicasToDirectories(settings),
+    ...restoreParts,
     ...descriptions(settings),
   }
 }

@@ -7,7 +7,7 @@ export async function enforceRetention(replica: Replica, wallTimeMs: number): Pr
   if (stored === undefined || leader === undefined || !config.deletes) return
   const bySize = stored.sizeBytes > config.retentionBytes ? stored.offsetForSize(config.retentionBytes) : 0
   const oldestMs = wallTimeMs - config.retentionMs
-  const byTime = oldestMs > 0 ? ((await stored.offsetForTimestamp(oldestMs)) ?? endOffset) : 0
+  const byTime = oldestMs > 0 ? ((await log.offsetForTimestamp(oldestMs)) ?? endOffset) : 0
   const offset = Math.max(bySize, byTime)
   if (replica.leader === leader && offset > log.startOffset) await log.deleteBefore(offset)
 }

@@ -1,4 +1,4 @@
-import type { Controller } from '@quorate/controller'
+import { type Controller, OfflineDirectory } from '@quorate/controller'
 import type { Image, Row } from '@quorate/store'
 
 /** A partition as the metadata has it. */
@@ -33,6 +33,21 @@ export function localPartition(
 ): LocalPartition {
   const topicName = topics.get(partition.topicId)!.name
   return { ...partition, topicName, role: partition.leader === brokerId ? 'leader' : 'follower' }
+}
+
+/** The log directory of a broker's replica; `undefined` if none is known. */
+export function directoryOf(
+  { replicas, directories }: Pick<Partition, 'directories' | 'replicas'>,
+  brokerId: number,
+): string | undefined {
+  return directories[replicas.indexOf(brokerId)]
+}
+
+const offlineDirectories: ReadonlySet<string | undefined> = new Set(Object.values(OfflineDirectory))
+
+/** Whether a directory id takes its replica out of service. */
+export function isOffline(directory: string | undefined): boolean {
+  return offlineDirectories.has(directory)
 }
 
 /** A string that names one partition of the cluster. */

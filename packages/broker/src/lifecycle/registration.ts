@@ -1,8 +1,10 @@
 import { errorCode } from '@quorate/base'
-import { supportedFeatures } from '@quorate/controller'
+import { type ControllerImage, supportedFeatures } from '@quorate/controller'
 import { StoreError } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
 import { BrokerError, errorMessage } from '../errors.ts'
+import { holdPartitions } from '../failures/held-partitions.ts'
+import type { PartitionName } from '../delta-applier/local-partitions.ts'
 import type { Claim } from '../storage/ownership.ts'
 
 /** The contents of a broker's registration. */
@@ -20,8 +22,14 @@ export interface Registration {
   }[]
   readonly rack: string | null
   readonly logDirs: readonly string[]
-  /** Resolves with whether the partition storage is intact. Absent if the broker has none. */
-  readonly claimStorage?: ((claim: Claim) => Promise<boolean>) | undefined
+  /** Absent if the broker has no partition storage. */
+  readonly storage?: ClaimedStorage | undefined
+}
+
+interface ClaimedStorage {
+  /** Resolves with whether the storage is intact. */
+  claim(claim: Claim): Promise<boolean>
+  hasKeptLogs(): boolean
 }
 
 /** Errors that a retry cannot fix. */
@@ -40,8 +48,8 @@ const permanentRefusals: ReadonlySet<string | undefined> = new Set([
  * @throws BrokerError if a retry cannot succeed; any other error is retriable
  */
 export async function register(
-  store: Pick<ControllerChannel, 'barrier' | 'execute' | 'changes' | 'image'>,
-  { claimStorage, ...registration }: Registration,
+  store: Pick<ControllerChannel, 'barrier' | 'execute' | 'changes' | 'image' | 'restoredAt'>,
+  { storage, ...registration }: Registration,
   { isFirst, signal }: { readonly isFirst: boolean; readonly signal: AbortSignal },
 ): Promise<{ readonly brokerEpoch: number }> {
   const known = await knownCluster(store, signal)
@@ -49,9 +57,22 @@ export async function register(
   await store.barrier({ signal })
   const { brokerId, clusterId = known, incarnationId, listeners, logDirs } = registration
   const last = store.image.brokers.get(brokerId)
-  const claim = { clusterId, brokerId, incarnationId, registeredIncarnationId: last?.incarnationId }
+  const { restoredAt = 0 } = store
+  // A broker epoch is the offset of its registration.
+  const isRestored = restoredAt > (last?.brokerEpoch ?? 0)
+  const claim = {
+    clusterId,
+    brokerId,
+    incarnationId,
+    registeredIncarnationId: last?.incarnationId,
+    isFirst,
+    isRestored,
+  }
   signal.throwIfAborted()
-  const isIntact = (await claimStorage?.(claim)) ?? true
+  const isIntact = (await storage?.claim(claim)) ?? true
+  // The registration ends the evidence of the restore. Kept logs may hold producer ids that the metadata has forgotten.
+  if (storage !== undefined && clusterId === known && (isRestored || storage.hasKeptLogs()))
+    await holdPartitions(store, isRestored ? partitionsOn(brokerId, store.image) : [], restoredAt)
   // The controller keeps a restarted broker eligible for leadership only if it names its previous epoch.
   const previousBrokerEpoch =
     isIntact && last?.logDirs.every((id) => logDirs.includes(id)) ? last.brokerEpoch : -1
@@ -70,6 +91,16 @@ export async function register(
     if (!permanentRefusals.has(reason)) throw cause
     const message = `the controller rejected the registration of broker ${brokerId}: ${errorMessage(cause)}`
     throw new BrokerError('BROKER_REGISTRATION_REFUSED', message, { brokerId, reason }, { cause })
+  }
+}
+
+function partitionsOn(brokerId: number, { partitions: { rows } }: ControllerImage): PartitionName[] {
+  const names: PartitionName[] = []
+  for (let after: string | undefined; ;) {
+    const { replicas, next } = rows.replicasOn(brokerId, after)
+    for (const { topicId, partitionId } of replicas) names.push({ topicId, partitionId })
+    if (next === undefined) return names
+    after = next
   }
 }
 

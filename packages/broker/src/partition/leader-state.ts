@@ -1,11 +1,13 @@
 import { assertInvariant, type Offset } from '@quorate/base'
+import { OfflineDirectory } from '@quorate/controller'
 import type { Partition } from '../delta-applier/local-partitions.ts'
 
 /** The metadata of a partition that its leader acts on. */
 export type LedPartition = Pick<
   Partition,
   'isr' | 'leader' | 'leaderEpoch' | 'leaderRecoveryState' | 'partitionEpoch' | 'replicas'
->
+> &
+  Partial<Pick<Partition, 'directories'>>
 
 /** What a leader's decisions depend on beside its own state. */
 export interface LeaderFacts {
@@ -41,6 +43,8 @@ interface Follower {
   caughtUpMs: number
   fetchedMs: number
   leaderEndAtFetch: Offset
+  /** It has reported that it cannot store more, so it will not keep up even if it has everything now. */
+  isDiskFull: boolean
 }
 
 /**
@@ -122,8 +126,12 @@ export class LeaderState {
         caughtUpMs: partition.isr.includes(brokerId) ? nowMs : -Infinity,
         fetchedMs: -Infinity,
         leaderEndAtFetch: Infinity,
+        isDiskFull: false,
       })
     }
+    for (const [brokerId, follower] of this.#followers)
+      follower.isDiskFull =
+        partition.directories?.[partition.replicas.indexOf(brokerId)] === OfflineDirectory.diskFull
   }
 
   /** The leader's log is durable up to `endOffset`. */
@@ -172,8 +180,8 @@ export class LeaderState {
     return this.#isKeepingUp(follower, facts) && facts.isEligible(brokerId, follower.brokerEpoch)
   }
 
-  #isKeepingUp({ endOffset, caughtUpMs }: Follower, { nowMs, maxLagMs }: LeaderFacts): boolean {
-    return endOffset === this.#endOffset || nowMs - caughtUpMs <= maxLagMs
+  #isKeepingUp({ endOffset, caughtUpMs, isDiskFull }: Follower, { nowMs, maxLagMs }: LeaderFacts): boolean {
+    return !isDiskFull && (endOffset === this.#endOffset || nowMs - caughtUpMs <= maxLagMs)
   }
 
   #belongsInIsr(brokerId: number, facts: LeaderFacts): boolean {

@@ -20,6 +20,8 @@ export interface TopicConfig {
   readonly maxCompactionLagMs: number
   readonly minCleanableDirtyRatio: number
   readonly deleteRetentionMs: number
+  /** The replicas whose replication is throttled, as `partition:broker` or `*`. */
+  readonly throttled: Readonly<Record<'leader' | 'follower', ReadonlySet<string>>>
 }
 
 /** The largest batch under any config: it must fit in one replication frame. */
@@ -31,6 +33,12 @@ export function topicConfig(image: Pick<ControllerImage, 'configs'>, topicName: 
     const value = Number(text(name))
     return value < 0 ? Infinity : value
   }
+  const replicas = (side: string): ReadonlySet<string> =>
+    new Set(
+      text(`${side}.replication.throttled.replicas`)
+        .split(',')
+        .map((item) => item.trim()),
+    )
   const compression = text('compression.type').replace('uncompressed', 'none')
   return {
     deletes: text('cleanup.policy').includes('delete'),
@@ -49,5 +57,6 @@ export function topicConfig(image: Pick<ControllerImage, 'configs'>, topicName: 
     maxCompactionLagMs: limit('max.compaction.lag.ms'),
     minCleanableDirtyRatio: limit('min.cleanable.dirty.ratio'),
     deleteRetentionMs: limit('delete.retention.ms'),
+    throttled: { leader: replicas('leader'), follower: replicas('follower') },
   }
 }

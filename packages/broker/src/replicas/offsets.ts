@@ -55,7 +55,7 @@ async function firstRecordAt(
   log: ReplicaLog,
   timestamp: number,
 ): Promise<ListedOffset> {
-  const from = await log.stored?.offsetForTimestamp(Math.min(timestamp, Number.MAX_SAFE_INTEGER))
+  const from = await log.offsetForTimestamp(Math.min(timestamp, Number.MAX_SAFE_INTEGER))
   for await (const batches of log.scan(from ?? Infinity, log.highWatermark))
     for (const { payload, epoch } of batches) {
       if (readBatchHeader(payload).maxTimestamp < timestamp) continue

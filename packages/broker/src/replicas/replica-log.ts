@@ -6,6 +6,7 @@ import {
   encodeCheckpoint,
   neverCleaned,
 } from '../partition/checkpoint.ts'
+import { isDamage } from '../errors.ts'
 import { type ProducerEntry, ProducerStates } from '../partition/producer-states.ts'
 import { batchOverheadBytes, payloadBytes } from '../storage/batch-list.ts'
 import type { PartitionLog, PartitionStorage } from '../storage/partition-log.ts'
@@ -18,8 +19,18 @@ export interface LogContext {
   readonly buffer: (bytes: number) => void
   /** Records were written. */
   readonly onWritten: () => void
-  /** A change failed. After a full disk nothing was written; after anything else the log takes no more changes. */
-  readonly onFailure: (name: string, error: unknown, isDiskFull: boolean) => void
+  /** A change wrote nothing because the disk is full. */
+  readonly onDiskFull: () => void
+  /** The storage has failed as a whole. The log takes no more changes. */
+  readonly onFailure: (name: string, error: unknown) => void
+}
+
+/** How a log tells its replica what has happened. */
+export interface LogListener {
+  /** A change has ended. */
+  readonly onChange: () => void
+  /** The log has lost data, and takes no more changes. Called at most once. */
+  readonly onDamage: (error: unknown) => void
 }
 
 /** Bounds what must be replayed after a crash. */
@@ -53,26 +64,29 @@ export class ReplicaLog {
   replicatedOffset: Offset = 0
   /** The memory that the last read cost for each byte of payload. It starts at the cost of the smallest batches. */
   memoryPerByte = 5
+  /** Whether the storage has the log, even if it did not open. */
+  exists = false
   readonly #name: string
   readonly #context: LogContext
-  readonly #onChange: () => void
+  readonly #listener: LogListener
   #stored: PartitionLog | undefined
   #pending: Batch[] = []
   #queue: Promise<boolean> | undefined
   #isClosed = false
+  #closing: Promise<void> | undefined
   #saved = { offset: 0, highWatermark: 0, cleaner: neverCleaned }
   #unsavedBytes = 0
   /** What a periodic checkpoint may cost: the appended bytes and an allowance for each interval since the last one. */
   #checkpointCredit = 0
 
-  constructor(name: string, context: LogContext, onChange: () => void) {
+  constructor(name: string, context: LogContext, listener: LogListener) {
     this.#name = name
     this.#context = context
-    this.#onChange = onChange
+    this.#listener = listener
   }
 
   /** For lookups; `undefined` until the first change. */
-  get stored(): Pick<PartitionLog, 'offsetForSize' | 'offsetForTimestamp' | 'sizeBytes'> | undefined {
+  get stored(): Pick<PartitionLog, 'offsetForSize' | 'sizeBytes'> | undefined {
     return this.#stored
   }
 
@@ -84,6 +98,11 @@ export class ReplicaLog {
     return this.#stored?.epochs ?? []
   }
 
+  /** The leader epoch of the last batch, or -1 if there is none. */
+  get lastEpoch(): number {
+    return this.epochs.at(-1)?.epoch ?? -1
+  }
+
   /** Resolves when the changes requested so far are finished; `undefined` if there are none. */
   get busy(): Promise<boolean> | undefined {
     return this.#queue
@@ -91,6 +110,7 @@ export class ReplicaLog {
 
   /** Opens an existing log and rebuilds the producer state. */
   load(): Promise<boolean> {
+    this.exists = true
     return this.#change(async (log) => {
       const checkpoint = (this.#saved = decodeCheckpoint(log.checkpoint))
       this.producers = new ProducerStates(checkpoint.producers)
@@ -120,10 +140,19 @@ export class ReplicaLog {
 
   async read(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
     if (this.#stored === undefined || from >= this.endOffset) return []
-    const batches = await this.#stored.read(from, maxBytes)
-    if (batches.length > 0)
-      this.memoryPerByte = 1 + (batches.length * batchOverheadBytes) / payloadBytes(batches)
-    return batches
+    try {
+      const batches = await this.#stored.read(from, maxBytes)
+      if (batches.length > 0)
+        this.memoryPerByte = 1 + (batches.length * batchOverheadBytes) / payloadBytes(batches)
+      return batches
+    } catch (error) {
+      return this.#readFailed(error)
+    }
+  }
+
+  /** The offset of the first batch whose time is at or after `timestampMs`. */
+  async offsetForTimestamp(timestampMs: number): Promise<Offset | undefined> {
+    return this.#stored?.offsetForTimestamp(timestampMs).catch((error: unknown) => this.#readFailed(error))
   }
 
   /** Reads, in small groups, the batches that overlap a range. */
@@ -195,13 +224,11 @@ export class ReplicaLog {
     if (isPaidFor || this.#saved.cleaner.cleanOffset !== this.cleaner.cleanOffset) await this.checkpoint()
   }
 
-  /** Finishes the queued changes and closes the stored log. With `erase`, deletes it too. */
-  async close({ erase }: { readonly erase: boolean }): Promise<void> {
+  /** Finishes the queued changes and closes the stored log. Idempotent. */
+  async close(): Promise<void> {
     while (this.#queue !== undefined) await this.#queue
     this.#isClosed = true
-    if (this.#stored === undefined) return
-    await this.#stored.close()
-    if (erase) await this.#context.storage.delete(this.#name)
+    await (this.#closing ??= this.#stored?.close())
   }
 
   get #isSaved(): boolean {
@@ -256,7 +283,7 @@ export class ReplicaLog {
       const isDone = !this.#isClosed && (await this.#attempt(task))
       if (!isDone) this.#rollBack()
       if (this.#queue === result) this.#queue = undefined
-      this.#onChange()
+      this.#listener.onChange()
       return isDone
     })
     return (this.#queue = result)
@@ -264,14 +291,32 @@ export class ReplicaLog {
 
   async #attempt(task: (log: PartitionLog) => Promise<void>): Promise<boolean> {
     try {
-      await task((this.#stored ??= await this.#context.storage.open(this.#name)))
+      this.#stored ??= await this.#context.storage.open(this.#name)
+      this.exists = true
+      await task(this.#stored)
       return true
     } catch (error) {
-      const isDiskFull = errorCode(error) === 'LOG_DISK_FULL'
-      this.#isClosed = !isDiskFull
-      this.#context.onFailure(this.#name, error, isDiskFull)
+      // A log that exists but did not open must not pass for an empty one.
+      const isUsable = this.#stored !== undefined || !this.exists
+      if (isDamage(error)) this.#damaged(error)
+      else if (errorCode(error) === 'LOG_DISK_FULL' && isUsable) this.#context.onDiskFull()
+      else {
+        this.#isClosed = true
+        this.#context.onFailure(this.#name, error)
+      }
       return false
     }
+  }
+
+  #readFailed(error: unknown): never {
+    if (isDamage(error)) this.#damaged(error)
+    throw error
+  }
+
+  #damaged(error: unknown): void {
+    if (this.#isClosed) return
+    this.#isClosed = this.exists = true
+    this.#listener.onDamage(error)
   }
 
   /** Takes back the offsets and sequence numbers of the appends that are not durable. */

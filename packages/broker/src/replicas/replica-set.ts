@@ -1,24 +1,33 @@
-import { type ControllerImage, emptyImage } from '@quorate/controller'
+import { type ControllerImage, emptyImage, OfflineDirectory } from '@quorate/controller'
 import { inTurns, type Turns } from '../delta-applier/in-turns.ts'
-import { type LocalPartition, partitionKey } from '../delta-applier/local-partitions.ts'
+import { directoryOf, type LocalPartition, partitionKey } from '../delta-applier/local-partitions.ts'
 import type { DeltaPublisher, LocalChanges } from '../delta-applier/publisher.ts'
 import { type TopicConfig, topicConfig } from '../partition/topic-config.ts'
-import { ownerLogName } from '../storage/ownership.ts'
+import type { LocalFailures } from '../failures/local-failures.ts'
 import { Replica, type ReplicaContext } from './replica.ts'
 
 /** Logs that are loaded, closed or deleted at once. */
 const logsAtOnce = 32
+
+/** What a {@link ReplicaSet} needs beside the context of its replicas. */
+export interface ReplicaSetContext extends Omit<ReplicaContext, 'configOf'> {
+  readonly failures: LocalFailures
+  /** The offset at which the metadata resumed after its last restore or recovery. */
+  readonly restoredAt: () => number
+}
 
 /** The replicas of a broker. As a publisher of the delta applier, it creates them, gives them their roles and deletes them. */
 export class ReplicaSet implements DeltaPublisher {
   readonly name = 'replicas'
   /** The metadata that was published last. */
   image: ControllerImage = emptyImage()
-  readonly #context: ReplicaContext
+  readonly #context: ReplicaContext & ReplicaSetContext
   readonly #replicas = new Map<string, Replica>()
   readonly #configs = new Map<string, TopicConfig>()
 
-  constructor(context: Omit<ReplicaContext, 'configOf'>) {
+  #offset = 0
+
+  constructor(context: ReplicaSetContext) {
     this.#context = { ...context, configOf: (topicName) => this.#configOf(topicName) }
   }
 
@@ -38,42 +47,87 @@ export class ReplicaSet implements DeltaPublisher {
     if (reset) await this.#recover([...leaders, ...followers], turns)
     const deleted: Replica[] = []
     await inTurns(deletes, (partition) => this.#take(partition, deleted), turns)
+    await this.#adopt(followers, turns)
     for (const assigned of [leaders, followers])
       await inTurns(assigned, (partition) => this.#replicaOf(partition).assign(partition), turns)
     await inTurns(isrChanges, (partition) => this.#replicaOf(partition).update(partition), turns)
-    await this.#eachLog(deleted, ({ log }) => log.close({ erase: true }))
+    const restoredAt = this.#context.restoredAt()
+    // A partition that vanishes in a recovery was forgotten, not removed.
+    const wasRestored = this.#offset < restoredAt && restoredAt <= changes.offset
+    await this.#eachLog(deleted, (replica) => this.#remove(replica, { keeps: wasRestored }))
+    this.#offset = changes.offset
   }
 
   /** Fails the waiting requests, saves the checkpoints and closes the logs. */
   async close(): Promise<void> {
     const replicas = [...this.#replicas.values()]
-    for (const replica of replicas) replica.resign()
-    const used = replicas.filter(({ log }) => log.stored !== undefined || log.busy !== undefined)
-    await this.#eachLog(used, async ({ log }) => {
-      await log.busy
-      await log.checkpoint()
-      await log.close({ erase: false })
+    for (const replica of replicas) replica.retire()
+    await this.#eachLog(replicas.filter(isUsed), async (replica) => {
+      await replica.log.busy
+      await replica.log.checkpoint()
+      await this.#context.failures.repairs.close(replica)
     })
   }
 
-  /** Loads the stored logs, and deletes those of partitions that were removed while the broker was away. */
+  /**
+   * Loads the stored logs, and deletes those of partitions that were removed while the broker was away. Logs that the metadata may
+   * only have forgotten were set aside before the broker registered.
+   */
   async #recover(partitions: readonly LocalPartition[], turns: Turns): Promise<void> {
-    const { storage, onFailure, logger } = this.#context
-    await inTurns(partitions, (partition) => this.#replicaOf(partition), turns)
-    const names = await storage.names().catch((error: unknown) => {
-      onFailure('*', error, false)
+    const { brokerId, failures, onFailure, logger } = this.#context
+    const { aside, repairs } = failures
+    const stored = await aside.load().catch((error: unknown) => {
+      onFailure('*', error)
       return []
     })
-    const stored = names.filter((key) => key !== ownerLogName).map((key) => ({ key }))
-    await this.#eachLog(stored, async ({ key }) => {
-      if (turns.signal.aborted) return
+    const create = (partition: LocalPartition): void => {
+      const replica = this.#replicaOf(partition)
+      const isDamaged = directoryOf(partition, brokerId) === OfflineDirectory.damaged
+      if (isDamaged || aside.of(replica.key, 'damaged').length > 0) repairs.resume(replica)
+    }
+    await inTurns(partitions, create, turns)
+    await this.#eachLog(stored, async ({ name, key, kind }) => {
+      if (turns.signal.aborted || kind === 'kept') return
       const log = this.#replicas.get(key)?.log
-      if (log !== undefined) return log.load()
-      logger.info({ log: key }, 'deleting the log of a partition that this broker no longer has')
-      return storage.delete(key)
+      if (log !== undefined) return kind === undefined && log.load()
+      logger.info({ log: name }, 'deleting the log of a partition that this broker no longer has')
+      return aside.delete(name)
     })
+    const kept = aside.kept().map(({ name }) => name)
+    if (kept.length > 0)
+      logger.warn(
+        { count: kept.length, logs: kept.slice(0, 10) },
+        'keeping logs that the metadata does not know; see quorate kept-logs list, and adopt or remove them',
+      )
     // A failure stops the broker, and a replica that was not loaded must not take a role.
     turns.signal.throwIfAborted()
+  }
+
+  /** Gives the kept logs of held partitions back to their replicas, before those report what they have. */
+  async #adopt(partitions: readonly LocalPartition[], turns: Turns): Promise<void> {
+    const { aside } = this.#context.failures
+    const adopting: Replica[] = []
+    const select = (partition: LocalPartition): void => {
+      if (directoryOf(partition, this.#context.brokerId) !== OfflineDirectory.held) return
+      const replica = this.#replicaOf(partition)
+      if (!isUsed(replica) && aside.of(replica.key, 'kept').length > 0) adopting.push(replica)
+    }
+    await inTurns(partitions, select, turns)
+    await this.#eachLog(adopting, async (replica) => {
+      replica.resign()
+      await aside.putBack(aside.of(replica.key, 'kept').at(-1)!)
+      await replica.log.load()
+    })
+    turns.signal.throwIfAborted()
+  }
+
+  async #remove(replica: Replica, { keeps }: { readonly keeps: boolean }): Promise<void> {
+    const { failures } = this.#context
+    const { key } = replica
+    await failures.repairs.close(replica)
+    const copies = failures.aside.of(key, 'damaged').map(({ name }) => name)
+    for (const name of replica.log.exists ? [...copies, key] : copies)
+      await (keeps ? failures.aside.setAside(name, key, 'kept') : failures.aside.delete(name))
   }
 
   #replicaOf(partition: LocalPartition): Replica {
@@ -88,8 +142,8 @@ export class ReplicaSet implements DeltaPublisher {
     const replica = this.#replicas.get(partitionKey(topicId, partitionId))
     if (replica === undefined) return
     this.#replicas.delete(replica.key)
-    replica.resign()
-    if (replica.log.stored !== undefined || replica.log.busy !== undefined) deleted.push(replica)
+    replica.retire()
+    if (isUsed(replica)) deleted.push(replica)
   }
 
   async #eachLog<Item extends { readonly key: string }>(
@@ -97,7 +151,7 @@ export class ReplicaSet implements DeltaPublisher {
     task: (item: Item) => Promise<unknown>,
   ): Promise<void> {
     const attempt = (item: Item): Promise<unknown> =>
-      task(item).catch((error: unknown) => this.#context.onFailure(item.key, error, false))
+      task(item).catch((error: unknown) => this.#context.onFailure(item.key, error))
     for (let from = 0; from < items.length; from += logsAtOnce)
       await Promise.all(items.slice(from, from + logsAtOnce).map(attempt))
   }
@@ -107,4 +161,9 @@ export class ReplicaSet implements DeltaPublisher {
     if (config === undefined) this.#configs.set(topicName, (config = topicConfig(this.image, topicName)))
     return config
   }
+}
+
+/** Whether a replica has anything in the storage, or is about to. */
+function isUsed({ log, repair }: Replica): boolean {
+  return log.exists || log.busy !== undefined || repair !== undefined
 }

@@ -1,16 +1,21 @@
 import type { Clock, Logger } from '@quorate/base'
-import { type LocalPartition, partitionKey } from '../delta-applier/local-partitions.ts'
+import { OfflineDirectory } from '@quorate/controller'
+import { directoryOf, type LocalPartition, partitionKey } from '../delta-applier/local-partitions.ts'
+import type { Repair } from '../failures/repair-plan.ts'
 import { type LeaderFacts, LeaderState } from '../partition/leader-state.ts'
 import type { TopicConfig } from '../partition/topic-config.ts'
 import { type LogContext, ReplicaLog } from './replica-log.ts'
 
 /** What the replicas of one broker share. */
 export interface ReplicaContext extends LogContext, Pick<LeaderFacts, 'isEligible' | 'maxLagMs'> {
+  readonly brokerId: number
   readonly clock: Clock
   readonly logger: Logger
   readonly configOf: (topicName: string) => TopicConfig
   /** The replica gave up its role or took one, or its metadata changed. */
   readonly onRoleChange: (replica: Replica) => void
+  /** The replica's log has lost data. */
+  readonly onDamage: (replica: Replica, error: unknown) => void
   /** The replica has a new ISR change for the controller. */
   readonly onProposal: (replica: Replica) => void
   /** The replica must be reviewed again as time passes. */
@@ -20,12 +25,18 @@ export interface ReplicaContext extends LogContext, Pick<LeaderFacts, 'isEligibl
 /** One partition on this broker: connects its log with its role, and tells waiting requests when either changes. */
 export class Replica {
   readonly key: string
-  readonly log: ReplicaLog
+  log: ReplicaLog
   partition: LocalPartition
   /** Set while it leads. */
   leader: LeaderState | undefined
   /** Set while it follows a leader. Between two roles, neither is set. */
   following: Pick<LocalPartition, 'leader' | 'leaderEpoch'> | undefined
+  /** Set from when its log is found damaged until a new copy is in the ISR. */
+  repair: Repair | undefined
+  /** Set from its first {@link Replica.assign}, when its log is loaded, until it retires. */
+  isAssigned = false
+  /** Whether it has ever had a role in this process. */
+  hasServed = false
   readonly #context: ReplicaContext
   #watchers: Set<() => void> | undefined
   /** Counts role changes, so that one that waited for the log can tell that it is obsolete. */
@@ -36,7 +47,7 @@ export class Replica {
     this.key = partitionKey(partition.topicId, partition.partitionId)
     this.partition = partition
     this.#context = context
-    this.log = new ReplicaLog(this.key, context, () => this.review())
+    this.log = this.renewLog()
   }
 
   /** The partition as people know it. */
@@ -46,6 +57,32 @@ export class Replica {
 
   get config(): TopicConfig {
     return this.#context.configOf(this.partition.topicName)
+  }
+
+  /** Whether the controller waits to compare its log with those of the other replicas. */
+  get isHeld(): boolean {
+    return directoryOf(this.partition, this.#context.brokerId) === OfflineDirectory.held
+  }
+
+  /** Whether its log proves that the metadata has gone back in time. */
+  get isAheadOfMetadata(): boolean {
+    return this.log.lastEpoch > this.partition.leaderEpoch
+  }
+
+  /** Whether the topic throttles this replica as a leader or follower, when the follower is `followerId`. The ISR is exempt. */
+  isThrottled(side: 'leader' | 'follower', followerId: number): boolean {
+    const { isr, partitionId } = this.partition
+    if (isr.includes(followerId)) return false
+    const replicas = this.config.throttled[side]
+    return replicas.has('*') || replicas.has(`${partitionId}:${this.#context.brokerId}`)
+  }
+
+  /** Continues with an empty log. The previous one must be closed. */
+  renewLog(): ReplicaLog {
+    return (this.log = new ReplicaLog(this.key, this.#context, {
+      onChange: () => this.review(),
+      onDamage: (error) => this.#context.onDamage(this, error),
+    }))
   }
 
   /** Calls `watcher` whenever the role or an offset may have changed, until {@link Replica.unwatch}. */
@@ -63,8 +100,9 @@ export class Replica {
     return (this.#lastAppend = result)
   }
 
-  /** Takes the role that `partition` gives it, once the writes of its previous role are finished. */
+  /** Takes the role that `partition` gives it, once the writes of its previous role are finished. A log that cannot be trusted takes none. */
   assign(partition: LocalPartition): void {
+    this.isAssigned = true
     this.partition = partition
     this.log.replicatedOffset = 0
     this.resign()
@@ -72,9 +110,11 @@ export class Replica {
     const begin = (): void => {
       if (roleChanges !== this.#roleChanges) return
       const { role, leader, leaderEpoch } = this.partition
-      if (role === 'leader')
+      const mayFollow = leader >= 0 && !this.isAheadOfMetadata && this.repair?.isCopying !== false
+      if (mayFollow && role === 'follower') this.following = { leader, leaderEpoch }
+      else if (mayFollow && this.repair === undefined)
         this.leader = new LeaderState(this.partition, this.log, this.#context.clock.now())
-      else if (leader >= 0) this.following = { leader, leaderEpoch }
+      this.hasServed ||= mayFollow
       this.review()
       this.#context.onRoleChange(this)
     }
@@ -88,6 +128,13 @@ export class Replica {
     this.partition = partition
     this.leader?.partitionChanged(partition, this.#context.clock.now())
     this.review()
+    this.#context.onRoleChange(this)
+  }
+
+  /** Gives up its role for good, before it is closed. */
+  retire(): void {
+    this.isAssigned = false
+    this.resign()
     this.#context.onRoleChange(this)
   }
 

@@ -119,12 +119,35 @@ export interface ReplicaStatus {
   readonly logEndOffset: Offset
 }
 
-/** Conditions under which a broker rejects writes. */
+/** Conditions under which a broker rejects writes, or needs its operator. */
 export interface ReplicasHealth {
   /** Led partitions whose ISR is smaller than `min.insync.replicas`. */
   readonly underMinIsrPartitions: number
-  /** A write failed for lack of space, and no records were written since. */
+  /** The storage refuses appends for lack of space. */
   readonly isDiskFull: boolean
+  /** Writes that were refused for lack of space since the broker started. Any other failed write stops the broker or damages a replica. */
+  readonly failedWrites: number
+  /** Replicas that are damaged, or whose new copy is not in the ISR yet. */
+  readonly damagedReplicas: number
+  /** Replicas that wait, after a restore of the metadata, until the other replicas of their partition have started. */
+  readonly heldReplicas: number
+  /** The number of {@link KeptLogs}. */
+  readonly keptLogs: number
+  /** The size of the disk and its free space, about a second ago; `undefined` if the storage does not report it. */
+  readonly totalBytes: number | undefined
+  readonly freeBytes: number | undefined
+}
+
+/**
+ * The logs that no replica uses, and that only the operator may delete: those that restored metadata does not know, and damaged
+ * ones that may hold records which no replica has. The controller's `adoptTopic` returns them to service.
+ */
+export interface KeptLogs {
+  list(): (PartitionId & { readonly name: string })[]
+  /** Deletes a log. @throws BROKER_LOG_NOT_KEPT, and what the storage throws */
+  remove(name: string): Promise<void>
+  /** Renames a log, so that it can be adopted by another topic. @throws as `remove`; TypeError for an invalid id */
+  move(name: string, topicId: string): Promise<void>
 }
 
 /** This broker became the leader of a partition, or stopped being it. */
@@ -144,6 +167,8 @@ export interface LeadershipChange extends PartitionId {
 export interface Replicas {
   /** The budget of `memoryBudgetBytes`. A listener counts its requests and responses against it. */
   readonly memory: MemoryBudget
+
+  readonly keptLogs: KeptLogs
 
   /**
    * Validates and appends a batch. Its place in the partition is fixed when this call returns, so the caller can start its next

@@ -12,7 +12,7 @@ export function positionOf({ partition: { topicId, partitionId, leaderEpoch }, l
     partitionId,
     leaderEpoch,
     fetchOffset: log.endOffset,
-    lastFetchedEpoch: log.epochs.at(-1)?.epoch ?? -1,
+    lastFetchedEpoch: log.lastEpoch,
     logStartOffset: log.startOffset,
     highWatermark: log.highWatermark,
     replicatedOffset: log.replicatedOffset,

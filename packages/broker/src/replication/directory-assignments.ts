@@ -1,8 +1,22 @@
 import type { Controller } from '@quorate/controller'
 import type { Change, ChangeReader } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
-import type { PartitionName } from '../delta-applier/local-partitions.ts'
+import {
+  directoryOf,
+  isOffline,
+  type Partition,
+  partitionKey,
+  type PartitionName,
+} from '../delta-applier/local-partitions.ts'
 import type { PartitionTable } from './partition-table.ts'
+
+/** Decides which replicas with records are out of service. */
+export interface OfflineReplicas {
+  /** The replicas that may have to be taken out of service. */
+  candidates(): Iterable<PartitionName>
+  /** See `wantedDirectory`. `onReported` is called once the controller has recorded it. */
+  wanted(partition: Partition): { readonly directory: string | undefined; readonly onReported: () => void }
+}
 
 /** Options of {@link DirectoryAssignments}. */
 export interface DirectoryAssignmentsOptions {
@@ -12,52 +26,112 @@ export interface DirectoryAssignmentsOptions {
   /** Log directories that it has. */
   readonly logDirs: readonly string[]
   /** Receives each change first. */
-  readonly partitions: Pick<PartitionTable, 'misplaced'>
+  readonly partitions: Pick<PartitionTable, 'get' | 'misplaced'>
+  /** @default every replica is online */
+  readonly offline?: OfflineReplicas | undefined
   readonly store: Pick<ControllerChannel, 'execute'>
+}
+
+interface Assignment {
+  readonly partition: Partition
+  readonly directory: string
+  readonly onReported?: (() => void) | undefined
 }
 
 /** The limit for one request. */
 const maxReplicasInRequest = 1_000
 
 /**
- * Reports a log directory for each replica that has none, or one that this broker lacks (Kafka's `AssignmentsManager`). The
- * controller does not elect a replica whose directory is missing.
+ * Reports a log directory for each replica that has none, or the wrong one (Kafka's `AssignmentsManager`). The controller does not
+ * elect a replica whose directory is missing, which is also how a damaged replica or one on a full disk leaves service.
  *
  * A read finishes only when the controller has the assignments, so a broker is unfenced with all its replicas placed.
  */
 export class DirectoryAssignments implements ChangeReader<Controller> {
   readonly name = 'log directories of the broker'
   readonly #options: DirectoryAssignmentsOptions
+  /** The epoch of this process's registration, once the readers have seen it. */
+  #brokerEpoch: number | undefined
+  /** The controller elects a replica that has come back online only when it is assigned once more. */
+  #returned: readonly Assignment[] = []
+  #last: Promise<unknown> = Promise.resolve()
 
   constructor(options: DirectoryAssignmentsOptions) {
     this.#options = options
   }
 
-  async read({ image }: Change<Controller>): Promise<void> {
-    const { brokerId, incarnationId, partitions, store } = this.#options
+  read({ image }: Change<Controller>): Promise<void> {
+    const { brokerId, incarnationId } = this.#options
     const own = image.brokers.get(brokerId)
-    // The registration will arrive as a later change.
-    if (own?.incarnationId !== incarnationId) return
-    const misplaced = [...partitions.misplaced]
-    for (let from = 0; from < misplaced.length; from += maxReplicasInRequest) {
-      const directories = this.#placesFor(misplaced.slice(from, from + maxReplicasInRequest))
-      await store.execute.assignReplicasToDirectories({ brokerId, brokerEpoch: own.brokerEpoch, directories })
-    }
+    this.#brokerEpoch = own?.incarnationId === incarnationId ? own.brokerEpoch : undefined
+    return this.send()
   }
 
-  /** Spreads replicas over the directories. */
-  #placesFor(partitions: readonly PartitionName[]) {
-    const { logDirs } = this.#options
-    const placed = Map.groupBy(partitions, ({ partitionId }) => logDirs[partitionId % logDirs.length]!)
-    return Array.from(placed, ([id, partitions]) => ({
+  /** Reports what has changed, after any earlier report. */
+  send(): Promise<void> {
+    const sent = this.#last.then(() => this.#send())
+    // The caller receives the failure through `sent`.
+    this.#last = sent.catch(() => undefined)
+    return sent
+  }
+
+  async #send(): Promise<void> {
+    const { brokerId } = this.#options
+    const brokerEpoch = this.#brokerEpoch
+    // The registration will arrive as a later change.
+    if (brokerEpoch === undefined) return
+    await this.#assign(brokerEpoch, this.#returned)
+    const assignments = this.#assignments()
+    this.#returned = assignments.filter(
+      ({ partition, directory }) =>
+        partition.leader < 0 && isOffline(directoryOf(partition, brokerId)) && !isOffline(directory),
+    )
+    await this.#assign(brokerEpoch, assignments)
+    await this.#assign(brokerEpoch, this.#returned)
+    this.#returned = []
+  }
+
+  #assignments(): Assignment[] {
+    const { brokerId, logDirs, offline, partitions } = this.#options
+    const assignments = new Map<string, Assignment>()
+    for (const { topicId, partitionId } of [...partitions.misplaced, ...(offline?.candidates() ?? [])]) {
+      const partition = partitions.get(topicId, partitionId)
+      if (partition === undefined) continue
+      const { directory: wanted, onReported } = offline?.wanted(partition) ?? { directory: 'online' }
+      const isPlaced = wanted === 'online' && logDirs.includes(directoryOf(partition, brokerId) ?? '')
+      if (wanted === undefined || isPlaced) continue
+      const directory = wanted === 'online' ? logDirs[partitionId % logDirs.length]! : wanted
+      assignments.set(partitionKey(topicId, partitionId), { partition, directory, onReported })
+    }
+    return [...assignments.values()]
+  }
+
+  async #assign(brokerEpoch: number, assignments: readonly Assignment[]): Promise<void> {
+    const { brokerId, store } = this.#options
+    for (let from = 0; from < assignments.length; from += maxReplicasInRequest) {
+      const some = assignments.slice(from, from + maxReplicasInRequest)
+      await store.execute.assignReplicasToDirectories({
+        brokerId,
+        brokerEpoch,
+        directories: byDirectory(some),
+      })
+      for (const { onReported } of some) onReported?.()
+    }
+  }
+}
+
+function byDirectory(assignments: readonly Assignment[]) {
+  return Array.from(
+    Map.groupBy(assignments, ({ directory }) => directory),
+    ([id, inDirectory]) => ({
       id,
       topics: Array.from(
-        Map.groupBy(partitions, ({ topicId }) => topicId),
-        ([topicId, partitions]) => ({
+        Map.groupBy(inDirectory, ({ partition }) => partition.topicId),
+        ([topicId, ofTopic]) => ({
           topicId,
-          partitions: partitions.map(({ partitionId }) => ({ partitionIndex: partitionId })),
+          partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition.partitionId })),
         }),
       ),
-    }))
-  }
+    }),
+  )
 }

@@ -12,11 +12,13 @@ import {
   type Position,
   type ReplicaFetchRequest,
 } from './replica-fetch-api.ts'
+import type { Throttle } from './throttle.ts'
 
 /** What a leader's fetch sessions work with. */
 export interface SessionContext {
   readonly clock: Clock
   readonly logger: Logger
+  readonly throttle: Throttle
   readonly find: (key: string) => Replica | undefined
 }
 
@@ -125,21 +127,37 @@ export class FetchSession {
     const { position, replica, leader, diverging } = subscription
     const { log } = replica
     if (replica.leader !== leader) return this.#remove(subscription)
-    if (
-      diverging !== undefined ||
-      position.fetchOffset < log.endOffset ||
-      position.logStartOffset < log.startOffset
-    ) {
-      this.#ready.add(subscription)
-      this.#release?.()
-    } else if (
+    const hasRecords = position.fetchOffset < log.endOffset
+    if (hasRecords && diverging === undefined && this.#isThrottled(replica)) this.#throttle(subscription)
+    else if (hasRecords || diverging !== undefined || position.logStartOffset < log.startOffset)
+      this.#makeReady(subscription)
+    else if (
       position.highWatermark < log.highWatermark ||
       (position.replicatedOffset >= 0 && position.replicatedOffset !== log.replicatedOffset)
     )
       this.#stale.add(subscription)
   }
 
+  #makeReady(subscription: Subscription): void {
+    this.#ready.add(subscription)
+    this.#release?.()
+  }
+
+  #isThrottled(replica: Replica): boolean {
+    return replica.isThrottled('leader', this.#brokerId) && this.#context.throttle.isActive
+  }
+
+  #throttle(subscription: Subscription): void {
+    this.#stale.delete(subscription)
+    if (this.#ready.has(subscription)) return
+    this.#context.throttle.wait(subscription, {
+      isThrottled: () => this.#isThrottled(subscription.replica),
+      resume: () => this.#makeReady(subscription),
+    })
+  }
+
   #remove(subscription: Subscription): void {
+    this.#context.throttle.remove(subscription)
     subscription.replica.unwatch(subscription.watcher)
     this.#subscriptions.delete(subscription.replica.key)
     this.#ready.delete(subscription)
@@ -164,7 +182,12 @@ export class FetchSession {
     for (const subscription of this.#ready) {
       if (room <= 0 || answers.length === maxPartitionsPerMessage) break
       this.#remove(subscription)
-      const { answer, bytes } = await this.#answer(subscription, room)
+      const throttle = this.#isThrottled(subscription.replica) ? this.#context.throttle : undefined
+      const { answer, bytes } = await this.#answer(
+        subscription,
+        Math.min(room, throttle?.bytesPerTurn ?? room),
+      )
+      throttle?.record(bytes)
       // What was read after the leadership ended may belong to another leader's log.
       if (subscription.replica.leader === subscription.leader) answers.push(answer)
       room -= bytes

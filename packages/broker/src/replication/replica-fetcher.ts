@@ -12,6 +12,7 @@ import { partitionKey } from '../delta-applier/local-partitions.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { applyAnswer, positionOf } from './apply-answer.ts'
 import { type Answer, maxPartitionsPerMessage, type Position, replicaFetchApi } from './replica-fetch-api.ts'
+import type { Throttle } from './throttle.ts'
 
 /** A connection to another broker. Every `RpcClient` is one. */
 export type PeerClient = Pick<RpcClient, 'close' | 'request'>
@@ -22,6 +23,7 @@ export interface FetcherContext {
   readonly brokerEpoch: () => number | undefined
   /** The connection to a leader at its current address. @throws if the leader has no end point for replication */
   readonly clientOf: (leaderId: number) => PeerClient
+  readonly throttle: Throttle
   readonly maxWaitMs: number
   readonly requestTimeoutMs: number
   readonly retryBackoff: BackoffLimits
@@ -70,7 +72,7 @@ export class ReplicaFetcher {
   add(replica: Replica): void {
     if (this.#replicas.has(replica.key)) return
     this.#replicas.set(replica.key, replica)
-    this.#unsent.add(replica)
+    this.#enqueue(replica)
     if (this.#cancelDelay === undefined) this.#delay(0)
   }
 
@@ -78,6 +80,7 @@ export class ReplicaFetcher {
     this.#replicas.delete(replica.key)
     this.#unsent.delete(replica)
     this.#paused.delete(replica)
+    this.#context.throttle.remove(replica)
   }
 
   close(): void {
@@ -85,6 +88,22 @@ export class ReplicaFetcher {
     this.#session = undefined
     this.#cancelDelay?.()
     this.#cancelPause?.()
+  }
+
+  #isThrottled(replica: Replica): boolean {
+    return replica.isThrottled('follower', this.#context.brokerId) && this.#context.throttle.isActive
+  }
+
+  /** Lets a replica send its position: at once, or in its turn if it is throttled. */
+  #enqueue(replica: Replica): void {
+    if (!this.#isThrottled(replica)) return void this.#unsent.add(replica)
+    this.#context.throttle.wait(replica, {
+      isThrottled: () => this.#isThrottled(replica),
+      resume: () => {
+        this.#unsent.add(replica)
+        this.#pump()
+      },
+    })
   }
 
   #delay(delayMs: number): void {
@@ -102,7 +121,7 @@ export class ReplicaFetcher {
     if (brokerEpoch === undefined) return this.#delay(retryBackoff.minMs)
     if (this.#session?.brokerEpoch !== brokerEpoch) {
       this.#session = { id: Math.floor(random() * 2 ** 31), brokerEpoch, sequence: 0, inFlight: 0 }
-      for (const replica of this.#replicas.values()) this.#unsent.add(replica)
+      for (const replica of this.#replicas.values()) this.#enqueue(replica)
     }
     const session = this.#session
     if (session.inFlight === 0) void this.#fetch(session)
@@ -139,22 +158,25 @@ export class ReplicaFetcher {
   }
 
   async #apply(answer: Answer): Promise<void> {
-    const { clock, logger, retryBackoff } = this.#context
+    const { clock, logger, retryBackoff, throttle } = this.#context
     const replica = this.#replicas.get(partitionKey(answer.topicId, answer.partitionId))
     if (replica?.following?.leaderEpoch !== answer.leaderEpoch) return
     if (replica.log.nextOffset !== answer.fetchOffset || this.#applying.has(replica)) return
+    if (this.#isThrottled(replica)) throttle.record(answer.records.length)
     this.#applying.add(replica)
     const isApplied = await applyAnswer(replica, answer, logger)
     this.#applying.delete(replica)
     if (this.#isClosed) return
-    if (this.#replicas.get(replica.key) === replica) (isApplied ? this.#unsent : this.#paused).add(replica)
+    const isFetched = this.#replicas.get(replica.key) === replica
+    if (isFetched && isApplied) this.#enqueue(replica)
+    else if (isFetched) this.#paused.add(replica)
     if (!isApplied) this.#cancelPause ??= clock.setTimer(retryBackoff.maxMs, () => this.#resume())
     this.#pump()
   }
 
   #resume(): void {
     this.#cancelPause = undefined
-    for (const replica of this.#paused) this.#unsent.add(replica)
+    for (const replica of this.#paused) this.#enqueue(replica)
     this.#paused.clear()
     this.#pump()
   }

@@ -1,6 +1,6 @@
 import { errorCode } from '@quorate/base'
 import { array, int16, int32, string, struct } from '@quorate/kafka-protocol/codec'
-import { BrokerError, storageFailed } from '../errors.ts'
+import { BrokerError, isDamage, storageFailed } from '../errors.ts'
 import type { PartitionLog, PartitionStorage } from './partition-log.ts'
 
 /** The log whose checkpoint names the owner of the storage. No partition has this name. */
@@ -13,7 +13,14 @@ export interface Claim {
   readonly incarnationId: string
   /** The process that the controller has registered for this broker, if any. */
   readonly registeredIncarnationId: string | undefined
+  /** This process has not registered before. */
+  readonly isFirst: boolean
+  /** The metadata was restored or recovered after that registration. */
+  readonly isRestored: boolean
 }
+
+/** Keeps the logs that the metadata does not know. Resolves with whether that is durable. */
+type KeepUnknownLogs = () => Promise<boolean>
 
 const dialect = { version: 1, isFlexible: false }
 const format = struct({
@@ -29,14 +36,19 @@ const format = struct({
  * Every acknowledged write is durable, so storage that the registered process used has lost nothing, however that process ended.
  * Any other storage (new, wiped, or a copy from an earlier start) makes the restart unclean.
  *
+ * @param keep - called before the claim is recorded, unless the metadata continues the history that the storage has seen
  * @returns whether the storage holds everything that the registered process acknowledged
  * @throws BROKER_STORAGE_MISMATCH, BROKER_STORAGE_FAILED
  */
-export async function claimStorage(storage: PartitionStorage, claim: Claim): Promise<boolean> {
+export async function claimStorage(
+  storage: PartitionStorage,
+  claim: Claim,
+  keep: KeepUnknownLogs,
+): Promise<boolean> {
   try {
-    const log = await storage.open(ownerLogName)
+    const log = await openOwner(storage)
     try {
-      return await recordClaim(log, claim)
+      return await recordClaim(log, claim, keep)
     } finally {
       await log.close()
     }
@@ -45,7 +57,18 @@ export async function claimStorage(storage: PartitionStorage, claim: Claim): Pro
   }
 }
 
-async function recordClaim(log: PartitionLog, claim: Claim): Promise<boolean> {
+/** A damaged owner record is replaced. The restart is then unclean, and no unknown log is deleted. */
+async function openOwner(storage: PartitionStorage): Promise<PartitionLog> {
+  try {
+    return await storage.open(ownerLogName)
+  } catch (error) {
+    if (!isDamage(error)) throw error
+    await storage.delete(ownerLogName)
+    return storage.open(ownerLogName)
+  }
+}
+
+async function recordClaim(log: PartitionLog, claim: Claim, keep: KeepUnknownLogs): Promise<boolean> {
   const { clusterId, brokerId, incarnationId, registeredIncarnationId: registered } = claim
   const owner = log.checkpoint && format.decode(log.checkpoint, dialect)
   if (owner !== undefined && owner.version !== dialect.version)
@@ -59,6 +82,8 @@ async function recordClaim(log: PartitionLog, claim: Claim): Promise<boolean> {
       { brokerId: owner.brokerId, clusterId: owner.clusterId },
     )
   const isIntact = registered !== undefined && owner?.incarnationIds.includes(registered) === true
+  const isRecorded = (isIntact && !claim.isRestored) || (await keep())
+  if (!isRecorded) return false
   // The registered id stays, in case this process ends before it has registered.
   const incarnationIds = isIntact ? [registered, incarnationId] : [incarnationId]
   try {

@@ -248,14 +248,14 @@ t.test(
   'health reports partitions under the minimum ISR, and a full disk until a write succeeds',
   async (t) => {
     const cluster = await RecordCluster.create(t, [11, 12], { 'min.insync.replicas': 2 })
-    t.same(cluster.replicas().health(), { underMinIsrPartitions: 0, isDiskFull: false })
+    t.has(cluster.replicas().health(), { underMinIsrPartitions: 0, isDiskFull: false })
     const log = await cluster.storages.get(11)!.open(`${cluster.id.topicId}-0`)
     const write = log.write.bind(log)
     log.write = () => Promise.reject(Object.assign(new Error('full'), { code: 'LOG_DISK_FULL' }))
-    await cluster.append(['a'])
-    await cluster.clock.settle(cluster.process(12).close())
+    await cluster.stop(12)
     await cluster.untilIsr(11)
-    t.same(cluster.replicas().health(), { underMinIsrPartitions: 1, isDiskFull: true })
+    await cluster.append(['a'], { acks: 1 })
+    t.has(cluster.replicas().health(), { underMinIsrPartitions: 1, isDiskFull: true })
     log.write = write
     ok(await cluster.append(['b'], { acks: 1 }))
     t.equal(cluster.replicas().health().isDiskFull, false)

@@ -1,3 +1,4 @@
+import { silentLogger } from '@quorate/base'
 import { ConfigOperation, ConfigResource } from '@quorate/controller'
 import { encodeBatch, type NewBatchHeader, readRecords } from '@quorate/kafka-protocol'
 import { rpcClient, type RpcServer, serveRpc } from '@quorate/transport'
@@ -16,6 +17,7 @@ import {
   type ReplicationOptions,
 } from '../../src/index.ts'
 import { TestCluster } from './cluster.ts'
+import { StorageFaults } from './faults.ts'
 
 /** A batch of text records. `key=value` has a key, and `key=` is a tombstone. */
 export function batchOf(
@@ -50,8 +52,21 @@ type Tuning = Partial<Omit<ReplicationOptions, 'connect'>>
 /** One controller and brokers 11, 12 and so on with records, under virtual time. Requests go to partition 0 of the topic `t`. */
 export class RecordCluster extends TestCluster {
   readonly storages = new Map<number, PartitionStorage>()
+  /** The errors that the brokers have logged. */
+  readonly logged: string[] = []
+  readonly #faults = new WeakMap<PartitionStorage, StorageFaults>()
   readonly #servers = new Map<number, RpcServer>()
   #tuning: Tuning = {}
+
+  /** A cluster without brokers and topics. */
+  static async begin(t: Test, tuning: Tuning = {}): Promise<RecordCluster> {
+    const cluster = new RecordCluster({ controllers: 1, brokers: 0 })
+    t.teardown(() => cluster.close())
+    cluster.#tuning = { replicaLagTimeMaxMs: 3_000, ...tuning }
+    await cluster.start(1)
+    await cluster.clock.settle(cluster.execute.beginCluster({ clusterId: 'shop' }))
+    return cluster
+  }
 
   static async create(
     t: Test,
@@ -59,11 +74,7 @@ export class RecordCluster extends TestCluster {
     configs: Record<string, string | number | boolean> = {},
     tuning: Tuning = {},
   ): Promise<RecordCluster> {
-    const cluster = new RecordCluster({ controllers: 1, brokers: 0 })
-    t.teardown(() => cluster.close())
-    cluster.#tuning = { replicaLagTimeMaxMs: 3_000, ...tuning }
-    await cluster.start(1)
-    await cluster.clock.settle(cluster.execute.beginCluster({ clusterId: 'shop' }))
+    const cluster = await RecordCluster.begin(t, tuning)
     for (const id of replicas) await cluster.startBroker(id)
     const assignments = [{ partitionIndex: 0, brokerIds: [...replicas] }]
     await cluster.clock.settle(cluster.execute.createTopics({ topics: [{ name: 't', assignments }] }))
@@ -108,7 +119,7 @@ export class RecordCluster extends TestCluster {
   /** Starts a broker on the storage that it had before, if any. */
   async launchBroker(id: number): Promise<Broker> {
     const { clock, random } = this
-    const storage = this.storages.get(id) ?? this.#tuning.storage ?? memoryPartitionStorage()
+    const storage = this.storages.get(id) ?? this.#tuning.storage ?? this.#newStorage()
     this.storages.set(id, storage)
     const transport = this.network.transport(`broker-${id}`)
     await clock.settle(Promise.resolve(this.#servers.get(id)?.close()))
@@ -116,12 +127,45 @@ export class RecordCluster extends TestCluster {
     this.#servers.set(id, await serveRpc({ transport, address: `broker-${id}:9092`, handlers, clock }))
     const connect: ReplicationOptions['connect'] = ({ host, port }) =>
       rpcClient({ transport, address: `${host}:${port}`, clock, random })
-    await this.start(id, { replication: { ...this.#tuning, storage, connect } })
+    const logger = { ...silentLogger, error: (_: object, message: string) => void this.logged.push(message) }
+    await this.start(id, { logger, replication: { ...this.#tuning, storage, connect } })
     return this.broker(id)
   }
 
   async startBroker(id: number): Promise<void> {
     await this.clock.settle((await this.launchBroker(id)).ready())
+  }
+
+  stop(id: number): Promise<void> {
+    return this.clock.settle(this.process(id).close())
+  }
+
+  faults(id: number): StorageFaults {
+    return this.#faults.get(this.storages.get(id)!)!
+  }
+
+  /** Damages a broker's log of the partition. */
+  damage(id: number, operation: Parameters<StorageFaults['damage']>[1]): Promise<void> {
+    return this.faults(id).damage(`${this.id.topicId}-0`, operation)
+  }
+
+  /** The directory of a broker's replica in the metadata. */
+  directory(id: number): string | undefined {
+    const { directories, replicas } = this.partition
+    return directories[replicas.indexOf(id)]
+  }
+
+  /** The names of a broker's logs of the topic, with `t` in place of its id. */
+  async logsOf(id: number): Promise<string[]> {
+    const { topicId } = this.id
+    const names = await this.storages.get(id)!.names()
+    return names.flatMap((name) => (name.startsWith(topicId) ? [name.replace(topicId, 't')] : [])).toSorted()
+  }
+
+  #newStorage(): PartitionStorage {
+    const storage = memoryPartitionStorage()
+    this.#faults.set(storage, new StorageFaults(storage))
+    return storage
   }
 
   /** Blocks replication between one broker and the others. All still reach the controller. */

@@ -20,6 +20,10 @@ const topicEffects: ReadonlyMap<string, string> = new Map(
     'cleanup.policy': 'Whether old records are removed by retention (delete), by key (compact), or both',
     'compression.type': "The codec in which batches are stored; producer keeps the producer's",
     'delete.retention.ms': 'How long a compacted topic keeps a tombstone',
+    'follower.replication.throttled.replicas':
+      'The replicas that fetch at no more than follower.replication.throttled.rate while they are outside the ISR',
+    'leader.replication.throttled.replicas':
+      'The leaders that send at no more than leader.replication.throttled.rate to followers outside the ISR',
     'max.compaction.lag.ms': 'The longest time that a record waits for compaction',
     'max.message.bytes': 'The largest batch that a producer may send, up to 8 MiB',
     'message.timestamp.after.max.ms': "How far a record's timestamp may be ahead of the broker's clock",
@@ -53,6 +57,11 @@ const clusterEffects: ReadonlyMap<string, string> = new Map([
 
 /** These apply to one broker as well as cluster-wide. */
 const brokerEffects: ReadonlyMap<string, string> = new Map([
+  [
+    'follower.replication.throttled.rate',
+    'Bytes per second that a broker fetches for its throttled replicas',
+  ],
+  ['leader.replication.throttled.rate', 'Bytes per second that a broker sends from its throttled replicas'],
   ['max.connection.creation.rate', 'New connections per second on the Kafka listeners; further ones wait'],
   ['max.connections', 'Connections of the Kafka listeners; further ones wait'],
   ['max.connections.per.ip', 'Connections from one IP address; further ones are closed'],
@@ -61,7 +70,7 @@ const brokerEffects: ReadonlyMap<string, string> = new Map([
 
 /** The first match applies. */
 const reasons: readonly (readonly [RegExp, string])[] = [
-  [/replication\.throttled|^replica\.alter\.log\.dirs/, 'replication is not throttled'],
+  [/^replica\.alter\.log\.dirs/, 'a broker has one log directory'],
   [/^compression\.\w+\.level$/, "brokers compress at the codec's default level"],
   [/flush\./, 'every write is synced before it is acknowledged'],
   [/^(log\.)?(remote|local)\./, 'there is no tiered storage'],

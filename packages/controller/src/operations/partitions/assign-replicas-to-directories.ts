@@ -2,13 +2,15 @@ import { Again, command, refuse } from '@quorate/store'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import { type Failure, failure } from '../../failure.ts'
+import { OfflineDirectory } from '../../state/offline-directory.ts'
 import type { Settings } from '../settings.ts'
 import { areFew, areMany, eachPartition } from './each-partition.ts'
 import { partitionChange } from './partition-change.ts'
 import { hasDirectory, type RulesByTopic, rulesByTopic } from './rules.ts'
 
 /**
- * Records which log directory holds each of a broker's replicas.
+ * Records which log directory holds each of a broker's replicas. A replica in a directory that the broker lacks, such as an
+ * `OfflineDirectory`, leaves the ISR. A damaged one also stops being an eligible leader.
  *
  * @returns each partition's number, with any error: UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_LEADER_OR_FOLLOWER.
  * Refuses with STALE_BROKER_EPOCH.
@@ -87,16 +89,22 @@ function assign(
   if (!replicas.includes(brokerId))
     return failure('NOT_LEADER_OR_FOLLOWER', `broker ${brokerId} has no replica of the partition`)
   const rules = rulesOf(topicId)
+  const isDamaged = directory === OfflineDirectory.damaged
+  // Only `reportLogEnds` ends a hold.
+  const own =
+    !isDamaged && before.directories.includes(OfflineDirectory.held) ? OfflineDirectory.held : directory
   const directories = replicas.map((id, i) =>
-    id === brokerId ? directory : (before.directories[i] ?? rules.directoryOf(id)),
+    id === brokerId ? own : (before.directories[i] ?? rules.directoryOf(id)),
   )
   const moved = partitionChange(before, { directories }, rules)
   if (moved !== undefined) tx.PartitionChange(moved)
   const now = tx.partitions.get([topicId, partitionIndex])!
-  if (hasDirectory(tx, brokerId, directory) || !now.isr.includes(brokerId)) return undefined
-  // It has failed since.
+  if (hasDirectory(tx, brokerId, own) || !(isDamaged || now.isr.includes(brokerId))) return undefined
   const target = { isr: now.isr.filter((id) => id !== brokerId), election: rules.election }
-  const change = partitionChange(now, target, rules)
-  if (change !== undefined) tx.PartitionChange(change)
+  const change = partitionChange(now, isDamaged ? { ...target, lostReplica: brokerId } : target, rules)
+  // A new leader epoch makes the leader forget how far the damaged log reached. It would otherwise add the replica back at once.
+  if (isDamaged && now.leader !== -1)
+    tx.PartitionChange({ topicId, partitionId: partitionIndex, leader: now.leader, ...change })
+  else if (change !== undefined) tx.PartitionChange(change)
   return undefined
 }

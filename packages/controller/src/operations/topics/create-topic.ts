@@ -57,14 +57,8 @@ export function createTopic(
   | Failure
   | { readonly topicId: string; readonly numPartitions: number; readonly replicationFactor: number } {
   const { name, configs, assignments } = topic
-  if (topicNamed(tx, name)) return failure('TOPIC_ALREADY_EXISTS', `topic ${name} already exists`)
-  const nameFault = topicNameFault(name)
-  if (nameFault !== undefined) return failure('INVALID_TOPIC_EXCEPTION', nameFault)
-  const other = collidingName(tx, name)
-  if (other !== undefined) {
-    const message = `topic name ${name} collides with ${other}: '.' and '_' are the same in the names of metrics`
-    return failure('INVALID_TOPIC_EXCEPTION', message)
-  }
+  const nameFault = newTopicNameFault(tx, name)
+  if (nameFault !== undefined) return nameFault
   const own = new Map(configs.map((config) => [config.name, config.value]))
   const resource = { resourceType: ConfigResource.topic, resourceName: name }
   const unset = configs.find(({ value }) => value === null)
@@ -90,6 +84,17 @@ export function createTopic(
   writeChanges(tx, resource, own)
   if (!validateOnly) addPartitions(tx, topicId, added)
   return { topicId, numPartitions: chosen.length, replicationFactor: chosen[0]!.length }
+}
+
+/** Why a new topic cannot have this name. */
+export function newTopicNameFault(tx: Cluster, name: string): Failure | undefined {
+  if (topicNamed(tx, name)) return failure('TOPIC_ALREADY_EXISTS', `topic ${name} already exists`)
+  const nameFault = topicNameFault(name)
+  if (nameFault !== undefined) return failure('INVALID_TOPIC_EXCEPTION', nameFault)
+  const other = collidingName(tx, name)
+  if (other === undefined) return undefined
+  const message = `topic name ${name} collides with ${other}: '.' and '_' are the same in the names of metrics`
+  return failure('INVALID_TOPIC_EXCEPTION', message)
 }
 
 function manual(

@@ -1,0 +1,69 @@
+import { type Clock, type Logger, sleep } from '@quorate/base'
+import type { PartitionStorage, StorageSpace } from '../storage/partition-log.ts'
+
+/** What {@link DiskSpace} works with. */
+export interface DiskSpaceOptions {
+  readonly storage: PartitionStorage
+  readonly clock: Clock
+  readonly logger: Logger
+  /** `isFull` has changed. */
+  readonly onChange: () => void
+}
+
+const measureIntervalMs = 1_000
+/** After a refused write, a measurement is not believed for this long, so that leaderships do not move back and forth. */
+const distrustMs = 10_000
+
+/** Knows whether a broker can store records, from the results of its writes and from measuring the storage. */
+export class DiskSpace {
+  isFull = false
+  /** Writes that were refused since the broker started. */
+  failedWrites = 0
+  /** The last measurement; `undefined` if the storage offers none. */
+  space: StorageSpace | undefined
+  readonly #options: DiskSpaceOptions
+  #refusedMs = -Infinity
+
+  constructor(options: DiskSpaceOptions) {
+    this.#options = options
+  }
+
+  written(): void {
+    if (this.isFull) this.#set(false)
+  }
+
+  refused(): void {
+    this.failedWrites++
+    this.#refusedMs = this.#options.clock.now()
+    this.#set(true)
+  }
+
+  /** Measures until the signal aborts, and then rejects with its reason. */
+  async run(signal: AbortSignal): Promise<never> {
+    const { clock, logger, storage } = this.#options
+    for (;;) {
+      try {
+        this.space = await storage.space?.()
+        const wasRefused = this.isFull && clock.now() - this.#refusedMs < distrustMs
+        this.#set(wasRefused || this.space?.isFull === true)
+      } catch (err) {
+        logger.warn({ err }, 'cannot measure the free space of the partition storage')
+      }
+      await sleep(clock, measureIntervalMs, signal)
+    }
+  }
+
+  #set(isFull: boolean): void {
+    const { logger, onChange } = this.#options
+    if (isFull === this.isFull) return
+    this.isFull = isFull
+    const fields = { freeBytes: this.space?.freeBytes }
+    if (isFull)
+      logger.error(
+        fields,
+        'the disk is full; this broker stores no records and hands over its partitions until space is freed',
+      )
+    else logger.info(fields, 'the disk has room again')
+    onChange()
+  }
+}

@@ -1,0 +1,53 @@
+import { OfflineDirectory } from '@quorate/controller'
+import { directoryOf, type Partition } from '../delta-applier/local-partitions.ts'
+
+/** The progress of replacing a damaged replica. It is not stored: the names of the logs and the metadata restart it. */
+export interface Repair {
+  /** The leader of this epoch may believe that the replica still has its records; -1 if no leader does. */
+  readonly suspectEpoch: number
+  /** The leader epoch in which the controller was last told. */
+  reportedEpoch: number
+  /** The replica's own log is a new copy, and the damaged one has been set aside. */
+  isSetAside: boolean
+  /** The replica fetches into its new copy. */
+  isCopying: boolean
+  /** The damage was found before the broker started, so the operator may have salvaged the log since. */
+  mayBeSalvaged: boolean
+  /** At some time no other replica had every committed record, so the damaged copy may hold some that are nowhere else. */
+  wasLastCopy: boolean
+}
+
+/** What a repair can do next: begin a new copy, end with it, or check whether the damaged log has been salvaged. */
+export function nextStep(
+  { isCopying, mayBeSalvaged, suspectEpoch }: Repair,
+  partition: Partition,
+  brokerId: number,
+): 'copy' | 'finish' | 'verify' | undefined {
+  const { isr, leader, leaderEpoch, directories } = partition
+  if (isCopying && isr.includes(brokerId)) return 'finish'
+  // The log must stay as it is until the controller can no longer elect it.
+  if (directoryOf(partition, brokerId) !== OfflineDirectory.damaged) return undefined
+  // From here on, only a fetch into the new copy can bring the replica back into the ISR.
+  if (leader >= 0)
+    return !isCopying && !isr.includes(brokerId) && leaderEpoch > suspectEpoch ? 'copy' : undefined
+  const isUndecided = directories.includes(OfflineDirectory.held)
+  return mayBeSalvaged && !isUndecided && !hasOtherCopy(partition, brokerId) ? 'verify' : undefined
+}
+
+/**
+ * Whether the controller must be told of the damage, or told again. A controller of c3848d5 does not start a new leader epoch for
+ * it, so the leader may have added the replica back to the ISR.
+ */
+export function mustReport(repair: Repair, partition: Partition, brokerId: number): boolean {
+  const { isr, leader, leaderEpoch } = partition
+  if (directoryOf(partition, brokerId) !== OfflineDirectory.damaged) return true
+  if (repair.isCopying || leader < 0 || repair.reportedEpoch >= leaderEpoch) return false
+  return isr.includes(brokerId) || leaderEpoch <= repair.suspectEpoch
+}
+
+/** Whether another replica is known to have every committed record. */
+export function hasOtherCopy(partition: Partition, brokerId: number): boolean {
+  return [...partition.isr, ...partition.eligibleLeaderReplicas].some(
+    (id) => id !== brokerId && directoryOf(partition, id) !== OfflineDirectory.damaged,
+  )
+}

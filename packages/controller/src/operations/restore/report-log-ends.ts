@@ -1,0 +1,106 @@
+import { command, memory, refuse, type Row, type Tx } from '@quorate/store'
+import { z } from 'zod'
+import { isActive } from '../../state/activity.ts'
+import { cluster } from '../../state/cluster.ts'
+import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
+import type { Partition } from '../../state/partition.ts'
+import { directoryOf } from '../partitions/rules.ts'
+
+const logEnd = {
+  topicId: z.string(),
+  partitionId: z.int(),
+  /** The leader epoch in which the partition is held. The log does not change during it. */
+  leaderEpoch: z.int(),
+  /** The epoch of the log's last batch, or -1 if it has none. */
+  lastEpoch: z
+    .int()
+    .min(-1)
+    .max(2 ** 31 - 1),
+  endOffset: z.int().min(0),
+}
+
+/** A report, and the registration that it belongs to. */
+export interface LogEnd extends Row<typeof logEnd> {
+  readonly brokerId: number
+  readonly brokerEpoch: number
+}
+
+/** The reports for each held partition. They are not logged, because brokers repeat them. */
+export const logEnds = memory({}, () => new Map<string, readonly LogEnd[]>())
+
+const parts = { ...cluster, logEnds }
+
+/** Clients and unregistered brokers can know of epochs in which no reported log has a batch. */
+const skippedEpochs = 100_000
+
+/**
+ * Reports where a broker's logs of held partitions end. Once every replica on a registered broker has reported or is damaged, the
+ * one with the newest log leads, in an epoch above all that the logs hold. A broker repeats its reports until then.
+ *
+ * Refuses with STALE_BROKER_EPOCH.
+ */
+export const reportLogEnds = command(
+  parts,
+  { brokerId: z.int(), brokerEpoch: z.int(), logs: z.array(z.object(logEnd)).max(1_000) },
+  (tx, { brokerId, brokerEpoch, logs }) => {
+    if (tx.brokers.get(brokerId)?.brokerEpoch !== brokerEpoch)
+      return refuse('STALE_BROKER_EPOCH', {
+        message: `broker ${brokerId} is not registered with this epoch; it must register again`,
+      })
+    for (const log of logs) record(tx, { ...log, brokerId, brokerEpoch })
+    return undefined
+  },
+)
+
+function record(tx: Tx<typeof parts>, report: LogEnd): void {
+  const { topicId, partitionId } = report
+  const partition = tx.partitions.get([topicId, partitionId])
+  if (partition?.leaderEpoch !== report.leaderEpoch) return
+  const awaited = partition.replicas.filter(
+    (id) => replicaDirectory(partition, id) === OfflineDirectory.held && tx.brokers.get(id) !== undefined,
+  )
+  if (!awaited.includes(report.brokerId)) return
+  const key = `${topicId}-${partitionId}`
+  const known = [report, ...(tx.logEnds.get(key) ?? [])]
+  const reports = awaited.flatMap(
+    (id) =>
+      known.find(
+        ({ brokerId, brokerEpoch, leaderEpoch }) =>
+          brokerId === id &&
+          brokerEpoch === tx.brokers.get(id)!.brokerEpoch &&
+          leaderEpoch === partition.leaderEpoch,
+      ) ?? [],
+  )
+  tx.logEnds.set(key, reports)
+  if (reports.length === awaited.length && resume(tx, partition, reports)) tx.logEnds.delete(key)
+}
+
+/** @returns false if no broker with the newest log can lead yet */
+function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly LogEnd[]): boolean {
+  const newest = reports.reduce((best, report) => (compare(report, best) > 0 ? report : best))
+  const isr = reports
+    .filter((report) => compare(report, newest) === 0 && isActive(tx, report.brokerId))
+    .map(({ brokerId }) => brokerId)
+  if (isr.length === 0) return false
+  tx.partitions.set({
+    ...partition,
+    isr,
+    leader: isr[0]!,
+    leaderEpoch:
+      Math.max(partition.leaderEpoch, ...reports.map(({ lastEpoch }) => lastEpoch)) + skippedEpochs,
+    partitionEpoch: partition.partitionEpoch + 1,
+    leaderRecoveryState: 0,
+    directories: partition.replicas.map((id) =>
+      replicaDirectory(partition, id) === OfflineDirectory.damaged
+        ? OfflineDirectory.damaged
+        : directoryOf(tx, id),
+    ),
+  })
+  return true
+}
+
+/** Orders logs as Raft does. A log whose records were all deleted has no epoch, so only its offset counts. */
+function compare(a: LogEnd, b: LogEnd): number {
+  const byEpoch = a.lastEpoch < 0 || b.lastEpoch < 0 ? 0 : a.lastEpoch - b.lastEpoch
+  return byEpoch || a.endOffset - b.endOffset
+}
