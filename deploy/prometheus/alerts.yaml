@@ -50,6 +50,30 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The disk of {{ $labels.instance }} is full, so it stores no records. Free space or enlarge the volume.'
+      - alert: QuorateDiskFilling
+        expr: quorate_broker_disk_free_bytes{job="quorate"} / quorate_broker_disk_total_bytes{job="quorate"} < 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The disk of {{ $labels.instance }} is over 90% full. Lower the retention or enlarge the volume.'
+      - alert: QuorateFailedWrites
+        expr: increase(quorate_broker_failed_writes_total{job="quorate"}[10m]) > 0
+        for: 0s
+        labels: { severity: warning }
+        annotations:
+          summary: 'Writes have failed on {{ $labels.instance }} for lack of space. Free space or enlarge the volume.'
+      - alert: QuorateDamagedReplicas
+        expr: quorate_broker_damaged_replicas{job="quorate"} > 0
+        for: 0s
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has {{ $value }} damaged replicas. Check its disk. If a partition stays offline, run quorate salvage.'
+      - alert: QuorateKeptLogs
+        expr: quorate_broker_kept_logs{job="quorate"} > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} keeps {{ $value }} logs that no replica uses. Adopt or remove them with quorate kept-logs.'
       - alert: QuorateProduceFailures
         expr: rate(kafka_server_brokertopicmetrics_failedproducerequests_total{job="quorate"}[2m]) > 0
         for: 5m

@@ -16,6 +16,7 @@ export type {
 } from './delta-applier/publisher.ts'
 export { BrokerError } from './errors.ts'
 export type { BrokerErrorCode } from './errors.ts'
+export { storageApis } from './failures/storage-apis.ts'
 export type { BrokerStateName } from './lifecycle/lifecycle.ts'
 export { memoryBudget } from './memory/memory-budget.ts'
 export type { MemoryBudget } from './memory/memory-budget.ts'

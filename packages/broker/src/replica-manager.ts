@@ -206,8 +206,11 @@ export class ReplicaManager {
 
   #health(): ReplicasHealth {
     let underMinIsrPartitions = 0
-    for (const replica of this.#set.values())
-      if (replica.leader?.isUnderMinIsr(replica.config.minInsyncReplicas)) underMinIsrPartitions++
+    for (const replica of this.#set.values()) {
+      const { leader, partition } = replica
+      const isIncomplete = partition.isr.length < partition.replicas.length
+      if (isIncomplete && leader?.isUnderMinIsr(replica.config.minInsyncReplicas)) underMinIsrPartitions++
+    }
     const { aside, disk, held, repairs } = this.failures
     return {
       underMinIsrPartitions,
@@ -216,8 +219,8 @@ export class ReplicaManager {
       damagedReplicas: repairs.replicas.size,
       heldReplicas: held.size,
       keptLogs: aside.kept().length,
-      totalBytes: disk.space?.totalBytes,
-      freeBytes: disk.space?.freeBytes,
+      ...(disk.space?.totalBytes !== undefined && { totalBytes: disk.space.totalBytes }),
+      ...(disk.space && { freeBytes: disk.space.freeBytes }),
     }
   }
 

@@ -41,7 +41,18 @@ t.test(
   async (t) => {
     const storage = memoryPartitionStorage()
     const claim = (incarnationId: string, registeredIncarnationId?: string): Promise<boolean> =>
-      claimStorage(storage, { clusterId: 'shop', brokerId: 1, incarnationId, registeredIncarnationId, isFirst: true, isRestored: false }, async () => true)
+      claimStorage(
+        storage,
+        {
+          clusterId: 'shop',
+          brokerId: 1,
+          incarnationId,
+          registeredIncarnationId,
+          isFirst: true,
+          isRestored: false,
+        },
+        async () => true,
+      )
     t.same([await claim('a'), await claim('b', 'a')], [false, true])
     const { checkpoint } = await storage.open('owner')
     t.same(checkpoint, fixture('owner', checkpoint!))

@@ -24,7 +24,7 @@ export async function keepUnknownLogs(
     (a, b) => Number(a.kind === undefined) - Number(b.kind === undefined),
   ))
     await aside.setAside(name, key, 'kept')
-  return aside.canRename || unknown.length === 0
+  return aside.canRename || aside.kept().length === 0
 }
 
 /** Implements `Replicas.keptLogs`. */

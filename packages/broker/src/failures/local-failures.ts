@@ -15,7 +15,7 @@ import { wantedDirectory } from './wanted-directory.ts'
 export interface LocalFailuresOptions {
   readonly brokerId: number
   readonly brokerEpoch: () => number | undefined
-  readonly store: Pick<ControllerChannel, 'execute'>
+  readonly store: Pick<ControllerChannel, 'execute' | 'image'>
   readonly storage: PartitionStorage
   readonly replicas: () => { get(key: string): Replica | undefined; values(): Iterable<Replica> }
   /** Reports the directories that {@link LocalFailures.wanted} asks for. */
@@ -44,7 +44,8 @@ export class LocalFailures implements OfflineReplicas {
     this.aside = new SetAsideLogs(options.storage)
     this.disk = new DiskSpace({ ...options, onChange })
     this.held = new HeldPartitions(options)
-    this.repairs = new Repairs({ ...options, aside: this.aside, onChange })
+    const isRegistered = (id: number): boolean => options.store.image.brokers.get(id) !== undefined
+    this.repairs = new Repairs({ ...options, aside: this.aside, isRegistered, onChange })
   }
 
   *candidates(): ReturnType<OfflineReplicas['candidates']> {

@@ -22,6 +22,7 @@ export function nextStep(
   { isCopying, mayBeSalvaged, suspectEpoch }: Repair,
   partition: Partition,
   brokerId: number,
+  isRegistered: (brokerId: number) => boolean,
 ): 'copy' | 'finish' | 'verify' | undefined {
   const { isr, leader, leaderEpoch, directories } = partition
   if (isCopying && isr.includes(brokerId)) return 'finish'
@@ -31,7 +32,9 @@ export function nextStep(
   if (leader >= 0)
     return !isCopying && !isr.includes(brokerId) && leaderEpoch > suspectEpoch ? 'copy' : undefined
   const isUndecided = directories.includes(OfflineDirectory.held)
-  return mayBeSalvaged && !isUndecided && !hasOtherCopy(partition, brokerId) ? 'verify' : undefined
+  return mayBeSalvaged && !isUndecided && !hasOtherCopy(partition, brokerId, isRegistered)
+    ? 'verify'
+    : undefined
 }
 
 /**
@@ -45,9 +48,13 @@ export function mustReport(repair: Repair, partition: Partition, brokerId: numbe
   return isr.includes(brokerId) || leaderEpoch <= repair.suspectEpoch
 }
 
-/** Whether another replica is known to have every committed record. */
-export function hasOtherCopy(partition: Partition, brokerId: number): boolean {
+/** Whether a replica on another registered broker is known to have every committed record. */
+export function hasOtherCopy(
+  partition: Partition,
+  brokerId: number,
+  isRegistered: (brokerId: number) => boolean,
+): boolean {
   return [...partition.isr, ...partition.eligibleLeaderReplicas].some(
-    (id) => id !== brokerId && directoryOf(partition, id) !== OfflineDirectory.damaged,
+    (id) => id !== brokerId && isRegistered(id) && directoryOf(partition, id) !== OfflineDirectory.damaged,
   )
 }

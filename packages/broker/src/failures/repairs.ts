@@ -10,6 +10,7 @@ import type { SetAsideLogs } from './set-aside-logs.ts'
 /** What the repairs of one broker work with. */
 export interface RepairsOptions {
   readonly brokerId: number
+  readonly isRegistered: (brokerId: number) => boolean
   readonly storage: PartitionStorage
   readonly aside: SetAsideLogs
   readonly logger: Logger
@@ -61,13 +62,15 @@ export class Repairs {
 
   /** Takes the next step of a replica's repair, if its metadata allows one. */
   advance(replica: Replica): void {
-    const { brokerId, onChange, onFailure } = this.#options
+    const { brokerId, isRegistered, onChange, onFailure } = this.#options
     const { key, repair, partition } = replica
     if (repair === undefined || !replica.isAssigned) return
     const isUncertain =
-      partition.leader < 0 ? !hasOtherCopy(partition, brokerId) : partition.leaderRecoveryState !== 0
+      partition.leader < 0
+        ? !hasOtherCopy(partition, brokerId, isRegistered)
+        : partition.leaderRecoveryState !== 0
     if (isUncertain && !repair.wasLastCopy) this.#reportLastCopy(replica, repair)
-    const step = this.#steps.has(replica) ? undefined : nextStep(repair, partition, brokerId)
+    const step = this.#steps.has(replica) ? undefined : nextStep(repair, partition, brokerId, isRegistered)
     if (step === undefined || (step === 'copy' && !repair.isSetAside && !this.#canSetAside(replica))) return
     const taken = this.#take(step, replica, repair).then(
       () => {
@@ -136,7 +139,10 @@ export class Repairs {
       if (replica.repair !== repair) return
       if (repair.wasLastCopy || (await this.#inspect(name, (copy) => outlasts(copy, replica)))) {
         await aside.setAside(name, key, 'kept')
-        logger.warn({ partition }, 'keeping a damaged log that may hold lost records; see quorate kept-logs list')
+        logger.warn(
+          { partition },
+          'keeping a damaged log that may hold lost records; see quorate kept-logs list',
+        )
       } else await aside.delete(name)
     }
     if (replica.repair !== repair) return

@@ -133,9 +133,9 @@ export interface ReplicasHealth {
   readonly heldReplicas: number
   /** The number of {@link KeptLogs}. */
   readonly keptLogs: number
-  /** The size of the disk and its free space, about a second ago; `undefined` if the storage does not report it. */
-  readonly totalBytes: number | undefined
-  readonly freeBytes: number | undefined
+  /** The size of the disk and its free space, about a second ago; absent if the storage does not report them. */
+  readonly totalBytes?: number | undefined
+  readonly freeBytes?: number | undefined
 }
 
 /**

@@ -1,4 +1,5 @@
 import { handle, type HandledApi, type NeedsOf } from '@quorate/transport'
+import { storageHandlers, storageNeeds } from '../failures/storage-apis.ts'
 import { fetchRejected, type FetchSessions } from './fetch-sessions.ts'
 import { replicaFetchApi } from './replica-fetch-api.ts'
 
@@ -6,7 +7,7 @@ import { replicaFetchApi } from './replica-fetch-api.ts'
 export const fetchSessions: unique symbol = Symbol('fetchSessions')
 
 /**
- * The RPC handlers with which a broker serves its followers. Pass them to `serveRpc`, or as `handlers` to `openStore`.
+ * The RPC handlers with which a broker serves its followers and the `storageApis`. Pass them to `serveRpc`, or as `handlers` to `openStore`.
  *
  * @param broker - returns what `openBroker` returned, or `undefined` until then: the listener is usually opened first
  */
@@ -17,13 +18,15 @@ export function replicationHandlers(broker: () => { readonly id: number } | unde
       if (sessions === undefined) throw fetchRejected('no broker with storage is running at this address')
       return sessions.fetch(request)
     }),
+    ...storageHandlers(broker),
   ]
 }
 
-/** The permissions that {@link replicationHandlers} require, by API key: `clusterAction` on the cluster. */
+/** The permissions that {@link replicationHandlers} require, by API key: `clusterAction` on the cluster to fetch, `describe` to inspect the storage, and `alter` to change it. */
 export const replicationNeeds: ReadonlyMap<number, NeedsOf> = new Map([
   [
     replicaFetchApi.key,
     () => [{ operation: 'clusterAction', resourceType: 'cluster', resourceName: 'kafka-cluster' }],
   ],
+  ...storageNeeds,
 ])

@@ -69,7 +69,8 @@ export class Throttle {
   }
 
   #resume(): void {
-    const due = new Map(this.#pay() === 0 ? this.#waiting.entries().take(1) : [])
+    const [first] = this.#waiting
+    const due = new Map(this.#pay() === 0 && first !== undefined ? [first] : [])
     if (this.#paidMs - this.#checkedMs >= longestWaitMs) {
       this.#checkedMs = this.#paidMs
       for (const [key, throttled] of this.#waiting) if (!throttled.isThrottled()) due.set(key, throttled)

@@ -1,4 +1,5 @@
 import { errorCode } from '@quorate/base'
+import { type ReplicasHealth, storageApis } from '@quorate/broker'
 import type { ControllerImage } from '@quorate/controller'
 import type { Api, RpcClient } from '@quorate/transport'
 import { ConsoleError } from '../errors.ts'
@@ -60,6 +61,17 @@ export class BrokerLink {
       }
     }
     return (await Promise.all(Array.from(brokerIds, ask))).flat()
+  }
+
+  /** The health of a broker's storage; `undefined` if it has none or does not respond, which other parts of a page show. */
+  async health(brokerId: number): Promise<ReplicasHealth | undefined> {
+    try {
+      const health = await (await this.#clientOf(brokerId)).request(storageApis.health, {}, { timeoutMs })
+      return health.brokerId === brokerId ? health : undefined
+    } catch (error) {
+      if (errorCode(error) === undefined) throw error
+      return undefined
+    }
   }
 
   async close(): Promise<void> {

@@ -1,3 +1,4 @@
+import type { ReplicasHealth } from '@quorate/broker'
 import type { ControllerImage } from '@quorate/controller'
 import { z } from 'zod'
 import type { NodeSample } from '../metadata/quorum-sampler.ts'
@@ -11,7 +12,7 @@ const maxLagMs = 5_000
 export const cluster = view({
   query: z.strictObject({}),
   needs: () => [onCluster('describe')],
-  async read(_, { store, quorum }): Promise<ClusterPage> {
+  async read(_, { store, quorum, brokers }): Promise<ClusterPage> {
     const sampled = await quorum.current()
     const { image, offset } = store
     const { term, members } = store.members.view()
@@ -31,7 +32,11 @@ export const cluster = view({
       underReplicated: rows.underReplicated.total,
       nodes,
     }
-    return { ...summary, problems: problemsOf(summary), lag: quorum.history() }
+    const asked = nodes.filter(({ roles, status }) => roles.includes('broker') && status === 'up')
+    const storage = await Promise.all(
+      asked.map(async ({ id }) => storageProblems(id, await brokers.health(id))),
+    )
+    return { ...summary, problems: [...problemsOf(summary), ...storage.flat()], lag: quorum.history() }
   },
 })
 
@@ -61,6 +66,35 @@ function nodeRow(
     lagOffsets: sample?.lagOffsets ?? null,
     lagMs: sample?.lagMs ?? null,
   }
+}
+
+function storageProblems(id: number, health: ReplicasHealth | undefined): Problem[] {
+  if (health === undefined) return []
+  const { isDiskFull, failedWrites, underMinIsrPartitions, damagedReplicas, heldReplicas, keptLogs } = health
+  const counted = (count: number, noun: string): string =>
+    `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`
+  const all: readonly (readonly [boolean, Problem['severity'], string])[] = [
+    [isDiskFull, 'critical', `has a full disk. ${counted(failedWrites, 'write')} failed.`],
+    [
+      underMinIsrPartitions > 0,
+      'critical',
+      `leads ${counted(underMinIsrPartitions, 'partition')} under the minimum ISR.`,
+    ],
+    [damagedReplicas > 0, 'warning', `has ${counted(damagedReplicas, 'damaged replica')}.`],
+    [
+      heldReplicas > 0,
+      'warning',
+      `holds ${counted(heldReplicas, 'replica')} until the other brokers have started after a restore.`,
+    ],
+    [
+      keptLogs > 0,
+      'warning',
+      `keeps ${counted(keptLogs, 'log')} that no replica uses. Run quorate kept-logs list.`,
+    ],
+  ]
+  return all.flatMap(([applies, severity, text]) =>
+    applies ? [{ severity, text: `Broker ${id} ${text}` }] : [],
+  )
 }
 
 function problemsOf(page: Omit<ClusterPage, 'lag' | 'problems'>): Problem[] {

@@ -1,5 +1,11 @@
 import { afterOthers } from '@quorate/base'
-import { type Controller, type Partition, topicNamed, topicNameFault } from '@quorate/controller'
+import {
+  type Controller,
+  OfflineDirectory,
+  type Partition,
+  topicNamed,
+  topicNameFault,
+} from '@quorate/controller'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import { type KafkaRequest, zeroUuid } from '@quorate/kafka-protocol/codec'
 import { DescribeCluster, DescribeTopicPartitions, Metadata } from '@quorate/kafka-protocol/messages'
@@ -115,6 +121,8 @@ function byId(image: Image<Controller>, topicId: string, { access }: Call): Look
   return denied === undefined ? topic : { name: null, topicId, ...denied }
 }
 
+const offlineDirectories: ReadonlySet<string | undefined> = new Set(Object.values(OfflineDirectory))
+
 function describePartition(partition: Partition, live: ReadonlyMap<number, BrokerAddress>) {
   const hasLeader = live.has(partition.leader)
   return {
@@ -124,7 +132,9 @@ function describePartition(partition: Partition, live: ReadonlyMap<number, Broke
     leaderEpoch: partition.leaderEpoch,
     replicaNodes: partition.replicas,
     isrNodes: partition.isr,
-    offlineReplicas: partition.replicas.filter((id) => !live.has(id)),
+    offlineReplicas: partition.replicas.filter(
+      (id, index) => !live.has(id) || offlineDirectories.has(partition.directories[index]),
+    ),
     eligibleLeaderReplicas: partition.eligibleLeaderReplicas,
     lastKnownElr: partition.lastKnownElr,
   }

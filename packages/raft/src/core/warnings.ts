@@ -85,7 +85,12 @@ export function warnOfRefusal(replica: Replica, peer: NodeId, { error, quorumId 
   const isOther = replica.quorumId !== undefined && replica.quorumId !== quorumId
   if (error === 'INCONSISTENT_QUORUM_ID' && isOther) {
     const what = `node ${peer} belongs to quorum ${quorumId} and this node to quorum ${replica.quorumId}`
-    warn(replica, error, peer, `${what}: neither follows the other, and nothing is truncated`)
+    warn(
+      replica,
+      error,
+      peer,
+      `${what}: neither follows the other, and nothing is truncated; after a restore, follow the backup guide for the other nodes`,
+    )
   }
 }
 

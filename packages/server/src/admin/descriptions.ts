@@ -26,6 +26,24 @@ const broker = z.strictObject({
   leads: z.int(),
   replicas: z.int(),
   inSync: z.int(),
+  /** As the broker reports it. Absent if it is fenced, has no storage, or runs c3848d5. */
+  storage: z
+    .strictObject({
+      isDiskFull: z.boolean(),
+      /** Writes that were refused for lack of space since the broker started. */
+      failedWrites: z.int(),
+      damagedReplicas: z.int(),
+      /** Replicas that wait for the others of their partition after a restore. */
+      heldReplicas: z.int(),
+      keptLogs: z.int(),
+      /** Among the partitions that it leads. */
+      underMinIsrPartitions: z.int(),
+      totalBytes: z.number().optional(),
+      freeBytes: z.number().optional(),
+    })
+    .optional(),
+  /** Why `storage` is absent, if the request to the broker failed. */
+  storageFailure: z.string().optional(),
   /** @deprecated Use `endPoints`. */
   endpoints: z.array(z.strictObject({ name: z.string(), host: z.string(), port: z.int() })),
   /** @deprecated Use `fenced` and `inControlledShutdown`. */

@@ -7,6 +7,8 @@ import { dumpOutput } from './dump.ts'
 import { electionsOutput } from './elect-leaders.ts'
 import { featuresOutput } from './features.ts'
 import { groupsOutput } from './groups/output.ts'
+import { adoptedOutput } from './kept-logs/adopt.ts'
+import { keptLogsOutput } from './kept-logs/kept-logs.ts'
 import { producersOutput } from './producers.ts'
 import { quorumMembersOutput } from './quorum.ts'
 import { quotasOutput } from './quotas.ts'
@@ -35,6 +37,9 @@ export const commandOutputs = {
   'features upgrade': featuresOutput,
   'groups describe': groupsOutput,
   'groups list': groupsOutput,
+  'kept-logs adopt': adoptedOutput,
+  'kept-logs list': keptLogsOutput,
+  'kept-logs remove': keptLogsOutput,
   producers: producersOutput,
   'quorum add-voter': quorumMembersOutput,
   'quorum remove-voter': quorumMembersOutput,

@@ -7,6 +7,7 @@ import { pages } from '../client/pages.ts'
 import type { Controllers } from './controllers.ts'
 import { refusalFields, refusalOf } from './outcome.ts'
 import { type Assignment, isMoving, partitionsOfTopics } from './partitions.ts'
+import { throttleMoves } from './reassign-throttles.ts'
 import type { WantedReplicas } from './reassignment-file.ts'
 import type { Waiting } from './waiting.ts'
 
@@ -64,10 +65,13 @@ export async function listReassignments({ read }: Controllers): Promise<Reassign
  * Starts reassignments. The old replicas stay until the new ones have caught up.
  *
  * If any entry is invalid, nothing is started and only the invalid entries are returned.
+ *
+ * @param options.throttle - bytes per second for each broker of these reassignments, and of those in progress
  */
 export async function startReassignment(
   controllers: Controllers,
   wanted: readonly WantedReplicas[],
+  { throttle }: { readonly throttle?: number | undefined } = {},
 ): Promise<Reassigned> {
   const before = await partitionsOf(controllers, wanted)
   const registered = new Set(
@@ -87,6 +91,20 @@ export async function startReassignment(
       : refusal('INVALID_REPLICA_ASSIGNMENT', `broker ${unknown} is not registered`)
   })
   if (refused.length > 0) return { previous: { version: 1, partitions: [] }, partitions: refused }
+  if (throttle !== undefined) {
+    const without = (ids: readonly number[], others: readonly number[]): number[] =>
+      ids.filter((id) => !others.includes(id))
+    const begun = (await listReassignments(controllers)).map(({ replicas, adding, removing, ...name }) => ({
+      ...name,
+      from: without(replicas, adding),
+      to: without(replicas, removing),
+    }))
+    const added = wanted.map(({ topic, partition, replicas: to }) => {
+      const { replicas, addingReplicas } = before.get(nameOf(topic, partition))!
+      return { topic, partition, from: without(replicas, addingReplicas), to }
+    })
+    await throttleMoves(controllers, [...begun, ...added], throttle)
+  }
   return alter(controllers, wanted, before)
 }
 

@@ -1,7 +1,6 @@
 import { raceSignal, systemClock } from '@quorate/base'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { Terminal } from './terminal.ts'
-import type { ClusterClient } from '../client/pages.ts'
 import {
   type ConnectedCluster,
   type ConnectionOptions,
@@ -56,7 +55,7 @@ export interface ResultView<Result> {
  */
 export function requestAction<Result>(
   terminal: Terminal,
-  ask: (client: ClusterClient, ...given: never[]) => Promise<Result>,
+  ask: (client: ConnectedCluster, ...given: never[]) => Promise<Result>,
   { view, check, warnings, outcomes = (result) => [result].flat() as readonly Outcome[] }: ResultView<Result>,
 ): (...given: readonly unknown[]) => Promise<void> {
   return (...everything) => {

@@ -50,6 +50,9 @@ export const examples: Readonly<Record<string, string>> = {
   shell: 'quorate shell --path data ls /topics',
   backup: 'quorate backup metadata.backup --bootstrap localhost:9093',
   restore: 'quorate restore metadata.backup --config node.yaml',
+  'kept-logs list': 'quorate kept-logs list --bootstrap localhost:9093',
+  'kept-logs adopt': 'quorate kept-logs adopt --metadata data.old --bootstrap localhost:9093',
+  'kept-logs remove': 'quorate kept-logs remove K0nhSs5RSLy39-FQstbAow --bootstrap localhost:9093',
   completion: 'quorate completion bash',
 }
 

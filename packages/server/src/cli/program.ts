@@ -8,6 +8,7 @@ import { addClusterCommands } from './commands/cluster.ts'
 import { addDevCommand } from './commands/dev.ts'
 import { addGroupCommands } from './commands/groups.ts'
 import { addInspectCommands } from './commands/inspect.ts'
+import { addKeptLogCommands } from './commands/kept-logs.ts'
 import { addNodeCommands } from './commands/node.ts'
 import { addReassignCommands } from './commands/reassign.ts'
 import { addSettingCommands } from './commands/settings.ts'
@@ -75,6 +76,7 @@ export function buildProgram(terminal: Terminal): Command {
   addReassignCommands(program, terminal)
   addStoredCommands(program, terminal)
   addBackupCommands(program, terminal)
+  addKeptLogCommands(program, terminal)
   program
     .command('completion')
     .description('print a shell completion script')

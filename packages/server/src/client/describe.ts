@@ -1,4 +1,6 @@
 import type { NodeView } from '@quorate/store'
+import { storageOf } from './broker-storage.ts'
+import type { ClusterAccess } from './cluster-access.ts'
 import { type Answer, type ClusterClient, pages } from './pages.ts'
 
 type Seen = Answer<'describeCluster'>
@@ -7,7 +9,7 @@ type Seen = Answer<'describeCluster'>
 export type BrokerDescription = Seen['brokers'][number] & {
   readonly replicas: number
   readonly inSync: number
-}
+} & Awaited<ReturnType<typeof storageOf>>
 
 /** The brokers and totals of a cluster, from one node's image. */
 export interface ClusterDescription extends Omit<Seen, 'brokers'> {
@@ -41,6 +43,15 @@ export async function describeCluster(client: ClusterClient): Promise<ClusterDes
     ...(counts.get(broker.brokerId) ?? { replicas: 0, inSync: 0 }),
   }))
   return { ...cluster, brokers, underReplicated }
+}
+
+/** Adds what the brokers report about their storage. */
+export async function withStorage(
+  cluster: ClusterDescription,
+  access: ClusterAccess,
+): Promise<ClusterDescription> {
+  const brokers = cluster.brokers.map(async (broker) => ({ ...broker, ...(await storageOf(access, broker)) }))
+  return { ...cluster, brokers: await Promise.all(brokers) }
 }
 
 /**

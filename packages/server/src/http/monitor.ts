@@ -101,6 +101,7 @@ function probe(isOk: boolean): Reply {
 }
 
 function isServing({ broker, signal, store }: WatchedNode): boolean {
+  if (broker?.replicas?.health().isDiskFull === true) return false
   return !signal.aborted && (broker?.serving ?? store.members.view().leaderId !== undefined)
 }
 

@@ -54,7 +54,10 @@ export function registerNodeMetrics(registry: Registry, node: MeasuredNode): voi
       () => broker.partitions.size,
     )
   }
-  if (broker?.replicas !== undefined) addReplicaGauges(gauge, broker.replicas)
+  if (broker?.replicas !== undefined) {
+    addReplicaGauges(gauge, broker.replicas)
+    registry.registerMetric(failedWrites(broker.replicas))
+  }
   if (node.kafka !== undefined) registerTrafficMetrics(registry, node.kafka.traffic)
   registry.registerMetric(replicaLag(node))
   // prom-client's default metrics start observers that cannot be stopped when an embedded node closes.
@@ -68,9 +71,21 @@ function addReplicaGauges(gauge: AddGauge, replicas: Replicas): void {
     'Led partitions whose ISR is smaller than min.insync.replicas',
     () => replicas.health().underMinIsrPartitions,
   )
-  gauge('quorate_broker_disk_full', '1 from a write that failed for lack of space until one succeeds', () =>
+  gauge('quorate_broker_disk_full', '1 while the partition storage refuses appends for lack of space', () =>
     Number(replicas.health().isDiskFull),
   )
+  for (const [name, help, key] of [
+    [
+      'damaged_replicas',
+      'Replicas that are damaged, or whose new copy is not in the ISR yet',
+      'damagedReplicas',
+    ],
+    ['held_replicas', 'Replicas that wait for the others of their partition after a restore', 'heldReplicas'],
+    ['kept_logs', 'Logs that no replica uses, and that only the operator may delete', 'keptLogs'],
+    ['disk_total_bytes', 'Size of the disk of the partition storage; NaN if it is unknown', 'totalBytes'],
+    ['disk_free_bytes', 'Free space on that disk; NaN if it is unknown', 'freeBytes'],
+  ] as const)
+    gauge(`quorate_broker_${name}`, help, () => replicas.health()[key] ?? NaN)
   gauge(
     'quorate_broker_memory_budget_bytes',
     'Memory budget for requests, reads and responses',
@@ -115,6 +130,18 @@ function replicaLag({ store }: MeasuredNode): Gauge {
       // A node with a replaced disk is briefly listed twice. The larger lag is set last.
       const members = store.members.view().members.toSorted((a, b) => (a.lag ?? 0) - (b.lag ?? 0))
       for (const { id, lag } of members) if (lag !== undefined) this.set({ node_id: id }, lag)
+    },
+  })
+}
+
+function failedWrites(replicas: Replicas): Counter {
+  return new Counter({
+    name: 'quorate_broker_failed_writes_total',
+    help: 'Writes to the partition storage that were refused for lack of space',
+    registers: [],
+    collect() {
+      this.reset()
+      this.inc(replicas.health().failedWrites)
     },
   })
 }

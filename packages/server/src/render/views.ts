@@ -1,4 +1,5 @@
-import type { ClusterDescription, QuorumDescription } from '../client/describe.ts'
+import { OfflineDirectory } from '@quorate/controller'
+import type { BrokerDescription, ClusterDescription, QuorumDescription } from '../client/describe.ts'
 import type { PartitionDescription, TopicDescription } from '../client/pages.ts'
 import type { Column } from './growing-table.ts'
 import { renderPairs, renderTable } from './table.ts'
@@ -16,7 +17,40 @@ export function clusterView(cluster: ClusterDescription, quorum: QuorumDescripti
     ['partitions', cluster.partitions],
     ['leaderless', cluster.leaderless],
     ['under-replicated', cluster.underReplicated],
+    ...storageRows(cluster.brokers),
   ])
+}
+
+const storageCounts = [
+  ['under minimum ISR', 'underMinIsrPartitions'],
+  ['damaged replicas', 'damagedReplicas'],
+  ['held replicas', 'heldReplicas'],
+  ['failed writes', 'failedWrites'],
+  ['kept logs', 'keptLogs'],
+] as const
+
+/** The problems that brokers report, and which brokers do. A healthy cluster has no such rows. */
+function storageRows(brokers: readonly BrokerDescription[]): [string, string][] {
+  const row = (title: string, of: (broker: BrokerDescription) => number): [string, string][] => {
+    const affected = brokers.filter((broker) => of(broker) > 0)
+    const total = affected.reduce((sum, broker) => sum + of(broker), 0)
+    const where = `${affected.length === 1 ? 'broker' : 'brokers'} ${affected.map(({ brokerId }) => brokerId).join(', ')}`
+    return total === 0 ? [] : [[title, `${total} (${where})`]]
+  }
+  return [
+    ...row('full disks', ({ storage }) => Number(storage?.isDiskFull === true)),
+    ...storageCounts.flatMap(([title, key]) => row(title, ({ storage }) => storage?.[key] ?? 0)),
+    ...row('storage not reported', ({ storageFailure }) => Number(storageFailure !== undefined)),
+  ]
+}
+
+function storageText({ storage, storageFailure }: BrokerDescription): string {
+  if (storage === undefined) return storageFailure === undefined ? '' : `unknown (${storageFailure})`
+  const free = storage.freeBytes === undefined ? [] : [`${(storage.freeBytes / 2 ** 30).toFixed(1)} GiB free`]
+  const counts = storageCounts.flatMap(([title, key]) =>
+    storage[key] > 0 ? [`${title}: ${storage[key]}`] : [],
+  )
+  return [...(storage.isDiskFull ? ['disk full'] : []), ...free, ...counts].join(', ')
 }
 
 function activeController({ leaderFailure, leaderId }: QuorumDescription): string | number {
@@ -95,6 +129,7 @@ export function brokersView({ brokers }: ClusterDescription): string {
     broker.replicas,
     broker.leads,
     broker.inSync,
+    storageText(broker),
   ])
   return renderTable(
     [
@@ -106,6 +141,7 @@ export function brokersView({ brokers }: ClusterDescription): string {
       { title: 'replicas', align: 'right' },
       { title: 'leads', align: 'right' },
       { title: 'in sync', align: 'right' },
+      { title: 'storage' },
     ],
     rows,
   )
@@ -145,6 +181,12 @@ export const topicsView: RowView<TopicDescription> = {
   ],
 }
 
+const offlineReasons: ReadonlyMap<string, string> = new Map([
+  [OfflineDirectory.damaged, 'damaged'],
+  [OfflineDirectory.diskFull, 'disk full'],
+  [OfflineDirectory.held, 'held'],
+])
+
 /** One line a partition. */
 export const partitionsView: RowView<PartitionDescription> = {
   columns: [
@@ -155,8 +197,9 @@ export const partitionsView: RowView<PartitionDescription> = {
     { title: 'partition epoch', align: 'right' },
     { title: 'replicas' },
     { title: 'in sync' },
+    { title: 'offline' },
   ],
-  row: ({ topic, partitionId, leader, leaderEpoch, partitionEpoch, replicas, isr }) => [
+  row: ({ topic, partitionId, leader, leaderEpoch, partitionEpoch, replicas, isr, directories }) => [
     topic,
     partitionId,
     leader < 0 ? 'none' : leader,
@@ -164,6 +207,9 @@ export const partitionsView: RowView<PartitionDescription> = {
     partitionEpoch,
     replicas.join(' '),
     isr.join(' '),
+    directories
+      .flatMap((id, at) => (offlineReasons.has(id) ? [`${replicas[at]} (${offlineReasons.get(id)})`] : []))
+      .join(' '),
   ],
 }
 

@@ -31,10 +31,7 @@ t.test('commands warn of accepted settings without effect, and still succeed', a
       'configs set topic files max.message.bytes=15728640 --json',
       /^warning: max.message.bytes has no effect above 8388608/,
     ],
-    [
-      'configs set topic files leader.replication.throttled.replicas=* --dry-run',
-      /replication is not throttled/,
-    ],
+    ['configs set topic files leader.replication.throttled.replicas=* --dry-run', /^$/],
     ['configs set cluster log.retention.hours=1 max.connections=500', /^$/],
     [
       'configs set cluster log.retention.huors=1',

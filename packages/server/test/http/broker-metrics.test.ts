@@ -4,6 +4,7 @@ import { openPartitionStorage } from '@quorate/broker'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { openNode } from '../../src/node/open-node.ts'
+import { run } from '../cli/quorate.ts'
 import { batchOf, fetchValues, produce } from '../kafka/support/requests.ts'
 import { wireClient } from '../kafka/support/wire-client.ts'
 import { get } from './support.ts'
@@ -67,6 +68,12 @@ t.test('metrics show that writes fail, and keep the names of release c3848d5', a
   freeBytes = 0
   await until(async () => (await produce(client, 'orders', batchOf(['a']))).error === 'KAFKA_STORAGE_ERROR')
   t.same(await health(), [1, 2, 1])
+  t.equal(await valueOf('quorate_broker_failed_writes_total'), 1)
+  t.equal((await get(`http://${node.httpAddress}/readyz`)).status, 503)
+  const page = (await get(`http://${node.httpAddress}/api/cluster`)).body
+  t.match(page, /Broker 1 has a full disk\. 1 write failed.*leads 1 partition under the minimum ISR/)
+  const { stdout } = await run(['describe', '--bootstrap', node.address])
+  t.match(stdout, /full disks +1 \(broker 1\)\nunder minimum ISR +1 \(broker 1\)\nfailed writes +1 /)
   freeBytes = 2 ** 40
 
   const raft = [

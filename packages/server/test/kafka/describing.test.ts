@@ -104,7 +104,7 @@ t.test('a broker logs the settings without effect that a client sets', async (t)
   t.same(warnings, [])
   await set(topic, 'max.message.bytes', '15728640')
   await set(broker, 'log.retention.ms', '1')
-  await set(broker, 'leader.replication.throttled.rate', '1')
+  await set(broker, 'no.such.config', '1')
   await client.request(api.AlterConfigs, {
     resources: [{ ...topic, configs: [{ name: 'flush.ms', value: '1' }] }],
   })

@@ -1,5 +1,6 @@
 import { errorCode } from '@quorate/base'
-import { describeCluster, describeQuorum } from '../../client/describe.ts'
+import type { ConnectedCluster } from '../../admin/controllers.ts'
+import { describeCluster, describeQuorum, withStorage } from '../../client/describe.ts'
 import { type ClusterClient, partitionPages, topicPages } from '../../client/pages.ts'
 import { brokerJson, clusterJson, quorumJson } from '../../../compat/program.ts'
 import { ServerError } from '../../errors.ts'
@@ -35,7 +36,7 @@ export interface DescribeCommand {
  */
 export async function describeCommand(
   command: DescribeCommand,
-  client: ClusterClient,
+  client: ConnectedCluster,
   terminal: Terminal,
 ): Promise<void> {
   const { what, names, json } = command
@@ -47,9 +48,10 @@ export async function describeCommand(
   const wanted = names.length === 0 ? undefined : names
   const show = (data: unknown, text: string): void =>
     terminal.print(json ? JSON.stringify(data, undefined, 2) : text)
+  const describeBrokers = async () => withStorage(await describeCluster(client), client.access)
   switch (what) {
     case 'cluster': {
-      const [cluster, quorum] = await Promise.all([describeCluster(client), describeQuorum(client)])
+      const [cluster, quorum] = await Promise.all([describeBrokers(), describeQuorum(client)])
       return show(clusterJson(cluster, quorum), clusterView(cluster, quorum))
     }
     case 'quorum': {
@@ -57,7 +59,7 @@ export async function describeCommand(
       return show(quorumJson(quorum), quorumView(quorum))
     }
     case 'brokers': {
-      const cluster = await describeCluster(client)
+      const cluster = await describeBrokers()
       return show(cluster.brokers.map(brokerJson), brokersView(cluster))
     }
     case 'topics':

@@ -12,12 +12,16 @@ import {
   startReassignment,
   waitForReassignment,
 } from '../../admin/reassign.ts'
+import type { Controllers } from '../../admin/controllers.ts'
+import { removeThrottles } from '../../admin/reassign-throttles.ts'
 import { readReassignment, type WantedReplicas } from '../../admin/reassignment-file.ts'
-import { clusterCommand, requestAction, waitingAt } from '../cluster-command.ts'
+import { clusterCommand, numberFrom, requestAction, waitingAt } from '../cluster-command.ts'
 
-/** Where Kafka's tool has the file. */
+/** The options that Kafka's tool has too. */
 interface FileOptions {
   readonly reassignmentJsonFile?: string
+  readonly throttle?: number
+  readonly preserveThrottles?: true
 }
 
 /** Adds the commands that give partitions other replicas. */
@@ -28,25 +32,33 @@ export function addReassignCommands(program: Command, terminal: Terminal): void 
     .action(requestAction(terminal, (client) => listReassignments(client), { view: reassignmentsTable }))
   withFile(clusterCommand(reassign.command('start')))
     .description('validate and start the reassignments in a file, and print a rollback plan')
+    .option(
+      '--throttle <bytes>',
+      'limit what each broker sends and fetches for them, in bytes per second',
+      numberFrom(1),
+    )
     .action(
       requestAction(
         terminal,
         async (client, file: string | undefined, options: FileOptions) =>
-          startReassignment(client, await wantedIn(file, options)),
+          startReassignment(client, await wantedIn(file, options), options),
         { view: reassignedView, outcomes: ({ partitions }) => partitions },
       ),
     )
-  withFile(clusterCommand(reassign.command('cancel')))
+  ending(withFile(clusterCommand(reassign.command('cancel'))))
     .description('cancel the reassignments in a file, or all, and restore the previous replicas')
     .action(
       requestAction(
         terminal,
-        async (client, file: string | undefined, options: FileOptions) =>
-          cancelReassignment(client, await fileIn(file, options)),
+        async (client, file: string | undefined, options: FileOptions) => {
+          const cancelled = await cancelReassignment(client, await fileIn(file, options))
+          await unthrottled(client, cancelled.partitions, options)
+          return cancelled
+        },
         { view: (result) => reassignedView(result, 'cancelled'), outcomes: ({ partitions }) => partitions },
       ),
     )
-  withFile(clusterCommand(reassign.command('verify')))
+  ending(withFile(clusterCommand(reassign.command('verify'))))
     .description(
       'show the state of the reassignments in a file; fail if one is neither complete nor in progress',
     )
@@ -54,20 +66,39 @@ export function addReassignCommands(program: Command, terminal: Terminal): void 
       requestAction(
         terminal,
         async (client, file: string | undefined, options: FileOptions) =>
-          reassignmentState(client, await wantedIn(file, options)),
+          unthrottled(client, await reassignmentState(client, await wantedIn(file, options)), options),
         { view: reassignmentStatesTable, check: failIfIncomplete },
       ),
     )
-  withFile(clusterCommand(reassign.command('wait')))
+  ending(withFile(clusterCommand(reassign.command('wait'))))
     .description('wait for the reassignments in a file, or all; fail unless every one completes')
     .action(
       requestAction(
         terminal,
         async (client, file: string | undefined, options: FileOptions) =>
-          waitForReassignment(client, await fileIn(file, options), waitingAt(terminal)),
+          unthrottled(
+            client,
+            await waitForReassignment(client, await fileIn(file, options), waitingAt(terminal)),
+            options,
+          ),
         { view: reassignmentStatesTable, check: failIfIncomplete },
       ),
     )
+}
+
+function ending(command: Command): Command {
+  return command.option('--preserve-throttles', 'keep the throttles of reassignments that have ended')
+}
+
+/** A forgotten throttle would slow down every later recovery of these replicas. @returns `partitions` */
+async function unthrottled<Partitions extends readonly { readonly topic: string }[]>(
+  client: Controllers,
+  partitions: Partitions,
+  { preserveThrottles }: FileOptions,
+): Promise<Partitions> {
+  const topics = partitions.map(({ topic }) => topic)
+  if (!preserveThrottles) await removeThrottles(client, topics, () => listReassignments(client))
+  return partitions
 }
 
 function withFile(command: Command): Command {

@@ -34,6 +34,9 @@ export async function recoverCommand(command: RecoverCommand, terminal: Terminal
   terminal.print('  lost: committed records that this node had not received')
   terminal.print('  never restart the other voters on their old directories: they could form a second quorum')
   terminal.print('  give them empty directories, formatted with quorate format --join')
+  terminal.print(
+    "  do the same for brokers, and move each one's old partitions directory into its new data directory",
+  )
 }
 
 function namesOf(voters: readonly Voter[]): string {

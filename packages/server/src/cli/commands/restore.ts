@@ -55,5 +55,8 @@ export async function restoreCommand(
     `restored cluster ${clusterId} from offset ${offset} to ${directory}; it resumes at offset ${resumedAt}`,
   )
   terminal.print(`  node ${id} is the only voter: start it with quorate start`)
-  terminal.print('  give every other node an empty data directory, made with quorate format --join')
+  terminal.print('  give every other node a new data directory, made with quorate format --join')
+  terminal.print(
+    "  to keep the messages, move each broker's old partitions directory into its new data directory",
+  )
 }
