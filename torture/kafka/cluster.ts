@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
-import { rm, writeFile } from 'node:fs/promises'
+import { open, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { freeAddress } from '@quorate/base/testing'
@@ -78,6 +78,8 @@ export interface ClusterOptions {
   readonly directory: string
   /** Brokers, with ids from 1. The first three are also controllers. */
   readonly nodes: number
+  /** Lets {@link ProcessCluster.setDiskFull} work. Only for Quorate. */
+  readonly canFillDisks?: boolean
   readonly properties?: Readonly<Record<string, number | string>>
 }
 
@@ -135,7 +137,14 @@ export class ProcessCluster implements AsyncDisposable {
     for (const id of ids) {
       const log = openSync(this.#path(id, 'log'), 'a')
       const command = this.#options.server.start(this.#path(id, 'properties'))
-      this.#processes.set(id, launch(command, { stdio: ['ignore', log, log] }))
+      const env = {
+        NODE_OPTIONS: `--import=${import.meta.resolve('./full-disk.ts')}`,
+        FULL_DISK_FLAG: this.#path(id, 'full'),
+      }
+      this.#processes.set(
+        id,
+        launch(command, { stdio: ['ignore', log, log], ...(this.#options.canFillDisks && { env }) }),
+      )
       closeSync(log)
     }
   }
@@ -157,6 +166,28 @@ export class ProcessCluster implements AsyncDisposable {
   async wipe(id: number): Promise<void> {
     await rm(this.#path(id, 'data'), { recursive: true })
     await outputOf([...this.#options.server.format(this.#path(id, 'properties')), '--join'])
+  }
+
+  setDiskFull(id: number, isFull: boolean): Promise<void> {
+    return isFull ? writeFile(this.#path(id, 'full'), '') : rm(this.#path(id, 'full'))
+  }
+
+  /** The names of the logs of a Quorate node. */
+  logs(id: number): Promise<string[]> {
+    return readdir(join(this.#path(id, 'data'), 'partitions'))
+  }
+
+  /** Inverts one bit in the first segment of a stopped Quorate node's log. `where` is between 0 and 1. @returns false if it is empty */
+  async damage(id: number, log: string, where: number): Promise<boolean> {
+    const directory = join(this.#path(id, 'data'), 'partitions', log)
+    const [segment] = (await readdir(directory)).filter((name) => name.endsWith('.log')).toSorted()
+    const size = segment === undefined ? 0 : (await stat(join(directory, segment))).size
+    if (size === 0) return false
+    await using file = await open(join(directory, segment!), 'r+')
+    const position = Math.floor(where * size)
+    const { buffer } = await file.read(Buffer.alloc(1), 0, 1, position)
+    await file.write(Buffer.of(buffer[0]! ^ 1), 0, 1, position)
+    return true
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * Kills, pauses and wipes brokers under Java producers and consumers. Needs Java 17 and Maven:
+ * Kills, pauses and wipes brokers, and fills and damages their disks, under Java producers and consumers. Needs Java 17 and Maven:
  *
  *     pnpm torture kafka [--seconds S] [--seed N] [--json]
  *

@@ -149,6 +149,7 @@ const recordReachNames = [
   'replicasReset',
   'rangesCompacted',
   'partitionDisksFull',
+  'replicasDamaged',
   'partitionDisksWiped',
 ] as const
 

@@ -17,7 +17,8 @@ export async function keepUnknownLogs(
 ): Promise<boolean> {
   const unknown = (await aside.load()).filter(
     ({ kind, topicId, partitionId }) =>
-      kind !== 'kept' && !isReplica(brokerId, image.partitions.get([topicId, partitionId])),
+      (kind === undefined || kind === 'damaged') &&
+      !isReplica(brokerId, image.partitions.get([topicId, partitionId])),
   )
   // The partition's own log comes last, because the newest kept log is the one that is adopted.
   for (const { name, key } of unknown.toSorted(

@@ -113,7 +113,10 @@ export class Repairs {
     )
   }
 
-  #take(step: 'copy' | 'finish' | 'verify', replica: Replica, repair: Repair): Promise<void> {
+  async #take(step: 'copy' | 'finish' | 'verify', replica: Replica, repair: Repair): Promise<void> {
+    const { aside } = this.#options
+    // The metadata has the damage by now.
+    for (const { name } of aside.of(replica.key, 'salvaged')) await aside.delete(name)
     if (step === 'copy') return this.#copy(replica, repair)
     return step === 'finish' ? this.#finish(replica, repair) : this.#verify(replica, repair)
   }

@@ -1,8 +1,11 @@
 import { partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
 
-/** A `damaged` copy is deleted when its replica is repaired or removed. A `kept` log is deleted only by the operator. */
-type Kind = 'damaged' | 'kept'
+/**
+ * A `damaged` copy is deleted when its replica is repaired or removed. A `kept` log is deleted only by the operator. A `salvaged` one
+ * is empty, and says that the partition's own log has lost records although it is readable.
+ */
+type Kind = 'damaged' | 'kept' | 'salvaged'
 
 /** What the name of a log says: `<topic id>-<partition>`, and `.<kind>-<number>` if it is set aside. */
 export interface LogName extends PartitionName {
@@ -16,7 +19,7 @@ export interface LogName extends PartitionName {
 /** @returns `undefined` if the log is not that of a partition */
 export function parseLogName(name: string): LogName | undefined {
   const [, topicId, partition, kind, number = 0] =
-    /^([^.]+)-(\d+)(?:\.(damaged|kept)-(\d+))?$/.exec(name) ?? []
+    /^([^.]+)-(\d+)(?:\.(damaged|kept|salvaged)-(\d+))?$/.exec(name) ?? []
   if (topicId === undefined) return undefined
   const partitionId = Number(partition)
   const key = partitionKey(topicId, partitionId)

@@ -83,7 +83,8 @@ export class ReplicaSet implements DeltaPublisher {
     const create = (partition: LocalPartition): void => {
       const replica = this.#replicaOf(partition)
       const isDamaged = directoryOf(partition, brokerId) === OfflineDirectory.damaged
-      if (isDamaged || aside.of(replica.key, 'damaged').length > 0) repairs.resume(replica)
+      const evidence = [...aside.of(replica.key, 'damaged'), ...aside.of(replica.key, 'salvaged')]
+      if (isDamaged || evidence.length > 0) repairs.resume(replica)
     }
     await inTurns(partitions, create, turns)
     await this.#eachLog(stored, async ({ name, key, kind }) => {

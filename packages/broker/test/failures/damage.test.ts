@@ -148,6 +148,14 @@ t.test('a salvaged copy that was set aside returns if the leader is gone for goo
   t.same(await cluster.consume(), records)
 })
 
+t.test('a log that was salvaged before the broker found its damage is copied again', async (t) => {
+  const cluster = await withRecords(t, [11, 12])
+  await cluster.stop(11)
+  await cluster.storages.get(11)!.open(`${cluster.id.topicId}-0.salvaged-1`)
+  await cluster.launchBroker(11)
+  await untilRepaired(t, cluster, 11)
+})
+
 t.test('a storage that cannot rename keeps the damaged log, outside the ISR', async (t) => {
   const cluster = await withRecords(t, [11, 12])
   delete cluster.storages.get(11)!.rename

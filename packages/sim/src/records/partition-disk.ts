@@ -30,8 +30,13 @@ export class PartitionDisk {
         await sleep(clock, this.#weather.diskMs())
         const log = await storage.open(name)
         this.logs.set(name, log)
-        return this.#slowed(log, clock)
+        return this.#slowed(name, log, clock)
       },
+      rename: (from, to) =>
+        this.#change(clock, () => {
+          this.logs.delete(from)
+          return storage.rename!(from, to)
+        }),
       delete: (name) =>
         this.#change(clock, () => {
           this.logs.delete(name)
@@ -40,7 +45,7 @@ export class PartitionDisk {
     }
   }
 
-  #slowed(log: PartitionLog, clock: Clock): PartitionLog {
+  #slowed(logName: string, log: PartitionLog, clock: Clock): PartitionLog {
     const { reach } = this.#options.monitor
     const slow: Partial<PartitionLog> = {
       write: async (change) => {
@@ -62,6 +67,11 @@ export class PartitionDisk {
       },
       read: async (from, maxBytes) => {
         if (this.#options.random.chance(0.2)) await sleep(clock, this.#weather.diskMs())
+        // The next process can read the log again, as if it had been salvaged without loss.
+        if (this.#weather.damagesLog() && !logName.includes('.')) {
+          reach.replicasDamaged += 1
+          throw Object.assign(new Error('a batch fails its checksum'), { code: 'LOG_CORRUPT' })
+        }
         return log.read(from, maxBytes)
       },
     }

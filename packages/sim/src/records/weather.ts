@@ -1,12 +1,13 @@
 import type { ApplicationOptions } from '../cluster/application.ts'
 
-/** The faults that concern only records: slow and full partition disks, wiped ones, and outages of replication alone. */
+/** The faults that concern only records: slow, full, damaged and wiped partition disks, and outages of replication alone. */
 export class Weather {
   readonly hasFaults: boolean
   readonly #options: ApplicationOptions
   readonly #syncMs: number
   readonly #stallRate: number
   readonly #fullRate: number
+  readonly #damageRate: number
   readonly #wipeRate: number
   readonly #outageRate: number
   /** By node: until when it can neither fetch nor be fetched from. */
@@ -21,6 +22,7 @@ export class Weather {
     this.#syncMs = random.pick([1, 5, 40])
     this.#stallRate = rate(0, 0.01, 0.03)
     this.#fullRate = rate(0, 0, 0.03)
+    this.#damageRate = rate(0, 0.002, 0.01)
     this.#wipeRate = rate(0, 0.1, 0.3)
     this.#outageRate = rate(0, 0.02, 0.06)
   }
@@ -43,6 +45,10 @@ export class Weather {
 
   isDiskFull(): boolean {
     return this.#happens(this.#fullRate)
+  }
+
+  damagesLog(): boolean {
+    return this.#happens(this.#damageRate)
   }
 
   wipesDisk(): boolean {
