@@ -138,6 +138,7 @@ export class ProcessCluster implements AsyncDisposable {
       const log = openSync(this.#path(id, 'log'), 'a')
       const command = this.#options.server.start(this.#path(id, 'properties'))
       const env = {
+        ...process.env,
         NODE_OPTIONS: `--import=${import.meta.resolve('./full-disk.ts')}`,
         FULL_DISK_FLAG: this.#path(id, 'full'),
       }
