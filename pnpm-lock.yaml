@@ -489,6 +489,9 @@ importers:
 
   packages/broker:
     dependencies:
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
       '@quorate/base':
         specifier: workspace:^
         version: link:../base
@@ -507,6 +510,12 @@ importers:
       '@quorate/transport':
         specifier: workspace:^
         version: link:../transport
+      fs-native-extensions:
+        specifier: 'catalog:'
+        version: 1.5.1
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
       zod:
         specifier: 'catalog:'
         version: 4.6.7

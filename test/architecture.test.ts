@@ -66,7 +66,7 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
   'store-etcd': ['@grpc/grpc-js', 'protobufjs'],
   'store-postgresql': [],
   controller: ['zod'],
-  broker: ['zod'],
+  broker: ['@node-rs/crc32', 'fs-native-extensions', 'msgpackr', 'zod'],
   'kafka-protocol': ['@node-rs/crc32', 'lz4-napi', 'snappy'],
   kafka: ['zod'],
   console: ['zod'],

@@ -1,6 +1,7 @@
 /** `pnpm torture log`, `quorum`, `store`, `coordination`, `cluster` or `net`: breaks what runs under a package and counts what was lost. docs/testing.md describes each. */
 const target = process.argv[2]
 if (target === 'log') await import('./log/command.ts')
+else if (target === 'partitions') await import('./partitions/command.ts')
 else if (target === 'quorum') await import('./quorum/command.ts')
 else if (target === 'store') await import('./store/command.ts')
 else if (target === 'coordination') await import('./coordination/command.ts')
@@ -19,7 +20,7 @@ else if (target === 'memory') await import('./memory/command.ts')
 else if (target === 'kafka') await import('./kafka/command.ts')
 else {
   process.stderr.write(
-    'missing or unknown campaign; choose one of: log, quorum, store, coordination, cluster, net, upgrade, events, backup, kafka, migration, rolling-migration, memory\n',
+    'missing or unknown campaign; choose one of: log, partitions, quorum, store, coordination, cluster, net, upgrade, events, backup, kafka, migration, rolling-migration, memory\n',
   )
   process.exitCode = 1
 }

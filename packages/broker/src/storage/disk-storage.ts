@@ -1,24 +1,25 @@
+import { randomInt } from 'node:crypto'
+import { resolve } from 'node:path'
 import {
-  type Batch,
+  backgroundClock,
   checkedOptions,
-  type EpochStart,
-  errorCode,
   integer,
   type Logger,
   loggerOption,
-  nextOffset,
-  type Offset,
   onlyFields,
   optional,
   text,
   withDefault,
   withMethods,
 } from '@quorate/base'
-import { createLogSet, type DiskSpace, type Log, type LogSet, openLogSet } from '@quorate/log'
-import { sliceBatches } from './batch-list.ts'
-import type { PartitionLog, PartitionStorage, PartitionWrite } from './partition-log.ts'
-import { ReadAhead } from './read-ahead.ts'
-import { type Tail, TailCache } from './tail-cache.ts'
+import type { DiskSpace } from '@quorate/log'
+import { errorMessage } from '../errors.ts'
+import { cachedStorage } from './cached-storage.ts'
+import { systemDisk } from './files/disk.ts'
+import type { FileStorageOptions } from './files/file-storage.ts'
+import { defaultTuning } from './files/tuning.ts'
+import { openDirectory } from './open-directory.ts'
+import type { PartitionStorage } from './partition-log.ts'
 
 /** Options of {@link openPartitionStorage}. */
 export interface PartitionStorageOptions {
@@ -30,14 +31,11 @@ export interface PartitionStorageOptions {
   readonly minFreeBytes?: number
   /** Reports the free space. @default the file system of `path` */
   readonly diskSpace?: DiskSpace
-  /** Receives the errors of background work, such as freeing space. @default silentLogger */
+  /** Receives the progress of a migration and the errors of background work. @default silentLogger */
   readonly logger?: Logger
 }
 
 const mebibyte = 1024 * 1024
-/** Smaller reads are lookups, or the last bytes of a full response. */
-const minReadAheadBytes = 64 * 1024
-const maxReadAheadBytes = 4 * mebibyte
 
 const optionsCheck = onlyFields({
   path: text(4_096),
@@ -48,150 +46,40 @@ const optionsCheck = onlyFields({
 })
 
 /**
- * Opens storage that keeps all partitions of a broker in one LevelDB. Every write is synced before it is acknowledged, and every
- * batch is verified when it is read.
+ * Opens storage that keeps each partition in a directory of segment files. Every write is synced before it is acknowledged, and
+ * every batch is verified when it is read.
  *
- * @throws LOG_LOCKED, LOG_NOT_WRITABLE, LOG_DAMAGED, LOG_IO; TypeError for invalid options
+ * Partitions in the LevelDB of an earlier release are migrated first. If the disk has no room for their copy, or one of them is
+ * damaged, it logs a warning and uses them as they are.
+ *
+ * @throws LOG_LOCKED, LOG_NOT_WRITABLE, LOG_DISK_FULL, LOG_DAMAGED, LOG_IO; TypeError for invalid options
  */
 export async function openPartitionStorage(options: PartitionStorageOptions): Promise<PartitionStorage> {
-  const { cacheBytes, logger, ...place } = checkedOptions('openPartitionStorage', optionsCheck, options)
-  const settings = {
-    ...place,
-    // The broker limits what waits for the disk, and a rejected write would stop it.
-    maxQueueBytes: Number.MAX_SAFE_INTEGER,
-    // Segments only set the granularity of `retention.bytes`. Producers choose the timestamps, so those must not roll them.
-    segmentBytes: 4 * mebibyte,
-    segmentMs: Number.MAX_SAFE_INTEGER,
-    onError: (err: Error) => logger.error({ err }, 'background work of the partition storage failed'),
-  }
-  const set = await orCreated(
-    () => openLogSet(settings),
-    () => createLogSet({ path: place.path }),
-  )
-  return logSetStorage(set, new TailCache(cacheBytes), new ReadAhead(cacheBytes / 2))
+  const { cacheBytes, ...place } = checkedOptions('openPartitionStorage', optionsCheck, options)
+  const onRefusal = (err: unknown): void =>
+    place.logger.warn({ err }, `the partitions stay in LevelDB until a later start: ${errorMessage(err)}`)
+  const { storage, lock } = await openDirectory(onThisMachine(place), { onRefusal })
+  return cachedStorage(storage, cacheBytes, () => lock[Symbol.asyncDispose]())
 }
 
-function logSetStorage(set: LogSet, cache: TailCache, ahead: ReadAhead): PartitionStorage {
+/** Completes the options with the machine's disk, clock and randomness. */
+export function onThisMachine(
+  options: Pick<FileStorageOptions, 'logger' | 'minFreeBytes' | 'path'> & {
+    readonly diskSpace?: DiskSpace | undefined
+  },
+): FileStorageOptions {
+  const { path, minFreeBytes, logger, diskSpace } = options
+  const disk = diskSpace
+    ? { ...systemDisk, space: async () => ({ freeBytes: await diskSpace.freeBytes() }) }
+    : systemDisk
+  const random = (): number => randomInt(2 ** 32) / 2 ** 32
   return {
-    names: () => set.names(),
-    async open(name) {
-      const log = await orCreated(
-        () => set.open(name),
-        () => set.create(name),
-      )
-      return new DiskPartitionLog(log, cache, ahead)
-    },
-    delete: (name) => set.delete(name),
-    close: () => set.close(),
-    [Symbol.asyncDispose]: () => set.close(),
-  }
-}
-
-async function orCreated<Opened>(
-  open: () => Promise<Opened>,
-  create: () => Promise<unknown>,
-): Promise<Opened> {
-  try {
-    return await open()
-  } catch (error) {
-    if (errorCode(error) !== 'LOG_NOT_FOUND') throw error
-    await create()
-    return open()
-  }
-}
-
-class DiskPartitionLog implements PartitionLog {
-  readonly #log: Log
-  readonly #cache: TailCache
-  readonly #ahead: ReadAhead
-  /** Replaced by every change other than an append. */
-  #tail: Tail = []
-
-  constructor(log: Log, cache: TailCache, ahead: ReadAhead) {
-    this.#log = log
-    this.#cache = cache
-    this.#ahead = ahead
-  }
-
-  get startOffset(): Offset {
-    return this.#log.startOffset
-  }
-
-  get endOffset(): Offset {
-    return this.#log.endOffset
-  }
-
-  get epochs(): readonly EpochStart[] {
-    return this.#log.epochs
-  }
-
-  get sizeBytes(): number {
-    return this.#log.segments.reduce((sum, { bytes }) => sum + bytes, 0)
-  }
-
-  get checkpoint(): Uint8Array | undefined {
-    return this.#log.checkpoint
-  }
-
-  async write(change: PartitionWrite): Promise<void> {
-    const { truncateTo, batches = [] } = change
-    const writing = this.#log.write(change)
-    await (truncateTo === undefined ? writing : this.#invalidate(writing))
-    if (batches.length > 0) this.#cache.add(this.#tail, batches)
-  }
-
-  setStartOffset(offset: Offset): Promise<void> {
-    return this.#log.setStartOffset(offset).finally(() => this.#ahead.drop(this))
-  }
-
-  reset(offset: Offset, checkpoint: Uint8Array): Promise<void> {
-    return this.#invalidate(this.#log.reset(offset, 0, { force: true, checkpoint }))
-  }
-
-  replace(batches: readonly Batch[]): Promise<void> {
-    return this.#invalidate(this.#log.replace(batches))
-  }
-
-  async read(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
-    return this.#cache.read(this.#tail, from, maxBytes) ?? this.#readStored(from, maxBytes)
-  }
-
-  async offsetForTimestamp(timestampMs: number): Promise<Offset | undefined> {
-    return (await this.#log.offsetForTimestamp(timestampMs))?.offset
-  }
-
-  offsetForSize(bytes: number): Offset {
-    let left = this.sizeBytes
-    for (const segment of this.#log.segments) {
-      left -= segment.bytes
-      if (left < bytes) return segment.baseOffset
-    }
-    return this.endOffset
-  }
-
-  close(): Promise<void> {
-    this.#ahead.drop(this)
-    return this.#log.close()
-  }
-
-  async #readStored(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
-    const early = await this.#ahead.take(this, from)
-    const batches = early
-      ? sliceBatches(early, from, maxBytes)
-      : await this.#log.read(from, { maxBytes: Math.max(1, maxBytes) })
-    const next = batches.length > 0 ? nextOffset(batches.at(-1)!) : from
-    if (maxBytes >= minReadAheadBytes && next < (this.#tail[0]?.baseOffset ?? this.endOffset)) {
-      const bytes = Math.min(maxBytes, maxReadAheadBytes)
-      // A read returns at least one batch, and the next is probably as large as this one.
-      const expected = Math.max(bytes, batches[0]?.payload.length ?? 0)
-      this.#ahead.start(this, next, expected, async () => this.#log.read(next, { maxBytes: bytes }))
-    }
-    return batches
-  }
-
-  /** Forgets the cached batches, which `change` removes or replaces. */
-  #invalidate(change: Promise<void>): Promise<void> {
-    this.#tail = []
-    return change.finally(() => this.#ahead.drop(this))
+    path: resolve(path),
+    minFreeBytes,
+    logger,
+    disk,
+    clock: backgroundClock,
+    random,
+    tuning: defaultTuning,
   }
 }

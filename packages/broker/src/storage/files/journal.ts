@@ -1,0 +1,278 @@
+import { join } from 'node:path'
+import { afterOthers } from '@quorate/base'
+import type { CatalogPlace } from './catalog.ts'
+import { byteLengthOf, type DiskFile, isShortage } from './disk.ts'
+import { changeBytes, dataBytes, encodeGroup, groupOverheadBytes } from './journal-format.ts'
+import { Entry } from './layout.ts'
+import type { Change } from './log-state.ts'
+import type { JournalEnd } from './replay.ts'
+
+/** What a journal works with. */
+export interface JournalContext extends CatalogPlace {
+  readonly marker: Uint8Array
+  /** The size at which a file ends. */
+  readonly maxFileBytes: number
+  /** Makes the changes before a sequence number durable outside the journal. It must not wait for the journal. */
+  readonly checkpoint: (sequence: number) => Promise<void>
+  /** Receives a failure, and returns the error for the callers. After any but a shortage, the journal is not used again. */
+  readonly explain: (error: unknown) => Error
+}
+
+interface Request {
+  readonly change: Change
+  readonly bytes: number
+  readonly onDurable: (sequence: number) => Promise<void> | undefined
+  readonly resolve: (applied: Promise<void> | undefined) => void
+  readonly reject: (error: Error) => void
+}
+
+interface JournalFile {
+  readonly handle: DiskFile
+  /** What is allocated. A write within it changes no metadata, which makes its sync cheap, and needs no free space. */
+  byteLength: number
+  /** Only zeros follow. */
+  usedBytes: number
+}
+
+const maxGroupBytes = 4 * 1024 * 1024
+const maxGrowthSteps = 4
+const sectorBytes = 4096
+
+/**
+ * Makes the changes of all logs durable, with one synced write for all that arrived during the last one. It fills its two files in
+ * turn, and reuses a file after a checkpoint has covered it.
+ */
+export class Journal {
+  nextSequence: number
+  readonly #context: JournalContext
+  readonly #files: readonly JournalFile[]
+  #current: number
+  #position: number
+  /** The sequence number at which the current file starts. */
+  #firstSequence: number
+  /** The checkpoint of the other file; `undefined` if it has failed or not begun. */
+  #freeing: Promise<void> | undefined
+  #queue: Request[] = []
+  #writing: Promise<void> | undefined
+  #scratch: Buffer = Buffer.alloc(0)
+  #wantsWipe = false
+  #wantsSeal = false
+  /** Whether the last group holds changes, and whether it was written since the last tick. */
+  #last: 'empty' | 'new' | 'old' = 'empty'
+
+  private constructor(context: JournalContext, files: readonly JournalFile[], end: JournalEnd) {
+    this.#context = context
+    this.#files = files
+    this.#current = end.file
+    this.#position = end.position
+    this.#firstSequence = end.firstSequence
+    this.nextSequence = end.nextSequence
+  }
+
+  /** Opens the files, or creates them, and continues at `end`. */
+  static async open(context: JournalContext, end: JournalEnd): Promise<Journal> {
+    const { path, disk } = context
+    const files: JournalFile[] = []
+    const journal = new Journal(context, files, end)
+    try {
+      for (const name of Entry.journals) {
+        const file = { handle: await disk.open(join(path, name), 'synced'), byteLength: 0, usedBytes: 0 }
+        files.push(file)
+        file.usedBytes = file.byteLength = await file.handle.size()
+        // A killed process can leave a write that was replayed, and is not durable yet.
+        await file.handle.sync()
+        await journal.#allocate(file, 1)
+      }
+      await disk.syncDirectory(path)
+      if (end.torn)
+        await files[end.torn.file]!.handle.write(end.torn.position, [Buffer.alloc(context.marker.length)])
+      return journal
+    } catch (error) {
+      await journal.close()
+      throw error
+    }
+  }
+
+  /**
+   * Writes a change, and calls `onDurable` before any later checkpoint starts. A log has one change in flight at most.
+   *
+   * @returns what `onDurable` returns
+   */
+  commit(change: Change, onDurable: Request['onDurable']): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#queue.push({ change, bytes: changeBytes(change), onDurable, resolve, reject })
+      this.#wake()
+    })
+  }
+
+  /** After a quiet tick, writes an empty group. Damage to the last group would look like an interrupted write. */
+  tick(): void {
+    if (this.#last === 'new') this.#last = 'old'
+    else if (this.#last === 'old') {
+      this.#wantsSeal = true
+      this.#wake()
+    }
+  }
+
+  /** Ends the current file and overwrites it with zeros, so that deleted records do not stay in a quiet journal. */
+  wipe(): void {
+    this.#wantsWipe = this.#files.some(({ usedBytes }) => usedBytes > 0)
+    if (this.#wantsWipe) this.#wake()
+  }
+
+  /** Waits for the writes and the checkpoint that have begun. */
+  async idle(): Promise<void> {
+    while (this.#writing !== undefined) await this.#writing
+    // A failure has been reported to `explain`.
+    await this.#freeing?.catch(() => undefined)
+  }
+
+  async close(): Promise<void> {
+    await this.idle()
+    for (const { handle } of this.#files) await handle[Symbol.asyncDispose]()
+  }
+
+  #wake(): void {
+    this.#writing ??= this.#run()
+  }
+
+  async #run(): Promise<void> {
+    do {
+      // The requests of this turn of the event loop share a sync.
+      await afterOthers()
+      const requests = this.#take()
+      try {
+        await this.#write(requests)
+      } catch (error) {
+        const reason = this.#context.explain(error)
+        for (const { reject } of requests) reject(reason)
+      }
+    } while (this.#queue.length > 0)
+    this.#writing = undefined
+  }
+
+  #take(): Request[] {
+    let count = 0
+    for (let bytes = 0; count < this.#queue.length && bytes < maxGroupBytes;)
+      bytes += this.#queue[count++]!.bytes
+    return this.#queue.splice(0, count)
+  }
+
+  async #write(all: readonly Request[]): Promise<void> {
+    const { marker, tuning } = this.#context
+    // Batches leave the end of a file free, so that deletions can be recorded on a full disk.
+    const neededBytes = groupBytes(all) + tuning.journalStepBytes / 2
+    const hasRoom = !this.#wantsWipe && this.#position + neededBytes <= this.#files[this.#current]!.byteLength
+    const requests = hasRoom
+      ? all
+      : await this.#makeRoom(neededBytes).then(
+          () => all,
+          (error: unknown) => this.#fitting(all, error),
+        )
+    const isSeal = this.#wantsSeal && this.#position > 0 && all.length === 0 && hasRoom
+    this.#wantsSeal = false
+    if (requests.length === 0 && !isSeal) return
+    // One damaged sector must not take the last changes together with the evidence of them.
+    if (isSeal) this.#position = Math.ceil(this.#position / sectorBytes) * sectorBytes
+    const file = this.#files[this.#current]!
+    const changes = requests.map(({ change }) => change)
+    const sequence = this.nextSequence
+    const pieces = encodeGroup(
+      marker,
+      { sequence, fileBytes: file.byteLength },
+      changes,
+      this.#scratchFor(changes),
+    )
+    // The outcome is unknown, whatever the error says.
+    await file.handle.write(this.#position, pieces).catch((cause: unknown) => {
+      throw new Error(`cannot write the journal: ${(cause as Error).message}`, { cause })
+    })
+    this.nextSequence++
+    this.#position += byteLengthOf(pieces)
+    file.usedBytes = Math.max(file.usedBytes, this.#position)
+    this.#last = isSeal ? 'empty' : 'new'
+    for (const { onDurable, resolve } of requests) resolve(onDurable(sequence))
+  }
+
+  /** The requests that can be written although the journal cannot grow. It rejects the others. */
+  #fitting(requests: readonly Request[], error: unknown): Request[] {
+    if (!isShortage(error)) throw error
+    const reason = this.#context.explain(error)
+    let room = this.#files[this.#current]!.byteLength - this.#position - 2 * groupOverheadBytes
+    return requests.filter(({ change, bytes, reject }) => {
+      const fits = change.batches.length === 0 && bytes <= room
+      if (fits) room -= bytes
+      else reject(reason)
+      return fits
+    })
+  }
+
+  async #makeRoom(bytes: number): Promise<void> {
+    const isWiping = this.#wantsWipe
+    this.#wantsWipe = false
+    const isFull = this.#position > 0 && this.#position + bytes > this.#context.maxFileBytes
+    if (isWiping || isFull) await this.#switchFile(isWiping)
+    await this.#allocate(this.#files[this.#current]!, this.#position + bytes).catch(
+      async (error: unknown) => {
+        if (!isShortage(error) || this.#position === 0) throw error
+        await this.#switchFile(false)
+        await this.#allocate(this.#files[this.#current]!, bytes)
+      },
+    )
+  }
+
+  async #switchFile(isWiping: boolean): Promise<void> {
+    await (this.#freeing ?? this.#free(false))
+    this.#current = 1 - this.#current
+    this.#position = 0
+    this.#firstSequence = this.nextSequence
+    void this.#free(isWiping)
+  }
+
+  #free(isWiping: boolean): Promise<void> {
+    const file = this.#files[1 - this.#current]!
+    const freeing = this.#context.checkpoint(this.#firstSequence).then(async () => {
+      if (!isWiping) return
+      await this.#fill(file, 0, file.usedBytes)
+      file.usedBytes = 0
+    })
+    freeing.catch((error: unknown) => {
+      this.#freeing = undefined
+      this.#context.explain(error)
+    })
+    return (this.#freeing = freeing)
+  }
+
+  /** Grows a file to at least `bytes`. */
+  async #allocate(file: JournalFile, bytes: number): Promise<void> {
+    const { tuning, maxFileBytes } = this.#context
+    const step = tuning.journalStepBytes
+    if (Math.max(bytes, step) <= file.byteLength) return
+    const doubled = Math.min(file.byteLength + Math.min(file.byteLength, maxGrowthSteps * step), maxFileBytes)
+    const byteLength = Math.max(Math.ceil(bytes / step) * step, doubled)
+    try {
+      await this.#fill(file, file.byteLength, byteLength)
+    } catch (error) {
+      await file.handle.truncate(file.byteLength)
+      throw error
+    }
+    file.byteLength = byteLength
+  }
+
+  async #fill({ handle }: JournalFile, from: number, to: number): Promise<void> {
+    const zeros = Buffer.alloc(Math.min(to - from, maxGroupBytes))
+    for (let at = from; at < to; at += zeros.length) await handle.write(at, [zeros.subarray(0, to - at)])
+  }
+
+  #scratchFor(changes: readonly Change[]): Buffer {
+    const bytes = changes.reduce((sum, change) => sum + dataBytes(change), 0)
+    if (bytes > 2 * maxGroupBytes) return Buffer.allocUnsafeSlow(bytes)
+    if (bytes > this.#scratch.length)
+      this.#scratch = Buffer.allocUnsafeSlow(Math.min(2 * bytes, 2 * maxGroupBytes))
+    return this.#scratch
+  }
+}
+
+function groupBytes(requests: readonly Request[]): number {
+  return requests.reduce((sum, { bytes }) => sum + bytes, groupOverheadBytes)
+}

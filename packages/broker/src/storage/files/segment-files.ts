@@ -1,0 +1,249 @@
+import { join } from 'node:path'
+import { type Batch, nextOffset, type Offset } from '@quorate/base'
+import { LogError } from '@quorate/log'
+import { errorMessage } from '../../errors.ts'
+import { payloadBytes } from '../batch-list.ts'
+import { byteLengthOf, type Disk, type DiskFile, ifMissing, isShortage, type OpenMode } from './disk.ts'
+import { type BatchEntry, entryBytes, withPayloads } from './frames.ts'
+import {
+  directoryOf,
+  type FileKind,
+  fileKinds,
+  segmentFileName,
+  type SegmentId,
+  segmentIdOf,
+} from './layout.ts'
+import { type LogRecord, type Segment, segmentBytes } from './log-state.ts'
+import type { OpenFiles } from './open-files.ts'
+import { type Chunk, encodeChunks, isIntact, type SideFile } from './side-file.ts'
+import type { Tuning } from './tuning.ts'
+
+/** What the directories of all logs share. */
+export interface FileContext {
+  readonly path: string
+  readonly disk: Disk
+  readonly openFiles: OpenFiles
+  readonly tuning: Tuning
+}
+
+/** The batches that a read wants from a segment. */
+export interface Selection {
+  readonly from: Offset
+  /** A batch boundary above `from`. */
+  readonly to: Offset
+  readonly maxBytes: number
+  /** Whether the first batch is returned even if it exceeds `maxBytes`. */
+  readonly wantsOne: boolean
+}
+
+export function newSegment(baseOffset: Offset, version: number): Segment {
+  const contents = { logBytes: 0, sideBytes: 0, maxTimestampMs: -1, marks: [] }
+  return { baseOffset, version, endOffset: baseOffset, ...contents, isTruncated: false }
+}
+
+/** The directory of one log. It reads and writes segments, and leaves their order to its caller. */
+export class SegmentFiles {
+  readonly #context: FileContext
+  readonly #log: Pick<LogRecord, 'name'>
+  #exists = false
+  #hasNewNames = false
+
+  constructor(context: FileContext, log: Pick<LogRecord, 'name'>) {
+    this.#context = context
+    this.#log = log
+  }
+
+  get path(): string {
+    return join(this.#context.path, directoryOf(this.#log.name))
+  }
+
+  /** The names of the segment files. */
+  async list(): Promise<string[]> {
+    const entries = (await this.#context.disk.list(this.path).catch(ifMissing)) ?? []
+    return entries.map(({ name }) => name).filter((name) => segmentIdOf(name) !== undefined)
+  }
+
+  /**
+   * Removes what a crash left beside `segments`: other files, and the unsynced end of the last segment. The journal has all of it.
+   *
+   * @throws LOG_DAMAGED if a file is missing or too short, and then removes nothing
+   */
+  async reconcile(segments: readonly Segment[]): Promise<void> {
+    const others = new Set(await this.list())
+    for (const segment of segments)
+      for (const kind of fileKinds)
+        if (!others.delete(segmentFileName(segment, kind)))
+          throw this.#damaged('LOG_DAMAGED', segment, kind, 'it is missing')
+    const last = segments.at(-1)
+    if (last !== undefined) {
+      const sizes = await Promise.all(
+        fileKinds.map((kind) => this.#reading(last, kind, (file) => file.size())),
+      )
+      const lengths = [last.logBytes, last.sideBytes]
+      for (const [index, kind] of fileKinds.entries())
+        if (sizes[index]! < lengths[index]!)
+          throw this.#damaged(
+            'LOG_DAMAGED',
+            last,
+            kind,
+            `it has ${sizes[index]} bytes instead of ${lengths[index]}`,
+          )
+      if (sizes.some((size, index) => size > lengths[index]!)) await this.#cutBack(last)
+    }
+    for (const name of others) await this.#context.disk.remove(join(this.path, name))
+  }
+
+  /**
+   * Appends contiguous batches, without a sync. After a failure the segment is as it was.
+   *
+   * @returns a function that adds them to `segment`, for the moment at which readers should find them there
+   */
+  async append(segment: Segment, batches: readonly Batch[]): Promise<() => void> {
+    const { disk, tuning } = this.#context
+    const isNew = segment.sideBytes === 0
+    const mode = isNew ? 'empty' : 'existing'
+    const frames = encodeChunks(batches, tuning.chunkBytes)
+    try {
+      if (isNew && !this.#exists) await disk.makeDirectory(this.path)
+      this.#exists = true
+      this.#hasNewNames ||= isNew
+      const payloads = batches.map(({ payload }) => payload)
+      await this.#use(segment, 'log', mode, (file) => file.write(segment.logBytes, payloads))
+      await this.#use(segment, 'side', mode, (file) => file.write(segment.sideBytes, frames))
+    } catch (error) {
+      this.#exists = false
+      // The first error is the one to report. What stays behind is beyond the recorded lengths.
+      await (isNew ? this.remove([segment]) : this.#cutBack(segment)).catch(() => undefined)
+      throw error
+    }
+    return () => {
+      const bytes = segmentBytes(segment)
+      if (bytes - (segment.marks.at(-1)?.[1] ?? 0) >= tuning.minSegmentBytes - tuning.flushBytes / 2)
+        segment.marks = [...segment.marks, [segment.endOffset, bytes]]
+      segment.endOffset = nextOffset(batches.at(-1)!)
+      segment.logBytes += payloadBytes(batches)
+      segment.sideBytes += byteLengthOf(frames)
+      for (const { timestampMs } of batches)
+        segment.maxTimestampMs = Math.max(segment.maxTimestampMs, timestampMs)
+    }
+  }
+
+  /** Reads and verifies batches. @throws LOG_CORRUPT, LOG_IO */
+  async read(segment: Segment, { from, to, maxBytes, wantsOne }: Selection): Promise<Batch[]> {
+    const side = await this.side(segment)
+    const chunks: Chunk[] = []
+    const entries: BatchEntry[] = []
+    let [skippedBytes, room] = [0, maxBytes]
+    selecting: for (let number = side.chunkAt(from); number < side.chunkCount; number++) {
+      const before = entries.length
+      for (const entry of side.entries(number)) {
+        if (entry.baseOffset + entry.count <= from) skippedBytes += entry.length
+        else {
+          room -= entry.length
+          if (entry.baseOffset >= to || (room < 0 && (entries.length > 0 || !wantsOne))) break selecting
+          if (entries.push(entry) === before + 1) chunks.push(side.chunk(number))
+        }
+      }
+    }
+    if (chunks.length === 0) return []
+    const [{ position }, last] = [chunks[0]!, chunks.at(-1)!]
+    const bytes = await this.readBytes(segment, 'log', position, last.position + last.length - position)
+    const bad = chunks.find((chunk) => !isIntact(chunk, bytes, position))
+    if (bad !== undefined)
+      throw this.#damaged(
+        'LOG_CORRUPT',
+        segment,
+        'log',
+        `the batches from offset ${bad.baseOffset} fail their checksum`,
+      )
+    const length = entryBytes(entries)
+    // A few small batches must not keep their whole chunk in memory.
+    return 2 * length < bytes.length
+      ? withPayloads(entries, Buffer.from(bytes.subarray(skippedBytes, skippedBytes + length)), 0)
+      : withPayloads(entries, bytes, skippedBytes)
+  }
+
+  /** The verified side file. @throws LOG_CORRUPT, LOG_IO */
+  async side(segment: Segment): Promise<SideFile> {
+    const { sideBytes, baseOffset } = segment
+    const side = this.#context.openFiles.side(segment, sideBytes)
+    const position = side.byteLength
+    if (position < sideBytes)
+      side.extend(position, await this.readBytes(segment, 'side', position, sideBytes - position))
+    if (side.byteLength >= Math.max(1, sideBytes) && side.chunk(0).baseOffset === baseOffset) return side
+    throw this.#damaged('LOG_CORRUPT', segment, 'side', `it is invalid from byte ${side.byteLength}`)
+  }
+
+  /** Reads without verifying. @throws LOG_CORRUPT, LOG_IO */
+  readBytes(segment: SegmentId, kind: FileKind, position: number, length: number): Promise<Buffer> {
+    return this.#reading(segment, kind, (file) => file.read(position, length))
+  }
+
+  /** The length of a file; 0 if it is missing. */
+  async size(segment: SegmentId, kind: FileKind): Promise<number> {
+    return (await this.#use(segment, kind, 'existing', (file) => file.size()).catch(ifMissing)) ?? 0
+  }
+
+  /** Makes what was appended to a segment durable, apart from the names of its files. */
+  async sync(segment: Segment): Promise<void> {
+    for (const kind of fileKinds) await this.#use(segment, kind, 'existing', (file) => file.sync())
+  }
+
+  async syncNames(): Promise<void> {
+    if (!this.#hasNewNames) return
+    this.#hasNewNames = false
+    await this.#context.disk.syncDirectory(this.path).catch((error: unknown) => {
+      this.#hasNewNames = true
+      throw error
+    })
+  }
+
+  async remove(segments: readonly SegmentId[]): Promise<void> {
+    const { disk, openFiles } = this.#context
+    await openFiles.release(segments)
+    for (const segment of segments)
+      for (const kind of fileKinds) await disk.remove(this.#pathOf(segment, kind))
+  }
+
+  async #cutBack(segment: Segment): Promise<void> {
+    await this.#use(segment, 'log', 'existing', (file) => file.truncate(segment.logBytes))
+    await this.#use(segment, 'side', 'existing', (file) => file.truncate(segment.sideBytes))
+  }
+
+  #use<Result>(
+    segment: SegmentId,
+    kind: FileKind,
+    mode: OpenMode,
+    task: (file: DiskFile) => Promise<Result>,
+  ): Promise<Result> {
+    return this.#context.openFiles.use(segment, kind, { path: () => this.#pathOf(segment, kind), mode }, task)
+  }
+
+  /** A file that cannot be read, such as one on a bad sector, damages only its log. */
+  #reading<Result>(
+    segment: SegmentId,
+    kind: FileKind,
+    task: (file: DiskFile) => Promise<Result>,
+  ): Promise<Result> {
+    return this.#use(segment, kind, 'existing', task).catch((cause: unknown) => {
+      const path = this.#pathOf(segment, kind)
+      if (isShortage(cause))
+        throw new LogError('LOG_IO', `cannot read ${path}: ${errorMessage(cause)}`, { path }, { cause })
+      throw this.#damaged('LOG_CORRUPT', segment, kind, errorMessage(cause))
+    })
+  }
+
+  #damaged(
+    code: 'LOG_CORRUPT' | 'LOG_DAMAGED',
+    segment: SegmentId,
+    kind: FileKind,
+    reason: string,
+  ): LogError {
+    const path = this.#pathOf(segment, kind)
+    return new LogError(code, `${path} is damaged: ${reason}`, { path })
+  }
+
+  #pathOf(segment: SegmentId, kind: FileKind): string {
+    return join(this.path, segmentFileName(segment, kind))
+  }
+}

@@ -1,0 +1,109 @@
+import type { Batch } from '@quorate/base'
+import { batchOverheadBytes } from '../batch-list.ts'
+import type { StoredLog } from './stored-log.ts'
+import type { Tuning } from './tuning.ts'
+
+const flushesAtOnce = 2
+/** Bounds the work for many partitions that each get a few records. */
+const flushesPerTick = 200
+
+/** Decides when pending batches are written to their segments: in large pieces, soon, and within a limit on their memory. */
+export class WriteBehind {
+  /** The last flush failed. Appends must not add to what cannot be written. */
+  isBlocked = false
+  /** The memory of all pending batches. */
+  bytes = 0
+  readonly #tuning: Tuning
+  readonly #onError: (error: unknown) => void
+  /** The logs with pending batches and the memory of those, oldest first. */
+  readonly #waiting = new Map<StoredLog, number>()
+  readonly #large = new Set<StoredLog>()
+  readonly #flushing = new Map<StoredLog, Promise<void>>()
+  /** A payload keeps its whole buffer alive, so each buffer is counted once, in full. */
+  readonly #counted = new WeakSet<ArrayBufferLike>()
+  #allowance = 0
+  #drained: PromiseWithResolvers<void> | undefined
+
+  constructor(tuning: Tuning, onError: (error: unknown) => void) {
+    this.#tuning = tuning
+    this.#onError = onError
+  }
+
+  add(log: StoredLog, batches: readonly Batch[]): void {
+    let bytes = 0
+    for (const { payload } of batches) {
+      const { buffer } = payload
+      bytes += batchOverheadBytes + payload.length
+      if (this.#counted.has(buffer)) continue
+      this.#counted.add(buffer)
+      bytes += Math.min(buffer.byteLength - payload.length, maxSlackBytes)
+    }
+    this.#wait(log, bytes)
+    this.bytes += bytes
+    if (log.state.pendingBytes >= this.#tuning.flushBytes) this.#large.add(log)
+    this.#pump()
+  }
+
+  /** A promise while appends must wait for the flushes. */
+  drained(): Promise<void> | undefined {
+    return this.#isOverloaded ? (this.#drained ??= Promise.withResolvers()).promise : undefined
+  }
+
+  /** Flushes the logs that have waited longest, and retries after a failure. */
+  tick(): void {
+    this.#allowance = Math.min(this.#waiting.size, flushesPerTick)
+    if (this.#waiting.size + this.#flushing.size === 0) this.isBlocked = false
+    this.#pump()
+  }
+
+  /** Starts no more flushes, and waits for those that run. */
+  async close(): Promise<void> {
+    this.#waiting.clear()
+    this.#large.clear()
+    await Promise.all(this.#flushing.values())
+  }
+
+  get #isOverloaded(): boolean {
+    return this.bytes > 3 * this.#tuning.maxPendingBytes && !this.isBlocked
+  }
+
+  #wait(log: StoredLog, bytes: number): void {
+    this.#waiting.set(log, (this.#waiting.get(log) ?? 0) + bytes)
+  }
+
+  #pump(): void {
+    for (let log; this.#flushing.size < flushesAtOnce && (log = this.#next()) !== undefined;)
+      this.#flushing.set(log, this.#flush(log))
+    if (this.#drained === undefined || this.#isOverloaded) return
+    this.#drained.resolve()
+    this.#drained = undefined
+  }
+
+  #next(): StoredLog | undefined {
+    if (!this.isBlocked) for (const log of this.#large) if (!this.#flushing.has(log)) return log
+    if (this.#allowance <= 0 && (this.isBlocked || this.bytes <= this.#tuning.maxPendingBytes))
+      return undefined
+    for (const log of this.#waiting.keys()) if (!this.#flushing.has(log)) return (this.#allowance--, log)
+    return undefined
+  }
+
+  async #flush(log: StoredLog): Promise<void> {
+    const bytes = this.#waiting.get(log)!
+    this.#waiting.delete(log)
+    this.#large.delete(log)
+    try {
+      await log.flush()
+      this.bytes -= bytes
+      if (this.#waiting.size === 0) this.isBlocked = false
+    } catch (error) {
+      this.#wait(log, bytes)
+      this.isBlocked = true
+      this.#onError(error)
+    }
+    this.#flushing.delete(log)
+    this.#pump()
+  }
+}
+
+/** The rest of a larger buffer is usually the batches of other partitions, which are counted themselves. */
+const maxSlackBytes = 64 * 1024

@@ -1,0 +1,33 @@
+import type { Batch, Epoch, EpochStart, Offset } from '@quorate/base'
+import { encodeBatch } from '@quorate/kafka-protocol'
+
+/** The offsets from `from` up to, but not including, `to`. */
+export interface OffsetRange {
+  readonly from: Offset
+  readonly to: Offset
+}
+
+/** Batches without records that cover lost offsets, as compaction leaves them. */
+export function emptyBatches(from: Offset, to: Offset, epoch: Epoch): Batch[] {
+  const batches: Batch[] = []
+  for (
+    let baseOffset = from, count;
+    (count = Math.min(to - baseOffset, 2 ** 31 - 1)) > 0;
+    baseOffset += count
+  ) {
+    const payload = encodeBatch([], { baseOffset, leaderEpoch: epoch, lastOffsetDelta: count - 1 })
+    batches.push({ baseOffset, count, epoch, timestampMs: 0, attributes: 0, payload })
+  }
+  return batches
+}
+
+/** Empty batches for a range, in the epochs that its offsets had. */
+export function fillGap({ from, to }: OffsetRange, epochs: readonly EpochStart[]): Batch[] {
+  return epochs.flatMap(({ epoch, startOffset }, index) =>
+    emptyBatches(
+      index === 0 ? from : Math.max(from, startOffset),
+      Math.min(to, epochs[index + 1]?.startOffset ?? to),
+      epoch,
+    ),
+  )
+}

@@ -1,0 +1,30 @@
+/** Opens a storage and changes it until it is killed. It notes each acknowledgement in a file. */
+import { openSync, writeSync } from 'node:fs'
+import type { Tuning } from '../../packages/broker/src/storage/files/tuning.ts'
+import { openStorage, optionsFor } from './scenario.ts'
+import { Slot } from './workload.ts'
+
+export interface WriterTask {
+  readonly path: string
+  readonly tuning: Tuning
+  readonly slots: readonly Pick<Slot, 'seed' | 'steps'>[]
+  /** Gets the number of acknowledged changes of each slot, in four bytes each. */
+  readonly progress: string
+  /** Responds before it opens the storage, and not after. */
+  readonly respondsEarly: boolean
+}
+
+process.once('message', async ({ path, tuning, slots: starts, progress, respondsEarly }: WriterTask) => {
+  const file = openSync(progress, 'r+')
+  const slots = starts.map(({ seed, steps }) => new Slot(seed, steps))
+  if (respondsEarly) process.send!({})
+  const { storage } = await openStorage(optionsFor(path, tuning))
+  if (!respondsEarly) process.send!({})
+  await Promise.all(
+    slots.map((slot, index) =>
+      slot.run(storage, () => writeSync(file, Uint32Array.of(slot.steps), 0, 4, 4 * index) < 0),
+    ),
+  )
+})
+process.on('disconnect', () => process.exit(1))
+process.send!('ready')
