@@ -4,6 +4,7 @@ import { eventually, terminate } from '@quorate/testkit'
 import { type Random, seededRandom } from '../random.ts'
 import { Clients, topic } from './clients.ts'
 import { ProcessCluster, quorate, withAdmin } from './cluster.ts'
+import { damageReplica, fillDisk } from './disk-faults.ts'
 import { checkHistory, type Placed } from './history.ts'
 
 /** Options of {@link runCampaign}. */
@@ -18,7 +19,9 @@ export interface CampaignOptions {
 const sessionTimeoutMs = 3_000
 
 /** Each ends with all nodes running. Outages are shorter or longer than a broker's session. */
-const faults: Readonly<Record<string, (cluster: ProcessCluster, id: number, ms: number) => Promise<void>>> = {
+const faults: Readonly<
+  Record<string, (cluster: ProcessCluster, id: number, ms: number, random: Random) => Promise<void>>
+> = {
   async SIGKILL(cluster, id, ms) {
     await terminate(cluster.process(id))
     await sleep(ms)
@@ -34,6 +37,8 @@ const faults: Readonly<Record<string, (cluster: ProcessCluster, id: number, ms: 
     await cluster.wipe(id)
     cluster.start([id])
   },
+  'full disk': fillDisk,
+  'damaged replica': (cluster, id, _, random) => damageReplica(cluster, id, random),
   async 'SIGKILL of all nodes'(cluster) {
     await Promise.all(cluster.processes.map((child) => terminate(child)))
     cluster.start()
@@ -51,7 +56,13 @@ export async function runCampaign(
     'broker.heartbeat.interval.ms': 500,
     'replica.lag.time.max.ms': 5_000,
   }
-  await using cluster = await ProcessCluster.format({ server: quorate(), directory, nodes: 4, properties })
+  await using cluster = await ProcessCluster.format({
+    server: quorate(),
+    directory,
+    nodes: 4,
+    canFillDisks: true,
+    properties,
+  })
   cluster.start()
   await cluster.settled()
   const topics = [{ topic, numPartitions: 8, replicationFactor: 3 }]
@@ -125,7 +136,7 @@ async function injectFaults(
     ]
     const startMs = Date.now()
     counts[name]! += 1
-    await faults[name]!(cluster, id, ms)
+    await faults[name]!(cluster, id, ms, random)
     await recover()
     report(
       `${name}${name.endsWith('nodes') ? '' : `, node ${id}`}: recovered after ${Date.now() - startMs} ms`,

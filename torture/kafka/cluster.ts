@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
-import { open, readdir, rm, stat, writeFile } from 'node:fs/promises'
+import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { freeAddress } from '@quorate/base/testing'
@@ -88,11 +88,14 @@ export class ProcessCluster implements AsyncDisposable {
   readonly ids: readonly number[]
   /** The Kafka listeners, in the order of `ids`. */
   readonly brokers: readonly string[]
+  /** The listeners of the controllers. */
+  readonly controllers: readonly string[]
   readonly #options: ClusterOptions
   readonly #processes = new Map<number, ChildProcess>()
 
-  private constructor(options: ClusterOptions, brokers: readonly string[]) {
+  private constructor(options: ClusterOptions, brokers: readonly string[], controllers: readonly string[]) {
     this.#options = options
+    this.controllers = controllers
     this.brokers = brokers
     this.ids = brokers.map((_, index) => index + 1)
   }
@@ -101,7 +104,7 @@ export class ProcessCluster implements AsyncDisposable {
   static async format(options: ClusterOptions): Promise<ProcessCluster> {
     const addresses = (length: number) => Promise.all(Array.from({ length }, freeAddress))
     const controllers = await addresses(Math.min(3, options.nodes))
-    const cluster = new ProcessCluster(options, await addresses(options.nodes))
+    const cluster = new ProcessCluster(options, await addresses(options.nodes), controllers)
     for (const id of cluster.ids) {
       const controller = controllers[id - 1]
       const properties = {
@@ -173,22 +176,14 @@ export class ProcessCluster implements AsyncDisposable {
     return isFull ? writeFile(this.#path(id, 'full'), '') : rm(this.#path(id, 'full'))
   }
 
-  /** The names of the logs of a Quorate node. */
-  logs(id: number): Promise<string[]> {
-    return readdir(join(this.#path(id, 'data'), 'partitions'))
+  /** The directory of a Quorate node's log. */
+  logPath(id: number, log: string): string {
+    return join(this.#path(id, 'data'), 'partitions', log)
   }
 
-  /** Inverts one bit in the first segment of a stopped Quorate node's log. `where` is between 0 and 1. @returns false if it is empty */
-  async damage(id: number, log: string, where: number): Promise<boolean> {
-    const directory = join(this.#path(id, 'data'), 'partitions', log)
-    const [segment] = (await readdir(directory)).filter((name) => name.endsWith('.log')).toSorted()
-    const size = segment === undefined ? 0 : (await stat(join(directory, segment))).size
-    if (size === 0) return false
-    await using file = await open(join(directory, segment!), 'r+')
-    const position = Math.floor(where * size)
-    const { buffer } = await file.read(Buffer.alloc(1), 0, 1, position)
-    await file.write(Buffer.of(buffer[0]! ^ 1), 0, 1, position)
-    return true
+  /** What a node has logged since it was formatted. */
+  output(id: number): Promise<string> {
+    return readFile(this.#path(id, 'log'), 'utf8')
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

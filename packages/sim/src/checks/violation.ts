@@ -75,6 +75,7 @@ export type Rule =
   | 'a watch misses nothing'
   | 'a fenced broker leads nothing'
   | 'a replica on a lost disk is not eligible'
+  | 'an offline replica does not lead'
   | 'an isolated broker stops serving'
   | 'committed records do not change'
   | 'no committed record is lost'

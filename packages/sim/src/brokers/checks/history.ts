@@ -1,4 +1,4 @@
-import type { Controller } from '@quorate/controller'
+import { type Controller, OfflineDirectory } from '@quorate/controller'
 import type { Change, Image } from '@quorate/store'
 import { check } from '../../checks/violation.ts'
 
@@ -57,6 +57,14 @@ function checkDirectories({ brokers, sweeps }: Image<Controller>, partition: Par
   const { topicId, partitionId, replicas, directories, eligibleLeaderReplicas } = partition
   for (const [index, id] of replicas.entries()) {
     const broker = brokers.get(id)
+    if (Object.values<string>(OfflineDirectory).includes(directories[index]!)) {
+      check(
+        partition.leader !== id,
+        'an offline replica does not lead',
+        () => `broker ${id} leads ${topicId}-${partitionId} from ${directories[index]}`,
+      )
+      continue
+    }
     if (broker === undefined || broker.logDirs.includes(directories[index]!)) continue
     check(
       broker.fenced && (!eligibleLeaderReplicas.includes(id) || sweeps.get(id) !== undefined),
