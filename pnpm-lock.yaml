@@ -523,6 +523,9 @@ importers:
       '@quorate/raft':
         specifier: workspace:^
         version: link:../raft
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       '@quorate/transport-memory':
         specifier: workspace:^
         version: link:../transport-memory

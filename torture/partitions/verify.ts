@@ -7,6 +7,7 @@ import type { Contents, Logs, Slot } from './workload.ts'
 /** A log that reported damage, with the batches that it served before that. */
 export interface Damaged {
   readonly served: readonly Batch[]
+  readonly message: string
 }
 
 export type Observed = Contents | Damaged | undefined
@@ -38,7 +39,7 @@ async function readLog(storage: PartitionStorage, name: string): Promise<Observe
     return { startOffset, endOffset, checkpoint, batches }
   } catch (error) {
     if (errorCode(error) !== 'LOG_DAMAGED' && errorCode(error) !== 'LOG_CORRUPT') throw error
-    return { served: batches }
+    return { served: batches, message: (error as Error).message }
   } finally {
     await log?.close()
   }
@@ -97,7 +98,7 @@ export async function verifySlots(
 export function describe(log: Observed): string {
   if (log === undefined) return 'no log'
   return 'served' in log
-    ? 'a damaged log'
+    ? log.message
     : `${log.batches.length} batches in [${log.startOffset}, ${log.endOffset})`
 }
 

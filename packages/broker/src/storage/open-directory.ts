@@ -78,12 +78,14 @@ async function migrate(
   { onRefusal, onLoss }: MigrationPolicy,
 ): Promise<PartitionStorage | undefined> {
   const { path, disk } = options
-  const old = await openLogSetStorage({ ...options, measure: () => disk.space(path) }).catch(
-    (error: unknown): undefined => {
-      // A crash interrupted its creation.
-      if (errorCode(error) !== 'LOG_NOT_FOUND') throw error
-    },
-  )
+  const old = await openLogSetStorage({
+    ...options,
+    measure: () => disk.space(path),
+    skipsAudit: onLoss !== undefined,
+  }).catch((error: unknown): undefined => {
+    // A crash interrupted its creation.
+    if (errorCode(error) !== 'LOG_NOT_FOUND') throw error
+  })
   try {
     await disk.remove(join(path, Entry.migrating))
     if (old !== undefined) await copyLogs(old, options, onLoss)

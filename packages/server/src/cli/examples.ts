@@ -7,6 +7,7 @@ export const examples: Readonly<Record<string, string>> = {
   format: 'quorate format --config node.yaml --cluster-id shop',
   recover:
     'quorate recover --config node.yaml --reason "two disks lost" --as-single-voter --accept-data-loss',
+  salvage: 'quorate salvage --config node.yaml --dry-run',
   start: 'quorate start --config node.yaml',
   'log dump': 'quorate log dump --directory data --verify',
   describe: 'quorate describe topics orders --bootstrap localhost:9093',

@@ -147,7 +147,7 @@ export class Journal {
         const reason = this.#context.explain(error)
         for (const { reject } of requests) reject(reason)
       }
-    } while (this.#queue.length > 0)
+    } while (this.#queue.length > 0 || this.#wantsWipe)
     this.#writing = undefined
   }
 

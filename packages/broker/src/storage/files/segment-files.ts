@@ -106,10 +106,11 @@ export class SegmentFiles {
     try {
       if (isNew && !this.#exists) await disk.makeDirectory(this.path)
       this.#exists = true
-      this.#hasNewNames ||= isNew
       const payloads = batches.map(({ payload }) => payload)
       await this.#use(segment, 'log', mode, (file) => file.write(segment.logBytes, payloads))
       await this.#use(segment, 'side', mode, (file) => file.write(segment.sideBytes, frames))
+      // Only now: a sync of the directory that began earlier may not cover the new names.
+      this.#hasNewNames ||= isNew
     } catch (error) {
       this.#exists = false
       // The first error is the one to report. What stays behind is beyond the recorded lengths.

@@ -9,6 +9,8 @@ export interface LogSetStorageOptions {
   readonly minFreeBytes: number
   readonly measure: () => Promise<Omit<StorageSpace, 'isFull'>>
   readonly logger: Logger
+  /** Opens it even if a table has a damaged block, which then fails the reads that need it. */
+  readonly skipsAudit?: boolean
 }
 
 /** Opens a storage of version 1, which keeps all logs in one LevelDB. */
@@ -17,6 +19,7 @@ export async function openLogSetStorage(options: LogSetStorageOptions): Promise<
   const set = await openLogSet({
     path,
     minFreeBytes,
+    ...(options.skipsAudit && { maxAuditBytes: 0 }),
     diskSpace: { freeBytes: async () => (await measure()).freeBytes },
     // The broker limits what waits for the disk, and a rejected write would stop it.
     maxQueueBytes: Number.MAX_SAFE_INTEGER,

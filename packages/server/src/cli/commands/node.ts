@@ -4,6 +4,7 @@ import { severalPrincipals } from '../cluster-command.ts'
 import type { Terminal } from '../terminal.ts'
 import { formatCommand, type FormatCommand } from './format.ts'
 import { recoverCommand, type RecoverCommand } from './recover.ts'
+import type { SalvageCommand } from './salvage.ts'
 
 /** Adds the commands that prepare and run one node. */
 export function addNodeCommands(program: Command, terminal: Terminal): void {
@@ -35,6 +36,17 @@ export function addNodeCommands(program: Command, terminal: Terminal): void {
     .option('--as-single-voter', 'confirm that this node becomes the only voter')
     .option('--accept-data-loss', 'confirm that records held only by the other voters are lost')
     .action((options: RecoverCommand) => recoverCommand(options, terminal))
+  program
+    .command('salvage')
+    .description('verify the partitions of a stopped broker, and keep what is readable of damaged ones')
+    .argument('[logs...]', 'logs to verify, named as their directories (default: all)')
+    .requiredOption('--config <file>', 'config file of the node')
+    .option('--dry-run', 'report the damage without repairing it, and fail if there is any')
+    .option('--json', 'print JSON instead of text')
+    .action(async (names: readonly string[], options: SalvageCommand) => {
+      const { salvageCommand } = await import('./salvage.ts')
+      await salvageCommand(names, options, terminal)
+    })
   program
     .command('start')
     .description('run a node until SIGTERM or SIGINT')
