@@ -37,6 +37,7 @@ export interface LogListener {
 const checkpointEveryBytes = 16 * 1024 * 1024
 /** The bytes of checkpoint that an interval with any change pays for. */
 const checkpointBytesPerInterval = 4 * 1024
+const sizeCheckBytes = 512 * 1024
 const scanBytes = 256 * 1024
 
 /** Resolves after all promise jobs of the current event, so that the work they cause can be batched. */
@@ -76,6 +77,8 @@ export class ReplicaLog {
   #closing: Promise<void> | undefined
   #saved = { offset: 0, highWatermark: 0, cleaner: neverCleaned }
   #unsavedBytes = 0
+  /** The size after the last {@link ReplicaLog.limitSize} that looked at the log. */
+  #limitedAtBytes = 0
   /** What a periodic checkpoint may cost: the appended bytes and an allowance for each interval since the last one. */
   #checkpointCredit = 0
 
@@ -192,11 +195,23 @@ export class ReplicaLog {
       const offset = Math.min(wanted, this.highWatermark)
       if (offset <= log.startOffset) return
       this.removals++
+      this.#limitedAtBytes = 0
       if (offset === log.endOffset) return this.#save((checkpoint) => log.reset(offset, checkpoint))
       // Deleted batches cannot be replayed.
       if (this.#saved.offset < offset) await this.#save((checkpoint) => log.write({ checkpoint }))
       await log.setStartOffset(offset)
     })
+  }
+
+  /** Deletes the oldest committed batches as the log grows beyond `bytes`. A fast producer would far exceed that between two periodic checks. */
+  limitSize(bytes: number): void {
+    const stored = this.#stored
+    if (stored === undefined || stored.sizeBytes <= Math.max(bytes, this.#limitedAtBytes) + sizeCheckBytes)
+      return
+    const offset = Math.min(stored.offsetForSize(bytes), this.highWatermark)
+    this.#limitedAtBytes = offset > this.startOffset ? Infinity : stored.sizeBytes
+    if (offset > this.startOffset)
+      void this.deleteBefore(offset).then(() => (this.#limitedAtBytes = stored.sizeBytes))
   }
 
   /** Stores compacted batches, unless records were removed since `removals` was read. */

@@ -152,12 +152,13 @@ export class Replica {
     const { leader, log } = this
     if (leader !== undefined) {
       const { clock, isEligible, maxLagMs, onProposal, onUnsettled } = this.#context
-      const { minInsyncReplicas, compacts } = this.config
+      const { minInsyncReplicas, compacts, deletes, retentionBytes } = this.config
       const nowMs = clock.now()
       leader.appended(log.endOffset, nowMs)
       if (leader.decide({ nowMs, maxLagMs, minInsyncReplicas, isEligible }) !== undefined) onProposal(this)
       log.highWatermark = leader.highWatermark
       log.replicatedOffset = compacts ? leader.replicatedOffset : 0
+      if (deletes && retentionBytes < Infinity) log.limitSize(retentionBytes)
       if (!leader.isSettled) onUnsettled(this)
     }
     if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher()

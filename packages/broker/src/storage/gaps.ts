@@ -1,5 +1,6 @@
 import type { Batch, Epoch, EpochStart, Offset } from '@quorate/base'
 import { encodeBatch } from '@quorate/kafka-protocol'
+import type { PartitionStorage } from './partition-log.ts'
 
 /** The offsets from `from` up to, but not including, `to`. */
 export interface OffsetRange {
@@ -30,4 +31,9 @@ export function fillGap({ from, to }: OffsetRange, epochs: readonly EpochStart[]
       epoch,
     ),
   )
+}
+
+/** Leaves the evidence that a partition's own log has lost records. Once it is readable again, it would pass for an in-sync replica. */
+export async function markSalvaged(storage: Pick<PartitionStorage, 'open'>, name: string): Promise<void> {
+  if (/^[^.]+-\d+$/.test(name)) await (await storage.open(`${name}.salvaged-1`)).close()
 }

@@ -16,7 +16,7 @@ import { ifMissing } from './files/disk.ts'
 import type { FileStorage, FileStorageOptions } from './files/file-storage.ts'
 import { Entry } from './files/layout.ts'
 import { salvageLog } from './files/salvage.ts'
-import type { OffsetRange } from './gaps.ts'
+import { markSalvaged, type OffsetRange } from './gaps.ts'
 import { openDirectory } from './open-directory.ts'
 
 /** Options of {@link salvagePartitionStorage}. */
@@ -52,7 +52,8 @@ const optionsCheck = onlyFields({
 
 /**
  * Verifies the logs of a stopped broker, and rewrites each damaged segment with the batches that are readable. Lost offsets become
- * gaps, which consumers skip. It needs free space for one segment, and can be repeated after a crash.
+ * gaps, which consumers skip. A broker replaces a salvaged replica if another has all records. The salvage needs free space for one segment, and can
+ * be repeated after a crash.
  *
  * Partitions in the LevelDB of an earlier release are migrated first, all of them and without their unreadable parts.
  *
@@ -92,7 +93,9 @@ export async function salvageDirectory(
   )
   const results: SalvagedLog[] = []
   for (const log of logs) {
-    const { isDamaged, lost, mayHaveLostMore } = await storage.repair(() => salvageLog(log, isDryRun))
+    const { isDamaged, lost, mayHaveLostMore } = await storage.repair(() =>
+      salvageLog(log, isDryRun ? undefined : () => markSalvaged(storage, log.state.name)),
+    )
     const { name, startOffset, endOffset } = log.state
     const earlier = lostInMigration.get(name) ?? []
     results.push({

@@ -85,10 +85,11 @@ t.test('a damaged LevelDB is migrated only by a salvage', async (t) => {
   )
   await t.rejects(openPartitionStorage({ path }), { code: 'LOG_DAMAGED' })
   await t.rejects(salvagePartitionStorage({ path, dryRun: true }), { code: 'LOG_READ_ONLY' })
-  const [damaged, other] = await salvagePartitionStorage({ path })
+  const [damaged, other] = await salvagePartitionStorage({ path, names: ['t-0', 'emptied'] })
   // The block of the table also holds the batch before.
   t.match([damaged, other], [{ name: 't-0', lost: [{ from: 8, to: 12 }] }, { isDamaged: false }])
   await using storage = await openPartitionStorage({ path })
+  t.ok((await storage.names()).includes('t-0.salvaged-1'))
   const kept = (await readAll(await storage.open('t-0'))).filter(({ payload }) => payload.length > 61)
   t.same(
     kept.map(({ baseOffset }) => baseOffset),

@@ -42,5 +42,7 @@ t.test('salvage names the lost offsets, and a dry run fails until it has run', a
       },
     ],
   })
-  t.match(await salvage('--dry-run'), { code: 0, stdout: 'logs verified: 1; damaged: 0\n' })
+  t.match(await salvage('--dry-run', 't-0'), { code: 0, stdout: 'logs verified: 1; damaged: 0\n' })
+  await using storage = await openPartitionStorage({ path })
+  t.same(await storage.names(), ['t-0', 't-0.salvaged-1'], 'the broker will know that records are missing')
 })

@@ -1,5 +1,6 @@
 import { type Batch, type EpochStart, nextOffset, type Offset } from '@quorate/base'
 import { type BatchHeader, readBatchHeader, stampBatch, verifyBatch } from '@quorate/kafka-protocol'
+import { isDamage } from '../../errors.ts'
 import { sliceBatches } from '../batch-list.ts'
 import { fillGap, type OffsetRange } from '../gaps.ts'
 import { withPayloads } from './frames.ts'
@@ -7,7 +8,7 @@ import { type FileKind, segmentIdOf } from './layout.ts'
 import type { Segment } from './log-state.ts'
 import { newSegment, type SegmentFiles } from './segment-files.ts'
 import { isIntact, SideFile } from './side-file.ts'
-import { isDamage, type StoredLog } from './stored-log.ts'
+import type { StoredLog } from './stored-log.ts'
 
 /** What a salvage found in one log. */
 export interface Findings {
@@ -22,8 +23,15 @@ const sectorRunBytes = 4096
 const magicPosition = 16
 const batchMagic = 2
 
-/** Verifies every segment of a log. Unless `isDryRun`, rewrites the damaged ones with what is readable, and clears the damage. */
-export async function salvageLog(log: StoredLog, isDryRun: boolean): Promise<Findings> {
+/**
+ * Verifies every segment of a log, rewrites the damaged ones with what is readable, and clears the damage.
+ *
+ * @param beforeRepair - called before each change; without it nothing is changed
+ */
+export async function salvageLog(
+  log: StoredLog,
+  beforeRepair: (() => Promise<void>) | undefined,
+): Promise<Findings> {
   const { state, files } = log
   const mayHaveLostMore = state.isDamaged
   if (state.isDamaged && state.endOffset === 0) await adopt(log)
@@ -37,14 +45,16 @@ export async function salvageLog(log: StoredLog, isDryRun: boolean): Promise<Fin
     if (await isReadable(files, segment, range)) continue
     isDamaged = true
     const batches = covering(await scavenge(files, segment), range, state.epochs, lost)
-    if (isDryRun) continue
+    if (beforeRepair === undefined) continue
+    await beforeRepair()
     // Keeps the files that the catalog does not know until the end.
     state.isDamaged = true
     state.replacements = []
     const segments = [segment]
     await log.settle(() => ({ segments, batches: inPieces(batches) }))
   }
-  if (isDamaged && !isDryRun) {
+  if (isDamaged && beforeRepair !== undefined) {
+    await beforeRepair()
     state.isDamaged = false
     await log.settle()
   }

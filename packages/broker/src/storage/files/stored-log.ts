@@ -1,6 +1,7 @@
 import { join } from 'node:path'
-import { type Batch, type Clock, errorCode, type Logger, nextOffset, type Offset } from '@quorate/base'
+import { type Batch, type Clock, type Logger, nextOffset, type Offset } from '@quorate/base'
 import { LogError } from '@quorate/log'
+import { isDamage } from '../../errors.ts'
 import { payloadBytes, sliceBatches } from '../batch-list.ts'
 import type { Catalog } from './catalog.ts'
 import { ifMissing } from './disk.ts'
@@ -31,10 +32,6 @@ export interface LogContext extends FileContext {
 export interface Rewrite {
   readonly segments: readonly Segment[]
   readonly batches: AsyncIterable<readonly Batch[]> | Iterable<readonly Batch[]>
-}
-
-export function isDamage(error: unknown): boolean {
-  return errorCode(error) === 'LOG_CORRUPT' || errorCode(error) === 'LOG_DAMAGED'
 }
 
 /**

@@ -1,14 +1,14 @@
 import { join } from 'node:path'
 import type { Batch, Offset } from '@quorate/base'
 import { LogError } from '@quorate/log'
+import { isDamage } from '../../errors.ts'
 import { payloadBytes } from '../batch-list.ts'
 import { ifMissing, writeFile } from '../files/disk.ts'
 import type { FileLog } from '../files/file-log.ts'
 import { FileStorage, type FileStorageOptions } from '../files/file-storage.ts'
 import { Entry } from '../files/layout.ts'
 import { forEach } from '../files/serial.ts'
-import { isDamage } from '../files/stored-log.ts'
-import { fillGap, type OffsetRange } from '../gaps.ts'
+import { fillGap, markSalvaged, type OffsetRange } from '../gaps.ts'
 import type { PartitionLog, PartitionStorage } from '../partition-log.ts'
 
 const readBytes = 1024 * 1024
@@ -53,9 +53,11 @@ export async function copyLogs(
   try {
     await disk.makeDirectory(path)
     await using storage = await FileStorage.open({ ...options, path })
-    await eachLog(old, names, async (from, name) =>
-      copyLog(from, await storage.open(name), onCopied, onLoss && ((range) => onLoss(name, range))),
-    )
+    await eachLog(old, names, async (from, name) => {
+      const lose =
+        onLoss && ((range: OffsetRange) => markSalvaged(storage, name).then(() => onLoss(name, range)))
+      await copyLog(from, await storage.open(name), onCopied, lose)
+    })
   } catch (error) {
     await disk.remove(path)
     throw error
@@ -121,7 +123,7 @@ async function copyLog(
   from: PartitionLog,
   to: FileLog,
   onCopied: (bytes: number) => void,
-  onLoss: ((range: OffsetRange) => void) | undefined,
+  onLoss: ((range: OffsetRange) => Promise<void>) | undefined,
 ): Promise<void> {
   const { startOffset, endOffset, checkpoint } = from
   for (let offset = startOffset; offset < endOffset; offset = to.endOffset) {
@@ -140,7 +142,7 @@ async function copyLog(
 async function readOrSkip(
   log: PartitionLog,
   from: Offset,
-  onLoss: (range: OffsetRange) => void,
+  onLoss: (range: OffsetRange) => Promise<void>,
 ): Promise<readonly Batch[]> {
   const attempt = (offset: Offset, bytes: number): Promise<readonly Batch[] | undefined> =>
     log
@@ -156,6 +158,6 @@ async function readOrSkip(
     if ((await attempt(middle, 1)) === undefined) bad = middle
     else good = middle
   }
-  onLoss({ from, to: good })
+  await onLoss({ from, to: good })
   return fillGap({ from, to: good }, log.epochs)
 }
