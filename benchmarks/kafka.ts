@@ -3,12 +3,12 @@
  * from the same `server.properties`, and gets the same records. Each figure is one measurement after a warm-up; the start is the
  * median of `--runs`, at most 3.
  *
- * `--gigabytes G` scales all sizes and warm-ups, and the last row needs 10 G of disk. Below the default of 1, Kafka's JVMs are
+ * `--gigabytes G` scales all sizes and warm-ups, and the last rows need 10 G of disk. Below the default of 1, Kafka's JVMs are
  * still cold and the ratios favour Quorate.
  */
 import { apacheKafka, quorate, type Server } from '../torture/kafka/cluster.ts'
 import { prepareKafkaJars } from '../torture/kafka/java.ts'
-import { latency, memoryGrowth, type Shape, type Speeds, startup, throughput } from './kafka/measure.ts'
+import { growth, latency, type Shape, type Speeds, startup, throughput } from './kafka/measure.ts'
 import { buildPackage, inMemory, type System, withCluster } from './kafka/systems.ts'
 import { PerformanceTools } from './kafka/tools.ts'
 import { type Benchmark, median, type Row } from './table.ts'
@@ -39,9 +39,13 @@ export const benchmark: Benchmark = async function* ({ runs, gigabytes }) {
 
   await using tools = new PerformanceTools()
   yield* compare(tools, program, gigabytes)
-  const [before = NaN, after = NaN] = await memoryGrowth(tools, quorate(program), gigabytes)
-  const row = `memory without mapped files after ${10 * gigabytes} GB on disk`
-  yield { row, unit: 'MB', value: after, peer: `Quorate after ${gigabytes} GB`, peerValue: before }
+  const [before, after] = await growth(tools, quorate(program), gigabytes)
+  const [size, smaller] = [`${10 * gigabytes} GB on disk`, `Quorate with ${gigabytes} GB`]
+  for (const [row, unit, figure] of [
+    [`memory without mapped files with ${size}`, 'MB', 'megabytes'],
+    [`start after SIGKILL with ${size}`, 'ms', 'restartMs'],
+  ] as const)
+    yield { row, unit, value: after![figure], peer: smaller, peerValue: before![figure] }
 }
 
 async function medianStartup(server: Server, runs: number): ReturnType<typeof startup> {
@@ -72,7 +76,7 @@ async function* compare(tools: PerformanceTools, program: string, scale: number)
       cluster.start()
       await cluster.settled()
       const speeds = await warmAndMeasure(name, cluster, seconds)
-      const p99Ms = await latency(tools, cluster, Math.max(1, 15 * scale))
+      const p99Ms = await latency(tools, cluster, Math.max(1, 10 * scale))
       const flushing = server === apacheKafka ? shapesOf(scale / 2, true) : []
       return { speeds, p99Ms, flushed: await measure(`${name}, flush.messages=1`, cluster, flushing) }
     })
@@ -96,11 +100,12 @@ async function* compare(tools: PerformanceTools, program: string, scale: number)
   const flushed = { peer: 'Kafka, flush.messages=1', target: 1 }
   const cpu = { unit: 'CPU s/GB', promise: 'at most' } as const
   yield* rowsOf('produce, on disk', 'produce', disk.speeds, flushed, kafka.flushed)
-  yield* rowsOf('produce, on disk', 'produce', disk.speeds, { peer: 'Kafka, unsynced', target: 0.5 })
+  for (const row of rowsOf('produce, on disk', 'produce', disk.speeds, { peer: 'Kafka, unsynced' }))
+    yield { ...row, target: row.row.endsWith('RF 3') ? 1 : 0.85 }
   yield* rowsOf('produce, in memory', 'produce', memory, { target: 0.8 })
-  yield* rowsOf('fetch, on disk', 'fetch', disk.speeds, { target: 0.6 })
+  yield* rowsOf('fetch, on disk', 'fetch', disk.speeds, { target: 0.9 })
   yield* rowsOf('fetch, in memory', 'fetch', memory, { target: 0.8 })
-  yield* rowsOf('CPU to produce, on disk', 'produceCpu', disk.speeds, cpu)
+  yield* rowsOf('CPU to produce, on disk', 'produceCpu', disk.speeds, { ...cpu, target: 1.2 })
   yield* rowsOf('CPU to fetch, on disk', 'fetchCpu', disk.speeds, cpu)
   const p99 = { value: disk.p99Ms, peerValue: kafka.p99Ms, unit: 'ms' }
   yield { row: 'p99 latency at 1,000 records/s; RF 3', ...p99, peer, target: 1, promise: 'at most' }

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '@quorate/testkit'
+import { eventually, terminate } from '@quorate/testkit'
 import { Partitioners } from 'kafkajs'
 import { clientOf, type Server, withAdmin } from '../../torture/kafka/cluster.ts'
+import { median } from '../table.ts'
 import { type System, withCluster } from './systems.ts'
 import type { Load, PerformanceTools } from './tools.ts'
 import { anonymousMegabytes, cpuSeconds, residentMegabytes } from './usage.ts'
@@ -77,13 +78,14 @@ export function throughput(tools: PerformanceTools, system: System, shape: Shape
   })
 }
 
-/** The 99th percentile in milliseconds, at 1,000 records per second with three replicas. */
+/** The 99th percentile in milliseconds, at 1,000 records per second with three replicas; the median of three runs. */
 export function latency(tools: PerformanceTools, system: System, seconds: number): Promise<number> {
   const shape = { bytes: 256, partitions: 1, replicas: 3, records: Math.ceil(seconds * 1_000) }
   const paced = { rate: 1_000, properties: 'linger.ms=0' }
   return withTopic(system, shape, async (load) => {
     await tools.produce({ ...load, records: Math.ceil(load.records / 3) }, paced)
-    return (await tools.produce(load, paced)).p99Ms
+    const run = async (): Promise<number> => (await tools.produce(load, paced)).p99Ms
+    return median([await run(), await run(), await run()])
   })
 }
 
@@ -111,24 +113,43 @@ export function startup(server: Server): Promise<{ readonly ms: number; readonly
   })
 }
 
-/** The peak memory of one node while it stores `gigabytes` of records, and while it stores the last of ten times as many. */
-export function memoryGrowth(tools: PerformanceTools, server: Server, gigabytes: number): Promise<number[]> {
+/** What a node costs with some data. */
+export interface Footprint {
+  /** Its peak memory while it stored the last `gigabytes`. */
+  readonly megabytes: number
+  /** The time until it serves the partition again after SIGKILL; the median of three. */
+  readonly restartMs: number
+}
+
+/** One node with `gigabytes` of records, and with ten times as many. */
+export function growth(tools: PerformanceTools, server: Server, gigabytes: number): Promise<Footprint[]> {
   const shape = { bytes: 1_024, partitions: 1, replicas: 1, records: Math.ceil((gigabytes * 1e9) / 1_024) }
   return withCluster(server, 1, async (cluster) => {
     cluster.start()
     await cluster.settled()
     return withTopic(cluster, shape, async (load) => {
-      const peakDuring = async (records: number): Promise<number> => {
+      const produce = (records: number): Promise<unknown> =>
+        tools.produce({ ...load, records }, { properties: 'batch.size=524288' })
+      const restart = async (): Promise<number> => {
+        // Each start must have a journal to replay.
+        await produce(Math.ceil(load.records / 20))
+        await terminate(cluster.process(1))
+        const startMs = performance.now()
+        cluster.start()
+        const isServed = () => withAdmin(cluster.brokers, (admin) => admin.fetchTopicOffsets(load.topic))
+        await eventually('the partition is served', isServed, { maxPauseMs: 10 })
+        return performance.now() - startMs
+      }
+      const measure = async (): Promise<Footprint> => {
         let peak = 0
         const sampling = setInterval(() => (peak = Math.max(peak, anonymousMegabytes(cluster))), 100)
-        await tools
-          .produce({ ...load, records }, { properties: 'batch.size=524288' })
-          .finally(() => clearInterval(sampling))
-        return Math.max(peak, anonymousMegabytes(cluster))
+        await produce(load.records).finally(() => clearInterval(sampling))
+        const megabytes = Math.max(peak, anonymousMegabytes(cluster))
+        return { megabytes, restartMs: median([await restart(), await restart(), await restart()]) }
       }
-      const first = await peakDuring(load.records)
-      await peakDuring(8 * load.records)
-      return [first, await peakDuring(load.records)]
+      const first = await measure()
+      await produce(8 * load.records)
+      return [first, await measure()]
     })
   })
 }

@@ -67,8 +67,9 @@ t.test('a forwarded command is counted where it is called, and where it is folde
 t.test('snapshots are measured, and a loaded one too', async (t) => {
   const path = t.testdir()
   const first = collect()
-  const store = await openStore(definition, { path, metrics: first.metrics })
+  // The command can share its batch, and that batch's time, with the store's own first command.
   const before = Date.now()
+  const store = await openStore(definition, { path, metrics: first.metrics })
   await store.execute.add({ name: 'a', by: 1 })
   t.equal(first.gauges.store_snapshot_offset, undefined)
   await store.snapshot()
