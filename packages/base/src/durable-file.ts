@@ -10,9 +10,12 @@ import { dirname, resolve } from 'node:path'
  * Atomically replaces or creates the file `path`. After a crash it holds either the old or the new bytes: they are written to
  * `path` plus `.aside`, synced and renamed, and then the directory is synced. Only the owner may read or write the file.
  *
+ * @param after - the rename waits for it. If it rejects, so does this call, and `path` is unchanged
  * @returns when the new bytes are durable
  */
-export async function replaceFile(path: string, bytes: Uint8Array): Promise<void> {
+export async function replaceFile(path: string, bytes: Uint8Array, after?: Promise<void>): Promise<void> {
+  // It may reject before it is awaited.
+  after?.catch(() => undefined)
   const aside = `${path}.aside`
   const handle = await open(aside, 'w', 0o600)
   try {
@@ -21,6 +24,7 @@ export async function replaceFile(path: string, bytes: Uint8Array): Promise<void
   } finally {
     await handle.close()
   }
+  await after
   await rename(aside, path)
   await syncDirectory(dirname(path))
 }

@@ -22,8 +22,12 @@ export interface Recorded {
   readonly votes: ReadonlyMap<string, HardState>
 }
 
-/** Replaces the file `path` durably. See docs/formats/log.md. */
-export function writeHighWater(path: string, { mark, votes }: Recorded): Promise<void> {
+/** Replaces the file `path` durably, but not before `after` has resolved. See docs/formats/log.md. */
+export function writeHighWater(
+  path: string,
+  { mark, votes }: Recorded,
+  after?: Promise<void>,
+): Promise<void> {
   const writer = new ByteWriter()
   for (const [name, hardState] of votes) {
     writer.lengthPrefixed(Buffer.from(name))
@@ -35,7 +39,7 @@ export function writeHighWater(path: string, { mark, votes }: Recorded): Promise
   bytes.writeUInt32BE(Math.floor(mark / two32), 16)
   bytes.writeUInt32BE(mark % two32, 20)
   bytes.writeUInt32BE(crc32c(bytes.subarray(4)), 0)
-  return replaceFile(path, bytes)
+  return replaceFile(path, bytes, after)
 }
 
 /** Reads the file `path`, of this version or version 1. @returns `undefined` if it is missing or corrupt */
@@ -57,6 +61,17 @@ export async function readHighWater(path: string): Promise<Recorded | undefined>
   for (const reader = new ByteReader(bytes.subarray(headerBytes)); !reader.atEnd;)
     votes.set(Buffer.from(reader.lengthPrefixed()).toString(), decodeHardState(reader.lengthPrefixed()))
   return { mark: bytes.readUInt32BE(16) * two32 + bytes.readUInt32BE(20), votes }
+}
+
+/** New votes by the name of their log; `undefined` where the log was deleted. */
+type ChangedVotes = Iterable<readonly [string, HardState | undefined]>
+
+function withChanges(recorded: Recorded, mark: number, changed: ChangedVotes): Recorded {
+  const votes = new Map(recorded.votes)
+  for (const [name, hardState] of changed)
+    if (hardState === undefined) votes.delete(name)
+    else votes.set(name, hardState)
+  return { mark: Math.max(recorded.mark, mark), votes }
 }
 
 /** Where and how often to record marks. */
@@ -82,8 +97,7 @@ export interface HighWaterOptions {
  */
 export class HighWater {
   readonly #options: HighWaterOptions
-  readonly #votes: Map<string, HardState>
-  #mark = 0
+  #recorded: Recorded
   #isDirty = false
   #failingSinceMs: number | undefined
   #cancelTimer: (() => void) | undefined
@@ -93,7 +107,7 @@ export class HighWater {
 
   constructor(options: HighWaterOptions) {
     this.#options = options
-    this.#votes = new Map(options.votes)
+    this.#recorded = { mark: 0, votes: new Map(options.votes) }
   }
 
   /** Whether a write has no recorded mark after it. */
@@ -107,14 +121,23 @@ export class HighWater {
     this.#schedule()
   }
 
-  /** Writes `mark`, which the database holds, to the file now, with the votes that changed. @throws LOG_IO */
-  async record(mark: number, votes: Iterable<readonly [string, HardState | undefined]> = []): Promise<void> {
+  /**
+   * Writes `mark` to the file now, with the votes that changed.
+   *
+   * Both copies of a vote are written and synced at the same time, but the new file replaces the old one only once `stored`
+   * has resolved. So the file never holds a mark or a vote that the database has not stored: a crash cannot invent a vote or
+   * look like damage. When this call resolves, both copies are durable, and damage to either is detected by the other.
+   *
+   * @param stored The database write that carries `mark` and `votes`, if it is still in flight.
+   * @throws LOG_IO
+   */
+  async record(mark: number, votes: ChangedVotes = [], stored?: Promise<void>): Promise<void> {
     const { path } = this.#options
-    this.#mark = Math.max(this.#mark, mark)
-    for (const [name, hardState] of votes)
-      if (hardState === undefined) this.#votes.delete(name)
-      else this.#votes.set(name, hardState)
-    const writing = this.#recording.then(() => writeHighWater(path, { mark: this.#mark, votes: this.#votes }))
+    const writing = this.#recording.then(async () => {
+      const next = withChanges(this.#recorded, mark, votes)
+      await writeHighWater(path, next, stored)
+      this.#recorded = next
+    })
     // The caller gets the error; the next attempt only waits for its turn.
     this.#recording = writing.catch(() => {})
     try {

@@ -240,9 +240,13 @@ export class GroupWriter {
     const { admission, meter, disk, highWater } = this.#parts
     admission?.refresh()
     meter?.started()
-    await disk.write(operations)
+    const stored = disk.write(operations)
     // A vote is acknowledged only when it is in both places.
-    if (votes !== undefined) await highWater?.record(mark, votes)
+    const copied = votes && highWater?.record(mark, votes, stored)
+    // If both fail, the database's error is the cause.
+    if (copied !== undefined) await Promise.allSettled([stored, copied])
+    await stored
+    if (copied !== undefined) await copied
   }
 
   #settle({ entries, plan }: GroupWrite): void {

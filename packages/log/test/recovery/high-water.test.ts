@@ -1,4 +1,5 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import type { HardState } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import type { ManualClock } from '@quorate/base/testing'
 import t from 'tap'
@@ -48,6 +49,46 @@ t.test('a mark follows a write within the interval, and one mark is enough for m
   t.strictSame(marks, [8], 'and no more while nothing is written')
   await highWater.stop()
   t.equal(clock.pendingTimers, 0)
+})
+
+const vote = (epoch: number): HardState => ({ epoch, vote: { id: 1, directoryId: 'd' } })
+
+t.test('the copy of a vote is written beside the database write, and counts only after it', async (t) => {
+  const { path, highWater } = tried(t.testdir())
+  const stored = Promise.withResolvers<void>()
+  const earlier = highWater.record(1, [['log', vote(1)]])
+  const recording = highWater.record(2, [['log', vote(2)]], stored.promise)
+  await earlier
+  await recorded(`${path}.aside`, 2)
+  t.strictSame(await readHighWater(path), { mark: 1, votes: new Map([['log', vote(1)]]) })
+  stored.resolve()
+  await recording
+  t.strictSame(await readHighWater(path), { mark: 2, votes: new Map([['log', vote(2)]]) })
+})
+
+t.test('a vote that the database failed to store never reaches the file', async (t) => {
+  const { path, highWater } = tried(t.testdir())
+  await highWater.record(1, [['log', vote(1)]])
+  await t.rejects(highWater.record(2, [['log', vote(2)]], Promise.reject(new Error('disk failed'))))
+  await highWater.record(1)
+  t.strictSame(await readHighWater(path), { mark: 1, votes: new Map([['log', vote(1)]]) })
+})
+
+t.test('a crash while a vote is stored leaves the vote that the database holds', async (t) => {
+  const home = t.testdir()
+  await createLog({ path: `${home}/live` })
+  await using live = await openLog({ path: `${home}/live`, clock: manualClock() })
+  for (const epoch of [1, 2]) {
+    await live.write({ hardState: vote(epoch) })
+    cpSync(`${home}/live`, `${home}/${epoch}`, { recursive: true })
+  }
+  // Whether or not the database has the second vote, its copy is synced but not renamed.
+  for (const epoch of [1, 2]) cpSync(`${home}/live/high-water`, `${home}/${epoch}/high-water.aside`)
+  cpSync(`${home}/1/high-water`, `${home}/2/high-water`)
+  for (const epoch of [1, 2]) {
+    await using log = await openLog({ path: `${home}/${epoch}` })
+    t.strictSame(log.hardState, vote(epoch))
+  }
 })
 
 /** An open log with a directory in the place of its high-water file. */
