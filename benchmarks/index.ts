@@ -2,7 +2,8 @@
  * Runs one benchmark: `pnpm bench <name> [--json] [--plot] [--runs N] [--seconds S] [--gigabytes G] [--rounds N] [--partitions N]`.
  *
  * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
- * keep its log. `log --sustained` is `log-sustained`. `--plot` writes the result to docs/performance/NAME.md and docs/plots.
+ * keep its log. `log --sustained` is `log-sustained`, and `quorum --counts` is `quorum-counts`.
+ * `--plot` writes the result to docs/performance/NAME.md and docs/plots.
  */
 import { readdirSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -18,6 +19,7 @@ const { positionals, values } = parseArgs({
     seconds: { type: 'string', default: '1' },
     gigabytes: { type: 'string' },
     sustained: { type: 'boolean', default: false },
+    counts: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '100' },
     log: { type: 'string' },
     partitions: { type: 'string', default: '1000000' },
@@ -27,7 +29,8 @@ const { positionals, values } = parseArgs({
 const names = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith('.ts') && file !== 'index.ts' && file !== 'table.ts')
   .map((file) => file.slice(0, -'.ts'.length))
-const asked = values.sustained ? `${positionals[0]}-sustained` : positionals[0]
+const variant = (['sustained', 'counts'] as const).find((option) => values[option])
+const asked = variant === undefined ? positionals[0] : `${positionals[0]}-${variant}`
 const name = asked === 'store' && values.log === 'all' ? 'orderings' : asked
 const size = values.gigabytes ?? (name === 'log-sustained' ? '4' : '1')
 const [runs, seconds, gigabytes, rounds] = [values.runs, values.seconds, size, values.rounds].map(Number) as [

@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
+import type { counters, Counts } from './counters.ts'
 import type { Command, Load, Report } from './protocol.ts'
 
 /** What one load came to. */
@@ -20,6 +21,8 @@ export interface Cluster {
   loadFromFollower(load: Load): Promise<LoadResult>
   /** Loads it from a fourth process, over TCP. */
   loadFromClient(load: Load): Promise<LoadResult>
+  /** Loads it from inside the leader, and returns the work for each commit. Only `voter.ts` can count. */
+  count(counter: keyof typeof counters, load: Load): Promise<Record<'leader' | 'follower', Counts>>
   close(): Promise<void>
 }
 
@@ -41,6 +44,16 @@ export async function startCluster(directory: string, program = 'voter.ts'): Pro
     load: (load) => measure(leader.process, load),
     loadFromFollower: (load) => measure(follower, load),
     loadFromClient: (load) => measure((client ??= start('client.ts', [leader.address])), load),
+    async count(counter, load) {
+      const both = [leader.process, follower]
+      await Promise.all(both.map((voter) => ask(voter, { type: 'start-counting', counter }, 'counting')))
+      const commits = (await measure(leader.process, load)).commitsPerSecond * load.seconds
+      const perCommit = async (voter: ChildProcess): Promise<Counts> => {
+        const { counts } = await ask(voter, { type: 'stop-counting' }, 'counted')
+        return Object.fromEntries(Object.entries(counts).map(([name, total]) => [name, total / commits]))
+      }
+      return { leader: await perCommit(leader.process), follower: await perCommit(follower) }
+    },
     async close() {
       const children = client === undefined ? voters : [client, ...voters]
       const exits = children.map((child) => once(child, 'exit'))
@@ -55,9 +68,17 @@ function start(program: string, args: readonly string[]): ChildProcess {
 }
 
 function measure(child: ChildProcess, load: Load): Promise<LoadResult> {
-  const result = nextReport(child, 'result')
-  tell(child, { type: 'load', ...load })
-  return result
+  return ask(child, { type: 'load', ...load }, 'result')
+}
+
+function ask<Type extends Report['type']>(
+  child: ChildProcess,
+  command: Command,
+  type: Type,
+): Promise<Report & { type: Type }> {
+  const report = nextReport(child, type)
+  tell(child, command)
+  return report
 }
 
 function tell(child: ChildProcess, command: Command): void {

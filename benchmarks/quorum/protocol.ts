@@ -1,4 +1,5 @@
 import { defineApi } from '@quorate/transport'
+import type { counters, Counts } from './counters.ts'
 
 /** How to load a quorum: so many proposals under way, each again once its last was committed. */
 export interface Load {
@@ -17,12 +18,16 @@ export type Command =
   | { readonly type: 'start'; readonly addresses: readonly string[] }
   /** Propose; the leader only, or a client of it. */
   | ({ readonly type: 'load' } & Load)
+  | { readonly type: 'start-counting'; readonly counter: keyof typeof counters }
+  | { readonly type: 'stop-counting' }
   | { readonly type: 'stop' }
 
 /** What a voter's process says, or a client's. */
 export type Report =
   | { readonly type: 'listening'; readonly address: string }
   | { readonly type: 'leading' }
+  | { readonly type: 'counting' }
+  | { readonly type: 'counted'; readonly counts: Counts }
   | {
       readonly type: 'result'
       readonly commitsPerSecond: number

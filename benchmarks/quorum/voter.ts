@@ -6,6 +6,7 @@ import { handle, RpcError, rpcClient, serveRpc } from '@quorate/transport'
 import { systemClock, systemRandom } from '@quorate/base'
 import { tcp } from '@quorate/transport-tcp'
 import { closedLoop } from './closed-loop.ts'
+import { counters, type StopCounting } from './counters.ts'
 import { report, submitApi, type Command } from './protocol.ts'
 
 const [id, path] = [Number(process.argv[2]), process.argv[3] ?? '']
@@ -14,6 +15,7 @@ const connect = (address: string) =>
   rpcClient({ transport, address, clock: systemClock, random: systemRandom })
 
 let raft: RaftNode | undefined
+let counting: Promise<StopCounting> | undefined
 
 const peers = new Map<number, string>()
 const quorum = rpcTransport({ peers, connect })
@@ -29,6 +31,12 @@ report({ type: 'listening', address: server.address })
 process.on('message', (command: Command) => {
   if (command.type === 'start') start(command.addresses)
   if (command.type === 'load') void closedLoop(command, submit).then(report)
+  if (command.type === 'start-counting') {
+    counting = counters[command.counter]()
+    void counting.then(() => report({ type: 'counting' }))
+  }
+  if (command.type === 'stop-counting')
+    void counting?.then(async (end) => report({ type: 'counted', counts: await end() }))
   if (command.type === 'stop') void stop()
 })
 
