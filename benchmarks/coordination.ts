@@ -15,6 +15,7 @@ import type { Benchmark } from './table.ts'
 
 const loads = [
   { row: 'one caller', inFlight: 1, names: 1 },
+  { row: 'one caller, awaitRelease: false', inFlight: 1, names: 1, awaitRelease: false },
   { row: '64 callers, 64 names', inFlight: 64, names: 64 },
   { row: '64 callers, one name', inFlight: 64, names: 1 },
 ]

@@ -25,11 +25,11 @@ async function start(addresses: readonly string[]): Promise<void> {
 }
 
 /** Takes locks and gives them back. A caller takes one that no other one of this process wants, if there are enough. */
-function load({ names = 1, ...command }: Load): ReturnType<typeof closedLoop> {
+function load({ names = 1, awaitRelease = true, ...command }: Load): ReturnType<typeof closedLoop> {
   const free = Array.from({ length: names }, (_, name) => `lock ${name}`)
   return closedLoop(command, async () => {
     const name = free.shift() ?? 'lock 0'
-    await cluster?.lock(name, () => undefined)
+    await cluster?.lock(name, () => undefined, { awaitRelease })
     if (names > 1) free.push(name)
     else free[0] = name
   })

@@ -10,6 +10,8 @@ export interface Load {
   readonly warmUpSeconds: number
   /** Where locks are taken and given back: how many there are. */
   readonly names?: number
+  /** The option of `lock`. */
+  readonly awaitRelease?: boolean
 }
 
 /** What the benchmark asks of a voter's process, or of a client's, over its IPC channel. */

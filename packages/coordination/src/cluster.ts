@@ -13,9 +13,9 @@ export interface Cluster<
   /**
    * Runs `work` while holding the lock `name`, and returns its result. Callers are served in order of arrival.
    *
-   * The call settles after the release is committed, so the lock is then free on every instance. If this process dies or is cut
-   * off, the lock is released earlier, and the signal aborts before another caller can get it. If the call rejects with one of
-   * the codes below, `work` has not started.
+   * Unless `awaitRelease` is false, the call settles after the release is committed, so the lock is then free on every instance.
+   * If this process dies or is cut off, the lock is released earlier, and the signal aborts before another caller can get it. If
+   * the call rejects with one of the codes below, `work` has not started.
    *
    * @throws what `work` throws; COORDINATION_LOCK_HELD, COORDINATION_LOCK_NESTED, COORDINATION_NAME_INVALID,
    *   COORDINATION_LIMIT_EXCEEDED, COORDINATION_UNREACHABLE, COORDINATION_CLOSED, or the reason of `options.signal`

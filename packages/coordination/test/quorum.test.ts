@@ -40,6 +40,18 @@ t.test('a lock is free on every instance once its call has settled', async (t) =
   for (const cluster of all.toReversed()) await cluster.close()
 })
 
+t.test('without awaitRelease a call settles before its release, which joins the next request', async (t) => {
+  await using cluster = await service(t, { 1: 'one' }).join(1)
+  const holders = (): number[] =>
+    [...cluster.queues()].flatMap(({ holders }) => holders.map(({ token }) => token))
+  for (let round = 0; round < 3; round++) {
+    const token = await cluster.lock('x', (hold) => hold.token, { awaitRelease: false, wait: false })
+    t.same(holders(), [token])
+  }
+  await cluster.lock('x', () => undefined, { wait: false })
+  t.same(holders(), [])
+})
+
 t.test('sync makes a read linearizable, also right after a restart', async (t) => {
   const { join } = service(t, { 1: 'one' })
   const [one, two, three] = await Promise.all([join(1), join(2), join(3)])

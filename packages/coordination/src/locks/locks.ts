@@ -3,7 +3,7 @@ import { errorCode, raceSignal } from '@quorate/base'
 import { CoordinationError } from '../errors.ts'
 import { checkName } from '../names.ts'
 import type { Hold } from './hold.ts'
-import type { QueuePosition, Places, LockRequest } from './places.ts'
+import type { QueuePosition, Places } from './places.ts'
 
 /** Options of `lock` and `semaphore`. */
 export interface LockOptions {
@@ -11,6 +11,14 @@ export interface LockOptions {
   readonly shared?: boolean
   /** Whether to wait for a lock that is held. If false, the call rejects with COORDINATION_LOCK_HELD. @default true */
   readonly wait?: boolean
+  /**
+   * Whether the call waits until its release is committed. If false, it settles when `work` ends and costs one commit instead
+   * of two. Other instances may then briefly find the lock held, and if this process exits without `close`, the lock may be
+   * held until its session expires.
+   *
+   * @default true
+   */
+  readonly awaitRelease?: boolean
   /** Cancels the wait. Work that has started continues. */
   readonly signal?: AbortSignal
 }
@@ -34,13 +42,8 @@ export class Locks {
     this.#places = places
   }
 
-  lock<T>(
-    name: string,
-    work: Work<T>,
-    { shared = false, wait = true, signal }: LockOptions = {},
-  ): Promise<T> {
-    const limit = shared ? Number.MAX_SAFE_INTEGER : 1
-    return this.#hold({ name: `lock/${name}`, limit, waits: wait }, name, work, signal)
+  lock<T>(name: string, work: Work<T>, options: LockOptions = {}): Promise<T> {
+    return this.#hold(name, options.shared ? Number.MAX_SAFE_INTEGER : 1, work, options)
   }
 
   async semaphore<T>(
@@ -51,12 +54,7 @@ export class Locks {
   ): Promise<T> {
     if (!Number.isSafeInteger(limit) || limit < 1)
       throw new TypeError(`limit must be a positive integer, not ${limit}`)
-    return this.#hold(
-      { name: `lock/${name}`, limit, waits: options.wait ?? true },
-      name,
-      work,
-      options.signal,
-    )
+    return this.#hold(name, limit, work, options)
   }
 
   async *lead(
@@ -92,14 +90,14 @@ export class Locks {
     }
   }
 
-  /** @param name - the name that the caller gave */
   async #hold<T>(
-    request: LockRequest,
     name: string,
+    limit: number,
     work: Work<T>,
-    signal: AbortSignal | undefined,
+    { wait, awaitRelease = true, signal }: LockOptions,
   ): Promise<T> {
     checkName(name)
+    const request = { name: `lock/${name}`, limit, waits: wait ?? true }
     const outer = this.#callers.getStore()
     for (let caller = outer; caller !== undefined; caller = caller.outer) {
       if (caller.name === request.name && !caller.isDone) throw nested(name)
@@ -113,7 +111,8 @@ export class Locks {
         if (!hold.signal.aborted) return await this.#callers.run(caller, work, hold)
       } finally {
         caller.isDone = true
-        await this.#places.leave(place)
+        const released = this.#places.leave(place)
+        if (awaitRelease) await released
       }
     }
   }
