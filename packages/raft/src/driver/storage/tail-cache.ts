@@ -3,6 +3,9 @@ import { assertInvariant, type Batch, nextOffset, type Offset } from '@quorate/b
 /** The estimated memory overhead of a batch, beside its payload. */
 const batchOverheadBytes = 100
 
+/** The number of batches at the end that are searched first. */
+const recentBatches = 4
+
 interface Entry {
   readonly batch: Batch
   /** Total size of everything appended before it since the cache was created. */
@@ -69,7 +72,7 @@ export class TailCache {
       entry = this.#entries[this.#first]
     }
     // Shifting one by one would cost the length of the array each time.
-    if (this.#first > 1024 && this.#first * 2 > this.#entries.length) {
+    if (this.#first * 2 > this.#entries.length) {
       this.#entries = this.#entries.slice(this.#first)
       this.#first = 0
     }
@@ -103,6 +106,9 @@ export class TailCache {
   #indexOf(offset: Offset): number {
     let low = this.#first
     let high = this.#entries.length
+    // Most offsets are among the last batches, and a search would read entries that have left the processor's cache.
+    const recent = high - recentBatches
+    if (recent > low && (this.#entries[recent] as Entry).batch.baseOffset < offset) low = recent
     while (low < high) {
       const middle = (low + high) >>> 1
       if ((this.#entries[middle] as Entry).batch.baseOffset < offset) low = middle + 1

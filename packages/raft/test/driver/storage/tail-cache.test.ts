@@ -1,3 +1,5 @@
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import t from 'tap'
 import { TailCache } from '../../../src/driver/storage/tail-cache.ts'
 import { batch } from '../../core/harness.ts'
@@ -35,4 +37,17 @@ t.test('it forgets the oldest, but nothing that is still needed', async (t) => {
   cache.evict(5_000)
   t.same(offsets(cache.read(cache.startOffset, Infinity, 10_000)), [4_998, 4_999], 'as many as fit stay')
   t.equal(cache.bytesFrom(4_999), 101)
+})
+
+t.test('evicted batches can be collected, however few they are', async (t) => {
+  const cache = new TailCache(0, 250)
+  for (let offset = 0; offset < 10; offset += 1) cache.append([batch(offset, 1)])
+  const oldest = new WeakRef(cache.read(0, 1, 10_000)![0]!)
+  cache.evict(10)
+  // A weak reference keeps its target until the end of the tick.
+  await new Promise(setImmediate)
+  setFlagsFromString('--expose-gc')
+  runInNewContext('gc()')
+  t.equal(oldest.deref(), undefined)
+  t.equal(cache.startOffset, 8)
 })
