@@ -21,7 +21,7 @@ export const counters = {
       const calls = readFileSync('/proc/self/io', 'utf8').matchAll(/sysc[rw]: (\d+)/g)
       return {
         'wake-ups': process.resourceUsage().voluntaryContextSwitches,
-        'read and write system calls': calls.reduce((sum, [, count]) => sum + Number(count), 0),
+        'read and write system calls': [...calls].reduce((sum, [, count]) => sum + Number(count), 0),
       }
     }),
   time: sampleTime,

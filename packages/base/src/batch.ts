@@ -37,7 +37,9 @@ export const batchHeaderBytes = 40
 
 /** Bytes that `batches` take when encoded. */
 export function encodedBytes(batches: readonly { readonly payload: Uint8Array }[]): number {
-  let bytes = 0
-  for (const batch of batches) bytes += batchHeaderBytes + batch.payload.byteLength
-  return bytes
+  return batches.reduce(addEncodedBytes, 0)
+}
+
+function addEncodedBytes(bytes: number, { payload }: { readonly payload: Uint8Array }): number {
+  return bytes + batchHeaderBytes + payload.byteLength
 }

@@ -109,7 +109,9 @@ export async function* scan(
   }
 }
 
+const synced = { ...encodings, sync: true } as const
+
 /** Applies `operations` atomically and resolves when they are durable. */
 export function writeSynced(database: LogDatabase, operations: Operation[]): Promise<void> {
-  return database.batch(operations, { ...encodings, sync: true })
+  return database.batch(operations, synced)
 }

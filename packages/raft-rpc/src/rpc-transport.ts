@@ -14,7 +14,6 @@ import {
   type DeliveryFailure,
   type RaftRequestHandler,
   type RaftTransport,
-  type Sender,
 } from '@quorate/raft'
 import {
   beginQuorumEpochApi,
@@ -149,19 +148,11 @@ class Rpc implements RpcRaftTransport {
     return handle(api, async (request, context) => {
       this.#senders.check(request, context)
       const sender = { principal: context.principal, remoteAddress: context.peer.remoteAddress }
-      const response: RaftResponse = await this.#answer(request, sender)
+      if (this.#handler === undefined)
+        throw new RpcError('NODE_NOT_READY', 'the node is starting or stopping', {}, { retriable: true })
+      const response = await this.#handler(request, sender)
       return (context.version === 0 ? inVersion0(response) : response) as ResponseBody
     })
-  }
-
-  async #answer<Type extends RaftRequest['type']>(
-    request: RaftRequest & { type: Type },
-    sender: Sender,
-  ): Promise<RaftResponse & { type: Type }> {
-    if (this.#handler === undefined) {
-      throw new RpcError('NODE_NOT_READY', 'the node is starting or stopping', {}, { retriable: true })
-    }
-    return (await this.#handler(request, sender)) as RaftResponse & { type: Type }
   }
 }
 

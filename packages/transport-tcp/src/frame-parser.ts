@@ -83,7 +83,7 @@ export class FrameParser {
       if (this.#headerBytes < HEADER_BYTES) position = this.#readHeader(chunk, position)
       else position = this.#readPayload(chunk, position)
     }
-    return chunk.subarray(position)
+    return position === chunk.length ? NOTHING : chunk.subarray(position)
   }
 
   #readHeader(chunk: Uint8Array, from: number): number {

@@ -75,13 +75,14 @@ export class FrameWriter {
     this.#endPiece()
     if (this.#pieces.length === 0 || this.#socket.destroyed) return
     this.#isWritingSlice = this.#unflushedBytes > maxBytes
-    const pieces = this.#isWritingSlice ? this.#takeSlice(maxBytes) : this.#pieces.splice(0)
+    const pieces = this.#isWritingSlice ? this.#takeSlice(maxBytes) : this.#pieces
+    if (!this.#isWritingSlice) this.#pieces = []
     this.#unflushedBytes = this.#isWritingSlice ? this.#unflushedBytes - maxBytes : 0
-    const last = pieces.pop()
-    if (pieces.length > 0) this.#socket.cork()
-    for (const piece of pieces) this.#socket.write(piece)
-    this.#socket.write(last, this.#isWritingSlice ? this.#onSliceSent : this.#onSent)
-    if (pieces.length > 0) this.#socket.uncork()
+    const last = pieces.length - 1
+    if (last > 0) this.#socket.cork()
+    for (let index = 0; index < last; index += 1) this.#socket.write(pieces[index])
+    this.#socket.write(pieces[last], this.#isWritingSlice ? this.#onSliceSent : this.#onSent)
+    if (last > 0) this.#socket.uncork()
   }
 
   readonly #onSliceSent = (): void => {
@@ -129,9 +130,11 @@ export class FrameWriter {
     if (this.#scheduled) return
     this.#scheduled = true
     // After the pending promise jobs, so that responses that are ready together are sent together.
-    defer.tick(() => {
-      this.#scheduled = false
-      if (!this.#isWritingSlice) this.#send(this.#sliceBytes)
-    })
+    defer.tick(this.#sendScheduled)
+  }
+
+  readonly #sendScheduled = (): void => {
+    this.#scheduled = false
+    if (!this.#isWritingSlice) this.#send(this.#sliceBytes)
   }
 }

@@ -1,7 +1,7 @@
 import { type Batch, batchHeaderBytes, type Offset, readSafeInteger, writeSafeInteger } from '@quorate/base'
 import { LogError } from '../errors.ts'
 import type { BatchHeader } from './batch-check.ts'
-import { continueCrc32c, crc32c } from './checksum.ts'
+import { continueCrc32c, crc32c, rangeCrc32c } from './checksum.ts'
 
 const magic = 0x51
 
@@ -35,8 +35,7 @@ export function writeBatchHeader(
   previousChecksum: number,
 ): number {
   writeFields(view, position, header, previousChecksum)
-  const covered = batchHeaderBytes - at.magic + header.payloadBytes
-  const checksum = crc32c(new Uint8Array(bytes.buffer, bytes.byteOffset + position + at.magic, covered))
+  const checksum = rangeCrc32c(bytes, position + at.magic, position + batchHeaderBytes + header.payloadBytes)
   view.setUint32(position + at.checksum, checksum)
   return checksum
 }
@@ -51,7 +50,7 @@ export function writeDetachedHeader(
 ): number {
   writeFields(view, position, header, previousChecksum)
   const checksum = continueCrc32c(
-    crc32c(bytes.subarray(position + at.magic, position + batchHeaderBytes)),
+    rangeCrc32c(bytes, position + at.magic, position + batchHeaderBytes),
     payload,
   )
   view.setUint32(position + at.checksum, checksum)
@@ -98,7 +97,7 @@ export interface BatchExpectation {
   readonly baseOffset?: Offset
   readonly previousChecksum?: number | undefined
   /** Most batches to accept. */
-  readonly maxBatches?: number
+  readonly maxBatches?: number | undefined
   /** A checksum that covers all of the bytes was right, so that of each batch need not be computed. @default false */
   readonly trusted?: boolean
 }
@@ -128,7 +127,7 @@ export function decodeBatchBytes(bytes: Uint8Array, expected: BatchExpectation =
     if (payloadBytes > left) throw corrupt('a batch is longer than the available bytes', offset, position)
     const end = position + batchHeaderBytes + payloadBytes
     const checksum = view.getUint32(position + at.checksum)
-    if (expected.trusted !== true && checksum !== crc32c(bytes.subarray(position + at.magic, end)))
+    if (expected.trusted !== true && checksum !== rangeCrc32c(bytes, position + at.magic, end))
       throw corrupt('a batch fails its checksum', offset, position)
     if (view.getUint8(position + at.magic) !== magic) throw corrupt('not a batch', offset, position)
     const found = view.getUint8(position + at.version)

@@ -23,8 +23,13 @@ const table = Int32Array.from({ length: 256 }, (_, byte) => {
   return value
 })
 
-/** {@link crc32c} of a header of a few dozen bytes, for which calling the addon costs more than computing it. */
-export function headerCrc32c(bytes: Uint8Array, start: number, end: number): number {
+/** Up to this size, calling the addon costs more than computing the checksum. */
+const maxComputedBytes = 128
+
+/** {@link crc32c} of the bytes from `start` to `end`. */
+export function rangeCrc32c(bytes: Uint8Array, start: number, end: number): number {
+  if (end - start > maxComputedBytes)
+    return crc32c(new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start))
   let value = -1
   for (let at = start; at < end; at++) value = (value >>> 8) ^ table[(value ^ bytes[at]!) & 0xff]!
   return ~value >>> 0

@@ -1,7 +1,7 @@
 import { readSafeInteger, writeSafeInteger } from '@quorate/base'
 import { encodeTarget } from './batch-codec.ts'
 import type { EncodeTarget } from './batch-codec.ts'
-import { crc32c, headerCrc32c } from './checksum.ts'
+import { crc32c, rangeCrc32c } from './checksum.ts'
 import type { Address } from './keys.ts'
 
 /** Bytes in front of the body of every record. See docs/formats/log.md. */
@@ -37,13 +37,13 @@ export function writeEnvelope(
   view.setUint16(start + at.magic, magic)
   view.setUint16(start + at.sequence, Math.floor(fields.sequence / two32))
   view.setUint32(start + at.sequence + 2, fields.sequence % two32)
-  view.setUint32(start + at.bodyChecksum, crc32c(bytes.subarray(start + envelopeBytes, end)))
+  view.setUint32(start + at.bodyChecksum, rangeCrc32c(bytes, start + envelopeBytes, end))
   view.setUint32(start + at.bodyBytes, end - start - envelopeBytes)
   view.setUint32(start + at.segment, fields.segment)
   view.setUint32(start + at.log, fields.log)
   view.setUint32(start + at.run, fields.run)
   writeSafeInteger(view, start + at.end, fields.end)
-  view.setUint32(start, headerCrc32c(bytes, start + at.magic, start + envelopeBytes))
+  view.setUint32(start, rangeCrc32c(bytes, start + at.magic, start + envelopeBytes))
 }
 
 /** A record with a copy of `body`. */
@@ -102,7 +102,7 @@ function verifiedHeader(value: Uint8Array): DataView | undefined {
   const view = new DataView(value.buffer, value.byteOffset, envelopeBytes)
   const isValid =
     view.getUint16(at.magic) === magic &&
-    view.getUint32(at.headerChecksum) === headerCrc32c(value, at.magic, envelopeBytes)
+    view.getUint32(at.headerChecksum) === rangeCrc32c(value, at.magic, envelopeBytes)
   return isValid ? view : undefined
 }
 

@@ -1,7 +1,7 @@
 import { readSafeInteger } from '@quorate/base'
 import type { HardState } from '@quorate/base'
 import { LogError } from '../errors.ts'
-import { crc32c } from './checksum.ts'
+import { crc32c, rangeCrc32c } from './checksum.ts'
 
 const version = 2
 const headerBytes = 28
@@ -23,40 +23,46 @@ export function copyHardState({ epoch, vote, highWatermark, quorumId }: HardStat
   if (highWatermark !== undefined && !(Number.isSafeInteger(highWatermark) && highWatermark >= 0))
     throw invalid(`highWatermark must be an integer from 0 to 2^53-1, not ${highWatermark}`)
   if (quorumId !== undefined) checkName('quorumId', quorumId)
-  const known = {
-    epoch,
-    ...(highWatermark === undefined ? {} : { highWatermark }),
-    ...(quorumId === undefined ? {} : { quorumId }),
-  }
-  if (vote === undefined) return known
+  const copy: { -readonly [Key in keyof HardState]: HardState[Key] } = { epoch }
+  if (highWatermark !== undefined) copy.highWatermark = highWatermark
+  if (quorumId !== undefined) copy.quorumId = quorumId
+  if (vote === undefined) return copy
   const { id, directoryId } = vote
   if (!isUint32(id)) throw invalid(`vote.id must be an integer from 0 to 2^32-1, not ${id}`)
   checkName('vote.directoryId', directoryId)
-  return { ...known, vote: { id, directoryId } }
+  copy.vote = { id, directoryId }
+  return copy
 }
+
+/** Converts text to UTF-8, and remembers the last result: the ids rarely change, and a conversion calls native code. */
+function idEncoder(): (id: string) => Uint8Array {
+  let last = { id: '', bytes: new Uint8Array() }
+  return (id) => (id === last.id ? last : (last = { id, bytes: new TextEncoder().encode(id) })).bytes
+}
+
+const encodeDirectoryId = idEncoder()
+const encodeQuorumId = idEncoder()
 
 /** Encodes a checked hard state in the format of docs/formats/log.md. It goes with every write of a quorum's node. */
 export function encodeHardState({ epoch, vote, highWatermark, quorumId }: HardState): Uint8Array {
-  const directoryId = vote?.directoryId ?? ''
-  const quorum = quorumId ?? ''
-  const directoryBytes = Buffer.byteLength(directoryId)
-  const quorumBytes = Buffer.byteLength(quorum)
-  const bytes = Buffer.allocUnsafe(headerBytes + directoryBytes + quorumBytes)
+  const directory = encodeDirectoryId(vote?.directoryId ?? '')
+  const quorum = encodeQuorumId(quorumId ?? '')
+  const bytes = Buffer.allocUnsafe(headerBytes + directory.length + quorum.length)
   bytes[4] = version
   bytes[5] =
     (vote === undefined ? 0 : has.vote) |
     (highWatermark === undefined ? 0 : has.highWatermark) |
     (quorumId === undefined ? 0 : has.quorumId)
-  bytes.writeUInt16BE(directoryBytes, 6)
+  bytes.writeUInt16BE(directory.length, 6)
   bytes.writeUInt32BE(epoch, 8)
   bytes.writeUInt32BE(vote?.id ?? 0, 12)
   bytes.writeUInt32BE(Math.floor((highWatermark ?? 0) / 2 ** 32), 16)
   bytes.writeUInt32BE((highWatermark ?? 0) % 2 ** 32, 20)
-  bytes.writeUInt16BE(quorumBytes, 24)
+  bytes.writeUInt16BE(quorum.length, 24)
   bytes.writeUInt16BE(0, 26)
-  bytes.write(directoryId, headerBytes)
-  bytes.write(quorum, headerBytes + directoryBytes)
-  bytes.writeUInt32BE(crc32c(bytes.subarray(4)), 0)
+  bytes.set(directory, headerBytes)
+  bytes.set(quorum, headerBytes + directory.length)
+  bytes.writeUInt32BE(rangeCrc32c(bytes, 4, bytes.length), 0)
   return bytes
 }
 
@@ -86,6 +92,8 @@ function viewOf(bytes: Buffer): DataView {
 }
 
 function checkName(field: string, name: string): void {
+  // A UTF-16 code unit takes at most three bytes.
+  if (typeof name === 'string' && 3 * name.length <= maxNameBytes) return
   if (Buffer.byteLength(name) > maxNameBytes) throw invalid(`${field} is longer than ${maxNameBytes} bytes`)
 }
 

@@ -32,7 +32,8 @@ export function encodeBatchesInto(into: Uint8Array, at: number, batches: readonl
   const target = encodeTargetOf(into)
   let position = at
   let checksum = 0
-  for (const [index, header] of headers.entries()) {
+  for (let index = 0; index < headers.length; index += 1) {
+    const header = headers[index]!
     into.set(batches[index]!.payload, position + batchHeaderBytes)
     checksum = writeBatchHeader(target, position, header, checksum)
     position += batchHeaderBytes + header.payloadBytes
@@ -66,5 +67,5 @@ export function encodeBatchPieces(batches: readonly Batch[]): Uint8Array[] {
  * @throws LOG_CORRUPT, without returning the valid batches before the corrupt one
  */
 export function decodeBatches(bytes: Uint8Array, options: { readonly maxBatches?: number } = {}): Batch[] {
-  return decodeBatchBytes(bytes, { ...options, previousChecksum: 0 }).batches
+  return decodeBatchBytes(bytes, { maxBatches: options.maxBatches, previousChecksum: 0 }).batches
 }

@@ -44,7 +44,8 @@ export function putChunk(
     position += batchHeaderBytes + header.payloadBytes
     if (header.timestampMs > maxTimestampMs) maxTimestampMs = header.timestampMs
   }
-  const [first, last] = [headers[0]!, headers.at(-1)!]
+  const first = headers[0]!
+  const last = headers.at(-1)!
   const endOffset = last.baseOffset + last.count
   writeChunkPrefix(target, start, {
     bytesBefore: previous?.bytes ?? 0,

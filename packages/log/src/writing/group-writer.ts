@@ -174,7 +174,8 @@ export class GroupWriter {
         const task = this.#tasks.shift()
         if (task !== undefined) await this.#runTask(task)
         if (this.#queue.isEmpty) continue
-        await this.#plan(writes, true)
+        const planning = this.#plan(writes, true)
+        if (planning !== undefined) await planning
         await this.#perform(writes)
       }
     } catch (error) {
@@ -203,10 +204,11 @@ export class GroupWriter {
       if (this.#queue.isFull && this.#tasks.length === 0 && !this.#parts.volume.isFull)
         await this.#plan(writes, false)
       await syncing
-      const [done, next] = writes
-      this.#parts.meter?.synced(done!.plan.accepted)
+      const done = writes[0]!
+      const next = writes[1]
+      this.#parts.meter?.synced(done.plan.accepted)
       if (next !== undefined) syncing = this.#start(next)
-      this.#settle(done!)
+      this.#settle(done)
       writes.shift()
       if (next === undefined) return
       // The callers that were just answered may have more to write.
@@ -214,14 +216,21 @@ export class GroupWriter {
     }
   }
 
-  /** Plans the next write and adds it to `writes`. */
-  async #plan(writes: GroupWrite[], canRead: boolean): Promise<void> {
-    const { volume, buffers, clock, highWater } = this.#parts
+  /** Plans the next write and adds it to `writes`. It returns a promise only if that requires a read. */
+  #plan(writes: GroupWrite[], canRead: boolean): Promise<void> | undefined {
+    const { volume, buffers, clock } = this.#parts
     const plan = new WritePlan(volume, buffers, clock.wallTime())
     const write = { entries: this.#queue.take({ canRead }), plan, mark: 0 }
     writes.push(write)
     const building = plan.build(write.entries)
-    if (building !== undefined) await building
+    if (building !== undefined) return building.then(() => this.#planned(write))
+    this.#planned(write)
+    return undefined
+  }
+
+  #planned(write: GroupWrite): void {
+    const { volume, highWater } = this.#parts
+    const { plan } = write
     this.#payloads.release(this.#queue.oldestContents)
     if (plan.votes === undefined || highWater === undefined) return
     plan.operations.push(volume.putMark())
@@ -235,18 +244,15 @@ export class GroupWriter {
     return syncing
   }
 
-  async #write({ plan: { operations, votes }, mark }: GroupWrite): Promise<void> {
-    if (operations.length === 0) return
+  #write({ plan: { operations, votes }, mark }: GroupWrite): Promise<void> {
+    if (operations.length === 0) return Promise.resolve()
     const { admission, meter, disk, highWater } = this.#parts
     admission?.refresh()
     meter?.started()
     const stored = disk.write(operations)
-    // A vote is acknowledged only when it is in both places.
-    const copied = votes && highWater?.record(mark, votes, stored)
-    // If both fail, the database's error is the cause.
-    if (copied !== undefined) await Promise.allSettled([stored, copied])
-    await stored
-    if (copied !== undefined) await copied
+    if (votes === undefined || highWater === undefined) return stored
+    // A vote is acknowledged only when it is in both places. If the database fails, its error is the cause.
+    return highWater.record(mark, votes, stored).finally(() => stored)
   }
 
   #settle({ entries, plan }: GroupWrite): void {

@@ -83,7 +83,8 @@ export class WritePlan {
   /** The write is durable: every log shows its new state. */
   commit(): void {
     if (this.#encoded !== undefined) this.#buffers.give(this.#encoded)
-    for (const [stored, { state, record, truncateTo }] of this.#drafts) {
+    for (const { log, state, record, truncateTo } of this.#drafts.values()) {
+      const { stored } = log
       const before = stored.state
       stored.state = state
       if (record !== undefined) stored.revision += 1
@@ -181,9 +182,9 @@ export class WritePlan {
       draft.state = appendChunks(output, draft.state, { log: stored.id, chunks, contents }, draft.state.tail)
       if (chunks.length > 0) this.#volume.changed.add(stored)
     }
-    for (const [stored, draft] of this.#drafts)
-      if (draft.record === 'deletion') this.#delete(stored)
-      else this.#encodeLog(output, stored, draft)
+    for (const draft of this.#drafts.values())
+      if (draft.record === 'deletion') this.#delete(draft.log.stored)
+      else this.#encodeLog(output, draft.log.stored, draft)
     this.position = this.#volume.sequence - 1
   }
 

@@ -69,14 +69,17 @@ export class WriteQueue {
   take({ canRead }: { readonly canRead: boolean }): readonly Entry[] {
     const { maxWriteBytes, maxWriteBatches } = this.#limits
     const entries = this.#waiting()
-    let [bytes, batches, count] = [0, 0, 0]
+    let bytes = 0
+    let batches = 0
+    let count = 0
     // The logs of the entries before `scanned`, collected only if there is a structural request.
-    const logs = new Set<unknown>()
+    let logs: Set<unknown> | undefined
     let scanned = 0
     for (const { log, request, size } of entries) {
       const isOver = bytes + size.bytes > maxWriteBytes || batches + size.batchCount > maxWriteBatches
       if (isOver && count > 0) break
       if (isStructural(request)) {
+        logs ??= new Set()
         for (; scanned < count; scanned += 1)
           for (const part of [entries[scanned]!, ...(entries[scanned]!.others ?? [])])
             logs.add(part.log.stored)

@@ -26,9 +26,9 @@ export interface CoreLoopOptions {
 /** The parts that have work at the end of an event-loop tick, after all its events are processed. */
 export interface TurnEnd {
   /** Completes the fetches that wait for batches, and returns their number. */
-  readonly requests: { sendBatches(): number }
+  readonly requests: { readonly hasFetches: boolean; sendBatches(): number }
   /** Flushes the pending writes. */
-  readonly storage: { flush(): void }
+  readonly storage: { readonly hasWrites: boolean; flush(): void }
 }
 
 /**
@@ -43,7 +43,7 @@ export class CoreLoop {
   readonly roles: NewestValue<RoleChange>
   readonly #options: CoreLoopOptions
   readonly #proposals: NewProposals
-  readonly #effects: Effect[] = []
+  #effects: Effect[] = []
   /** Messages that are held until their epoch and vote are durable. */
   #held: { readonly after: WriteId; readonly effect: Effect }[] = []
   #lastWritten: WriteId = 0
@@ -178,8 +178,8 @@ export class CoreLoop {
       const now = options.clock.now()
       meter?.worked(now)
       const { role, epoch, leaderId } = core
-      for (const effect of core.step(event, { now, wallTime: options.clock.wallTime() }))
-        this.#effects.push(effect)
+      const effects = core.step(event, { now, wallTime: options.clock.wallTime() })
+      this.#effects = this.#effects.length === 0 ? effects : this.#effects.concat(effects)
       if (role !== core.role || epoch !== core.epoch || leaderId !== core.leaderId) {
         this.roles.set(this.#role())
         meter?.roleChanged(now)
@@ -195,18 +195,29 @@ export class CoreLoop {
     if (this.#isPerforming) return
     this.#isPerforming = true
     try {
-      // The array grows during the loop: effects may cause events, which cause more effects.
-      for (const effect of this.#effects) {
+      // The queue grows during the loop: effects may cause events, which cause more effects.
+      for (let index = 0; index < this.#effects.length; index += 1) {
+        const effect = this.#effects[index]!
         if (!this.isOpen) return
         if ('after' in effect && effect.after > this.#lastWritten)
           this.#held.push({ after: effect.after, effect })
         else (this.#performers[effect.type] as (effect: Effect) => void)(effect)
       }
     } finally {
-      this.#effects.length = 0
+      this.#effects = []
       this.#isPerforming = false
-      this.#turn.touch()
+      if (this.#hasWorkForEndOfTurn) this.#turn.touch()
     }
+  }
+
+  get #hasWorkForEndOfTurn(): boolean {
+    const { requests, storage } = this.#turnEnd
+    return (
+      storage.hasWrites ||
+      requests.hasFetches ||
+      this.core.hasUntoldCommits ||
+      this.#options.meter !== undefined
+    )
   }
 
   #endTurn(): void {
@@ -215,7 +226,7 @@ export class CoreLoop {
     const { requests, storage } = this.#turnEnd
     // Send the responses first: followers have the longer path to their disks.
     if (requests.sendBatches() === 0) storage.flush()
-    else afterSending(() => storage.flush())
+    else if (storage.hasWrites) afterSending(() => storage.flush())
     this.#options.meter?.turnEnded()
     if (this.core.hasUntoldCommits) this.step({ type: 'settled' })
   }

@@ -77,14 +77,14 @@ export class Session {
   }
 
   /** Sends one request in the highest common version. @throws see `RpcClient.request` */
-  async request<RequestBody, ResponseBody>(
+  request<RequestBody, ResponseBody>(
     api: Api<RequestBody, ResponseBody>,
     body: RequestBody,
     signal: CancelSignal,
   ): Promise<ResponseBody> {
-    const login = this.#login?.ensure()
-    if (login !== undefined) await login
-    return ask(this.#connection, api, this.#versionOf(api as Api), body, signal)
+    const send = (): Promise<ResponseBody> =>
+      ask(this.#connection, api, this.#versionOf(api as Api), body, signal)
+    return this.#login?.ensure()?.then(send) ?? send()
   }
 
   /** Logs in, and renews the login from then on. @throws RPC_LOGIN_FAILED */

@@ -2,7 +2,7 @@ import type { NodeId, Voter } from '../../messages.ts'
 
 /**
  * The highest value that a majority of `voters` has reached. `own` is the value of the voter `self`, `of` returns that of a
- * fetching replica, and `none` is used for a voter without progress.
+ * fetching replica, and `none`, the lowest value, is used for a voter without progress.
  */
 export function heldByMajority<Progress extends Disk>(
   voters: readonly Voter[],
@@ -18,7 +18,15 @@ export function heldByMajority<Progress extends Disk>(
     const known = progress.get(voter.id)
     return known !== undefined && isDiskOf(voter, known) ? of(known) : none
   })
-  return reached.toSorted((a, b) => b - a)[majority(voters) - 1] ?? none
+  // This runs for every acknowledgement, and sorting allocates a kilobyte.
+  let held = none
+  for (let candidate = 0; candidate < reached.length; candidate += 1) {
+    const value = reached[candidate]!
+    let holders = 0
+    for (let voter = 0; voter < reached.length; voter += 1) if (reached[voter]! >= value) holders += 1
+    if (value > held && holders >= majority(voters)) held = value
+  }
+  return held
 }
 
 /** The disk that a node runs on. */

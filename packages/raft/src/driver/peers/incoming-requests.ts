@@ -30,6 +30,11 @@ export class IncomingRequests {
     this.#storage = storage
   }
 
+  /** Whether {@link sendBatches} has work. */
+  get hasFetches(): boolean {
+    return this.#fetches.length > 0
+  }
+
   /** Resolves with the response to `request`. Never rejects. */
   serve(request: RaftRequest): Promise<RaftResponse> {
     if (!this.#loop.isOpen) return Promise.resolve(this.#shuttingDown(request))

@@ -43,7 +43,8 @@ export class Outcomes {
     const { promise, resolve } = Promise.withResolvers<Outcome>()
     let index = this.#waits.length
     while (index > 0 && (this.#waits[index - 1] as Wait).position.baseOffset > position.baseOffset) index -= 1
-    this.#waits.splice(index, 0, { position, resolve })
+    if (index === this.#waits.length) this.#waits.push({ position, resolve })
+    else this.#waits.splice(index, 0, { position, resolve })
     return promise
   }
 

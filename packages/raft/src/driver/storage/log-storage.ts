@@ -48,6 +48,11 @@ export class LogStorage {
     return this.#cache.bytesFrom(this.#loop.core.highWatermark)
   }
 
+  /** Whether {@link flush} has work. */
+  get hasWrites(): boolean {
+    return this.#waiting.length > 0
+  }
+
   /** Queues a write for the next `flush`. A `written` event follows. */
   write({ id, write }: Effect & { readonly type: 'write' }): void {
     if (write.truncateTo !== undefined) {
