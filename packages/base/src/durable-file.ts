@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-import { mkdir, open, rename } from 'node:fs/promises'
+import { type FileHandle, mkdir, open, rename } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 
 /**
@@ -17,16 +17,22 @@ export async function replaceFile(path: string, bytes: Uint8Array, after?: Promi
   // It may reject before it is awaited.
   after?.catch(() => undefined)
   const aside = `${path}.aside`
-  const handle = await open(aside, 'w', 0o600)
+  // Each step waits for a thread of the pool, which is slow on a busy machine. So steps that need no order overlap.
+  const opening = openDirectory(dirname(path))
+  opening.catch(() => undefined)
+  let file: FileHandle | undefined
   try {
-    await handle.writeFile(bytes)
-    await handle.sync()
+    file = await open(aside, 'w', 0o600)
+    await file.writeFile(bytes)
+    await file.sync()
+    await after
+    await Promise.all([file.close(), rename(aside, path)])
+    await (await opening)?.sync()
   } finally {
-    await handle.close()
+    // Nothing depends on closing a directory that was only synced.
+    opening.then((directory) => directory?.close()).catch(() => undefined)
+    await file?.close()
   }
-  await after
-  await rename(aside, path)
-  await syncDirectory(dirname(path))
 }
 
 /**
@@ -52,11 +58,14 @@ export async function makeDirectory(path: string): Promise<string | undefined> {
  * It does nothing on Windows, where a directory cannot be synced and NTFS journals names.
  */
 export async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === 'win32') return
-  const handle = await open(path, 'r')
+  const directory = await openDirectory(path)
   try {
-    await handle.sync()
+    await directory?.sync()
   } finally {
-    await handle.close()
+    await directory?.close()
   }
+}
+
+async function openDirectory(path: string): Promise<FileHandle | undefined> {
+  return process.platform === 'win32' ? undefined : open(path, 'r')
 }
