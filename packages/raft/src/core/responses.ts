@@ -5,6 +5,7 @@ import { onRequest } from './requests.ts'
 import { maxEpochJump } from './state/epoch-budget.ts'
 import { warnOfAnswer, warnOfRefusal } from './warnings.ts'
 import { countVote } from './election/candidacy.ts'
+import { hearsLeader } from './election/votes.ts'
 import { meetQuorum } from './quorum-membership.ts'
 import type { SentRequest } from './state/outbox.ts'
 import { onFetchFailure, onFetchResponse } from './follower/follower.ts'
@@ -21,6 +22,17 @@ export function onResponse(machine: RoleMachine, correlationId: number, response
   if (isValid) onValidResponse(machine, sent, correlationId, response)
   else onSilence(machine, sent, correlationId, 'unreachable')
   release(machine, sent, isValid ? response : undefined)
+  if (response.type === 'fetch' && response.error !== undefined) releaseResignations(machine)
+}
+
+/**
+ * A leader that resigns also refuses the fetch that it holds. That refusal confirms the resignation a round trip before the
+ * response to the question does.
+ */
+function releaseResignations(machine: RoleMachine): void {
+  if (hearsLeader(machine.replica, machine.role)) return
+  for (const { requestId, request } of machine.replica.outbox.takeHeld('end-quorum-epoch'))
+    onRequest(machine, requestId, request)
 }
 
 /** Adopts the quorum, epoch and leader that a response names. @returns false if the response is treated as lost */

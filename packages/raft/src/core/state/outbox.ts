@@ -77,6 +77,17 @@ export class Outbox {
     return true
   }
 
+  /** Removes and returns the held requests of `type`. The questions about them stay in flight. */
+  takeHeld(type: RaftRequest['type']): HeldRequest[] {
+    const taken: HeldRequest[] = []
+    for (const [correlationId, { to, request, held }] of this.#sent) {
+      if (held?.request.type !== type) continue
+      this.#sent.set(correlationId, { to, request })
+      taken.push(held)
+    }
+    return taken
+  }
+
   reply(requestId: number, response: RaftResponse): void {
     this.#effects.push({ type: 'reply', requestId, response, after: this.hardStateWrite })
   }

@@ -1,4 +1,5 @@
 import t from 'tap'
+import { refusal } from '../../../src/core/refusals.ts'
 import type { EndQuorumEpochRequest } from '../../../src/messages.ts'
 import { CoreHarness, replies, requests } from '../harness.ts'
 
@@ -59,6 +60,31 @@ t.test('the first named successor starts an election immediately, without pre-vo
       [3, { type: 'vote', preVote: false, epoch: 2 }],
     ],
   )
+})
+
+t.test('a resignation is confirmed by a refused fetch, if that arrives first', async (t) => {
+  const node = new CoreHarness()
+  const fetching = node.follow(1)
+  const asking = node.request(endQuorumEpoch([1, 3]))
+  t.equal(node.core.role, 'follower')
+  const refused = node.answer(fetching, 2, refusal('fetch', { error: 'NOT_LEADER', epoch: 1 }, 0))
+  t.equal(node.core.role, 'candidate')
+  t.same(replies(refused), [{ type: 'end-quorum-epoch', epoch: 1, quorumId: 'q' }])
+  const late = node.answer(asking, 2, { type: 'read-index', error: 'NOT_LEADER', epoch: 1, offset: 0 })
+  t.same(replies(late), [], 'the resignation gets one response')
+})
+
+t.test('a resignation is not confirmed by a fetch that is refused for another reason', async (t) => {
+  const node = new CoreHarness()
+  const fetching = node.follow(1)
+  node.request(endQuorumEpoch([1, 3]))
+  t.same(
+    node
+      .answer(fetching, 2, refusal('fetch', { error: 'INVALID_REQUEST', epoch: 1 }, 0))
+      .filter(({ type }) => type !== 'warning'),
+    [],
+  )
+  t.equal(node.core.role, 'follower')
 })
 
 t.test('the other voters leave the successor a head start, and ask for pre-votes if it fails', async (t) => {
