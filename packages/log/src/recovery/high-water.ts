@@ -133,6 +133,8 @@ export class HighWater {
    */
   async record(mark: number, votes: ChangedVotes = [], stored?: Promise<void>): Promise<void> {
     const { path } = this.#options
+    // It may reject while an earlier record is still being written.
+    stored?.catch(() => {})
     const writing = this.#recording.then(async () => {
       const next = withChanges(this.#recorded, mark, votes)
       await writeHighWater(path, next, stored)

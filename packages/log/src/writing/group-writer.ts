@@ -251,8 +251,12 @@ export class GroupWriter {
     meter?.started()
     const stored = disk.write(operations)
     if (votes === undefined || highWater === undefined) return stored
-    // A vote is acknowledged only when it is in both places. If the database fails, its error is the cause.
-    return highWater.record(mark, votes, stored).finally(() => stored)
+    // A vote is acknowledged only when it is in both places.
+    return highWater.record(mark, votes, stored).catch(async (error: unknown) => {
+      // The database write must have ended too, and if it failed, its error is the cause.
+      await stored
+      throw error
+    })
   }
 
   #settle({ entries, plan }: GroupWrite): void {
