@@ -94,11 +94,14 @@ export async function startReassignment(
   if (throttle !== undefined) {
     const without = (ids: readonly number[], others: readonly number[]): number[] =>
       ids.filter((id) => !others.includes(id))
-    const begun = (await listReassignments(controllers)).map(({ replicas, adding, removing, ...name }) => ({
-      ...name,
-      from: without(replicas, adding),
-      to: without(replicas, removing),
-    }))
+    const begun = (await listReassignments(controllers)).map(
+      ({ replicas, adding, removing, topic, partition }) => ({
+        topic,
+        partition,
+        from: without(replicas, adding),
+        to: without(replicas, removing),
+      }),
+    )
     const added = wanted.map(({ topic, partition, replicas: to }) => {
       const { replicas, addingReplicas } = before.get(nameOf(topic, partition))!
       return { topic, partition, from: without(replicas, addingReplicas), to }

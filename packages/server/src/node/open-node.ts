@@ -48,6 +48,9 @@ export interface Node extends AsyncDisposable {
 /** Three replicas survive the loss of one broker while another restarts. */
 const defaultReplicationFactor = 3
 
+/** Well below the reserve of the partition storage: a broker needs the metadata to hand over its partitions, and to delete them. */
+const metadataMinFreeBytes = 4 * 1024 * 1024
+
 /**
  * Starts a node: listens, opens its store, joins the quorum or follows it, and starts a broker if its roles say so.
  *
@@ -115,6 +118,7 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
       ...measured,
       raft: { ...options.raft, ...measured },
       ...(authorization && { authorization }),
+      ...(options.kafka && { minFreeBytes: metadataMinFreeBytes }),
       handlers,
       path,
       id,

@@ -44,7 +44,7 @@ export function addKeptLogCommands(program: Command, terminal: Terminal): void {
     .option(
       '--config <name=value>',
       'config of the topic; repeatable',
-      (pair: string, before: string[] = []) => [...before, pair],
+      (pair: string, before?: readonly string[]) => [...(before ?? []), pair],
     )
     .action(
       requestAction(

@@ -30,6 +30,7 @@ export interface DiskOptions {
   readonly logger: Logger
   readonly outline: Outline
   readonly keepHistoryBytes: number
+  readonly minFreeBytes: number
 }
 
 /** What nodes get that are given no id: far from what people count to, and so many that no two get the same. */
@@ -37,7 +38,7 @@ const drawnIds = { first: 2 ** 30, count: 2 ** 30 } as const
 
 /** Opens the directory of a node, and makes it if it is new. @throws STORE_DIRECTORY_INVALID, STORE_DEFINITION_CHANGED, what the log throws */
 export async function openDisk(
-  { path, clusterId, random, logger, outline, nodeId, joins, keepHistoryBytes }: DiskOptions,
+  { path, clusterId, random, logger, outline, nodeId, joins, keepHistoryBytes, minFreeBytes }: DiskOptions,
   parts: Closers,
 ): Promise<Disk> {
   const identity = await openIdentity(path, {
@@ -49,7 +50,7 @@ export async function openDisk(
   await warnOfForeignData(path, logger)
   const layout = layoutOf(path)
   await checkOutline(layout.outline, outline)
-  const log = parts.add(await openLog({ path: layout.log }))
+  const log = parts.add(await openLog({ path: layout.log, minFreeBytes }))
   const snapshots = parts.add(await openSnapshots({ directory: layout.snapshots }))
   const { directoryId } = identity
   return {

@@ -20,10 +20,19 @@ export async function openSingleNode(
   options: ValidOptions & { readonly kind: 'alone' },
   outline: Outline,
 ): Promise<Ordering> {
-  const { path, keepHistoryBytes, clock, random, logger } = options
+  const { path, keepHistoryBytes, minFreeBytes, clock, random, logger } = options
   const parts = closers()
   try {
-    const given = { path, clusterId: 'store', random, logger, outline, nodeId, keepHistoryBytes }
+    const given = {
+      path,
+      clusterId: 'store',
+      random,
+      logger,
+      outline,
+      nodeId,
+      keepHistoryBytes,
+      minFreeBytes,
+    }
     const disk = await openDisk({ ...given, joins: false }, parts)
     const raft = { ...disk, voters: [nodeId], transport: noTransport, clock, random, logger }
     return new RaftOrdering({

@@ -76,6 +76,8 @@ export interface DirectoryOptions extends CommonOptions {
    * @default 0
    */
   readonly keepHistoryBytes?: number
+  /** The node stops with LOG_DISK_FULL rather than leave less than this many bytes free on its disk. @default 64 MiB */
+  readonly minFreeBytes?: number
 }
 
 /** A single durable node, without a network. */
@@ -225,6 +227,10 @@ const directory = {
   ...common,
   path: z.string().min(1),
   keepHistoryBytes: z.int().min(0).or(z.literal(Infinity)).default(0),
+  minFreeBytes: z
+    .int()
+    .min(0)
+    .default(64 * 1024 * 1024),
 }
 const address = z.string().min(1)
 const clusterId = z.string().min(1).max(100)
