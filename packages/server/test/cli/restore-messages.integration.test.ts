@@ -3,6 +3,7 @@ import { cp, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { brokersOutput } from '../../src/admin/descriptions.ts'
+import { adoptedOutput } from '../../src/admin/kept-logs/adopt.ts'
 import { brokers, type Cluster, openCluster } from './node-cluster.ts'
 import { run } from './quorate.ts'
 
@@ -106,7 +107,8 @@ t.test('new controllers get the topics back from the logs and the old metadata o
   await cluster.must('format', '--config', cluster.config(1))
   await cluster.renewBrokers()
   await cluster.start(1, ...brokers)
-  await cluster.admin('kept-logs', 'adopt', '--metadata', `${cluster.data(12)}.old`)
+  const adopted = await cluster.admin('kept-logs', 'adopt', '--metadata', `${cluster.data(12)}.old`, '--json')
+  t.equal(adoptedOutput.parse(JSON.parse(adopted)).length, 2)
   await cluster.inSync('orders')
   await cluster.send('orders', 'c')
   t.same(await cluster.read('orders', 3), ['a', 'b', 'c'])

@@ -117,7 +117,7 @@ t.test('brokers have a line each', async (t) => {
   t.equal(
     brokersView(cluster),
     [
-      'BROKER  STATE     ADDRESS  RACK  EPOCH  REPLICAS  LEADS  IN SYNC',
+      'BROKER  STATE     ADDRESS  RACK  EPOCH  REPLICAS  LEADS  IN SYNC  STORAGE',
       '     4  unfenced  a:1      r1        3         3      2        2',
       '     5  fenced    b:2                5         3      0        2',
     ].join('\n'),
@@ -158,7 +158,7 @@ t.test('topics and partitions have a line each, and columns widen as they come',
     leaderRecoveryState: 0,
   }
   t.strictSame(new GrowingTable(partitionsView.columns).lines([partitionsView.row(partition)]), [
-    'TOPIC   PARTITION  LEADER  LEADER EPOCH  PARTITION EPOCH  REPLICAS  IN SYNC',
+    'TOPIC   PARTITION  LEADER  LEADER EPOCH  PARTITION EPOCH  REPLICAS  IN SYNC  OFFLINE',
     'orders          1    none             1                2  4 5       5',
   ])
 })
