@@ -17,9 +17,9 @@ export interface LogName extends PartitionName {
 }
 
 /** @returns `undefined` if the log is not that of a partition */
-export function parseLogName(name: string): LogName | undefined {
+function parseLogName(name: string): LogName | undefined {
   const [, topicId, partition, kind, number = 0] =
-    /^([^.]+)-(\d+)(?:\.(damaged|kept|salvaged)-(\d+))?$/.exec(name) ?? []
+    /^(.+?)-(\d+)(?:\.(damaged|kept|salvaged)-(\d+))?$/.exec(name) ?? []
   if (topicId === undefined) return undefined
   const partitionId = Number(partition)
   const key = partitionKey(topicId, partitionId)

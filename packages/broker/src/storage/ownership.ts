@@ -4,7 +4,7 @@ import { BrokerError, isDamage, storageFailed } from '../errors.ts'
 import type { PartitionLog, PartitionStorage } from './partition-log.ts'
 
 /** The log whose checkpoint names the owner of the storage. No partition has this name. */
-export const ownerLogName = 'owner'
+const ownerLogName = 'owner'
 
 /** A broker process that is about to register. */
 export interface Claim {

@@ -1,3 +1,4 @@
+import type { ReplicasHealth } from '@quorate/broker'
 import type { NodeView } from '@quorate/store'
 import { storageOf } from './broker-storage.ts'
 import type { ClusterAccess } from './cluster-access.ts'
@@ -9,7 +10,11 @@ type Seen = Answer<'describeCluster'>
 export type BrokerDescription = Seen['brokers'][number] & {
   readonly replicas: number
   readonly inSync: number
-} & Awaited<ReturnType<typeof storageOf>>
+  /** What the broker reports about its storage, if it was asked and has one. */
+  readonly storage?: ReplicasHealth
+  /** The error code of that request, if it failed. */
+  readonly storageFailure?: string
+}
 
 /** The brokers and totals of a cluster, from one node's image. */
 export interface ClusterDescription extends Omit<Seen, 'brokers'> {

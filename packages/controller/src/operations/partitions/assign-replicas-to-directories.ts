@@ -101,7 +101,7 @@ function assign(
   const now = tx.partitions.get([topicId, partitionIndex])!
   if (hasDirectory(tx, brokerId, own) || !(isDamaged || now.isr.includes(brokerId))) return undefined
   const target = { isr: now.isr.filter((id) => id !== brokerId), election: rules.election }
-  const change = partitionChange(now, isDamaged ? { ...target, lostReplica: brokerId } : target, rules)
+  const change = partitionChange(now, target, rules)
   // A new leader epoch makes the leader forget how far the damaged log reached. It would otherwise add the replica back at once.
   if (isDamaged && now.leader !== -1)
     tx.PartitionChange({ topicId, partitionId: partitionIndex, leader: now.leader, ...change })

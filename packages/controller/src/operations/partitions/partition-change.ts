@@ -1,4 +1,5 @@
 import type { NewRow } from '@quorate/store'
+import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 import type { PartitionChange } from '../../state/partitions.ts'
 
@@ -106,7 +107,11 @@ function eligibleLeaders(
 ): readonly number[] {
   if (!hasEligibleLeaders || isr.length >= minInsyncReplicas) return []
   const known = new Set([...before.eligibleLeaderReplicas, ...before.isr])
-  const isEligible = (id: number): boolean => replicas.includes(id) && !isr.includes(id) && id !== lostReplica
+  const isEligible = (id: number): boolean =>
+    replicas.includes(id) &&
+    !isr.includes(id) &&
+    id !== lostReplica &&
+    replicaDirectory(before, id) !== OfflineDirectory.damaged
   return [...known].filter(isEligible).toSorted((a, b) => a - b)
 }
 
