@@ -44,8 +44,8 @@ export function nextStep(
 export function mustReport(repair: Repair, partition: Partition, brokerId: number): boolean {
   const { isr, leader, leaderEpoch } = partition
   if (directoryOf(partition, brokerId) !== OfflineDirectory.damaged) return true
-  if (repair.isCopying || leader < 0 || repair.reportedEpoch >= leaderEpoch) return false
-  return isr.includes(brokerId) || leaderEpoch <= repair.suspectEpoch
+  if (repair.isCopying || repair.reportedEpoch >= leaderEpoch) return false
+  return isr.includes(brokerId) || (leader >= 0 && leaderEpoch <= repair.suspectEpoch)
 }
 
 /** Whether a replica on another registered broker is known to have every committed record. */
