@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { silentLogger } from '@quorate/base'
 import { createLogSet, openLogSet } from '@quorate/log'
 import t from 'tap'
