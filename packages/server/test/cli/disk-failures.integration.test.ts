@@ -23,7 +23,9 @@ t.test('a broker follows the metadata while its disk is too full for records', a
   measureWith(async (path: string) => {
     const stats = await statfs(path)
     if (path.startsWith(join(cluster.data(leader), 'metadata'))) metadataMeasurements++
-    return path.startsWith(cluster.data(leader)) ? { ...stats, bsize: 2 ** 20, bavail: 50 } : stats
+    return path.startsWith(cluster.data(leader))
+      ? Object.assign(stats, { bsize: 2 ** 20, bavail: 50 })
+      : stats
   })
   await eventually(
     'the leader changes',
