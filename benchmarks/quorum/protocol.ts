@@ -1,4 +1,5 @@
 import { defineApi } from '@quorate/transport'
+import type { counters, Counts } from './counters.ts'
 
 /** How to load a quorum: so many proposals under way, each again once its last was committed. */
 export interface Load {
@@ -9,6 +10,8 @@ export interface Load {
   readonly warmUpSeconds: number
   /** Where locks are taken and given back: how many there are. */
   readonly names?: number
+  /** The option of `lock`. */
+  readonly awaitRelease?: boolean
 }
 
 /** What the benchmark asks of a voter's process, or of a client's, over its IPC channel. */
@@ -17,12 +20,16 @@ export type Command =
   | { readonly type: 'start'; readonly addresses: readonly string[] }
   /** Propose; the leader only, or a client of it. */
   | ({ readonly type: 'load' } & Load)
+  | { readonly type: 'start-counting'; readonly counter: keyof typeof counters }
+  | { readonly type: 'stop-counting' }
   | { readonly type: 'stop' }
 
 /** What a voter's process says, or a client's. */
 export type Report =
   | { readonly type: 'listening'; readonly address: string }
   | { readonly type: 'leading' }
+  | { readonly type: 'counting' }
+  | { readonly type: 'counted'; readonly counts: Counts }
   | {
       readonly type: 'result'
       readonly commitsPerSecond: number
