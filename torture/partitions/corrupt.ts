@@ -101,19 +101,17 @@ async function makeTemplate(
       clock,
     })
     await runSlots(opened.storage, slots, random.between(10, 80), random)
-    // The ticks end the journal with an empty group. The files are copied once the work that they start has ended.
-    for (
-      let [tick, before] = [0, ''];
-      isKilled && (tick < 4 || before !== (before = digestOf(path)));
-      tick++
-    ) {
-      if (tick < 4) await clock.advance(tuning.tickMs)
-      await setTimeout(tick < 4 ? 20 : 150)
-    }
+    if (isKilled) await untilQuiet(path, () => clock.advance(tuning.tickMs))
     if (isKilled) cpSync(path, template, { recursive: true })
   }
   if (!isKilled) cpSync(path, template, { recursive: true })
   rmSync(path, { recursive: true })
+}
+
+/** The ticks end the journal with an empty group. The files can be copied once the work that they start has ended. */
+async function untilQuiet(path: string, tick: () => Promise<void>): Promise<void> {
+  for (let ticks = 0; ticks < 4; ticks++) await tick().then(() => setTimeout(20))
+  for (let before = ''; before !== (before = digestOf(path));) await setTimeout(150)
 }
 
 function filesOf(path: string): string[] {

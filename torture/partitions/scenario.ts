@@ -13,7 +13,7 @@ import { spotCheck } from './verify.ts'
 import { Slot, stepsBeforeMigration } from './workload.ts'
 
 /** What a campaign needs. */
-export interface CampaignOptions {
+interface CampaignOptions {
   readonly rounds: number
   readonly random: Random
   /** An empty directory. It is kept after a violation. */
@@ -76,7 +76,13 @@ export async function openStorage(
   options: FileStorageOptions,
 ): Promise<AsyncDisposable & { readonly storage: PartitionStorage }> {
   const { storage, lock } = await openDirectory(options, { onRefusal: () => undefined })
-  return { storage, [Symbol.asyncDispose]: () => storage.close().finally(() => lock[Symbol.asyncDispose]()) }
+  return {
+    storage,
+    async [Symbol.asyncDispose]() {
+      await using _lock = lock
+      await storage.close()
+    },
+  }
 }
 
 export function newSlots(random: Random): Slot[] {

@@ -5,7 +5,7 @@ import type { Random } from '../random.ts'
 import type { Contents, Logs, Slot } from './workload.ts'
 
 /** A log that reported damage, with the batches that it served before that. */
-export interface Damaged {
+interface Damaged {
   readonly served: readonly Batch[]
   readonly message: string
 }

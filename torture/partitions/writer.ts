@@ -14,7 +14,7 @@ export interface WriterTask {
   readonly respondsEarly: boolean
 }
 
-process.once('message', async ({ path, tuning, slots: starts, progress, respondsEarly }: WriterTask) => {
+async function write({ path, tuning, slots: starts, progress, respondsEarly }: WriterTask): Promise<void> {
   const file = openSync(progress, 'r+')
   const slots = starts.map(({ seed, steps }) => new Slot(seed, steps))
   if (respondsEarly) process.send!({})
@@ -25,6 +25,8 @@ process.once('message', async ({ path, tuning, slots: starts, progress, responds
       slot.run(storage, () => writeSync(file, Uint32Array.of(slot.steps), 0, 4, 4 * index) < 0),
     ),
   )
-})
+}
+
+process.once('message', (task: WriterTask) => void write(task))
 process.on('disconnect', () => process.exit(1))
 process.send!('ready')

@@ -8,15 +8,19 @@ import { type Tail, TailCache } from './tail-cache.ts'
 const minReadAheadBytes = 64 * 1024
 const maxReadAheadBytes = 4 * 1024 * 1024
 
-/** Adds a cache of the newest `cacheBytes` to a storage on disk, and reads ahead by half as much. Calls `release` after it closes. */
+/** Adds a cache of the newest `cacheBytes` to a storage on disk, and reads ahead by half as much. Releases `lock` after it closes. */
 export function cachedStorage(
   storage: PartitionStorage,
   cacheBytes: number,
-  release: () => PromiseLike<void>,
+  lock: AsyncDisposable,
 ): PartitionStorage {
   const [cache, ahead] = [new TailCache(cacheBytes), new ReadAhead(cacheBytes / 2)]
   let closed: Promise<void> | undefined
-  const close = (): Promise<void> => (closed ??= storage.close().finally(release))
+  const closeBoth = async (): Promise<void> => {
+    await using _lock = lock
+    await storage.close()
+  }
+  const close = (): Promise<void> => (closed ??= closeBoth())
   return {
     names: () => storage.names(),
     open: async (name) => new CachedLog(await storage.open(name), cache, ahead),

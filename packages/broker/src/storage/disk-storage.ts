@@ -59,7 +59,7 @@ export async function openPartitionStorage(options: PartitionStorageOptions): Pr
   const onRefusal = (err: unknown): void =>
     place.logger.warn({ err }, `the partitions stay in LevelDB until a later start: ${errorMessage(err)}`)
   const { storage, lock } = await openDirectory(onThisMachine(place), { onRefusal })
-  return cachedStorage(storage, cacheBytes, () => lock[Symbol.asyncDispose]())
+  return cachedStorage(storage, cacheBytes, lock)
 }
 
 /** Completes the options with the machine's disk, clock and randomness. */

@@ -43,7 +43,7 @@ export async function readAll(log: PartitionLog): Promise<Batch[]> {
   const batches: Batch[] = []
   for (let offset = log.startOffset; offset < log.endOffset; offset = nextOffset(batches.at(-1)!))
     batches.push(...(await log.read(offset, 1e6)))
-  return batches.map((batch) => ({ ...batch, payload: Buffer.from(batch.payload) }))
+  return batches
 }
 
 export function filesOf(path: string): string[] {

@@ -283,7 +283,7 @@ export class FileStorage implements PartitionStorage {
 
   /** Rewrites the segments that are due, one at a time. */
   async #tidy(): Promise<void> {
-    for (const [log, replacedBefore] of [...this.#untidy]) {
+    for (const [log, replacedBefore] of this.#untidy) {
       const { state } = log
       if (this.#closed !== undefined || this.#failure !== undefined) return
       // A compaction that is still running will replace more of the same segment.

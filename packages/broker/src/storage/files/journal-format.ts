@@ -96,27 +96,33 @@ export function findGroups(bytes: Buffer, marker: Uint8Array, firstSequence: num
     // The rest of a file's earlier use.
     if (sequence < firstSequence) continue
     at += frameHeaderBytes + body.length
-    const changes = rows.map(
-      ([kind, id, argument, checkpointBytes, checksum, baseOffset, table]): FoundChange => {
-        const entries = decodeTable(table, baseOffset, 0)
-        const length = entryBytes(entries)
-        const data = bytes.subarray(at, (at += length + Math.max(0, checkpointBytes)))
-        const change = {
-          kind,
-          id,
-          ...(typeof argument === 'string' ? { name: argument } : { offset: argument ?? undefined }),
-        }
-        if (at > bytes.length || crc32c(data) !== checksum) {
-          const batches = entries.flatMap((entry) =>
-            emptyBatches(entry.baseOffset, entry.baseOffset + entry.count, entry.epoch),
-          )
-          return { ...change, batches, isDamaged: true }
-        }
-        const checkpoint = checkpointBytes < 0 ? undefined : Buffer.from(data.subarray(length))
-        return { ...change, batches: withPayloads(entries, data, 0), checkpoint, isDamaged: false }
-      },
-    )
+    const changes: FoundChange[] = []
+    for (const row of rows) {
+      const { change, end } = decodeRow(row, bytes, at)
+      changes.push(change)
+      at = end
+    }
     groups.push({ sequence, fileBytes, position, end: at, changes })
   }
   return groups
+}
+
+/** Joins a row with its data, which starts at `at`. */
+function decodeRow(
+  row: Row,
+  bytes: Buffer,
+  at: number,
+): { readonly change: FoundChange; readonly end: number } {
+  const [kind, id, argument, checkpointBytes, checksum, baseOffset, table] = row
+  const entries = decodeTable(table, baseOffset, 0)
+  const length = entryBytes(entries)
+  const end = at + length + Math.max(0, checkpointBytes)
+  const data = bytes.subarray(at, end)
+  const isDamaged = end > bytes.length || crc32c(data) !== checksum
+  const batches = isDamaged
+    ? entries.flatMap((entry) => emptyBatches(entry.baseOffset, entry.baseOffset + entry.count, entry.epoch))
+    : withPayloads(entries, data, 0)
+  const checkpoint = isDamaged || checkpointBytes < 0 ? undefined : Buffer.from(data.subarray(length))
+  const named = typeof argument === 'string' ? { name: argument } : { offset: argument ?? undefined }
+  return { change: { kind, id, ...named, batches, checkpoint, isDamaged }, end }
 }

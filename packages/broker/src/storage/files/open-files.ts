@@ -25,6 +25,7 @@ export class OpenFiles {
   #users = 0
   readonly #sides = new Map<SegmentId, { readonly side: SideFile; readonly bytes: number }>()
   #sideBytes = 0
+  #isClosed = false
 
   constructor(disk: Disk, tuning: Tuning, onError: (error: unknown) => void) {
     this.#disk = disk
@@ -48,6 +49,8 @@ export class OpenFiles {
     try {
       return await task(await entry.file)
     } finally {
+      // A read can outlast the storage.
+      if (this.#isClosed) this.#evict(entry)
       if (--entry.users === 0 && entry.isEvicted) this.#close(entry)
       const next = this.#waiting.shift()
       if (next === undefined) this.#users--
@@ -81,6 +84,7 @@ export class OpenFiles {
   }
 
   close(): Promise<void> {
+    this.#isClosed = true
     return this.release(Array.from(this.#recent, ({ segment }) => segment))
   }
 

@@ -89,13 +89,13 @@ async function readGroups(
   { path, disk, tuning }: CatalogPlace,
   { marker, firstSequence }: Summary,
 ): Promise<{ groups: FoundGroup[]; isCutShort: boolean }> {
-  let groups: FoundGroup[] = []
+  const groups: FoundGroup[] = []
   let isCutShort = false
   for (const [file, name] of Entry.journals.entries()) {
     const bytes = (await readFile(disk, join(path, name))) ?? Buffer.alloc(0)
     const found = findGroups(bytes, marker, firstSequence)
     isCutShort ||= bytes.length < (found.at(-1)?.fileBytes ?? tuning.journalStepBytes)
-    groups = groups.concat(found.map((group) => ({ ...group, file })))
+    for (const group of found) groups.push({ ...group, file })
   }
   return { groups: groups.toSorted((one, other) => one.sequence - other.sequence), isCutShort }
 }

@@ -11,9 +11,10 @@ export function segmentLimit(logBytes: number, { minSegmentBytes, maxSegmentByte
 /** The segments that hold replaced batches, and the small ones before them, which a rewrite merges. */
 export function replacedSegments({ segments, replacements }: LogState, tuning: Tuning): Segment[] {
   if (replacements.length === 0) return []
-  let from = segmentIndex(segments, replacements[0]!.baseOffset)
+  const first = segmentIndex(segments, replacements[0]!.baseOffset)
+  let from = first
   const to = segmentIndex(segments, nextOffset(replacements.at(-1)!) - 1) + 1
-  for (let room = tuning.minSegmentBytes; from > 0 && (room -= segmentBytes(segments[from - 1]!)) > 0;) from--
+  while (from > 0 && totalBytes(segments.slice(from - 1, first)) < tuning.minSegmentBytes) from--
   return segments.slice(from, to)
 }
 

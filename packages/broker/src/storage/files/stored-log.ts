@@ -167,7 +167,7 @@ export class StoredLog {
     const rewrite = plan?.()
     if (rewrite !== undefined) await this.#rewrite(rewrite)
     const { id, name, previousName, startOffset, deletedSinceMs, isDamaged } = state
-    const segments = state.segments.map((segment) => ({ ...segment }))
+    const segments = state.segments.map(copyOfSegment)
     const record: LogRecord = {
       id,
       name,
@@ -302,4 +302,8 @@ export class StoredLog {
     await disk.syncDirectory(path)
     catalog.delete(this.state.id)
   }
+}
+
+function copyOfSegment(segment: Segment): Segment {
+  return { ...segment }
 }

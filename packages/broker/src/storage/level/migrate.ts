@@ -98,7 +98,8 @@ function eachLog(
     if (hasFailed) return
     try {
       const log = await storage.open(name)
-      await task(log, name).finally(() => log.close())
+      await using _open = { [Symbol.asyncDispose]: () => log.close() }
+      await task(log, name)
     } catch (error) {
       hasFailed = true
       throw error
