@@ -1,6 +1,6 @@
 import { isInstance } from '@quorate/base'
 import { immutableDate } from './immutable.ts'
-import { cachedString, maxCachedLength } from './string-cache.ts'
+import { decodeString } from './string-cache.ts'
 
 /** The bytes are not MessagePack, are truncated, or exceed a limit. */
 export class UnreadableBytesError extends Error {
@@ -175,15 +175,7 @@ export class ByteReader {
 
   string(): string {
     const size = this.#stringSize()
-    const start = this.#take(size)
-    return size <= 12 ? this.#shortString(start, size) : this.#text(start, size)
-  }
-
-  /** A string that becomes a property key. V8 interns each new string that is used as one, so the cache returns the same. */
-  propertyName(): string {
-    const size = this.#stringSize()
-    const start = this.#take(size)
-    return size < 4 ? this.#shortString(start, size) : this.#text(start, size)
+    return decodeString(this.#bytes, this.#take(size), size)
   }
 
   #stringSize(): number {
@@ -281,35 +273,6 @@ export class ByteReader {
       byte >= 0xd4 && byte <= 0xd8 ? 1 << (byte - 0xd4) : this.#size(0xc7, byte, 'a value that is known')
     const type = this.#bytes[this.#take(1)] as number
     return { type, start: this.#take(size), size }
-  }
-
-  #text(start: number, size: number): string {
-    // UTF-8 is what is read where no encoding is named, which spares looking it up.
-    if (size < 4 || size > maxCachedLength) return this.#bytes.toString(undefined, start, start + size)
-    return cachedString(this.#bytes, start, size)
-  }
-
-  /** Half the time of a call into the runtime, for what most keys and names are. */
-  #shortString(start: number, size: number): string {
-    const bytes = this.#bytes
-    let all = 0
-    for (let i = 0; i < size; i++) all |= bytes[start + i] as number
-    if (all > 127 || start + 12 > bytes.length) return this.#text(start, size)
-    const byte = (i: number): number => bytes[start + i] as number
-    return String.fromCharCode(
-      byte(0),
-      byte(1),
-      byte(2),
-      byte(3),
-      byte(4),
-      byte(5),
-      byte(6),
-      byte(7),
-      byte(8),
-      byte(9),
-      byte(10),
-      byte(11),
-    ).slice(0, size)
   }
 }
 

@@ -9,7 +9,7 @@ function blocking(kind: string, methods: readonly string[]): <T extends object>(
   // One shared accessor lives in the hidden class, and takes no memory in each value.
   const descriptor = { get: () => refuse }
   return (value) => {
-    for (const method of methods) Object.defineProperty(value, method, descriptor)
+    for (const method of methods) Reflect.defineProperty(value, method, descriptor)
     return Object.freeze(value)
   }
 }

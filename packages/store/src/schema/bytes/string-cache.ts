@@ -1,5 +1,5 @@
 /** Bytes of the longest text that is remembered: longer ones are seldom the same again. */
-export const maxCachedLength = 64
+const maxCachedLength = 64
 
 const placeBits = 10
 const texts: string[] = Array.from({ length: 2 ** placeBits }, () => '')
@@ -7,11 +7,16 @@ const texts: string[] = Array.from({ length: 2 ** placeBits }, () => '')
 const wordsEach = 1 + maxCachedLength / 4
 const words = new Int32Array(texts.length * wordsEach)
 
+/** The text of `size` bytes of UTF-8. */
+export function decodeString(bytes: Buffer, start: number, size: number): string {
+  return size < 4 || size > maxCachedLength ? newString(bytes, start, size) : cachedString(bytes, start, size)
+}
+
 /**
  * The text of 4 to {@link maxCachedLength} bytes of UTF-8, which is the same string as lately if the bytes are: ids come again and again,
- * and to make one costs more than to compare it.
+ * to make one costs more than to compare it, and rows that share a string take less memory.
  */
-export function cachedString(bytes: Buffer, start: number, size: number): string {
+function cachedString(bytes: Buffer, start: number, size: number): string {
   const last = start + size - 4
   // Names end with what differs, and ids differ everywhere.
   const end = wordAt(bytes, last)
@@ -26,8 +31,36 @@ export function cachedString(bytes: Buffer, start: number, size: number): string
     words[word] = found
     isSame = false
   }
-  if (!isSame) texts[place] = bytes.toString(undefined, start, start + size)
+  if (!isSame) texts[place] = newString(bytes, start, size)
   return texts[place]!
+}
+
+function newString(bytes: Buffer, start: number, size: number): string {
+  // UTF-8 is what is read where no encoding is named, which spares looking it up.
+  if (!isShortAscii(bytes, start, size)) return bytes.toString(undefined, start, start + size)
+  // Half the time of a call into the runtime, for what most keys and names are.
+  const byte = (i: number): number => bytes[start + i] as number
+  return String.fromCharCode(
+    byte(0),
+    byte(1),
+    byte(2),
+    byte(3),
+    byte(4),
+    byte(5),
+    byte(6),
+    byte(7),
+    byte(8),
+    byte(9),
+    byte(10),
+    byte(11),
+  ).slice(0, size)
+}
+
+function isShortAscii(bytes: Buffer, start: number, size: number): boolean {
+  if (size > 12 || start + 12 > bytes.length) return false
+  let all = 0
+  for (let i = 0; i < size; i++) all |= bytes[start + i] as number
+  return all < 128
 }
 
 function wordAt(bytes: Buffer, at: number): number {

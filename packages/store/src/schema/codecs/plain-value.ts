@@ -83,7 +83,7 @@ export function writeName(out: ByteWriter, name: string): void {
 
 /** Reads what {@link writeName} wrote. */
 export function readName(from: ByteReader): string {
-  const name = from.propertyName()
+  const name = from.string()
   if (name === '__proto__') throw new UnreadableBytesError(`they have a property called '__proto__'`)
   return name
 }

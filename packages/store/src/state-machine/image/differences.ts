@@ -1,7 +1,8 @@
 import type { Key } from '../../schema/definition/parts.ts'
 import type { RowChange } from '../../schema/definition/rows.ts'
 import { compareKeys } from './key-order.ts'
-import { first, type Node, type OrderedMap, width } from './ordered-map.ts'
+import type { OrderedMap } from './ordered-map.ts'
+import { first, keyAt, type Node, widthOf } from './tree-node.ts'
 
 /**
  * The differences between two versions of a map, in key order. Shared nodes are skipped, so the cost is proportional to the
@@ -27,14 +28,14 @@ export function* differences<V>(
       if (is.height === height) is.open()
     } else if (was.isOver && is.isOver) return
     else {
-      const order = was.isOver ? 1 : is.isOver ? -1 : compareKeys(was.key, is.key)
+      const [oldKey, newKey] = [was.key, is.key]
+      const order = oldKey === undefined ? 1 : newKey === undefined ? -1 : compareKeys(oldKey, newKey)
       const before = order <= 0 ? (was.item as V) : undefined
       const after = order >= 0 ? (is.item as V) : undefined
-      const key = order <= 0 ? was.key : is.key
       if (order <= 0) was.next()
       if (order >= 0) is.next()
       if (before === after || (before !== undefined && after !== undefined && same(before, after))) continue
-      yield { key, before, after }
+      yield { key: (order <= 0 ? oldKey : newKey) as Key, before, after }
     }
   }
 }
@@ -46,7 +47,7 @@ class Walk {
 
   constructor(map: OrderedMap<unknown>) {
     // As if the root were the only child of a branch.
-    this.#path = [{ node: [undefined, 0, undefined, map.root], at: first }]
+    this.#path = [{ node: [undefined, 0, 0, undefined, 0, map.root], at: first }]
     this.#heightOfRoot = map.height + 1
   }
 
@@ -61,9 +62,9 @@ class Walk {
     const here = this.#path.at(-1)
     return here?.node[here.at + 1]
   }
-  get key(): Key {
+  get key(): Key | undefined {
     const here = this.#path.at(-1)
-    return here?.node[here.at] as Key
+    return here && keyAt(here.node, here.at)
   }
 
   /**
@@ -74,12 +75,14 @@ class Walk {
     const here = this.#path.at(-1)
     const there = other.#path.at(-1)
     if (here === undefined || there === undefined) return
-    // Not with ===, for which V8 reads what both point to, even if that is one thing: a wait for memory each time.
+    const width = widthOf(here.node)
+    if (width !== widthOf(there.node)) return
+    // The item, and the key if it is stored. Not with ===, for which V8 reads what both point to, even if that is one thing: a wait for memory each time.
     while (
       here.at + width < here.node.length &&
       there.at + width < there.node.length &&
-      Object.is(here.node[here.at], there.node[there.at]) &&
-      Object.is(here.node[here.at + 1], there.node[there.at + 1])
+      Object.is(here.node[here.at + 1], there.node[there.at + 1]) &&
+      Object.is(here.node[here.at + width - 1], there.node[there.at + width - 1])
     ) {
       here.at += width
       there.at += width
@@ -92,7 +95,7 @@ class Walk {
   }
   next(): void {
     const here = this.#path.at(-1)
-    if (here !== undefined) here.at += width
+    if (here !== undefined) here.at += widthOf(here.node)
     this.#leaveEnds()
   }
 
@@ -104,7 +107,7 @@ class Walk {
     ) {
       this.#path.pop()
       const above = this.#path.at(-1)
-      if (above !== undefined) above.at += width
+      if (above !== undefined) above.at += widthOf(above.node)
     }
   }
 }

@@ -2,10 +2,10 @@ import { isInstance } from '@quorate/base'
 import type { Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { Range } from '../../schema/definition/tables.ts'
 
-const listOf = (key: Key): readonly KeyPart[] => (typeof key === 'object' ? key : [key])
+export const listOf = (key: Key): readonly KeyPart[] => (typeof key === 'object' ? key : [key])
 
 /** Numbers by size, before strings by UTF-16 code unit. Equal on every machine, unlike what knows languages. */
-export function isBelow(a: KeyPart, b: KeyPart): boolean {
+function isBelow(a: KeyPart, b: KeyPart): boolean {
   if (typeof a === 'string') return typeof b === 'string' && a < b
   return typeof b === 'string' || a < b
 }
@@ -52,7 +52,7 @@ export function compareKeys(a: Key, b: Key): number {
 }
 
 /** Whether the first fields of `key` are those of `prefix`; if that is one string, whether the first begins with it. */
-function begins(key: Key, prefix: Key): boolean {
+export function begins(key: Key, prefix: Key): boolean {
   const parts = listOf(key)
   if (typeof prefix !== 'string') return listOf(prefix).every((part, i) => parts[i] === part)
   return typeof parts[0] === 'string' && parts[0].startsWith(prefix)

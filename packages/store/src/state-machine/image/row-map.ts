@@ -2,8 +2,16 @@ import type { FieldNames, Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
 import type { RowChange, Rows } from '../../schema/definition/rows.ts'
 import { differences } from './differences.ts'
-import { compareKeys, indexBound, indexPart, type Span, spanOfPrefix, spanOfRange } from './key-order.ts'
-import { type OrderedMap, orderedMap } from './ordered-map.ts'
+import {
+  compareKeys,
+  indexBound,
+  indexPart,
+  listOf,
+  type Span,
+  spanOfPrefix,
+  spanOfRange,
+} from './key-order.ts'
+import { mayHavePrefix, orderedBy, type OrderedMap, orderedMap } from './ordered-map.ts'
 import { isSame } from './same.ts'
 import { type Duplicate, hasAll } from './unique-values.ts'
 
@@ -17,13 +25,11 @@ export interface Layout {
   readonly indexes: readonly (readonly string[])[]
   /** The indexes among them that are unique. */
   readonly unique: readonly (readonly string[])[]
-  /** The type of the keys, if they all have one. */
-  readonly keys: 'numbers' | 'strings' | 'any'
 }
 
-/** A way to find rows: by the known first fields of the key, or of the index `keys`. */
+/** A way to find rows: by the known first fields of the key, or of an index. */
 interface Path {
-  readonly keys?: OrderedMap<Key> | undefined
+  readonly index?: OrderedMap<AnyRow> | undefined
   readonly known: readonly KeyPart[]
   readonly isInKeyOrder: boolean
 }
@@ -32,13 +38,13 @@ interface Path {
 export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   readonly #layout: Layout
   readonly #rows: OrderedMap<AnyRow>
-  /** By index: the keys of the rows, in its order. */
-  readonly #indexes: readonly OrderedMap<Key>[]
+  /** By index: the same rows, in its order. */
+  readonly #indexes: readonly OrderedMap<AnyRow>[]
 
   constructor(
     layout: Layout,
-    rows = orderedMap<AnyRow>(layout.keys),
-    indexes: readonly OrderedMap<Key>[] = layout.indexes.map(() => orderedMap<Key>()),
+    rows = emptyRows(layout),
+    indexes: readonly OrderedMap<AnyRow>[] = emptyIndexes(layout),
   ) {
     this.#layout = layout
     this.#rows = rows
@@ -88,19 +94,18 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
 
   /** @throws TypeError: there is no such index */
   by(index: FieldNames): Ordered<Key, AnyRow> {
-    const keys = this.#index(index)
-    const rowsOf = (span: Span): Generator<AnyRow, void, undefined> => this.#indexed(keys, span)
+    const rows = this.#index(index)
     return {
-      range: (range) => limited(() => rowsOf(spanOfRange(indexRange(range))), range.limit),
-      prefix: (prefix, text) => limited(() => rowsOf(spanOfPrefix(indexBound(prefix), text))),
-      first: () => firstOf(rowsOf({})),
-      last: () => firstOf(rowsOf({ reverse: true })),
-      [Symbol.iterator]: () => rowsOf({}),
+      range: (range) => limited(() => rows.values(spanOfRange(indexRange(range))), range.limit),
+      prefix: (prefix, text) => limited(() => rows.values(spanOfPrefix(indexBound(prefix), text))),
+      first: () => firstOf(rows.values({})),
+      last: () => firstOf(rows.values({ reverse: true })),
+      [Symbol.iterator]: () => rows.values({}),
     }
   }
 
   since(older: RowMap): Iterable<RowChange<Key, AnyRow>> {
-    return { [Symbol.iterator]: () => differences(older.#rows, this.#rows, isSame) }
+    return { [Symbol.iterator]: () => withFrozenKeys(differences(older.#rows, this.#rows, isSame)) }
   }
 
   /** Another row that has the values of `row` in a unique index. Values that `key` has already are not checked again. */
@@ -115,20 +120,23 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   duplicateOf(key: Key, row: AnyRow, unique = this.#layout.unique): Duplicate | undefined {
     for (const fields of unique) {
       if (!hasAll(fields, row)) continue
-      for (const other of this.#index(fields).values(
-        spanOfPrefix(fields.map((name) => indexPart(row[name]))),
-      ))
-        if (compareKeys(other, key) !== 0) return { fields, key: other }
+      const index = this.#indexes[this.#layout.indexes.indexOf(fields)] ?? this.#index(fields)
+      const values = fields.map((name) => indexPart(row[name]))
+      if (!mayHavePrefix(index, values)) continue
+      for (const other of index.values(spanOfPrefix(values))) {
+        const otherKey = Object.freeze(keyOf(this.#layout, other))
+        if (compareKeys(otherKey, key) !== 0) return { fields, key: otherKey }
+      }
     }
     return undefined
   }
 
-  #index(index: FieldNames): OrderedMap<Key> {
+  #index(index: FieldNames): OrderedMap<AnyRow> {
     const names = String(index)
-    const keys = this.#indexes[this.#layout.indexes.findIndex((fields) => String(fields) === names)]
-    if (keys === undefined)
+    const rows = this.#indexes[this.#layout.indexes.findIndex((fields) => String(fields) === names)]
+    if (rows === undefined)
       throw new TypeError(`there is no index by ${names}; add it to the table's index option`)
-    return keys
+    return rows
   }
 
   /**
@@ -142,38 +150,35 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
     for (const [place, index] of indexes.entries()) {
       const known = indexedOf(index, fields)
       if (known.length > 0)
-        paths.push({ keys: this.#indexes[place], known, isInKeyOrder: known.length === index.length })
+        paths.push({ index: this.#indexes[place], known, isInKeyOrder: known.length === index.length })
     }
     if (paths.length === 0) return this
     // The key follows the fields of an index.
-    const spanOf = ({ keys, known, isInKeyOrder }: Path): Span =>
-      spanOfPrefix(keys !== undefined && isInKeyOrder ? [...known, ...ofKey] : known)
+    const spanOf = ({ index, known, isInKeyOrder }: Path): Span =>
+      spanOfPrefix(index !== undefined && isInKeyOrder ? [...known, ...ofKey] : known)
     const longest = paths.reduce((best, path) => (path.known.length > best.known.length ? path : best))
     let [best, fewest] = [longest, Infinity]
     for (const path of paths.length > 1 ? paths : []) {
-      const count = (path.keys ?? this.#rows).count(spanOf(path))
+      const count = (path.index ?? this.#rows).count(spanOf(path))
       const keepsOrder = path === longest || count <= 1 || (path.isInKeyOrder && longest.isInKeyOrder)
       if (keepsOrder && count < fewest) [best, fewest] = [path, count]
     }
-    return best.keys === undefined ? this.#rows.values(spanOf(best)) : this.#indexed(best.keys, spanOf(best))
+    return (best.index ?? this.#rows).values(spanOf(best))
   }
 
-  *#indexed(keys: OrderedMap<Key>, span: Span): Generator<AnyRow, void, undefined> {
-    for (const key of keys.values(span)) yield this.#rows.get(key) as AnyRow
-  }
-
-  #reindexed(key: Key, row: AnyRow | undefined, owner: object): readonly OrderedMap<Key>[] {
+  #reindexed(key: Key, row: AnyRow | undefined, owner: object): readonly OrderedMap<AnyRow>[] {
     const old = this.#rows.get(key)
-    return this.#indexes.map((keys, i) => {
+    return this.#indexes.map((rows, i) => {
       const fields = this.#layout.indexes[i] as readonly string[]
-      const [from, to] = [old && indexKey(fields, old, key), row && indexKey(fields, row, key)]
-      if (from !== undefined && to !== undefined && compareKeys(from, to) === 0) return keys
-      const left = from === undefined ? keys : keys.delete(from, owner)
-      return to === undefined ? left : left.set(to, key, owner)
+      const from = old && indexKey(fields, old, key)
+      const to = row && indexKey(fields, row, key)
+      const hasMoved = from !== undefined && (to === undefined || compareKeys(from, to) !== 0)
+      const left = hasMoved ? rows.delete(from, owner) : rows
+      return to === undefined ? left : left.set(to, row as AnyRow, owner)
     })
   }
 
-  #with(rows: OrderedMap<AnyRow>, indexes: readonly OrderedMap<Key>[]): RowMap {
+  #with(rows: OrderedMap<AnyRow>, indexes: readonly OrderedMap<AnyRow>[]): RowMap {
     return rows === this.#rows && indexes === this.#indexes ? this : new RowMap(this.#layout, rows, indexes)
   }
 }
@@ -200,9 +205,36 @@ function indexRange({ from, to, after, reverse }: Range<unknown>): Range<Key> {
   return { from: bound(from), to: bound(to), after: bound(after), reverse }
 }
 
+/** The key of a row. */
+export function keyOf({ key }: Pick<Layout, 'key'>, row: AnyRow): Key {
+  return typeof key === 'string' ? (row[key] as KeyPart) : key.map((name) => row[name] as KeyPart)
+}
+
 function indexKey(fields: readonly string[], row: AnyRow, key: Key): Key {
-  if (fields.length === 1 && typeof key !== 'object') return [indexPart(row[fields[0]!]), key]
-  return [...fields.map((name) => indexPart(row[name])), ...(typeof key === 'object' ? key : [key])]
+  const rest = listOf(key)
+  // oxlint-disable-next-line unicorn/no-new-array -- of its length from the start, or it takes room for more
+  const parts: KeyPart[] = new Array(fields.length + rest.length)
+  for (let i = 0; i < fields.length; i++) parts[i] = indexPart(row[fields[i]!])
+  for (let i = 0; i < rest.length; i++) parts[fields.length + i] = rest[i]!
+  return parts
+}
+
+/** A compound key would take an array for each row, so it is derived. */
+function emptyRows(layout: Layout): OrderedMap<AnyRow> {
+  return typeof layout.key === 'string' ? orderedMap() : orderedBy((row) => keyOf(layout, row))
+}
+
+function emptyIndexes(layout: Layout): OrderedMap<AnyRow>[] {
+  return layout.indexes.map((fields) => orderedBy((row) => indexKey(fields, row, keyOf(layout, row))))
+}
+
+function* withFrozenKeys<R>(
+  changes: Iterable<RowChange<Key, R>>,
+): Generator<RowChange<Key, R>, void, undefined> {
+  for (const change of changes) {
+    Object.freeze(change.key)
+    yield change
+  }
 }
 
 function limited<R>(rows: () => Generator<R, void, undefined>, limit = Infinity): Iterable<R> {

@@ -41,7 +41,7 @@ export class PendingRows implements Ordered<Key, AnyRow> {
   }
 
   static empty(table: MigratingTable): PendingRows {
-    const rows = { old: orderedMap<OldRow>(table.layout.keys), migrated: new RowMap(table.layout) }
+    const rows = { old: orderedMap<OldRow>(), migrated: new RowMap(table.layout) }
     return new PendingRows(
       { ...rows, version: 0, hasBegun: false, isOnline: false, isProvisional: false },
       table,

@@ -51,14 +51,13 @@ export class RowConverter {
   #owners: { readonly given: object; readonly own: object } | undefined
 
   constructor(table: MigratingTable, empty: StoredRows) {
-    const { keys } = table.layout
     const rows = new RowMap(table.layout)
     this.#table = table
     this.#done = {
       of: empty,
       rows,
-      failed: orderedMap(keys),
-      duplicates: orderedMap(keys),
+      failed: orderedMap(),
+      duplicates: orderedMap(),
       failure: undefined,
     }
   }

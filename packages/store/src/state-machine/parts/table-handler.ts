@@ -4,13 +4,13 @@ import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Check } from '../../schema/codecs/codec.ts'
 import type { FieldsCodec } from '../../schema/codecs/fields.ts'
 import type { TableShape } from '../../schema/codecs/shape.ts'
-import type { AnyTable, FieldNames, Key, KeyPart } from '../../schema/definition/parts.ts'
+import type { AnyTable, FieldNames, Key } from '../../schema/definition/parts.ts'
 import type { Slot } from '../../schema/definition/plan.ts'
 import type { RowChange, Rows } from '../../schema/definition/rows.ts'
 import { action } from '../../schema/record.ts'
 import { convertingObjectOf } from '../../schema/zod/conversions.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
-import { type AnyRow, type Layout, RowMap } from '../image/row-map.ts'
+import { type AnyRow, keyOf, type Layout, RowMap } from '../image/row-map.ts'
 import { describeValues } from '../image/unique-values.ts'
 import { ConvertingTableWriter } from './converting-table-writer.ts'
 import type { Access, Folding, PartHandler, Shown } from './part-handler.ts'
@@ -132,9 +132,7 @@ export class TableHandler implements PartHandler {
   }
 
   keyOf(row: AnyRow): Key {
-    if (typeof this.key === 'string') return row[this.key] as KeyPart
-    const key = this.key.map((name) => row[name] as KeyPart)
-    return this.#hasOwnRows ? key : Object.freeze(key)
+    return keyOf(this.layout, row)
   }
 
   /** @throws STORE_RECORD_INVALID, STORE_UNIQUE_VIOLATION */

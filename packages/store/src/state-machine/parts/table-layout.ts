@@ -31,9 +31,7 @@ export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): La
     warn(
       `${name}: unknown table option '${option}' is ignored; the options are key, index, unique, migrations and rows`,
     )
-  const keyShape = key.length === 1 ? shapes.get(key[0] as string) : undefined
-  const keys = keyShape === 'number' ? 'numbers' : keyShape === 'string' ? 'strings' : 'any'
-  return { key: table.key, indexes, unique, keys }
+  return { key: table.key, indexes, unique }
 }
 
 function listOf(names: FieldNames): readonly string[] {

@@ -10,7 +10,7 @@ const pieceBytes = 64 * 1024
 /** Before the first record. */
 export function emptyState({ handlers }: Compiled): State {
   const images = handlers.map(({ empty }) => empty)
-  return new State({ offset: 0, images, carried: orderedMap('strings'), recordsHash: 0, effectsHash: 0 })
+  return new State({ offset: 0, images, carried: orderedMap(), recordsHash: 0, effectsHash: 0 })
 }
 
 /**
