@@ -41,18 +41,19 @@ export function splitRecords(records: Uint8Array, count: number): readonly [Uint
 
 /** Finds what belongs to the record ids of a type. */
 export class TypeTable<T> {
-  readonly #types = new Map<number, T | TypeTable<T>>()
+  /** By id. A sparse array, because this lookup is made for every record. */
+  readonly #types: (T | TypeTable<T> | undefined)[] = []
 
   add(ids: readonly number[], item: T): void {
     const [id, ...rest] = ids as [number, ...number[]]
     if (rest.length === 0) {
-      this.#types.set(id, item)
+      this.#types[id] = item
       return
     }
-    const known = this.#types.get(id)
+    const known = this.#types[id]
     const inner = known instanceof TypeTable ? known : new TypeTable<T>()
     inner.add(rest, item)
-    this.#types.set(id, inner)
+    this.#types[id] = inner
   }
 
   /** Reads the type that comes next; `undefined` if it is not known. */
@@ -60,10 +61,10 @@ export class TypeTable<T> {
     // An array: the first ids are those of scopes.
     const isScoped = (from.next & 0xf0) === 0x90
     const ids = isScoped ? from.array() : 1
-    let found = ids === 0 ? undefined : this.#types.get(from.number())
+    let found = ids === 0 ? undefined : this.#types[from.number()]
     for (let left = ids - 1; left > 0; left--) {
       const id = from.number()
-      found = found instanceof TypeTable ? found.#types.get(id) : undefined
+      found = found instanceof TypeTable ? found.#types[id] : undefined
     }
     return found instanceof TypeTable ? undefined : found
   }

@@ -134,7 +134,7 @@ export class Engine<D extends Definition = Definition> {
       const from = this.#reader.reset(records)
       try {
         for (; !from.isAtEnd; applier.offset += 1) applier.fold(from)
-        return applier.finish(records)
+        return applier.finish(records, 0, records.length)
       } catch (cause) {
         this.#compiled.effects.length = 0
         throw failedFold(applier, cause)

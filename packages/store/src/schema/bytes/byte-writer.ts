@@ -18,7 +18,9 @@ export class ByteWriter {
   /** A copy of the written bytes. */
   copy(): Uint8Array {
     const copy = Buffer.allocUnsafe(this.length)
-    this.bytes.copy(copy)
+    // A call into the runtime takes as long as this many bytes.
+    if (this.length > 64) this.bytes.copy(copy)
+    else for (let i = 0; i < this.length; i++) copy[i] = this.bytes[i]!
     return copy
   }
 
@@ -129,10 +131,10 @@ export class ByteWriter {
     const seconds = Math.floor(time / 1000)
     const nanoseconds = (time - 1000 * seconds) * 1_000_000
     if (seconds >= 0 && seconds < 2 ** 34) {
-      const bytes = Buffer.allocUnsafe(8)
-      bytes.writeUInt32BE(nanoseconds * 4 + Math.floor(seconds / 2 ** 32), 0)
-      bytes.writeUInt32BE(seconds % 2 ** 32, 4)
-      this.extension(-1, bytes)
+      this.reserve(10)
+      const start = this.bytes.writeUInt16BE(0xd7ff, this.length)
+      this.bytes.writeUInt32BE(nanoseconds * 4 + Math.floor(seconds / 2 ** 32), start)
+      this.length = this.bytes.writeUInt32BE(seconds % 2 ** 32, start + 4)
       return
     }
     const bytes = Buffer.allocUnsafe(12)

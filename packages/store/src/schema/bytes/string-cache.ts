@@ -6,6 +6,8 @@ const texts: string[] = Array.from({ length: 2 ** placeBits }, () => '')
 /** The bytes of each text, four per number, after their count. */
 const wordsEach = 1 + maxCachedLength / 4
 const words = new Int32Array(texts.length * wordsEach)
+/** Reused for the characters of short texts. */
+const unitsByLength = Array.from({ length: 13 }, (_, length) => Array.from({ length }, () => 0))
 
 /** The text of `size` bytes of UTF-8. */
 export function decodeString(bytes: Buffer, start: number, size: number): string {
@@ -36,31 +38,15 @@ function cachedString(bytes: Buffer, start: number, size: number): string {
 }
 
 function newString(bytes: Buffer, start: number, size: number): string {
-  // UTF-8 is what is read where no encoding is named, which spares looking it up.
-  if (!isShortAscii(bytes, start, size)) return bytes.toString(undefined, start, start + size)
   // Half the time of a call into the runtime, for what most keys and names are.
-  const byte = (i: number): number => bytes[start + i] as number
-  return String.fromCharCode(
-    byte(0),
-    byte(1),
-    byte(2),
-    byte(3),
-    byte(4),
-    byte(5),
-    byte(6),
-    byte(7),
-    byte(8),
-    byte(9),
-    byte(10),
-    byte(11),
-  ).slice(0, size)
-}
-
-function isShortAscii(bytes: Buffer, start: number, size: number): boolean {
-  if (size > 12 || start + 12 > bytes.length) return false
-  let all = 0
-  for (let i = 0; i < size; i++) all |= bytes[start + i] as number
-  return all < 128
+  if (size < unitsByLength.length) {
+    const units = unitsByLength[size]!
+    let all = 0
+    for (let i = 0; i < size; i++) all |= units[i] = bytes[start + i]!
+    if (all < 128) return String.fromCharCode(...units)
+  }
+  // UTF-8 is what is read where no encoding is named, which spares looking it up.
+  return bytes.toString(undefined, start, start + size)
 }
 
 function wordAt(bytes: Buffer, at: number): number {

@@ -1,11 +1,11 @@
 import type { Any } from '../../schema/definition/any.ts'
-import { crc32 } from 'node:zlib'
 import type { Definition, Event } from '../../schema/definition/parts.ts'
 import type { ScopePlan, Slot } from '../../schema/definition/plan.ts'
 import type { RowsUpdate } from '../../schema/definition/rows.ts'
 import { StoreError } from '../../errors.ts'
 import { type ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import { crcOf } from '../../schema/bytes/crc.ts'
 import { action, keyFieldsOf } from '../../schema/record.ts'
 import type { Compiled } from './compiled.ts'
 import { EventAccess, type EventView } from './event-access.ts'
@@ -119,10 +119,10 @@ export class RecordApplier implements Folding {
     )
   }
 
-  /** The state after everything that was folded; `records` are the bytes of it. */
-  finish(records: Uint8Array): State {
+  /** The state after everything that was folded; its records are in `bytes`, from `start` to before `end`. */
+  finish(bytes: Uint8Array, start: number, end: number): State {
     this.hashEffects()
-    return this.stateWith(crc32(records, this.#recordsHash), this.effectsHash)
+    return this.stateWith(crcOf(bytes, start, end, this.#recordsHash), this.effectsHash)
   }
 
   /** The state so far, with these hashes. */
@@ -151,7 +151,7 @@ export class RecordApplier implements Folding {
   /** The hash covers consecutive bytes, so it does not matter how often this is called. */
   protected hashEffects(): void {
     const { effects } = this.compiled
-    if (effects.length > 0) this.effectsHash = crc32(effects.written(), this.effectsHash)
+    if (effects.length > 0) this.effectsHash = crcOf(effects.bytes, 0, effects.length, this.effectsHash)
     effects.length = 0
   }
 

@@ -41,7 +41,7 @@ export function run(
     const packed = encodeResult(isAgain ? undefined : answer)
     const { count } = transaction
     return {
-      state: count === 0 ? state : transaction.finish(out.written(start)),
+      state: count === 0 ? state : transaction.finish(out.bytes, start, out.length),
       count,
       answer: packed,
       refused: answer instanceof Refusal,
