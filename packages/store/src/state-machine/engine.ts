@@ -24,7 +24,7 @@ import { byScope } from './parts/by-scope.ts'
 import { ByteReader, UnreadableBytesError } from '../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import type { Outline } from '../schema/codecs/shape.ts'
-import { Loader } from './snapshots/loader.ts'
+import { Loader, type LoaderOptions } from './snapshots/loader.ts'
 import { emptyState, snapshotOf } from './snapshots/snapshot.ts'
 
 /** The hidden property of an image that holds its {@link State}. */
@@ -220,8 +220,8 @@ export class Engine<D extends Definition = Definition> {
   snapshot(state: State): Generator<Uint8Array, void, undefined> {
     return snapshotOf(this.#compiled, state)
   }
-  loader(): Loader {
-    return new Loader(this.#compiled)
+  loader(options?: LoaderOptions): Loader {
+    return new Loader(this.#compiled, options)
   }
 
   /** Commands and folds are done at once, one after the other. */

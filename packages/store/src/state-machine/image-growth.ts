@@ -28,7 +28,7 @@ export function* imageGrowth(
     }
     const [was, now] = [storedRowsOf(before), storedRowsOf(after)]
     if (was === undefined || now === undefined) continue
-    const entry = entrySize(handler.records.keyNames.length, handler.layout.indexes)
+    const entry = entrySize(handler.layout)
     const rowSize = (row: unknown): number => (row === undefined ? 0 : entry + sizeOf(row))
     for (const change of now.migrated.since(was.migrated))
       yield rowSize(change.after) - rowSize(change.before)

@@ -57,6 +57,7 @@ export function tallyEngine(): Engine {
       const pieces: Uint8Array[] = []
       return {
         add: (bytes: Uint8Array) => void pieces.push(Uint8Array.from(bytes)),
+        buildIndexes: () => [].values(),
         finish: () => valueOf(Buffer.concat(pieces)) as Tally,
       }
     },

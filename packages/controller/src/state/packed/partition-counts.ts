@@ -24,8 +24,8 @@ export class PartitionCounts {
   #remembering: OrderedMap<number>
 
   constructor(
-    leaderships: OrderedMap<Tally> = orderedMap('numbers'),
-    remembering: OrderedMap<number> = orderedMap('strings'),
+    leaderships: OrderedMap<Tally> = orderedMap(),
+    remembering: OrderedMap<number> = orderedMap(),
     offline = new TopicTally(),
     underReplicated = new TopicTally(),
   ) {

@@ -70,7 +70,7 @@ export class PartitionRows implements Rows<PartitionKey, Partition> {
   constructor(
     directories = new DirectoryNumbers(),
     counts = new PartitionCounts(),
-    topics: OrderedMap<PackedTopic> = orderedMap('strings'),
+    topics: OrderedMap<PackedTopic> = orderedMap(),
   ) {
     this.#directories = directories
     this.#counts = counts

@@ -14,7 +14,7 @@ export interface TopicCounts {
  */
 export class TopicTally implements TopicCounts {
   total = 0
-  #counts: OrderedMap<number> = orderedMap('strings')
+  #counts: OrderedMap<number> = orderedMap()
   #openId: string | undefined
   #openCount = 0
 

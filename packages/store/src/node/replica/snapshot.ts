@@ -12,7 +12,7 @@ import type { Machine } from '../../state-machine/machine.ts'
 import { StoreError } from '../../errors.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import type { Loader } from '../../state-machine/snapshots/loader.ts'
+import type { Loader, LoaderOptions } from '../../state-machine/snapshots/loader.ts'
 
 /** Everything that a node has folded, and so everything that a snapshot holds. */
 export interface Replicated extends Folded {
@@ -52,8 +52,9 @@ export async function readReplicated(
   contents: AsyncIterable<Uint8Array>,
   clock: Clock,
 ): Promise<Replicated> {
-  const reader = new ReplicatedReader(engine)
+  const reader = new ReplicatedReader(engine, { postponesIndexes: true })
   for await (const piece of slices(contents, clock)) reader.add(piece)
+  for (const _ of reader.buildIndexes()) await sleep(clock, 0)
   return reader.finish()
 }
 
@@ -97,9 +98,9 @@ export class ReplicatedReader {
   /** The beginning of the head. */
   readonly #kept = new ByteWriter()
 
-  constructor(engine: Machine) {
+  constructor(engine: Machine, options?: LoaderOptions) {
     this.#engine = engine
-    this.#loader = engine.loader()
+    this.#loader = engine.loader(options)
   }
 
   /** Takes the next bytes, and keeps nothing of them. @throws STORE_SNAPSHOT_INVALID */
@@ -111,6 +112,11 @@ export class ReplicatedReader {
     if (kept.length < headEnd) return
     this.#head = decodeHead(kept.subarray(lengthBytes, headEnd))
     this.#load(kept.subarray(headEnd), this.#head)
+  }
+
+  /** See {@link Loader.buildIndexes}. */
+  buildIndexes(): Iterable<void> {
+    return this.#loader.buildIndexes()
   }
 
   /** @throws STORE_SNAPSHOT_INVALID: the end is missing */

@@ -1,5 +1,6 @@
 import { isInstance } from '@quorate/base'
 import { maxDepth } from '../../schema/bytes/byte-reader.ts'
+import type { Layout } from './row-map.ts'
 
 /** A value of at least this size is weighed once: images share their unchanged parts. */
 const largeBytes = 4096
@@ -29,12 +30,10 @@ export function sizeOf(value: unknown, ancestors: object[] = []): number {
 }
 
 /** The bytes that a row takes in the trees of its table, without the row itself. */
-export function entrySize(keyFields: number, indexes: readonly (readonly string[])[]): number {
-  const treeSlot = 72
-  const keyArray = (fields: number): number => 64 + 8 * fields
-  let bytes = treeSlot + (keyFields > 1 ? keyArray(keyFields) : 0)
-  for (const index of indexes) bytes += treeSlot + keyArray(index.length + keyFields)
-  return bytes
+export function entrySize({ key, indexes }: Layout): number {
+  // An entry with its share of the nodes. Only a key of one field is stored.
+  const [withKey, withoutKey] = [40, 32]
+  return (typeof key === 'string' ? withKey : withoutKey) + indexes.length * withoutKey
 }
 
 function containerSize(value: object, ancestors: object[]): number {

@@ -2,8 +2,9 @@ import type { Key, KeyPart } from '../../schema/definition/parts.ts'
 import { listOf } from './key-order.ts'
 
 /**
- * The length of a prefix that keys share: a number of whole fields in the upper bits, and in the lower 16 the characters of the
- * next string or the bits of the next number. A longer prefix is a larger number.
+ * The length of a prefix that keys share: a number of whole fields in the upper bits, and in the lower 16 an offset into the next
+ * field. For a string that counts characters. For a number it is 0 if hints are whole numbers, and otherwise one more than the
+ * bits that the doubles share. Every lower length is valid too.
  */
 export type PrefixLength = number
 
@@ -11,7 +12,7 @@ const offsetBits = 16
 const maxOffset = 2 ** offsetBits - 1
 /** Hints are small integers, which V8 stores inside an array: a missing field, then numbers below 0, then strings. */
 const missingHint = -(2 ** 30)
-const numberBits = 29
+const maxWhole = 2 ** 28 - 1
 const double = new DataView(new ArrayBuffer(8))
 
 /**
@@ -21,9 +22,27 @@ const double = new DataView(new ArrayBuffer(8))
 export function hintOf(key: Key, prefix: PrefixLength): number {
   const field = prefix >> offsetBits
   const part = typeof key === 'object' ? key[field] : field === 0 ? key : undefined
-  if (typeof part === 'string') return textHint(part, prefix & maxOffset)
   if (part === undefined) return missingHint
-  return (bitsOf(part, prefix & maxOffset) >>> (32 - numberBits)) - 2 ** numberBits
+  return typeof part === 'string' ? textHint(part, prefix & maxOffset) : numberHint(part, prefix & maxOffset)
+}
+
+/** A key that is looked for, with its last hint: the nodes of a path often have the same prefix. */
+export class Sought {
+  readonly key: Key
+  #prefix: PrefixLength = -1
+  #hint = 0
+
+  constructor(key: Key) {
+    this.key = key
+  }
+
+  hintAfter(prefix: PrefixLength): number {
+    if (prefix !== this.#prefix) {
+      this.#prefix = prefix
+      this.#hint = hintOf(this.key, prefix)
+    }
+    return this.#hint
+  }
 }
 
 /** The prefix of `low` and `high`, and so of every key between them. */
@@ -36,33 +55,48 @@ export function sharedPrefix(low: Key, high: Key): PrefixLength {
 }
 
 function sharedLength(a: KeyPart | undefined, b: KeyPart | undefined): number {
-  // In steps of 16 bits, because a node with a longer prefix must read all its keys again.
-  if (typeof a === 'number' && typeof b === 'number') return Math.clz32(bitsOf(a, 0) ^ bitsOf(b, 0)) & ~15
-  if (typeof a !== 'string' || typeof b !== 'string') return 0
+  if (a === undefined || b === undefined) return 0
+  if (typeof a === 'string') return typeof b === 'string' ? sharedCharacters(a, b) : 0
+  return typeof b === 'string' ? 0 : 1 + sharedBits(a, b)
+}
+
+function sharedBits(a: number, b: number): number {
+  const upper = Math.clz32(bitsOf(a, 0) ^ bitsOf(b, 0))
+  return upper < 32 ? upper : Math.min(63, 32 + Math.clz32(bitsOf(a, 32) ^ bitsOf(b, 32)))
+}
+
+function sharedCharacters(a: string, b: string): number {
   let length = 0
   while (length < maxOffset && a.charCodeAt(length) === b.charCodeAt(length)) length++
   return length
 }
 
-/** Four characters from `offset`, as far as they are ASCII. */
+/** Four characters from `offset`, in seven bits each. */
 function textHint(text: string, offset: number): number {
   let hint = 0
   for (let i = 0; i < 4; i++) {
     const unit = offset + i < text.length ? text.charCodeAt(offset + i) + 1 : 0
-    // All characters above ASCII are equal here, and so everything after one must be too.
-    if (unit > 126) return ((hint << 7) | 127) << (7 * (3 - i))
+    // A character above ASCII takes all the bits that are left.
+    if (unit > 126) return (((hint << 7) | 127) << (7 * (3 - i))) | (((unit - 1) << 5) >> (7 * i))
     hint = (hint << 7) | unit
   }
   return hint
 }
 
-/** 32 bits of a double from `offset`, which is at most 32, in an encoding that sorts as the numbers do. */
+function numberHint(part: number, offset: number): number {
+  if (offset > 0) return (bitsOf(part, offset - 1) >>> 3) - 2 ** 29
+  // An index also holds bigints.
+  const whole = part < -maxWhole ? -maxWhole : part > maxWhole ? maxWhole : Number(part) | 0
+  return whole - maxWhole - 1
+}
+
+/** Up to 32 bits of a double from `offset`, in an encoding that sorts as the numbers do. */
 function bitsOf(part: number, offset: number): number {
-  // An index also holds bigints. Adding 0 turns -0 into 0, which is the same key.
+  // Adding 0 turns -0 into 0, which is the same key.
   double.setFloat64(0, Number(part) + 0)
   const sign = double.getInt32(0) >> 31
   const upper = double.getInt32(0) ^ (sign | (1 << 31))
   const lower = double.getInt32(4) ^ sign
   if (offset === 0) return upper
-  return offset === 32 ? lower : (upper << offset) | (lower >>> (32 - offset))
+  return offset >= 32 ? lower << (offset - 32) : (upper << offset) | (lower >>> (32 - offset))
 }

@@ -1,6 +1,8 @@
 import type { Key, KeyPart } from '../../schema/definition/parts.ts'
+import { Sought } from './key-hints.ts'
 import { begins, type Edge, type Span } from './key-order.ts'
 import {
+  append,
   branchWidth,
   childAt,
   emptyLeaf,
@@ -18,7 +20,7 @@ import {
   widthOf,
 } from './tree-node.ts'
 
-/** Creates a map ordered by key. The type of the keys may be named, and makes no difference. */
+/** Creates a map ordered by key. It takes keys of every type; the argument has no effect. */
 export function orderedMap<V>(_keys: 'numbers' | 'strings' | 'any' = 'any'): OrderedMap<V> {
   return new OrderedMap(emptyLeaf(), 0)
 }
@@ -49,23 +51,25 @@ export class OrderedMap<V> {
   }
 
   get(key: Key): V | undefined {
+    const sought = new Sought(key)
     let node = this.root
-    for (let { height } = this; height > 0; height--) node = childAt(node, route(node, key))
-    const at = search(node, key)
+    for (let { height } = this; height > 0; height--) node = childAt(node, route(node, sought))
+    const at = search(node, sought)
     return at < 0 ? undefined : (node[at + 1] as V)
   }
 
   /** `value` is not `undefined`. */
   set(key: Key, value: V, owner: object): OrderedMap<V> {
     const { height } = this
-    const root = put(this.root, height, key, value, owner)
+    if (append(this.root, height, key, value, owner)) return this
+    const root = put(this.root, height, new Sought(key), value, owner)
     return isOverfull(root) ? this.#with(splitRoot(root, height, key), height + 1) : this.#with(root, height)
   }
 
   delete(key: Key, owner: object): OrderedMap<V> {
     if (this.get(key) === undefined) return this
     let { height } = this
-    let root = remove(this.root, height, key, owner)
+    let root = remove(this.root, height, new Sought(key), owner)
     for (; height > 0 && root.length === first + branchWidth; height--) root = childAt(root, first)
     return this.#with(root, height)
   }
@@ -136,14 +140,15 @@ export class OrderedMap<V> {
 
 /** Whether a key of `map` may begin with `fields`. It is seldom true in vain, and uses the hints, which an {@link Edge} cannot. */
 export function mayHavePrefix({ root, height }: OrderedMap<unknown>, fields: readonly KeyPart[]): boolean {
+  const sought = new Sought(fields)
   let node = root
   let bound: Key | undefined
   for (let level = 0; level < height; level++) {
-    const at = route(node, fields)
+    const at = route(node, sought)
     if (at + branchWidth < node.length) bound = keyAt(node, at + branchWidth)
     node = childAt(node, at)
   }
-  const at = search(node, fields)
+  const at = search(node, sought)
   if (at >= 0) return true
   const next = ~at < node.length ? keyAt(node, ~at) : bound
   return next !== undefined && begins(next, fields)

@@ -1,6 +1,7 @@
 import type { FieldNames, Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
 import type { RowChange, Rows } from '../../schema/definition/rows.ts'
+import { buildOrderedBy } from './bulk-build.ts'
 import { differences } from './differences.ts'
 import {
   compareKeys,
@@ -13,6 +14,8 @@ import {
 } from './key-order.ts'
 import { mayHavePrefix, orderedBy, type OrderedMap, orderedMap } from './ordered-map.ts'
 import { isSame } from './same.ts'
+import { keysPerStep } from './sort-by-key.ts'
+import type { KeyOf } from './tree-node.ts'
 import { type Duplicate, hasAll } from './unique-values.ts'
 
 /** A row, when its fields are not known to the compiler. */
@@ -44,7 +47,9 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   constructor(
     layout: Layout,
     rows = emptyRows(layout),
-    indexes: readonly OrderedMap<AnyRow>[] = emptyIndexes(layout),
+    indexes: readonly OrderedMap<AnyRow>[] = layout.indexes.map((fields) =>
+      orderedBy(indexKeyOf(layout, fields)),
+    ),
   ) {
     this.#layout = layout
     this.#rows = rows
@@ -67,6 +72,22 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   delete(key: Key, owner: object): RowMap {
     const indexes = this.#indexes.length === 0 ? this.#indexes : this.#reindexed(key, undefined, owner)
     return this.#with(this.#rows.delete(key, owner), indexes)
+  }
+
+  /** The same rows, to add many more. Only `set`, `delete` and {@link withIndexes} may be called on the result. */
+  withoutIndexes(): RowMap {
+    return this.#indexes.length === 0 ? this : new RowMap(this.#layout, this.#rows, [])
+  }
+
+  /** Builds the missing indexes, in short steps. */
+  *withIndexes(): Generator<void, RowMap, undefined> {
+    const layout = this.#layout
+    if (this.#indexes.length === layout.indexes.length) return this
+    const rows: AnyRow[] = []
+    for (const row of this) if (rows.push(row) % keysPerStep === 0) yield
+    const indexes: OrderedMap<AnyRow>[] = []
+    for (const fields of layout.indexes) indexes.push(yield* buildOrderedBy(rows, indexKeyOf(layout, fields)))
+    return new RowMap(layout, this.#rows, indexes)
   }
 
   *where(fields: AnyRow): Generator<AnyRow, void, undefined> {
@@ -120,7 +141,7 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   duplicateOf(key: Key, row: AnyRow, unique = this.#layout.unique): Duplicate | undefined {
     for (const fields of unique) {
       if (!hasAll(fields, row)) continue
-      const index = this.#indexes[this.#layout.indexes.indexOf(fields)] ?? this.#index(fields)
+      const index = this.#index(fields)
       const values = fields.map((name) => indexPart(row[name]))
       if (!mayHavePrefix(index, values)) continue
       for (const other of index.values(spanOfPrefix(values))) {
@@ -132,10 +153,13 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   }
 
   #index(index: FieldNames): OrderedMap<AnyRow> {
-    const names = String(index)
-    const rows = this.#indexes[this.#layout.indexes.findIndex((fields) => String(fields) === names)]
+    const { indexes } = this.#layout
+    // Every write to a unique index comes here with the layout's own array.
+    const known = indexes.indexOf(index as readonly string[])
+    const rows =
+      this.#indexes[known >= 0 ? known : indexes.findIndex((fields) => String(fields) === String(index))]
     if (rows === undefined)
-      throw new TypeError(`there is no index by ${names}; add it to the table's index option`)
+      throw new TypeError(`there is no index by ${String(index)}; add it to the table's index option`)
     return rows
   }
 
@@ -224,8 +248,8 @@ function emptyRows(layout: Layout): OrderedMap<AnyRow> {
   return typeof layout.key === 'string' ? orderedMap() : orderedBy((row) => keyOf(layout, row))
 }
 
-function emptyIndexes(layout: Layout): OrderedMap<AnyRow>[] {
-  return layout.indexes.map((fields) => orderedBy((row) => indexKey(fields, row, keyOf(layout, row))))
+function indexKeyOf(layout: Layout, fields: readonly string[]): KeyOf<AnyRow> {
+  return (row) => indexKey(fields, row, keyOf(layout, row))
 }
 
 function* withFrozenKeys<R>(

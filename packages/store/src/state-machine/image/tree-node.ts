@@ -1,5 +1,5 @@
 import type { Key } from '../../schema/definition/parts.ts'
-import { hintOf, type PrefixLength, sharedPrefix } from './key-hints.ts'
+import { hintOf, type PrefixLength, sharedPrefix, type Sought } from './key-hints.ts'
 import { compareKeys } from './key-order.ts'
 
 /**
@@ -22,10 +22,30 @@ export const branchWidth = 3
 const maxEntries = 32
 const minEntries = 8
 /** Sorts before every other key. */
-const lowestKey: Key = []
+export const lowestKey: Key = []
 
 export function emptyLeaf(keyOf?: KeyOf<never>): Node {
   return [undefined, 0, 0, keyOf]
+}
+
+/** A leaf of sorted values, for the keys from `low` to before `high`. */
+export function newLeaf<V>(values: readonly V[], keyOf: KeyOf<V>, low: Key, high: Key | undefined): Node {
+  const leaf: Node = [undefined, values.length, 0, keyOf]
+  for (const value of values) leaf.push(0, value)
+  return sealed(leaf, low, high)
+}
+
+/** A branch of sorted children with their lower bounds, for the keys before `high`. */
+export function newBranch(children: readonly Node[], bounds: readonly Key[], high: Key | undefined): Node {
+  const branch: Node = [undefined, children.reduce((sum, child) => sum + sizeOf(child), 0), 0, undefined]
+  for (const [i, child] of children.entries()) branch.push(0, child, bounds[i])
+  return sealed(branch, bounds[0]!, high)
+}
+
+/** A copy without spare capacity, and with hints. */
+function sealed(node: Node, low: Key, high: Key | undefined): Node {
+  setPrefix(node, high === undefined ? 0 : sharedPrefix(low, high))
+  return node.slice()
 }
 
 /** The entries in all leaves below a node. */
@@ -33,6 +53,7 @@ export const sizeOf = (node: Node): number => node[1] as number
 /** From one entry to the next. */
 export const widthOf = (node: Node): number => (node[3] === undefined ? branchWidth : 2)
 export const childAt = (branch: Node, at: number): Node => branch[at + 1] as Node
+const lastChildOf = (branch: Node): Node => childAt(branch, branch.length - branchWidth)
 const prefixOf = (node: Node): PrefixLength => node[2] as PrefixLength
 const entriesIn = (node: Node): number => (node.length - first) / widthOf(node)
 
@@ -41,16 +62,45 @@ export function keyAt(node: Node, at: number): Key {
   return keyOf === undefined ? (node[at + 2] as Key) : keyOf(node[at + 1])
 }
 
-/** The position of `key`, which belongs in `node`. If it is not there, `~position` of the first higher key. */
-export function search(node: Node, key: Key): number {
+/** The position of a key that belongs in `leaf`. If it is not there, `~position` of the first higher key. */
+export function search(leaf: Node, sought: Sought): number {
+  const width = widthOf(leaf)
+  const hint = sought.hintAfter(prefixOf(leaf))
+  const at = lastUpTo(leaf, hint, width)
+  if (at < first || leaf[at] !== hint) return ~(at + width)
+  return width === branchWidth && leaf[at + 2] === sought.key ? at : searchTies(leaf, sought.key, at)
+}
+
+/** The position of the child in which a key belongs. */
+export function route(branch: Node, sought: Sought): number {
+  const hint = sought.hintAfter(prefixOf(branch))
+  let at = lastUpTo(branch, hint, branchWidth)
+  if (at > first && branch[at] === hint) {
+    const found = searchTies(branch, sought.key, at)
+    at = found >= 0 ? found : ~found - branchWidth
+  }
+  return at < first ? first : at
+}
+
+/** The position of the last entry whose hint is at most `hint`. */
+function lastUpTo(node: Node, hint: number, width: number): number {
+  let at = node.length - width
+  // In strides, a node comes from memory all at once; each halving would wait for its own part.
+  const stride = 5 * width
+  while (at - stride >= first && (node[at - stride] as number) > hint) at -= stride
+  while (at >= first && (node[at] as number) > hint) at -= width
+  return at
+}
+
+/** Like {@link search}, among the entries that have the hint of `key`. `last` is the highest of them. */
+function searchTies(node: Node, key: Key, last: number): number {
   const width = widthOf(node)
-  const hint = hintOf(key, prefixOf(node))
-  let high = node.length
-  // Read in order, a node comes from memory all at once; each halving would wait for its own part. Ascending keys end at once.
-  while (high > first && (node[high - width] as number) > hint) high -= width
-  let low = high
-  while (low > first && node[low - width] === hint) low -= width
-  for (let at = high - width; low < high; at = low + width * (((high - low) / width) >> 1)) {
+  const order = compareKeys(keyAt(node, last), key)
+  if (order <= 0) return order === 0 ? last : ~(last + width)
+  let low = last
+  while (low > first && node[low - width] === node[last]) low -= width
+  for (let high = last; low < high;) {
+    const at = low + width * (((high - low) / width) >> 1)
     const order = compareKeys(keyAt(node, at), key)
     if (order === 0) return at
     if (order < 0) low = at + width
@@ -59,36 +109,52 @@ export function search(node: Node, key: Key): number {
   return ~low
 }
 
-/** The position of the child in which `key` belongs. */
-export function route(branch: Node, key: Key): number {
-  const at = search(branch, key)
-  return at >= 0 ? at : Math.max(first, ~at - branchWidth)
+/**
+ * Adds an entry in place if it is the highest, and the last leaf is the owner's and has room. Snapshots list their rows in order.
+ *
+ * @returns whether it did
+ */
+export function append(root: Node, height: number, key: Key, value: unknown, owner: object): boolean {
+  let leaf = root
+  for (let level = 0; level < height && leaf[0] === owner; level++) leaf = lastChildOf(leaf)
+  const width = widthOf(leaf)
+  if (leaf[0] !== owner || leaf.length === first || leaf.length >= first + maxEntries * width) return false
+  if (compareKeys(keyAt(leaf, leaf.length - width), key) >= 0) return false
+  for (let node = root; node !== leaf; node = lastChildOf(node)) node[1] = sizeOf(node) + 1
+  leaf[1] = sizeOf(leaf) + 1
+  leaf.push(hintOf(key, prefixOf(leaf)), value)
+  if (width === branchWidth) leaf.push(key)
+  return true
 }
 
 /** Sets an entry below `node`. The result may be too long: see {@link isOverfull}. */
-export function put(node: Node, height: number, key: Key, value: unknown, owner: object): Node {
-  if (height === 0) return putInLeaf(node, key, value, owner)
-  const at = route(node, key)
-  const before = sizeOf(childAt(node, at))
-  const child = put(childAt(node, at), height - 1, key, value, owner)
+export function put(node: Node, height: number, sought: Sought, value: unknown, owner: object): Node {
+  if (height === 0) return putInLeaf(node, sought, value, owner)
+  const at = route(node, sought)
+  const old = childAt(node, at)
+  const before = sizeOf(old)
+  const child = put(old, height - 1, sought, value, owner)
   const own = owned(node, owner)
-  own[1] = sizeOf(own) + sizeOf(child) - before
-  own[at + 1] = child
-  if (isOverfull(child)) splitChild(own, at, height - 1, key)
+  if (child !== old) own[at + 1] = child
+  if (sizeOf(child) === before) return own
+  own[1] = sizeOf(own) + 1
+  if (isOverfull(child)) splitChild(own, at, height - 1, sought.key)
   return own
 }
 
-function putInLeaf(leaf: Node, key: Key, value: unknown, owner: object): Node {
-  const at = search(leaf, key)
+function putInLeaf(leaf: Node, sought: Sought, value: unknown, owner: object): Node {
+  const at = search(leaf, sought)
   if (at >= 0) {
     const own = owned(leaf, owner)
     own[at + 1] = value
     return own
   }
-  const hint = hintOf(key, prefixOf(leaf))
+  const hint = sought.hintAfter(prefixOf(leaf))
   // A copy has exactly its length. An array that grows in place reserves half as much again.
   const own =
-    widthOf(leaf) === 2 ? leaf.toSpliced(~at, 0, hint, value) : leaf.toSpliced(~at, 0, hint, value, key)
+    widthOf(leaf) === branchWidth
+      ? leaf.toSpliced(~at, 0, hint, value, sought.key)
+      : leaf.toSpliced(~at, 0, hint, value)
   own[0] = owner
   own[1] = sizeOf(own) + 1
   return own
@@ -98,21 +164,21 @@ export const isOverfull = (node: Node): boolean => node.length > first + maxEntr
 
 /** A branch above the two parts of an overfull root, to which `added` was just added. */
 export function splitRoot(root: Node, height: number, added: Key): Node {
-  const branch = [root[0], sizeOf(root), 0, undefined, hintOf(lowestKey, 0), root, lowestKey]
+  const branch = newBranch([root], [lowestKey], undefined)
   splitChild(branch, first, height, added)
   return branch
 }
 
 /** Removes an entry that exists below `node`. */
-export function remove(node: Node, height: number, key: Key, owner: object): Node {
+export function remove(node: Node, height: number, sought: Sought, owner: object): Node {
   const own = owned(node, owner)
   own[1] = sizeOf(own) - 1
   if (height === 0) {
-    own.splice(search(own, key), widthOf(own))
+    own.splice(search(own, sought), widthOf(own))
     return own
   }
-  const at = route(own, key)
-  const child = remove(childAt(own, at), height - 1, key, owner)
+  const at = route(own, sought)
+  const child = remove(childAt(own, at), height - 1, sought, owner)
   own[at + 1] = child
   if (entriesIn(child) < minEntries && entriesIn(own) > 1) mend(own, at, height - 1, owner)
   return own
@@ -159,11 +225,21 @@ function splitChild(branch: Node, at: number, height: number, added: Key | undef
   lengthenPrefix(branch, at + branchWidth)
 }
 
-/** Gives a child the prefix of its bounds. The last child's upper bound is not in the branch, and its old prefix still holds. */
+/**
+ * Gives a child the prefix of its bounds, if its hints no longer tell its keys apart: that reads every key. The last child's upper
+ * bound is not in the branch, so it keeps its prefix.
+ */
 function lengthenPrefix(branch: Node, at: number): void {
-  if (at + branchWidth === branch.length) return
+  const child = childAt(branch, at)
+  if (at + branchWidth === branch.length || !hasTies(child)) return
   const prefix = sharedPrefix(keyAt(branch, at), keyAt(branch, at + branchWidth))
-  if (prefix > prefixOf(childAt(branch, at))) setPrefix(childAt(branch, at), prefix)
+  if (prefix > prefixOf(child)) setPrefix(child, prefix)
+}
+
+function hasTies(node: Node): boolean {
+  const width = widthOf(node)
+  for (let at = first + width; at < node.length; at += width) if (node[at] === node[at - width]) return true
+  return false
 }
 
 function setPrefix(node: Node, prefix: PrefixLength): void {

@@ -1,6 +1,7 @@
 import { StoreError } from '../../errors.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import { RecordApplier } from '../apply/record-applier.ts'
+import { RowMap } from '../image/row-map.ts'
 import type { State } from '../image/state.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -9,16 +10,24 @@ import { emptyState, formatVersion } from './snapshot.ts'
 /** No record is larger, nor is a piece much. */
 const maxPieceBytes = 256 * 2 ** 20
 
+/** Options of a {@link Loader}. */
+export interface LoaderOptions {
+  /** Builds the indexes after the last row. That is faster, but `finish` blocks unless `buildIndexes` has run. @default false */
+  readonly postponesIndexes?: boolean
+}
+
 /** Builds a state from the bytes of a snapshot, as they come. */
 export class Loader {
   readonly #applier: RecordApplier
   readonly #reader = new ByteReader()
   /** The beginning of a piece whose end is yet to come. */
   readonly #begun = new ByteWriter()
+  readonly #postponesIndexes: boolean
   #head: Pick<State, 'offset' | 'recordsHash' | 'effectsHash'> | undefined
   #isComplete = false
 
-  constructor(compiled: Compiled) {
+  constructor(compiled: Compiled, { postponesIndexes = false }: LoaderOptions = {}) {
+    this.#postponesIndexes = postponesIndexes
     this.#applier = new RecordApplier(compiled, emptyState(compiled), 0)
   }
 
@@ -36,17 +45,32 @@ export class Loader {
       if (end - start > maxPieceBytes) throw invalid('one of its pieces is too large')
       if (end > length) break
       this.#take(all, start + 4, end)
+      if (this.#postponesIndexes) this.#dropIndexes()
       start = end
     }
     all.copyWithin(0, start, length)
     this.#begun.length = length - start
   }
 
+  /** Builds the postponed indexes in short steps, after the last bytes. */
+  *buildIndexes(): Generator<void, void, undefined> {
+    const { images } = this.#applier
+    for (const [i, image] of images.entries())
+      if (image instanceof RowMap) images[i] = yield* image.withIndexes()
+  }
+
   /** @throws STORE_SNAPSHOT_INVALID: the end is missing */
   finish(): State {
     if (this.#head === undefined || !this.#isComplete) throw invalid('its end is missing')
+    Array.from(this.buildIndexes())
     this.#applier.offset = this.#head.offset
     return this.#applier.stateWith(this.#head.recordsHash, this.#head.effectsHash)
+  }
+
+  /** After each piece, because a table with migrations becomes a `RowMap` only with its first record. */
+  #dropIndexes(): void {
+    const { images } = this.#applier
+    for (const [i, image] of images.entries()) if (image instanceof RowMap) images[i] = image.withoutIndexes()
   }
 
   #take(bytes: Uint8Array, start: number, end: number): void {
