@@ -1,5 +1,5 @@
 /**
- * Runs one benchmark: `pnpm bench <name> [--json] [--plot] [--runs N] [--seconds S] [--gigabytes G] [--rounds N] [--partitions N]`.
+ * Runs one benchmark: `pnpm bench <name> [--json] [--plot] [--runs N] [--seconds S] [--gigabytes G] [--rounds N] [--partitions N] [--rows N]`.
  *
  * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
  * keep its log. `log --sustained` is `log-sustained`. `--plot` writes the result to docs/performance/NAME.md and docs/plots.
@@ -21,6 +21,7 @@ const { positionals, values } = parseArgs({
     rounds: { type: 'string', default: '100' },
     log: { type: 'string' },
     partitions: { type: 'string', default: '1000000' },
+    rows: { type: 'string', default: '1000000' },
   },
 })
 
@@ -45,10 +46,12 @@ if (!(seconds > 0)) fail('--seconds must be above 0')
 if (!(gigabytes > 0)) fail('--gigabytes must be above 0')
 const partitions = Number(values.partitions)
 if (!(partitions > 0) || partitions % 100_000 !== 0) fail('--partitions must be a multiple of 100000')
+const tableRows = Number(values.rows)
+if (!(tableRows > 0) || tableRows % 10 !== 0) fail('--rows must be a multiple of 10')
 
 const { benchmark } = (await import(`./${name}.ts`)) as { benchmark: Benchmark }
 const rows: Verdict[] = []
-for await (const row of benchmark({ runs, seconds, gigabytes, rounds, partitions })) {
+for await (const row of benchmark({ runs, seconds, gigabytes, rounds, partitions, rows: tableRows })) {
   const line = verdict(row)
   rows.push(line)
   if (values.json) process.stdout.write(`${JSON.stringify(line)}\n`)

@@ -36,6 +36,8 @@ export interface BenchmarkOptions {
   readonly rounds: number
   /** Size of the larger cluster in the console benchmark. */
   readonly partitions: number
+  /** Size of the larger tables in the store benchmark. */
+  readonly rows: number
 }
 
 /** Compares the value of `row` with its peer's. */
