@@ -119,7 +119,8 @@ export function readBatch(bytes: Uint8Array): Batch {
     const session = { id: reader.varint(), bornAt: reader.varint() }
     const sequence = reader.varint()
     const acknowledged = reader.varint()
-    answered.push({ session, sequence, acknowledged, answer: reader.take(reader.varint()) })
+    // Most commands return nothing.
+    answered.push({ session, sequence, acknowledged, answer: reader.bytes(answered.at(-1)?.answer) })
   }
   const history = bytes[0] === versions.withHistory ? readBatchHistory(reader) : undefined
   const announced: Announcement[] = []

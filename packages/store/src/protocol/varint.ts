@@ -68,9 +68,18 @@ export class VarintReader {
     return this.#bytes.subarray(this.#at - count, this.#at)
   }
 
-  /** What {@link writeBytes} wrote, not copied. @throws RangeError */
-  bytes(): Uint8Array {
-    return this.take(this.varint())
+  /**
+   * What {@link writeBytes} wrote, not copied.
+   *
+   * @param likely - is returned if it has the same bytes, which costs less than a new view
+   * @throws RangeError
+   */
+  bytes(likely?: Uint8Array): Uint8Array {
+    const count = this.varint()
+    if (likely?.length !== count) return this.take(count)
+    for (let i = 0; i < count; i++) if (this.#bytes[this.#at + i] !== likely[i]) return this.take(count)
+    this.#at += count
+    return likely
   }
 
   /** @throws RangeError */

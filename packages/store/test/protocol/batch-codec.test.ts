@@ -30,6 +30,13 @@ t.test('version 1 of a batch has these bytes, and is read from them', async (t) 
   t.same({ ...read, records: Buffer.from(read.records) }, batch)
 })
 
+t.test('each command keeps its own result, also among equal ones', async (t) => {
+  const answers = ['yes', 'yes', 'yet', '', '', 'yes']
+  const answered = answers.map((answer) => ({ ...batch.answered[0]!, answer: Buffer.from(answer) }))
+  const read = readBatch(Buffer.from(encoded({ ...batch, answered }), 'hex'))
+  t.same(read.answered, answered)
+})
+
 t.test('a batch says whether it continues a transaction, and whether that continues after it', async (t) => {
   for (const [continues, isContinued] of [
     [true, false],

@@ -31,7 +31,7 @@ export class PendingCommand implements Ending {
   isOver = false
   /** How far its options are checked. */
   checked: CheckedOptions | undefined
-  #resolve: (reply: Reply) => void = () => undefined
+  #resolve!: (reply: Reply) => void
 
   constructor(request: PendingCommand['request']) {
     this.request = request

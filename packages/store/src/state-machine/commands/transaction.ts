@@ -62,7 +62,7 @@ export class Transaction extends RecordApplier {
   #broken: { readonly cause: unknown } | undefined
   #isOver = false
   /** The commands that have begun. */
-  readonly #calls: Call[] = []
+  #calls: Call[] = []
   readonly #reads: Read[] = []
   readonly #outerReads = reportReadsTo(this.#reads)
   #provenance: Provenance | undefined
@@ -102,7 +102,9 @@ export class Transaction extends RecordApplier {
 
   /** A command begins. */
   enter(call: Call): void {
-    this.#calls.push(call)
+    // Most commands call no other, and `push` would reserve room for seventeen.
+    if (this.#calls.length === 0) this.#calls = [call]
+    else this.#calls.push(call)
     this.#hasConvertedInput ||= call.converting !== undefined
   }
 
