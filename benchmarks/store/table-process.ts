@@ -48,7 +48,8 @@ function columnOf(value: unknown): SQLInputValue {
 async function fillStore(missing: number): Promise<Measured> {
   const before = heapBytes()
   const start = process.cpuUsage()
-  await using store = await openStore(definition, { path })
+  // A busy disk must not end a long run.
+  await using store = await openStore(definition, { path, commandTimeoutMs: 300_000 })
   let next = 0
   const caller = async (): Promise<void> => {
     while (next < missing) await store.execute.put(rowOf(next++))
