@@ -2,7 +2,7 @@ import { command, table } from '@quorate/store'
 import { z } from 'zod'
 
 /** One table, as a store and as SQLite has it, with the same rows in every run. */
-export interface Workload {
+interface Workload {
   /** The table `rows`, and the command `put` that sets one. */
   readonly definition: ReturnType<typeof definitionOf>
   readonly indexes: readonly (string | readonly string[])[]

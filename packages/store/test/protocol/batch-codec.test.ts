@@ -32,7 +32,13 @@ t.test('version 1 of a batch has these bytes, and is read from them', async (t) 
 
 t.test('each command keeps its own result, also among equal ones', async (t) => {
   const answers = ['yes', 'yes', 'yet', '', '', 'yes']
-  const answered = answers.map((answer) => ({ ...batch.answered[0]!, answer: Buffer.from(answer) }))
+  const session = { id: 1, bornAt: 0 }
+  const answered = answers.map((text, sequence) => ({
+    session,
+    sequence,
+    acknowledged: 0,
+    answer: Buffer.from(text),
+  }))
   const read = readBatch(Buffer.from(encoded({ ...batch, answered }), 'hex'))
   t.same(read.answered, answered)
 })

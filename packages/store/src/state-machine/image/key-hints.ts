@@ -8,6 +8,9 @@ import { listOf } from './key-order.ts'
  */
 export type PrefixLength = number
 
+/** An index also holds bigints. */
+type Numeric = number | bigint
+
 const offsetBits = 16
 const maxOffset = 2 ** offsetBits - 1
 /** Hints are small integers, which V8 stores inside an array: a missing field, then numbers below 0, then strings. */
@@ -83,15 +86,14 @@ function textHint(text: string, offset: number): number {
   return hint
 }
 
-function numberHint(part: number, offset: number): number {
+function numberHint(part: Numeric, offset: number): number {
   if (offset > 0) return (bitsOf(part, offset - 1) >>> 3) - 2 ** 29
-  // An index also holds bigints.
   const whole = part < -maxWhole ? -maxWhole : part > maxWhole ? maxWhole : Number(part) | 0
   return whole - maxWhole - 1
 }
 
 /** Up to 32 bits of a double from `offset`, in an encoding that sorts as the numbers do. */
-function bitsOf(part: number, offset: number): number {
+function bitsOf(part: Numeric, offset: number): number {
   // Adding 0 turns -0 into 0, which is the same key.
   double.setFloat64(0, Number(part) + 0)
   const sign = double.getInt32(0) >> 31
