@@ -10,7 +10,7 @@ import { cannotStore, inside, ValueError } from './value-error.ts'
 export function isPlainObject(value: unknown): value is Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false
   const prototype: unknown = Object.getPrototypeOf(value)
-  return prototype === null || Object.getPrototypeOf(prototype) === null
+  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null
 }
 
 /** Writes anything that is not an array or an object. @throws ValueError */
@@ -83,7 +83,7 @@ export function writeName(out: ByteWriter, name: string): void {
 
 /** Reads what {@link writeName} wrote. */
 export function readName(from: ByteReader): string {
-  const name = from.propertyName()
+  const name = from.string()
   if (name === '__proto__') throw new UnreadableBytesError(`they have a property called '__proto__'`)
   return name
 }
