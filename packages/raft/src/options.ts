@@ -94,7 +94,7 @@ export interface RaftTuning {
   readonly maxSessions?: number
   /** Bytes of recent batches kept in memory for followers. @default 16_777_216 */
   readonly tailCacheBytes?: number
-  /** Bytes of the log, with headers, that are applied between two snapshots; Kafka's metadata.log.max.record.bytes.between.snapshots. @default 20_971_520 */
+  /** Bytes of the log, with headers, that are applied between two snapshots; Kafka's metadata.log.max.record.bytes.between.snapshots. It grows in proportion once a snapshot exceeds 80 MiB. @default 20_971_520 */
   readonly snapshotIntervalBytes?: number
   /** Milliseconds between two snapshots, if anything was applied; Kafka's metadata.log.max.snapshot.interval.ms. @default 3_600_000 */
   readonly snapshotIntervalMs?: number

@@ -240,3 +240,20 @@ t.test('options that contradict each other are refused', async (t) => {
   await using raft = openRaft(options)
   await t.rejects(raft.snapshot(), { code: 'RAFT_SNAPSHOTS_DISABLED' })
 })
+
+t.test('the interval grows with a large snapshot, so that writing it does not dominate', async (t) => {
+  await disk().run(
+    async ({ raft, machine, snapshots }) => {
+      await machine.leads
+      const first = (await raft.snapshot())!
+      Object.defineProperty(snapshots, 'latest', { value: { ...first, bytes: 800 * 2 ** 20 } })
+      let started = 0
+      machine.snapshot = () => (started++, [Buffer.from('[]')])
+      await write(raft, 'a'.repeat(4_000), 'b')
+      t.equal(started, 0)
+      await write(raft, 'c'.repeat(1_000), 'd')
+      t.equal(started, 1)
+    },
+    { snapshotIntervalBytes: 500 },
+  )
+})

@@ -9,6 +9,9 @@ import { encodePreamble, type SnapshotPreamble } from './preamble.ts'
 import type { SnapshotAnswers } from './snapshot-answers.ts'
 import { createSnapshot, findSnapshot, nameOf } from './stored-snapshots.ts'
 
+/** Above it the interval grows with the snapshot, so that the cost of snapshots stays proportional to what was written. */
+const largeSnapshotBytes = 80 * 1024 * 1024
+
 /** The minimum size of a write to a snapshot. */
 const blockBytes = 65_536
 
@@ -52,7 +55,10 @@ export class SnapshotKeeper {
   /** The state machine applied this many more bytes, and is idle. */
   applied(bytes: number): void {
     this.#bytesSince += bytes
-    if (this.#bytesSince >= this.#options.options.snapshotIntervalBytes) this.#makeUnasked()
+    const { options, snapshots } = this.#options
+    if (this.#bytesSince < options.snapshotIntervalBytes) return
+    const scale = (snapshots.latest?.bytes ?? 0) / largeSnapshotBytes
+    if (this.#bytesSince >= scale * options.snapshotIntervalBytes) this.#makeUnasked()
   }
 
   /** A snapshot replaced the state, and nothing was applied since. */

@@ -17,7 +17,7 @@ export interface LocalOrderingOptions {
   readonly log: RaftLog
   /** Where snapshots are stored. Without it, every start replays the whole log. */
   readonly snapshots?: Snapshots
-  /** Bytes of the log between two snapshots. @default 20_971_520 */
+  /** Bytes of the log between two snapshots. It grows in proportion once a snapshot exceeds 80 MiB. @default 20_971_520 */
   readonly snapshotIntervalBytes?: number
   /** @default systemClock */
   readonly clock?: Clock
@@ -33,6 +33,8 @@ const nodeId = 1
 const epoch = 1
 /** The newest snapshot, and the one before in case it is damaged. */
 const keptSnapshots = 2
+/** As in Raft: the cost of snapshots stays proportional to what was written. */
+const largeSnapshotBytes = 80 * 1024 * 1024
 /** Bytes of the log that are folded before yielding to the event loop: a few milliseconds of work. */
 const pieceBytes = 131_072
 
@@ -159,6 +161,8 @@ class LocalOrdering implements Ordering {
       return this.#stop(error)
     }
     if (this.#snapshots === undefined || this.#bytesSinceSnapshot < this.#intervalBytes) return
+    const scale = (this.#snapshots.latest?.bytes ?? 0) / largeSnapshotBytes
+    if (this.#bytesSinceSnapshot < scale * this.#intervalBytes) return
     // The log has everything, so a snapshot that fails costs time at the next start. The next interval tries again.
     this.#bytesSinceSnapshot = 0
     this.snapshot().catch(() => undefined)
