@@ -97,7 +97,7 @@ Their options are accepted: \`quorate topics --create --topic orders\` is \`quor
 | \`kafka-metadata-quorum.sh\` | \`quorate describe quorum\`, \`quorate quorum\` |
 | \`kafka-cluster.sh\` | \`quorate describe cluster\`, \`quorate brokers\` |
 | \`kafka-storage.sh\` | \`quorate format\`, \`quorate random-uuid\` |
-| \`kafka-dump-log.sh\` | \`quorate dump\`, \`quorate log dump\` |
+| \`kafka-dump-log.sh\` | \`quorate dump\`, \`quorate log dump\` for metadata. It reads the files of partitions |
 | \`kafka-metadata-shell.sh\` | \`quorate shell\` |
 
 ${leaves.map(({ path, command }) => sectionOf(path, command)).join('\n\n')}
