@@ -44,8 +44,14 @@ function memoryDisk(directory: string, size: number): SmallDisk | undefined {
       const file = openSync(filler, 'w')
       const { bavail, bsize } = statfsSync(folder)
       const block = Buffer.alloc(fillBytes)
-      for (let left = bavail * bsize - bytes; left >= fillBytes; left -= fillBytes) writeSync(file, block)
-      closeSync(file)
+      try {
+        for (let left = bavail * bsize - bytes; left >= fillBytes; left -= fillBytes) writeSync(file, block)
+      } catch (error) {
+        // The writer has taken the rest meanwhile.
+        if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error
+      } finally {
+        closeSync(file)
+      }
     },
     free: () => rmSync(filler, { force: true }),
     remove: () => {

@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
+import { openLogSet } from '@quorate/log'
 import { until } from '@quorate/testkit'
 import type { PartitionStorage } from '../../packages/broker/src/storage/partition-log.ts'
 import { smallDisks } from '../log/small-disk.ts'
@@ -22,6 +23,8 @@ import type { Slot } from './workload.ts'
  */
 export const full: Campaign = async ({ rounds, random, directory }, outcomes) => {
   const old = await oldStorage(directory, random)
+  // At its first start, LevelDB needs room to turn its write-ahead log into a table. No release can open it without that.
+  await (await openLogSet({ path: old.path })).close()
   const disks = smallDisks(directory, -40)
   using _disks = { [Symbol.dispose]: () => disks.forEach((one) => one.remove()) }
   const disk = disks.find(({ name }) => name === 'disk')
@@ -42,7 +45,7 @@ export const full: Campaign = async ({ rounds, random, directory }, outcomes) =>
     const options = optionsFor(path, smallTuning(random), undefined, random.pick([0, 100_000]))
     // With this little room, only the measurement keeps a migration from starting. Without it, the migration meets the full disk.
     if (isMigration) {
-      fill(random.between(200_000, 500_000))
+      fill(random.between(100_000, 500_000))
       const blind = { ...options.disk, space: async () => ({ freeBytes: 2 ** 40 }) }
       await using opened = await openStorage(random.chance(50) ? options : { ...options, disk: blind })
       await verifySlots(opened.storage, slots, false)

@@ -196,6 +196,8 @@ export class Reclaimer {
         compaction = await this.#delete(keys, keys.length < maxDeletedKeys ? range : undefined)
       }
       await compaction.done
+      // LevelDB chooses the deepest level when a compaction starts. A table that it moves lower at that moment would stay for good.
+      await (await this.#delete([], range))!.done
     }
     volume.dropping = []
   }
