@@ -195,7 +195,7 @@ export class ClusterMember implements Service {
 
   async #follow(): Promise<void> {
     const { history, monitor } = this.#shared
-    for await (const change of this.#store.changes({ after: 0 })) {
+    for await (const change of this.#store.changes({ after: 0, readLog: false })) {
       monitor.check(() => history.onChange(change))
       if ([...change.rows.sweeps].some(({ before }) => before === undefined)) this.#interruptSweep()
     }

@@ -137,6 +137,6 @@ export class Instance implements Service {
 
   async #follow(): Promise<void> {
     const { history } = this.#shared
-    for await (const change of this.#store.changes({ after: 0 })) history.onChange(change)
+    for await (const change of this.#store.changes({ after: 0, readLog: false })) history.onChange(change)
   }
 }
