@@ -66,7 +66,7 @@ export class Catalog {
   #contentBytes = 0
   #unsaved: Buffer[] = []
   #commits = 0
-  /** The length of both copies; `undefined` if they may differ, and must be written anew. */
+  /** The length of both copies; `undefined` if they may differ, and must be rewritten. */
   #byteLength: number | undefined
 
   constructor(place: CatalogPlace, summary: Summary) {
@@ -163,7 +163,7 @@ export class Catalog {
   #add(frame: Frame, replaced: Buffer | undefined): Buffer {
     const bytes = encodeFrame(frame)
     this.#contentBytes += bytes.length - (replaced?.length ?? 0)
-    // A catalog that is written anew needs no list of changes, which would grow while commits fail.
+    // A catalog that is rewritten needs no list of changes, which would grow while commits fail.
     if (this.#byteLength !== undefined || this.#serial.isBusy) this.#unsaved.push(bytes)
     return bytes
   }

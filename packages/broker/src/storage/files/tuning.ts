@@ -17,7 +17,7 @@ export const defaultTuning = {
   maxReplacementBytes: 16 * mebibyte,
   journalStepBytes: mebibyte,
   maxJournalFileBytes: 64 * mebibyte,
-  /** The catalog is written anew when it exceeds this and twice its contents. */
+  /** The catalog is rewritten when it exceeds this and twice its contents. */
   minCatalogBytes: 256 * kibibyte,
   maxOpenFiles: 128,
   maxCachedSideBytes: 8 * mebibyte,
