@@ -143,6 +143,7 @@ export interface ReplicasHealth {
  * ones that may hold records which no replica has. The controller's `adoptTopic` returns them to service.
  */
 export interface KeptLogs {
+  /** The logs, each with its name in the storage and the partition that it belonged to. */
   list(): (PartitionId & { readonly name: string })[]
   /** Deletes a log. @throws BROKER_LOG_NOT_KEPT, and what the storage throws */
   remove(name: string): Promise<void>
@@ -168,6 +169,7 @@ export interface Replicas {
   /** The budget of `memoryBudgetBytes`. A listener counts its requests and responses against it. */
   readonly memory: MemoryBudget
 
+  /** The logs in this broker's storage that no replica uses. */
   readonly keptLogs: KeptLogs
 
   /**
