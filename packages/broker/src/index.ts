@@ -33,6 +33,7 @@ export type { BrokerOptions, EndPoint } from './options.ts'
 export type { LocalPartition, LocalPartitions, Partition } from './delta-applier/local-partitions.ts'
 export type { PartitionFailure, PartitionResult } from './partition/failure.ts'
 export type { ProducerStatus } from './partition/producer-states.ts'
+export type { CoordinatorLink } from './replication/coordinator-link.ts'
 export type { ReplicationOptions } from './replication/options.ts'
 export type {
   Appended,
@@ -53,8 +54,7 @@ export type {
   ReplicaStatus,
 } from './replicas/replicas.ts'
 export { replicationHandlers, replicationNeeds } from './replication/handlers.ts'
-export type { PeerClient } from './replication/replica-fetcher.ts'
-export type { PeerAddress } from './replication/replica-fetchers.ts'
+export type { PeerAddress, PeerClient } from './replication/peer-clients.ts'
 export { openPartitionStorage } from './storage/disk-storage.ts'
 export type { PartitionStorageOptions } from './storage/disk-storage.ts'
 export type { OffsetRange } from './storage/gaps.ts'

@@ -21,10 +21,12 @@ import type { Replica } from './replicas/replica.ts'
 import type { Replicas, ReplicasHealth } from './replicas/replicas.ts'
 import { Waits } from './replicas/waits.ts'
 import { WriteBuffer } from './replicas/write-buffer.ts'
+import { Coordinators } from './replication/coordinator-link.ts'
 import { FetchSessions } from './replication/fetch-sessions.ts'
 import type { IsrProposer } from './replication/in-sync-sets.ts'
 import { isActive } from './replication/isr-proposal.ts'
-import { type PeerAddress, ReplicaFetchers } from './replication/replica-fetchers.ts'
+import type { PeerAddress } from './replication/peer-clients.ts'
+import { ReplicaFetchers } from './replication/replica-fetchers.ts'
 import { type Claim, claimStorage } from './storage/ownership.ts'
 
 /** What the replicas of a broker need from it. */
@@ -61,6 +63,7 @@ export class ReplicaManager {
   readonly #waits: Waits
   readonly #watches: LeadershipWatches
   readonly #fetchers: ReplicaFetchers
+  readonly #coordinators: Coordinators
   readonly #maintenance: Maintenance
   #claim: Promise<unknown> | undefined
   #maintaining: Promise<unknown> | undefined
@@ -120,6 +123,7 @@ export class ReplicaManager {
       requestTimeoutMs: replicaFetchWaitMs + maxLagMs / 3,
       addressOf: (id) => this.#addressOf(id),
     })
+    this.#coordinators = new Coordinators({ ...options, logger, addressOf: (id) => this.#addressOf(id) })
     const producerExpirationMs = (): number => Number(clusterConfig(set.image, 'producer.id.expiration.ms'))
     this.#maintenance = new Maintenance(
       { ...options, logger, work, replicas: () => set.values(), producerExpirationMs },
@@ -142,6 +146,7 @@ export class ReplicaManager {
         const replica = this.#find(partition)
         return replica === undefined ? noReplica(requests, partition) : this.#maintenance.cleanUpNow(replica)
       },
+      coordinators: this.#coordinators,
       keptLogs: keptLogs(failures.aside, logger),
       health: () => this.#health(),
       watchLeadership: (topicName, listener) => {
@@ -197,7 +202,7 @@ export class ReplicaManager {
     this.failures.close()
     await Promise.allSettled([this.#claim, this.#maintaining])
     await this.#set.close()
-    await this.#fetchers.close()
+    await Promise.all([this.#fetchers.close(), this.#coordinators.close()])
   }
 
   #find({ topicId, partitionId }: PartitionName): Replica | undefined {

@@ -7,7 +7,7 @@ import type { Replicas } from './replicas.ts'
 /** Binds the requests of clients to the replicas of one broker. */
 export function clientRequests(
   context: RequestContext,
-): Omit<Replicas, 'compact' | 'health' | 'keptLogs' | 'watchLeadership'> {
+): Omit<Replicas, 'compact' | 'coordinators' | 'health' | 'keptLogs' | 'watchLeadership'> {
   return {
     memory: context.memory,
     append: (request) => append(context, request),

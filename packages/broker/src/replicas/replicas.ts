@@ -2,6 +2,7 @@ import type { CancelSignal, Offset } from '@quorate/base'
 import type { MemoryBudget } from '../memory/memory-budget.ts'
 import type { MemoryLease } from '../memory/memory-pool.ts'
 import type { PartitionFailure, PartitionResult } from '../partition/failure.ts'
+import type { CoordinatorLink } from '../replication/coordinator-link.ts'
 import type { ProducerStatus } from '../partition/producer-states.ts'
 
 /** Identifies a partition. */
@@ -171,6 +172,9 @@ export interface Replicas {
 
   /** The logs in this broker's storage that no replica uses. */
   readonly keptLogs: KeptLogs
+
+  /** Carries requests between the transaction coordinators and the partition leaders of different brokers. */
+  readonly coordinators: CoordinatorLink
 
   /**
    * Validates and appends a batch. Its place in the partition is fixed when this call returns, so the caller can start its next

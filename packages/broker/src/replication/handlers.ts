@@ -1,5 +1,7 @@
 import { handle, type HandledApi, type NeedsOf } from '@quorate/transport'
 import { storageHandlers, storageNeeds } from '../failures/storage-apis.ts'
+import type { Replicas } from '../replicas/replicas.ts'
+import { coordinatorApi, Coordinators } from './coordinator-link.ts'
 import { fetchRejected, type FetchSessions } from './fetch-sessions.ts'
 import { replicaFetchApi } from './replica-fetch-api.ts'
 
@@ -7,7 +9,7 @@ import { replicaFetchApi } from './replica-fetch-api.ts'
 export const fetchSessions: unique symbol = Symbol('fetchSessions')
 
 /**
- * The RPC handlers with which a broker serves its followers and the `storageApis`. Pass them to `serveRpc`, or as `handlers` to `openStore`.
+ * The RPC handlers with which a broker serves its followers, the coordinators of other brokers and the `storageApis`. Pass them to `serveRpc`, or as `handlers` to `openStore`.
  *
  * @param broker - returns what `openBroker` returned, or `undefined` until then: the listener is usually opened first
  */
@@ -19,14 +21,22 @@ export function replicationHandlers(broker: () => { readonly id: number } | unde
       return sessions.fetch(request)
     }),
     ...storageHandlers(broker),
+    handle(coordinatorApi, (request) =>
+      Coordinators.receive(
+        (broker() as { readonly replicas?: Replicas } | undefined)?.replicas?.coordinators,
+        request,
+      ),
+    ),
   ]
 }
 
-/** The permissions that {@link replicationHandlers} require, by API key: `clusterAction` on the cluster to fetch, `describe` to inspect the storage, and `alter` to change it. */
+const clusterAction: NeedsOf = () => [
+  { operation: 'clusterAction', resourceType: 'cluster', resourceName: 'kafka-cluster' },
+]
+
+/** The permissions that {@link replicationHandlers} require, by API key: `clusterAction` on the cluster to fetch and to coordinate, `describe` to inspect the storage, and `alter` to change it. */
 export const replicationNeeds: ReadonlyMap<number, NeedsOf> = new Map([
-  [
-    replicaFetchApi.key,
-    () => [{ operation: 'clusterAction', resourceType: 'cluster', resourceName: 'kafka-cluster' }],
-  ],
+  [replicaFetchApi.key, clusterAction],
+  [coordinatorApi.key, clusterAction],
   ...storageNeeds,
 ])

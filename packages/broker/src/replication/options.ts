@@ -8,8 +8,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
-import type { PeerClient } from './replica-fetcher.ts'
-import type { PeerAddress } from './replica-fetchers.ts'
+import type { PeerAddress, PeerClient } from './peer-clients.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
 
 /** Makes a broker store and replicate records. Times are milliseconds. */

@@ -7,15 +7,12 @@ import {
   type Logger,
   type Random,
 } from '@quorate/base'
-import type { RpcClient } from '@quorate/transport'
 import { partitionKey } from '../delta-applier/local-partitions.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { applyAnswer, positionOf } from './apply-answer.ts'
+import type { PeerClient } from './peer-clients.ts'
 import { type Answer, maxPartitionsPerMessage, type Position, replicaFetchApi } from './replica-fetch-api.ts'
 import type { Throttle } from './throttle.ts'
-
-/** A connection to another broker. Every `RpcClient` is one. */
-export type PeerClient = Pick<RpcClient, 'close' | 'request'>
 
 /** What the fetchers of one broker share. */
 export interface FetcherContext {

@@ -1,29 +1,20 @@
 import type { Replica } from '../replicas/replica.ts'
-import { type FetcherContext, type PeerClient, ReplicaFetcher } from './replica-fetcher.ts'
-
-/** The host and port of a broker's listener. */
-export interface PeerAddress {
-  readonly host: string
-  readonly port: number
-}
+import { PeerClients, type PeerClientsOptions } from './peer-clients.ts'
+import { type FetcherContext, ReplicaFetcher } from './replica-fetcher.ts'
 
 /** What the fetchers of one broker work with. */
-export interface ReplicaFetchersOptions extends Omit<FetcherContext, 'clientOf'> {
-  /** @throws if the broker has no end point for replication */
-  readonly addressOf: (brokerId: number) => PeerAddress
-  readonly connect: (address: PeerAddress) => PeerClient
-}
+export type ReplicaFetchersOptions = Omit<FetcherContext, 'clientOf'> & PeerClientsOptions
 
 /** The follower's side of replication: one fetcher and one connection for each leader. */
 export class ReplicaFetchers {
   readonly #options: ReplicaFetchersOptions
   readonly #fetchers = new Map<number, ReplicaFetcher>()
   readonly #leaders = new Map<Replica, number>()
-  readonly #clients = new Map<number, PeerAddress & { readonly client: PeerClient }>()
-  readonly #closing = new Set<Promise<void>>()
+  readonly #clients: PeerClients
 
   constructor(options: ReplicaFetchersOptions) {
     this.#options = options
+    this.#clients = new PeerClients(options)
   }
 
   /** Starts or stops fetching for a replica, as its role demands. */
@@ -34,16 +25,15 @@ export class ReplicaFetchers {
     if (after === undefined) return
     const fetcher =
       this.#fetchers.get(after) ??
-      new ReplicaFetcher(after, { ...this.#options, clientOf: (leaderId) => this.#clientOf(leaderId) })
+      new ReplicaFetcher(after, { ...this.#options, clientOf: (leaderId) => this.#clients.of(leaderId) })
     this.#fetchers.set(after, fetcher)
     this.#leaders.set(replica, after)
     fetcher.add(replica)
   }
 
   /** Call it after every replica has resigned. */
-  async close(): Promise<void> {
-    for (const leaderId of this.#clients.keys()) this.#disconnect(leaderId)
-    await Promise.all(this.#closing)
+  close(): Promise<void> {
+    return this.#clients.close()
   }
 
   #remove(replica: Replica, leaderId: number): void {
@@ -53,27 +43,6 @@ export class ReplicaFetchers {
     if (!fetcher.isEmpty) return
     fetcher.close()
     this.#fetchers.delete(leaderId)
-    this.#disconnect(leaderId)
-  }
-
-  #clientOf(leaderId: number): PeerClient {
-    const { host, port } = this.#options.addressOf(leaderId)
-    const known = this.#clients.get(leaderId)
-    if (known?.host === host && known.port === port) return known.client
-    this.#disconnect(leaderId)
-    const client = this.#options.connect({ host, port })
-    this.#clients.set(leaderId, { host, port, client })
-    return client
-  }
-
-  #disconnect(leaderId: number): void {
-    const client = this.#clients.get(leaderId)?.client
-    if (client === undefined) return
-    this.#clients.delete(leaderId)
-    const closed: Promise<void> = client
-      .close()
-      .catch((err: unknown) => this.#options.logger.warn({ err }, 'cannot close the connection to a leader'))
-      .finally(() => this.#closing.delete(closed))
-    this.#closing.add(closed)
+    this.#clients.disconnect(leaderId)
   }
 }

@@ -80,7 +80,7 @@ function section(api: Api): string {
 const reference = [
   '# Requests',
   'The requests between the nodes of a store and from their clients, carried by [`@quorate/transport`](../../packages/transport/README.md#the-rpc-layer). Generated from the schemas by `REWRITE=1 node packages/store/test/reference/rpc.test.ts`.',
-  'Each request uses the highest version that both sides support. Unknown fields are ignored. The requests to brokers (1030 to 1034 and 1040 to 1043) are in [Broker formats](../formats/broker.md).',
+  'Each request uses the highest version that both sides support. Unknown fields are ignored. The requests to brokers (1030 to 1035 and 1040 to 1043) are in [Broker formats](../formats/broker.md).',
   ...apis.map(section),
 ].join('\n\n')
 

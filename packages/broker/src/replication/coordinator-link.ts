@@ -1,0 +1,68 @@
+import type { Cancel } from '@quorate/base'
+import { type Api, type BodyCodec, defineApi, RpcError } from '@quorate/transport'
+import { PeerClients, type PeerClientsOptions } from './peer-clients.ts'
+
+type Handler = (request: Uint8Array) => Promise<Uint8Array>
+
+/** Requests between brokers, on the listener that they replicate through. The broker does not interpret the bytes. */
+export interface CoordinatorLink {
+  /** Sets the handler of the requests that this broker receives. @returns a function that removes it */
+  serve(handler: (request: Uint8Array) => Promise<Uint8Array>): Cancel
+  /**
+   * Sends a request once, and waits `timeoutMs` milliseconds for the response. After a rejection, the outcome is unknown.
+   *
+   * @throws BROKER_NOT_SERVING if either broker has stopped or the receiver has no handler, and the errors of `RpcClient.request`
+   */
+  request(brokerId: number, request: Uint8Array, timeoutMs: number): Promise<Uint8Array>
+}
+
+const bytes: BodyCodec<Uint8Array> = {
+  byteLength: ({ length }) => length,
+  write: (body, into, at) => into.set(body, at),
+  // The transport may reuse its buffer.
+  read: (body) => new Uint8Array(body),
+}
+
+export const coordinatorApi: Api<Uint8Array, Uint8Array> = defineApi({
+  key: 1_035,
+  name: 'coordinator-request',
+  versions: [{ request: bytes, response: bytes }],
+})
+
+/** Has its own connections, so that a marker never waits for a replica fetch of several megabytes. */
+export class Coordinators implements CoordinatorLink {
+  readonly #clients: PeerClients
+  #handler: Handler | undefined
+  #isClosed = false
+
+  constructor(options: PeerClientsOptions) {
+    this.#clients = new PeerClients(options)
+  }
+
+  static async receive(link: CoordinatorLink | undefined, request: Uint8Array): Promise<Uint8Array> {
+    const handler = link !== undefined && #handler in link ? link.#handler : undefined
+    if (handler === undefined) throw notServing('no coordinator is running at this address')
+    return handler(request)
+  }
+
+  serve(handler: Handler): Cancel {
+    this.#handler = handler
+    return () => {
+      if (this.#handler === handler) this.#handler = undefined
+    }
+  }
+
+  async request(brokerId: number, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+    if (this.#isClosed) throw notServing('the broker has stopped')
+    return this.#clients.of(brokerId).request(coordinatorApi, request, { timeoutMs })
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true
+    return this.#clients.close()
+  }
+}
+
+function notServing(message: string): RpcError {
+  return new RpcError('BROKER_NOT_SERVING', message, {}, { retriable: true })
+}
