@@ -27,6 +27,7 @@ import type { IsrProposer } from './replication/in-sync-sets.ts'
 import { isActive } from './replication/isr-proposal.ts'
 import type { PeerAddress } from './replication/peer-clients.ts'
 import { ReplicaFetchers } from './replication/replica-fetchers.ts'
+import { withIndexLogs } from './storage/index-logs.ts'
 import { type Claim, claimStorage } from './storage/ownership.ts'
 
 /** What the replicas of a broker need from it. */
@@ -71,6 +72,7 @@ export class ReplicaManager {
   constructor(options: ReplicaManagerOptions) {
     const { brokerId, clock, isServing, replicaFetchWaitMs, replicaLagTimeMaxMs: maxLagMs } = options
     const logger = limitProblems(options.logger, clock)
+    const storage = withIndexLogs(options.storage)
     const buffer = new WriteBuffer(options.maxBufferedBytes)
     const memory = memoryBudget(options.memoryBudgetBytes)
     const work = new RecordWork(clock, memory.decompressed, options.maxDecompressedBytes)
@@ -83,14 +85,20 @@ export class ReplicaManager {
     )
     const onFailure = (log: string, error: unknown): void =>
       options.onFailure(storageFailed(set.get(log)?.name ?? log, error))
-    const failures: LocalFailures = new LocalFailures({ ...options, logger, onFailure, replicas: () => set })
+    const failures: LocalFailures = new LocalFailures({
+      ...options,
+      storage,
+      logger,
+      onFailure,
+      replicas: () => set,
+    })
     const throttle = (side: 'leader' | 'follower'): Throttle =>
       new Throttle(clock, () => throttledRate(set.image, brokerId, side))
     const set = new ReplicaSet({
       brokerId,
       failures,
       restoredAt: () => options.store.restoredAt ?? 0,
-      storage: options.storage,
+      storage,
       clock,
       logger,
       maxLagMs,
@@ -125,8 +133,9 @@ export class ReplicaManager {
     })
     this.#coordinators = new Coordinators({ ...options, logger, addressOf: (id) => this.#addressOf(id) })
     const producerExpirationMs = (): number => Number(clusterConfig(set.image, 'producer.id.expiration.ms'))
+    const onCompacted = (replica: Replica): void => this.#fetchers.compacted(replica)
     this.#maintenance = new Maintenance(
-      { ...options, logger, work, replicas: () => set.values(), producerExpirationMs },
+      { ...options, logger, work, replicas: () => set.values(), producerExpirationMs, onCompacted },
       this.#closing.signal,
     )
     const requests: RequestContext = {
@@ -210,11 +219,15 @@ export class ReplicaManager {
   }
 
   #health(): ReplicasHealth {
+    const nowMs = this.#options.clock.wallTime()
     let underMinIsrPartitions = 0
+    let oldestMs = nowMs
     for (const replica of this.#set.values()) {
       const { leader, partition } = replica
       const isIncomplete = partition.isr.length < partition.replicas.length
       if (isIncomplete && leader?.isUnderMinIsr(replica.config.minInsyncReplicas)) underMinIsrPartitions++
+      const oldest = leader && replica.log.producers.transactions.open.values().next().value
+      oldestMs = Math.min(oldestMs, oldest?.startedMs ?? nowMs)
     }
     const { aside, disk, held, repairs } = this.failures
     return {
@@ -224,6 +237,7 @@ export class ReplicaManager {
       damagedReplicas: repairs.replicas.size,
       heldReplicas: held.size,
       keptLogs: aside.kept().length,
+      oldestTransactionMs: Math.floor(nowMs - oldestMs),
       ...(disk.space?.totalBytes !== undefined && { totalBytes: disk.space.totalBytes }),
       ...(disk.space && { freeBytes: disk.space.freeBytes }),
     }

@@ -2,7 +2,13 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import type { BodyCodec } from '@quorate/transport'
 import t from 'tap'
 import { memoryPartitionStorage } from '../src/index.ts'
-import { decodeCheckpoint, encodeCheckpoint } from '../src/partition/checkpoint.ts'
+import {
+  decodeAborts,
+  decodeCheckpoint,
+  encodeAborts,
+  encodeCheckpoint,
+} from '../src/partition/checkpoint.ts'
+import { noProducers } from '../src/partition/producer-states.ts'
 import { replicaFetchApi } from '../src/replication/replica-fetch-api.ts'
 import { claimStorage } from '../src/storage/ownership.ts'
 
@@ -18,8 +24,16 @@ const producers = [
     producerId: 7,
     updatedMs: 8,
     batches: [{ producerEpoch: 1, baseSequence: 2, baseOffset: 3, lastOffsetDelta: 4, maxTimestamp: 5 }],
+    markers: [],
   },
 ]
+const transactional = {
+  producers: [
+    { ...producers[0]!, markers: [{ producerEpoch: 1, coordinatorEpoch: 6, offset: 9, timestamp: 10 }] },
+  ],
+  transactions: [{ producerId: 7, producerEpoch: 1, firstOffset: 3, startedMs: 8, markerOffset: 9 }],
+}
+const aborts = [{ producerId: 7, firstOffset: 3, markerOffset: 9, stableOffset: 10 }]
 
 t.test('a checkpoint keeps its bytes, and a newer version is refused', async (t) => {
   const cleaner = {
@@ -28,12 +42,29 @@ t.test('a checkpoint keeps its bytes, and a newer version is refused', async (t)
     dirtySinceMs: -1,
     tombstoneOffset: 19,
     tombstonesSinceMs: 22,
+    markerOffset: 0,
   }
-  const checkpoint = { offset: 2 ** 40, highWatermark: 30, cleaner, producers }
+  const checkpoint = { ...noProducers, offset: 2 ** 40, highWatermark: 30, cleaner, producers }
   const bytes = fixture('checkpoint', encodeCheckpoint(checkpoint))
   t.same(encodeCheckpoint(checkpoint), bytes)
   t.same(decodeCheckpoint(bytes), { version: 1, ...checkpoint })
-  t.throws(() => decodeCheckpoint(Uint8Array.of(0, 2)), /version 2/)
+  const second = {
+    ...checkpoint,
+    ...transactional,
+    cleaner: { ...cleaner, markerOffset: 1 },
+    aborts,
+    indexedOffset: 2,
+    markerEndOffset: 10,
+  }
+  const secondBytes = fixture('checkpoint', encodeCheckpoint(second), 2)
+  t.same([encodeCheckpoint(second), decodeCheckpoint(secondBytes)], [secondBytes, { version: 2, ...second }])
+  t.throws(() => decodeCheckpoint(Uint8Array.of(0, 3)), /version 3/)
+})
+
+t.test('a page of the abort index keeps its bytes', async (t) => {
+  const bytes = fixture('aborts', encodeAborts(aborts), 2)
+  t.same([encodeAborts(aborts), decodeAborts(bytes)], [bytes, aborts])
+  t.equal(decodeAborts(Uint8Array.of(0, 2)), undefined)
 })
 
 t.test(
@@ -74,10 +105,11 @@ t.test('a replica fetch keeps its bytes', async (t) => {
     kind: 2,
     divergingEpoch: 6,
     divergingEndOffset: 9,
-    producers,
     records: Buffer.from('batch'),
   }
   for (const [version, replicatedOffset] of [-1, 15].entries()) {
+    const offsets = { replicatedOffset, compactedOffset: version === 0 ? -1 : 16 }
+    const state = version === 0 ? { producers, transactions: [] } : transactional
     const bodies = {
       request: {
         brokerId: 11,
@@ -85,9 +117,11 @@ t.test('a replica fetch keeps its bytes', async (t) => {
         sessionId: 13,
         sequence: 14,
         maxWaitMs: 500,
-        positions: [{ ...subscription, lastFetchedEpoch: -1, replicatedOffset }],
+        positions: [
+          { ...subscription, lastFetchedEpoch: -1, ...offsets, cleanOffset: version === 0 ? -1 : 17 },
+        ],
       },
-      response: { answers: [{ ...subscription, ...answer, replicatedOffset }] },
+      response: { answers: [{ ...subscription, ...answer, ...offsets, ...state }] },
     }
     for (const side of ['request', 'response'] as const) {
       const codec = replicaFetchApi.versions[version]![side] as BodyCodec<unknown>

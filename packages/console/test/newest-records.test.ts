@@ -27,7 +27,15 @@ function logOf(batches: readonly (readonly [number, readonly Uint8Array[]])[], s
         const { baseOffset, lastOffsetDelta } = readBatchHeader(batch)
         return baseOffset + lastOffsetDelta >= wanted!.fetchOffset
       })
-      return [{ batches: found.slice(0, 1), highWatermark: end, logStartOffset: start, logEndOffset: end }]
+      return [
+        {
+          batches: found.slice(0, 1),
+          highWatermark: end,
+          lastStableOffset: end,
+          logStartOffset: start,
+          logEndOffset: end,
+        },
+      ]
     },
   }
   return log

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { type KafkaCluster, startKafka } from '@quorate/server/kafka'
 import { until } from '@quorate/testkit'
 import kafkajs from 'kafkajs'
-import { decodeCheckpoint } from '../../../packages/broker/src/partition/checkpoint.ts'
+import { type Checkpoint, decodeCheckpoint } from '../../../packages/broker/src/partition/checkpoint.ts'
 import { openPartitionStorage } from '../../../packages/broker/src/storage/disk-storage.ts'
 import type { Fixture } from './fixture.ts'
 
@@ -55,6 +55,17 @@ async function connect({ bootstrapServers: brokers }: KafkaCluster) {
   }
 }
 
+/** The fields that a checkpoint has had since c3848d5. */
+function recordedFields(checkpoint: Checkpoint) {
+  const { transactions: _, aborts: _1, indexedOffset: _2, markerEndOffset: _3, ...fields } = checkpoint
+  const { markerOffset: _4, ...cleaner } = checkpoint.cleaner
+  return {
+    ...fields,
+    cleaner,
+    producers: checkpoint.producers.map(({ markers: _5, ...producer }) => producer),
+  }
+}
+
 /** High watermarks, producer state and the progress of compaction, which clients cannot see directly. */
 async function readCheckpoints(directory: string) {
   await using storage = await openPartitionStorage({ path: join(directory, 'node-1', 'partitions') })
@@ -62,7 +73,7 @@ async function readCheckpoints(directory: string) {
   for (const name of (await storage.names()).toSorted()) {
     const log = await storage.open(name)
     // The log that names the storage's owner has a checkpoint of another format.
-    if (/-\d+$/.test(name)) checkpoints[name] = decodeCheckpoint(log.checkpoint)
+    if (/-\d+$/.test(name)) checkpoints[name] = recordedFields(decodeCheckpoint(log.checkpoint))
     await log.close()
   }
   assert.equal(Object.keys(checkpoints).length, topics.length + 1)

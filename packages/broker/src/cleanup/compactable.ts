@@ -17,21 +17,21 @@ export interface Check {
  * to, and applications count on that delay, so this finds where that segment would start.
  */
 export async function compactableEnd(log: ReplicaLog, config: TopicConfig, check: Check): Promise<Offset> {
-  const { cleaner, highWatermark } = log
+  const { cleaner, lastStableOffset } = log
   const { nowMs, intervalMs } = check
   const { segmentBytes, segmentMs } = config
   const from = Math.max(cleaner.cleanOffset, log.startOffset)
-  if (from >= highWatermark) return cleaner.cleanOffset
+  if (from >= lastStableOffset) return cleaner.cleanOffset
   const ageMs = nowMs - cleaner.dirtySinceMs
   // The oldest uncompacted record may have arrived a whole interval before the check that noticed it.
-  if (ageMs + intervalMs >= config.maxCompactionLagMs) return highWatermark
+  if (ageMs + intervalMs >= config.maxCompactionLagMs) return lastStableOffset
   const sizeBytes = log.stored?.sizeBytes ?? 0
   const dirtyBytes = sizeBytes > cleaner.cleanBytes ? sizeBytes - cleaner.cleanBytes : sizeBytes
   const hasRolled = dirtyBytes >= segmentBytes || ageMs >= segmentMs
   if (!hasRolled || dirtyBytes < sizeBytes * config.minCleanableDirtyRatio) return cleaner.cleanOffset
 
   let segment: { readonly offset: Offset; readonly timestampMs: number; bytes: number } | undefined
-  for await (const batches of log.scan(from, highWatermark)) {
+  for await (const batches of log.scan(from, lastStableOffset)) {
     for (const { baseOffset: offset, timestampMs, payload } of batches) {
       if (
         segment === undefined ||
@@ -45,6 +45,6 @@ export async function compactableEnd(log: ReplicaLog, config: TopicConfig, check
   }
   // Unlike in Kafka, an old segment counts as rolled without a further write, so that an idle topic is compacted too.
   if (segment === undefined || segment.offset <= from || nowMs - segment.timestampMs >= segmentMs)
-    return highWatermark
+    return lastStableOffset
   return segment.offset
 }

@@ -1,11 +1,18 @@
 import { hash } from 'node:crypto'
 import { type Batch, type Clock, type Logger, nextOffset, type Offset, sleep } from '@quorate/base'
-import { KafkaProtocolError, readBatchHeader, type RecordCursor } from '@quorate/kafka-protocol'
+import {
+  type BatchHeader,
+  encodeBatch,
+  KafkaProtocolError,
+  readBatchHeader,
+  type RecordCursor,
+} from '@quorate/kafka-protocol'
 import type { RecordWork } from '../memory/record-work.ts'
 import { largestBatchBytes } from '../partition/topic-config.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { payloadBytes } from '../storage/batch-list.ts'
 import { compactableEnd } from './compactable.ts'
+import { decidedBatches } from './decided-batches.ts'
 
 /** What a compaction works with. */
 export interface CompactionContext {
@@ -22,7 +29,7 @@ const maxKeys = 500_000
 const longestPlainKey = 32
 
 /**
- * Runs one pass of compaction over the committed records, if one is due. Every replica compacts its own log.
+ * Runs one pass of compaction over the records below the last stable offset, if one is due. Every replica compacts its own log.
  *
  * @param forcedEnd - compacts the records before this offset even if they are not due
  */
@@ -33,23 +40,35 @@ export async function compact(
 ): Promise<void> {
   const { log, config } = replica
   const { clock, intervalMs, signal } = context
+  if (log.derived.isStale) return
   const nowMs = clock.wallTime()
-  const isDirty = Math.max(log.cleaner.cleanOffset, log.startOffset) < log.highWatermark
+  const isDirty = Math.max(log.cleaner.cleanOffset, log.startOffset) < log.lastStableOffset
   if (isDirty && log.cleaner.dirtySinceMs < 0) log.cleaner = { ...log.cleaner, dirtySinceMs: nowMs }
-  const { cleaner, removals } = log
+  const { removals } = log
+  const { tombstoneOffset, tombstonesSinceMs } = log.cleaner
   // A replica that missed a tombstone would keep the deleted value for good, and serve it once it leads.
   const dropsTombstones =
-    cleaner.tombstonesSinceMs >= 0 &&
-    nowMs >= cleaner.tombstonesSinceMs + config.deleteRetentionMs &&
-    log.replicatedOffset >= cleaner.tombstoneOffset
+    tombstonesSinceMs >= 0 &&
+    nowMs >= tombstonesSinceMs + config.deleteRetentionMs &&
+    log.replicatedOffset >= tombstoneOffset
+  const waitedOffset = dropsTombstones || tombstonesSinceMs < 0 ? tombstoneOffset : 0
+  // A new replica can copy a transaction's records from one leader, and its marker from the next. So no replica may still have them.
+  const markerOffset = Math.min(waitedOffset, log.compactedOffset, log.producers.transactions.markerEndOffset)
+  const dropsMarkers = markerOffset > log.abortStartOffset
+  if (dropsMarkers) {
+    log.cleaner = { ...log.cleaner, markerOffset }
+    // An older checkpoint may have a transaction open, and a replay would not find its marker.
+    if (!(await log.checkpoint())) return
+  }
+  const { cleaner } = log
   const pause = (): Promise<void> => sleep(clock, 0, signal)
   const dueEnd = forcedEnd ?? (await compactableEnd(log, config, { nowMs, intervalMs, pause }))
-  const pass = new Pass(replica, context, dropsTombstones ? cleaner.tombstoneOffset : 0)
-  const endOffset = await pass.mapKeys(Math.min(dueEnd, log.highWatermark))
-  if (!dropsTombstones && endOffset <= Math.max(cleaner.cleanOffset, log.startOffset)) return
+  const pass = new Pass(replica, context, dropsTombstones ? tombstoneOffset : 0, waitedOffset)
+  const endOffset = await pass.mapKeys(Math.min(dueEnd, log.lastStableOffset))
+  if (!dropsTombstones && !dropsMarkers && endOffset <= Math.max(cleaner.cleanOffset, log.startOffset)) return
   let cleanBytes = 0
   for await (const batches of log.scan(log.startOffset, endOffset)) {
-    const retained = await pass.filter(batches)
+    const retained = await pass.filter(await decidedBatches(log, batches))
     const isChanged = batches.some(({ payload }, index) => payload !== retained[index]?.payload)
     if (isChanged && !(await log.replace(retained, removals))) return
     cleanBytes += payloadBytes(retained)
@@ -68,7 +87,7 @@ export async function compact(
 
 /** Decides which records survive one pass. */
 class Pass {
-  /** Whether a retained tombstone can be dropped by a later pass. */
+  /** Whether a retained tombstone or marker can be dropped by a later pass. */
   hasTombstones = false
   /** The offset of the last record of each key, among the records that were not compacted before. */
   readonly #latest = new Map<string, Offset>()
@@ -78,13 +97,16 @@ class Pass {
   readonly #lastOffset: Offset
   /** The tombstones below it are dropped. */
   #tombstoneOffset: Offset
+  /** The markers below it have stayed for `delete.retention.ms`. */
+  readonly #waitedOffset: Offset
 
-  constructor(replica: Replica, context: CompactionContext, tombstoneOffset: Offset) {
+  constructor(replica: Replica, context: CompactionContext, tombstoneOffset: Offset, waitedOffset: Offset) {
     this.#replica = replica
     this.#context = context
     this.#startOffset = replica.log.startOffset
     this.#lastOffset = replica.log.highWatermark - 1
     this.#tombstoneOffset = tombstoneOffset
+    this.#waitedOffset = waitedOffset
   }
 
   /** @returns where the pass ends: at `to`, or earlier if records are too young or their keys too many */
@@ -101,10 +123,11 @@ class Pass {
       return latest.size < maxKeys
     }
     for await (const batches of log.scan(endOffset, to)) {
-      for (const batch of batches) {
-        if (batch.timestampMs > newestMs) return endOffset
+      for (const batch of await decidedBatches(log, batches)) {
+        if (batch.timestampMs > newestMs || nextOffset(batch) > log.lastStableOffset) return endOffset
         signal.throwIfAborted()
-        await work.scan(batch.payload, visit).catch(ignoreUnreadable)
+        if (!readBatchHeader(batch.payload).isControl)
+          await work.scan(batch.payload, visit).catch(ignoreUnreadable)
         if (latest.size >= maxKeys) return endOffset
         endOffset = nextOffset(batch)
       }
@@ -132,6 +155,8 @@ class Pass {
   async #rewrite({ payload, baseOffset }: Batch): Promise<Uint8Array> {
     const { work, logger, signal } = this.#context
     signal.throwIfAborted()
+    const header = readBatchHeader(payload)
+    if (header.isControl) return this.#keepsMarker(header) ? payload : gapFor(header)
     try {
       const rewritten = await work.rewrite(payload, this.#keep)
       // Our compressor can be weaker than the producer's.
@@ -148,6 +173,13 @@ class Pass {
     }
   }
 
+  #keepsMarker(header: BatchHeader): boolean {
+    const { cleaner, producers } = this.#replica.log
+    const { baseOffset: offset } = header
+    this.hasTombstones ||= offset >= this.#waitedOffset
+    return offset >= cleaner.markerOffset || offset === this.#lastOffset || producers.remembers(header)
+  }
+
   readonly #keep = ({ key, offset, valueLength }: RecordCursor): boolean => {
     // Some consumers never move past a log that ends with an empty batch.
     if (offset === this.#lastOffset) return true
@@ -158,6 +190,11 @@ class Pass {
     this.hasTombstones = true
     return true
   }
+}
+
+/** Not every client can read a control batch without records. */
+function gapFor({ baseOffset, leaderEpoch, maxTimestamp }: BatchHeader): Uint8Array {
+  return encodeBatch([], { baseOffset, leaderEpoch, maxTimestamp })
 }
 
 /** An earlier release, or a higher `maxDecompressedBytes`, may have accepted a batch that is invalid now. */

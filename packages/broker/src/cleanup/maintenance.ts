@@ -14,6 +14,8 @@ export interface MaintenanceOptions {
   readonly retentionCheckIntervalMs: number
   readonly compactionIntervalMs: number
   readonly producerExpirationMs: () => number
+  /** A replica has compacted more of its log. */
+  readonly onCompacted: (replica: Replica) => void
   readonly work: RecordWork
   readonly clock: Clock
   readonly logger: Logger
@@ -72,10 +74,12 @@ export class Maintenance {
     if (!replica.config.compacts) return
     // The topic may have become compacted since the leader last computed the replicated offset.
     replica.review()
+    const { cleanOffset } = replica.log.cleaner
     const pass = this.#lastPass.then(() => compact(replica, this.#compaction, forcedEnd))
     // The caller receives the failure through `pass`.
     this.#lastPass = pass.catch(() => undefined)
     await pass
+    if (replica.log.cleaner.cleanOffset > cleanOffset) this.#options.onCompacted(replica)
   }
 
   async #every(intervalMs: number, atOnce: number, task: (replica: Replica) => Promise<void>): Promise<void> {

@@ -34,6 +34,7 @@ export const storageApis: {
       damagedReplicas: count,
       heldReplicas: count,
       keptLogs: count,
+      oldestTransactionMs: count,
       totalBytes: z.number().optional(),
       freeBytes: z.number().optional(),
     }),

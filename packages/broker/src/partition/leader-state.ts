@@ -32,6 +32,8 @@ export interface FollowerFetch {
   readonly brokerEpoch: number
   readonly fetchOffset: Offset
   readonly logStartOffset: Offset
+  /** The end of the compacted part of its log. @default 0 */
+  readonly cleanOffset?: Offset
 }
 
 interface Follower {
@@ -39,6 +41,7 @@ interface Follower {
   /** Both offsets are -1 until it has fetched in this leader epoch. */
   startOffset: Offset
   endOffset: Offset
+  cleanOffset: Offset
   /** The last time at which it is known to have had all of the leader's records. */
   caughtUpMs: number
   fetchedMs: number
@@ -111,6 +114,14 @@ export class LeaderState {
     return Math.min(...this.#partition.isr.map((id) => this.#followers.get(id)?.startOffset ?? startOffset))
   }
 
+  /** The end of what every replica has compacted, also those outside the ISR, given the leader's own. */
+  compactedOffset(cleanOffset: Offset): Offset {
+    let offset = cleanOffset
+    for (const id of this.#partition.replicas)
+      offset = Math.min(offset, this.#followers.get(id)?.cleanOffset ?? offset)
+    return offset
+  }
+
   /** The metadata changed within this leader epoch. */
   partitionChanged(partition: LedPartition, nowMs: number): void {
     assertInvariant(partition.leaderEpoch === this.leaderEpoch, 'a leader state covers one leader epoch')
@@ -123,6 +134,7 @@ export class LeaderState {
         brokerEpoch: -1,
         startOffset: -1,
         endOffset: -1,
+        cleanOffset: 0,
         caughtUpMs: partition.isr.includes(brokerId) ? nowMs : -Infinity,
         fetchedMs: -Infinity,
         leaderEndAtFetch: Infinity,
@@ -142,7 +154,8 @@ export class LeaderState {
     this.#endOffset = endOffset
   }
 
-  fetched({ brokerId, brokerEpoch, fetchOffset, logStartOffset }: FollowerFetch, nowMs: number): void {
+  fetched(fetch: FollowerFetch, nowMs: number): void {
+    const { brokerId, brokerEpoch, fetchOffset, logStartOffset, cleanOffset = 0 } = fetch
     const follower = this.#followers.get(brokerId)!
     if (fetchOffset >= this.#endOffset) follower.caughtUpMs = nowMs
     // Under constant load a healthy follower is always one response behind.
@@ -151,6 +164,7 @@ export class LeaderState {
     follower.brokerEpoch = brokerEpoch
     follower.startOffset = logStartOffset
     follower.endOffset = fetchOffset
+    follower.cleanOffset = Math.max(0, Math.min(cleanOffset, fetchOffset))
     follower.fetchedMs = nowMs
     follower.leaderEndAtFetch = this.#endOffset
   }

@@ -1,109 +1,191 @@
 import type { Offset } from '@quorate/base'
-import type { BatchHeader } from '@quorate/kafka-protocol'
-import { failure, type PartitionFailure } from './failure.ts'
+import { type BatchHeader, readBatchHeader } from '@quorate/kafka-protocol'
+import { failure, type PartitionFailure, type PartitionResult } from './failure.ts'
+import { type Marker, type ProducerMarker, readMarker } from './marker.ts'
+import {
+  epochOf,
+  lastSequence,
+  type ProducerBatch,
+  type ProducerEntry,
+  type ProducerSnapshot,
+  type ProducerStatus,
+  sequenceRange,
+  statusOf,
+} from './producer-entry.ts'
+import { noTransactions, Transactions } from './transactions.ts'
 
-/** A batch of an idempotent producer that is in the log. */
-export interface ProducerBatch {
-  readonly producerEpoch: number
-  readonly baseSequence: number
-  readonly baseOffset: Offset
-  readonly lastOffsetDelta: number
-  readonly maxTimestamp: number
-}
-
-/** What a partition remembers of one producer. */
-export interface ProducerEntry {
-  readonly producerId: number
-  /** Wall-clock time of this replica's last append for the producer. */
-  readonly updatedMs: number
-  /** Oldest first; never empty. */
-  readonly batches: readonly ProducerBatch[]
-}
-
-/** An idempotent producer that a partition remembers. */
-export interface ProducerStatus {
-  readonly producerId: number
-  readonly producerEpoch: number
-  readonly lastSequence: number
-  readonly lastTimestamp: number
+/** How a transactional batch is checked. */
+export interface TransactionalAppend {
+  /** From `verificationFor`, taken before the coordinator confirmed that the partition is in the transaction. */
+  readonly token: object | undefined
+  /** With 2 (KIP-890), a producer that the partition does not know must start at sequence 0. */
+  readonly version: 1 | 2
+  /** With `false`, any sequence is accepted and no batch is taken for a duplicate, as committed offsets need. @default true */
+  readonly checksSequence?: boolean
 }
 
 type Sequenced = Pick<BatchHeader, 'baseSequence' | 'lastOffsetDelta' | 'producerEpoch' | 'producerId'>
 
 /** A producer has at most five batches in flight. Five more remain known after a truncation has removed those. */
 const batchesPerProducer = 10
+/** A producer has one marker in flight, which its coordinator may have repeated. */
+const markersPerProducer = 4
 const maxProducers = 10_000
-const sequenceRange = 2 ** 31
+/** These producers are never evicted, so they must leave room for others. */
+const maxOpenTransactions = maxProducers / 2
+const none: readonly never[] = []
 
-/** The sequence numbers of a partition's idempotent producers. Every replica derives them from its own log. */
+export const noProducers: ProducerSnapshot = { ...noTransactions, producers: none }
+
+/** The sequence numbers, epochs and transactions of a partition's producers. Every replica derives them from its own log. */
 export class ProducerStates {
+  readonly transactions: Transactions
   /** Least recently updated first. */
   readonly #entries: Map<number, ProducerEntry>
   /** For unknown producers, the batch that was rejected once and is accepted when it is retried. */
   #challenged: Map<number, Pick<Sequenced, 'baseSequence' | 'producerEpoch'>> | undefined
+  /** A token proves that its producer has had no marker since it was created. */
+  #tokens: Map<number, { usedMs: number }> | undefined
 
-  constructor(entries: readonly ProducerEntry[] = []) {
-    this.#entries = new Map(entries.map((entry) => [entry.producerId, entry]))
+  constructor(snapshot: ProducerSnapshot = noProducers) {
+    this.#entries = new Map(snapshot.producers.map((entry) => [entry.producerId, entry]))
+    this.transactions = new Transactions(snapshot)
+  }
+
+  /** Implements `Replicas.verificationFor`. */
+  verification(
+    producerId: number,
+    producerEpoch: number,
+    wallTimeMs: number,
+  ): PartitionResult<{ readonly token: object | undefined }> {
+    const open = this.transactions.open.get(producerId)
+    const epoch = epochOf(this.#entries.get(producerId), open)
+    if (producerEpoch < epoch) return staleEpoch(producerId, producerEpoch, epoch)
+    if (open !== undefined && producerEpoch === epoch) return { token: undefined }
+    const token = (this.#tokens ??= new Map()).get(producerId) ?? { usedMs: wallTimeMs }
+    token.usedMs = wallTimeMs
+    setNewest(this.#tokens, producerId, token)
+    return { token }
+  }
+
+  /** Another leader may write a marker that this replica never sees, because a reset skips it. */
+  invalidateTokens(): void {
+    this.#tokens = undefined
   }
 
   /** Returns `undefined` if the batch may be appended, the original if it is a duplicate, or why it is rejected. */
-  check(batch: Sequenced): ProducerBatch | PartitionFailure | undefined {
-    const { producerId, producerEpoch, baseSequence, lastOffsetDelta } = batch
+  check(batch: Sequenced, transaction?: TransactionalAppend): ProducerBatch | PartitionFailure | undefined {
+    const { producerId, producerEpoch, baseSequence } = batch
     if (producerId < 0) return undefined
-    const batches = this.#entries.get(producerId)?.batches
-    if (batches === undefined) return baseSequence === 0 ? undefined : this.#challenge(batch)
-    const last = batches.at(-1)!
-    if (producerEpoch < last.producerEpoch)
-      return failure(
-        'INVALID_PRODUCER_EPOCH',
-        `producer ${producerId} sent epoch ${producerEpoch}, but its current epoch is ${last.producerEpoch}`,
-      )
-    const expected = producerEpoch === last.producerEpoch ? (lastSequence(last) + 1) % sequenceRange : 0
-    if (baseSequence === expected) return undefined
-    const original = batches.find(
-      (known) =>
-        known.producerEpoch === producerEpoch &&
-        known.baseSequence === baseSequence &&
-        known.lastOffsetDelta === lastOffsetDelta,
-    )
-    return original ?? outOfOrder(batch, expected)
+    const entry = this.#entries.get(producerId)
+    const open = this.transactions.open.get(producerId)
+    const epoch = epochOf(entry, open)
+    if (producerEpoch < epoch) return staleEpoch(producerId, producerEpoch, epoch)
+    const last = entry?.batches.at(-1)
+    const expected = producerEpoch === last?.producerEpoch ? (lastSequence(last) + 1) % sequenceRange : 0
+    const isInOrder = baseSequence === expected || transaction?.checksSequence === false
+    const original = isInOrder ? undefined : originalOf(batch, entry)
+    if (original !== undefined) return original
+    const isContinued = open !== undefined && producerEpoch === epoch
+    if (transaction === undefined && open !== undefined)
+      return failure('INVALID_TXN_STATE', `producer ${producerId} sent a plain batch during a transaction`)
+    const rejection = transaction === undefined || isContinued ? undefined : this.#admit(batch, transaction)
+    if (rejection !== undefined || isInOrder) return rejection
+    // A new epoch starts at 0, and version 2 has one for each transaction.
+    const isFirst = (epoch >= 0 && producerEpoch > epoch) || (transaction?.version === 2 && !isContinued)
+    return last !== undefined || isFirst ? outOfOrder(batch, expected) : this.#challenge(batch)
   }
 
-  /** Remembers a batch that was appended at `baseOffset`. */
-  record(header: BatchHeader, baseOffset: Offset, wallTimeMs: number): void {
+  /** Returns why a leader must not append a marker, if it must not. */
+  checkMarker(marker: ProducerMarker, version: 1 | 2): PartitionFailure | undefined {
+    const { producerId, producerEpoch, coordinatorEpoch } = marker
+    const entry = this.#entries.get(producerId)
+    const open = this.transactions.open.get(producerId)
+    const epoch = epochOf(entry, open)
+    if (producerEpoch < epoch) return staleEpoch(producerId, producerEpoch, epoch)
+    // A marker of version 2 has the epoch after its transaction's, so this one belongs to the previous transaction.
+    if (version === 2 && producerEpoch === epoch && open !== undefined)
+      return failure(
+        'INVALID_PRODUCER_EPOCH',
+        `a marker of producer ${producerId} is late: the next transaction is open in epoch ${epoch}`,
+      )
+    const current = entry?.markers.at(-1)?.coordinatorEpoch ?? -1
+    if (coordinatorEpoch >= current) return undefined
+    return failure(
+      'TRANSACTION_COORDINATOR_FENCED',
+      `a marker of producer ${producerId} has coordinator epoch ${coordinatorEpoch}; the current one is ${current}`,
+    )
+  }
+
+  /** Remembers a batch that was appended at `baseOffset`. `marker` is the content of a control batch. */
+  record(header: BatchHeader, baseOffset: Offset, wallTimeMs: number, marker?: Marker): void {
     const { producerId, producerEpoch, baseSequence, lastOffsetDelta, maxTimestamp } = header
     if (producerId < 0) return
-    const batches = this.#entries.get(producerId)?.batches.slice(1 - batchesPerProducer) ?? []
-    batches.push({ producerEpoch, baseSequence, baseOffset, lastOffsetDelta, maxTimestamp })
+    const entry = this.#entries.get(producerId)
+    let batches = entry?.batches ?? none
+    let markers = entry?.markers ?? none
+    if (marker === undefined) {
+      const batch = { producerEpoch, baseSequence, baseOffset, lastOffsetDelta, maxTimestamp }
+      batches = withNewest(batches, batch, batchesPerProducer)
+      if (header.isTransactional) this.transactions.begin(producerId, producerEpoch, baseOffset, wallTimeMs)
+    } else {
+      const { coordinatorEpoch, isCommit } = marker
+      const stored = { producerEpoch, coordinatorEpoch, offset: baseOffset, timestamp: maxTimestamp }
+      markers = withNewest(markers, stored, markersPerProducer)
+      this.transactions.end(producerId, baseOffset, isCommit)
+      this.#tokens?.delete(producerId)
+    }
     this.#challenged?.delete(producerId)
-    setNewest(this.#entries, producerId, { producerId, updatedMs: wallTimeMs, batches })
+    const updated = { producerId, updatedMs: wallTimeMs, batches, markers }
+    setNewest(this.#entries, producerId, updated, this.transactions.open)
+  }
+
+  /** Remembers a batch that was read from the log. */
+  replay(payload: Uint8Array, wallTimeMs: number): void {
+    const header = readBatchHeader(payload)
+    this.record(header, header.baseOffset, wallTimeMs, header.isControl ? readMarker(payload) : undefined)
   }
 
   /** Whether the state depends on a batch. Compaction keeps its header, so that a new replica derives the same state. */
   remembers({ producerId, baseOffset }: BatchHeader): boolean {
-    return this.#entries.get(producerId)?.batches.some((batch) => batch.baseOffset === baseOffset) === true
+    const entry = this.#entries.get(producerId)
+    if (entry?.markers.at(-1)?.offset === baseOffset) return true
+    return entry?.batches.some((batch) => batch.baseOffset === baseOffset) === true
   }
 
   /** The state of a log that ends at `endOffset`. */
-  before(endOffset: Offset): ProducerEntry[] {
-    return Array.from(this.#entries.values(), (entry) => ({
+  before(endOffset: Offset): ProducerSnapshot {
+    const producers = Array.from(this.#entries.values(), (entry) => ({
       ...entry,
       batches: entry.batches.filter(({ baseOffset }) => baseOffset < endOffset),
-    })).filter(({ batches }) => batches.length > 0)
+      markers: entry.markers.length === 0 ? none : entry.markers.filter(({ offset }) => offset < endOffset),
+    })).filter(({ batches, markers }) => batches.length + markers.length > 0)
+    return { ...this.transactions.before(endOffset), producers }
   }
 
-  /** Forgets the producers that have appended nothing since `wallTimeMs`. */
+  /** Forgets the producers without an open transaction that have been idle since `wallTimeMs`. */
   expire(wallTimeMs: number): void {
     for (const { producerId, updatedMs } of this.#entries.values())
-      if (updatedMs < wallTimeMs) this.#entries.delete(producerId)
+      if (updatedMs < wallTimeMs && !this.transactions.open.has(producerId)) this.#entries.delete(producerId)
+    for (const [producerId, { usedMs }] of this.#tokens ?? none)
+      if (usedMs < wallTimeMs) this.#tokens?.delete(producerId)
   }
 
   describe(): ProducerStatus[] {
-    return Array.from(this.#entries.values(), ({ producerId, batches }) => {
-      const last = batches.at(-1)!
-      const { producerEpoch, maxTimestamp: lastTimestamp } = last
-      return { producerId, producerEpoch, lastSequence: lastSequence(last), lastTimestamp }
-    })
+    const { open } = this.transactions
+    return Array.from(new Set([...this.#entries.keys(), ...open.keys()]), (producerId) =>
+      statusOf(producerId, this.#entries.get(producerId), open.get(producerId)),
+    )
+  }
+
+  /** Without the token, an abort could overtake the coordinator's reply, and the batch would open a transaction that never ends. */
+  #admit({ producerId }: Sequenced, { token }: TransactionalAppend): PartitionFailure | undefined {
+    if (token === undefined || token !== this.#tokens?.get(producerId))
+      return failure('INVALID_TXN_STATE', `producer ${producerId} has no transaction with this partition`)
+    if (this.transactions.open.size < maxOpenTransactions) return undefined
+    // Clients retry this code, and know that nothing was appended.
+    const message = `the partition has reached its limit of ${maxOpenTransactions} open transactions; retry later`
+    return failure('NOT_ENOUGH_REPLICAS', message)
   }
 
   /**
@@ -121,14 +203,37 @@ export class ProducerStates {
   }
 }
 
-function setNewest<Value>(map: Map<number, Value>, producerId: number, value: Value): void {
+/** At the limit, evicts the oldest producer that is not `pinned`. */
+function setNewest<Value>(
+  map: Map<number, Value>,
+  producerId: number,
+  value: Value,
+  pinned?: ReadonlyMap<number, unknown>,
+): void {
   map.delete(producerId)
   map.set(producerId, value)
-  if (map.size > maxProducers) map.delete(map.keys().next().value!)
+  if (map.size <= maxProducers) return
+  for (const oldest of map.keys()) if (pinned?.has(oldest) !== true) return void map.delete(oldest)
 }
 
-function lastSequence({ baseSequence, lastOffsetDelta }: ProducerBatch): number {
-  return (baseSequence + lastOffsetDelta) % sequenceRange
+function withNewest<Item>(items: readonly Item[], item: Item, limit: number): Item[] {
+  const newest = items.slice(1 - limit)
+  newest.push(item)
+  return newest
+}
+
+function originalOf(batch: Sequenced, entry: ProducerEntry | undefined): ProducerBatch | undefined {
+  return entry?.batches.find(
+    ({ producerEpoch, baseSequence, lastOffsetDelta }) =>
+      producerEpoch === batch.producerEpoch &&
+      baseSequence === batch.baseSequence &&
+      lastOffsetDelta === batch.lastOffsetDelta,
+  )
+}
+
+function staleEpoch(producerId: number, producerEpoch: number, current: number): PartitionFailure {
+  const message = `producer ${producerId} sent epoch ${producerEpoch}, but its current epoch is ${current}`
+  return failure('INVALID_PRODUCER_EPOCH', message)
 }
 
 function outOfOrder({ producerId, baseSequence }: Sequenced, expected: number): PartitionFailure {

@@ -15,6 +15,7 @@ export interface BatchRules {
   readonly config: TopicConfig
   readonly wallTimeMs: number
   readonly work: RecordWork
+  readonly isTransactional: boolean
 }
 
 /** A batch that is ready to be given its offset. */
@@ -32,7 +33,9 @@ export async function validateBatch(
 ): Promise<PartitionResult<ValidBatch>> {
   try {
     return (
-      sizeFailure(bytes, rules.config) ?? headerFailure(verifyBatch(bytes)) ?? (await prepare(bytes, rules))
+      sizeFailure(bytes, rules.config) ??
+      headerFailure(verifyBatch(bytes), rules) ??
+      (await prepare(bytes, rules))
     )
   } catch (error) {
     if (error instanceof KafkaProtocolError) return failure(error.code, error.message)
@@ -45,10 +48,12 @@ function sizeFailure({ length }: Uint8Array, { maxBatchBytes }: TopicConfig): Pa
   return failure('MESSAGE_TOO_LARGE', `the batch has ${length} bytes; the topic's limit is ${maxBatchBytes}`)
 }
 
-function headerFailure(header: BatchHeader): PartitionFailure | undefined {
+function headerFailure(header: BatchHeader, rules: BatchRules): PartitionFailure | undefined {
   const { recordCount, lastOffsetDelta, producerId, producerEpoch, baseSequence } = header
-  if (header.isTransactional || header.isControl)
-    return failure('INVALID_RECORD', 'transactional and control batches are not supported')
+  if (header.isControl)
+    return failure('INVALID_RECORD', 'only a transaction coordinator writes control batches')
+  if (header.isTransactional && (!rules.isTransactional || producerId < 0))
+    return failure('INVALID_RECORD', 'a transactional batch needs a transactional id and a producer id')
   if (recordCount < 1 || lastOffsetDelta !== recordCount - 1)
     return failure(
       'INVALID_RECORD',

@@ -1,19 +1,58 @@
-import { stampBatch } from '@quorate/kafka-protocol'
+import { readBatchHeader, stampBatch } from '@quorate/kafka-protocol'
 import { failure, type PartitionFailure, type PartitionResult } from '../partition/failure.ts'
-import type { ProducerBatch } from '../partition/producer-states.ts'
-import { validateBatch } from '../partition/validate-batch.ts'
+import { encodeMarker } from '../partition/marker.ts'
+import type { ProducerBatch } from '../partition/producer-entry.ts'
+import { type ValidBatch, validateBatch } from '../partition/validate-batch.ts'
 import { leadershipLost, type LedReplica, ledReplica, type RequestContext } from './led-replica.ts'
-import type { Appended, AppendRequest } from './replicas.ts'
+import type { Appended, AppendRequest, MarkerRequest } from './replicas.ts'
 
 /** Where a batch is in the log, unless the log has been rolled back since. */
 interface Position extends Pick<ProducerBatch, 'baseOffset' | 'lastOffsetDelta' | 'maxTimestamp'> {
   readonly rollbacks: number
 }
 
-/** Implements `Replicas.append`. */
-export async function append(
+/** Gives the batch of a request its offsets and queues it, or finds the original of a duplicate. */
+type Enqueue<Request> = (
   context: RequestContext,
-  request: AppendRequest,
+  led: LedReplica,
+  request: Request,
+) => Promise<Position | PartitionFailure>
+
+/** Implements `Replicas.append`. */
+export function append(context: RequestContext, request: AppendRequest): Promise<PartitionResult<Appended>> {
+  return write(context, request, enqueueBatch)
+}
+
+/** Implements `Replicas.writeMarker`. */
+export async function writeMarker(
+  context: RequestContext,
+  request: MarkerRequest,
+): Promise<PartitionResult<Appended>> {
+  const { producerId, producerEpoch, coordinatorEpoch } = request
+  const isValid =
+    isBetween(producerId, 0, Number.MAX_SAFE_INTEGER) &&
+    isBetween(producerEpoch, 0, 2 ** 15 - 1) &&
+    isBetween(coordinatorEpoch, -1, 2 ** 31 - 1)
+  if (isValid) {
+    const batch = encodeMarker(request, Math.floor(context.clock.wallTime()))
+    return write(context, { ...request, batch, acks: -1 }, enqueueMarker)
+  }
+  const invalid = failure(
+    'INVALID_REQUEST',
+    `a marker cannot have producer ${producerId}, epoch ${producerEpoch} and coordinator epoch ${coordinatorEpoch}`,
+  )
+  request.onQueued?.(invalid)
+  return invalid
+}
+
+function isBetween(value: number, min: number, max: number): boolean {
+  return Number.isInteger(value) && value >= min && value <= max
+}
+
+async function write<Request extends AppendRequest>(
+  context: RequestContext,
+  request: Request,
+  enqueue: Enqueue<Request>,
 ): Promise<PartitionResult<Appended>> {
   const { batch, onQueued } = request
   const { buffer, waits } = context
@@ -78,25 +117,41 @@ function overload({ waits, buffer }: RequestContext, { batch }: AppendRequest): 
   return failure('REQUEST_TIMED_OUT', `the broker has reached ${limit} and appended nothing; retry later`)
 }
 
-/** Gives the batch its offsets and queues it, or finds the original of a duplicate. */
-async function enqueue(
+async function enqueueBatch(
   context: RequestContext,
   led: LedReplica,
-  { batch, acks }: AppendRequest,
+  { batch, acks, transaction }: AppendRequest,
 ): Promise<Position | PartitionFailure> {
   const { clock, work } = context
   const { log, config } = led.replica
-  const valid = await validateBatch(batch, { config, wallTimeMs: clock.wallTime(), work })
+  const isTransactional = transaction !== undefined
+  const valid = await validateBatch(batch, { config, wallTimeMs: clock.wallTime(), work, isTransactional })
   const rejection =
     leadershipLost(context, led) ?? (acks === -1 ? underMinIsr(led, 'NOT_ENOUGH_REPLICAS') : undefined)
   if (rejection !== undefined) return rejection
   if (valid.error !== undefined) return valid
-  const { bytes, header } = valid
+  const known = log.producers.check(valid.header, valid.header.isTransactional ? transaction : undefined)
+  if (known === undefined) return place(led, valid)
+  return 'error' in known ? known : { ...known, rollbacks: log.rollbacks }
+}
+
+async function enqueueMarker(
+  context: RequestContext,
+  led: LedReplica,
+  request: AppendRequest & MarkerRequest,
+): Promise<Position | PartitionFailure> {
+  return (
+    leadershipLost(context, led) ??
+    underMinIsr(led, 'NOT_ENOUGH_REPLICAS') ??
+    led.replica.log.producers.checkMarker(request, request.version) ??
+    place(led, { bytes: request.batch, header: readBatchHeader(request.batch) })
+  )
+}
+
+function place({ replica: { log }, leader }: LedReplica, { bytes, header }: ValidBatch): Position {
   const { rollbacks, nextOffset: baseOffset } = log
-  const known = log.producers.check(header)
-  if (known !== undefined) return 'error' in known ? known : { ...known, rollbacks }
-  stampBatch(bytes, baseOffset, led.leader.leaderEpoch)
-  log.append(bytes, header, baseOffset, led.leader.leaderEpoch)
+  stampBatch(bytes, baseOffset, leader.leaderEpoch)
+  log.append(bytes, header, baseOffset, leader.leaderEpoch)
   return { baseOffset, lastOffsetDelta: header.lastOffsetDelta, maxTimestamp: header.maxTimestamp, rollbacks }
 }
 

@@ -1,4 +1,4 @@
-import { append } from './append.ts'
+import { append, writeMarker } from './append.ts'
 import { fetch } from './fetch.ts'
 import { ledReplica, type RequestContext } from './led-replica.ts'
 import { deleteRecords, endOffsetForEpoch, listOffset } from './offsets.ts'
@@ -11,6 +11,13 @@ export function clientRequests(
   return {
     memory: context.memory,
     append: (request) => append(context, request),
+    verificationFor(request) {
+      const led = ledReplica(context, request)
+      if (led.error !== undefined) return led
+      const { producerId, producerEpoch } = request
+      return led.replica.log.producers.verification(producerId, producerEpoch, context.clock.wallTime())
+    },
+    writeMarker: (request) => writeMarker(context, request),
     drained: () => context.buffer.drained() ?? context.waits.drained(),
     fetch: (request) => fetch(context, request),
     listOffset: (request) => listOffset(context, request),
@@ -26,8 +33,14 @@ export function clientRequests(
     status(partition) {
       const log = context.find(partition)?.log
       if (log === undefined) return undefined
-      const { startOffset: logStartOffset, highWatermark, endOffset: logEndOffset } = log
-      return { sizeBytes: log.stored?.sizeBytes ?? 0, logStartOffset, highWatermark, logEndOffset }
+      const { startOffset: logStartOffset, highWatermark, lastStableOffset, endOffset: logEndOffset } = log
+      return {
+        sizeBytes: log.stored?.sizeBytes ?? 0,
+        logStartOffset,
+        highWatermark,
+        lastStableOffset,
+        logEndOffset,
+      }
     },
   }
 }

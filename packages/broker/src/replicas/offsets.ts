@@ -35,12 +35,14 @@ export async function listOffset(
       'OFFSET_NOT_AVAILABLE',
       `the new leader of ${replica.name} has not recovered its high watermark`,
     )
+  const endOffset = request.upTo === 'last-stable-offset' ? log.lastStableOffset : log.highWatermark
   if (timestamp === Timestamp.latest)
-    return { offset: log.highWatermark, timestamp: -1, leaderEpoch: leader.leaderEpoch }
+    return { offset: endOffset, timestamp: -1, leaderEpoch: leader.leaderEpoch }
   const lease = await context.memory.responses.acquire(replica.config.maxBatchBytes)
   try {
-    const wanted = timestamp === Timestamp.largest ? await largestTimestamp(context, log) : timestamp
-    const found = wanted < 0 ? notFound : await firstRecordAt(context, log, wanted)
+    const wanted =
+      timestamp === Timestamp.largest ? await largestTimestamp(context, log, endOffset) : timestamp
+    const found = wanted < 0 ? notFound : await firstRecordAt(context, log, wanted, endOffset)
     return leadershipLost(context, led) ?? found
   } catch (error) {
     return readFailure(context, led, error)
@@ -49,14 +51,15 @@ export async function listOffset(
   }
 }
 
-/** The first committed record at or after `timestamp`. */
+/** The first record before `endOffset` whose time is at or after `timestamp`. */
 async function firstRecordAt(
   context: RequestContext,
   log: ReplicaLog,
   timestamp: number,
+  endOffset: Offset,
 ): Promise<ListedOffset> {
   const from = await log.offsetForTimestamp(Math.min(timestamp, Number.MAX_SAFE_INTEGER))
-  for await (const batches of log.scan(from ?? Infinity, log.highWatermark))
+  for await (const batches of log.scan(from ?? Infinity, endOffset))
     for (const { payload, epoch } of batches) {
       if (readBatchHeader(payload).maxTimestamp < timestamp) continue
       let found = notFound
@@ -65,17 +68,21 @@ async function firstRecordAt(
         found = { offset: record.offset, timestamp: record.timestamp, leaderEpoch: epoch }
         return false
       })
-      if (found !== notFound) return found
+      if (found !== notFound) return found.offset < endOffset ? found : notFound
     }
   return notFound
 }
 
 /** A binary search over lookups by timestamp, which spares the logs another index. Returns -1 if no record has a timestamp. */
-async function largestTimestamp(context: RequestContext, log: ReplicaLog): Promise<number> {
+async function largestTimestamp(
+  context: RequestContext,
+  log: ReplicaLog,
+  endOffset: Offset,
+): Promise<number> {
   let [low, high] = [-1, Number.MAX_SAFE_INTEGER]
   while (low < high) {
     const middle = high - Math.floor((high - low) / 2)
-    const found = await firstRecordAt(context, log, middle)
+    const found = await firstRecordAt(context, log, middle, endOffset)
     if (found === notFound) high = middle - 1
     else low = found.timestamp
   }

@@ -1,6 +1,7 @@
 import { type Batch, nextOffset, type Offset } from '@quorate/base'
 import { failure, type PartitionFailure, type PartitionResult } from '../partition/failure.ts'
 import { batchOverheadBytes } from '../storage/batch-list.ts'
+import { listAborts } from './abort-list.ts'
 import {
   leadershipLost,
   type LedReplica,
@@ -8,7 +9,7 @@ import {
   readFailure,
   type RequestContext,
 } from './led-replica.ts'
-import type { Fetched, FetchPartition, FetchRequest } from './replicas.ts'
+import type { AbortedTransaction, Fetched, FetchPartition, FetchRequest } from './replicas.ts'
 
 /** The limit of one response, whatever the client asks for. */
 const largestResponseBytes = 50 * 1024 * 1024
@@ -16,6 +17,7 @@ const largestResponseBytes = 50 * 1024 * 1024
 const emptyBatchBytes = 61
 /** The least that is read at a time while empty batches are skipped. */
 const skipBytes = 64 * 1024
+const noAborts: readonly AbortedTransaction[] = Object.freeze([])
 
 /** The progress of one partition during a fetch. */
 interface Cursor {
@@ -27,6 +29,7 @@ interface Cursor {
   batches: Uint8Array[]
   /** The batch before `offset`, if it is empty. */
   emptyBatch: Uint8Array | undefined
+  aborts: readonly AbortedTransaction[]
 }
 
 /**
@@ -46,13 +49,14 @@ export class Reading {
   readonly #context: RequestContext
   readonly #cursors: readonly Cursor[]
   readonly #maxBytes: number
-  readonly #limit: 'endOffset' | 'highWatermark'
+  readonly #limit: 'endOffset' | 'highWatermark' | 'lastStableOffset'
 
   constructor(context: RequestContext, { partitions, maxBytes, upTo }: FetchRequest) {
     this.#context = context
     this.#cursors = partitions.map((partition) => openCursor(context, partition))
     this.#maxBytes = Math.min(maxBytes, largestResponseBytes)
-    this.#limit = upTo === 'log-end' ? 'endOffset' : 'highWatermark'
+    this.#limit =
+      upTo === 'log-end' ? 'endOffset' : upTo === 'last-stable-offset' ? 'lastStableOffset' : 'highWatermark'
   }
 
   /** The largest batch that the next read may meet, or 0 if there is nothing to read. */
@@ -84,8 +88,14 @@ export class Reading {
     for (const cursor of this.#cursors) {
       const { state } = cursor
       if (state.error === undefined) {
-        if (this.#memoryLeft > 0 && cursor.offset < state.replica.log[this.#limit])
+        const { log } = state.replica
+        if (this.#memoryLeft > 0 && cursor.offset < log[this.#limit]) {
+          const { abortStartOffset } = log
           await this.#read(cursor, state)
+          const hasMarkers = log.producers.transactions.markerEndOffset > cursor.partition.fetchOffset
+          if (hasMarkers && this.#limit === 'lastStableOffset' && cursor.batches.length > 0)
+            await this.#listAborts(cursor, state, abortStartOffset)
+        }
         cursor.state = leadershipLost(this.#context, state) ?? cursor.state
       }
       this.isFinal ||= cursor.state.error !== undefined
@@ -93,7 +103,11 @@ export class Reading {
   }
 
   dropBatches(): void {
-    if (this.heldBytes > 0) for (const cursor of this.#cursors) cursor.batches = []
+    if (this.heldBytes > 0)
+      for (const cursor of this.#cursors) {
+        cursor.batches = []
+        cursor.aborts = noAborts
+      }
     this.heldBytes = 0
   }
 
@@ -105,12 +119,29 @@ export class Reading {
   }
 
   results(): PartitionResult<Fetched>[] {
-    return this.#cursors.map(({ state, batches: read, bytes, emptyBatch }) => {
+    return this.#cursors.map(({ state, batches: read, bytes, emptyBatch, aborts }) => {
       if (state.error !== undefined) return state
-      const { highWatermark, startOffset: logStartOffset, endOffset: logEndOffset } = state.replica.log
+      const {
+        highWatermark,
+        lastStableOffset,
+        startOffset: logStartOffset,
+        endOffset: logEndOffset,
+      } = state.replica.log
       // A consumer needs the last empty batch to reach the end of the log.
       const batches = bytes === 0 && emptyBatch !== undefined ? [emptyBatch] : read
-      return leadershipLost(this.#context, state) ?? { batches, highWatermark, logStartOffset, logEndOffset }
+      return (
+        leadershipLost(this.#context, state) ??
+        (this.#limit === 'lastStableOffset'
+          ? {
+              batches,
+              highWatermark,
+              lastStableOffset,
+              logStartOffset,
+              logEndOffset,
+              abortedTransactions: aborts,
+            }
+          : { batches, highWatermark, lastStableOffset, logStartOffset, logEndOffset })
+      )
     })
   }
 
@@ -126,7 +157,8 @@ export class Reading {
         const batches = isReadable ? await log.read(cursor.offset, Math.min(room, affordable)) : []
         if (cursor.offset < log.startOffset) return void (cursor.state = outOfRange(led, cursor.offset))
         const isTaken =
-          batches.length > 0 && batches.every((each) => each.baseOffset < limit && this.#take(cursor, each))
+          batches.length > 0 &&
+          batches.every((each) => this.#isBelow(each, limit) && this.#take(cursor, each))
         if (cursor.offset >= limit || this.#memoryLeft <= 0) return
         // A read that ended at the estimate of the memory, or that found only empty batches, is continued.
         if (!isTaken || (affordable >= room && cursor.bytes > 0)) return void (this.isFinal = true)
@@ -135,6 +167,22 @@ export class Reading {
       const wasDeleted = cursor.offset < log.startOffset
       cursor.state = wasDeleted ? outOfRange(led, cursor.offset) : readFailure(this.#context, led, error)
     }
+  }
+
+  async #listAborts(cursor: Cursor, led: LedReplica, abortsFrom: Offset): Promise<void> {
+    try {
+      const aborts = await listAborts(led.replica.log, cursor.batches, abortsFrom)
+      // The consumer fetches again, and finds the log as cleanup has left it.
+      if (aborts === undefined) cursor.batches = []
+      else cursor.aborts = aborts
+    } catch (error) {
+      cursor.state = readFailure(this.#context, led, error)
+    }
+  }
+
+  /** After compaction a stored batch can begin before its records, and the last stable offset may lie between the two. */
+  #isBelow(batch: Batch, limit: Offset): boolean {
+    return this.#limit === 'lastStableOffset' ? nextOffset(batch) <= limit : batch.baseOffset < limit
   }
 
   /** What the request's limits leave for a partition. */
@@ -178,7 +226,7 @@ function openCursor(context: RequestContext, partition: FetchPartition): Cursor 
   const isOutOfRange =
     led.error === undefined && !(offset >= led.replica.log.startOffset && offset <= led.replica.log.endOffset)
   const state = isOutOfRange ? outOfRange(led, offset) : led
-  return { partition, state, offset, bytes: 0, batches: [], emptyBatch: undefined }
+  return { partition, state, offset, bytes: 0, batches: [], emptyBatch: undefined, aborts: noAborts }
 }
 
 function outOfRange({ replica: { name, log } }: LedReplica, offset: Offset): PartitionFailure {

@@ -1,5 +1,5 @@
 import { type Batch, type EpochStart, errorCode, nextOffset, type Offset, Turn } from '@quorate/base'
-import { type BatchHeader, readBatchHeader } from '@quorate/kafka-protocol'
+import type { BatchHeader } from '@quorate/kafka-protocol'
 import {
   type CleanerState,
   decodeCheckpoint,
@@ -7,9 +7,13 @@ import {
   neverCleaned,
 } from '../partition/checkpoint.ts'
 import { isDamage } from '../errors.ts'
-import { type ProducerEntry, ProducerStates } from '../partition/producer-states.ts'
+import { readMarker } from '../partition/marker.ts'
+import type { ProducerSnapshot } from '../partition/producer-entry.ts'
+import { noProducers, ProducerStates } from '../partition/producer-states.ts'
 import { batchOverheadBytes, payloadBytes } from '../storage/batch-list.ts'
 import type { PartitionLog, PartitionStorage } from '../storage/partition-log.ts'
+import { AbortIndex } from './abort-index.ts'
+import { DerivedState } from './derived-state.ts'
 
 /** What the logs of one broker share. */
 export interface LogContext {
@@ -63,6 +67,8 @@ export class ReplicaLog {
   removals = 0
   /** Every replica of the partition has the records below this offset. Tracked for compacted topics only, and not stored. */
   replicatedOffset: Offset = 0
+  /** Every replica has compacted the records below this offset. Not stored either. */
+  compactedOffset: Offset = 0
   /** The memory that the last read cost for each byte of payload. It starts at the cost of the smallest batches. */
   memoryPerByte = 5
   /** Whether the storage has the log, even if it did not open. */
@@ -71,10 +77,12 @@ export class ReplicaLog {
   readonly #context: LogContext
   readonly #listener: LogListener
   #stored: PartitionLog | undefined
+  #derived: DerivedState | undefined
   #pending: Batch[] = []
+  #hasOnlyMarkers = false
   #queue: Promise<boolean> | undefined
   #isClosed = false
-  #closing: Promise<void> | undefined
+  #closing: Promise<unknown> | undefined
   #saved = { offset: 0, highWatermark: 0, cleaner: neverCleaned }
   #unsavedBytes = 0
   /** The size after the last {@link ReplicaLog.limitSize} that looked at the log. */
@@ -93,8 +101,31 @@ export class ReplicaLog {
     return this.#stored
   }
 
+  get derived(): DerivedState {
+    return (this.#derived ??= new DerivedState({
+      log: this,
+      index: new AbortIndex(this.#context.storage, this.#name),
+      wallTime: this.#context.wallTime,
+      change: (task) => void this.#change(task),
+      adopt: (producers) => {
+        for (const { payload } of this.#pending) producers.replay(payload, this.#context.wallTime())
+        this.producers = producers
+        this.#saved = { ...this.#saved, highWatermark: -1 }
+      },
+    }))
+  }
+
   get startOffset(): Offset {
     return this.#stored?.startOffset ?? 0
+  }
+
+  get lastStableOffset(): Offset {
+    return Math.max(this.startOffset, this.producers.transactions.stableOffset(this.highWatermark))
+  }
+
+  /** No batch that is in the log needs an abort whose marker is before this offset. */
+  get abortStartOffset(): Offset {
+    return Math.max(this.startOffset, this.cleaner.markerOffset)
   }
 
   get epochs(): readonly EpochStart[] {
@@ -116,15 +147,11 @@ export class ReplicaLog {
     this.exists = true
     return this.#change(async (log) => {
       const checkpoint = (this.#saved = decodeCheckpoint(log.checkpoint))
-      this.producers = new ProducerStates(checkpoint.producers)
+      this.producers = new ProducerStates(checkpoint)
       this.cleaner = checkpoint.cleaner
       this.nextOffset = this.endOffset = log.endOffset
       this.highWatermark = Math.max(log.startOffset, checkpoint.highWatermark)
-      for await (const batches of this.scan(checkpoint.offset, log.endOffset))
-        for (const { payload } of batches) {
-          const header = readBatchHeader(payload)
-          this.producers.record(header, header.baseOffset, this.#context.wallTime())
-        }
+      await this.derived.load(checkpoint)
     })
   }
 
@@ -134,9 +161,10 @@ export class ReplicaLog {
     const count = baseOffset + header.lastOffsetDelta + 1 - this.nextOffset
     const { maxTimestamp } = header
     const timestampMs = maxTimestamp < 0 ? wallTimeMs : Math.min(maxTimestamp, Number.MAX_SAFE_INTEGER)
+    this.#hasOnlyMarkers = header.isControl && (this.#hasOnlyMarkers || this.#pending.length === 0)
     this.#pending.push({ baseOffset: this.nextOffset, count, epoch, timestampMs, attributes: 0, payload })
     this.nextOffset += count
-    this.producers.record(header, baseOffset, wallTimeMs)
+    this.producers.record(header, baseOffset, wallTimeMs, header.isControl ? readMarker(payload) : undefined)
     this.#context.buffer(payload.length)
     if (this.#pending.length === 1) void this.#change((log) => this.#flush(log))
   }
@@ -173,7 +201,11 @@ export class ReplicaLog {
     return this.#change(async (log) => {
       const [first] = await log.read(Math.max(offset, log.startOffset), 1)
       const truncateTo = Math.max(log.startOffset, first?.baseOffset ?? offset)
-      await this.#moveEnd(truncateTo, this.producers.before(truncateTo), (checkpoint) =>
+      // The transactions that have a committed marker are forgotten, so only the log can tell which of them are open again.
+      const losesMarkers =
+        truncateTo < Math.min(this.highWatermark, this.producers.transactions.markerEndOffset)
+      const from = losesMarkers ? log.startOffset : truncateTo
+      await this.#moveEnd(truncateTo, from, this.producers.before(from), (checkpoint) =>
         truncateTo > log.startOffset
           ? log.write({ truncateTo, checkpoint })
           : log.reset(truncateTo, checkpoint),
@@ -182,9 +214,11 @@ export class ReplicaLog {
   }
 
   /** Discards all records and continues at `offset` with the leader's producer state. */
-  reset(offset: Offset, producers: readonly ProducerEntry[]): Promise<boolean> {
+  reset(offset: Offset, state: Pick<ProducerSnapshot, 'producers' | 'transactions'>): Promise<boolean> {
     return this.#change(async (log) => {
-      await this.#moveEnd(offset, producers, (checkpoint) => log.reset(offset, checkpoint))
+      await this.#moveEnd(offset, offset, { ...noProducers, ...state }, (checkpoint) =>
+        log.reset(offset, checkpoint),
+      )
       this.highWatermark = offset
     })
   }
@@ -223,9 +257,8 @@ export class ReplicaLog {
   }
 
   /** Writes a checkpoint if the last one is out of date. */
-  async checkpoint(): Promise<void> {
-    if (this.#isSaved) return
-    await this.#change((log) => this.#save((checkpoint) => log.write({ checkpoint })))
+  async checkpoint(): Promise<boolean> {
+    return this.#isSaved || this.#change((log) => this.#save((checkpoint) => log.write({ checkpoint })))
   }
 
   /**
@@ -243,7 +276,7 @@ export class ReplicaLog {
   async close(): Promise<void> {
     while (this.#queue !== undefined) await this.#queue
     this.#isClosed = true
-    await (this.#closing ??= this.#stored?.close())
+    await (this.#closing ??= Promise.all([this.#stored?.close(), this.#derived?.close()]))
   }
 
   get #isSaved(): boolean {
@@ -257,13 +290,14 @@ export class ReplicaLog {
     if (batches.length === 0) return
     this.#pending = []
     const bytes = payloadBytes(batches)
+    const usesReserve = this.#hasOnlyMarkers
     try {
-      await log.write({ batches })
+      await log.write(usesReserve ? { batches, usesReserve } : { batches })
     } finally {
       this.#context.buffer(-bytes)
     }
     this.endOffset = log.endOffset
-    this.#context.onWritten()
+    if (!usesReserve) this.#context.onWritten()
     this.#checkpointCredit += bytes
     this.#unsavedBytes += bytes
     if (this.#unsavedBytes < checkpointEveryBytes) return
@@ -272,25 +306,32 @@ export class ReplicaLog {
   }
 
   async #save(write: (checkpoint: Uint8Array) => Promise<void>): Promise<void> {
+    await this.derived.trim(this.producers)
     const saved = { offset: this.endOffset, highWatermark: this.highWatermark, cleaner: this.cleaner }
-    await write(encodeCheckpoint({ ...saved, producers: this.producers.before(saved.offset) }))
+    await write(encodeCheckpoint({ ...this.producers.before(saved.offset), ...saved }))
     this.#saved = saved
     this.#checkpointCredit = 0
   }
 
+  /** Ends the log at `offset`. `state` covers the batches before `from`, and the others are replayed. */
   async #moveEnd(
     offset: Offset,
-    producers: readonly ProducerEntry[],
+    from: Offset,
+    state: ProducerSnapshot,
     write: (checkpoint: Uint8Array) => Promise<void>,
   ): Promise<void> {
     this.removals++
-    this.replicatedOffset = 0
+    this.replicatedOffset = this.compactedOffset = 0
     const highWatermark = Math.min(this.highWatermark, offset)
     const cleaner = offset < this.cleaner.cleanOffset ? neverCleaned : this.cleaner
-    await write(encodeCheckpoint({ offset, highWatermark, cleaner, producers }))
-    this.#saved = { offset, highWatermark, cleaner }
-    Object.assign(this, { highWatermark, cleaner, producers: new ProducerStates(producers) })
+    const saved = { offset: from, highWatermark, cleaner }
+    await write(encodeCheckpoint({ ...state, ...saved }))
+    this.#saved = saved
+    Object.assign(this, { highWatermark, cleaner, producers: new ProducerStates(state) })
     this.nextOffset = this.endOffset = offset
+    // A compaction that began meanwhile has seen the old log.
+    this.removals++
+    if (from < offset) await this.derived.rebuild()
   }
 
   #change(task: (log: PartitionLog) => Promise<void>): Promise<boolean> {

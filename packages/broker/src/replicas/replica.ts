@@ -143,6 +143,7 @@ export class Replica {
     this.#roleChanges++
     if (this.leader === undefined && this.following === undefined) return
     this.leader = this.following = undefined
+    this.log.producers.invalidateTokens()
     this.review()
     this.#context.onRoleChange(this)
   }
@@ -158,6 +159,7 @@ export class Replica {
       if (leader.decide({ nowMs, maxLagMs, minInsyncReplicas, isEligible }) !== undefined) onProposal(this)
       log.highWatermark = leader.highWatermark
       log.replicatedOffset = compacts ? leader.replicatedOffset : 0
+      log.compactedOffset = compacts ? leader.compactedOffset(log.cleaner.cleanOffset) : 0
       if (deletes && retentionBytes < Infinity) log.limitSize(retentionBytes)
       if (!leader.isSettled) onUnsettled(this)
     }

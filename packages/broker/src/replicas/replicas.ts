@@ -3,7 +3,8 @@ import type { MemoryBudget } from '../memory/memory-budget.ts'
 import type { MemoryLease } from '../memory/memory-pool.ts'
 import type { PartitionFailure, PartitionResult } from '../partition/failure.ts'
 import type { CoordinatorLink } from '../replication/coordinator-link.ts'
-import type { ProducerStatus } from '../partition/producer-states.ts'
+import type { ProducerStatus } from '../partition/producer-entry.ts'
+import type { TransactionalAppend } from '../partition/producer-states.ts'
 
 /** Identifies a partition. */
 export interface PartitionId {
@@ -30,6 +31,23 @@ export interface AppendRequest extends LeaderRequest {
   readonly timeoutMs?: number
   /** Called once the batch is validated and waits for the disk, or with the failure if it is rejected. */
   readonly onQueued?: (failure: PartitionFailure | undefined) => void
+  /** Required for a transactional batch, and ignored for any other. */
+  readonly transaction?: TransactionalAppend
+}
+
+/** A producer of a partition that the caller expects this broker to lead. */
+export interface ProducerRequest extends LeaderRequest {
+  readonly producerId: number
+  readonly producerEpoch: number
+}
+
+/** A marker, which ends the transaction of a producer in one partition. */
+export interface MarkerRequest extends ProducerRequest, Pick<AppendRequest, 'onQueued' | 'timeoutMs'> {
+  /** At least that of the producer's last marker, or -1 if it has none. */
+  readonly coordinatorEpoch: number
+  readonly isCommit: boolean
+  /** With 2 (KIP-890), `producerEpoch` must be above that of an open transaction. An administrator's abort uses 1. */
+  readonly version: 1 | 2
 }
 
 /** Where a batch was appended. A retry by an idempotent producer gets the position of the original. */
@@ -59,10 +77,11 @@ export interface FetchRequest {
   /** @default 0 */
   readonly maxWaitMs?: number
   /**
-   * How far to read. `log-end` includes records that are not committed yet; a coordinator loads its state with it.
+   * How far to read. `last-stable-offset` is `read_committed`. `log-end` includes records that are not committed yet; a coordinator
+   * loads its state with it.
    * @default 'high-watermark'
    */
-  readonly upTo?: 'high-watermark' | 'log-end'
+  readonly upTo?: 'high-watermark' | 'last-stable-offset' | 'log-end'
   /** Ends the wait early; the fetch then resolves with what it has. */
   readonly signal?: CancelSignal
   /**
@@ -72,23 +91,36 @@ export interface FetchRequest {
   readonly onLease?: (lease: MemoryLease) => void
 }
 
+/** A consumer skips the transactional batches of this producer from `firstOffset` until its next abort marker. */
+export interface AbortedTransaction {
+  readonly producerId: number
+  /** The transaction's first batch among those returned. */
+  readonly firstOffset: Offset
+}
+
 /** The records of one partition. */
 export interface Fetched {
   /** Whole batches in offset order. The first may begin before `fetchOffset`. Shared with the log: do not modify them. */
   readonly batches: readonly Uint8Array[]
   readonly highWatermark: Offset
+  /** Every transaction below it has a committed marker. It lies between the log start offset and the high watermark. */
+  readonly lastStableOffset: Offset
   readonly logStartOffset: Offset
   /** The offset after the last record on the leader's disk. */
   readonly logEndOffset: Offset
+  /** With `last-stable-offset`, the aborted transactions that have records in `batches`, sorted by first offset. */
+  readonly abortedTransactions?: readonly AbortedTransaction[]
 }
 
 /** An offset lookup. */
 export interface ListOffsetRequest extends LeaderRequest {
   /**
-   * Milliseconds since 1970, to find the first record at or after that time; or -1 for the high watermark, -2 or -4 for the log
-   * start offset, -3 for the record with the largest timestamp.
+   * Milliseconds since 1970, to find the first record at or after that time; or -1 for the offset that `upTo` names, -2 or -4 for
+   * the log start offset, -3 for the record with the largest timestamp. As in Kafka, a marker counts as a record.
    */
   readonly timestamp: number
+  /** Where the lookup ends. @default 'high-watermark' */
+  readonly upTo?: 'high-watermark' | 'last-stable-offset'
 }
 
 /** The result of an offset lookup. A field is -1 if it does not apply or no record matches. */
@@ -117,6 +149,7 @@ export interface ReplicaStatus {
   readonly sizeBytes: number
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
+  readonly lastStableOffset: Offset
   readonly logEndOffset: Offset
 }
 
@@ -134,6 +167,11 @@ export interface ReplicasHealth {
   readonly heldReplicas: number
   /** The number of {@link KeptLogs}. */
   readonly keptLogs: number
+  /**
+   * Milliseconds since the first append of the oldest open transaction in a led partition, or 0. That partition's last stable offset
+   * has not passed it since.
+   */
+  readonly oldestTransactionMs: number
   /** The size of the disk and its free space, about a second ago; absent if the storage does not report them. */
   readonly totalBytes?: number | undefined
   readonly freeBytes?: number | undefined
@@ -180,11 +218,30 @@ export interface Replicas {
    * Validates and appends a batch. Its place in the partition is fixed when this call returns, so the caller can start its next
    * request without waiting for the promise.
    *
+   * A transactional batch needs an open transaction in its epoch or a valid token, and any other batch must not come from a producer
+   * with an open transaction; otherwise the result is INVALID_TXN_STATE. A duplicate gets its original position regardless. At 5,000
+   * open transactions in the partition, the first batch of another gets NOT_ENOUGH_REPLICAS. Control batches get INVALID_RECORD.
+   *
    * Nothing is appended after CORRUPT_MESSAGE, INVALID_RECORD, INVALID_TIMESTAMP, MESSAGE_TOO_LARGE, NOT_ENOUGH_REPLICAS,
-   * OUT_OF_ORDER_SEQUENCE_NUMBER or INVALID_PRODUCER_EPOCH. The outcome is unknown after REQUEST_TIMED_OUT,
+   * OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH or INVALID_TXN_STATE, nor after any failure that `onQueued` receives.
+   * Otherwise the outcome is unknown after REQUEST_TIMED_OUT,
    * NOT_ENOUGH_REPLICAS_AFTER_APPEND, NOT_LEADER_OR_FOLLOWER or KAFKA_STORAGE_ERROR.
    */
   append(request: AppendRequest): Promise<PartitionResult<Appended>>
+
+  /**
+   * Call it before asking the coordinator whether a transaction includes the partition, and pass the token to `append`. The token is
+   * `undefined` if the producer has an open transaction in this epoch, which needs no verification. A marker of the producer, a change
+   * of leadership and a failed write invalidate it, and it expires like an idle producer. Fails with INVALID_PRODUCER_EPOCH.
+   */
+  verificationFor(request: ProducerRequest): PartitionResult<{ readonly token: object | undefined }>
+
+  /**
+   * Appends a marker as `append` does with `acks: -1`, whatever the topic's limits for batches are. A repeated marker, and one without
+   * a transaction, are appended too. Nothing is appended after INVALID_PRODUCER_EPOCH, TRANSACTION_COORDINATOR_FENCED or
+   * INVALID_REQUEST, and a retry fails again. Any other failure can be retried.
+   */
+  writeMarker(request: MarkerRequest): Promise<PartitionResult<Appended>>
 
   /**
    * Backpressure: a promise while more than half of `maxBufferedBytes` waits for the disk or `maxWaitingRequests` is nearly
@@ -210,7 +267,7 @@ export interface Replicas {
    */
   deleteRecords(request: DeleteRecordsRequest): Promise<PartitionResult<{ readonly lowWatermark: Offset }>>
 
-  /** Lists the idempotent producers of a partition. */
+  /** Lists the idempotent and transactional producers of a partition. */
   producers(request: LeaderRequest): Promise<PartitionResult<{ readonly producers: ProducerStatus[] }>>
 
   /**

@@ -1,6 +1,7 @@
 import type { Logger } from '@quorate/base'
 import { type BatchHeader, splitBatches, verifyBatch } from '@quorate/kafka-protocol'
 import { truncationOffset } from '../partition/divergence.ts'
+import { readMarker } from '../partition/marker.ts'
 import { largestBatchBytes } from '../partition/topic-config.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { type Answer, AnswerKind, type Position } from './replica-fetch-api.ts'
@@ -16,6 +17,8 @@ export function positionOf({ partition: { topicId, partitionId, leaderEpoch }, l
     logStartOffset: log.startOffset,
     highWatermark: log.highWatermark,
     replicatedOffset: log.replicatedOffset,
+    compactedOffset: log.compactedOffset,
+    cleanOffset: log.cleaner.cleanOffset,
   }
 }
 
@@ -43,15 +46,20 @@ export async function applyAnswer(replica: Replica, answer: Answer, logger: Logg
         return await log.truncate(offset)
       }
       case AnswerKind.reset: {
-        const { logStartOffset, producers } = answer
+        const { logStartOffset, producers, transactions } = answer
         if (
           !Number.isSafeInteger(logStartOffset) ||
           logStartOffset < 0 ||
-          producers.some(({ batches }) => batches.length === 0)
+          producers.some(({ batches, markers }) => batches.length + markers.length === 0) ||
+          transactions.some(
+            ({ firstOffset, markerOffset }, index) =>
+              firstOffset <= (transactions[index - 1]?.firstOffset ?? -1) ||
+              Math.max(firstOffset, markerOffset) >= logStartOffset,
+          )
         )
           throw new Error(`cannot reset the log to offset ${logStartOffset}`)
         logger.info({ partition, logStartOffset }, "restarting a log at the leader's start offset")
-        return await log.reset(logStartOffset, producers)
+        return await log.reset(logStartOffset, { producers, transactions })
       }
       default:
         return false
@@ -68,12 +76,15 @@ async function appendRecords(replica: Replica, answer: Answer): Promise<boolean>
   const batches = splitBatches(answer.records)
   const headers = batches.map((batch) => verifyBatch(batch))
   checkOrder(replica, headers)
+  for (let index = 0; index < headers.length; index++)
+    if (headers[index]!.isControl) readMarker(batches[index]!)
   for (const [index, header] of headers.entries())
     log.append(batches[index]!, header, header.baseOffset, header.leaderEpoch)
   await log.busy
   if (replica.following !== following) return true
   log.highWatermark = Math.max(log.highWatermark, Math.min(answer.highWatermark, log.endOffset))
   log.replicatedOffset = Math.max(0, Math.min(answer.replicatedOffset, log.highWatermark))
+  log.compactedOffset = Math.max(log.compactedOffset, answer.compactedOffset)
   if (answer.logStartOffset > log.startOffset) await log.deleteBefore(answer.logStartOffset)
   return log.rollbacks === rollbacks
 }

@@ -51,7 +51,7 @@ export class FetchSession {
   readonly #early = new Map<string, Position>()
   /** Subscriptions to answer now, oldest first. */
   readonly #ready = new Set<Subscription>()
-  /** Subscriptions whose only news is the high watermark or the replicated offset. They are answered once per wait time. */
+  /** Subscriptions whose only news is the high watermark or an offset for cleanup. They are answered once per wait time. */
   readonly #stale = new Set<Subscription>()
   #refreshedMs: number
   /** Ends the wait of the one request that is held. */
@@ -116,8 +116,14 @@ export class FetchSession {
     this.#subscriptions.set(key, subscription)
     replica.watch(subscription.watcher)
     if (diverging === undefined) {
-      const { fetchOffset, logStartOffset } = position
-      const fetch = { brokerId: this.#brokerId, brokerEpoch: this.brokerEpoch, fetchOffset, logStartOffset }
+      const { fetchOffset, logStartOffset, cleanOffset } = position
+      const fetch = {
+        brokerId: this.#brokerId,
+        brokerEpoch: this.brokerEpoch,
+        fetchOffset,
+        logStartOffset,
+        cleanOffset,
+      }
       leader.fetched(fetch, this.#context.clock.now())
     }
     replica.review()
@@ -133,7 +139,8 @@ export class FetchSession {
       this.#makeReady(subscription)
     else if (
       position.highWatermark < log.highWatermark ||
-      (position.replicatedOffset >= 0 && position.replicatedOffset !== log.replicatedOffset)
+      (position.replicatedOffset >= 0 && position.replicatedOffset !== log.replicatedOffset) ||
+      (position.compactedOffset >= 0 && position.compactedOffset < log.compactedOffset)
     )
       this.#stale.add(subscription)
   }
@@ -201,7 +208,7 @@ export class FetchSession {
   ): Promise<{ readonly answer: NewAnswer; readonly bytes: number }> {
     const { log } = replica
     const { topicId, partitionId, leaderEpoch, fetchOffset } = position
-    const { highWatermark, startOffset: logStartOffset, replicatedOffset } = log
+    const { highWatermark, startOffset: logStartOffset, replicatedOffset, compactedOffset } = log
     const common = {
       topicId,
       partitionId,
@@ -210,10 +217,12 @@ export class FetchSession {
       highWatermark,
       logStartOffset,
       replicatedOffset,
+      compactedOffset,
     }
     if (diverging === 'reset' || fetchOffset < logStartOffset) {
-      const producers = log.producers.before(logStartOffset)
-      return { answer: { ...common, kind: AnswerKind.reset, producers }, bytes: producers.length * 300 }
+      const { producers, transactions } = log.producers.before(logStartOffset)
+      const bytes = producers.length * 400 + transactions.length * 40
+      return { answer: { ...common, kind: AnswerKind.reset, producers, transactions }, bytes }
     }
     if (diverging !== undefined) {
       const ending = { divergingEpoch: diverging.epoch, divergingEndOffset: diverging.endOffset }

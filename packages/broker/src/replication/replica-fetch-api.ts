@@ -11,7 +11,7 @@ import {
   structs,
 } from '@quorate/kafka-protocol/codec'
 import { type Api, type BodyCodec, defineApi, frameByteLength } from '@quorate/transport'
-import { producerEntries } from '../partition/checkpoint.ts'
+import { producerFields } from '../partition/checkpoint.ts'
 
 /** What a follower must do with the answer for one partition. */
 export const AnswerKind = {
@@ -19,7 +19,7 @@ export const AnswerKind = {
   records: 0,
   /** Truncate by `divergingEpoch` and `divergingEndOffset`. */
   truncate: 1,
-  /** Discard the log, and continue at `logStartOffset` with `producers`. */
+  /** Discard the log, and continue at `logStartOffset` with `producers` and `transactions`. */
   reset: 2,
   /** The leader cannot read its log. Ask again later. */
   retry: 3,
@@ -28,7 +28,7 @@ export const AnswerKind = {
 const subscription = { topicId: string, partitionId: int32, leaderEpoch: int32, fetchOffset: int64 }
 
 /** -1 from a broker that speaks only version 0. */
-const replicatedOffset = int64.since(1).default(-1)
+const cleanupOffset = int64.since(1).default(-1)
 
 const request = struct({
   brokerId: int32,
@@ -41,7 +41,9 @@ const request = struct({
     lastFetchedEpoch: int32,
     logStartOffset: int64,
     highWatermark: int64,
-    replicatedOffset,
+    replicatedOffset: cleanupOffset,
+    compactedOffset: cleanupOffset,
+    cleanOffset: cleanupOffset,
   }),
 })
 
@@ -51,10 +53,11 @@ const response = struct({
     kind: int8,
     highWatermark: int64,
     logStartOffset: int64,
-    replicatedOffset,
+    replicatedOffset: cleanupOffset,
+    compactedOffset: cleanupOffset,
     divergingEpoch: int32,
     divergingEndOffset: int64,
-    producers: producerEntries,
+    ...producerFields(1),
     records,
   }),
 })

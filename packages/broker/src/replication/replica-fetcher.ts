@@ -73,6 +73,13 @@ export class ReplicaFetcher {
     if (this.#cancelDelay === undefined) this.#delay(0)
   }
 
+  /** Sends a replica's position again, because it has changed without an answer from the leader. */
+  resend(replica: Replica): void {
+    if (this.#applying.has(replica) || this.#paused.has(replica) || this.#isThrottled(replica)) return
+    this.#unsent.add(replica)
+    this.#pump()
+  }
+
   remove(replica: Replica): void {
     this.#replicas.delete(replica.key)
     this.#unsent.delete(replica)

@@ -31,6 +31,11 @@ export class ReplicaFetchers {
     fetcher.add(replica)
   }
 
+  /** Tells the leader how far a follower has compacted. */
+  compacted(replica: Replica): void {
+    this.#fetchers.get(this.#leaders.get(replica) ?? -1)?.resend(replica)
+  }
+
   /** Call it after every replica has resigned. */
   close(): Promise<void> {
     return this.#clients.close()

@@ -22,9 +22,9 @@ export class Admission {
     this.#options = options
   }
 
-  /** Returns a promise if it has to measure. @throws LOG_DISK_FULL */
-  admit(bytes: number): Promise<void> | undefined {
-    if (bytes > this.#budget) return this.#admitAfterMeasuring(bytes)
+  /** Returns a promise if it has to measure. With `usesReserve`, half of the reserve is available. @throws LOG_DISK_FULL */
+  admit(bytes: number, usesReserve = false): Promise<void> | undefined {
+    if (bytes > this.#budget) return this.#admitAfterMeasuring(bytes, usesReserve)
     this.#budget -= bytes
     return undefined
   }
@@ -39,15 +39,16 @@ export class Admission {
     return { ...space, isFull: this.#room(space) < Math.max(1, this.#refusedBytes) }
   }
 
-  async #admitAfterMeasuring(bytes: number): Promise<void> {
+  async #admitAfterMeasuring(bytes: number, usesReserve: boolean): Promise<void> {
     // Unknown is not full. A write that finds the disk full reports it.
     const space = await this.#measure().catch(() => ({ freeBytes: Infinity }))
     const roomBytes = this.#room(space)
+    const { minFreeBytes } = this.#options
+    if (usesReserve && bytes > roomBytes && bytes <= roomBytes + minFreeBytes / 2) return
     this.#refusedBytes = bytes > roomBytes ? bytes : 0
     // The journal may grow by as much again.
     this.#budget = (roomBytes - bytes) / 2
     if (bytes <= roomBytes) return
-    const { minFreeBytes } = this.#options
     const message = `the disk has no room for ${bytes} bytes of batches beyond the ${minFreeBytes} reserved bytes (minFreeBytes): free some space or delete old data`
     throw new LogError('LOG_DISK_FULL', message, { bytes, minFreeBytes, roomBytes: Math.max(0, roomBytes) })
   }

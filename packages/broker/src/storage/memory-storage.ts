@@ -17,6 +17,9 @@ export interface MemoryPartitionStorageOptions {
   readonly maxBytes?: number
 }
 
+/** What transaction markers may take beyond `maxBytes`. */
+const reserveBytes = 1024 * 1024
+
 interface Usage {
   readonly maxBytes: number
   bytes: number
@@ -75,11 +78,11 @@ class MemoryPartitionLog implements PartitionLog {
     this.#usage = usage
   }
 
-  async write({ truncateTo, batches = [], checkpoint }: PartitionWrite): Promise<void> {
+  async write({ truncateTo, batches = [], checkpoint, usesReserve = false }: PartitionWrite): Promise<void> {
     const added = payloadBytes(batches)
     const { bytes, maxBytes } = this.#usage
-    const isRefused = added > 0 && bytes + added > maxBytes
-    if (added > 0) this.#usage.wantedBytes = isRefused ? Math.min(added, maxBytes) : 1
+    const isRefused = added > 0 && bytes + added > maxBytes + (usesReserve ? reserveBytes : 0)
+    if (added > 0 && !usesReserve) this.#usage.wantedBytes = isRefused ? Math.min(added, maxBytes) : 1
     if (isRefused) {
       const message = `the memory storage holds ${bytes} bytes and cannot take ${added} more; raise maxBytes (${maxBytes})`
       throw Object.assign(new Error(message), { code: 'LOG_DISK_FULL' })

@@ -7,10 +7,12 @@ export interface PartitionWrite {
   /** Contiguous batches that start at the end offset. The log may retain their payloads. */
   readonly batches?: readonly Batch[]
   readonly checkpoint?: Uint8Array
+  /** The batches are transaction markers, which consumers wait for. A log that refuses other batches should take them if it can. */
+  readonly usesReserve?: boolean
 }
 
 /**
- * The stored batches of one replica. Each payload is one Kafka record batch that ends where its `Batch` ends; `count` also
+ * The stored batches of one replica, or of its index of aborted transactions. Each payload is one Kafka record batch that ends where its `Batch` ends; `count` also
  * covers the offsets that compaction removed before it.
  *
  * A change is atomic and durable when its promise resolves, and the getters change only then. The broker makes one change at a

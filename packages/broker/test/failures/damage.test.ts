@@ -159,6 +159,9 @@ t.test('a log that was salvaged before the broker found its damage is copied aga
 t.test('a storage that cannot rename keeps the damaged log, outside the ISR', async (t) => {
   const cluster = await withRecords(t, [11, 12])
   delete cluster.storages.get(11)!.rename
+  await cluster.stop(11)
+  await cluster.startBroker(11)
+  await cluster.lead(11)
   await cluster.damage(11, 'read')
   await read(cluster)
   await cluster.clock.advance(2_000)

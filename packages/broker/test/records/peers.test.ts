@@ -32,6 +32,8 @@ t.test(
       logStartOffset: 0,
       highWatermark: 0,
       replicatedOffset: 0,
+      compactedOffset: 0,
+      cleanOffset: 0,
     }
     t.match(await fetch({ positions: [position] }), {
       answers: [{ kind: 1, divergingEpoch: 0, divergingEndOffset: 1 }],

@@ -1,8 +1,11 @@
-import type { PartitionLog, PartitionStorage } from '../../src/index.ts'
+import type { PartitionLog, PartitionStorage, PartitionWrite } from '../../src/index.ts'
 
 type Operation = 'open' | 'offsetForTimestamp' | 'read' | 'replace' | 'write'
 
 const coded = (code: string): Error => Object.assign(new Error(code), { code })
+
+const isRefusable = ({ batches, usesReserve }: PartitionWrite): boolean =>
+  batches !== undefined && usesReserve !== true
 
 /** Injects faults into a memory storage. Damage belongs to a log, so it follows a rename. */
 export class StorageFaults {
@@ -37,7 +40,7 @@ export class StorageFaults {
       const original = log[operation].bind(log) as (...given: unknown[]) => Promise<never>
       log[operation] = async (...given: unknown[]) => {
         if (this.#damage.get(log) === operation) throw coded('LOG_CORRUPT')
-        if (this.isFull && operation === 'write' && 'batches' in (given[0] as object))
+        if (this.isFull && operation === 'write' && isRefusable(given[0] as PartitionWrite))
           throw coded('LOG_DISK_FULL')
         return original(...given)
       }

@@ -180,6 +180,16 @@ export class RecordCluster extends TestCluster {
     await this.clock.advance(300)
   }
 
+  /** Makes the other of two replicas the leader, without a restart, and waits until both are in sync again. */
+  async lead(id: number): Promise<void> {
+    const replicas = this.partition.replicas.toSorted((a, b) => a - b)
+    await this.untilIsr(...replicas)
+    this.cutOff(this.partition.leader)
+    await this.untilLeader(id)
+    this.network.heal()
+    await this.untilIsr(...replicas)
+  }
+
   async untilIsr(...ids: readonly number[]): Promise<void> {
     await this.until(() => this.partition.isr.toSorted((a, b) => a - b).join() === ids.join())
     await this.clock.advance(50)

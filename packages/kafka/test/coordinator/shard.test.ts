@@ -27,7 +27,7 @@ class ManualPartition {
         const { baseOffset } = readBatchHeader(batch)
         return baseOffset >= partitions[0]!.fetchOffset && baseOffset < highWatermark
       })
-      return [{ batches, highWatermark, logEndOffset, logStartOffset: 0 }]
+      return [{ batches, highWatermark, lastStableOffset: highWatermark, logEndOffset, logStartOffset: 0 }]
     },
   } as unknown as CoordinatorReplicas
 

@@ -36,6 +36,8 @@ const broker = z.strictObject({
       /** Replicas that wait for the others of their partition after a restore. */
       heldReplicas: z.int(),
       keptLogs: z.int(),
+      /** Age of the oldest open transaction among the partitions that it leads, or 0. */
+      oldestTransactionMs: z.int(),
       /** Among the partitions that it leads. */
       underMinIsrPartitions: z.int(),
       totalBytes: z.number().optional(),

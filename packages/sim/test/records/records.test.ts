@@ -21,6 +21,6 @@ t.test('the checker reports changed, duplicated, reordered and lost records', as
   t.throws(learn(2, '7:0'), breaks('records keep their order'))
   t.throws(() => committed.heldBy(101, 0, 2, []), breaks('no committed record is lost'))
   const batches = [encodeBatch([{ value: Buffer.from('7:2') }], { baseOffset: 2 })]
-  const fetched = { batches, highWatermark: 3, logStartOffset: 0, logEndOffset: 3 }
+  const fetched = { batches, highWatermark: 3, lastStableOffset: 3, logStartOffset: 0, logEndOffset: 3 }
   t.throws(() => committed.consumed(1, fetched), breaks('no committed record is lost'))
 })

@@ -51,14 +51,14 @@ export class FileLog implements PartitionLog {
     return this.#log.state.checkpoint
   }
 
-  write({ truncateTo, batches = [], checkpoint }: PartitionWrite): Promise<void> {
+  write({ truncateTo, batches = [], checkpoint, usesReserve }: PartitionWrite): Promise<void> {
     const copy = checkpoint && Buffer.from(checkpoint)
     return this.#change(async () => {
       const offset = truncateTo === this.endOffset ? undefined : truncateTo
       if (offset !== undefined) await this.#prepareTruncation(offset)
       const end = offset ?? this.endOffset
       checkBatches(batches, end, this.epochs.findLast(({ startOffset }) => startOffset < end)?.epoch ?? 0)
-      await this.#commit({ kind: Kind.write, offset, batches, checkpoint: copy })
+      await this.#commit({ kind: Kind.write, offset, batches, checkpoint: copy, usesReserve })
     })
   }
 

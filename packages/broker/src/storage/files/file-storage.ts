@@ -226,7 +226,7 @@ export class FileStorage implements PartitionStorage {
     const { kind, batches, offset } = change
     if (batches.length > 0) {
       for (let drained; (drained = this.#writeBehind.drained()) !== undefined;) await drained
-      const admitted = this.#admission.admit(payloadBytes(batches))
+      const admitted = this.#admission.admit(payloadBytes(batches), change.usesReserve)
       if (admitted !== undefined) await admitted
       if (this.#writeBehind.isBlocked) throw this.#failure ?? diskFull(undefined)
     }

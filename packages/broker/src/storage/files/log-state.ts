@@ -64,6 +64,8 @@ export interface Change {
   readonly offset?: Offset | undefined
   readonly batches: readonly Batch[]
   readonly checkpoint?: Uint8Array | undefined
+  /** Not stored: see `PartitionWrite`. */
+  readonly usesReserve?: boolean | undefined
 }
 
 /** When a change became durable. */

@@ -75,17 +75,17 @@ export const recordBugs: readonly PlantedBug[] = [
   }),
   bug('keeps producer state after a truncation', {
     file: replicaLog,
-    find: 'this.producers.before(truncateTo)',
+    find: 'this.producers.before(from)',
     replace: 'this.producers.before(Infinity)',
   }),
   bug('does not replay producer state at a restart', {
-    file: replicaLog,
-    find: 'this.scan(checkpoint.offset, log.endOffset)',
+    file: 'replicas/derived-state.ts',
+    find: 'log.scan(from, log.endOffset)',
     replace: '[]',
   }),
   bug('accepts an unknown producer at any sequence', {
     file: 'partition/producer-states.ts',
-    find: 'baseSequence === 0 ? undefined : this.#challenge(batch)',
+    find: 'this.#challenge(batch)',
     replace: 'undefined',
   }),
   bug('reports a wiped disk as intact', {
