@@ -126,6 +126,9 @@ catalogs:
     protobufjs:
       specifier: ^7.5.4
       version: 7.6.6
+    re2js:
+      specifier: ^2.10.0
+      version: 2.10.0
     redlock:
       specifier: 5.0.0-beta.2
       version: 5.0.0-beta.2
@@ -625,6 +628,9 @@ importers:
       '@quorate/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp
+      re2js:
+        specifier: 'catalog:'
+        version: 2.10.0
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -3677,6 +3683,10 @@ packages:
   quick-format-unescaped@4.0.4:
     resolution: {integrity: sha512-tYC1Q1hgyRuHgloV/YXs2w15unPVh8qfu/qCTfhTYamaw7fyhumKa2yGpdSo87vY32rIclj+4fWYQXUMs9EHvg==}
 
+  re2js@2.10.0:
+    resolution: {integrity: sha512-/P6FNnLbHjXJMRF1dPoZoVTyHvFcuVhbDpzml9DPMlbeErYlZ18GueAaG9GhYhAm/9AN7i7Y6crmDrLX0DeJ4Q==}
+    engines: {node: '>=20.0.0'}
+
   react-dom@18.3.1:
     resolution: {integrity: sha512-5m4nQKp+rZRb09LNH59GM4BxTh9251/ylbKIbpe7TpGxfJ+9kv6BLkLBXIjjspbgbnIBNqlI23tRnTWT0snUIw==}
     peerDependencies:
@@ -6404,6 +6414,8 @@ snapshots:
   pvutils@1.2.0: {}
 
   quick-format-unescaped@4.0.4: {}
+
+  re2js@2.10.0: {}
 
   react-dom@18.3.1(react@18.3.1):
     dependencies:

@@ -56,6 +56,7 @@ catalog:
   protobufjs: ^7.5.4
   tap: ^21.8.0
   redlock: 5.0.0-beta.2
+  re2js: ^2.10.0
   selfsigned: ^5.5.0
   typescript: ^7.0.2
   ws: ^8.23.0

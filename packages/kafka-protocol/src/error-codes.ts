@@ -129,6 +129,7 @@ export const KafkaCode = {
   INVALID_VOTER_KEY: 125,
   DUPLICATE_VOTER: 126,
   VOTER_NOT_FOUND: 127,
+  INVALID_REGULAR_EXPRESSION: 128,
 } as const
 
 /** The name of an error code of Kafka's protocol. */

@@ -25,7 +25,7 @@ export type FaultInjector = (api: string, namesTopic: (topic: string) => boolean
 /** The fields in which requests name a topic. */
 const topicFields = new Set(['name', 'resourceName', 'topic', 'topicId', 'topicNames'])
 /** These refuse no client, so the error cannot take the path of a denial. */
-const openApis = new Set(['DescribeCluster', 'ListGroups'])
+const openApis = new Set(['DescribeCluster', 'ListGroups', 'ListTransactions'])
 
 /**
  * Wraps a handler so that `inject` can delay its requests or make them fail.

@@ -1,11 +1,7 @@
 import { errorCode, limitRepeats, type Logger, sleep } from '@quorate/base'
 import type { Broker, EndPoint } from '@quorate/broker'
 import { type HandledApi, type RpcContext, RpcError } from '@quorate/transport'
-import { ControllerLink } from './cluster/controller-link.ts'
 import { featuresOf } from './cluster/features.ts'
-import { ProducerIds } from './cluster/producer-ids.ts'
-import { TopicCreator } from './cluster/topic-creator.ts'
-import { GroupCoordinator } from './coordinator/group-coordinator.ts'
 import { type GroupReader, groupReader } from './coordinator/group-reader.ts'
 import { withFaults } from './faults.ts'
 import { handlers } from './handlers/all-handlers.ts'
@@ -16,7 +12,7 @@ import { bind, type Header } from './listener/kafka-api.ts'
 import { type Listener, openListener } from './listener/listener.ts'
 import { type KafkaServerOptions, type ParsedOptions, parseOptions } from './options.ts'
 import { ClientAccess } from './security/access.ts'
-import { ByteQuotas } from './security/byte-quotas.ts'
+import { startServices, stopServices } from './services.ts'
 import { type KafkaTraffic, Traffic } from './traffic.ts'
 
 /** The Kafka listeners of one broker. */
@@ -33,7 +29,7 @@ export interface KafkaServer extends AsyncDisposable {
    * @throws TypeError if the broker was opened without `replication`, or if the server has a broker already
    */
   serve(broker: Broker): void
-  /** Stops the group coordinator and the listeners. Unless `drain` is false, running requests get a second to finish. Idempotent. */
+  /** Stops the coordinators and the listeners. Unless `drain` is false, running requests get a second to finish. Idempotent. */
   close(options?: { readonly drain?: boolean }): Promise<void>
 }
 
@@ -97,33 +93,20 @@ class Server implements KafkaServer {
   }
 
   serve(broker: Broker): void {
-    const { replicas } = broker
-    if (replicas === undefined) throw new TypeError('serve: the broker must be opened with `replication`')
+    if (broker.replicas === undefined)
+      throw new TypeError('serve: the broker must be opened with `replication`')
     if (this.#services !== undefined) throw new TypeError('serve: this server has a broker already')
-    const { store, settings, defaultReplicationFactor, logDir, clock, random } = this.#options
-    const logger = this.#logger
-    const controller = new ControllerLink(store, clock)
-    this.#services = {
-      store,
-      controller,
+    this.#services = startServices({
+      ...this.#options,
       broker,
-      replicas,
-      groups: new GroupCoordinator({ brokerId: broker.id, replicas, store, settings, clock, logger }),
-      topicCreator: new TopicCreator(controller, settings, logger),
-      producerIds: new ProducerIds(controller, broker),
-      quotas: new ByteQuotas(store, clock),
+      replicas: broker.replicas,
       traffic: this.traffic,
-      settings,
-      defaultReplicationFactor,
-      logDir,
-      logger,
-      clock,
-      random,
-    }
+      logger: this.#logger,
+    })
   }
 
   async close({ drain = true }: { readonly drain?: boolean } = {}): Promise<void> {
-    this.#services?.groups.close()
+    if (this.#services !== undefined) stopServices(this.#services)
     const deadline = new AbortController()
     const cancel = this.#options.clock.setTimer(drainTimeoutMs, () => deadline.abort())
     const { signal } = deadline

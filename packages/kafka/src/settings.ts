@@ -1,6 +1,12 @@
 import { z } from 'zod'
 
 const milliseconds = z.int().min(0).max(0x7fff_ffff)
+const replicas = z
+  .int()
+  .min(-1)
+  .max(100)
+  .refine((factor) => factor !== 0, 'expected a positive number, or -1 for the default')
+  .default(-1)
 
 /** Broker settings for Kafka clients. Use the same values on every broker. */
 export interface KafkaSettings {
@@ -25,6 +31,20 @@ export interface KafkaSettings {
   readonly groupMaxSize?: number
   /** Groups in one partition of `__consumer_offsets`. A request that would create another gets POLICY_VIOLATION. @default 10_000 */
   readonly maxGroupsPerPartition?: number
+  /** Partitions of `__transaction_state`. Read only when that topic is created. @default 50 */
+  readonly transactionsTopicPartitions?: number
+  /** Replicas of `__transaction_state`, as for `offsetsTopicReplicationFactor`. @default -1 */
+  readonly transactionsTopicReplicationFactor?: number
+  /** `min.insync.replicas` of `__transaction_state`. @default -1: 2 if the topic has three or more replicas, otherwise 1 */
+  readonly transactionsTopicMinIsr?: number
+  /** Longest transaction timeout that a producer may request, in milliseconds. @default 900_000 */
+  readonly transactionMaxTimeoutMs?: number
+  /** Milliseconds after its last transaction at which a transactional id is forgotten. @default 604_800_000 */
+  readonly transactionalIdExpirationMs?: number
+  /** Transactional ids in one partition of `__transaction_state`. A further one gets POLICY_VIOLATION. @default 10_000 */
+  readonly maxTransactionalIdsPerPartition?: number
+  /** Partitions in one transaction. A request that would add more gets POLICY_VIOLATION. @default 10_000 */
+  readonly maxPartitionsPerTransaction?: number
   /** Connections of all Kafka listeners together; further ones wait (`max.connections`). A dynamic config overrides it. @default 10_000 */
   readonly maxConnections?: number | undefined
   /** Connections from one IP address; further ones are closed (`max.connections.per.ip`). @default no limit */
@@ -45,18 +65,20 @@ export const kafkaSettings = z
   .strictObject({
     autoCreateTopics: z.boolean().default(false),
     offsetsTopicPartitions: z.int().min(1).max(1_000).default(50),
-    offsetsTopicReplicationFactor: z
-      .int()
-      .min(-1)
-      .max(100)
-      .refine((factor) => factor !== 0, 'expected a positive number, or -1 for the default')
-      .default(-1),
+    offsetsTopicReplicationFactor: replicas,
     offsetsRetentionMs: z.int().min(1).default(604_800_000),
     groupInitialRebalanceDelayMs: milliseconds.default(3_000),
     groupMinSessionTimeoutMs: milliseconds.default(6_000),
     groupMaxSessionTimeoutMs: milliseconds.default(1_800_000),
     groupMaxSize: z.int().min(1).default(10_000),
     maxGroupsPerPartition: z.int().min(1).default(10_000),
+    transactionsTopicPartitions: z.int().min(1).max(1_000).default(50),
+    transactionsTopicReplicationFactor: replicas,
+    transactionsTopicMinIsr: replicas,
+    transactionMaxTimeoutMs: milliseconds.min(1).default(900_000),
+    transactionalIdExpirationMs: z.int().min(1).default(604_800_000),
+    maxTransactionalIdsPerPartition: z.int().min(1).default(10_000),
+    maxPartitionsPerTransaction: z.int().min(1).max(25_000).default(10_000),
     maxConnections: z.int().min(0).optional(),
     maxConnectionsPerIp: z.int().min(0).optional(),
     maxConnectionsPerIpOverrides: z

@@ -5,7 +5,7 @@ import { int16, int32, int64, records, string } from '../codec/primitives.ts'
 export const Produce = defineKafkaApi({
   name: 'Produce',
   key: 0,
-  versions: [3, 11],
+  versions: [3, 12],
   flexibleSince: 9,
   request: {
     transactionalId: string.nullable().default(null),

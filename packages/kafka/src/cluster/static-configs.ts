@@ -27,7 +27,6 @@ export function staticConfigs(
     return [{ url, protocol: `${listener}:${securityProtocols[securityProtocol]}` }]
   })
   const urls = listeners.map(({ url }) => url).join()
-  const replicas = settings.offsetsTopicReplicationFactor
   return [
     config('node.id', 'INT', brokerId),
     config('broker.id', 'INT', brokerId),
@@ -39,13 +38,26 @@ export function staticConfigs(
     config('auto.create.topics.enable', 'BOOLEAN', settings.autoCreateTopics),
     config('delete.topic.enable', 'BOOLEAN', true),
     config('offsets.topic.num.partitions', 'INT', settings.offsetsTopicPartitions),
-    config('offsets.topic.replication.factor', 'SHORT', replicas === -1 ? null : replicas),
+    config(
+      'offsets.topic.replication.factor',
+      'SHORT',
+      unlessDefault(settings.offsetsTopicReplicationFactor),
+    ),
     config('offsets.retention.minutes', 'INT', Math.ceil(settings.offsetsRetentionMs / 60_000)),
     config('group.coordinator.rebalance.protocols', 'LIST', 'classic'),
     config('group.initial.rebalance.delay.ms', 'INT', settings.groupInitialRebalanceDelayMs),
     config('group.min.session.timeout.ms', 'INT', settings.groupMinSessionTimeoutMs),
     config('group.max.session.timeout.ms', 'INT', settings.groupMaxSessionTimeoutMs),
     config('group.max.size', 'INT', settings.groupMaxSize),
+    config('transaction.state.log.num.partitions', 'INT', settings.transactionsTopicPartitions),
+    config(
+      'transaction.state.log.replication.factor',
+      'SHORT',
+      unlessDefault(settings.transactionsTopicReplicationFactor),
+    ),
+    config('transaction.state.log.min.isr', 'INT', unlessDefault(settings.transactionsTopicMinIsr)),
+    config('transaction.max.timeout.ms', 'INT', settings.transactionMaxTimeoutMs),
+    config('transactional.id.expiration.ms', 'LONG', settings.transactionalIdExpirationMs),
     ...(
       [
         ['max.connections', 'INT', settings.maxConnections],
@@ -64,4 +76,8 @@ function config(
 ): DescribedConfig {
   const own = { name, value: given === null ? null : String(given), source: staticSource }
   return { ...own, type, isSensitive: false, synonyms: [own] }
+}
+
+function unlessDefault(replicas: number): number | null {
+  return replicas === -1 ? null : replicas
 }

@@ -4,9 +4,7 @@ import type { Asker } from '@quorate/store'
 import { type Failure, isFailure } from '../failure.ts'
 import type { Settings } from '../settings.ts'
 import type { ControllerLink } from './controller-link.ts'
-
-/** The topic that stores groups and their committed offsets. */
-export const offsetsTopic = '__consumer_offsets'
+import { isInternal, offsetsTopic } from './internal-topics.ts'
 
 const safeReplicas = 3
 
@@ -23,7 +21,7 @@ export class TopicCreator {
     this.#logger = logger
   }
 
-  /** Creates a topic with the cluster's defaults. The offsets topic has its own settings, and the broker creates it in its own name. */
+  /** Creates a topic with the cluster's defaults. An internal topic has its own settings, and the broker creates it in its own name. */
   create(name: string, client: Asker): Promise<Failure | undefined> {
     let creation = this.#pending.get(name)
     if (creation === undefined) {
@@ -34,10 +32,11 @@ export class TopicCreator {
   }
 
   async #create(name: string, client: Asker): Promise<Failure | undefined> {
-    const isInternal = name === offsetsTopic
-    const topics = [isInternal ? this.#offsetsTopic(await this.#controller.currentImage()) : { name }]
+    const topics = [
+      isInternal(name) ? this.#internalTopic(name, await this.#controller.currentImage()) : { name },
+    ]
     const result = await this.#controller.forward(
-      isInternal ? undefined : client,
+      isInternal(name) ? undefined : client,
       async (execute) => (await execute.createTopics({ topics })).topics[0],
     )
     if (!isFailure(result)) return undefined
@@ -46,9 +45,8 @@ export class TopicCreator {
     return result
   }
 
-  /** Without a setting, a low `default.replication.factor` must not put every group's offsets on one disk. */
-  #replicationFactor({ brokers, configs }: ControllerImage): number {
-    const { offsetsTopicReplicationFactor: configured } = this.#settings
+  /** Without a setting, a low `default.replication.factor` must not put a coordinator's state on one disk. */
+  #replicationFactor(name: string, configured: number, { brokers, configs }: ControllerImage): number {
     if (configured !== -1) return configured
     const usable = Array.from(brokers).filter(({ inControlledShutdown }) => !inControlledShutdown).length
     const topicDefault = Number(
@@ -58,22 +56,42 @@ export class TopicCreator {
     if (replicas < safeReplicas)
       this.#logger.warn(
         { replicas },
-        `${offsetsTopic} gets fewer than ${safeReplicas} replicas, because only ${usable} brokers have registered. Reassign it when you add brokers`,
+        `${name} gets fewer than ${safeReplicas} replicas, because only ${usable} brokers have registered. Reassign it when you add brokers`,
       )
     return replicas
   }
 
-  #offsetsTopic(image: ControllerImage) {
+  #internalTopic(name: string, image: ControllerImage) {
+    const settings = this.#settings
+    const [numPartitions, replicas] =
+      name === offsetsTopic
+        ? [settings.offsetsTopicPartitions, settings.offsetsTopicReplicationFactor]
+        : [settings.transactionsTopicPartitions, settings.transactionsTopicReplicationFactor]
+    const replicationFactor = this.#replicationFactor(name, replicas, image)
+    const minIsr = String(
+      settings.transactionsTopicMinIsr === -1
+        ? replicationFactor < safeReplicas
+          ? 1
+          : 2
+        : settings.transactionsTopicMinIsr,
+    )
     return {
-      name: offsetsTopic,
-      numPartitions: this.#settings.offsetsTopicPartitions,
-      replicationFactor: this.#replicationFactor(image),
+      name,
+      numPartitions,
+      replicationFactor,
       configs: [
         { name: 'cleanup.policy', value: 'compact' },
         { name: 'compression.type', value: 'producer' },
-        // Room for the record of the largest group.
+        // Room for the record of the largest group or transaction.
         { name: 'max.message.bytes', value: '8388608' },
         { name: 'segment.bytes', value: '104857600' },
+        // Losing the decision of a transaction would commit it in some partitions and abort it in others.
+        ...(name === offsetsTopic
+          ? []
+          : [
+              { name: 'min.insync.replicas', value: minIsr },
+              { name: 'unclean.leader.election.enable', value: 'false' },
+            ]),
       ],
     }
   }

@@ -1,10 +1,9 @@
 import { type Clock, type Logger, sleep } from '@quorate/base'
 import { KafkaProtocolError } from '@quorate/kafka-protocol'
-import { GroupMachine } from '../groups/group-machine.ts'
-import { encodeRecord } from '../groups/records.ts'
+import type { MachineKind } from '../machine/machine.ts'
 import type { Settings } from '../settings.ts'
-import { ActiveGroups } from './active-groups.ts'
-import type { GroupLog } from './group-log.ts'
+import { ActiveMachine } from './active-machine.ts'
+import type { CoordinatorLog } from './coordinator-log.ts'
 
 /** What every shard of a coordinator needs. */
 export interface ShardContext {
@@ -16,21 +15,31 @@ export interface ShardContext {
 const minRetryMs = 50
 const maxRetryMs = 2_000
 
-/** A tombstone for a key that is never written. Once it is committed, every earlier write of this broker is in the log or lost. */
-const barrier = encodeRecord({ type: 'offset', key: { groupId: '', topic: '', partition: -1 }, value: null })
+/** The last byte of a marker's key. */
+const commitType = 1
 
-/** One partition of `__consumer_offsets` while this broker leads it. Loads its groups, and reloads them after a failed write. */
-export class Shard {
-  /** Undefined while the groups are loading. */
-  active: ActiveGroups | undefined
+/** One partition of an internal topic while this broker leads it. Loads its machine, and reloads it after a failed write. */
+export class Shard<Event, Record> {
+  /** Undefined while the machine is loading. */
+  active: ActiveMachine<Event, Record> | undefined
   /** Whether a write may be on its way to the log without being part of the loaded state. */
   isDirty: boolean
   readonly #closing = new AbortController()
-  readonly #log: GroupLog
+  readonly #kind: MachineKind<Event, Record>
+  readonly #log: CoordinatorLog
   readonly #context: ShardContext
+  readonly #onLoaded: ((active: ActiveMachine<Event, Record>) => void) | undefined
 
   /** @param isDirty - of this partition's previous shard on this broker */
-  constructor(log: GroupLog, isDirty: boolean, context: ShardContext) {
+  constructor(
+    kind: MachineKind<Event, Record>,
+    log: CoordinatorLog,
+    isDirty: boolean,
+    context: ShardContext,
+    onLoaded?: (active: ActiveMachine<Event, Record>) => void,
+  ) {
+    this.#kind = kind
+    this.#onLoaded = onLoaded
     this.#log = log
     this.isDirty = isDirty
     this.#context = context
@@ -49,6 +58,7 @@ export class Shard {
       const err = await this.#load().then(
         (active) => {
           retryMs = minRetryMs
+          this.#onLoaded?.(active)
           return active.stopped
         },
         (error: unknown) => error,
@@ -57,22 +67,28 @@ export class Shard {
       if (signal.aborted) return
       logger[err instanceof KafkaProtocolError ? 'warn' : 'error'](
         { err },
-        'the group coordinator failed and reloads',
+        `the ${this.#kind.name} coordinator failed and reloads`,
       )
       await sleep(clock, retryMs, signal).catch(() => undefined)
       if (signal.aborted) return
     }
   }
 
-  async #load(): Promise<ActiveGroups> {
+  async #load(): Promise<ActiveMachine<Event, Record>> {
     const { settings, clock } = this.#context
     const { signal } = this.#closing
-    if (this.isDirty) await this.#log.append([barrier])
-    const machine = new GroupMachine(settings)
-    await this.#log.replay((record) => machine.replay(record), signal)
+    const kind = this.#kind
+    // Once the barrier is committed, every earlier write of this broker is in the log or lost.
+    if (this.isDirty) await this.#log.append([kind.encode(kind.barrier)])
+    const machine = kind.create(settings)
+    await this.#log.replay((encoded, { isControl, isTransactional, producerId }) => {
+      if (isControl) return machine.replayMarker?.(producerId, encoded.key?.at(-1) === commitType)
+      const record = kind.decode(encoded)
+      if (record !== undefined) machine.replay(record, isTransactional ? producerId : undefined)
+    }, signal)
     signal.throwIfAborted()
     this.isDirty = false
-    return (this.active = new ActiveGroups(machine, this.#log, clock))
+    return (this.active = new ActiveMachine(kind, machine, this.#log, clock))
   }
 
   #unload(): void {

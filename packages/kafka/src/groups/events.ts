@@ -1,10 +1,8 @@
 import type { KafkaRequest, KafkaResponse } from '@quorate/kafka-protocol/codec'
 import type { DescribeGroups, Heartbeat, JoinGroup, SyncGroup } from '@quorate/kafka-protocol/messages'
 import type { Failure } from '../failure.ts'
+import type { Marker, Ticket, VerifiedProducer } from '../machine/machine.ts'
 import type { CommittedOffset } from './records.ts'
-
-/** Identifies a request, so that a later step can respond to it. */
-export type Ticket = number
 
 /** Identifies a member. A static member (KIP-345) also has an instance id. */
 export interface MemberIdentity {
@@ -27,11 +25,16 @@ export interface TopicPartition {
 
 export type PartitionOffset = TopicPartition & CommittedOffset
 
+/** `isPending` is set in place of an offset that an open transaction may change. */
+export type FetchedOffset = PartitionOffset & { readonly isPending?: true }
+
 export interface CommitRequest extends MemberIdentity {
   readonly groupId: string
   /** Negative for a client that is not a member. */
   readonly generationId: number
   readonly offsets: readonly Omit<PartitionOffset, 'commitTimestamp'>[]
+  /** Set if the offsets belong to a transaction. They are pending until its marker. */
+  readonly producer?: VerifiedProducer
 }
 
 export type GroupState = 'CompletingRebalance' | 'Empty' | 'PreparingRebalance' | 'Stable'
@@ -54,18 +57,22 @@ interface Exchanges {
   leave: [OfGroup & { readonly members: readonly MemberIdentity[] }, (Failure | undefined)[]]
   commit: [CommitRequest, undefined]
   /** Without `partitions`, all offsets of the group. */
-  fetchOffsets: [OfGroup & { readonly partitions?: readonly TopicPartition[] }, PartitionOffset[]]
+  fetchOffsets: [
+    OfGroup & { readonly partitions?: readonly TopicPartition[]; readonly requireStable?: boolean },
+    FetchedOffset[],
+  ]
   deleteOffsets: [OfGroup & { readonly partitions: readonly TopicPartition[] }, (Failure | undefined)[]]
   describe: [OfGroup, NonNullable<KafkaResponse<typeof DescribeGroups>['groups']>[number]]
   delete: [OfGroup, undefined]
   list: [object, ListedGroup[]]
+  marker: [Marker, undefined]
 }
 
 export type RequestType = keyof Exchanges
 export type RequestOf<Type extends RequestType> = Exchanges[Type][0]
 export type ResponseOf<Type extends RequestType> = Exchanges[Type][1] | Failure
 
-/** A request of a client. */
+/** A request that expects a response. */
 export type RequestEvent = {
   [Type in RequestType]: { readonly type: Type; readonly ticket: Ticket; readonly request: RequestOf<Type> }
 }[RequestType]
@@ -73,9 +80,5 @@ export type RequestEvent = {
 /** An input of the state machine. */
 export type GroupEvent =
   | RequestEvent
-  /** All records have been replayed: session timers start. */
-  | { readonly type: 'loaded' }
-  /** The time in `wakeAtMs` has come. */
-  | { readonly type: 'tick' }
   /** Removes expired offsets, offsets of deleted topics, and unused groups. */
   | { readonly type: 'expire'; readonly topicExists: (topicId: string) => boolean }

@@ -1,46 +1,49 @@
 import { failure } from '../failure.ts'
+import type { DriverEvent, Effects, Instant, Machine } from '../machine/machine.ts'
 import type { Settings } from '../settings.ts'
 import type { GroupEvent, RequestEvent, RequestType, ResponseOf } from './events.ts'
-import { Group, offsetKey } from './group.ts'
+import { Group } from './group.ts'
 import { join } from './join.ts'
 import { describe, heartbeat, leave, sync } from './membership.ts'
 import { commit, deleteOffsets, expireOffsets, fetchOffsets, nonEmptyGroup, removeOffset } from './offsets.ts'
+import { OpenTransactions } from './open-transactions.ts'
 import { checkDeadlines, renewSession } from './rebalance.ts'
 import type { GroupRecord } from './records.ts'
-import { type Effects, type Instant, Step } from './step.ts'
+import { Step } from './step.ts'
 
-type GroupRequest = Exclude<RequestEvent, { readonly type: 'list' }>
+type GroupRequest = Exclude<RequestEvent, { readonly type: 'list' | 'marker' }>
 
 const notFound = failure('GROUP_ID_NOT_FOUND', 'the group does not exist')
 
-/**
- * The groups of one partition of `__consumer_offsets`, as a deterministic state machine without I/O.
- *
- * A step changes the state immediately. If its records cannot be committed, the driver must discard the machine and replay the log.
- */
-export class GroupMachine {
+/** The groups of one partition of `__consumer_offsets`. */
+export class GroupMachine implements Machine<GroupEvent, GroupRecord> {
   readonly #settings: Settings
   readonly #groups = new Map<string, Group>()
+  readonly #transactions = new OpenTransactions()
 
   constructor(settings: Settings) {
     this.#settings = settings
   }
 
-  /** Applies a record from the log. Call it only before the `loaded` event. */
-  replay(record: GroupRecord): void {
+  replay(record: GroupRecord, producerId?: number): void {
     const { groupId } = record.key
     const group = this.#groups.get(groupId) ?? new Group(groupId)
     if (record.type === 'group') {
       group.restore(record.value)
     } else {
       const { topic, partition } = record.key
-      if (record.value === null) group.offsets.delete(offsetKey(record.key))
-      else group.offsets.set(offsetKey(record.key), { topic, partition, ...record.value })
+      if (record.value === null) group.deleteOffset(record.key)
+      else group.setOffset({ topic, partition, ...record.value }, producerId)
+      if (producerId !== undefined) this.#transactions.written(producerId, group)
     }
     this.#retainIfUsed(group)
   }
 
-  step(event: GroupEvent, at: Instant): Effects {
+  replayMarker(producerId: number, isCommit: boolean): void {
+    this.#dropUnused(this.#transactions.end(producerId, isCommit))
+  }
+
+  step(event: DriverEvent | GroupEvent, at: Instant): Effects<GroupRecord> {
     const step = new Step(this.#settings, at)
     switch (event.type) {
       case 'loaded':
@@ -56,12 +59,19 @@ export class GroupMachine {
       case 'expire':
         for (const group of this.#groups.values()) {
           expireOffsets(group, event.topicExists, step)
-          if (group.state === 'Empty' && group.offsets.size + group.members.pending.size === 0)
+          if (group.state === 'Empty' && !group.hasOffsets && group.members.pending.size === 0)
             this.#delete(group, step)
         }
         break
       case 'list':
         step.respond(event.ticket, this.#list())
+        break
+      case 'marker':
+        step.transactional = { ticket: event.ticket, marker: event.request }
+        break
+      case 'written':
+        this.#dropUnused(this.#transactions.settle(event.write, event.rejection === undefined))
+        step.respond(event.write.ticket, event.rejection)
         break
       default:
         this.#serve(event, step)
@@ -79,6 +89,7 @@ export class GroupMachine {
     if (event.type === 'delete')
       return step.respond(event.ticket, group.state === 'Empty' ? this.#delete(group, step) : nonEmptyGroup)
     dispatch(group, event, step)
+    if (step.transactional !== undefined) this.#transactions.writing(step.transactional, group)
     this.#retainIfUsed(group)
   }
 
@@ -91,13 +102,19 @@ export class GroupMachine {
   }
 
   #retainIfUsed(group: Group): void {
-    const { id, offsets, members, protocolType } = group
-    if (protocolType !== '' || offsets.size > 0 || members.pending.size > 0) this.#groups.set(id, group)
+    const { id, hasOffsets, members, protocolType } = group
+    if (protocolType !== '' || hasOffsets || members.pending.size > 0) this.#groups.set(id, group)
     else this.#groups.delete(id)
   }
 
+  /** A group that was deleted during a transaction stays deleted. */
+  #dropUnused(groups: readonly Group[]): void {
+    for (const group of groups) if (this.#groups.get(group.id) === group) this.#retainIfUsed(group)
+  }
+
   #delete(group: Group, step: Step): undefined {
-    for (const offset of group.offsets.values()) removeOffset(group, offset, step)
+    for (const offset of [...group.offsets.values(), ...group.pendingOffsets.partitions()])
+      removeOffset(group, offset, step)
     step.records.push({ type: 'group', key: { groupId: group.id }, value: null })
     this.#groups.delete(group.id)
   }
@@ -123,7 +140,7 @@ function dispatch(group: Group, event: Exclude<GroupRequest, { readonly type: 'd
     case 'leave':
       return step.respond(ticket, leave(group, event.request, step))
     case 'commit':
-      return step.respond(ticket, commit(group, event.request, step))
+      return commit(group, event.request, ticket, step)
     case 'fetchOffsets':
       return step.respond(ticket, fetchOffsets(group, event.request))
     case 'deleteOffsets':

@@ -1,6 +1,7 @@
 import { array, int16, string, struct } from '@quorate/kafka-protocol/codec'
 import type { GroupState, PartitionOffset, TopicPartition } from './events.ts'
 import { type Member, Members } from './members.ts'
+import { PendingOffsets } from './pending-offsets.ts'
 import type { GroupRecord, StoredGroup } from './records.ts'
 
 /** Limit for the subscriptions of a group, and separately for its assignments. Both are stored in one record. */
@@ -16,6 +17,7 @@ export class Group {
   readonly id: string
   /** Committed offsets, by {@link offsetKey}. */
   readonly offsets = new Map<string, PartitionOffset>()
+  readonly pendingOffsets = new PendingOffsets()
   members = new Members()
   state: GroupState = 'Empty'
   /** Wall-clock time of the last change of state; -1 if there was none. */
@@ -32,6 +34,25 @@ export class Group {
 
   constructor(id: string) {
     this.id = id
+  }
+
+  get hasOffsets(): boolean {
+    return this.offsets.size + this.pendingOffsets.size > 0
+  }
+
+  /** Applies the record of an offset. With a producer id, the offset is pending. */
+  setOffset(offset: PartitionOffset, producerId?: number, write?: object): void {
+    const key = offsetKey(offset)
+    if (producerId !== undefined) return this.pendingOffsets.add(key, producerId, offset, write)
+    this.offsets.set(key, offset)
+    this.pendingOffsets.supersede(key)
+  }
+
+  /** Applies a tombstone, which removes pending offsets too, as compaction would. @returns whether there was an offset */
+  deleteOffset(partition: TopicPartition): boolean {
+    const key = offsetKey(partition)
+    const wasPending = this.pendingOffsets.delete(key)
+    return this.offsets.delete(key) || wasPending
   }
 
   /** A member's subscription for the selected protocol. */

@@ -1,6 +1,7 @@
 import { KafkaCode } from '@quorate/kafka-protocol'
 import { type Failure, failure, isFailure } from '../failure.ts'
-import type { JoinRequest, Ticket } from './events.ts'
+import type { Ticket } from '../machine/machine.ts'
+import type { JoinRequest } from './events.ts'
 import { type Group, maxGroupBytes, noBytes } from './group.ts'
 import { fencedInstance, type Member, type Profile, type Protocol, sizeOf } from './members.ts'
 import {

@@ -1,5 +1,6 @@
 import { type Failure, failure } from '../failure.ts'
-import type { MemberIdentity, Ticket } from './events.ts'
+import type { Ticket } from '../machine/machine.ts'
+import type { MemberIdentity } from './events.ts'
 
 /** An assignment strategy that a member supports, with its subscription. The coordinator does not interpret `metadata`. */
 export interface Protocol {

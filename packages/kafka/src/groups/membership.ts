@@ -1,5 +1,6 @@
 import { type Failure, failure, isFailure } from '../failure.ts'
-import type { MemberIdentity, RequestOf, ResponseOf, Ticket } from './events.ts'
+import type { Ticket } from '../machine/machine.ts'
+import type { MemberIdentity, RequestOf, ResponseOf } from './events.ts'
 import { type Group, maxGroupBytes } from './group.ts'
 import { type Member, unknownMember } from './members.ts'
 import {

@@ -1,5 +1,6 @@
-import { failure, isFailure } from '../failure.ts'
-import type { CommitRequest, RequestOf, ResponseOf, TopicPartition } from './events.ts'
+import { type Failure, failure, isFailure } from '../failure.ts'
+import type { Ticket } from '../machine/machine.ts'
+import type { CommitRequest, FetchedOffset, RequestOf, ResponseOf, TopicPartition } from './events.ts'
 import { type Group, offsetKey } from './group.ts'
 import { currentMember } from './membership.ts'
 import { rebalancing } from './rebalance.ts'
@@ -7,27 +8,45 @@ import type { Step } from './step.ts'
 
 export const nonEmptyGroup = failure('NON_EMPTY_GROUP', 'the group has members')
 
-/** A member commits in its generation. Any other client may commit only while the group is empty. */
-export function commit(group: Group, request: CommitRequest, step: Step): ResponseOf<'commit'> {
-  if (request.generationId >= 0 || group.state !== 'Empty') {
-    const member = currentMember(group, request, step)
-    if (isFailure(member)) return member
-    // The member has joined this generation but does not know its partitions yet.
-    if (group.state === 'CompletingRebalance') return rebalancing
-  }
+/** The response to a transactional commit follows its `written` event. */
+export function commit(group: Group, request: CommitRequest, ticket: Ticket, step: Step): void {
+  const rejection = commitRejection(group, request, step)
+  const { producer } = request
+  if (rejection !== undefined || producer === undefined) step.respond(ticket, rejection)
+  else step.transactional = { ticket, producer }
+  if (rejection !== undefined) return
   for (const { topic, partition, ...offset } of request.offsets) {
     const value = { ...offset, commitTimestamp: step.wallTimeMs }
-    group.offsets.set(offsetKey({ topic, partition }), { topic, partition, ...value })
+    group.setOffset({ topic, partition, ...value }, producer?.producerId, step.transactional)
     step.records.push({ type: 'offset', key: { groupId: group.id, topic, partition }, value })
   }
-  return undefined
+}
+
+/** A member commits in its generation. Any other client may commit in a transaction, or while the group is empty. */
+function commitRejection(group: Group, request: CommitRequest, step: Step): Failure | undefined {
+  const { generationId, memberId, groupInstanceId, producer } = request
+  const isAnonymous = memberId === '' && groupInstanceId === null
+  if (generationId < 0 && (group.state === 'Empty' || (producer !== undefined && isAnonymous)))
+    return undefined
+  const member = currentMember(group, request, step)
+  if (isFailure(member)) return member
+  // The member has joined this generation but does not know its partitions yet. Producers cannot handle this error.
+  return group.state === 'CompletingRebalance' && producer === undefined ? rebalancing : undefined
 }
 
 export function fetchOffsets(
-  { offsets }: Group,
-  { partitions }: RequestOf<'fetchOffsets'>,
+  { offsets, pendingOffsets }: Group,
+  { partitions, requireStable }: RequestOf<'fetchOffsets'>,
 ): ResponseOf<'fetchOffsets'> {
-  return partitions?.flatMap((partition) => offsets.get(offsetKey(partition)) ?? []) ?? [...offsets.values()]
+  const pending = requireStable === true ? pendingOffsets.partitions() : []
+  const all: ReadonlyMap<string, FetchedOffset> =
+    pending.length === 0
+      ? offsets
+      : new Map([
+          ...offsets,
+          ...pending.map((each) => [offsetKey(each), { ...each, isPending: true }] as const),
+        ])
+  return partitions?.flatMap((partition) => all.get(offsetKey(partition)) ?? []) ?? [...all.values()]
 }
 
 /** Deletes offsets of topics that no member consumes (KIP-496). */
@@ -52,6 +71,7 @@ export function expireOffsets(group: Group, topicExists: (topicId: string) => bo
     group.state === 'Empty' || group.state === 'Stable' ? group.subscribedTopics() : undefined
   const emptySince = group.state === 'Empty' ? group.stateTimestamp : -1
   for (const offset of group.offsets.values()) {
+    if (group.pendingOffsets.has(offsetKey(offset))) continue
     const unusedMs = step.wallTimeMs - Math.max(offset.commitTimestamp, emptySince)
     const isExpired = subscribed?.has(offset.topic) === false && unusedMs >= step.settings.offsetsRetentionMs
     if (isExpired || !topicExists(offset.topicId)) removeOffset(group, offset, step)
@@ -59,6 +79,6 @@ export function expireOffsets(group: Group, topicExists: (topicId: string) => bo
 }
 
 export function removeOffset(group: Group, { topic, partition }: TopicPartition, step: Step): void {
-  if (group.offsets.delete(offsetKey({ topic, partition })))
+  if (group.deleteOffset({ topic, partition }))
     step.records.push({ type: 'offset', key: { groupId: group.id, topic, partition }, value: null })
 }

@@ -1,10 +1,6 @@
-import { KafkaProtocolError } from '@quorate/kafka-protocol'
 import {
   bytes,
   type Decoded,
-  type Dialect,
-  type Field,
-  int16,
   int32,
   int64,
   string,
@@ -12,9 +8,9 @@ import {
   structs,
   uuid,
 } from '@quorate/kafka-protocol/codec'
+import { type RecordCodec, recordCodec } from '../machine/record-layout.ts'
 
-// The records of `__consumer_offsets` have Apache Kafka's layout, so that its tools can read them. Keys and values start with a
-// 16-bit number: the record type in a key, and the version in a value.
+// The records of `__consumer_offsets` have Apache Kafka's layout, so that its tools can read them.
 const offsetKey = struct({ groupId: string, topic: string, partition: int32 })
 const offsetValue = struct({
   offset: int64,
@@ -72,47 +68,5 @@ export type GroupRecord =
     }
   | { readonly type: 'group'; readonly key: Decoded<typeof groupKey>; readonly value: StoredGroup | null }
 
-/** The key and value of a record as they are stored. */
-export interface EncodedRecord {
-  readonly key: Uint8Array | null
-  readonly value: Uint8Array | null
-}
-
-export function encodeRecord({ type, key, value }: GroupRecord): EncodedRecord {
-  const layout = layouts[type]
-  return {
-    key: withPrefix(layout.key, key, layout.keyDialect),
-    value: value && withPrefix(layout.value, value, layout.valueDialect),
-  }
-}
-
-/**
- * Decodes a record, or returns `undefined` for a type that this version does not know.
- *
- * @throws KafkaProtocolError for a malformed record, or an unknown version of a known type
- */
-export function decodeRecord({ key, value }: EncodedRecord): GroupRecord | undefined {
-  if (key === null) return undefined
-  const keyType = prefixOf(key)
-  const type = (['offset', 'group'] as const).find((each) => layouts[each].keyDialect.version === keyType)
-  if (type === undefined) return undefined
-  const layout = layouts[type]
-  if (value !== null && prefixOf(value) !== layout.valueDialect.version)
-    throw new KafkaProtocolError(
-      'UNSUPPORTED_VERSION',
-      `unknown version ${prefixOf(value)} of a ${type} record`,
-    )
-  return {
-    type,
-    key: layout.key.decode(key.subarray(2), layout.keyDialect),
-    value: value && layout.value.decode(value.subarray(2), layout.valueDialect),
-  } as GroupRecord
-}
-
-function withPrefix(field: Field, value: unknown, dialect: Dialect): Buffer {
-  return Buffer.concat([int16.encode(dialect.version, dialect), field.encode(value, dialect)])
-}
-
-function prefixOf(encoded: Uint8Array): number {
-  return int16.decode(encoded, { version: 0, isFlexible: false })
-}
+export const { encode: encodeRecord, decode: decodeRecord }: RecordCodec<GroupRecord> =
+  recordCodec<GroupRecord>(layouts)

@@ -11,6 +11,7 @@ import { isZstd } from './zstd.ts'
 
 type Topic = KafkaRequest<typeof Fetch>['topics'][number]
 
+const readCommitted = 1
 const firstVersionWithStorageError = 6
 const firstVersionWithZstd = 10
 const firstVersionWithTopicIds = 13
@@ -32,6 +33,7 @@ export const fetch = serve(Fetch, async (request, call, services) => {
     maxBytes: Math.max(0, maxBytes),
     minBytes: Math.max(0, Math.min(request.minBytes, maxBytes)),
     maxWaitMs: topicIds.some(isFailure) ? 0 : Math.max(0, request.maxWaitMs),
+    upTo: request.isolationLevel === readCommitted ? 'last-stable-offset' : 'high-watermark',
     signal: memory.waitSignal(call.signal),
     onLease: (lease) => memory.keep(memory.budget.responses, lease),
   })
@@ -87,11 +89,17 @@ function responseOf(partitionIndex: number, result: Fetched | Failure, { version
     const isTooNew = result.error === 'KAFKA_STORAGE_ERROR' && version < firstVersionWithStorageError
     return failed(isTooNew ? KafkaCode.NOT_LEADER_OR_FOLLOWER : codeOf(result))
   }
-  const { batches, highWatermark, logStartOffset } = result
+  const { batches, highWatermark, lastStableOffset, logStartOffset, abortedTransactions = null } = result
   if (version < firstVersionWithZstd && batches.some(isZstd))
     return failed(KafkaCode.UNSUPPORTED_COMPRESSION_TYPE)
-  // Without transactions, every committed record is stable.
-  return { partitionIndex, highWatermark, lastStableOffset: highWatermark, logStartOffset, records: batches }
+  return {
+    partitionIndex,
+    highWatermark,
+    lastStableOffset,
+    logStartOffset,
+    abortedTransactions,
+    records: batches,
+  }
 }
 
 function sizeOf(results: readonly (Fetched | Failure)[]): number {

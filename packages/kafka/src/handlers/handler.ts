@@ -4,9 +4,11 @@ import type { Controller } from '@quorate/controller'
 import type { KafkaApi, KafkaRequest } from '@quorate/kafka-protocol/codec'
 import type { Store } from '@quorate/store'
 import type { ControllerLink } from '../cluster/controller-link.ts'
+import type { FeatureGate } from '../cluster/features.ts'
 import type { ProducerIds } from '../cluster/producer-ids.ts'
 import type { TopicCreator } from '../cluster/topic-creator.ts'
 import type { GroupCoordinator } from '../coordinator/group-coordinator.ts'
+import type { TransactionCoordinator } from '../coordinator/transaction-coordinator.ts'
 import type { Outcome } from '../listener/kafka-api.ts'
 import type { RequestMemory } from '../listener/request-memory.ts'
 import type { ClientAccess } from '../security/access.ts'
@@ -38,6 +40,8 @@ export interface Services {
   readonly broker: Broker
   readonly replicas: Replicas
   readonly groups: GroupCoordinator
+  readonly transactions: TransactionCoordinator
+  readonly features: FeatureGate
   readonly topicCreator: TopicCreator
   readonly producerIds: ProducerIds
   readonly quotas: ByteQuotas

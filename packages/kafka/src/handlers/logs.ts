@@ -7,11 +7,12 @@ import {
   ListOffsets,
   OffsetForLeaderEpoch,
 } from '@quorate/kafka-protocol/messages'
-import { offsetsTopic } from '../cluster/topic-creator.ts'
+import { isInternal } from '../cluster/internal-topics.ts'
 import { codeOf, type Failure, failure, isFailure } from '../failure.ts'
 import { serve, type Services } from './handler.ts'
 import { catchUpFor, topicIdFor } from './topic-lookup.ts'
 
+const readCommitted = 1
 const firstVersionWithOffsetNotAvailable = 5
 /** Asks for the end of tiered storage, which is always empty. */
 const lastTieredTimestamp = -5
@@ -35,6 +36,7 @@ export const listOffsets = serve(ListOffsets, async (request, call, services) =>
     request.topics.map(({ name }) => name),
     services,
   )
+  const upTo = request.isolationLevel === readCommitted ? 'last-stable-offset' : 'high-watermark'
   const seen = new Set<string>()
   const lookUp = async (topicId: string, wanted: (typeof request.topics)[number]['partitions'][number]) => {
     const { partitionIndex: partitionId, currentLeaderEpoch, timestamp } = wanted
@@ -43,7 +45,7 @@ export const listOffsets = serve(ListOffsets, async (request, call, services) =>
     if (seen.has(key)) return failure('INVALID_REQUEST', 'the partition is named more than once')
     seen.add(key)
     if (timestamp === lastTieredTimestamp) return {}
-    return services.replicas.listOffset({ topicId, partitionId, currentLeaderEpoch, timestamp })
+    return services.replicas.listOffset({ topicId, partitionId, currentLeaderEpoch, timestamp, upTo })
   }
   const topics = []
   for (const { name, partitions } of request.topics) {
@@ -89,7 +91,7 @@ export const deleteRecords = serve(DeleteRecords, async (request, call, services
       topicIdFor('delete', name, call, services),
       partitions,
       async (topicId, { partitionIndex: partitionId, offset }) =>
-        name === offsetsTopic
+        isInternal(name)
           ? failure('INVALID_TOPIC_EXCEPTION', `clients cannot delete records of ${name}`)
           : services.replicas.deleteRecords({ topicId, partitionId, offset, timeoutMs }),
     )

@@ -11,7 +11,7 @@ import { type KafkaRequest, zeroUuid } from '@quorate/kafka-protocol/codec'
 import { DescribeCluster, DescribeTopicPartitions, Metadata } from '@quorate/kafka-protocol/messages'
 import type { Image } from '@quorate/store'
 import { type BrokerAddress, brokersOn, liveBrokersOn } from '../cluster/end-points.ts'
-import { offsetsTopic } from '../cluster/topic-creator.ts'
+import { isInternal } from '../cluster/internal-topics.ts'
 import { codeOf, type Failure, failure, isFailure, statusOf } from '../failure.ts'
 import { type Call, serve, type Services } from './handler.ts'
 
@@ -64,7 +64,7 @@ export const metadata = serve(Metadata, async (request, call, services) => {
       'topic',
       topic.name,
     )
-    topics.push({ ...topic, isInternal: topic.name === offsetsTopic, partitions, topicAuthorizedOperations })
+    topics.push({ ...topic, isInternal: isInternal(topic.name), partitions, topicAuthorizedOperations })
     described += partitions.length
     if (described < partitionsPerTurn) continue
     described = 0
@@ -174,7 +174,7 @@ export const describeTopicPartitions = serve(DescribeTopicPartitions, async (req
       errorCode: KafkaCode.NONE,
     }))
     const topicAuthorizedOperations = call.access.operationMask(true, 'topic', name)
-    topics.push({ ...topic, isInternal: name === offsetsTopic, partitions, topicAuthorizedOperations })
+    topics.push({ ...topic, isInternal: isInternal(name), partitions, topicAuthorizedOperations })
     if (end < count) return { topics, nextCursor: { topicName: name, partitionIndex: end } }
     room -= partitions.length
   }

@@ -1,79 +1,44 @@
 import { KafkaCode } from '@quorate/kafka-protocol'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
-import { OffsetCommit, OffsetDelete, OffsetFetch } from '@quorate/kafka-protocol/messages'
+import { OffsetDelete, OffsetFetch } from '@quorate/kafka-protocol/messages'
 import { codeOf, type Failure, failure, isFailure } from '../failure.ts'
-import type { CommitRequest, PartitionOffset, TopicPartition } from '../groups/events.ts'
+import type { FetchedOffset, TopicPartition } from '../groups/events.ts'
 import { offsetKey } from '../groups/group.ts'
 import { type Call, serve, type Services } from './handler.ts'
 import { groupRepeats } from './repeats.ts'
-import { catchUpFor, topicIdFor } from './topic-lookup.ts'
+import { topicIdFor, withPartition } from './topic-lookup.ts'
 
-/** Kafka's default for `offset.metadata.max.bytes`. */
-const maxMetadataLength = 4_096
 const maxTopicNameLength = 249
 const firstVersionWithManyGroups = 8
 const firstVersionWithGroupError = 2
 
-const unknownPartition = failure('UNKNOWN_TOPIC_OR_PARTITION', 'the partition does not exist')
-const metadataTooLarge = failure('OFFSET_METADATA_TOO_LARGE', `the limit is ${maxMetadataLength} characters`)
+const unstable = failure('UNSTABLE_OFFSET_COMMIT', 'an open transaction has committed an offset')
 
-/** The topic's id if it has the partition. */
-function withPartition(topicId: string | Failure, partition: number, { store }: Services): string | Failure {
-  if (isFailure(topicId)) return topicId
-  return partition >= 0 && partition < store.image.partitions.rows.count(topicId) ? topicId : unknownPartition
-}
-
-export const offsetCommit = serve(OffsetCommit, async (request, call, services) => {
-  const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generationId, topics } = request
-  const denied = call.access.denial('read', 'group', groupId)
-  await catchUpFor(
-    topics.map(({ name }) => name),
-    services,
-  )
-  const accepted = new Map<string, CommitRequest['offsets'][number]>()
-  const rejections = topics.map(({ name: topic, partitions }) => {
-    const allowedId = denied ?? topicIdFor('read', topic, call, services)
-    return partitions.map(({ partitionIndex: partition, committedOffset: offset, ...rest }) => {
-      const topicId = withPartition(allowedId, partition, services)
-      const metadata = rest.committedMetadata ?? ''
-      if (isFailure(topicId)) return topicId
-      if (metadata.length > maxMetadataLength) return metadataTooLarge
-      const commit = { topic, topicId, partition, offset, metadata, leaderEpoch: rest.committedLeaderEpoch }
-      accepted.set(offsetKey(commit), commit)
-      return undefined
-    })
-  })
-  const commit = { groupId, memberId, groupInstanceId, generationId, offsets: [...accepted.values()] }
-  const result = accepted.size > 0 ? await services.groups.submit('commit', commit, call.release) : undefined
-  return {
-    topics: topics.map(({ name, partitions }, topic) => ({
-      name,
-      partitions: partitions.map(({ partitionIndex }, index) => ({
-        partitionIndex,
-        errorCode: codeOf(rejections[topic]![index] ?? result),
-      })),
-    })),
-  }
-})
-
-type WantedTopics = KafkaRequest<typeof OffsetFetch>['topics']
+type Wanted = Pick<KafkaRequest<typeof OffsetFetch>, 'groupId' | 'requireStable' | 'topics'>
 
 export const offsetFetch = serve(OffsetFetch, async (request, call, services) => {
-  if (call.version < firstVersionWithManyGroups)
-    return offsetsOf(request.groupId, request.topics, call, services)
-  const distinct = new Map(request.groups.map((group) => [group.groupId, group.topics]))
-  const groups = Array.from(distinct, ([groupId, topics]) => offsetsOf(groupId, topics, call, services))
+  if (call.version < firstVersionWithManyGroups) return offsetsOf(request, call, services)
+  const { requireStable } = request
+  const distinct = new Map(request.groups.map((group) => [group.groupId, group]))
+  const groups = Array.from(distinct.values(), (group) =>
+    offsetsOf({ ...group, requireStable }, call, services),
+  )
   return { groups: await Promise.all(groups) }
 })
 
 /** A partition without a commit has offset -1 and no error, even if its group or topic does not exist. */
-async function offsetsOf(groupId: string, wanted: WantedTopics, call: Call, { groups, store }: Services) {
+async function offsetsOf(
+  { groupId, topics: wanted, requireStable }: Wanted,
+  call: Call,
+  { groups, store }: Services,
+) {
   const { access, version } = call
   const partitions = wanted && distinctPartitions(wanted)
   const found =
     access.denial('describe', 'group', groupId) ??
     (await groups.submit('fetchOffsets', {
       groupId,
+      requireStable,
       ...(partitions && { partitions: partitions.filter(canExist) }),
     }))
   if (isFailure(found) && version >= firstVersionWithGroupError) return { groupId, errorCode: codeOf(found) }
@@ -94,7 +59,7 @@ async function offsetsOf(groupId: string, wanted: WantedTopics, call: Call, { gr
   return { groupId, topics }
 }
 
-function distinctPartitions(topics: NonNullable<WantedTopics>): TopicPartition[] {
+function distinctPartitions(topics: NonNullable<Wanted['topics']>): TopicPartition[] {
   return groupRepeats(
     topics,
     ({ name }) => name,
@@ -110,12 +75,10 @@ function canExist({ topic }: TopicPartition): boolean {
   return topic.length <= maxTopicNameLength
 }
 
-function entryOf(
-  { partition: partitionIndex }: TopicPartition,
-  result: PartitionOffset | Failure | undefined,
-) {
+function entryOf({ partition: partitionIndex }: TopicPartition, result: FetchedOffset | Failure | undefined) {
   if (result === undefined || isFailure(result))
     return { partitionIndex, committedOffset: -1, errorCode: codeOf(result) }
+  if (result.isPending) return { partitionIndex, committedOffset: -1, errorCode: codeOf(unstable) }
   const { offset: committedOffset, leaderEpoch: committedLeaderEpoch, metadata } = result
   return { partitionIndex, committedOffset, committedLeaderEpoch, metadata, errorCode: KafkaCode.NONE }
 }

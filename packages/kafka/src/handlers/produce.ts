@@ -2,14 +2,16 @@ import { afterOthers } from '@quorate/base'
 import type { Appended, AppendRequest, PartitionFailure } from '@quorate/broker'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
-import { InitProducerId, Produce } from '@quorate/kafka-protocol/messages'
+import { Produce } from '@quorate/kafka-protocol/messages'
 import { RpcError } from '@quorate/transport'
-import { offsetsTopic } from '../cluster/topic-creator.ts'
-import { codeOf, type Failure, failure, isFailure, statusOf } from '../failure.ts'
+import { isInternal } from '../cluster/internal-topics.ts'
+import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
+import type { VerifiedProducer } from '../machine/machine.ts'
 import { type Call, serve, type Services } from './handler.ts'
 import { groupRepeats } from './repeats.ts'
 import { throttle } from './throttle.ts'
 import { catchUpFor, topicIdFor } from './topic-lookup.ts'
+import { type Verified, verifyProduce } from './verify-produce.ts'
 import { isZstd } from './zstd.ts'
 
 type Request = KafkaRequest<typeof Produce>
@@ -17,11 +19,11 @@ type Result = Appended | (Failure & Pick<PartitionFailure, 'recordErrors'>)
 
 const firstVersionWithZstd = 7
 const firstVersionWithStorageError = 4
+const firstVersionWithAbortable = 11
 /** A request can have 100,000 batches. */
 const turnMs = 10
 /** The rejected records that one response names. */
 const maxRecordErrors = 1_000
-const noTransactions = failure('UNSUPPORTED_VERSION', 'transactions are not supported')
 
 export const produce = serve(Produce, async (request, call, services) => {
   const { topicData, acks } = request
@@ -31,7 +33,9 @@ export const produce = serve(Produce, async (request, call, services) => {
     topicData.map(({ name }) => name),
     services,
   )
-  const started = await startAppends(request, call, services)
+  const { transactionalId } = request
+  const verified = transactionalId ? await verifyProduce(transactionalId, request, call, services) : undefined
+  const started = await startAppends(request, verified, call, services)
   const bytes = sizeOf(request)
   traffic.bytesIn += bytes
   const throttleTimeMs = quotas.charge('producer_byte_rate', call, bytes)
@@ -59,7 +63,12 @@ interface StartedTopic {
  * Hands the batches to their partitions one at a time, pausing while the disk is behind or other connections need a turn. The
  * batches of a repeated partition are appended in order until one is rejected, and share one result.
  */
-async function startAppends(request: Request, call: Call, services: Services): Promise<StartedTopic[]> {
+async function startAppends(
+  request: Request,
+  verified: Failure | Verified | undefined,
+  call: Call,
+  services: Services,
+): Promise<StartedTopic[]> {
   const { replicas, clock, traffic } = services
   const started: StartedTopic[] = []
   let recordErrorsLeft = maxRecordErrors
@@ -93,7 +102,13 @@ async function startAppends(request: Request, call: Call, services: Services): P
         // Other producers wake up too, and may fill the buffer again.
         for (let drained = replicas.drained(); drained !== undefined; drained = replicas.drained())
           await drained
-        const { queued, result } = append({ name, topicId, partitionId, records }, request, call, services)
+        const producer = isFailure(verified) ? verified : verified?.get(records!)
+        const { queued, result } = append(
+          { name, topicId, partitionId, records, producer },
+          request,
+          call,
+          services,
+        )
         results.push(result.then(account))
         if (!(await queued)) break
       }
@@ -117,6 +132,8 @@ interface Batch {
   readonly topicId: string | Failure
   readonly partitionId: number
   readonly records: Uint8Array | null
+  /** Set for a batch of a transaction. */
+  readonly producer: Failure | VerifiedProducer | undefined
 }
 
 /** `queued` resolves with whether the batch was accepted, before it is written. */
@@ -134,19 +151,26 @@ function append(
 }
 
 function appendRequestOf(
-  { name, topicId, partitionId, records }: Batch,
-  { acks, timeoutMs, transactionalId }: Request,
+  { name, topicId, partitionId, records, producer }: Batch,
+  { acks, timeoutMs }: Request,
   { version }: Call,
 ): AppendRequest | Failure {
   if (isFailure(topicId)) return topicId
   if (acks !== 0 && acks !== 1 && acks !== -1)
     return failure('INVALID_REQUIRED_ACKS', `acks must be 0, 1 or -1, not ${acks}`)
-  if (transactionalId) return noTransactions
-  if (name === offsetsTopic) return failure('INVALID_TOPIC_EXCEPTION', `clients cannot write to ${name}`)
+  if (isFailure(producer)) return producer
+  if (isInternal(name)) return failure('INVALID_TOPIC_EXCEPTION', `clients cannot write to ${name}`)
   if (records === null) return failure('INVALID_RECORD', 'the request has no batch for this partition')
   if (version < firstVersionWithZstd && isZstd(records))
     return failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd requires Produce version ${firstVersionWithZstd}`)
-  return { topicId, partitionId, batch: records, acks, timeoutMs: Math.max(0, timeoutMs) }
+  return {
+    topicId,
+    partitionId,
+    batch: records,
+    acks,
+    timeoutMs: Math.max(0, timeoutMs),
+    ...(producer && { transaction: producer }),
+  }
 }
 
 function sizeOf({ topicData }: Request): number {
@@ -165,6 +189,8 @@ function responseOf(index: number, result: Result, { version }: Call) {
   const status = statusOf(result)
   if (result.error === 'KAFKA_STORAGE_ERROR' && version < firstVersionWithStorageError)
     status.errorCode = KafkaCode.NOT_LEADER_OR_FOLLOWER
+  if (result.error === 'INVALID_TXN_STATE' && version >= firstVersionWithAbortable)
+    status.errorCode = KafkaCode.TRANSACTION_ABORTABLE
   return { index, ...status, baseOffset: -1, recordErrors }
 }
 
@@ -178,18 +204,3 @@ function closeOnFailure(results: readonly Result[]): undefined {
     `a Produce request with acks=0 failed: ${failed.error}: ${errorMessage}`,
   )
 }
-
-export const initProducerId = serve(
-  InitProducerId,
-  async ({ transactionalId }, { access }, { producerIds }) => {
-    if (transactionalId !== null) return { errorCode: codeOf(noTransactions), producerEpoch: -1 }
-    const denied = access.allowsSomewhere('write', 'topic')
-      ? undefined
-      : access.denial('idempotentWrite', 'cluster')
-    if (denied !== undefined) return { errorCode: codeOf(denied), producerEpoch: -1 }
-    // The request's own id and epoch are ignored: a producer without a transactional id always gets a new id.
-    const producerId = await producerIds.take()
-    if (isFailure(producerId)) return { errorCode: KafkaCode.COORDINATOR_LOAD_IN_PROGRESS, producerEpoch: -1 }
-    return { producerId, producerEpoch: 0 }
-  },
-)

@@ -1,11 +1,8 @@
-import { topicNamed } from '@quorate/controller'
-import { type Failure, failure } from '../failure.ts'
+import { topicIdIn } from '../cluster/topic-ids.ts'
+import { type Failure, failure, isFailure } from '../failure.ts'
 import type { Call, Services } from './handler.ts'
 
-type Image = Services['store']['image']
-
-/** Every Produce request looks up its topics twice, and an index lookup costs as much as decoding the request. */
-const knownIds = new WeakMap<Image, Map<string, string>>()
+const unknownPartition = failure('UNKNOWN_TOPIC_OR_PARTITION', 'the partition does not exist')
 
 /** Returns the id of a topic if the client may perform `operation` on it. Authorization comes first, so it does not reveal existence. */
 export function topicIdFor(
@@ -30,12 +27,24 @@ export function catchUpFor(
   return names.every((name) => topicIdIn(image, name) !== undefined) ? undefined : controller.currentImage()
 }
 
-function topicIdIn(image: Image, name: string): string | undefined {
-  let ids = knownIds.get(image)
-  if (ids === undefined) knownIds.set(image, (ids = new Map<string, string>()))
-  const known = ids.get(name)
-  if (known !== undefined) return known
-  const topicId = topicNamed(image, name)?.topicId
-  if (topicId !== undefined) ids.set(name, topicId)
-  return topicId
+/** The topic's id if it has the partition. */
+export function withPartition(
+  topicId: string | Failure,
+  partition: number,
+  { store }: Services,
+): string | Failure {
+  if (isFailure(topicId)) return topicId
+  return partition >= 0 && partition < store.image.partitions.rows.count(topicId) ? topicId : unknownPartition
+}
+
+/** Creates an internal topic if it is missing. The failure is one that clients retry. */
+export async function ensureInternalTopic(
+  name: string,
+  call: Call,
+  services: Services,
+): Promise<Failure | undefined> {
+  await catchUpFor([name], services)
+  if (topicIdIn(services.store.image, name) !== undefined) return undefined
+  const failed = await services.topicCreator.create(name, call)
+  return failed && failure('COORDINATOR_NOT_AVAILABLE', failed.message)
 }

@@ -9,7 +9,7 @@ import {
 import { type KafkaRequest, zeroUuid } from '@quorate/kafka-protocol/codec'
 import { CreatePartitions, CreateTopics, DeleteTopics } from '@quorate/kafka-protocol/messages'
 import { warnOfIgnoredConfigs } from '../cluster/config-warnings.ts'
-import { offsetsTopic } from '../cluster/topic-creator.ts'
+import { isInternal } from '../cluster/internal-topics.ts'
 import { codeOf, type Failure, failure, isFailure, statusOf, throttleTimeOf } from '../failure.ts'
 import { type Call, serve, type Services } from './handler.ts'
 
@@ -91,8 +91,8 @@ export const createPartitions = serve(CreatePartitions, async ({ topics, validat
 })
 
 function fixedSize(name: string): Failure | undefined {
-  if (name !== offsetsTopic) return undefined
-  return failure('INVALID_REQUEST', `${name} cannot grow: groups would lose their committed offsets`)
+  if (!isInternal(name)) return undefined
+  return failure('INVALID_REQUEST', `${name} cannot grow: the coordinators would lose their state`)
 }
 
 interface Deletion {

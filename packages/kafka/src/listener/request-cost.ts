@@ -19,11 +19,14 @@ const listings: ReadonlySet<KafkaApi> = new Set<KafkaApi>([
   api.DescribeClientQuotas,
   api.DescribeGroups,
   api.DescribeLogDirs,
+  api.DescribeProducers,
   api.DescribeTopicPartitions,
+  api.DescribeTransactions,
   api.DescribeUserScramCredentials,
   api.ElectLeaders,
   api.ListGroups,
   api.ListPartitionReassignments,
+  api.ListTransactions,
 ])
 const listingBytes = 2 * 1024 * 1024
 

@@ -10,7 +10,7 @@ export interface KafkaAuthorization extends Pick<Authorization, 'audit' | 'isAll
 }
 
 type Operation = keyof typeof AclOperation
-type Resource = 'cluster' | 'group' | 'topic'
+type Resource = 'cluster' | 'group' | 'topic' | 'transactionalId'
 
 const clusterName = 'kafka-cluster'
 const notRequested = -0x8000_0000
@@ -19,6 +19,7 @@ const denials: Readonly<Record<Resource, KafkaCodeName>> = {
   cluster: 'CLUSTER_AUTHORIZATION_FAILED',
   group: 'GROUP_AUTHORIZATION_FAILED',
   topic: 'TOPIC_AUTHORIZATION_FAILED',
+  transactionalId: 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
 }
 
 const common: readonly Operation[] = ['describe', 'describeConfigs', 'alterConfigs']
@@ -26,6 +27,7 @@ const operations: Readonly<Record<Resource, readonly Operation[]>> = {
   cluster: [...common, 'create', 'alter', 'clusterAction', 'idempotentWrite'],
   group: [...common, 'read', 'delete'],
   topic: [...common, 'read', 'write', 'create', 'delete', 'alter'],
+  transactionalId: ['describe', 'write'],
 }
 
 /** The permissions of the client that sent one request. Without an authorization, everything is allowed. */

@@ -2,7 +2,8 @@ import { afterOthers, silentLogger, systemClock as clock } from '@quorate/base'
 import type { AppendRequest, Fetched, PartitionFailure } from '@quorate/broker'
 import { readBatchHeader, stampBatch } from '@quorate/kafka-protocol'
 import t, { type Test } from 'tap'
-import { type CoordinatorReplicas, GroupLog } from '../../src/coordinator/group-log.ts'
+import { CoordinatorLog, type CoordinatorReplicas } from '../../src/coordinator/coordinator-log.ts'
+import { groupKind } from '../../src/coordinator/group-coordinator.ts'
 import { Shard } from '../../src/coordinator/shard.ts'
 import { kafkaSettings } from '../../src/settings.ts'
 
@@ -39,15 +40,19 @@ class ManualPartition {
     await afterOthers()
   }
 
-  open(t: Test): Shard {
-    const log = new GroupLog(this.replicas, { topicId: 'id', partitionId: 0 }, clock)
-    const shard = new Shard(log, false, { settings: kafkaSettings.parse({}), clock, logger: silentLogger })
+  open(t: Test) {
+    const log = new CoordinatorLog(this.replicas, { topicId: 'id', partitionId: 0 }, clock)
+    const shard = new Shard(groupKind, log, false, {
+      settings: kafkaSettings.parse({}),
+      clock,
+      logger: silentLogger,
+    })
     t.teardown(() => shard.close())
     return shard
   }
 }
 
-async function loaded(shard: Shard) {
+async function loaded(shard: ReturnType<ManualPartition['open']>) {
   while (shard.active === undefined) await afterOthers()
   const groups = shard.active
   const entry = { topic: 't', topicId: 'A'.repeat(22), partition: 0, leaderEpoch: -1, metadata: '' }

@@ -9,7 +9,9 @@ import type {
   ResponseOf,
 } from '../../src/groups/events.ts'
 import { GroupMachine } from '../../src/groups/group-machine.ts'
-import { decodeRecord, type EncodedRecord, encodeRecord } from '../../src/groups/records.ts'
+import { decodeRecord, encodeRecord } from '../../src/groups/records.ts'
+import type { DriverEvent } from '../../src/machine/machine.ts'
+import type { EncodedRecord } from '../../src/machine/record-layout.ts'
 import { type KafkaSettings, kafkaSettings, type Settings } from '../../src/settings.ts'
 
 /** A request. `status` is `waiting` until the machine has responded, and then the name of the error code. */
@@ -36,7 +38,7 @@ export class Harness {
     this.#machine = new GroupMachine(this.#settings)
   }
 
-  feed(event: GroupEvent): void {
+  feed(event: DriverEvent | GroupEvent): void {
     const effects = this.#machine.step(event, { nowMs: this.nowMs, wallTimeMs: this.nowMs })
     this.log.push(...effects.records.map(encodeRecord))
     this.#wakeAtMs = Math.min(this.#wakeAtMs, effects.wakeAtMs)

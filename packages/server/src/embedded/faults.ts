@@ -4,12 +4,14 @@ import { z } from 'zod'
 
 /** The APIs whose errors can be limited to a topic. */
 export const topicApis = [
+  'AddPartitionsToTxn',
   'AlterConfigs',
   'CreatePartitions',
   'CreateTopics',
   'DeleteRecords',
   'DeleteTopics',
   'DescribeConfigs',
+  'DescribeProducers',
   'DescribeTopicPartitions',
   'Fetch',
   'IncrementalAlterConfigs',
@@ -20,10 +22,12 @@ export const topicApis = [
   'OffsetFetch',
   'OffsetForLeaderEpoch',
   'Produce',
+  'TxnOffsetCommit',
 ] as const
 
 /** Every other served API, apart from ApiVersions and those of SASL. */
 export const otherApis = [
+  'AddOffsetsToTxn',
   'AddRaftVoter',
   'AlterClientQuotas',
   'AlterPartitionReassignments',
@@ -37,8 +41,10 @@ export const otherApis = [
   'DescribeGroups',
   'DescribeLogDirs',
   'DescribeQuorum',
+  'DescribeTransactions',
   'DescribeUserScramCredentials',
   'ElectLeaders',
+  'EndTxn',
   'FindCoordinator',
   'Heartbeat',
   'InitProducerId',
@@ -46,10 +52,12 @@ export const otherApis = [
   'LeaveGroup',
   'ListGroups',
   'ListPartitionReassignments',
+  'ListTransactions',
   'RemoveRaftVoter',
   'SyncGroup',
   'UnregisterBroker',
   'UpdateFeatures',
+  'WriteTxnMarkers',
 ] as const
 
 /** The argument of `KafkaCluster.injectFault`. It needs `error`, `delayMs` or both. */

@@ -42,8 +42,8 @@ export interface StartKafkaOptions {
   /** Milliseconds after which a killed or isolated broker is fenced and its partitions get new leaders. @default 3_000 */
   readonly sessionTimeoutMs?: number
   /**
-   * Settings of the Kafka listeners. Four defaults differ from those of `quorate start`: `autoCreateTopics` is true,
-   * `groupInitialRebalanceDelayMs` is 0, `groupMinSessionTimeoutMs` is 100 and `offsetsTopicPartitions` is 8.
+   * Settings of the Kafka listeners. Five defaults differ from those of `quorate start`: `autoCreateTopics` is true,
+   * `groupInitialRebalanceDelayMs` is 0, `groupMinSessionTimeoutMs` is 100, and both internal topics have 8 partitions.
    */
   readonly settings?: KafkaSettings
   /** Intervals and limits of replication, retention and compaction. */
@@ -66,6 +66,7 @@ const testSettings: KafkaSettings = {
   groupInitialRebalanceDelayMs: 0,
   groupMinSessionTimeoutMs: 100,
   offsetsTopicPartitions: 8,
+  transactionsTopicPartitions: 8,
 }
 
 const schema = z

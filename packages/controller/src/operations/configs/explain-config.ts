@@ -81,7 +81,7 @@ const reasons: readonly (readonly [RegExp, string])[] = [
   ],
   [/^log\.cleaner\./, 'compaction has no such setting'],
   [/threads|fetchers/, 'brokers have no configurable thread pools'],
-  [/^transaction\./, 'transactions are not supported'],
+  [/^transaction\./, 'brokers always verify that a partition is in the transaction'],
 ]
 
 /**

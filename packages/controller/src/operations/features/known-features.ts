@@ -11,7 +11,7 @@ export interface KnownFeature {
 const metadataMin = 7
 const metadataMax = 27
 
-/** The supported features: those of Apache Kafka 4.1. */
+/** The supported features: those of Apache Kafka 4.1, and `coordinator.version`. */
 export const knownFeatures: ReadonlyMap<string, KnownFeature> = new Map([
   ['metadata.version', { min: metadataMin, max: metadataMax, since: {}, needs: {} }],
   // Voters can always be changed, which is Kafka's level 1. The level is not stored in the log.
@@ -20,6 +20,8 @@ export const knownFeatures: ReadonlyMap<string, KnownFeature> = new Map([
   ['group.version', { min: 0, max: 1, since: { 1: 22 }, needs: {} }],
   ['share.version', { min: 0, max: 1, since: {}, needs: {} }],
   ['transaction.version', { min: 0, max: 2, since: { 2: 24 }, needs: {} }],
+  // Brokers finalize it at the first transaction or KIP-848 group, which keeps brokers without that code from registering.
+  ['coordinator.version', { min: 0, max: 1, since: {}, needs: {} }],
 ])
 
 /** The feature levels that this version supports, in the form that brokers and controllers register with. */

@@ -70,6 +70,7 @@ function updateFault(
     return `the current level is ${current}, so this needs an upgrade`
   if (feature === 'metadata.version')
     return losesMetadata(current, next) ? 'metadata would be lost' : undefined
+  if (feature === 'coordinator.version' && next < current) return 'older brokers cannot read the logs'
   const needed = known.needs[next] ?? 0
   return proposed.get('metadata.version')! < needed ? `it needs metadata.version ${needed}` : undefined
 }

@@ -1,0 +1,119 @@
+import { type Clock, type Logger, sleep } from '@quorate/base'
+import type { Broker } from '@quorate/broker'
+import { type Controller, type Partition } from '@quorate/controller'
+import { KafkaCode, kafkaCodeName } from '@quorate/kafka-protocol'
+import type { Store } from '@quorate/store'
+import { topicIdIn } from '../cluster/topic-ids.ts'
+import { isFailure } from '../failure.ts'
+import type { Marker } from '../machine/machine.ts'
+import type { Decision, ResponseOf, TopicPartition, TransactionEvent } from '../transactions/events.ts'
+import type { TransactionRecord } from '../transactions/records.ts'
+import type { ActiveMachine } from './active-machine.ts'
+import type { Peers } from './peers.ts'
+
+export interface MarkerSenderOptions {
+  readonly broker: Pick<Broker, 'brokerEpoch' | 'id'>
+  readonly store: Pick<Store<Controller>, 'barrier' | 'image'>
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+type Active = ActiveMachine<TransactionEvent, TransactionRecord>
+
+const minRetryMs = 10
+const maxRetryMs = 500
+const warnAfterMs = 30_000
+
+/** Sends the markers of decided transactions to the leaders of their partitions, until all have them. */
+export class MarkerSender {
+  readonly #options: MarkerSenderOptions
+  readonly #peers: Peers
+  #sequence = 0
+
+  constructor(options: MarkerSenderOptions, peers: Peers) {
+    this.#options = options
+    this.#peers = peers
+  }
+
+  /** Completes the decisions of a machine until it stops. An unexpected error stops the machine, whose shard reports it. */
+  run(active: Active): void {
+    const stopping = new AbortController()
+    void active.stopped.then(() => stopping.abort())
+    this.#run(active, stopping.signal).catch((error: unknown) => active.stop(error))
+  }
+
+  async #run(active: Active, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const decisions = (await active.submit('decisions', {})) as ResponseOf<'decisions'>
+      if (isFailure(decisions)) await sleep(this.#options.clock, minRetryMs, signal)
+      else
+        for (const decision of decisions)
+          this.#deliver(decision, active.epoch, signal).then(
+            () => active.feed({ type: 'completed', transactionalId: decision.transactionalId }),
+            (error: unknown) => active.stop(error),
+          )
+    }
+  }
+
+  /** A broker that does not respond delays only the markers of its own partitions. */
+  async #deliver(decision: Decision, coordinatorEpoch: number, signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#options
+    const { transactionalId, partitions, ...outcome } = decision
+    const marker = { ...outcome, coordinatorEpoch }
+    const beganMs = clock.now()
+    const attempt = async (wanted: readonly TopicPartition[], retryMs: number): Promise<unknown> => {
+      const byLeader = Map.groupBy(wanted, (each) => this.#find(each)?.leader)
+      return Promise.all(
+        Array.from(byLeader, async ([leader, ofLeader]) => {
+          const codes = await (leader === undefined
+            ? this.#confirmDeleted(ofLeader, signal)
+            : this.#send(leader, ofLeader, marker))
+          // A partition with a higher producer epoch has ended this transaction already.
+          const isDone = (code: number | undefined): boolean =>
+            code === KafkaCode.NONE || code === KafkaCode.INVALID_PRODUCER_EPOCH
+          const failed = ofLeader.filter((_, index) => !isDone(codes[index]))
+          if (failed.length === 0) return
+          if (clock.now() - beganMs > warnAfterMs) {
+            const error = kafkaCodeName(codes.find((code) => !isDone(code)) ?? KafkaCode.BROKER_NOT_AVAILABLE)
+            logger.warn(
+              { transactionalId, ...failed[0], error },
+              'a transaction cannot end, because a partition does not accept its marker',
+            )
+          }
+          await sleep(clock, retryMs, signal)
+          retries.push(attempt(failed, Math.min(2 * retryMs, maxRetryMs)))
+        }),
+      )
+    }
+    // A list, because a chain of promises would grow for as long as a partition is offline.
+    const retries = [attempt(partitions, minRetryMs)]
+    while (retries.length > 0) await Promise.all(retries.splice(0))
+  }
+
+  async #send(leader: number, wanted: readonly TopicPartition[], marker: Marker): Promise<readonly number[]> {
+    const { id: brokerId, brokerEpoch = -1 } = this.#options.broker
+    if (leader < 0) return wanted.map(() => KafkaCode.LEADER_NOT_AVAILABLE)
+    const partitions = wanted.map((each) => {
+      const { topicId, partitionId, leaderEpoch: currentLeaderEpoch } = this.#find(each)!
+      return { topicId, partitionId, currentLeaderEpoch }
+    })
+    const request = { brokerId, brokerEpoch, sequence: this.#sequence++, ...marker, partitions }
+    return (await this.#peers.request(leader, 'markers', request))?.results ?? []
+  }
+
+  /** Only a current image proves that a partition is deleted. Skipping one that exists would leave its transaction open. */
+  async #confirmDeleted(wanted: readonly TopicPartition[], signal: AbortSignal): Promise<readonly number[]> {
+    const isCurrent = await this.#options.store.barrier({ signal }).then(
+      () => true,
+      () => false,
+    )
+    return wanted.map((each) =>
+      isCurrent && !this.#find(each) ? KafkaCode.NONE : KafkaCode.UNKNOWN_TOPIC_OR_PARTITION,
+    )
+  }
+
+  #find({ topic, partition }: TopicPartition): Partition | undefined {
+    const { image } = this.#options.store
+    return image.partitions.get([topicIdIn(image, topic) ?? '', partition])
+  }
+}
