@@ -203,6 +203,9 @@ importers:
       protobufjs:
         specifier: ^7.5.4
         version: 7.6.6
+      re2js:
+        specifier: ^2.10.0
+        version: 2.10.0
       snappy:
         specifier: ^7.4.4
         version: 7.4.4
