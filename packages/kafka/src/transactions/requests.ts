@@ -92,7 +92,6 @@ export function endVersion2(transaction: Transaction, request: EndRequest, step:
   }
   if (state !== 'Ongoing') transaction.startMs = step.wallTimeMs
   transaction.lastEpoch = producerEpoch
-  transaction.previousProducerId = -1
   transaction.decide(isCommit, 2, step)
   return transaction.successor
 }
@@ -128,7 +127,10 @@ function isRetry(
 ): boolean {
   return producerId === transaction.producerId
     ? producerEpoch === earlierEpoch && earlierEpoch >= 0
-    : producerId === transaction.previousProducerId && producerId >= 0 && producerEpoch === maxEpoch
+    : producerId === transaction.previousProducerId &&
+        producerId >= 0 &&
+        producerEpoch === maxEpoch &&
+        transaction.producerEpoch === 0
 }
 
 function rejection(transaction: Transaction, { producerId, producerEpoch }: Producer): Failure | undefined {

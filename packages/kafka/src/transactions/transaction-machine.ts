@@ -118,7 +118,7 @@ export class TransactionMachine implements Machine<TransactionEvent, Transaction
 
   #checkDeadlines(transaction: Transaction, held: Held[], step: Step): void {
     if (transaction.deadlineMs <= step.nowMs) {
-      transaction.lastEpoch = transaction.previousProducerId = -1
+      transaction.lastEpoch = -1
       transaction.decide(false, 2, step)
       this.#decisions.push(transaction.decision())
     }

@@ -14,7 +14,7 @@ export class Transaction {
   producerEpoch = -1
   /** The epoch from which the producer itself has moved on, or -1. A request with it is a retry. */
   lastEpoch = -1
-  /** The id whose epochs ran out, or -1. A request with it and {@link maxEpoch} is a retry. */
+  /** The id whose epochs ran out, or -1. During epoch 0, a request with it and {@link maxEpoch} is a retry. */
   previousProducerId = -1
   /** The id that the producer continues with once the markers are written, or -1. */
   nextProducerId = -1
