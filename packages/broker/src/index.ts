@@ -33,7 +33,7 @@ export type { BrokerOptions, EndPoint } from './options.ts'
 export type { LocalPartition, LocalPartitions, Partition } from './delta-applier/local-partitions.ts'
 export type { PartitionFailure, PartitionResult } from './partition/failure.ts'
 export type { ProducerStatus } from './partition/producer-entry.ts'
-export type { TransactionalAppend } from './partition/producer-states.ts'
+export type { TransactionalAppend, Verification } from './partition/producer-states.ts'
 export type { CoordinatorLink } from './replication/coordinator-link.ts'
 export type { ReplicationOptions } from './replication/options.ts'
 export type {

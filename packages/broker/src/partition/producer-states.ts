@@ -24,6 +24,14 @@ export interface TransactionalAppend {
   readonly checksSequence?: boolean
 }
 
+/** What a leader notes before it asks the coordinator about a transaction. */
+export interface Verification {
+  /** `undefined` if the producer has an open transaction in this epoch, which needs no verification. */
+  readonly token: object | undefined
+  /** Of the producer's last marker, or -1. A coordinator with a lower epoch is deposed, and its response is worthless. */
+  readonly coordinatorEpoch: number
+}
+
 type Sequenced = Pick<BatchHeader, 'baseSequence' | 'lastOffsetDelta' | 'producerEpoch' | 'producerId'>
 
 /** A producer has at most five batches in flight. Five more remain known after a truncation has removed those. */
@@ -44,7 +52,7 @@ export class ProducerStates {
   readonly #entries: Map<number, ProducerEntry>
   /** For unknown producers, the batch that was rejected once and is accepted when it is retried. */
   #challenged: Map<number, Pick<Sequenced, 'baseSequence' | 'producerEpoch'>> | undefined
-  /** A token proves that its producer has had no marker since it was created. */
+  /** A token proves that its producer has had no marker of version 1 since it was created. */
   #tokens: Map<number, { usedMs: number }> | undefined
 
   constructor(snapshot: ProducerSnapshot = noProducers) {
@@ -53,19 +61,22 @@ export class ProducerStates {
   }
 
   /** Implements `Replicas.verificationFor`. */
-  verification(
-    producerId: number,
-    producerEpoch: number,
-    wallTimeMs: number,
-  ): PartitionResult<{ readonly token: object | undefined }> {
+  verification(producerId: number, producerEpoch: number, wallTimeMs: number): PartitionResult<Verification> {
     const open = this.transactions.open.get(producerId)
-    const epoch = epochOf(this.#entries.get(producerId), open)
+    const entry = this.#entries.get(producerId)
+    const epoch = epochOf(entry, open)
     if (producerEpoch < epoch) return staleEpoch(producerId, producerEpoch, epoch)
-    if (open !== undefined && producerEpoch === epoch) return { token: undefined }
+    const coordinatorEpoch = entry?.markers.at(-1)?.coordinatorEpoch ?? -1
+    if (open !== undefined && producerEpoch === epoch) return { token: undefined, coordinatorEpoch }
     const token = (this.#tokens ??= new Map()).get(producerId) ?? { usedMs: wallTimeMs }
     token.usedMs = wallTimeMs
     setNewest(this.#tokens, producerId, token)
-    return { token }
+    return { token, coordinatorEpoch }
+  }
+
+  /** For a marker of version 1. One of version 2 fences its transaction by epoch, and must not stop the next one. */
+  invalidateToken(producerId: number): void {
+    this.#tokens?.delete(producerId)
   }
 
   /** Another leader may write a marker that this replica never sees, because a reset skips it. */
@@ -133,7 +144,6 @@ export class ProducerStates {
       const stored = { producerEpoch, coordinatorEpoch, offset: baseOffset, timestamp: maxTimestamp }
       markers = withNewest(markers, stored, markersPerProducer)
       this.transactions.end(producerId, baseOffset, isCommit)
-      this.#tokens?.delete(producerId)
     }
     this.#challenged?.delete(producerId)
     const updated = { producerId, updatedMs: wallTimeMs, batches, markers }

@@ -140,12 +140,14 @@ async function enqueueMarker(
   led: LedReplica,
   request: AppendRequest & MarkerRequest,
 ): Promise<Position | PartitionFailure> {
-  return (
+  const { producers } = led.replica.log
+  const rejection =
     leadershipLost(context, led) ??
     underMinIsr(led, 'NOT_ENOUGH_REPLICAS') ??
-    led.replica.log.producers.checkMarker(request, request.version) ??
-    place(led, { bytes: request.batch, header: readBatchHeader(request.batch) })
-  )
+    producers.checkMarker(request, request.version)
+  if (rejection !== undefined) return rejection
+  if (request.version === 1) producers.invalidateToken(request.producerId)
+  return place(led, { bytes: request.batch, header: readBatchHeader(request.batch) })
 }
 
 function place({ replica: { log }, leader }: LedReplica, { bytes, header }: ValidBatch): Position {

@@ -4,7 +4,7 @@ import type { MemoryLease } from '../memory/memory-pool.ts'
 import type { PartitionFailure, PartitionResult } from '../partition/failure.ts'
 import type { CoordinatorLink } from '../replication/coordinator-link.ts'
 import type { ProducerStatus } from '../partition/producer-entry.ts'
-import type { TransactionalAppend } from '../partition/producer-states.ts'
+import type { TransactionalAppend, Verification } from '../partition/producer-states.ts'
 
 /** Identifies a partition. */
 export interface PartitionId {
@@ -230,11 +230,10 @@ export interface Replicas {
   append(request: AppendRequest): Promise<PartitionResult<Appended>>
 
   /**
-   * Call it before asking the coordinator whether a transaction includes the partition, and pass the token to `append`. The token is
-   * `undefined` if the producer has an open transaction in this epoch, which needs no verification. A marker of the producer, a change
-   * of leadership and a failed write invalidate it, and it expires like an idle producer. Fails with INVALID_PRODUCER_EPOCH.
+   * Call it before asking the coordinator whether a transaction includes the partition, and pass the token to `append`. A version 1 marker
+   * of the producer, a change of leadership and a failed write invalidate it, and it expires like an idle producer. Fails with INVALID_PRODUCER_EPOCH.
    */
-  verificationFor(request: ProducerRequest): PartitionResult<{ readonly token: object | undefined }>
+  verificationFor(request: ProducerRequest): PartitionResult<Verification>
 
   /**
    * Appends a marker as `append` does with `acks: -1`, whatever the topic's limits for batches are. A repeated marker, and one without

@@ -27,7 +27,6 @@ const rejections: ReadonlySet<string | undefined> = new Set([
   'INVALID_PRODUCER_EPOCH',
   'INVALID_TXN_STATE',
   'MESSAGE_TOO_LARGE',
-  'POLICY_VIOLATION',
   'TRANSACTION_COORDINATOR_FENCED',
 ])
 

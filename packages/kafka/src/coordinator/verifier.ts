@@ -1,7 +1,7 @@
 import type { PartitionId, Replicas } from '@quorate/broker'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import { transactionsTopic } from '../cluster/internal-topics.ts'
-import { type Failure, failure, isFailure } from '../failure.ts'
+import { type Failure, failure } from '../failure.ts'
 import type { Producer, TransactionVersion, VerifiedProducer } from '../machine/machine.ts'
 import type { Peers } from './peers.ts'
 import { type CoordinatorOptions, partitionOfKey } from './shards.ts'
@@ -74,8 +74,8 @@ export class Verifier {
     const request = { transactionalId, ...producer, shouldAdd: version === 2, partitions: asked }
     const response = coordinator < 0 ? undefined : await this.#peers.request(coordinator, 'verify', request)
     let next = 0
-    return checks.map((check) => {
-      if (isFailure(check)) return check
+    return Array.from(checks, (check) => {
+      if (check.error !== undefined) return check
       const verified = { ...producer, version, token: check.token }
       if (check.token === undefined) return verified
       const code = response?.results[next++]

@@ -93,7 +93,7 @@ export const describeProducers = serve(DescribeProducers, async (request, call, 
           : await services.replicas.producers({ topicId, partitionId })
       const producers = 'producers' in found ? found.producers : []
       room -= producers.length
-      const activeProducers = producers.map((each) => ({
+      const activeProducers = Array.from(producers, (each) => ({
         ...each,
         currentTxnStartOffset: each.transactionStartOffset,
       }))

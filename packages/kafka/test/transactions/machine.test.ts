@@ -308,15 +308,8 @@ t.test('format 1 of a record has the layout of Apache Kafka', async (t) => {
   const coordinator = ongoing()
   coordinator.end('7/0', 'commit', 2)
   const { key, value } = coordinator.log.at(-1)!
-  t.equal(Buffer.from(key!).toString('hex'), '0000' + '00027478')
-  const fields = [
-    '0001',
-    '0000000000000007',
-    '0001',
-    '0000ea60',
-    '02',
-    '02' + '0274' + '030000000000000001' + '00',
-  ]
+  t.equal(Buffer.from(key!).toString('hex'), '000000027478')
+  const fields = ['0001', '0000000000000007', '0001', '0000ea60', '02', '020274', '03000000000000000100']
   const tags = ['02', '02020002', '64020000']
   t.equal(Buffer.from(value!).toString('hex'), [...fields, '0'.repeat(32), ...tags].join(''))
 })

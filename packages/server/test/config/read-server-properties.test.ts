@@ -31,7 +31,7 @@ t.test('a combined node is translated, and the ignored keys are named', async (t
       offsetsTopicReplicationFactor: 1,
     },
   })
-  t.strictSame(notices, ['f: these keys are ignored: num.network.threads, transaction.state.log.min.isr'])
+  t.strictSame(notices, ['f: these keys are ignored: num.network.threads'])
   t.strictSame(
     topicDefaults.map(({ name, value }) => `${name}=${value}`),
     ['num.partitions=4', 'log.retention.hours=72'],

@@ -62,10 +62,9 @@ t.test('an invalid batch gets an error code, and nothing is appended', async (t)
   t.same((await fetchValues(bystander, 't')).values, [])
 })
 
-t.test('a transactional producer is refused, with a logged reason', async (t) => {
-  const { coordinators } = await bystander.request(FindCoordinator, { keyType: 1, coordinatorKeys: ['tx'] })
+t.test('a share group has no coordinator', async (t) => {
+  const { coordinators } = await bystander.request(FindCoordinator, { keyType: 2, coordinatorKeys: ['s'] })
   t.same(errorsOf(coordinators), ['UNSUPPORTED_VERSION'])
-  t.match(reasons.at(-1), /remove transactional\.id/)
 })
 
 t.test('zstd is refused for versions that predate it', async (t) => {

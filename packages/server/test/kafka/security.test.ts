@@ -121,7 +121,14 @@ t.test('ACLs are enforced topic by topic', async (t) => {
 })
 
 t.test('every API denies a user without ACLs', async (t) => {
-  const open = new Set(['ApiVersions', 'SaslHandshake', 'SaslAuthenticate', 'DescribeCluster', 'ListGroups'])
+  const open = new Set([
+    'ApiVersions',
+    'SaslHandshake',
+    'SaslAuthenticate',
+    'DescribeCluster',
+    'ListGroups',
+    'ListTransactions',
+  ])
   const secretId = Array.from(kafka.store.image.topics).find(({ name }) => name === 'secret')!.topicId
   using guest = await logIn('guest', 'guest')
   const served = new Set<string>()
@@ -132,7 +139,7 @@ t.test('every API denies a user without ACLs', async (t) => {
     guest.write(frame)
     const { response } = decodeResponse(table, version, (await guest.read())!)
     // Old versions of DescribeLogDirs have no top-level error code; they list nothing.
-    if (!/"errorCode":(29|30|31)\b|"errorCode":0,"results":\[]/.test(JSON.stringify(response)))
+    if (!/[eE]rrorCode":(29|30|31|53)\b|"errorCode":0,"results":\[]/.test(JSON.stringify(response)))
       served.add(`${table.name} ${version}`)
   }
   t.same([...served], [])

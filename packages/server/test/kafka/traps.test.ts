@@ -24,7 +24,7 @@ await client.request(api.FindCoordinator, { coordinatorKeys: ['any'] })
 
 t.test('ApiVersions advertises Produce from version 0, and only what is served', async (t) => {
   const { apiKeys, finalizedFeatures } = await client.request(api.ApiVersions, {})
-  t.same(apiKeys[0], { apiKey: 0, minVersion: 0, maxVersion: 11 })
+  t.same(apiKeys[0], { apiKey: 0, minVersion: 0, maxVersion: 12 })
   t.same(
     apiKeys.map(({ apiKey }) => apiKey),
     Object.values(api)
@@ -33,7 +33,13 @@ t.test('ApiVersions advertises Produce from version 0, and only what is served',
   )
   t.same(
     finalizedFeatures.map(({ name }) => name),
-    ['metadata.version', 'kraft.version', 'eligible.leader.replicas.version'],
+    [
+      'metadata.version',
+      'kraft.version',
+      'eligible.leader.replicas.version',
+      'group.version',
+      'transaction.version',
+    ],
   )
 })
 
@@ -86,8 +92,6 @@ t.test('InitProducerId ignores the id and epoch that a new producer sends', asyn
   ]
   t.has(first, { errorCode: 0, producerEpoch: 0 })
   t.not(first.producerId, second.producerId)
-  const transactional = await client.request(api.InitProducerId, { transactionalId: 'tx' })
-  t.equal(transactional.errorCode, KafkaCode.UNSUPPORTED_VERSION)
 })
 
 t.test('a batch without a producer id is not deduplicated, whatever its epoch and sequence', async (t) => {

@@ -47,8 +47,8 @@ export async function fill(
   for (const table of tables.values()) {
     let target: Awaited<ReturnType<typeof startTarget>> | undefined
     for (const version of new Set(table.versions)) {
-      const sampleOf = (topicId: string) => {
-        const header = sampleFrames(topicId)
+      const sampleOf = (topicId: string, producerId?: number) => {
+        const header = sampleFrames(topicId, producerId)
           .map(decodeRequestHeader)
           .find((each) => each.apiKey === table.key && each.version === version)!
         return { header, request: decodeRequest(table, header) }
@@ -58,7 +58,7 @@ export async function fill(
         const name = `${table.name} v${version} ${filling}`
         if (!select.test(name)) continue
         target ??= await startTarget()
-        const { header, request } = sampleOf(target.topicId)
+        const { header, request } = sampleOf(target.topicId, target.producerId)
         const frame = encodeRequest(table, header, apply(request) as never)
         // This version lacks the field.
         if (frame.length < 1_000) continue

@@ -38,7 +38,7 @@ export async function fuzz({ seed, requests }: { seed: number; requests: number 
   const result: FuzzResult = { answered: 0, closed: 0, waiting: 0, problems: [] }
   await using target = await startTarget()
   const { address } = target
-  const samples = sampleFrames(target.topicId)
+  const samples = sampleFrames(target.topicId, target.producerId)
   const random = seededRandom(seed)
   const below = (limit: number) => Math.floor(random() * limit)
   let left = requests

@@ -13,7 +13,7 @@ function framesOf<Api extends KafkaApi>(table: Api, body: Encodable<Api['request
 }
 
 /** Valid requests for every API, so that a mutation reaches the handlers and not only the decoder. */
-export function sampleFrames(topicId: string): Buffer[] {
+export function sampleFrames(topicId: string, producerId = 0): Buffer[] {
   const bytes = Buffer.from('0000000000010004' + Buffer.from(topic).toString('hex') + 'ffffffff', 'hex')
   const record = { key: bytes, value: bytes, timestamp: Date.now(), headers: [{ key: 'h', value: bytes }] }
   const member = { groupId: 'g', generationId: 1, memberId: 'm', groupInstanceId: 'i' }
@@ -37,6 +37,8 @@ export function sampleFrames(topicId: string): Buffer[] {
   const partitions = <Fields>(fields: Fields) => [
     { name: topic, topic, topicId, partitions: [{ ...at, ...fields }] },
   ]
+  const producer = { transactionalId: 'fuzz', producerId, producerEpoch: 0 }
+  const inTransaction = encodeBatch([record], { ...producer, baseSequence: 0, isTransactional: true })
   return [
     ...compressions.map((compression, index) => {
       const records = encodeBatch([record, record], {
@@ -51,12 +53,45 @@ export function sampleFrames(topicId: string): Buffer[] {
         topicData: [{ name: topic, partitionData: [{ index: 0, records }] }],
       })
     }),
-    framesOf(api.Fetch, { maxBytes: 500, topics: partitions({ fetchOffset: 0, partitionMaxBytes: 500 }) }),
+    framesOf(api.Produce, {
+      ...producer,
+      acks: -1,
+      timeoutMs: 10,
+      topicData: [{ name: topic, partitionData: [{ index: 1, records: inTransaction }] }],
+    }),
+    framesOf(api.Fetch, {
+      isolationLevel: 1,
+      maxBytes: 500,
+      topics: partitions({ fetchOffset: 0, partitionMaxBytes: 500 }),
+    }),
     framesOf(api.ListOffsets, { topics: partitions({ timestamp: record.timestamp }) }),
     framesOf(api.OffsetForLeaderEpoch, { topics: partitions({ leaderEpoch: 0 }) }),
     framesOf(api.DeleteRecords, { topics: partitions({ offset: 0 }) }),
     framesOf(api.DescribeLogDirs, { topics: numbered }),
     framesOf(api.InitProducerId, { transactionalId: null }),
+    framesOf(api.InitProducerId, { transactionalId: 'other', transactionTimeoutMs: 100 }),
+    framesOf(api.AddPartitionsToTxn, {
+      v3AndBelowTransactionalId: producer.transactionalId,
+      v3AndBelowProducerId: producerId,
+      v3AndBelowTopics: [{ name: topic, partitions: [0, 1] }],
+    }),
+    framesOf(api.AddOffsetsToTxn, { ...producer, groupId: 'h' }),
+    framesOf(api.TxnOffsetCommit, {
+      ...producer,
+      groupId: 'h',
+      topics: partitions({ committedOffset: 1, committedMetadata: 'm' }),
+    }),
+    // Version 5 bumps the epoch, after which every sample of this producer would be fenced.
+    framesOf(api.EndTxn, { ...producer, committed: true }).slice(0, 5),
+    framesOf(api.EndTxn, { transactionalId: 'other', producerId: producerId + 1 }).slice(5),
+    framesOf(api.WriteTxnMarkers, { markers: [{ ...producer, topics: indexes }] }),
+    framesOf(api.DescribeProducers, { topics: indexes }),
+    framesOf(api.DescribeTransactions, { transactionalIds: ['fuzz', 'other'] }),
+    framesOf(api.ListTransactions, {
+      stateFilters: ['Ongoing'],
+      producerIdFilters: [producerId],
+      transactionalIdPattern: 'f(u|z)+',
+    }),
     framesOf(api.ApiVersions, { clientSoftwareName: 'fuzz' }),
     framesOf(api.SaslHandshake, { mechanism: 'PLAIN' }),
     framesOf(api.SaslAuthenticate, { authBytes: bytes }),

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { decodeRequestHeader, decodeResponse, type KafkaApi } from '@quorate/kafka-protocol/codec'
 import * as api from '@quorate/kafka-protocol/messages'
 import { ask, nextMessage, startChild, terminate } from '@quorate/testkit'
-import { batchOf, fetchValues, produce } from '../support/requests.ts'
+import { batchOf, fetchValues, produce, transactionalProducer } from '../support/requests.ts'
 import { wireClient } from '../support/wire-client.ts'
 
 export const tables = new Map(Object.values<KafkaApi>(api).map((table) => [table.key, table]))
@@ -23,6 +23,7 @@ export async function startTarget() {
   return {
     address,
     topicId,
+    producerId: await initTransactions(address),
     /** Stores and reads a record, and collects the errors that the broker has logged since the last check. */
     async check(): Promise<Report> {
       try {
@@ -44,6 +45,11 @@ export async function startTarget() {
       await rm(directory, { recursive: true })
     },
   }
+}
+
+async function initTransactions(address: string): Promise<number> {
+  using client = await wireClient(address)
+  return (await transactionalProducer(client, 'fuzz')).producerId
 }
 
 /** @throws Error unless `response` is a well-formed response to `frame` */

@@ -5,7 +5,8 @@ import {
   readRecords,
   splitBatches,
 } from '@quorate/kafka-protocol'
-import { Fetch, Produce } from '@quorate/kafka-protocol/messages'
+import { Fetch, FindCoordinator, InitProducerId, Produce } from '@quorate/kafka-protocol/messages'
+import { until } from '@quorate/testkit'
 import { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
 import type { KafkaCluster } from '../../../src/embedded/index.ts'
 import type { WireClient } from './wire-client.ts'
@@ -50,6 +51,27 @@ export async function fetchValues(
     readRecords(batch).map(({ value }) => String(value)),
   )
   return { error: kafkaCodeName(errorCode), values, throttleTimeMs }
+}
+
+/** Starts a session of a transactional id, on a cluster with one broker. */
+export async function transactionalProducer(
+  client: WireClient,
+  transactionalId: string,
+  transactionTimeoutMs = 60_000,
+) {
+  await until(async () => {
+    const { coordinators } = await client.request(FindCoordinator, {
+      keyType: 1,
+      coordinatorKeys: [transactionalId],
+    })
+    return coordinators[0]!.errorCode === 0
+  })
+  const { errorCode, producerId, producerEpoch } = await client.request(InitProducerId, {
+    transactionalId,
+    transactionTimeoutMs,
+  })
+  if (errorCode !== 0) throw new Error(`InitProducerId failed with ${kafkaCodeName(errorCode)}`)
+  return { transactionalId, producerId, producerEpoch }
 }
 
 /** The names of the error codes of a list of results. */
