@@ -68,7 +68,7 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
   controller: ['zod'],
   broker: ['@node-rs/crc32', 'fs-native-extensions', 'msgpackr', 'zod'],
   'kafka-protocol': ['@node-rs/crc32', 'lz4-napi', 'snappy'],
-  kafka: ['zod'],
+  kafka: ['re2js', 'zod'],
   console: ['zod'],
   sim: ['commander', 'zod'],
 }

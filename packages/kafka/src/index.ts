@@ -1,5 +1,5 @@
 /**
- * Serves Kafka's protocol on a broker: listeners, request handlers and the group coordinator.
+ * Serves Kafka's protocol on a broker: listeners, request handlers, and the coordinators of groups and transactions.
  *
  * @packageDocumentation
  */

@@ -33,7 +33,7 @@ export interface KafkaSettings {
   readonly maxGroupsPerPartition?: number
   /** Partitions of `__transaction_state`. Read only when that topic is created. @default 50 */
   readonly transactionsTopicPartitions?: number
-  /** Replicas of `__transaction_state`, as for `offsetsTopicReplicationFactor`. @default -1 */
+  /** Replicas of `__transaction_state`. @default -1: `offsetsTopicReplicationFactor` */
   readonly transactionsTopicReplicationFactor?: number
   /** `min.insync.replicas` of `__transaction_state`. @default -1: 2 if the topic has three or more replicas, otherwise 1 */
   readonly transactionsTopicMinIsr?: number

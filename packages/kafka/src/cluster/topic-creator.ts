@@ -63,36 +63,28 @@ export class TopicCreator {
 
   #internalTopic(name: string, image: ControllerImage) {
     const settings = this.#settings
-    const [numPartitions, replicas] =
-      name === offsetsTopic
-        ? [settings.offsetsTopicPartitions, settings.offsetsTopicReplicationFactor]
-        : [settings.transactionsTopicPartitions, settings.transactionsTopicReplicationFactor]
-    const replicationFactor = this.#replicationFactor(name, replicas, image)
-    const minIsr = String(
-      settings.transactionsTopicMinIsr === -1
-        ? replicationFactor < safeReplicas
-          ? 1
-          : 2
-        : settings.transactionsTopicMinIsr,
-    )
+    const { offsetsTopicReplicationFactor: shared, transactionsTopicReplicationFactor: own } = settings
+    const isOffsets = name === offsetsTopic
+    const replicationFactor = this.#replicationFactor(name, isOffsets || own === -1 ? shared : own, image)
+    const safeMinIsr = replicationFactor < safeReplicas ? 1 : 2
+    const configs = {
+      'cleanup.policy': 'compact',
+      'compression.type': 'producer',
+      // Room for the record of the largest group or transaction.
+      'max.message.bytes': 8_388_608,
+      'segment.bytes': 104_857_600,
+      // Losing the decision of a transaction would commit it in some partitions and abort it in others.
+      ...(!isOffsets && {
+        'min.insync.replicas':
+          settings.transactionsTopicMinIsr === -1 ? safeMinIsr : settings.transactionsTopicMinIsr,
+        'unclean.leader.election.enable': false,
+      }),
+    }
     return {
       name,
-      numPartitions,
+      numPartitions: isOffsets ? settings.offsetsTopicPartitions : settings.transactionsTopicPartitions,
       replicationFactor,
-      configs: [
-        { name: 'cleanup.policy', value: 'compact' },
-        { name: 'compression.type', value: 'producer' },
-        // Room for the record of the largest group or transaction.
-        { name: 'max.message.bytes', value: '8388608' },
-        { name: 'segment.bytes', value: '104857600' },
-        // Losing the decision of a transaction would commit it in some partitions and abort it in others.
-        ...(name === offsetsTopic
-          ? []
-          : [
-              { name: 'min.insync.replicas', value: minIsr },
-              { name: 'unclean.leader.election.enable', value: 'false' },
-            ]),
-      ],
+      configs: Object.entries(configs).map(([config, value]) => ({ name: config, value: String(value) })),
     }
   }
 }

@@ -16,7 +16,7 @@ import {
 const producer = { producerId: int64, producerEpoch: int16 }
 
 /** The requests between brokers. A result is the number of a Kafka error code. */
-export const peerMessages = {
+const peerMessages = {
   /** A partition leader asks whether partitions are in the open transaction, or with `shouldAdd` (KIP-890) adds them. */
   verify: {
     type: 0,

@@ -44,7 +44,7 @@ const transactionKind: MachineKind<TransactionEvent, TransactionRecord> = {
 }
 
 /** The failure for a transactional id that cannot exist. */
-export function invalidId({ length }: string): Failure | undefined {
+function invalidId({ length }: string): Failure | undefined {
   if (length > 0 && length <= maxIdLength) return undefined
   return failure('INVALID_REQUEST', `a transactional id must have 1 to ${maxIdLength} characters`)
 }

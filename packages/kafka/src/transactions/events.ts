@@ -67,7 +67,7 @@ export type RequestOf<Type extends RequestType> = Exchanges[Type][0]
 export type ResponseOf<Type extends RequestType> = Exchanges[Type][1] | Failure
 
 /** A request that expects a response. */
-export type RequestEvent = {
+type RequestEvent = {
   [Type in RequestType]: { readonly type: Type; readonly ticket: Ticket; readonly request: RequestOf<Type> }
 }[RequestType]
 

@@ -108,12 +108,11 @@ t.test('a batch outside a transaction is refused, so it cannot hang', async (t) 
 t.test(
   'under KIP-890, a batch adds its partition, also while the previous markers are written',
   async (t) => {
-    let producer = await transactionalProducer(client, 'kip890')
-    const first = producer
+    const producer = await transactionalProducer(client, 'kip890')
+    const first = { ...producer }
     for (let count = 0; count < 20; count++) {
       t.equal(await send(producer, 'kip890', 0, 12), 'NONE')
-      const { producerEpoch } = await end(producer, count % 10 > 0, 5)
-      producer = { ...producer, producerEpoch }
+      producer.producerEpoch = (await end(producer, count % 10 > 0, 5)).producerEpoch
     }
     t.equal(await send(first, 'kip890', 1, 12), 'INVALID_PRODUCER_EPOCH')
     await ended(producer)
