@@ -115,6 +115,8 @@ export interface RecordsPage {
 
 export interface GroupRow {
   readonly groupId: string
+  /** The group's protocol: `consumer` is that of KIP-848. */
+  readonly type: 'classic' | 'consumer'
   readonly state: string
   readonly coordinator: number
   readonly memberCount: number

@@ -27,8 +27,18 @@ export interface KafkaSettings {
   readonly groupMinSessionTimeoutMs?: number
   /** Longest session timeout that a member may request, in milliseconds. @default 1_800_000 */
   readonly groupMaxSessionTimeoutMs?: number
-  /** Members of one group. @default 10_000 */
+  /** Members of one classic group. @default 10_000 */
   readonly groupMaxSize?: number
+  /** The protocols that groups may use. `consumer` is that of KIP-848, and `classic` is required. @default ['classic', 'consumer'] */
+  readonly groupProtocols?: readonly ('classic' | 'consumer')[]
+  /** Milliseconds without a heartbeat after which a member of a KIP-848 group is removed. @default 45_000 */
+  readonly groupConsumerSessionTimeoutMs?: number
+  /** Milliseconds between the heartbeats of a member of a KIP-848 group. @default 5_000 */
+  readonly groupConsumerHeartbeatIntervalMs?: number
+  /** Members of one KIP-848 group. @default 10_000 */
+  readonly groupConsumerMaxSize?: number
+  /** The assignors that members of KIP-848 groups may ask for. The first is the default. @default ['uniform', 'range'] */
+  readonly groupConsumerAssignors?: readonly ('range' | 'uniform')[]
   /** Groups in one partition of `__consumer_offsets`. A request that would create another gets POLICY_VIOLATION. @default 10_000 */
   readonly maxGroupsPerPartition?: number
   /** Partitions of `__transaction_state`. Read only when that topic is created. @default 50 */
@@ -71,6 +81,19 @@ export const kafkaSettings = z
     groupMinSessionTimeoutMs: milliseconds.default(6_000),
     groupMaxSessionTimeoutMs: milliseconds.default(1_800_000),
     groupMaxSize: z.int().min(1).default(10_000),
+    groupProtocols: z
+      .array(z.enum(['classic', 'consumer']))
+      .refine((protocols) => protocols.includes('classic'), 'must include classic')
+      .readonly()
+      .default(['classic', 'consumer']),
+    groupConsumerSessionTimeoutMs: milliseconds.min(1).default(45_000),
+    groupConsumerHeartbeatIntervalMs: milliseconds.min(1).default(5_000),
+    groupConsumerMaxSize: z.int().min(1).default(10_000),
+    groupConsumerAssignors: z
+      .array(z.enum(['range', 'uniform']))
+      .min(1)
+      .readonly()
+      .default(['uniform', 'range']),
     maxGroupsPerPartition: z.int().min(1).default(10_000),
     transactionsTopicPartitions: z.int().min(1).max(1_000).default(50),
     transactionsTopicReplicationFactor: replicas,
@@ -90,4 +113,8 @@ export const kafkaSettings = z
   .refine((settings) => settings.groupMinSessionTimeoutMs <= settings.groupMaxSessionTimeoutMs, {
     error: 'must not exceed groupMaxSessionTimeoutMs',
     path: ['groupMinSessionTimeoutMs'],
+  })
+  .refine((settings) => settings.groupConsumerHeartbeatIntervalMs < settings.groupConsumerSessionTimeoutMs, {
+    error: 'must be less than the session timeout of KIP-848 groups',
+    path: ['groupConsumerHeartbeatIntervalMs'],
   })

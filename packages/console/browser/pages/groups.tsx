@@ -34,6 +34,7 @@ export function Groups({ query, data }: PageProps<'groups'>) {
                   </Badge>
                 ),
               ],
+              ['Type', ({ type }) => type],
               [
                 'Topics',
                 ({ topics }) => topics.slice(0, 5).join(', ') + (topics.length > 5 ? ', …' : ''),
@@ -69,6 +70,7 @@ export function Group({ query, data }: PageProps<'group'>) {
             items={[
               ['Lag', number(data.lag)],
               ['State', data.state],
+              ['Type', data.type],
               ['Members', number(data.memberCount)],
               ['Coordinator', `Broker ${data.coordinator}`],
             ]}

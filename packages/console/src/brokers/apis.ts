@@ -12,16 +12,20 @@ const preview = z
   .object({ text: z.string(), isHex: z.boolean(), bytes: count, isCut: z.boolean() })
   .nullable()
 
+/** @param responses - one for each version */
 function api<Request, Response>(
   key: number,
   name: string,
   request: z.ZodType<Request>,
-  response: z.ZodType<Response>,
+  ...responses: readonly z.ZodType<Response>[]
 ): Api<Addressed<Request>, Response> {
   return defineApi({
     key,
     name,
-    versions: [{ request: z.object({ clusterId: z.string(), body: request }), response }],
+    versions: responses.map((response) => ({
+      request: z.object({ clusterId: z.string(), body: request }),
+      response,
+    })),
   })
 }
 
@@ -79,14 +83,17 @@ const describedGroup = z.object({
   /** The group has more partitions than were requested. */
   isPartial: z.boolean(),
 })
-export type DescribedGroup = z.output<typeof describedGroup>
+/** Brokers that know only version 0 have only classic groups. */
+const typedGroup = describedGroup.extend({ type: z.enum(['classic', 'consumer']).optional() })
+export type DescribedGroup = z.output<typeof typedGroup>
 
-/** Those of the groups that the broker coordinates. */
-export const describeGroupsApi = api(
+/** Those of the groups that the broker coordinates. Version 1 adds `type`. */
+export const describeGroupsApi = api<{ groupIds: string[]; maxPartitions: number }, DescribedGroup[]>(
   1_043,
   'ConsoleDescribeGroups',
   z.object({ groupIds: z.array(groupId).max(100), maxPartitions: count.max(maxPartitionsInRequest) }),
   z.array(describedGroup),
+  z.array(typedGroup),
 )
 
 /** The permissions that `consoleHandlers` require, by API key: `clusterAction` on the cluster. */

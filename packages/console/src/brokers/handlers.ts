@@ -14,6 +14,8 @@ import { newestRecords } from './newest-records.ts'
 
 /** A group on its coordinator. */
 interface Group {
+  /** @default 'classic' */
+  readonly type?: 'classic' | 'consumer'
   readonly state: string
   readonly members: readonly {
     readonly memberId: string
@@ -113,6 +115,7 @@ function describe(
       for (const partition of partitions.slice(0, maxPartitions)) set(topicId, partition, { member })
     }
   return {
+    type: group.type ?? 'classic',
     state: group.state,
     memberCount: group.members.length,
     members: members.map(({ memberId, clientId, host }) => ({

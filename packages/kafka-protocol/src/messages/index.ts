@@ -2,6 +2,7 @@
 export * from './acls.ts'
 export * from './configs.ts'
 export * from './connection.ts'
+export * from './consumer-groups.ts'
 export * from './fetch.ts'
 export * from './groups.ts'
 export * from './logs.ts'

@@ -1,4 +1,4 @@
-import type { Controller, DescribedConfig } from '@quorate/controller'
+import { ConfigSource, type Controller, type DescribedConfig } from '@quorate/controller'
 import type { Image } from '@quorate/store'
 import type { Settings } from '../settings.ts'
 import { listenerNameOf } from './end-points.ts'
@@ -44,7 +44,11 @@ export function staticConfigs(
       unlessDefault(settings.offsetsTopicReplicationFactor),
     ),
     config('offsets.retention.minutes', 'INT', Math.ceil(settings.offsetsRetentionMs / 60_000)),
-    config('group.coordinator.rebalance.protocols', 'LIST', 'classic'),
+    config('group.coordinator.rebalance.protocols', 'LIST', settings.groupProtocols.join()),
+    config('group.consumer.assignors', 'LIST', settings.groupConsumerAssignors.join()),
+    config('group.consumer.heartbeat.interval.ms', 'INT', settings.groupConsumerHeartbeatIntervalMs),
+    config('group.consumer.max.size', 'INT', settings.groupConsumerMaxSize),
+    config('group.consumer.session.timeout.ms', 'INT', settings.groupConsumerSessionTimeoutMs),
     config('group.initial.rebalance.delay.ms', 'INT', settings.groupInitialRebalanceDelayMs),
     config('group.min.session.timeout.ms', 'INT', settings.groupMinSessionTimeoutMs),
     config('group.max.session.timeout.ms', 'INT', settings.groupMaxSessionTimeoutMs),
@@ -67,6 +71,19 @@ export function staticConfigs(
       ] as const
     ).flatMap(([name, type, value]) => (value === undefined ? [] : [config(name, type, value)])),
   ]
+}
+
+/** Replaces the built-in default of a group config with this broker's setting, which is what applies. */
+export function withGroupDefault(described: DescribedConfig, settings: Settings): DescribedConfig {
+  const setting = {
+    'consumer.heartbeat.interval.ms': settings.groupConsumerHeartbeatIntervalMs,
+    'consumer.session.timeout.ms': settings.groupConsumerSessionTimeoutMs,
+  }[described.name]
+  if (typeof setting !== 'number') return described
+  const synonyms = described.synonyms.map((synonym) =>
+    synonym.source === ConfigSource.default ? { ...synonym, value: String(setting) } : synonym,
+  )
+  return { ...described, value: synonyms[0]!.value, synonyms }
 }
 
 function config(

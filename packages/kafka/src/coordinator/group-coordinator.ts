@@ -1,5 +1,9 @@
 import type { LeaderRequest } from '@quorate/broker'
+import type { Controller } from '@quorate/controller'
+import type { Store } from '@quorate/store'
+import { StoreView } from '../cluster/cluster-view.ts'
 import { offsetsTopic } from '../cluster/internal-topics.ts'
+import type { MatchResult } from '../consumer-groups/heartbeat-request.ts'
 import { type Failure, failure, isFailure } from '../failure.ts'
 import type { GroupEvent, ListedGroup, RequestOf, RequestType, ResponseOf } from '../groups/events.ts'
 import { GroupMachine } from '../groups/group-machine.ts'
@@ -7,6 +11,7 @@ import { decodeRecord, encodeRecord, type GroupRecord } from '../groups/records.
 import type { MachineKind, Marker } from '../machine/machine.ts'
 import { notCoordinator } from './active-machine.ts'
 import { type CoordinatorOptions, Shards } from './shards.ts'
+import { TopicMatcher } from './topic-matcher.ts'
 
 const maxGroupIdLength = 4_096
 
@@ -24,11 +29,18 @@ export const groupKind: MachineKind<GroupEvent, GroupRecord> = {
 /** Coordinates the groups in the partitions of `__consumer_offsets` that this broker leads. */
 export class GroupCoordinator {
   readonly #shards: Shards<GroupEvent, GroupRecord>
+  readonly #store: Pick<Store<Controller>, 'image'>
+  readonly #cluster: StoreView
+  readonly #matcher: TopicMatcher
 
-  constructor(options: CoordinatorOptions) {
-    const { settings, store } = options
+  constructor(options: CoordinatorOptions & { readonly store: Pick<Store<Controller>, 'image' | 'offset'> }) {
+    const { settings, store, clock } = options
+    this.#store = store
+    this.#cluster = new StoreView(store)
+    this.#matcher = new TopicMatcher(clock)
+    const kind = { ...groupKind, create: () => new GroupMachine(settings, this.#cluster) }
     const topicExists = (topicId: string): boolean => store.image.topics.get(topicId) !== undefined
-    this.#shards = new Shards(groupKind, options, {
+    this.#shards = new Shards(kind, options, {
       retentionMs: settings.offsetsRetentionMs,
       event: { type: 'expire', topicExists },
     })
@@ -49,6 +61,22 @@ export class GroupCoordinator {
     const response = groups.submit(type, request)
     onAccepted?.()
     return response as Promise<ResponseOf<Type>>
+  }
+
+  /** Finds the visible topics that a subscription's regular expression matches. */
+  async matchTopics(
+    regex: string,
+    isVisible: (name: string) => boolean,
+    signal: AbortSignal,
+  ): Promise<Failure | MatchResult> {
+    const { version } = this.#cluster
+    const topicNames = await this.#matcher.match(regex, this.#store.image.topics, isVisible, signal)
+    return isFailure(topicNames) ? topicNames : { regex, topicNames, version }
+  }
+
+  /** The name of a topic, unless it has been deleted. */
+  topicName(topicId: string): string | undefined {
+    return this.#store.image.topics.get(topicId)?.name
   }
 
   /** Writes a marker and applies it to the pending offsets. Its place among the partition's writes is fixed when this call returns. */

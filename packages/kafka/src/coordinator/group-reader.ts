@@ -12,6 +12,8 @@ export interface AssignedTopic {
 
 /** A group with its members and committed offsets. */
 export interface GroupDescription {
+  /** The group's protocol: `consumer` is that of KIP-848. */
+  readonly type: 'classic' | 'consumer'
   readonly state: string
   readonly members: readonly {
     readonly memberId: string
@@ -57,20 +59,49 @@ export function groupReader(coordinator: GroupCoordinator): GroupReader {
   return {
     list: async () => unwrap(await coordinator.list()).map(({ groupId }) => groupId),
     async describe(groupId) {
-      const found = await coordinator.submit('describe', { groupId })
-      if (isFailure(found) && absent.has(found.error)) return undefined
-      const { groupState = '', protocolType, members = [] } = unwrap(found)
-      return {
-        state: groupState,
-        members: members.map(({ memberId = '', clientId = '', clientHost = '', memberAssignment }) => ({
-          memberId,
-          clientId,
-          host: clientHost,
-          assignment: protocolType === 'consumer' && memberAssignment ? assignedTopics(memberAssignment) : [],
-        })),
-        offsets: unwrap(await coordinator.submit('fetchOffsets', { groupId })),
-      }
+      const found = (await classicGroup(coordinator, groupId)) ?? (await consumerGroup(coordinator, groupId))
+      return found && { ...found, offsets: unwrap(await coordinator.submit('fetchOffsets', { groupId })) }
     },
+  }
+}
+
+type Membership = Omit<GroupDescription, 'offsets'>
+
+async function classicGroup(coordinator: GroupCoordinator, groupId: string): Promise<Membership | undefined> {
+  const found = await coordinator.submit('describe', { groupId })
+  if (isFailure(found) && absent.has(found.error)) return undefined
+  const { groupState = '', protocolType, members = [] } = unwrap(found)
+  return {
+    type: 'classic',
+    state: groupState,
+    members: members.map(({ memberId = '', clientId = '', clientHost = '', memberAssignment }) => ({
+      memberId,
+      clientId,
+      host: clientHost,
+      assignment: protocolType === 'consumer' && memberAssignment ? assignedTopics(memberAssignment) : [],
+    })),
+  }
+}
+
+async function consumerGroup(
+  coordinator: GroupCoordinator,
+  groupId: string,
+): Promise<Membership | undefined> {
+  const found = await coordinator.submit('describeConsumers', { groupId })
+  if (isFailure(found) && absent.has(found.error)) return undefined
+  const { groupState, members } = unwrap(found)
+  return {
+    type: 'consumer',
+    state: groupState,
+    members: members.map(({ memberId, clientId, clientHost, assigned }) => ({
+      memberId,
+      clientId,
+      host: clientHost,
+      assignment: assigned.flatMap(({ topicId, partitions }) => {
+        const topic = coordinator.topicName(topicId)
+        return topic === undefined ? [] : [{ topic, partitions }]
+      }),
+    })),
   }
 }
 

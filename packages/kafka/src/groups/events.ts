@@ -1,5 +1,9 @@
 import type { KafkaRequest, KafkaResponse } from '@quorate/kafka-protocol/codec'
 import type { DescribeGroups, Heartbeat, JoinGroup, SyncGroup } from '@quorate/kafka-protocol/messages'
+import type { ConsumerGroupState } from '../consumer-groups/consumer-group.ts'
+import type { ConsumerGroupDescription } from '../consumer-groups/describe.ts'
+import type { HeartbeatRequest } from '../consumer-groups/heartbeat-request.ts'
+import type { HeartbeatResponse } from '../consumer-groups/heartbeat.ts'
 import type { Failure } from '../failure.ts'
 import type { Marker, Ticket, VerifiedProducer } from '../machine/machine.ts'
 import type { CommittedOffset } from './records.ts'
@@ -30,9 +34,11 @@ export type FetchedOffset = PartitionOffset & { readonly isPending?: true }
 
 export interface CommitRequest extends MemberIdentity {
   readonly groupId: string
-  /** Negative for a client that is not a member. */
+  /** The member epoch in a KIP-848 group. Negative for a client that is not a member. */
   readonly generationId: number
   readonly offsets: readonly Omit<PartitionOffset, 'commitTimestamp'>[]
+  /** Of an OffsetCommit request. */
+  readonly version?: number
   /** Set if the offsets belong to a transaction. They are pending until its marker. */
   readonly producer?: VerifiedProducer
 }
@@ -42,7 +48,8 @@ export type GroupState = 'CompletingRebalance' | 'Empty' | 'PreparingRebalance' 
 export interface ListedGroup {
   readonly groupId: string
   readonly protocolType: string
-  readonly groupState: GroupState
+  readonly groupState: ConsumerGroupState | GroupState
+  readonly groupType: 'classic' | 'consumer'
 }
 
 interface OfGroup {
@@ -54,15 +61,22 @@ interface Exchanges {
   join: [JoinRequest, KafkaResponse<typeof JoinGroup>]
   sync: [KafkaRequest<typeof SyncGroup>, KafkaResponse<typeof SyncGroup>]
   heartbeat: [KafkaRequest<typeof Heartbeat>, undefined]
+  consumerHeartbeat: [HeartbeatRequest, HeartbeatResponse]
   leave: [OfGroup & { readonly members: readonly MemberIdentity[] }, (Failure | undefined)[]]
   commit: [CommitRequest, undefined]
   /** Without `partitions`, all offsets of the group. */
   fetchOffsets: [
-    OfGroup & { readonly partitions?: readonly TopicPartition[]; readonly requireStable?: boolean },
+    OfGroup & {
+      readonly partitions?: readonly TopicPartition[]
+      readonly requireStable?: boolean
+      /** Checked in a KIP-848 group. */
+      readonly member?: { readonly memberId: string; readonly memberEpoch: number }
+    },
     FetchedOffset[],
   ]
   deleteOffsets: [OfGroup & { readonly partitions: readonly TopicPartition[] }, (Failure | undefined)[]]
   describe: [OfGroup, NonNullable<KafkaResponse<typeof DescribeGroups>['groups']>[number]]
+  describeConsumers: [OfGroup, ConsumerGroupDescription]
   delete: [OfGroup, undefined]
   list: [object, ListedGroup[]]
   marker: [Marker, undefined]

@@ -1,4 +1,5 @@
 import { array, int16, string, struct } from '@quorate/kafka-protocol/codec'
+import type { ConsumerGroup } from '../consumer-groups/consumer-group.ts'
 import type { GroupState, PartitionOffset, TopicPartition } from './events.ts'
 import { type Member, Members } from './members.ts'
 import { PendingOffsets } from './pending-offsets.ts'
@@ -12,12 +13,14 @@ export const noBytes = new Uint8Array(0)
 /** The start of the subscription of protocol type `consumer`, which all its versions share. */
 const subscription = struct({ version: int16, topics: array(string) })
 
-/** The state of one group. The transitions are in rebalance.ts. */
+/** The offsets of one group, and its state in the classic protocol. The transitions are in rebalance.ts. */
 export class Group {
   readonly id: string
   /** Committed offsets, by {@link offsetKey}. */
   readonly offsets = new Map<string, PartitionOffset>()
   readonly pendingOffsets = new PendingOffsets()
+  /** Set while the group uses the protocol of KIP-848. The classic state is then empty. */
+  consumers: ConsumerGroup | undefined
   members = new Members()
   state: GroupState = 'Empty'
   /** Wall-clock time of the last change of state; -1 if there was none. */
@@ -34,6 +37,10 @@ export class Group {
 
   constructor(id: string) {
     this.id = id
+  }
+
+  get isEmpty(): boolean {
+    return (this.consumers?.members.size ?? 0) === 0 && this.state === 'Empty'
   }
 
   get hasOffsets(): boolean {
@@ -62,6 +69,7 @@ export class Group {
 
   /** The topics that the members consume, or `undefined` if their subscriptions cannot be read. */
   subscribedTopics(): ReadonlySet<string> | undefined {
+    if (this.consumers !== undefined) return this.consumers.subscribedNames()
     if (this.members.size > 0 && this.protocolType !== 'consumer') return undefined
     const dialect = { version: 0, isFlexible: false }
     const protocols = this.members.all().flatMap((member) => member.protocols)

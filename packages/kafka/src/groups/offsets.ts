@@ -1,3 +1,4 @@
+import { epochRejection } from '../consumer-groups/membership.ts'
 import { type Failure, failure, isFailure } from '../failure.ts'
 import type { Ticket } from '../machine/machine.ts'
 import type { CommitRequest, FetchedOffset, RequestOf, ResponseOf, TopicPartition } from './events.ts'
@@ -5,6 +6,8 @@ import { type Group, offsetKey } from './group.ts'
 import { currentMember } from './membership.ts'
 import { rebalancing } from './rebalance.ts'
 import type { Step } from './step.ts'
+
+const firstVersionWithMemberEpoch = 9
 
 export const nonEmptyGroup = failure('NON_EMPTY_GROUP', 'the group has members')
 
@@ -26,8 +29,12 @@ export function commit(group: Group, request: CommitRequest, ticket: Ticket, ste
 function commitRejection(group: Group, request: CommitRequest, step: Step): Failure | undefined {
   const { generationId, memberId, groupInstanceId, producer } = request
   const isAnonymous = memberId === '' && groupInstanceId === null
-  if (generationId < 0 && (group.state === 'Empty' || (producer !== undefined && isAnonymous)))
-    return undefined
+  if (generationId < 0 && (group.isEmpty || (producer !== undefined && isAnonymous))) return undefined
+  if (group.consumers !== undefined) {
+    if (group.consumers.members.has(memberId) && (request.version ?? Infinity) < firstVersionWithMemberEpoch)
+      return failure('UNSUPPORTED_VERSION', 'a member of this group must commit with version 9 or later')
+    return epochRejection(group.consumers, memberId, generationId, request.offsets)
+  }
   const member = currentMember(group, request, step)
   if (isFailure(member)) return member
   // The member has joined this generation but does not know its partitions yet. Producers cannot handle this error.
@@ -35,9 +42,11 @@ function commitRejection(group: Group, request: CommitRequest, step: Step): Fail
 }
 
 export function fetchOffsets(
-  { offsets, pendingOffsets }: Group,
-  { partitions, requireStable }: RequestOf<'fetchOffsets'>,
+  { consumers, offsets, pendingOffsets }: Group,
+  { member, partitions, requireStable }: RequestOf<'fetchOffsets'>,
 ): ResponseOf<'fetchOffsets'> {
+  const rejection = consumers && member && epochRejection(consumers, member.memberId, member.memberEpoch)
+  if (rejection !== undefined) return rejection
   const pending = requireStable === true ? pendingOffsets.partitions() : []
   const all: ReadonlyMap<string, FetchedOffset> =
     pending.length === 0
@@ -69,7 +78,7 @@ export function deleteOffsets(
 export function expireOffsets(group: Group, topicExists: (topicId: string) => boolean, step: Step): void {
   const subscribed =
     group.state === 'Empty' || group.state === 'Stable' ? group.subscribedTopics() : undefined
-  const emptySince = group.state === 'Empty' ? group.stateTimestamp : -1
+  const emptySince = group.isEmpty ? (group.consumers?.assignmentTimestamp ?? group.stateTimestamp) : -1
   for (const offset of group.offsets.values()) {
     if (group.pendingOffsets.has(offsetKey(offset))) continue
     const unusedMs = step.wallTimeMs - Math.max(offset.commitTimestamp, emptySince)

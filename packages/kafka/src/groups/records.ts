@@ -8,6 +8,7 @@ import {
   structs,
   uuid,
 } from '@quorate/kafka-protocol/codec'
+import { consumerLayouts, type ConsumerRecord } from '../consumer-groups/records.ts'
 import { type RecordCodec, recordCodec } from '../machine/record-layout.ts'
 
 // The records of `__consumer_offsets` have Apache Kafka's layout, so that its tools can read them.
@@ -39,6 +40,7 @@ const groupValue = struct({
 })
 
 const layouts = {
+  ...consumerLayouts,
   offset: {
     key: offsetKey,
     keyDialect: { version: 1, isFlexible: false },
@@ -61,6 +63,7 @@ export type StoredGroup = Decoded<typeof groupValue>
 
 /** A record of `__consumer_offsets`. A null value is a tombstone. */
 export type GroupRecord =
+  | ConsumerRecord
   | {
       readonly type: 'offset'
       readonly key: Decoded<typeof offsetKey>

@@ -1,6 +1,7 @@
 import * as acls from './acls.ts'
 import * as commitOffsets from './commit-offsets.ts'
 import * as configs from './configs.ts'
+import * as consumerGroups from './consumer-groups.ts'
 import * as fetch from './fetch.ts'
 import * as findCoordinator from './find-coordinator.ts'
 import * as groups from './groups.ts'
@@ -22,6 +23,7 @@ export const handlers: readonly Handler[] = [
   acls,
   commitOffsets,
   configs,
+  consumerGroups,
   fetch,
   findCoordinator,
   groups,

@@ -40,3 +40,8 @@ export class ClientCall implements Call {
     return this.#context.signal
   }
 }
+
+/** The client's address as Kafka shows it for a member of a group. */
+export function clientHostOf({ remoteAddress }: Call): string {
+  return `/${remoteAddress.replaceAll(/^\[|]?:\d+$/g, '')}`
+}

@@ -22,7 +22,7 @@ export const offsetCommit = serve(OffsetCommit, (request, call, services) => {
   return commitValid(topics, call.access.denial('read', 'group', groupId), call, services, (offsets) =>
     services.groups.submit(
       'commit',
-      { groupId, memberId, groupInstanceId, generationId, offsets },
+      { groupId, memberId, groupInstanceId, generationId, offsets, version: call.version },
       call.release,
     ),
   )

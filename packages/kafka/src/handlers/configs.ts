@@ -11,7 +11,7 @@ import { AlterConfigs, DescribeConfigs, IncrementalAlterConfigs } from '@quorate
 import type { Image } from '@quorate/store'
 import { ConfigEntries } from '../cluster/config-entries.ts'
 import { warnOfIgnoredConfigs } from '../cluster/config-warnings.ts'
-import { staticConfigs } from '../cluster/static-configs.ts'
+import { staticConfigs, withGroupDefault } from '../cluster/static-configs.ts'
 import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
 import { type Call, serve, type Services } from './handler.ts'
 
@@ -54,6 +54,8 @@ function configsOf(
     keys,
     Math.max(1, Math.min(defaultReplicationFactor, image.brokers.size)),
   )
+  if (!isFailure(stored) && resourceType === ConfigResource.group)
+    return stored.map((config) => withGroupDefault(config, settings))
   if (isFailure(stored) || resourceType !== ConfigResource.broker || resourceName === '') return stored
   if (Number(resourceName) !== broker.id)
     return failure(

@@ -3,7 +3,6 @@ import { codeOf, isFailure, statusOf } from '../failure.ts'
 import { serve } from './handler.ts'
 
 const firstVersionWithGroupNotFound = 6
-const groupType = 'classic'
 
 export const describeGroups = serve(DescribeGroups, async (request, { access, version }, { groups }) => {
   const describe = async (groupId: string) => {
@@ -22,14 +21,14 @@ export const listGroups = serve(ListGroups, async ({ statesFilter, typesFilter }
   const all = await groups.list()
   if (isFailure(all)) return { errorCode: codeOf(all) }
   const maySeeAll = access.allows('describe', 'cluster')
-  const hasState = matcher(statesFilter)
+  const [hasState, hasType] = [matcher(statesFilter), matcher(typesFilter)]
   return {
-    groups: (matcher(typesFilter)(groupType) ? all : [])
-      .filter(
-        (group) =>
-          hasState(group.groupState) && (maySeeAll || access.allows('describe', 'group', group.groupId)),
-      )
-      .map(({ groupId, protocolType, groupState }) => ({ groupId, protocolType, groupState, groupType })),
+    groups: all.filter(
+      (group) =>
+        hasState(group.groupState) &&
+        hasType(group.groupType) &&
+        (maySeeAll || access.allows('describe', 'group', group.groupId)),
+    ),
   }
 })
 

@@ -1,6 +1,7 @@
 import { randomId } from '@quorate/base'
 import { Heartbeat, JoinGroup, LeaveGroup, SyncGroup } from '@quorate/kafka-protocol/messages'
 import { codeOf, failure, isFailure } from '../failure.ts'
+import { clientHostOf } from './client-call.ts'
 import { serve } from './handler.ts'
 
 const firstVersionWithManyMembers = 3
@@ -9,8 +10,8 @@ const firstVersionWithManyMembers = 3
 const shortOfMemory = failure('COORDINATOR_NOT_AVAILABLE', 'the broker needs the memory of this request')
 
 export const joinGroup = serve(JoinGroup, async (request, call, { groups, random }) => {
-  const { version, clientId, remoteAddress } = call
-  const clientHost = `/${remoteAddress.replaceAll(/^\[|]?:\d+$/g, '')}`
+  const { version, clientId } = call
+  const clientHost = clientHostOf(call)
   const result =
     call.access.denial('read', 'group', request.groupId) ??
     (await call.memory.unlessNeeded(

@@ -14,7 +14,10 @@ const firstVersionWithGroupError = 2
 
 const unstable = failure('UNSTABLE_OFFSET_COMMIT', 'an open transaction has committed an offset')
 
-type Wanted = Pick<KafkaRequest<typeof OffsetFetch>, 'groupId' | 'requireStable' | 'topics'>
+type Wanted = Pick<KafkaRequest<typeof OffsetFetch>, 'groupId' | 'requireStable' | 'topics'> & {
+  readonly memberId?: string | null
+  readonly memberEpoch?: number
+}
 
 export const offsetFetch = serve(OffsetFetch, async (request, call, services) => {
   if (call.version < firstVersionWithManyGroups) return offsetsOf(request, call, services)
@@ -28,7 +31,7 @@ export const offsetFetch = serve(OffsetFetch, async (request, call, services) =>
 
 /** A partition without a commit has offset -1 and no error, even if its group or topic does not exist. */
 async function offsetsOf(
-  { groupId, topics: wanted, requireStable }: Wanted,
+  { groupId, topics: wanted, requireStable, memberId, memberEpoch = -1 }: Wanted,
   call: Call,
   { groups, store }: Services,
 ) {
@@ -39,6 +42,7 @@ async function offsetsOf(
     (await groups.submit('fetchOffsets', {
       groupId,
       requireStable,
+      ...((memberId || memberEpoch >= 0) && { member: { memberId: memberId ?? '', memberEpoch } }),
       ...(partitions && { partitions: partitions.filter(canExist) }),
     }))
   if (isFailure(found) && version >= firstVersionWithGroupError) return { groupId, errorCode: codeOf(found) }

@@ -14,6 +14,7 @@ const largeElementBytes: ReadonlyMap<KafkaApi, number> = new Map<KafkaApi, numbe
 
 /** The response to these follows the size of the cluster and not of the request. Metadata and Fetch reserve their own. */
 const listings: ReadonlySet<KafkaApi> = new Set<KafkaApi>([
+  api.ConsumerGroupDescribe,
   api.DeleteAcls,
   api.DescribeAcls,
   api.DescribeClientQuotas,

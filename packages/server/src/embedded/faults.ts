@@ -32,6 +32,8 @@ export const otherApis = [
   'AlterClientQuotas',
   'AlterPartitionReassignments',
   'AlterUserScramCredentials',
+  'ConsumerGroupDescribe',
+  'ConsumerGroupHeartbeat',
   'CreateAcls',
   'DeleteAcls',
   'DeleteGroups',

@@ -42,8 +42,9 @@ export interface StartKafkaOptions {
   /** Milliseconds after which a killed or isolated broker is fenced and its partitions get new leaders. @default 3_000 */
   readonly sessionTimeoutMs?: number
   /**
-   * Settings of the Kafka listeners. Five defaults differ from those of `quorate start`: `autoCreateTopics` is true,
-   * `groupInitialRebalanceDelayMs` is 0, `groupMinSessionTimeoutMs` is 100, and both internal topics have 8 partitions.
+   * Settings of the Kafka listeners. These defaults differ from those of `quorate start`: `autoCreateTopics` is true,
+   * `groupInitialRebalanceDelayMs` is 0, `groupMinSessionTimeoutMs` is 100, `groupConsumerHeartbeatIntervalMs` is 100,
+   * `groupConsumerSessionTimeoutMs` is 10,000, and both internal topics have 8 partitions.
    */
   readonly settings?: KafkaSettings
   /** Intervals and limits of replication, retention and compaction. */
@@ -63,6 +64,8 @@ const topic = z.strictObject({
 })
 const testSettings: KafkaSettings = {
   autoCreateTopics: true,
+  groupConsumerHeartbeatIntervalMs: 100,
+  groupConsumerSessionTimeoutMs: 10_000,
   groupInitialRebalanceDelayMs: 0,
   groupMinSessionTimeoutMs: 100,
   offsetsTopicPartitions: 8,

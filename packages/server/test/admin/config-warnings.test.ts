@@ -42,7 +42,7 @@ t.test('commands warn of accepted settings without effect, and still succeed', a
       'configs set broker 1 ssl.key.password=hunter2',
       /^warning: ssl.key.password has no effect(?!.*hunter2)/,
     ],
-    ['configs set group g consumer.session.timeout.ms=50000', /only classic consumer groups/],
+    ['configs set group g share.session.timeout.ms=50000', /share groups/],
     ['configs unset topic flushed flush.messages', /^$/],
     [
       'quotas set request_percentage=5 producer_byte_rate=1 --user a',

@@ -67,7 +67,7 @@ t.test('groups shows offsets, members and lag, with a login', async (t) => {
   const groups = (login: string, ...args: readonly string[]) =>
     run(['groups', ...args, '--command-config', `${directory}/${login}.yaml`, '--bootstrap', address])
   const address = kafka.bootstrapServers.join(',')
-  t.match((await groups('good')).stdout, /^billing +Stable +1 +3 +3$/m)
+  t.match((await groups('good')).stdout, /^billing +Stable +1 +3 +3 +classic$/m)
   t.match(
     (await groups('good', '--describe', '--group', 'billing')).stdout,
     /^billing +orders +2 +- +1 +- +kafkajs/m,
@@ -83,7 +83,11 @@ t.test('groups shows offsets, members and lag, with a login', async (t) => {
   t.match(await groups('good', 'describe', 'biling'), { code: 1, stderr: /^error GROUP_ID_NOT_FOUND/ })
   t.match(await groups('bad'), { code: 1, stderr: /^error SASL_AUTHENTICATION_FAILED/ })
   await kafka.stop(1)
-  t.match((await groups('good')).stdout, /^billing +Empty +0 +2 +3$/m, 'skips a stopped bootstrap broker')
+  t.match(
+    (await groups('good')).stdout,
+    /^billing +Empty +0 +2 +3 +classic$/m,
+    'skips a stopped bootstrap broker',
+  )
   await kafka.close()
   t.match(await groups('good'), { code: 1, stderr: /^error KAFKA_UNREACHABLE/ })
 })

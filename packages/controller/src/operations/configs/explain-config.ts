@@ -68,6 +68,14 @@ const brokerEffects: ReadonlyMap<string, string> = new Map([
   ['max.connections.per.ip.overrides', 'Connection limits for single hosts, as host:count'],
 ])
 
+const groupEffects: ReadonlyMap<string, string> = new Map([
+  ['consumer.heartbeat.interval.ms', 'The time between the heartbeats of a member of a KIP-848 group'],
+  [
+    'consumer.session.timeout.ms',
+    'The time without a heartbeat after which a member of a KIP-848 group is removed',
+  ],
+])
+
 /** The first match applies. */
 const reasons: readonly (readonly [RegExp, string])[] = [
   [/^replica\.alter\.log\.dirs/, 'a broker has one log directory'],
@@ -103,12 +111,13 @@ export function explainConfig(resource: Resource, name: string, value?: string |
 
 function effectOf({ resourceType, resourceName }: Resource, name: string): string | undefined {
   if (resourceType === ConfigResource.topic) return topicEffects.get(name)
+  if (resourceType === ConfigResource.group) return groupEffects.get(name)
   if (resourceType !== ConfigResource.broker) return undefined
   return brokerEffects.get(name) ?? (resourceName === '' ? clusterEffects.get(name) : undefined)
 }
 
 function whyIgnored({ resourceType }: Resource, name: string): string {
-  if (resourceType === ConfigResource.group) return 'only classic consumer groups are supported'
+  if (resourceType === ConfigResource.group) return 'share groups and streams groups are not supported'
   if (resourceType === ConfigResource.clientMetrics) return 'client telemetry is not supported'
   if (resourceType === ConfigResource.broker && clusterEffects.has(name))
     return 'it applies only when it is set for the whole cluster'

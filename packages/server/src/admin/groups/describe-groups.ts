@@ -1,7 +1,5 @@
 import { errorCode, sleep, systemClock } from '@quorate/base'
-import { assignedTopics } from '@quorate/kafka'
 import {
-  DescribeGroups,
   FindCoordinator,
   ListGroups,
   ListOffsets,
@@ -12,6 +10,7 @@ import type { Address } from '@quorate/transport'
 import type { KafkaBrokers } from '../../client/kafka-brokers.ts'
 import { assertNoError, type KafkaConnection } from '../../client/kafka-connection.ts'
 import { joinAddress } from '../../config/address.ts'
+import { accepted, describeMembers } from './describe-members.ts'
 import type { Group } from './output.ts'
 
 type Partition = Group['partitions'][number]
@@ -74,13 +73,12 @@ async function listGroups({ brokers, addresses }: Cluster): Promise<string[]> {
 }
 
 async function describeGroup({ brokers, first }: Cluster, groupId: string): Promise<Group> {
-  const accepted = <Result extends { readonly errorCode: number }>([result]: readonly Result[]): Result => {
-    assertNoError(result?.errorCode ?? -1, `the group "${groupId}" cannot be described`)
-    return result!
-  }
-  const found = accepted((await first.request(FindCoordinator, { coordinatorKeys: [groupId] })).coordinators)
+  const found = accepted(
+    groupId,
+    (await first.request(FindCoordinator, { coordinatorKeys: [groupId] })).coordinators,
+  )
   const coordinator = brokers.at(joinAddress(found))
-  const group = accepted((await coordinator.request(DescribeGroups, { groups: [groupId] })).groups)
+  const { type, state, members } = await describeMembers(coordinator, groupId)
   const offsets = await coordinator.request(OffsetFetch, { groups: [{ groupId, topics: null }] })
 
   const rows = new Map<string, Partition>()
@@ -90,18 +88,19 @@ async function describeGroup({ brokers, first }: Cluster, groupId: string): Prom
     rows.set(keyOf(topic, partition), row)
     return row
   }
-  for (const { name, partitions } of accepted(offsets.groups).topics)
+  for (const { name, partitions } of accepted(groupId, offsets.groups).topics)
     for (const { partitionIndex, committedOffset } of partitions)
       if (committedOffset >= 0) rowOf(name, partitionIndex).committedOffset = committedOffset
-  for (const { memberId, memberAssignment } of group.protocolType === 'consumer' ? group.members : [])
-    for (const { topic, partitions } of assignedTopics(memberAssignment))
+  for (const { memberId, assignment } of members)
+    for (const { topic, partitions } of assignment)
       for (const partition of partitions) rowOf(topic, partition).memberId = memberId
   return {
     groupId,
-    state: group.groupState,
+    type,
+    state,
     coordinator: found.nodeId,
     lag: null,
-    members: group.members.map(({ memberId, clientId, clientHost: host }) => ({ memberId, clientId, host })),
+    members: members.map(({ memberId, clientId, host }) => ({ memberId, clientId, host })),
     partitions: [...rows.values()].toSorted((a, b) =>
       a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1,
     ),

@@ -14,6 +14,8 @@ const partition = z.object({
 
 const group = z.object({
   groupId: z.string(),
+  /** The group's protocol: `consumer` is that of KIP-848. */
+  type: z.enum(['classic', 'consumer']),
   state: z.string(),
   coordinator: z.int(),
   /** The sum over the partitions with a committed offset. Null if there is none, or if an end offset is unknown. */
@@ -33,8 +35,20 @@ const right = (title: string) => ({ title, align: 'right' as const })
 /** One row for each group. */
 export function groupsView(groups: readonly Group[]): string {
   return renderTable(
-    [{ title: 'group' }, { title: 'state' }, ...['members', 'partitions', 'lag'].map(right)],
-    groups.map((one) => [one.groupId, one.state, one.members.length, one.partitions.length, one.lag ?? '-']),
+    [
+      { title: 'group' },
+      { title: 'state' },
+      ...['members', 'partitions', 'lag'].map(right),
+      { title: 'type' },
+    ],
+    groups.map((one) => [
+      one.groupId,
+      one.state,
+      one.members.length,
+      one.partitions.length,
+      one.lag ?? '-',
+      one.type,
+    ]),
   )
 }
 

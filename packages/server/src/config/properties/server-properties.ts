@@ -32,6 +32,9 @@ const kafkaNumbers = {
   groupMinSessionTimeoutMs: 'group.min.session.timeout.ms',
   groupMaxSessionTimeoutMs: 'group.max.session.timeout.ms',
   groupMaxSize: 'group.max.size',
+  groupConsumerSessionTimeoutMs: 'group.consumer.session.timeout.ms',
+  groupConsumerHeartbeatIntervalMs: 'group.consumer.heartbeat.interval.ms',
+  groupConsumerMaxSize: 'group.consumer.max.size',
   transactionsTopicPartitions: 'transaction.state.log.num.partitions',
   transactionsTopicReplicationFactor: 'transaction.state.log.replication.factor',
   transactionsTopicMinIsr: 'transaction.state.log.min.isr',
@@ -46,10 +49,20 @@ const kafkaNumbers = {
   maxConnectionCreationRate: 'max.connection.creation.rate',
 }
 
+/** Lists of which Kafka knows more items. The others are dropped with a notice. */
+const kafkaLists = {
+  groupProtocols: { key: 'group.coordinator.rebalance.protocols', known: /^(classic|consumer)$/i },
+  groupConsumerAssignors: {
+    key: 'group.consumer.assignors',
+    known: /^(?:org\.apache\.kafka\.coordinator\.group\.assignor\.)?(range|uniform)(?:Assignor)?$/i,
+  },
+}
+
 /** The property behind each key of a config, for messages. */
 const origins: Readonly<Record<string, string>> = {
   ...nodeNumbers,
   ...kafkaNumbers,
+  groupProtocols: kafkaLists.groupProtocols.key,
   nodeId: 'node.id',
   roles: 'process.roles',
   dataDirectory: 'log.dirs',
@@ -100,7 +113,11 @@ export function parseServerProperties(text: string, name: string): ServerPropert
   const capped = topicDefaults.flatMap(({ name: key, value }) =>
     configWarnings(ConfigResource.broker, '', [[key, value]]).map((warning) => file.at(key, warning)),
   )
-  return { config, notices: [...notices(file), ...capped], topicDefaults }
+  return {
+    config,
+    notices: [...notices(file), ...capped, ...(roles.includes('broker') ? droppedItems(file) : [])],
+    topicDefaults,
+  }
 }
 
 function numbers(
@@ -108,6 +125,24 @@ function numbers(
   keys: Readonly<Record<string, string>>,
 ): Record<string, number | undefined> {
   return Object.fromEntries(Object.entries(keys).map(([name, key]) => [name, file.integer(key)]))
+}
+
+function lists(file: Properties): Record<string, string[] | undefined> {
+  return Object.fromEntries(
+    Object.entries(kafkaLists).map(([name, { key, known }]) => {
+      const items = file.list(key).flatMap((item) => known.exec(item)?.[1]?.toLowerCase() ?? [])
+      return [name, items.length > 0 ? items : undefined]
+    }),
+  )
+}
+
+function droppedItems(file: Properties): string[] {
+  return Object.values(kafkaLists).flatMap(({ key, known }) => {
+    const dropped = file.list(key).filter((item) => !known.test(item))
+    return dropped.length === 0
+      ? []
+      : [file.at(key, `these items of ${key} are not supported: ${dropped.join(', ')}`)]
+  })
 }
 
 function quorumTimes(file: Properties): object {
@@ -170,6 +205,7 @@ function kafkaSection(file: Properties, clients: readonly Listener[], controller
   const retentionMinutes = file.integer('offsets.retention.minutes')
   return {
     ...numbers(file, kafkaNumbers),
+    ...lists(file),
     // Kafka's default is 3. Earlier releases served groups without this key, and a smaller cluster must keep doing so.
     offsetsTopicReplicationFactor:
       file.integer(kafkaNumbers.offsetsTopicReplicationFactor) ?? (controllerCount >= 3 ? 3 : -1),

@@ -113,6 +113,21 @@ export function sampleFrames(topicId: string, producerId = 0): Buffer[] {
     framesOf(api.SyncGroup, { ...member, assignments: [{ memberId: 'm', assignment: bytes }] }),
     framesOf(api.Heartbeat, member),
     framesOf(api.LeaveGroup, { ...member, members: [{ groupInstanceId: 'i' }] }),
+    ...[0, 1, -2].map((memberEpoch) =>
+      framesOf(api.ConsumerGroupHeartbeat, {
+        groupId: 'c',
+        memberId: 'm',
+        memberEpoch,
+        instanceId: 'i',
+        rackId: 'r',
+        rebalanceTimeoutMs: 5,
+        subscribedTopicNames: [topic],
+        subscribedTopicRegex: '(?i)ot[a-h]{1,2}r|x.*',
+        serverAssignor: 'range',
+        topicPartitions: memberEpoch === 0 ? [] : [{ topicId, partitions: [0, 1] }],
+      }),
+    ),
+    framesOf(api.ConsumerGroupDescribe, { groupIds: ['c', 'g'], includeAuthorizedOperations: true }),
     framesOf(api.OffsetCommit, {
       groupId: 'h',
       topics: partitions({ committedOffset: 1, committedMetadata: 'm' }),
