@@ -74,6 +74,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} keeps {{ $value }} logs that no replica uses. Adopt or remove them with quorate kept-logs.'
+      # Five minutes beyond the longest transaction timeout, which is 15 minutes by default.
+      - alert: QuorateHangingTransaction
+        expr: quorate_broker_oldest_transaction_ms{job="quorate"} > 20 * 60 * 1000
+        for: 0s
+        labels: { severity: critical }
+        annotations:
+          summary: 'A transaction on {{ $labels.instance }} has blocked read_committed consumers for over 20 minutes. Run kafka-transactions find-hanging.'
       - alert: QuorateProduceFailures
         expr: rate(kafka_server_brokertopicmetrics_failedproducerequests_total{job="quorate"}[2m]) > 0
         for: 5m

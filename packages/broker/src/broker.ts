@@ -242,6 +242,7 @@ class ClusterBroker implements Broker {
     const { replication, endPoints, clock, random, minRetryBackoffMs, maxRetryBackoffMs } = options
     if (replication === undefined) return undefined
     return new ReplicaManager({
+      onOldestTransaction: (ageMs) => this.#gauges.set('broker_oldest_transaction_ms', ageMs),
       ...replication,
       listenerName: replication.listenerName ?? endPoints[0]!.name,
       brokerId: this.id,

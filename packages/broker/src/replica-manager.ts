@@ -1,4 +1,4 @@
-import { type BackoffLimits, type Clock, limitRepeats, type Logger, type Random } from '@quorate/base'
+import { type BackoffLimits, type Clock, limitRepeats, type Logger, type Random, sleep } from '@quorate/base'
 import { clusterConfig } from '@quorate/controller'
 import { Maintenance } from './cleanup/maintenance.ts'
 import { partitionKey, type PartitionName } from './delta-applier/local-partitions.ts'
@@ -40,6 +40,8 @@ export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions
   readonly sendDirectories: () => Promise<void>
   /** A partition has an ISR change to send. */
   readonly onProposal: (partition: PartitionName) => void
+  /** Receives `oldestTransactionMs` once in each checkpoint interval. */
+  readonly onOldestTransaction: (ageMs: number) => void
   /** The broker must stop. */
   readonly onFailure: (error: Error) => void
   readonly retryBackoff: BackoffLimits
@@ -186,6 +188,7 @@ export class ReplicaManager {
     this.#maintaining = Promise.allSettled([
       this.#maintenance.run(),
       this.failures.disk.run(this.#closing.signal),
+      this.#measureTransactions(),
     ])
   }
 
@@ -219,15 +222,11 @@ export class ReplicaManager {
   }
 
   #health(): ReplicasHealth {
-    const nowMs = this.#options.clock.wallTime()
     let underMinIsrPartitions = 0
-    let oldestMs = nowMs
     for (const replica of this.#set.values()) {
       const { leader, partition } = replica
       const isIncomplete = partition.isr.length < partition.replicas.length
       if (isIncomplete && leader?.isUnderMinIsr(replica.config.minInsyncReplicas)) underMinIsrPartitions++
-      const oldest = leader && replica.log.producers.transactions.open.values().next().value
-      oldestMs = Math.min(oldestMs, oldest?.startedMs ?? nowMs)
     }
     const { aside, disk, held, repairs } = this.failures
     return {
@@ -237,9 +236,28 @@ export class ReplicaManager {
       damagedReplicas: repairs.replicas.size,
       heldReplicas: held.size,
       keptLogs: aside.kept().length,
-      oldestTransactionMs: Math.floor(nowMs - oldestMs),
+      oldestTransactionMs: this.#oldestTransactionMs(),
       ...(disk.space?.totalBytes !== undefined && { totalBytes: disk.space.totalBytes }),
       ...(disk.space && { freeBytes: disk.space.freeBytes }),
+    }
+  }
+
+  #oldestTransactionMs(): number {
+    const nowMs = this.#options.clock.wallTime()
+    let oldestMs = nowMs
+    for (const { leader, log } of this.#set.values()) {
+      const { open } = log.producers.transactions
+      if (leader !== undefined && open.size > 0)
+        oldestMs = Math.min(oldestMs, open.values().next().value!.startedMs)
+    }
+    return Math.floor(nowMs - oldestMs)
+  }
+
+  async #measureTransactions(): Promise<never> {
+    const { clock, checkpointIntervalMs, onOldestTransaction } = this.#options
+    for (;;) {
+      onOldestTransaction(this.#oldestTransactionMs())
+      await sleep(clock, checkpointIntervalMs, this.#closing.signal)
     }
   }
 

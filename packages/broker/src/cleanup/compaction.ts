@@ -55,11 +55,7 @@ export async function compact(
   // A new replica can copy a transaction's records from one leader, and its marker from the next. So no replica may still have them.
   const markerOffset = Math.min(waitedOffset, log.compactedOffset, log.producers.transactions.markerEndOffset)
   const dropsMarkers = markerOffset > log.abortStartOffset
-  if (dropsMarkers) {
-    log.cleaner = { ...log.cleaner, markerOffset }
-    // An older checkpoint may have a transaction open, and a replay would not find its marker.
-    if (!(await log.checkpoint())) return
-  }
+  if (dropsMarkers && !(await saveMarkerOffset(log, markerOffset))) return
   const { cleaner } = log
   const pause = (): Promise<void> => sleep(clock, 0, signal)
   const dueEnd = forcedEnd ?? (await compactableEnd(log, config, { nowMs, intervalMs, pause }))
@@ -83,6 +79,15 @@ export async function compact(
   const remainderSinceMs = endOffset === dueEnd && dueEnd > cleaner.cleanOffset ? nowMs : cleaner.dirtySinceMs
   const dirtySinceMs = endOffset < log.highWatermark ? remainderSinceMs : -1
   log.cleaner = { ...cleaner, ...tombstones, cleanOffset: endOffset, cleanBytes, dirtySinceMs }
+}
+
+/** An older checkpoint may have a transaction open, and a replay from it would not find a marker that was dropped. */
+async function saveMarkerOffset(log: Replica['log'], markerOffset: Offset): Promise<boolean> {
+  const previous = log.cleaner.markerOffset
+  log.cleaner = { ...log.cleaner, markerOffset }
+  if (await log.checkpoint()) return true
+  log.cleaner = { ...log.cleaner, markerOffset: Math.min(previous, log.cleaner.markerOffset) }
+  return false
 }
 
 /** Decides which records survive one pass. */

@@ -25,6 +25,11 @@ export const brokerMetrics = [
     help: 'Led partitions whose ISR lacks a replica, or that are recovering',
   },
   {
+    name: 'broker_oldest_transaction_ms',
+    kind: 'gauge',
+    help: 'Age of the oldest open transaction in a led partition, which holds back its last stable offset; 0 if there is none',
+  },
+  {
     name: 'broker_isr_shrinks',
     kind: 'counter',
     help: 'Times that the ISR of a led partition became smaller',

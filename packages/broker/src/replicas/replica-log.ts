@@ -230,10 +230,13 @@ export class ReplicaLog {
       if (offset <= log.startOffset) return
       this.removals++
       this.#limitedAtBytes = 0
-      if (offset === log.endOffset) return this.#save((checkpoint) => log.reset(offset, checkpoint))
-      // Deleted batches cannot be replayed.
-      if (this.#saved.offset < offset) await this.#save((checkpoint) => log.write({ checkpoint }))
-      await log.setStartOffset(offset)
+      if (offset === log.endOffset) await this.#save((checkpoint) => log.reset(offset, checkpoint))
+      else {
+        // Deleted batches cannot be replayed.
+        if (this.#saved.offset < offset) await this.#save((checkpoint) => log.write({ checkpoint }))
+        await log.setStartOffset(offset)
+      }
+      await this.derived.trim(this.producers)
     })
   }
 

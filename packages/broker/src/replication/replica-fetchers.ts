@@ -31,8 +31,9 @@ export class ReplicaFetchers {
     fetcher.add(replica)
   }
 
-  /** Tells the leader how far a follower has compacted. */
+  /** Tells the leader how far a follower has compacted, if markers wait for that. */
   compacted(replica: Replica): void {
+    if (replica.log.producers.transactions.markerEndOffset === 0) return
     this.#fetchers.get(this.#leaders.get(replica) ?? -1)?.resend(replica)
   }
 

@@ -52,6 +52,7 @@ t.test('a follower stores nothing of a damaged or misplaced response, and recove
     flipped,
     batchOf(['b'], { baseOffset: 0, leaderEpoch: 0 }),
     batchOf(['b'], { baseOffset: 1, leaderEpoch: 1 }),
+    batchOf(['no marker'], { baseOffset: 1, leaderEpoch: 0, producerId: 7, isControl: true }),
   ]
   const log = await cluster.storages.get(11)!.open(`${cluster.id.topicId}-0`)
   const read = log.read.bind(log)

@@ -4,7 +4,7 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { silentLogger } from '@quorate/base'
 import { eventually, until } from '@quorate/testkit'
 import t from 'tap'
-import { openPartitionStorage, salvagePartitionStorage } from '../../src/index.ts'
+import { memoryPartitionStorage, openPartitionStorage, salvagePartitionStorage } from '../../src/index.ts'
 import { type Disk, systemDisk } from '../../src/storage/files/disk.ts'
 import { FileStorage } from '../../src/storage/files/file-storage.ts'
 import { encodeFrame } from '../../src/storage/files/frames.ts'
@@ -116,6 +116,24 @@ t.test('a full disk has room again as soon as a log beside another is deleted', 
   await until(async () => !(await storage.space!()).isFull)
   await append(orders, 1, 128_000)
   t.equal((await readAll(orders)).length, orders.endOffset)
+})
+
+t.test('markers may use half of the reserve of a full disk', async (t) => {
+  let free = 9e5
+  const diskSpace = { freeBytes: async () => free }
+  await using onDisk = await openPartitionStorage({ path: t.testdir(), minFreeBytes: 1e6, diskSpace })
+  for (const storage of [onDisk, memoryPartitionStorage({ maxBytes: 1 })]) {
+    const log = await storage.open('orders')
+    const write = (usesReserve: boolean, bytes: number) => {
+      const batch = { baseOffset: log.endOffset, count: 1, epoch: 0, timestampMs: 0, attributes: 0 }
+      return log.write({ batches: [{ ...batch, payload: Buffer.alloc(bytes) }], usesReserve })
+    }
+    await t.rejects(write(false, 78), { code: 'LOG_DISK_FULL' })
+    await write(true, 78)
+    t.equal((await storage.space!()).isFull, true)
+    free = 4e5
+    await t.rejects(write(true, storage === onDisk ? 78 : 2e6), { code: 'LOG_DISK_FULL' })
+  }
 })
 
 t.test(

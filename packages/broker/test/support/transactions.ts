@@ -108,3 +108,13 @@ export async function storedBatches(cluster: RecordCluster, id: number): Promise
     return textsOf([payload]).map((text) => (isTransactional ? `${text} (transactional)` : text))
   })
 }
+
+/** Kills a broker, which therefore writes no last checkpoint. */
+export async function crash(cluster: RecordCluster, id: number): Promise<void> {
+  const log = await cluster.storages.get(id)!.open(`${cluster.id.topicId}-0`)
+  const write = log.write.bind(log)
+  log.write = async (change) =>
+    change.batches || change.truncateTo !== undefined ? write(change) : undefined
+  await cluster.kill(id)
+  log.write = write
+}

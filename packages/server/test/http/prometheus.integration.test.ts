@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { closers } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { memoryPartitionStorage } from '@quorate/broker'
+import { encodeBatch } from '@quorate/kafka-protocol'
 import { eventually } from '@quorate/testkit'
 import t from 'tap'
 import { type Node, openNode } from '../../src/node/open-node.ts'
@@ -56,9 +57,12 @@ t.test(
     }
     await nodes[0]!.store.execute.createTopics({ topics: [{ name: 'orders', numPartitions: 4 }] })
 
-    // Only the waiting periods differ from the shipped rules.
+    // Only the waiting periods, and the age of a hanging transaction, differ from the shipped rules.
     const ruleText = readFileSync(rules, 'utf8')
-    writeFileSync(join(root, 'alerts.yaml'), ruleText.replaceAll(/for: \w+/g, 'for: 0s'))
+    writeFileSync(
+      join(root, 'alerts.yaml'),
+      ruleText.replaceAll(/for: \w+/g, 'for: 0s').replace('20 * 60 * 1000', '500'),
+    )
     const config = {
       global: { scrape_interval: '1s', evaluation_interval: '1s' },
       rule_files: ['alerts.yaml'],
@@ -102,9 +106,21 @@ t.test(
       t.not((await query(selector)).length, 0, selector)
     await eventually('no alert fires', async () => (await firing()).length === 0)
 
+    const broker = nodes[1]!.broker!
+    const { topicId, partitionId } = [...broker.partitions].find(({ role }) => role === 'leader')!
+    const producer = { producerId: 7, producerEpoch: 0 }
+    const verified = broker.replicas!.verificationFor({ topicId, partitionId, ...producer })
+    const transaction = { token: verified.error ? undefined : verified.token, version: 1 } as const
+    const batch = encodeBatch([{ value: null }], { ...producer, baseSequence: 0, isTransactional: true })
+    await broker.replicas!.append({ topicId, partitionId, batch, acks: -1, transaction })
     await nodes[2]!.close({ controlled: false })
-    const expected = ['QuorateBrokerFenced', 'QuorateNodeDown', 'QuorateUnderReplicatedPartitions']
-    await eventually('three alerts fire', async () => (await firing()).length >= expected.length)
+    const expected = [
+      'QuorateBrokerFenced',
+      'QuorateHangingTransaction',
+      'QuorateNodeDown',
+      'QuorateUnderReplicatedPartitions',
+    ]
+    await eventually('four alerts fire', async () => (await firing()).length >= expected.length)
     t.same(new Set(await firing()), new Set(expected))
   },
 )
