@@ -40,8 +40,7 @@ export async function listOffset(
     return { offset: endOffset, timestamp: -1, leaderEpoch: leader.leaderEpoch }
   const lease = await context.memory.responses.acquire(replica.config.maxBatchBytes)
   try {
-    const wanted =
-      timestamp === Timestamp.largest ? await largestTimestamp(context, log, endOffset) : timestamp
+    const wanted = timestamp === Timestamp.largest ? await largestTimestamp(context, log) : timestamp
     const found = wanted < 0 ? notFound : await firstRecordAt(context, log, wanted, endOffset)
     return leadershipLost(context, led) ?? found
   } catch (error) {
@@ -74,15 +73,11 @@ async function firstRecordAt(
 }
 
 /** A binary search over lookups by timestamp, which spares the logs another index. Returns -1 if no record has a timestamp. */
-async function largestTimestamp(
-  context: RequestContext,
-  log: ReplicaLog,
-  endOffset: Offset,
-): Promise<number> {
+async function largestTimestamp(context: RequestContext, log: ReplicaLog): Promise<number> {
   let [low, high] = [-1, Number.MAX_SAFE_INTEGER]
   while (low < high) {
     const middle = high - Math.floor((high - low) / 2)
-    const found = await firstRecordAt(context, log, middle, endOffset)
+    const found = await firstRecordAt(context, log, middle, log.highWatermark)
     if (found === notFound) high = middle - 1
     else low = found.timestamp
   }

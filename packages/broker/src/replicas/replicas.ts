@@ -119,7 +119,7 @@ export interface ListOffsetRequest extends LeaderRequest {
    * the log start offset, -3 for the record with the largest timestamp. As in Kafka, a marker counts as a record.
    */
   readonly timestamp: number
-  /** Where the lookup ends. @default 'high-watermark' */
+  /** A record at or after this offset is reported as not found, also if it has the largest timestamp. @default 'high-watermark' */
   readonly upTo?: 'high-watermark' | 'last-stable-offset'
 }
 

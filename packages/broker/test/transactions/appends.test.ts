@@ -141,6 +141,7 @@ t.test("an administrator's abort needs no earlier marker", async (t) => {
     ok(await producer.send(['a']))
     ok(await producer.end('abort', { coordinatorEpoch }))
   }
+  t.has(await producer.end('abort', { coordinatorEpoch: -1 }), { error: 'TRANSACTION_COORDINATOR_FENCED' })
   t.same([await readCommitted(cluster), cluster.status()!.lastStableOffset], [[], 4])
 })
 

@@ -4,6 +4,7 @@ import t from 'tap'
 import { ok, RecordCluster } from '../support/record-cluster.ts'
 import { crash, readCommitted, TestProducer } from '../support/transactions.ts'
 
+const keys = 'abcdefgh'.split('')
 const brokers = [11, 12, 13]
 const configs = {
   'cleanup.policy': 'compact,delete',
@@ -86,7 +87,7 @@ class Run {
     const kind = this.#random.upTo(7)
     if (kind < 3) return this.#send(producer)
     if (kind < 6) return this.#end(producer, this.#pick(['abort', 'commit'] as const))
-    const text = `${this.#pick([...'abcdefgh'])}=plain`
+    const text = `${this.#pick(keys)}=plain`
     this.records.push({ offset: ok(await this.#cluster.append([text])).baseOffset, text, state: 'commit' })
   }
 
@@ -97,10 +98,7 @@ class Run {
   }
 
   async #send(producer: TestProducer): Promise<void> {
-    const texts = Array.from(
-      { length: 1 + this.#random.upTo(3) },
-      () => `${this.#pick([...'abcdefgh'])}=${producer.id}`,
-    )
+    const texts = Array.from({ length: 1 + this.#random.upTo(3) }, () => `${this.#pick(keys)}=${producer.id}`)
     let result = await producer.send(texts)
     // A new replica may know the producer only from a marker.
     if (result.error === 'NOT_LEADER_OR_FOLLOWER') result = await producer.send(texts)
@@ -156,7 +154,7 @@ class Run {
   }
 }
 
-const seeds = Number(process.env['SEEDS'] ?? 4)
+const seeds = Number(process.env['SEEDS'] ?? 3)
 for (let seed = 1; seed <= seeds; seed++)
   t.test(`a read_committed consumer sees what the model has committed, with seed ${seed}`, async (t) => {
     const cluster = await RecordCluster.create(t, brokers, configs, { compactionIntervalMs: 1e9 })

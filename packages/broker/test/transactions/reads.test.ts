@@ -51,23 +51,26 @@ t.test('a response lists the aborts of its own records, in the order of their fi
   t.equal(ok(uncommitted).abortedTransactions, undefined)
 })
 
-t.test('every lookup of an offset can end at the last stable offset', async (t) => {
-  const cluster = await RecordCluster.create(t, [11])
-  const producer = new TestProducer(cluster, 1)
-  const nowMs = Math.floor(cluster.clock.wallTime())
-  ok(await producer.send(['a'], { timestamp: nowMs - 10 }))
-  ok(await producer.end('commit'))
-  ok(await producer.send(['b'], { timestamp: nowMs + 60_000 }))
-  const offsets = (upTo: 'high-watermark' | 'last-stable-offset') =>
-    Promise.all(
-      [-1, -2, -3, nowMs - 5, nowMs + 60_000].map(
-        async (timestamp) =>
-          ok(await cluster.replicas().listOffset({ ...cluster.id, timestamp, upTo })).offset,
-      ),
-    )
-  t.same(await cluster.clock.settle(offsets('high-watermark')), [3, 0, 2, 1, 2])
-  t.same(await cluster.clock.settle(offsets('last-stable-offset')), [2, 0, 1, 1, -1])
-})
+t.test(
+  'every lookup of an offset can end at the last stable offset, with the results of Kafka 4.1',
+  async (t) => {
+    const cluster = await RecordCluster.create(t, [11])
+    const producer = new TestProducer(cluster, 1)
+    const nowMs = Math.floor(cluster.clock.wallTime())
+    ok(await producer.send(['a'], { timestamp: nowMs - 10 }))
+    ok(await producer.end('commit'))
+    ok(await producer.send(['b'], { timestamp: nowMs + 60_000 }))
+    const offsets = (upTo: 'high-watermark' | 'last-stable-offset') =>
+      Promise.all(
+        [-1, -2, -3, nowMs - 5, nowMs + 60_000].map(
+          async (timestamp) =>
+            ok(await cluster.replicas().listOffset({ ...cluster.id, timestamp, upTo })).offset,
+        ),
+      )
+    t.same(await cluster.clock.settle(offsets('high-watermark')), [3, 0, 2, 1, 2])
+    t.same(await cluster.clock.settle(offsets('last-stable-offset')), [2, 0, -1, 1, -1])
+  },
+)
 
 t.test('the age of the oldest open transaction survives a restart and a failover', async (t) => {
   const cluster = await RecordCluster.create(t, [11, 12])
