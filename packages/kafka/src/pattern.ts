@@ -6,8 +6,10 @@ export type Matcher = (name: string) => boolean
 // Compiling, and matching one name, cannot be interrupted. These limits keep each to a few tens of milliseconds.
 const maxPatternLength = 4_096
 /** Matching costs the length of the name times the size of the compiled program. */
-const maxProgramSize = 2_500
+const maxProgramSize = 1_500
 const maxEstimatedSize = 20_000
+/** Simplifying nested groups takes quadratic time. */
+const maxGroups = 200
 /** Each has hundreds of ranges. */
 const maxUnicodeClasses = 16
 /** To ignore case, the parser visits every character of a range. */
@@ -42,6 +44,7 @@ function isCostly(pattern: string): boolean {
   const count = (part: RegExp): number => pattern.match(part)?.length ?? 0
   const ignoresCase = count(/\(\?[msU]*i/g) > 0
   return (
+    count(/\(/g) > maxGroups ||
     count(/\\p/gi) > maxUnicodeClasses ||
     (ignoresCase && count(/-(?:\\x\{|[^ -~])/g) > maxFoldedWideRanges) ||
     expandedSize(pattern) > maxEstimatedSize

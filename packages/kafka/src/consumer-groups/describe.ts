@@ -8,6 +8,8 @@ export interface ConsumerGroupDescription {
   readonly groupEpoch: number
   readonly assignmentEpoch: number
   readonly assignorName: string
+  /** The size of the members' profiles when they are encoded. In memory, members share their lists of names. */
+  readonly profileBytes: number
   readonly members: readonly (Profile & {
     readonly memberId: string
     readonly memberEpoch: number
@@ -25,6 +27,7 @@ export function describeConsumers(
     groupEpoch: group.epoch,
     assignmentEpoch: group.assignmentEpoch,
     assignorName: assignorOf(group, settings),
+    profileBytes: group.profileBytes,
     members: Array.from(group.members.values(), ({ memberId, profile, current, target }) => ({
       ...profile,
       memberId,

@@ -66,11 +66,10 @@ export class Member {
 }
 
 export function listOfHeld(held: Held): ValueOf<'current'>['assigned'] {
-  return Array.from(held, ([topicId, epochs]) => ({
-    topicId,
-    partitions: [...epochs.keys()],
-    assignmentEpochs: [...epochs.values()],
-  }))
+  return Array.from(held, ([topicId, epochs]) => {
+    const partitions = [...epochs.keys()].toSorted((a, b) => a - b)
+    return { topicId, partitions, assignmentEpochs: partitions.map((partition) => epochs.get(partition)!) }
+  })
 }
 
 export function listOfTarget(target: Assignment): ValueOf<'target'>['topics'] {

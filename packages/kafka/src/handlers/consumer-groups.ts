@@ -10,7 +10,10 @@ import { catchUpFor } from './topic-lookup.ts'
 
 /** The `memberType` of a member that uses the consumer protocol. */
 const consumerMember = 1
+const maxDescribedProfileBytes = 48 * 1024 * 1024
 
+/** Admin clients request these groups again. */
+const responseFull = failure('COORDINATOR_LOAD_IN_PROGRESS', 'the response is full; request this group again')
 const disabled = failure(
   'UNSUPPORTED_VERSION',
   'group.coordinator.rebalance.protocols lacks consumer; add it, or set group.protocol=classic',
@@ -65,6 +68,7 @@ async function submit(request: HeartbeatRequest, call: Call, services: Services)
 
 export const consumerGroupDescribe = serve(ConsumerGroupDescribe, async (request, call, services) => {
   const { access } = call
+  let room = maxDescribedProfileBytes
   const describe = async (groupId: string) => {
     const found =
       access.denial('describe', 'group', groupId) ??
@@ -72,6 +76,7 @@ export const consumerGroupDescribe = serve(ConsumerGroupDescribe, async (request
       (await services.groups.submit('describeConsumers', { groupId }))
     const result = isFailure(found) ? found : withTopicNames(found, call, services)
     if (isFailure(result)) return { groupId, ...statusOf(result) }
+    if ((room -= result.profileBytes) < 0) return { groupId, ...statusOf(responseFull) }
     const authorizedOperations = access.operationMask(request.includeAuthorizedOperations, 'group', groupId)
     return { ...result, groupId, authorizedOperations }
   }

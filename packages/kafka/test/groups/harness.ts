@@ -1,4 +1,5 @@
 import { kafkaCodeName } from '@quorate/kafka-protocol'
+import type { ClusterView } from '../../src/consumer-groups/context.ts'
 import { isFailure } from '../../src/failure.ts'
 import type {
   GroupEvent,
@@ -29,13 +30,15 @@ export class Harness {
   readonly waiting = new Map<number, Pending<RequestType>>()
   nowMs = 0
   readonly #settings: Settings
+  readonly #cluster: ClusterView | undefined
   #machine: GroupMachine
   #wakeAtMs = Infinity
   #count = 0
 
-  constructor(settings: KafkaSettings = {}) {
+  constructor(settings: KafkaSettings = {}, cluster?: ClusterView) {
+    this.#cluster = cluster
     this.#settings = kafkaSettings.parse({ groupInitialRebalanceDelayMs: 0, ...settings })
-    this.#machine = new GroupMachine(this.#settings)
+    this.#machine = new GroupMachine(this.#settings, cluster)
   }
 
   feed(event: DriverEvent | GroupEvent): void {
@@ -72,9 +75,16 @@ export class Harness {
     this.nowMs = endMs
   }
 
+  /** Removes the records that later ones replace, and the tombstones, as compaction would. */
+  compact(): void {
+    const last = new Map(this.log.map((record) => [Buffer.from(record.key!).toString('hex'), record]))
+    const kept = new Set([...last.values()].filter(({ value }) => value !== null))
+    this.log.splice(0, Infinity, ...this.log.filter((record) => kept.has(record)))
+  }
+
   /** Replaces the machine with one that is loaded from the log, as another broker would. */
   failOver(): void {
-    this.#machine = new GroupMachine(this.#settings)
+    this.#machine = new GroupMachine(this.#settings, this.#cluster)
     for (const record of this.log) this.#machine.replay(decodeRecord(record)!)
     this.waiting.clear()
     this.#wakeAtMs = Infinity

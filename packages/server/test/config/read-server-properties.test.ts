@@ -41,6 +41,26 @@ t.test('a combined node is translated, and the ignored keys are named', async (t
   t.match(parse('node.id=2').notices[0], 'f:19: this line overrides the value on line 3')
 })
 
+t.test('the keys of KIP-848 groups are translated, and unsupported items are named', async (t) => {
+  const { config, notices } = parse(
+    'group.coordinator.rebalance.protocols=classic,consumer,streams',
+    'group.consumer.assignors=org.apache.kafka.coordinator.group.assignor.RangeAssignor,uniform',
+    'group.consumer.session.timeout.ms=9000',
+    'group.consumer.heartbeat.interval.ms=800',
+    'group.consumer.max.size=7',
+  )
+  t.has(config.kafka, {
+    groupProtocols: ['classic', 'consumer'],
+    groupConsumerAssignors: ['range', 'uniform'],
+    groupConsumerSessionTimeoutMs: 9_000,
+    groupConsumerHeartbeatIntervalMs: 800,
+    groupConsumerMaxSize: 7,
+  })
+  t.match(notices.at(-1), /not supported: streams$/)
+  t.throws(() => parse('group.consumer.session.timeout.ms=5000'), /group\.consumer\.heartbeat\.interval\.ms/)
+  t.throws(() => parse('group.coordinator.rebalance.protocols=consumer'), /protocols.*must include classic/)
+})
+
 t.test('a broker replicates over a port of its own', async (t) => {
   const broker = ['process.roles=broker', 'controller.quorum.voters=9@c:9093', 'listeners=PLAINTEXT://:9092']
   broker.push('advertised.listeners=PLAINTEXT://b:9092')

@@ -96,7 +96,7 @@ t.test('Chromium shows every page of a live cluster', { skip, timeout: 180_000 }
   await row('arrived later').waitFor()
 
   await keyboard.press('3')
-  await shows('groups', `${markup}Stableorders1`)
+  await shows('groups', `${markup}Stableclassicorders1`)
   for (const key of ['j', 'Enter']) await keyboard.press(key)
   await shows('group', /^orders-0kafkajs-.*143$/)
 
