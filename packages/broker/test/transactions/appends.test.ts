@@ -58,6 +58,15 @@ t.test('a marker that overtakes the verification invalidates its token', async (
   t.has(cluster.status(), { lastStableOffset: 1 })
 })
 
+t.test('a marker of version 2 fences its own transaction, and leaves the next one its token', async (t) => {
+  const { producer } = await setUp(t)
+  const { token } = ok(producer.verify())
+  ok(await producer.end('abort', { producerEpoch: 1, version: 2 }))
+  t.has(await producer.send(['late'], { token, version: 2 }), { error: 'INVALID_PRODUCER_EPOCH' })
+  producer.epoch = 1
+  t.has(await producer.send(['next'], { token, version: 2 }), { baseOffset: 1 })
+})
+
 t.test('a failed write and a change of leadership invalidate a token', async (t) => {
   const { cluster, producer } = await setUp(t)
   const first = ok(producer.verify())
