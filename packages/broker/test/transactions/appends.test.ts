@@ -40,7 +40,7 @@ t.test('only the first batch of a transaction needs a token', async (t) => {
     t.has(await producer.send(['a'], { token }), { error: 'INVALID_TXN_STATE' })
   t.equal(ok(producer.verify()).token, ok(producer.verify()).token)
   ok(await producer.send(['a']))
-  t.same(producer.verify(), { token: undefined })
+  t.same(producer.verify(), { token: undefined, coordinatorEpoch: -1 })
   ok(await producer.send(['b'], { token: undefined }))
   const plain = batchOf(['c'], { producerId: 7, producerEpoch: 0, baseSequence: 2 })
   t.has(await cluster.append(plain), { error: 'INVALID_TXN_STATE' })
