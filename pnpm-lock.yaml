@@ -834,6 +834,9 @@ importers:
       '@quorate/coordination':
         specifier: workspace:^
         version: link:../coordination
+      '@quorate/kafka':
+        specifier: workspace:^
+        version: link:../kafka
       '@quorate/kafka-protocol':
         specifier: workspace:^
         version: link:../kafka-protocol

@@ -40,6 +40,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
     'base',
   ],
   sim: [
+    'kafka',
     'kafka-protocol',
     'broker',
     'controller',
@@ -75,6 +76,9 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
 
 /** The one exception to the layers: the deprecated `@quorate/raft/rpc` re-exports an optional peer dependency. */
 const upwardAlias = 'packages/raft/src/compat/rpc.ts'
+
+/** The simulator is not published, and runs Kafka's handlers without their sockets. */
+const handlersInSimulator = 'packages/sim/src/transactions/kafka-broker.ts'
 
 function sources(pattern: string): string[] {
   return globSync(pattern, { cwd: root }).map((file) => file.split(sep).join('/'))
@@ -120,7 +124,7 @@ for (const name of packages) {
   t.test(`${name} reaches no other package by a path`, async (t) => {
     const escapes = importsOfPackage(name).filter(({ file, specifier }) => {
       const target = relative(join(root, 'packages', name), join(root, file, '..', specifier))
-      return specifier.startsWith('.') && target.startsWith('..')
+      return file !== handlersInSimulator && specifier.startsWith('.') && target.startsWith('..')
     })
     t.same(escapes, [])
   })

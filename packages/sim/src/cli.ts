@@ -23,6 +23,7 @@ interface Options {
   readonly coordination?: true
   readonly cluster?: true
   readonly records?: true
+  readonly transactions?: true
   readonly liar?: true
   readonly partition?: NetworkPartitionName
 }
@@ -64,6 +65,7 @@ const program = new Command('sim')
   .option('--coordination', 'simulate coordination: locks, leader election and configuration')
   .option('--cluster', 'simulate controllers and brokers')
   .option('--records', 'simulate controllers and brokers with records, producers and consumers')
+  .option('--transactions', "simulate brokers with Kafka's transactions and a KIP-848 group")
   .option('--liar', "alter one node's messages, then clone or roll back a voter's disk")
   .addOption(
     new Option('--partition <name>', 'with --cluster or --records: inject only this network partition')
@@ -84,7 +86,15 @@ const program = new Command('sim')
   })
 
 /** The kind of application that runs on the nodes. */
-function kindOf({ cluster, coordination, liar, records, store }: Options): keyof typeof reachNames {
+function kindOf({
+  cluster,
+  coordination,
+  liar,
+  records,
+  store,
+  transactions,
+}: Options): keyof typeof reachNames {
+  if (transactions) return 'transactions'
   if (records) return 'records'
   if (liar) return 'liar'
   if (cluster) return 'brokers'

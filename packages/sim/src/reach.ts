@@ -153,6 +153,25 @@ const recordReachNames = [
   'partitionDisksWiped',
 ] as const
 
+/** What happens with transactions and KIP-848 groups. */
+const transactionReachNames = [
+  'transactionsCommitted',
+  'transactionsAborted',
+  'transactionsAbandoned',
+  'producersFenced',
+  'requestsDelayed',
+  'batchesConsumed',
+  'stableOffsetsFetched',
+  'stableOffsetsSettled',
+  'partitionsAssigned',
+  'uncleanElections',
+  'replicasTruncated',
+  'rangesCompacted',
+  'partitionDisksFull',
+  'replicasDamaged',
+  'partitionDisksWiped',
+] as const
+
 /** What happens only with a lying node. */
 const liarReachNames = [
   'requestsForged',
@@ -169,6 +188,7 @@ export const reachNames = {
   instances: [...commonReachNames, ...instanceReachNames],
   brokers: [...commonReachNames, ...brokerReachNames],
   records: [...commonReachNames, ...recordReachNames],
+  transactions: [...commonReachNames, ...transactionReachNames],
   liar: [
     'elections',
     'crashes',
@@ -180,12 +200,15 @@ export const reachNames = {
 } as const
 
 const allNames = [
-  ...reachNames.registers,
-  ...storeReachNames,
-  ...instanceReachNames,
-  ...brokerReachNames,
-  ...recordReachNames,
-  ...liarReachNames,
+  ...new Set([
+    ...reachNames.registers,
+    ...storeReachNames,
+    ...instanceReachNames,
+    ...brokerReachNames,
+    ...recordReachNames,
+    ...transactionReachNames,
+    ...liarReachNames,
+  ]),
 ]
 
 type ReachName = (typeof allNames)[number]

@@ -55,39 +55,35 @@ export class MarkerSender {
     }
   }
 
-  /** A broker that does not respond delays only the markers of its own partitions. */
-  async #deliver(decision: Decision, coordinatorEpoch: number, signal: AbortSignal): Promise<void> {
+  /** Each leader has a loop of its own, so a broker that does not respond delays only the markers of its partitions. */
+  async #deliver(decision: Decision, coordinatorEpoch: number, signal: AbortSignal): Promise<unknown> {
     const { clock, logger } = this.#options
     const { transactionalId, partitions, ...outcome } = decision
     const marker = { ...outcome, coordinatorEpoch }
     const beganMs = clock.now()
-    const attempt = async (wanted: readonly TopicPartition[], retryMs: number): Promise<unknown> => {
+    for (let wanted = partitions, retryMs = minRetryMs; ; retryMs = Math.min(2 * retryMs, maxRetryMs)) {
       const byLeader = Map.groupBy(wanted, (each) => this.#find(each)?.leader)
-      return Promise.all(
-        Array.from(byLeader, async ([leader, ofLeader]) => {
-          const codes = await (leader === undefined
-            ? this.#confirmDeleted(ofLeader, signal)
-            : this.#send(leader, ofLeader, marker))
-          // A partition with a higher producer epoch has ended this transaction already.
-          const isDone = (code: number | undefined): boolean =>
-            code === KafkaCode.NONE || code === KafkaCode.INVALID_PRODUCER_EPOCH
-          const failed = ofLeader.filter((_, index) => !isDone(codes[index]))
-          if (failed.length === 0) return
-          if (clock.now() - beganMs > warnAfterMs) {
-            const error = kafkaCodeName(codes.find((code) => !isDone(code)) ?? KafkaCode.BROKER_NOT_AVAILABLE)
-            logger.warn(
-              { transactionalId, ...failed[0], error },
-              'a transaction cannot end, because a partition does not accept its marker',
-            )
-          }
-          await sleep(clock, retryMs, signal)
-          retries.push(attempt(failed, Math.min(2 * retryMs, maxRetryMs)))
-        }),
-      )
+      if (byLeader.size !== 1)
+        return Promise.all(
+          Array.from(byLeader.values(), (ofLeader) =>
+            this.#deliver({ ...decision, partitions: ofLeader }, coordinatorEpoch, signal),
+          ),
+        )
+      const [leader] = byLeader.keys()
+      const codes = await (leader === undefined
+        ? this.#confirmDeleted(wanted, signal)
+        : this.#send(leader, wanted, marker))
+      wanted = wanted.filter((_, index) => !isDone(codes[index]))
+      if (wanted.length === 0) return undefined
+      if (clock.now() - beganMs > warnAfterMs) {
+        const error = kafkaCodeName(codes.find((code) => !isDone(code)) ?? KafkaCode.BROKER_NOT_AVAILABLE)
+        logger.warn(
+          { transactionalId, ...wanted[0], error },
+          'a transaction cannot end, because a partition does not accept its marker',
+        )
+      }
+      await sleep(clock, retryMs, signal)
     }
-    // A list, because a chain of promises would grow for as long as a partition is offline.
-    const retries = [attempt(partitions, minRetryMs)]
-    while (retries.length > 0) await Promise.all(retries.splice(0))
   }
 
   async #send(leader: number, wanted: readonly TopicPartition[], marker: Marker): Promise<readonly number[]> {
@@ -116,4 +112,9 @@ export class MarkerSender {
     const { image } = this.#options.store
     return image.partitions.get([topicIdIn(image, topic) ?? '', partition])
   }
+}
+
+/** A partition with a higher producer epoch has ended the transaction already. */
+function isDone(code: number | undefined): boolean {
+  return code === KafkaCode.NONE || code === KafkaCode.INVALID_PRODUCER_EPOCH
 }

@@ -81,6 +81,10 @@ export type Rule =
   | 'no committed record is lost'
   | 'no record is duplicated'
   | 'records keep their order'
+  | 'only committed transactions are read'
+  | 'no committed transaction is lost'
+  | 'a transaction is never torn'
+  | 'a partition has one owner'
 
 /** A run broke a rule: the run is over, its seed is worth keeping. */
 export class Violation extends Error {

@@ -11,6 +11,7 @@ import { replicationBugs } from './bugs/replication.ts'
 import { sessionBugs } from './bugs/sessions.ts'
 import { snapshotBugs } from './bugs/snapshots.ts'
 import { storeBugs } from './bugs/stores.ts'
+import { transactionBugs } from './bugs/transactions.ts'
 import { voterBugs } from './bugs/voters.ts'
 import type { PlantedBug } from './planted-bug.ts'
 
@@ -30,4 +31,5 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...coordinationBugs,
   ...brokerBugs,
   ...recordBugs,
+  ...transactionBugs,
 ]

@@ -23,6 +23,7 @@ const applicationOf = {
   coordination: 'instances',
   controller: 'brokers',
   broker: 'brokers',
+  kafka: 'transactions',
 } as const
 
 const { bug: name, firstSeed, seeds } = workerData as SearchRequest

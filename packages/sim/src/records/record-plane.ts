@@ -1,66 +1,35 @@
-import { errorCode } from '@quorate/base'
-import type { Broker, BrokerOptions, DeltaPublisher, Partition } from '@quorate/broker'
+import type { Broker, BrokerOptions, Partition } from '@quorate/broker'
 import type { Controller, ControllerImage } from '@quorate/controller'
 import type { Store } from '@quorate/store'
 import type { BrokerExtension } from '../brokers/shared.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
-import { PartitionDisk } from './partition-disk.ts'
-import { PartitionWorkload, type Target } from './partition-workload.ts'
-import { peerChannel } from './peer-channel.ts'
+import { BrokerDisks } from './broker-disks.ts'
+import { PartitionWorkload } from './partition-workload.ts'
 import { Weather } from './weather.ts'
 
-interface Member {
-  readonly host: Host
-  readonly store: Store<Controller>
-  readonly broker: () => Broker | undefined
-  readonly disk: PartitionDisk
-}
-
-/** Gives the simulated brokers storage, runs clients against them, and checks what the clients see and the disks hold. */
+/** Runs clients against brokers with storage, and checks what the clients see and the disks hold. */
 export class RecordPlane implements BrokerExtension {
   readonly allowsCombinedNodes: boolean
   readonly #options: ApplicationOptions
   readonly #weather: Weather
-  readonly #minInsyncReplicas: number
-  readonly #replicaLagTimeMaxMs: number
-  /** The last process of each node, and its directory. */
-  readonly #members = new Map<number, Member & { readonly directoryId: string }>()
+  readonly #disks: BrokerDisks
   readonly #workloads = new Map<string, PartitionWorkload>()
   #seen: ControllerImage | undefined
   #nextStepMs = 0
-  #nextCreationMs = 0
 
   constructor(options: ApplicationOptions, faults: { readonly hasFaults: boolean }) {
     this.allowsCombinedNodes = faults.hasFaults
     this.#options = options
     this.#weather = new Weather(options, faults)
-    this.#minInsyncReplicas = options.random.pick([1, 2, 2, 2])
-    this.#replicaLagTimeMaxMs =
-      options.fetchTimeoutMs * (faults.hasFaults ? options.random.pick([1, 2, 6]) : 0.5)
+    this.#disks = new BrokerDisks(options, this.#weather, (image) => this.#noteElections(image))
   }
 
-  brokerOptions(host: Host, store: Store<Controller>, broker: Member['broker']): Partial<BrokerOptions> {
-    const { monitor, fetchTimeoutMs } = this.#options
-    const { id, directoryId } = host.node
-    const last = this.#members.get(id)
-    const isWiped = last !== undefined && (last.directoryId !== directoryId || this.#weather.wipesDisk())
-    if (isWiped) monitor.reach.partitionDisksWiped += 1
-    const disk = last === undefined || isWiped ? new PartitionDisk(this.#options, this.#weather) : last.disk
-    this.#members.set(id, { host, store, broker, disk, directoryId })
-    const watch: DeltaPublisher = { name: 'elections', publish: ({ image }) => this.#noteElections(image) }
-    return {
-      publishers: [watch],
-      minRetryBackoffMs: fetchTimeoutMs / 20,
-      maxRetryBackoffMs: fetchTimeoutMs / 2,
-      replication: {
-        storage: disk.mount(host.clock),
-        connect: peerChannel(host, broker, this.#weather),
-        replicaLagTimeMaxMs: this.#replicaLagTimeMaxMs,
-        replicaFetchWaitMs: Math.ceil(fetchTimeoutMs / 4),
-        checkpointIntervalMs: 3 * fetchTimeoutMs,
-        compactionIntervalMs: 5 * fetchTimeoutMs,
-      },
-    }
+  brokerOptions(
+    host: Host,
+    store: Store<Controller>,
+    broker: () => Broker | undefined,
+  ): Partial<BrokerOptions> {
+    return this.#disks.brokerOptions(host, store, broker)
   }
 
   afterEvent(image: ControllerImage): void {
@@ -71,11 +40,9 @@ export class RecordPlane implements BrokerExtension {
     for (const partition of image.partitions) this.#checkReplicas(image, partition)
     if (!isStepDue) return
     this.#nextStepMs = monitor.nowMs + (random() * fetchTimeoutMs) / 2
-    const targets = [...this.#members.values()].flatMap(({ host, broker }): Target[] =>
-      host.isCurrent && broker() !== undefined ? [{ host, broker: broker()! }] : [],
-    )
+    const targets = this.#disks.running()
     this.#weather.tick(targets.map(({ host }) => host.node.id))
-    this.#createTopics(image)
+    this.#disks.createTopics(image)
     for (const workload of this.#workloads.values()) workload.step(targets, this.#weather)
   }
 
@@ -83,7 +50,7 @@ export class RecordPlane implements BrokerExtension {
     this.#weather.calm()
     for (const { id, missing } of this.#workloads.values()) {
       const { isr, replicas } = image.partitions.get([id.topicId, id.partitionId])!
-      if (missing !== undefined && isr.length >= Math.min(this.#minInsyncReplicas, replicas.length))
+      if (missing !== undefined && isr.length >= Math.min(this.#disks.minInsyncReplicas, replicas.length))
         return missing
     }
     return undefined
@@ -131,7 +98,7 @@ export class RecordPlane implements BrokerExtension {
     const electable = [...partition.isr, ...partition.eligibleLeaderReplicas]
     for (const id of verified.keys()) if (!electable.includes(id)) verified.delete(id)
     for (const id of electable) {
-      const { disk, broker } = this.#members.get(id)!
+      const { disk, broker } = this.#disks.members.get(id)!
       disk.brokerEpochs.add(broker()?.brokerEpoch)
       // The controller learns of a wiped disk when the broker registers.
       const brokerEpoch = image.brokers.get(id)?.brokerEpoch ?? -1
@@ -145,32 +112,6 @@ export class RecordPlane implements BrokerExtension {
         this.#options.monitor.check(() => committed.heldBy(id, from, endOffset, payloads))
       })
     }
-  }
-
-  #createTopics(image: ControllerImage): void {
-    const { monitor, random, fetchTimeoutMs } = this.#options
-    const replicationFactor = Math.min(3, this.#members.size)
-    // With faults, three brokers may never be unfenced at the same time.
-    const usable = [...image.brokers].filter(({ fenced }) => this.#weather.hasFaults || !fenced).length
-    if (image.topics.size > 0 || usable < replicationFactor || monitor.nowMs < this.#nextCreationMs) return
-    this.#nextCreationMs = monitor.nowMs + fetchTimeoutMs
-    const { host, store } = random.pick([...this.#members.values()])
-    const topic = (name: string, numPartitions: number, own: Record<string, string>) => {
-      const all = { 'min.insync.replicas': String(this.#minInsyncReplicas), ...own }
-      const configs = Object.entries(all).map(([config, value]) => ({ name: config, value }))
-      return { name, numPartitions, replicationFactor, configs }
-    }
-    const compacted = {
-      'cleanup.policy': 'compact,delete',
-      'segment.ms': '1',
-      'min.cleanable.dirty.ratio': '0.1',
-    }
-    const topics = [topic('plain', 2, {}), topic('compacted', 1, compacted)]
-    host.enter(() => {
-      store.execute.createTopics({ topics }).catch((error: unknown) => {
-        if (errorCode(error)?.startsWith('STORE_') !== true) throw error
-      })
-    })
   }
 }
 

@@ -51,6 +51,16 @@ export class Weather {
     return this.#happens(this.#damageRate)
   }
 
+  /** Milliseconds after which a request is served although its sender has given up; usually `undefined`. */
+  lateMs(): number | undefined {
+    return this.#happens(0.03) ? this.#options.random() * this.#options.fetchTimeoutMs : undefined
+  }
+
+  /** Coordinators have fixed timeouts, which would outlast a run with fast clocks. */
+  get maxTimeoutMs(): number {
+    return 3 * this.#options.fetchTimeoutMs
+  }
+
   wipesDisk(): boolean {
     return this.#happens(this.#wipeRate)
   }

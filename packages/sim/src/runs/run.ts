@@ -10,6 +10,7 @@ import { registers } from '../registers/registers.ts'
 import { swarmOfInstances } from '../coordination/swarm.ts'
 import { runScenario, type ScenarioOptions } from '../scenario/scenario.ts'
 import { stores } from '../store/stores.ts'
+import { transactions } from '../transactions/transaction-plane.ts'
 
 const runOf = (name: NetworkPartitionName, open?: Parameters<typeof parted>[1]): ScenarioOptions => ({
   application: parted(name, open),
@@ -28,6 +29,7 @@ export const applications = {
   'from-controllers': runOf('from-controllers'),
   'from-active-controller': runOf('from-active-controller'),
   records: { application: records, configure: swarmOfRecords },
+  transactions: { application: transactions, configure: swarmOfRecords },
   'records-lone-broker': runOf('lone-broker', undisturbedRecords),
   'records-between-brokers': runOf('between-brokers', undisturbedRecords),
   'records-from-controllers': runOf('from-controllers', undisturbedRecords),
