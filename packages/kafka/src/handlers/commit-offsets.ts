@@ -42,10 +42,10 @@ export const txnOffsetCommit = serve(TxnOffsetCommit, (request, call, services) 
       { transactionalId, producerId, producerEpoch, version: version >= firstVersionOfKip890 ? 2 : 1 },
       [{ topicId: stored.topicId, partitionId: stored.partitionId }],
     )
-    const result = isFailure(producer)
-      ? producer
-      : await groups.submit('commit', { ...member, offsets, producer: producer! })
-    return result && forProducer(result, version)
+    if (isFailure(producer)) return forProducer(producer, version)
+    const failed = await groups.submit('commit', { ...member, offsets, producer: producer! })
+    // The verification has lapsed. Only the coordinator's response to a retry is definite.
+    return failed && forProducer(failed.error === 'INVALID_TXN_STATE' ? unverified : failed, version)
   })
 })
 

@@ -11,7 +11,7 @@ import { type Call, serve, type Services } from './handler.ts'
 import { groupRepeats } from './repeats.ts'
 import { throttle } from './throttle.ts'
 import { catchUpFor, topicIdFor } from './topic-lookup.ts'
-import { type Verified, verifyProduce } from './verify-produce.ts'
+import { type Verified, verifiedAgain, verifyProduce } from './verify-produce.ts'
 import { isZstd } from './zstd.ts'
 
 type Request = KafkaRequest<typeof Produce>
@@ -147,7 +147,7 @@ function append(
   if (isFailure(checked)) return { queued: Promise.resolve(false), result: Promise.resolve(checked) }
   const { promise: queued, resolve } = Promise.withResolvers<boolean>()
   const result = replicas.append({ ...checked, onQueued: (rejection) => resolve(rejection === undefined) })
-  return { queued, result }
+  return { queued, result: checked.transaction === undefined ? result : result.then(verifiedAgain) }
 }
 
 function appendRequestOf(

@@ -5,7 +5,7 @@ import type { Produce } from '@quorate/kafka-protocol/messages'
 import { isInternal } from '../cluster/internal-topics.ts'
 import { topicIdIn } from '../cluster/topic-ids.ts'
 import { unverified } from '../coordinator/verifier.ts'
-import { type Failure, failure } from '../failure.ts'
+import { type Failure, failure, isFailure } from '../failure.ts'
 import type { VerifiedProducer } from '../machine/machine.ts'
 import type { Call, Services } from './handler.ts'
 
@@ -60,6 +60,11 @@ export async function verifyProduce(
     for (const batch of wanted[index]!.batches)
       verified.set(batch, result === unverified ? retriable : result)
   return verified
+}
+
+/** A verification also lapses with a failed write or a new leader epoch. Only the coordinator's response to a retry is definite. */
+export function verifiedAgain<Result>(appended: Result): Failure | Result {
+  return isFailure(appended) && appended.error === 'INVALID_TXN_STATE' ? retriable : appended
 }
 
 /** The append reports what is wrong with a batch that has no valid header. */
