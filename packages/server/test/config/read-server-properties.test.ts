@@ -164,7 +164,7 @@ t.test('format and start take the file, and topics inherit its defaults', async 
       (_, port) => `127.0.0.1:${port === '9092' ? client : controller}`,
     )
     .replace('/var/lib/kafka', 'data')
-  await writeFile(file, `\uFEFF${text}`)
+  await writeFile(file, `\uFEFF${text}min.insync.replicas=2\n`)
   const formatted = await run(['format', '--config', file, '--cluster-id', 'shop'])
   t.match(formatted, { code: 0, stdout: /ignored: num\.network\.threads/ })
   t.match(
@@ -177,6 +177,9 @@ t.test('format and start take the file, and topics inherit its defaults', async 
   const admin = new Kafka({ brokers: [`127.0.0.1:${client}`], logLevel: logLevel.NOTHING }).admin()
   await admin.createTopics({ topics: [{ topic: 'orders' }] })
   t.equal((await admin.fetchTopicOffsets('orders')).length, 4)
+  const resources = [{ type: 2, name: 'orders', configNames: ['min.insync.replicas'] }]
+  const described = await admin.describeConfigs({ resources, includeSynonyms: false })
+  t.equal(described.resources[0]!.configEntries[0]!.configValue, '2')
   await admin.disconnect()
   first.child.kill('SIGTERM')
   await first.outcome

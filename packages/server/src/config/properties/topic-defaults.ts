@@ -72,7 +72,9 @@ export async function storeTopicDefaults(
 ): Promise<void> {
   for (const { name, value, origin } of defaults) {
     const stored = store.image.configs.get([ConfigResource.broker, '', name])?.value
-    if (stored === undefined) {
+    // Initializing a cluster stores this value, whatever the files say.
+    const isInitial = name === 'min.insync.replicas' && stored === '1' && store.image.topics.size === 0
+    if (stored === undefined || (isInitial && value !== stored)) {
       const configs = [{ name, value, configOperation: ConfigOperation.set }]
       const resources = [{ resourceType: ConfigResource.broker, resourceName: '', configs }]
       const [result] = await store.execute.incrementalAlterConfigs({ resources })

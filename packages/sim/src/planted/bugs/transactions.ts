@@ -43,8 +43,7 @@ export const transactionBugs: readonly PlantedBug[] = [
   coordinatorBug('a retried marker is an abort', {
     file: 'coordinator/marker-sender.ts',
     find: 'this.#send(leader, wanted, marker)',
-    replace:
-      'this.#send(leader, wanted, { ...marker, isCommit: marker.isCommit && retryMs === minRetryMs })',
+    replace: 'this.#send(leader, wanted, { ...marker, isCommit: marker.isCommit && retryMs === minRetryMs })',
   }),
   coordinatorBug('a new coordinator writes no markers', {
     file: 'transactions/transaction-machine.ts',
