@@ -50,6 +50,16 @@ export const transactionBugs: readonly PlantedBug[] = [
     find: 'if (transaction.isEnding) this.#decisions.push(transaction.decision())',
     replace: 'if (transaction.isEnding) this.#complete(transaction, step)',
   }),
+  coordinatorBug('a new coordinator aborts a decided commit', {
+    file: 'transactions/transaction.ts',
+    find: 'transaction.state = states[state]',
+    replace: "transaction.state = states[state] === 'PrepareCommit' ? 'Ongoing' : states[state]",
+  }),
+  coordinatorBug('a transaction never times out', {
+    file: 'transactions/transaction-machine.ts',
+    find: 'transaction.deadlineMs <= step.nowMs',
+    replace: '(transaction.deadlineMs = Infinity) < 0',
+  }),
   coordinatorBug('a late marker is written', {
     file: 'coordinator/marker-writer.ts',
     find: 'if (isOvertaken) return',
