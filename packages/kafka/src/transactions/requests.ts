@@ -80,7 +80,12 @@ export function endVersion1(transaction: Transaction, request: EndRequest, step:
 export function endVersion2(transaction: Transaction, request: EndRequest, step: Step): ResponseOf<'end'> {
   const { producerEpoch, isCommit, spareProducerId } = request
   const { state } = transaction
-  if (state !== 'Ongoing' && isRetry(transaction, request, transaction.producerEpoch - 1))
+  // If the last transaction kept its epoch, the one before it is a fenced producer's.
+  if (
+    state !== 'Ongoing' &&
+    transaction.version === 2 &&
+    isRetry(transaction, request, transaction.producerEpoch - 1)
+  )
     return endAgain(transaction, request, step)
   const rejected = transaction.isEnding ? concurrent : rejection(transaction, request)
   if (rejected !== undefined) return rejected

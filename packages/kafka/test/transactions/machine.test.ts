@@ -207,6 +207,21 @@ t.test('a new producer aborts the open transaction and fences the old one', asyn
   t.equal(coordinator.add('8/2', 0).result, 'INVALID_PRODUCER_ID_MAPPING')
 })
 
+t.test(
+  'a fenced KIP-890 producer is not taken for a retry by its successor of the original protocol',
+  async (t) => {
+    for (const outcome of ['abort', 'commit'] as const) {
+      const coordinator = new Coordinator()
+      coordinator.init()
+      coordinator.init()
+      coordinator.add('7/1', 0)
+      coordinator.end('7/1', outcome, 1)
+      coordinator.writeMarkers()
+      t.equal(coordinator.end('7/0', outcome, 2), 'PRODUCER_FENCED')
+    }
+  },
+)
+
 t.test('a producer bumps its own epoch once, however often it retries', async (t) => {
   const coordinator = ongoing()
   const bump = coordinator.init('7/0')
