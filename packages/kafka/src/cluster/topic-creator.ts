@@ -72,7 +72,8 @@ export class TopicCreator {
       'compression.type': 'producer',
       // Room for the record of the largest group or transaction.
       'max.message.bytes': 8_388_608,
-      'segment.bytes': 104_857_600,
+      // A new coordinator replays what is not compacted yet, and every transaction writes three records.
+      'segment.bytes': isOffsets ? 104_857_600 : 16_777_216,
       // Losing the decision of a transaction would commit it in some partitions and abort it in others.
       ...(!isOffsets && {
         'min.insync.replicas':
