@@ -19,7 +19,10 @@ type Features = z.output<typeof featuresOutput>
 
 /** The features that the cluster knows, and at which levels it uses them. */
 export async function listFeatures({ read }: Controllers): Promise<Features> {
-  return [...(await read.describeFeatures())]
+  // Brokers set this one themselves, so there is nothing for an operator to upgrade.
+  return (await read.describeFeatures()).filter(
+    ({ name, level }) => name !== 'coordinator.version' || level > 0,
+  )
 }
 
 /** How features are to change. */

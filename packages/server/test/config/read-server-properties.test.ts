@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freePort } from '@quorate/base/testing'
-import { Kafka, logLevel } from 'kafkajs'
+import kafkajs, { Kafka, logLevel } from 'kafkajs'
 import t from 'tap'
 import { parseServerProperties } from '../../src/config/properties/server-properties.ts'
 import { run, start } from '../cli/quorate.ts'
@@ -177,7 +177,9 @@ t.test('format and start take the file, and topics inherit its defaults', async 
   const admin = new Kafka({ brokers: [`127.0.0.1:${client}`], logLevel: logLevel.NOTHING }).admin()
   await admin.createTopics({ topics: [{ topic: 'orders' }] })
   t.equal((await admin.fetchTopicOffsets('orders')).length, 4)
-  const resources = [{ type: 2, name: 'orders', configNames: ['min.insync.replicas'] }]
+  const resources = [
+    { type: kafkajs.ConfigResourceTypes.TOPIC, name: 'orders', configNames: ['min.insync.replicas'] },
+  ]
   const described = await admin.describeConfigs({ resources, includeSynonyms: false })
   t.equal(described.resources[0]!.configEntries[0]!.configValue, '2')
   await admin.disconnect()
