@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { freeAddress } from '@quorate/base/testing'
 import { eventually, launch, outputOf, terminate } from '@quorate/testkit'
 import { type Admin, Kafka, logLevel } from 'kafkajs'
-import { javaOptions } from './java.ts'
+import { javaOptions, toolArguments } from './java.ts'
 
 /** The commands of a server that is configured by a `server.properties`. */
 export interface Server {
@@ -37,6 +37,12 @@ export const apacheKafka: Server = {
     file,
   ],
   start: (file) => ['java', ...javaOptions('-XX:+UseG1GC'), 'kafka.Kafka', file],
+}
+
+/** Apache Kafka without the optimizing compiler, which would take most of the CPU time of a functional test. */
+export const apacheKafkaForTests: Server = {
+  ...apacheKafka,
+  start: (file) => ['java', ...toolArguments('kafka.Kafka', [file])],
 }
 
 // On Node.js 24, kafkajs sets a timer with a negative delay, which is harmless.

@@ -38,3 +38,15 @@ export function toolArguments(tool: string, args: readonly string[]): string[] {
   const options = javaOptions('-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC')
   return [...options, tool.startsWith('kafka.') ? tool : `org.apache.kafka.tools.${tool}`, ...args]
 }
+
+/** Compiles programs that use Kafka's clients into `directory`. @returns the command that runs them, without the class */
+export function compileJava(
+  directory: string,
+  sources: readonly string[],
+  ...more: readonly string[]
+): string[] {
+  const options = javaOptions('-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', ...more)
+  const classPath = options.pop()!
+  execFileSync('javac', ['-proc:none', '-cp', classPath, '-d', directory, ...sources])
+  return ['java', ...options, `${classPath}:${directory}`]
+}

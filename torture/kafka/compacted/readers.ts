@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { outputOf } from '@quorate/testkit'
 import { clientOf } from '../cluster.ts'
-import { javaOptions } from '../java.ts'
+import { compileJava } from '../java.ts'
 
 /** A record as a reader saw it. The value of a tombstone is empty. */
 export interface Read {
@@ -22,10 +22,7 @@ export async function buildReaders(directory: string): Promise<Record<string, Re
     cwd: join(import.meta.dirname, 'go'),
     timeout: 600_000,
   })
-  const options = javaOptions('-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC')
-  const jars = options.at(-1)!
-  await outputOf(['javac', '-cp', jars, '-d', directory, join(import.meta.dirname, 'Reader.java')])
-  const java = ['java', ...options.slice(0, -1), `${jars}:${directory}`, 'Reader']
+  const java = [...compileJava(directory, [join(import.meta.dirname, 'Reader.java')]), 'Reader']
   const running =
     (command: readonly string[]): Reader =>
     (broker, topic, lastOffset) =>
