@@ -1,41 +1,12 @@
 import assert from 'node:assert/strict'
-import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
-import { eventually, launch, terminate } from '@quorate/testkit'
-import kafkajs, { type KafkaMessage, type Message, Partitioners, type Transaction } from 'kafkajs'
+import { eventually } from '@quorate/testkit'
+import kafkajs, { Partitioners, type Transaction } from 'kafkajs'
 import { apacheKafka, clientOf, ProcessCluster, withAdmin } from '../cluster.ts'
-import { javaOptions } from '../java.ts'
 import type { Target } from './checks.ts'
-
-/** A JVM takes long to start on a busy machine. */
-const patience = { timeoutMs: 300_000 }
-
-/** Starts a Java program that logs to NAME.log. Disposing of it stops it in order. */
-function startJava({ directory }: Target, name: string, args: readonly string[]): AsyncDisposable {
-  const log = openSync(join(directory, `${name}.log`), 'a')
-  const options = javaOptions(
-    '-XX:TieredStopAtLevel=1',
-    '-XX:+UseSerialGC',
-    '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
-  )
-  const child = launch(['java', ...options, ...args], { stdio: ['ignore', log, log] })
-  closeSync(log)
-  return { [Symbol.asyncDispose]: () => terminate(child, 'SIGTERM') }
-}
-
-async function send(brokers: readonly string[], topic: string, messages: Message[]): Promise<void> {
-  const producer = clientOf(brokers).producer({
-    createPartitioner: Partitioners.DefaultPartitioner,
-    retry: { retries: 10 },
-  })
-  await producer.connect()
-  try {
-    await producer.send({ topic, messages })
-  } finally {
-    await producer.disconnect()
-  }
-}
+import { consume, patience, send, startJava } from './programs.ts'
 
 /** Takes two offsets of partition 1: a record and the abort marker. */
 async function abortTransaction(brokers: readonly string[], topic: string): Promise<void> {
@@ -61,55 +32,8 @@ async function abortTransaction(brokers: readonly string[], topic: string): Prom
   }
 }
 
-/** Consumes in a group until `isEnough`, and commits nothing. */
-async function consume(
-  brokers: readonly string[],
-  { topic, groupId }: { readonly topic: string; readonly groupId: string },
-  isEnough: (messages: readonly KafkaMessage[]) => boolean,
-): Promise<KafkaMessage[]> {
-  const consumer = clientOf(brokers, 30_000).consumer({
-    groupId,
-    maxWaitTimeInMs: 200,
-    retry: { retries: 10 },
-  })
-  const messages: KafkaMessage[] = []
-  try {
-    await consumer.subscribe({ topic, fromBeginning: true })
-    await consumer.run({ autoCommit: false, eachMessage: async ({ message }) => void messages.push(message) })
-    await eventually(`${topic} has the expected records`, () => isEnough(messages), patience)
-    return messages
-  } finally {
-    await consumer.disconnect()
-  }
-}
-
 /** Checks of programs that are built on Kafka's clients. They throw if one fails. */
 export const applications: Readonly<Record<string, (target: Target) => Promise<void>>> = {
-  /** A repartition topic, a state store, and its restoration from the changelog on an empty disk. */
-  async streams(target) {
-    const brokers = target.bootstrap.split(',')
-    await withAdmin(brokers, (admin) =>
-      admin.createTopics({ topics: ['lines', 'counts'].map((topic) => ({ topic, numPartitions: 3 })) }),
-    )
-    for (const round of [1, 2]) {
-      await send(
-        brokers,
-        'lines',
-        Array.from({ length: 100 }, () => ({ value: 'a b a' })),
-      )
-      const source = join(import.meta.dirname, '..', 'java', 'WordCount.java')
-      await using _ = startJava(target, 'streams', [
-        source,
-        target.bootstrap,
-        join(target.directory, `streams-${round}`),
-      ])
-      await consume(brokers, { topic: 'counts', groupId: 'counts' }, (messages) => {
-        const counts = new Map(messages.map(({ key, value }) => [String(key), Number(String(value))]))
-        return counts.get('a') === 200 * round && counts.get('b') === 100 * round
-      })
-    }
-  },
-
   /** A distributed worker copies a file through a topic, and resumes from its config and offset topics after a restart. */
   async connect(target) {
     const [input, output, file] = ['in.txt', 'out.txt', 'connect.properties'].map((name) =>

@@ -2,10 +2,12 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { eventually, outputOf } from '@quorate/testkit'
+import type { ProcessCluster } from '../cluster.ts'
 import { toolArguments } from '../java.ts'
 
 /** A running cluster of four brokers, of which 1 to 3 are controllers. */
 export interface Target {
+  readonly cluster: ProcessCluster
   readonly bootstrap: string
   /** Holds the nodes' files, and the input files of the tools. */
   readonly directory: string
@@ -15,7 +17,7 @@ const numbers = (from: number, to: number): number[] =>
   Array.from({ length: to - from }, (_, at) => from + at)
 
 /** Runs a tool, and checks its output. Several tools report a failure only there. */
-function toolOf({ bootstrap }: Target, tool: string) {
+export function toolOf({ bootstrap }: Target, tool: string) {
   return async (args: string, expected = /^/, input = ''): Promise<string> => {
     const words = ['--bootstrap-server', bootstrap, ...args.split(' ')]
     const output = await outputOf(['java', ...toolArguments(tool, words)], input)
@@ -154,6 +156,6 @@ export const checks: Readonly<Record<string, (target: Target) => Promise<void>>>
     await quorum(`--command-config ${join(target.directory, 'node-3.properties')} add-controller`, /Added/)
     await quorum('describe --status', /CurrentVoters:.*"id": 3/)
     await toolOf(target, 'FeatureCommand')('describe', /metadata\.version/)
-    await toolOf(target, 'BrokerApiVersionsCommand')('--command-config /dev/null', /Produce\(0\): 0 to 11/)
+    await toolOf(target, 'BrokerApiVersionsCommand')('--command-config /dev/null', /Produce\(0\): 0 to 12/)
   },
 }
