@@ -4,6 +4,7 @@
  *
  *     pnpm torture upgrade --from COMMIT | CHECKOUT [--minutes M] [--seed S] [--json] [--directory DIR]
  *
+ * Transactions and KIP-848 groups must be refused while a broker without them is registered, and must work afterwards.
  * Exits with code 1 after any violation, or if one of the two versions never led the mixed quorum.
  */
 import { existsSync } from 'node:fs'
@@ -11,6 +12,8 @@ import { join, resolve } from 'node:path'
 import { freshClone } from '../../release/pack.ts'
 import { runCommand } from '../campaign/command.ts'
 import { runUnderWrites } from '../cluster/campaign.ts'
+import type { Node } from '../cluster/node.ts'
+import { hasNewFeatures, offeredTooEarly, useNewFeatures } from './new-features.ts'
 import { produceAndConsume } from './records.ts'
 import { rollingUpgrade } from './rolling-upgrade.ts'
 
@@ -32,15 +35,23 @@ await runCommand(
     const result = await runUnderWrites({ ...options, bin, hasKafka }, async (target) => {
       const done = new AbortController()
       const brokers = target.cluster.brokers.flatMap(({ kafkaAddress }) => kafkaAddress ?? [])
+      const addsFeatures = hasKafka && !(await hasNewFeatures(brokers[0]!))
+      const refusals: string[][] = []
+      const whileMixed = async (upgraded: readonly Node[]): Promise<void> => {
+        for (const { kafkaAddress } of addsFeatures ? upgraded : [])
+          refusals.push(await offeredTooEarly(kafkaAddress!))
+      }
       const [counts, records] = await Promise.all([
-        rollingUpgrade(target, minutes).finally(() => done.abort()),
+        rollingUpgrade(target, minutes, whileMixed).finally(() => done.abort()),
         hasKafka ? produceAndConsume(brokers, done.signal) : undefined,
       ])
-      return { ...counts, records }
+      if (hasKafka) await useNewFeatures(brokers)
+      return { ...counts, records, refusals }
     })
-    const { calls, violations, upgraded, oldLeaders, newLeaders, records } = result
+    const { calls, violations, upgraded, oldLeaders, newLeaders, records, refusals } = result
+    const tooEarly = refusals.flat()
     const recordViolations = records?.violations ?? []
-    for (const violation of recordViolations.slice(0, 50)) options.report(violation)
+    for (const violation of [...tooEarly, ...recordViolations.slice(0, 50)]) options.report(violation)
     const outcomes = (outcome: string): number => calls.filter((call) => call.outcome === outcome).length
     const lost = violations.filter(({ rule }) => rule === 'lost').length
     const rows = {
@@ -57,11 +68,13 @@ await runCommand(
         'records acknowledged': records.acknowledged,
         'records consumed': records.consumed,
         'records lost, duplicated or reordered': recordViolations.length,
+        'upgraded brokers asked for new features': refusals.length,
+        'new features offered too early': tooEarly.length,
       }),
     }
     return {
       rows,
-      hasViolations: violations.length + recordViolations.length > 0,
+      hasViolations: violations.length + recordViolations.length + tooEarly.length > 0,
       isPoor: oldLeaders === 0 || newLeaders === 0,
     }
   },
