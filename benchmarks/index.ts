@@ -20,6 +20,7 @@ const { positionals, values } = parseArgs({
     gigabytes: { type: 'string' },
     sustained: { type: 'boolean', default: false },
     counts: { type: 'boolean', default: false },
+    transactions: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '100' },
     log: { type: 'string' },
     partitions: { type: 'string', default: '1000000' },
@@ -43,6 +44,8 @@ const [runs, seconds, gigabytes, rounds] = [values.runs, values.seconds, size, v
 
 if (name === undefined || !names.includes(name)) fail(`which benchmark? There is: ${names.join(', ')}`)
 if (values.log !== undefined && name !== 'orderings') fail('--log takes "all", of the benchmark "store"')
+if (values.transactions && (name !== 'kafka' || values.plot))
+  fail('--transactions selects rows of the benchmark "kafka", and cannot be used with --plot')
 if (!Number.isInteger(runs) || runs < 1) fail('--runs must be a whole number from 1')
 if (!Number.isInteger(rounds) || rounds < 1) fail('--rounds must be a whole number from 1')
 if (!(seconds > 0)) fail('--seconds must be above 0')
@@ -54,7 +57,8 @@ if (!(tableRows > 0) || tableRows % 10 !== 0) fail('--rows must be a multiple of
 
 const { benchmark } = (await import(`./${name}.ts`)) as { benchmark: Benchmark }
 const rows: Verdict[] = []
-for await (const row of benchmark({ runs, seconds, gigabytes, rounds, partitions, rows: tableRows })) {
+const options = { runs, seconds, gigabytes, rounds, partitions, rows: tableRows }
+for await (const row of benchmark({ ...options, onlyTransactions: values.transactions })) {
   const line = verdict(row)
   rows.push(line)
   if (values.json) process.stdout.write(`${JSON.stringify(line)}\n`)

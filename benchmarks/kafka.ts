@@ -4,13 +4,14 @@
  * median of `--runs`, at most 3.
  *
  * `--gigabytes G` scales all sizes and warm-ups, and the last rows need 10 G of disk. Below the default of 1, Kafka's JVMs are
- * still cold and the ratios favour Quorate.
+ * still cold and the ratios favour Quorate. `--transactions` runs only the rows of transactions.
  */
 import { apacheKafka, quorate, type Server } from '../torture/kafka/cluster.ts'
 import { prepareKafkaJars } from '../torture/kafka/java.ts'
 import { growth, latency, type Shape, type Speeds, startup, throughput } from './kafka/measure.ts'
 import { buildPackage, inMemory, type System, withCluster } from './kafka/systems.ts'
 import { PerformanceTools } from './kafka/tools.ts'
+import { transactionRows } from './kafka/transactions.ts'
 import { type Benchmark, median, type Row } from './table.ts'
 
 const peer = 'Kafka'
@@ -26,9 +27,10 @@ const workloads = [
 /** Three JVMs on two cores need minutes to compile Kafka's hot code. Kafka runs first, so it also warms the client. */
 const warmUpSeconds = { kafka: 150, onDisk: 45, inMemory: 20 }
 
-export const benchmark: Benchmark = async function* ({ runs, gigabytes }) {
+export const benchmark: Benchmark = async function* ({ runs, gigabytes, onlyTransactions }) {
   const hasKafka = prepareKafkaJars()
   const program = buildPackage()
+  if (onlyTransactions) return hasKafka ? yield* transactionRows(program, gigabytes) : undefined
   const starts = Math.min(runs, 3)
   const ours = await medianStartup(quorate(program), starts)
   const theirs = await medianStartup(apacheKafka, hasKafka ? starts : 0)
@@ -37,6 +39,7 @@ export const benchmark: Benchmark = async function* ({ runs, gigabytes }) {
   yield { row: 'idle memory', unit: 'MB', value: ours.megabytes, peerValue: theirs.megabytes, ...small }
   if (!hasKafka) return
 
+  yield* transactionRows(program, gigabytes)
   await using tools = new PerformanceTools()
   yield* compare(tools, program, gigabytes)
   const [before, after] = await growth(tools, quorate(program), gigabytes)

@@ -38,6 +38,8 @@ export interface BenchmarkOptions {
   readonly partitions: number
   /** Size of the larger tables in the store benchmark. */
   readonly rows: number
+  /** Limits the Kafka benchmark to its rows of transactions. */
+  readonly onlyTransactions?: boolean
 }
 
 /** Compares the value of `row` with its peer's. */

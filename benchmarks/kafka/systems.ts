@@ -28,7 +28,11 @@ export async function withCluster<Result>(
 ): Promise<Result> {
   using scratch = scratchDirectory()
   // Kafka would otherwise hold the files of deleted topics for a minute.
-  const properties = { 'log.segment.delete.delay.ms': 1_000 }
+  const properties = {
+    'log.segment.delete.delay.ms': 1_000,
+    'transaction.state.log.replication.factor': nodes,
+    'transaction.state.log.min.isr': Math.min(2, nodes),
+  }
   await using cluster = await ProcessCluster.format({ server, directory: scratch.path, nodes, properties })
   return await use(cluster)
 }
