@@ -6,6 +6,7 @@ import type { PartitionList } from '../consumer-groups/member.ts'
 import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
 import { clientHostOf } from './client-call.ts'
 import { type Call, serve, type Services } from './handler.ts'
+import { mapInTurns } from './in-turns.ts'
 import { catchUpFor } from './topic-lookup.ts'
 
 /** The `memberType` of a member that uses the consumer protocol. */
@@ -80,7 +81,7 @@ export const consumerGroupDescribe = serve(ConsumerGroupDescribe, async (request
     const authorizedOperations = access.operationMask(request.includeAuthorizedOperations, 'group', groupId)
     return { ...result, groupId, authorizedOperations }
   }
-  return { groups: await Promise.all(Array.from(new Set(request.groupIds), describe)) }
+  return { groups: await mapInTurns(new Set(request.groupIds), describe) }
 })
 
 /** Leaves out deleted topics. As in Kafka, an assigned topic that the client may not describe hides the whole group. */

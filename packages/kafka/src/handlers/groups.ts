@@ -1,6 +1,7 @@
 import { DeleteGroups, DescribeGroups, ListGroups } from '@quorate/kafka-protocol/messages'
 import { codeOf, isFailure, statusOf } from '../failure.ts'
 import { serve } from './handler.ts'
+import { mapInTurns } from './in-turns.ts'
 
 const firstVersionWithGroupNotFound = 6
 
@@ -14,7 +15,7 @@ export const describeGroups = serve(DescribeGroups, async (request, { access, ve
     const status = version >= firstVersionWithGroupNotFound ? statusOf(result) : {}
     return { groupId, groupState: 'Dead', authorizedOperations: operations(), ...status }
   }
-  return { groups: await Promise.all(Array.from(new Set(request.groups), describe)) }
+  return { groups: await mapInTurns(new Set(request.groups), describe) }
 })
 
 export const listGroups = serve(ListGroups, async ({ statesFilter, typesFilter }, { access }, { groups }) => {
@@ -45,5 +46,5 @@ export const deleteGroups = serve(DeleteGroups, async ({ groupsNames }, { access
       access.denial('delete', 'group', groupId) ?? (await groups.submit('delete', { groupId })),
     ),
   })
-  return { results: await Promise.all(Array.from(new Set(groupsNames), remove)) }
+  return { results: await mapInTurns(new Set(groupsNames), remove) }
 })

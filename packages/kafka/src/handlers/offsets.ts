@@ -5,6 +5,7 @@ import { codeOf, type Failure, failure, isFailure } from '../failure.ts'
 import type { FetchedOffset, TopicPartition } from '../groups/events.ts'
 import { offsetKey } from '../groups/group.ts'
 import { type Call, serve, type Services } from './handler.ts'
+import { mapInTurns } from './in-turns.ts'
 import { groupRepeats } from './repeats.ts'
 import { topicIdFor, withPartition } from './topic-lookup.ts'
 
@@ -23,10 +24,10 @@ export const offsetFetch = serve(OffsetFetch, async (request, call, services) =>
   if (call.version < firstVersionWithManyGroups) return offsetsOf(request, call, services)
   const { requireStable } = request
   const distinct = new Map(request.groups.map((group) => [group.groupId, group]))
-  const groups = Array.from(distinct.values(), (group) =>
+  const groups = await mapInTurns(distinct.values(), (group) =>
     offsetsOf({ ...group, requireStable }, call, services),
   )
-  return { groups: await Promise.all(groups) }
+  return { groups }
 })
 
 /** A partition without a commit has offset -1 and no error, even if its group or topic does not exist. */

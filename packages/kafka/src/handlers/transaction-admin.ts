@@ -12,6 +12,7 @@ import { compilePattern } from '../pattern.ts'
 import { states } from '../transactions/records.ts'
 import { topicIdIn } from '../cluster/topic-ids.ts'
 import { serve, type Services } from './handler.ts'
+import { mapInTurns } from './in-turns.ts'
 import { groupRepeats } from './repeats.ts'
 import { topicIdFor } from './topic-lookup.ts'
 
@@ -75,31 +76,32 @@ export const describeTransactions = serve(
         topics: found.topics?.filter(({ topic }) => access.allows('describe', 'topic', topic)),
       }
     }
-    return { transactionStates: await Promise.all(Array.from(new Set(request.transactionalIds), describe)) }
+    return { transactionStates: await mapInTurns(new Set(request.transactionalIds), describe) }
   },
 )
 
 export const describeProducers = serve(DescribeProducers, async (request, call, services) => {
   let room = maxListedProducers
+  const describe = async (topicId: string | Failure, partitionId: number) => {
+    const found = isFailure(topicId)
+      ? topicId
+      : room <= 0
+        ? responseFull
+        : await services.replicas.producers({ topicId, partitionId })
+    if (!('producers' in found)) return { partitionIndex: partitionId, ...statusOf(found) }
+    room -= found.producers.length
+    const activeProducers = Array.from(found.producers, (each) => ({
+      ...each,
+      currentTxnStartOffset: each.transactionStartOffset,
+    }))
+    return { partitionIndex: partitionId, activeProducers }
+  }
   const topics = []
   for (const { name, partitionIds } of distinct(request.topics)) {
     const topicId = topicIdFor('read', name, call, services)
     const partitions = []
-    for (const partitionId of partitionIds) {
-      const found = isFailure(topicId)
-        ? topicId
-        : room <= 0
-          ? responseFull
-          : await services.replicas.producers({ topicId, partitionId })
-      const producers = 'producers' in found ? found.producers : []
-      room -= producers.length
-      const activeProducers = Array.from(producers, (each) => ({
-        ...each,
-        currentTxnStartOffset: each.transactionStartOffset,
-      }))
-      partitions.push({ partitionIndex: partitionId, ...statusOf(found), activeProducers })
-    }
-    topics.push({ name, partitions })
+    for (const partitionId of partitionIds) partitions.push(await describe(topicId, partitionId))
+    if (topics.push({ name, partitions }) % 1_000 === 0) await afterOthers()
   }
   return { topics }
 })
