@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { writeFile } from '../../packages/broker/src/storage/files/disk.ts'
 import type { Tuning } from '../../packages/broker/src/storage/files/tuning.ts'
 import type { Random } from '../random.ts'
@@ -78,6 +79,8 @@ async function cutsOf(
     await using opened = await openStorage(optionsFor(path, tuning, disk))
     await runSlots(opened.storage, slots, steps, random)
   }
+  // A read-ahead can outlast the storage, and closes its file when it ends.
+  for (let waits = 0; waits < 100 && disk.openFiles > 0; waits++) await setTimeout(1)
   assert.equal(disk.openFiles, 0, 'a closed storage has open files')
   return { all, before }
 }
