@@ -333,3 +333,17 @@ t.test('transactions wait for every broker to have the code, and then keep older
   const featureUpdates = [{ feature: 'coordinator.version', maxVersionLevel: 0, upgradeType: 3 }]
   await t.rejects(mixed.store.execute.updateFeatures({ featureUpdates }), { code: 'INVALID_UPDATE_VERSION' })
 })
+
+t.test('disabling group.version refuses KIP-848 members', async (t) => {
+  const featureUpdates = [{ feature: 'group.version', maxVersionLevel: 0, upgradeType: 2 }]
+  await client.request(api.UpdateFeatures, { featureUpdates })
+  await client.request(api.Metadata, {})
+  const join = {
+    groupId: 'new',
+    memberId: 'm',
+    rebalanceTimeoutMs: 1,
+    subscribedTopicNames: [],
+    topicPartitions: [],
+  }
+  t.match(await client.request(api.ConsumerGroupHeartbeat, join), { errorMessage: /^group.version is 0/ })
+})
