@@ -28,7 +28,7 @@ export class ConsumerGroup {
   /** The group epoch for which the targets were computed, and the wall-clock time of that. */
   assignmentEpoch = 0
   assignmentTimestamp = 0
-  /** A large group does not compute targets again before this time. */
+  /** Targets are not computed again before this time. */
   nextAssignmentAtMs = -Infinity
   /** Whether a member may have been removed since the targets were computed. */
   hasLostMembers = true

@@ -40,7 +40,7 @@ export function heartbeat(
   if (isFailure(before)) return before
   if (memberEpoch < 0) {
     if (memberEpoch === Epoch.staticLeave) suspend(group, before!, step)
-    else removeMembers(group, [before!], step)
+    else leave(group, before!, step)
     return { memberId, memberEpoch }
   }
 
@@ -85,6 +85,20 @@ export function heartbeat(
       assignment: { topicPartitions: listOfHeld(member.current.assigned) },
     }),
   }
+}
+
+/**
+ * Members often stop together. The next assignment waits a moment, so that it gives nothing to one that is closing: that would
+ * delay the partitions by another heartbeat, and librdkafka can hang if it is destroyed with an assignment pending.
+ */
+function leave(group: ConsumerGroup, member: Member, step: ConsumerStep): void {
+  removeMembers(group, [member], step)
+  // A later departure does not extend the wait, or a group with constant churn would never be assigned.
+  if (group.epoch === group.assignmentEpoch + 1)
+    group.nextAssignmentAtMs = Math.max(
+      group.nextAssignmentAtMs,
+      step.nowMs + heartbeatIntervalMs(group.groupId, step) / 10,
+    )
 }
 
 function renewSession({ groupId }: ConsumerGroup, member: Member, step: ConsumerStep): void {

@@ -33,6 +33,18 @@ t.test(
   },
 )
 
+t.test('members that leave together cause one assignment', async (t) => {
+  const group = pair()
+  for (const name of ['c', 'd', 'e']) group.beat(name, 0)
+  t.equal(group.beat('c', 3), '5')
+  group.beat('a', -1)
+  group.advance(499)
+  group.beat('b', -1)
+  t.equal(group.beat('c', 5), '5')
+  group.advance(1)
+  t.match(group.beat('c', 5), /^7 \[t\d]$/)
+})
+
 t.test('steady heartbeats write nothing, even after a failover or a change of other topics', async (t) => {
   const group = pair()
   const { length } = group.log
