@@ -48,8 +48,11 @@ export function heartbeat(
   const tooLarge = sizeFault(group, before, memberId, profile, step)
   if (tooLarge !== undefined) return tooLarge
   const matched = usableMatch(group, profile, request)
+  // As in Kafka, listed topics do not wait for a new regular expression. The member's next heartbeat matches it.
+  const defersMatching = profile.topicNames.length > 0 && profile.regex !== before?.profile.regex
   if (
     profile.regex &&
+    !defersMatching &&
     request.matched?.regex !== profile.regex &&
     claimMatching(group, profile.regex, step)
   ) {

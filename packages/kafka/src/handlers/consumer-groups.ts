@@ -1,9 +1,11 @@
 import { randomId } from '@quorate/base'
+import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import { ConsumerGroupDescribe, ConsumerGroupHeartbeat } from '@quorate/kafka-protocol/messages'
 import type { ConsumerGroupDescription } from '../consumer-groups/describe.ts'
 import { type HeartbeatRequest, requestFault } from '../consumer-groups/heartbeat-request.ts'
 import type { PartitionList } from '../consumer-groups/member.ts'
 import { type Failure, failure, isFailure, statusOf } from '../failure.ts'
+import { compilePattern } from '../pattern.ts'
 import { clientHostOf } from './client-call.ts'
 import { type Call, serve, type Services } from './handler.ts'
 import { mapInTurns } from './in-turns.ts'
@@ -33,7 +35,8 @@ export const consumerGroupHeartbeat = serve(ConsumerGroupHeartbeat, async (reque
     access.denial('read', 'group', request.groupId) ??
     requestFault(request, call.version, settings) ??
     firstDenial(names, call) ??
-    (await features.consumerGroups())
+    (await features.consumerGroups()) ??
+    (await deferredRegexFault(request))
   if (rejection !== undefined) return statusOf(rejection)
   await catchUpFor(names, services)
   const memberId = request.memberId || randomId(random)
@@ -44,6 +47,15 @@ export const consumerGroupHeartbeat = serve(ConsumerGroupHeartbeat, async (reque
   )
   return isFailure(result) ? statusOf(result) : result
 })
+
+/** The group stores a regular expression beside listed topics before it is matched, so an invalid one must be refused here. */
+async function deferredRegexFault(
+  request: KafkaRequest<typeof ConsumerGroupHeartbeat>,
+): Promise<Failure | undefined> {
+  const { subscribedTopicRegex: regex, subscribedTopicNames: names } = request
+  const compiled = regex && names?.length !== 0 ? await compilePattern(regex) : undefined
+  return isFailure(compiled) ? compiled : undefined
+}
 
 function firstDenial(names: readonly string[], { access }: Call): Failure | undefined {
   for (const name of names) {

@@ -91,6 +91,14 @@ t.test('a regular expression is matched once for its members, and again when top
   t.same(group.log, [], 'a deleted group leaves no record')
 })
 
+t.test('listed topics do not wait for a new regular expression, also across a failover', async (t) => {
+  const group = new ConsumerHarness()
+  group.cluster.set('ux', 1)
+  t.equal(group.beat('a', 0, { subscribedTopicRegex: 'u.*' }), '1 [t0 t1]')
+  group.failOver()
+  t.equal(group.beat('a', 1), '2 [t0 t1 ux0]')
+})
+
 t.test('a silent member is removed after the session timeout, which a failover restarts', async (t) => {
   const group = pair()
   group.advance(sessionMs - 1)

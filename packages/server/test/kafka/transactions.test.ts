@@ -334,6 +334,12 @@ t.test('transactions wait for every broker to have the code, and then keep older
   await t.rejects(mixed.store.execute.updateFeatures({ featureUpdates }), { code: 'INVALID_UPDATE_VERSION' })
 })
 
+t.test('an invalid regular expression beside listed topics is refused at once', async (t) => {
+  const join = { groupId: 'mixed', memberId: 'm', rebalanceTimeoutMs: 1, topicPartitions: [] }
+  const request = { ...join, subscribedTopicNames: ['listed'], subscribedTopicRegex: '(' }
+  t.equal(nameOf(await client.request(api.ConsumerGroupHeartbeat, request)), 'INVALID_REGULAR_EXPRESSION')
+})
+
 t.test('disabling group.version refuses KIP-848 members', async (t) => {
   const featureUpdates = [{ feature: 'group.version', maxVersionLevel: 0, upgradeType: 2 }]
   await client.request(api.UpdateFeatures, { featureUpdates })
