@@ -43,6 +43,8 @@ public class TransactionLoad {
                         producer.beginTransaction();
                         for (int record = 0; record < 6; record++)
                             producer.send(new ProducerRecord<>(topic, (id + count + record / 2) % partitions, null, new byte[256]));
+                        // The client's sender checks for unsent batches before it takes the next request, so a commit can overtake them.
+                        producer.flush();
                         producer.commitTransaction();
                         commits.increment();
                         if (count == 2) connected.countDown();
