@@ -17,6 +17,11 @@ export const transactionBugs: readonly PlantedBug[] = [
     find: 'this.#unstable.length === 0',
     replace: 'true',
   }),
+  partitionBug('a commit is recorded as an abort', {
+    file: 'partition/transactions.ts',
+    find: 'if (isCommit) return',
+    replace: '',
+  }),
   partitionBug('an abort is not recorded', {
     file: 'partition/transactions.ts',
     find: 'if (isCommit) return',
