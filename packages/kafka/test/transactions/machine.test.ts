@@ -171,7 +171,7 @@ t.test(
   },
 )
 
-t.test('the next transaction waits for the markers, but not for ever', async (t) => {
+t.test('the coordinator holds the next transaction until the markers or a timeout', async (t) => {
   const coordinator = ongoing()
   coordinator.end('7/0', 'commit', 1)
   const first = coordinator.add('7/0', 2)
