@@ -257,3 +257,26 @@ t.test('the interval grows with a large snapshot, so that writing it does not do
     { snapshotIntervalBytes: 500 },
   )
 })
+
+t.test('a snapshot keeps up with a log that grows during each of its writes', async (t) => {
+  await disk().run(async ({ raft, machine, snapshots }) => {
+    await machine.leads
+    machine.snapshot = () => Array.from({ length: 100 }, () => Buffer.alloc(65_536))
+    let logBytes = 0
+    const create = snapshots.create.bind(snapshots)
+    snapshots.create = async (snapshot) => {
+      const writer = await create(snapshot)
+      const writeBytes = writer.write.bind(writer)
+      writer.write = async (bytes) => {
+        logBytes += 400_000
+        await Promise.all([writeBytes(bytes), write(raft, 'a'.repeat(400_000))])
+      }
+      return writer
+    }
+    const { bytes } = (await raft.snapshot())!
+    t.ok(
+      bytes > 100 * 65_536 && logBytes < 1.2 * bytes,
+      `${logBytes} bytes of log for a snapshot of ${bytes}`,
+    )
+  })
+})

@@ -5,7 +5,10 @@ import {
   openMemorySnapshots,
 } from '@quorate/log/memory'
 import t from 'tap'
+import { z } from 'zod'
 import { localOrdering } from '../../src/backends/local/local-ordering.ts'
+import { command, table } from '../../src/index.ts'
+import { openOn } from '../support/open-on.ts'
 import { openTally } from '../support/open-tally.ts'
 
 /** A store that is opened again on the same disk each time, and makes a snapshot after each command. */
@@ -55,5 +58,31 @@ t.test('where both are damaged nothing is opened, and the reason is named', asyn
     code: 'STORE_SNAPSHOT_MISSING',
     cause: { code: 'LOG_SNAPSHOT_CORRUPT' },
   })
+  await close()
+})
+
+t.test('a snapshot keeps up with a log that grows during each of its writes', async (t) => {
+  const { ordering, snapshots, close } = await (await world(0)).open()
+  const notes = table(1, { id: z.int(), text: z.string() }, { key: 'id' })
+  const put = command({ notes }, { from: z.int() }, (tx, { from }) => {
+    for (let id = from; id < from + 40; id++) tx.notes.set({ id, text: 'a'.repeat(10_000) })
+  })
+  const store = await openOn(ordering, { notes, put })
+  for (let from = 0; from < 640; from += 40) await store.execute.put({ from })
+  let logBytes = 0
+  const create = snapshots.create.bind(snapshots)
+  snapshots.create = async (snapshot) => {
+    const writer = await create(snapshot)
+    const write = writer.write.bind(writer)
+    writer.write = async (bytes) => {
+      logBytes += 400_000
+      await Promise.all([write(bytes), store.execute.put({ from: 0 })])
+    }
+    return writer
+  }
+  await store.snapshot()
+  const { bytes } = snapshots.latest!
+  t.ok(bytes > 6_400_000 && logBytes < 1.2 * bytes, `${logBytes} bytes of log for a snapshot of ${bytes}`)
+  await store.close()
   await close()
 })

@@ -22,13 +22,13 @@ export function piecesOf(stateMachine: StateMachine): Pieces {
 }
 
 /**
- * Joins `pieces` into blocks of at least `minBytes`, except the last, for fewer and larger writes.
+ * Joins `pieces` into blocks of at least `minBytes()`, except the last, for fewer and larger writes.
  *
  * @throws RAFT_STATE_MACHINE_INVALID for a piece that is not a Uint8Array
  */
 export async function* inBlocks(
   pieces: Pieces,
-  minBytes: number,
+  minBytes: () => number,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let waiting: Uint8Array[] = []
   let bytes = 0
@@ -37,7 +37,7 @@ export async function* inBlocks(
     // The producer may reuse its buffer. `slice` of a Buffer would not copy.
     waiting.push(new Uint8Array(piece))
     bytes += piece.byteLength
-    if (bytes < minBytes) continue
+    if (bytes < minBytes()) continue
     yield Buffer.concat(waiting)
     waiting = []
     bytes = 0

@@ -12,8 +12,10 @@ import { createSnapshot, findSnapshot, nameOf } from './stored-snapshots.ts'
 /** Above it the interval grows with the snapshot, so that the cost of snapshots stays proportional to what was written. */
 const largeSnapshotBytes = 80 * 1024 * 1024
 
-/** The minimum size of a write to a snapshot. */
-const blockBytes = 65_536
+/** The usual size of a write to a snapshot. */
+const minBlockBytes = 65_536
+/** Limits the pause for one write of a snapshot that is behind the log. */
+const maxBlockBytes = 1_048_576
 
 /** Dependencies of a {@link SnapshotKeeper}. */
 export interface SnapshotKeeperOptions {
@@ -122,8 +124,13 @@ export class SnapshotKeeper {
     const writer = await createSnapshot(snapshots, { endOffset: offset, epoch, timestampMs })
     try {
       await writer.write(header)
+      let writtenBytes = 0
+      // A busy node may apply far more than a block during each write, and the snapshot must keep up with the log.
+      const blockBytes = (): number =>
+        Math.max(minBlockBytes, Math.min(this.#bytesSince - writtenBytes, maxBlockBytes))
       for await (const block of untilAborted(inBlocks(pieces, blockBytes), this.#stopped.signal)) {
         await writer.write(block)
+        writtenBytes += block.byteLength
       }
       const made = await writer.finish()
       options.logger.info({ endOffset: offset, epoch, bytes: made.bytes }, 'made a snapshot')

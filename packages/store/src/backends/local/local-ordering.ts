@@ -37,6 +37,8 @@ const keptSnapshots = 2
 const largeSnapshotBytes = 80 * 1024 * 1024
 /** Bytes of the log that are folded before yielding to the event loop: a few milliseconds of work. */
 const pieceBytes = 131_072
+/** Limits the pause for one write of a snapshot that is behind the log. */
+const maxBlockBytes = 1_048_576
 
 class LocalOrdering implements Ordering {
   readonly nodeId = nodeId
@@ -183,7 +185,18 @@ class LocalOrdering implements Ordering {
     this.#bytesSinceSnapshot = 0
     const pieces = follower.snapshot()
     await using writer = await snapshots.create({ endOffset, epoch, timestampMs: this.#clock.wallTime() })
-    for await (const piece of pieces) await writer.write(piece)
+    let block: Uint8Array[] = []
+    let [takenBytes, writtenBytes] = [0, 0]
+    for await (const piece of pieces) {
+      block.push(piece)
+      takenBytes += piece.length
+      // A busy node may apply far more than a piece during each write, and the snapshot must keep up with the log.
+      if (takenBytes < Math.min(this.#bytesSinceSnapshot, writtenBytes + maxBlockBytes)) continue
+      await writer.write(Buffer.concat(block))
+      block = []
+      writtenBytes = takenBytes
+    }
+    if (block.length > 0) await writer.write(Buffer.concat(block))
     await writer.finish()
     await this.#dropOld(snapshots, follower)
     follower.snapshotMade()
