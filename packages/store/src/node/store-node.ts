@@ -11,6 +11,7 @@ import type { Change, ChangesOptions } from './watch/change.ts'
 import type { Replicated } from './replica/snapshot.ts'
 import { noBatch } from '../protocol/batch-codec.ts'
 import { RequestHandler } from './request-handler.ts'
+import { followLog } from './follow-log.ts'
 import { Mover } from './mover.ts'
 import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
@@ -182,7 +183,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       load: (contents) => this.#replica.load(contents).then(() => this.eventHistory.indexer?.loaded()),
       leadership: (leadership) => this.#leadership(leadership),
     }
-    await (follow ?? ordering.follow.bind(ordering))(follower)
+    await (follow?.(follower) ?? followLog(ordering, follower, this.#replica))
     this.eventHistory.start()
     if (follow !== undefined) return
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.

@@ -20,6 +20,7 @@ import { appendRecord, type PartHandler, type Shown } from './parts/part-handler
 import type { State } from './image/state.ts'
 import type { Leading } from './commands/transaction.ts'
 import { imageGrowth } from './image-growth.ts'
+import { PostponedIndexes } from './postponed-indexes.ts'
 import { byScope } from './parts/by-scope.ts'
 import { ByteReader, UnreadableBytesError } from '../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
@@ -50,6 +51,7 @@ export class Engine<D extends Definition = Definition> {
   readonly events: EventCatalog
   /** Compares the definition with the one that wrote the stored data. */
   readonly schema: SchemaCheck
+  readonly indexes: PostponedIndexes
   readonly #compiled: Compiled
   readonly #reader = new ByteReader()
   #shown: { readonly state: State; readonly image: Image<D> } | undefined
@@ -68,6 +70,7 @@ export class Engine<D extends Definition = Definition> {
     this.events = new EventCatalog(this.#compiled)
     this.migrations = new Migrations(this.#compiled)
     this.schema = new SchemaCheck(this.#compiled, this.outline)
+    this.indexes = new PostponedIndexes(this.#compiled)
     this.commands = new Map([...commands].map(([name, { command }]) => [name, command]))
   }
 

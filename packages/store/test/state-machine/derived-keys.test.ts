@@ -5,7 +5,7 @@ import type { Key } from '../../src/index.ts'
 import { buildOrderedBy } from '../../src/state-machine/image/bulk-build.ts'
 import { differences } from '../../src/state-machine/image/differences.ts'
 import { hintOf, sharedPrefix } from '../../src/state-machine/image/key-hints.ts'
-import { compareKeys, indexPart, spanOfRange } from '../../src/state-machine/image/key-order.ts'
+import { compareKeys, indexPart, listOf, spanOfRange } from '../../src/state-machine/image/key-order.ts'
 import { mayHavePrefix, orderedBy, type OrderedMap } from '../../src/state-machine/image/ordered-map.ts'
 import { keysPerStep } from '../../src/state-machine/image/sort-by-key.ts'
 
@@ -46,7 +46,10 @@ function built(
   afterStep = (): void => undefined,
   derive = keyOf,
 ): OrderedMap<Value> {
-  const steps = buildOrderedBy(values, derive)
+  const steps = buildOrderedBy(values, {
+    keyOf: derive,
+    partOf: (value, field) => listOf(derive(value))[field],
+  })
   for (;;) {
     const step = steps.next()
     afterStep()

@@ -30,6 +30,12 @@ export function tallyEngine(): Engine {
     outline: {},
     schema,
     migrations,
+    indexes: {
+      postpone: (state: Tally) => state,
+      areMissing: () => false,
+      buildForFolds: () => [],
+      buildAll: () => [],
+    },
     empty: { offset: 0, hash: 0, amounts: {} } satisfies Tally,
     commands: new Map(['add', 'read', 'fail', 'count'].map((name) => [name, { every: undefined }])),
     encodeInput: (_command: string, input: unknown) => bytesOf(input),
@@ -57,7 +63,6 @@ export function tallyEngine(): Engine {
       const pieces: Uint8Array[] = []
       return {
         add: (bytes: Uint8Array) => void pieces.push(Uint8Array.from(bytes)),
-        buildIndexes: () => [].values(),
         finish: () => valueOf(Buffer.concat(pieces)) as Tally,
       }
     },

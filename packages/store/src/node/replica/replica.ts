@@ -1,4 +1,4 @@
-import type { Clock } from '@quorate/base'
+import { type Clock, sleep } from '@quorate/base'
 import { type Answered, type Batch, noBatch, readBatch } from '../../protocol/batch-codec.ts'
 import { copyResult } from '../../state-machine/commands/result.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
@@ -45,6 +45,7 @@ export class Replica {
   #folded: Folded
   #history: HistoryState | undefined
   #executor: CommandExecutor | undefined
+  #isReplaying = false
 
   constructor(options: ReplicaOptions) {
     this.#options = options
@@ -86,6 +87,24 @@ export class Replica {
     this.#executor = executor
   }
 
+  get lacksIndexes(): boolean {
+    return this.#options.engine.indexes.areMissing(this.#folded.state)
+  }
+
+  /** Postpones the indexes of the following batches and snapshots until {@link endReplay}. */
+  beginReplay(): void {
+    this.#isReplaying = true
+    this.#folded = { ...this.#folded, state: this.#options.engine.indexes.postpone(this.#folded.state) }
+  }
+
+  /** Builds the postponed indexes. Batches may be applied meanwhile. */
+  async endReplay(): Promise<void> {
+    this.#isReplaying = false
+    // Each round indexes what was folded during the previous one. Longer turns ensure that the rounds end under any load.
+    for (let stepsPerTurn = 1; this.lacksIndexes; stepsPerTurn *= 2)
+      await this.#perform(this.#options.engine.indexes.buildAll(this.#folded.state), stepsPerTurn)
+  }
+
   /** Folds committed batches. @throws StoreError, which stops the node */
   apply(batches: readonly OrderedBatch[]): void {
     const records: Uint8Array[] = []
@@ -109,8 +128,16 @@ export class Replica {
   /** See `Follower.load`. @throws STORE_SNAPSHOT_INVALID */
   async load(contents: AsyncIterable<Uint8Array>): Promise<void> {
     const { engine, clock } = this.#options
-    this.#take(await readReplicated(engine, contents, clock))
+    const replicated = await readReplicated(engine, contents, clock)
+    await this.#perform(engine.indexes.buildForFolds(replicated.state))
+    if (!this.#isReplaying) await this.#perform(engine.indexes.buildAll(replicated.state))
+    this.#take(replicated)
     this.#options.onLoaded(this.#folded.state)
+  }
+
+  async #perform(steps: Iterable<void>, stepsPerTurn = 1): Promise<void> {
+    let count = 0
+    for (const _ of steps) if (++count % stepsPerTurn === 0) await sleep(this.#options.clock, 0)
   }
 
   /** @returns a callback for when the state is visible, if this node wrote the batch */

@@ -43,7 +43,8 @@ export function writeReplicated(engine: Machine, replicated: Replicated): AsyncI
 }
 
 /**
- * Reads the output of {@link writeReplicated} in pieces of any size, and yields to the event loop between them.
+ * Reads the output of {@link writeReplicated} in pieces of any size, and yields to the event loop between them. The state's
+ * indexes are postponed.
  *
  * @throws STORE_SNAPSHOT_INVALID
  */
@@ -54,7 +55,6 @@ export async function readReplicated(
 ): Promise<Replicated> {
   const reader = new ReplicatedReader(engine, { postponesIndexes: true })
   for await (const piece of slices(contents, clock)) reader.add(piece)
-  for (const _ of reader.buildIndexes()) await sleep(clock, 0)
   return reader.finish()
 }
 
@@ -112,11 +112,6 @@ export class ReplicatedReader {
     if (kept.length < headEnd) return
     this.#head = decodeHead(kept.subarray(lengthBytes, headEnd))
     this.#load(kept.subarray(headEnd), this.#head)
-  }
-
-  /** See {@link Loader.buildIndexes}. */
-  buildIndexes(): Iterable<void> {
-    return this.#loader.buildIndexes()
   }
 
   /** @throws STORE_SNAPSHOT_INVALID: the end is missing */

@@ -1,7 +1,7 @@
 import type { Key } from '../../schema/definition/parts.ts'
 import { OrderedMap, orderedBy } from './ordered-map.ts'
 import { keysPerStep, sortByKey } from './sort-by-key.ts'
-import { type KeyOf, lowestKey, newBranch, newLeaf, type Node } from './tree-node.ts'
+import { type DerivedKey, lowestKey, newBranch, newLeaf, type Node } from './tree-node.ts'
 
 /** Less than a node can hold, or each of the next insertions would split one. */
 const entriesPerNode = 24
@@ -9,10 +9,11 @@ const entriesPerNode = 24
 /** Like setting each of `values` in `orderedBy(keyOf)`, in short steps and in a fraction of the time. Their keys must differ. */
 export function* buildOrderedBy<V>(
   values: readonly V[],
-  keyOf: KeyOf<V>,
+  key: DerivedKey<V>,
 ): Generator<void, OrderedMap<V>, undefined> {
+  const { keyOf, partOf } = key
   if (values.length === 0) return orderedBy(keyOf)
-  const order = yield* sortByKey(values, keyOf)
+  const order = yield* sortByKey(values, partOf)
   const valueAt = (i: number): V => values[order[i]!] as V
   let level = yield* buildLevel(
     values.length,
@@ -20,7 +21,7 @@ export function* buildOrderedBy<V>(
     (start, end, low, high) => {
       const items: V[] = []
       for (let i = start; i < end; i++) items.push(valueAt(i))
-      return newLeaf(items, keyOf, low, high)
+      return newLeaf(items, key, low, high)
     },
   )
   let height = 0

@@ -1,6 +1,6 @@
 import { isInstance } from '@quorate/base'
 import { maxDepth } from '../../schema/bytes/byte-reader.ts'
-import type { Layout } from './row-map.ts'
+import type { Layout } from './row-indexes.ts'
 
 /** A value of at least this size is weighed once: images share their unchanged parts. */
 const largeBytes = 4096

@@ -8,6 +8,9 @@ import { listOf } from './key-order.ts'
  */
 export type PrefixLength = number
 
+/** Reads one field of the key of a value, without building the key. It is undefined after the last field. */
+export type PartOf<V> = (value: V, field: number) => KeyPart | undefined
+
 /** An index also holds bigints. */
 type Numeric = number | bigint
 
@@ -24,9 +27,18 @@ const double = new DataView(new ArrayBuffer(8))
  */
 export function hintOf(key: Key, prefix: PrefixLength): number {
   const field = prefix >> offsetBits
-  const part = typeof key === 'object' ? key[field] : field === 0 ? key : undefined
+  return hintOfPart(typeof key === 'object' ? key[field] : field === 0 ? key : undefined, prefix & maxOffset)
+}
+
+/** {@link hintOf} the key of `value`, of which it reads only one field. */
+export function hintOfValue<V>(value: V, partOf: PartOf<V>, prefix: PrefixLength): number {
+  return hintOfPart(partOf(value, prefix >> offsetBits), prefix & maxOffset)
+}
+
+/** The hint of the first field that is not wholly in the prefix. */
+export function hintOfPart(part: KeyPart | undefined, offset: number): number {
   if (part === undefined) return missingHint
-  return typeof part === 'string' ? textHint(part, prefix & maxOffset) : numberHint(part, prefix & maxOffset)
+  return typeof part === 'string' ? textHint(part, offset) : numberHint(part, offset)
 }
 
 /** A key that is looked for, with its last hint: the nodes of a path often have the same prefix. */
@@ -57,7 +69,8 @@ export function sharedPrefix(low: Key, high: Key): PrefixLength {
   return (field << offsetBits) + sharedLength(left[field], right[field])
 }
 
-function sharedLength(a: KeyPart | undefined, b: KeyPart | undefined): number {
+/** The offset up to which two different fields are equal. */
+export function sharedLength(a: KeyPart | undefined, b: KeyPart | undefined): number {
   if (a === undefined || b === undefined) return 0
   if (typeof a === 'string') return typeof b === 'string' ? sharedCharacters(a, b) : 0
   return typeof b === 'string' ? 0 : 1 + sharedBits(a, b)

@@ -32,7 +32,7 @@ export function indexBound(bound: unknown): Key {
   return Array.isArray(bound) ? bound.map(indexPart) : indexPart(bound)
 }
 
-function compareParts(a: KeyPart, b: KeyPart): number {
+export function compareParts(a: KeyPart, b: KeyPart): number {
   // To see that they differ costs less than to see how.
   if (a === b) return 0
   return isBelow(a, b) ? -1 : 1

@@ -1,33 +1,26 @@
 import type { FieldNames, Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
 import type { RowChange, Rows } from '../../schema/definition/rows.ts'
-import { buildOrderedBy } from './bulk-build.ts'
 import { differences } from './differences.ts'
-import {
-  compareKeys,
-  indexBound,
-  indexPart,
-  listOf,
-  type Span,
-  spanOfPrefix,
-  spanOfRange,
-} from './key-order.ts'
+import { compareKeys, indexBound, indexPart, type Span, spanOfPrefix, spanOfRange } from './key-order.ts'
 import { mayHavePrefix, orderedBy, type OrderedMap, orderedMap } from './ordered-map.ts'
+import {
+  type AnyRow,
+  buildIndexes,
+  emptyIndexes,
+  type IndexedRows,
+  type Indexes,
+  keyOf,
+  type Layout,
+  reindexed,
+} from './row-indexes.ts'
 import { isSame } from './same.ts'
-import { keysPerStep } from './sort-by-key.ts'
-import type { KeyOf } from './tree-node.ts'
 import { type Duplicate, hasAll } from './unique-values.ts'
 
-/** A row, when its fields are not known to the compiler. */
-export type AnyRow = Readonly<Record<string, unknown>>
-
-/** By which fields rows are found. */
-export interface Layout {
-  readonly key: FieldNames
-  /** An index is a list of fields; the key follows, so that every row has a place of its own. */
-  readonly indexes: readonly (readonly string[])[]
-  /** The indexes among them that are unique. */
-  readonly unique: readonly (readonly string[])[]
+/** Shared by the versions of a table whose indexes are postponed. */
+interface Postponed {
+  /** The last of them for which `buildIndexes` has run. The others derive their indexes from it. */
+  built?: IndexedRows
 }
 
 /** A way to find rows: by the known first fields of the key, or of an index. */
@@ -41,19 +34,20 @@ interface Path {
 export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   readonly #layout: Layout
   readonly #rows: OrderedMap<AnyRow>
-  /** By index: the same rows, in its order. */
-  readonly #indexes: readonly OrderedMap<AnyRow>[]
+  /** Empty while they are postponed. */
+  #indexes: Indexes
+  #postponed: Postponed | undefined
 
   constructor(
     layout: Layout,
     rows = emptyRows(layout),
-    indexes: readonly OrderedMap<AnyRow>[] = layout.indexes.map((fields) =>
-      orderedBy(indexKeyOf(layout, fields)),
-    ),
+    indexes = emptyIndexes(layout),
+    postponed?: Postponed,
   ) {
     this.#layout = layout
     this.#rows = rows
     this.#indexes = indexes
+    this.#postponed = postponed
   }
 
   get size(): number {
@@ -74,20 +68,24 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
     return this.#with(this.#rows.delete(key, owner), indexes)
   }
 
-  /** The same rows, to add many more. Only `set`, `delete` and {@link withIndexes} may be called on the result. */
+  /**
+   * The same rows, to add many more: writes to the result maintain no indexes. A read that needs an index builds them all in
+   * one step, unless {@link buildIndexes} has run.
+   */
   withoutIndexes(): RowMap {
-    return this.#indexes.length === 0 ? this : new RowMap(this.#layout, this.#rows, [])
+    return this.#indexes.length === 0 ? this : new RowMap(this.#layout, this.#rows, [], {})
   }
 
-  /** Builds the missing indexes, in short steps. */
-  *withIndexes(): Generator<void, RowMap, undefined> {
-    const layout = this.#layout
-    if (this.#indexes.length === layout.indexes.length) return this
-    const rows: AnyRow[] = []
-    for (const row of this) if (rows.push(row) % keysPerStep === 0) yield
-    const indexes: OrderedMap<AnyRow>[] = []
-    for (const fields of layout.indexes) indexes.push(yield* buildOrderedBy(rows, indexKeyOf(layout, fields)))
-    return new RowMap(layout, this.#rows, indexes)
+  get lacksIndexes(): boolean {
+    return this.#postponed !== undefined
+  }
+
+  /** Builds the postponed indexes in short steps. No owner may still be changing this map. */
+  *buildIndexes(): Generator<void, void, undefined> {
+    const postponed = this.#postponed
+    if (postponed === undefined) return
+    yield* this.#build(postponed)
+    postponed.built = { rows: this.#rows, indexes: this.#indexes }
   }
 
   *where(fields: AnyRow): Generator<AnyRow, void, undefined> {
@@ -157,7 +155,9 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
     // Every write to a unique index comes here with the layout's own array.
     const known = indexes.indexOf(index as readonly string[])
     const rows =
-      this.#indexes[known >= 0 ? known : indexes.findIndex((fields) => String(fields) === String(index))]
+      this.#builtIndexes()[
+        known >= 0 ? known : indexes.findIndex((fields) => String(fields) === String(index))
+      ]
     if (rows === undefined)
       throw new TypeError(`there is no index by ${String(index)}; add it to the table's index option`)
     return rows
@@ -174,7 +174,7 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
     for (const [place, index] of indexes.entries()) {
       const known = indexedOf(index, fields)
       if (known.length > 0)
-        paths.push({ index: this.#indexes[place], known, isInKeyOrder: known.length === index.length })
+        paths.push({ index: this.#builtIndexes()[place], known, isInKeyOrder: known.length === index.length })
     }
     if (paths.length === 0) return this
     // The key follows the fields of an index.
@@ -190,20 +190,23 @@ export class RowMap implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
     return (best.index ?? this.#rows).values(spanOf(best))
   }
 
-  #reindexed(key: Key, row: AnyRow | undefined, owner: object): readonly OrderedMap<AnyRow>[] {
-    const old = this.#rows.get(key)
-    return this.#indexes.map((rows, i) => {
-      const fields = this.#layout.indexes[i] as readonly string[]
-      const from = old && indexKey(fields, old, key)
-      const to = row && indexKey(fields, row, key)
-      const hasMoved = from !== undefined && (to === undefined || compareKeys(from, to) !== 0)
-      const left = hasMoved ? rows.delete(from, owner) : rows
-      return to === undefined ? left : left.set(to, row as AnyRow, owner)
-    })
+  #builtIndexes(): Indexes {
+    if (this.#postponed !== undefined) Array.from(this.#build(this.#postponed))
+    return this.#indexes
   }
 
-  #with(rows: OrderedMap<AnyRow>, indexes: readonly OrderedMap<AnyRow>[]): RowMap {
-    return rows === this.#rows && indexes === this.#indexes ? this : new RowMap(this.#layout, rows, indexes)
+  *#build({ built }: Postponed): Generator<void, void, undefined> {
+    this.#indexes = yield* buildIndexes(this.#layout, this.#rows, built)
+    this.#postponed = undefined
+  }
+
+  #reindexed(key: Key, after: AnyRow | undefined, owner: object): Indexes {
+    return reindexed(this.#layout.indexKeys, this.#indexes, this.#rows.get(key), after, owner)
+  }
+
+  #with(rows: OrderedMap<AnyRow>, indexes: Indexes): RowMap {
+    if (rows === this.#rows && indexes === this.#indexes) return this
+    return new RowMap(this.#layout, rows, indexes, this.#postponed)
   }
 }
 
@@ -229,27 +232,9 @@ function indexRange({ from, to, after, reverse }: Range<unknown>): Range<Key> {
   return { from: bound(from), to: bound(to), after: bound(after), reverse }
 }
 
-/** The key of a row. */
-export function keyOf({ key }: Pick<Layout, 'key'>, row: AnyRow): Key {
-  return typeof key === 'string' ? (row[key] as KeyPart) : key.map((name) => row[name] as KeyPart)
-}
-
-function indexKey(fields: readonly string[], row: AnyRow, key: Key): Key {
-  const rest = listOf(key)
-  // oxlint-disable-next-line unicorn/no-new-array -- of its length from the start, or it takes room for more
-  const parts: KeyPart[] = new Array(fields.length + rest.length)
-  for (let i = 0; i < fields.length; i++) parts[i] = indexPart(row[fields[i]!])
-  for (let i = 0; i < rest.length; i++) parts[fields.length + i] = rest[i]!
-  return parts
-}
-
 /** A compound key would take an array for each row, so it is derived. */
 function emptyRows(layout: Layout): OrderedMap<AnyRow> {
   return typeof layout.key === 'string' ? orderedMap() : orderedBy((row) => keyOf(layout, row))
-}
-
-function indexKeyOf(layout: Layout, fields: readonly string[]): KeyOf<AnyRow> {
-  return (row) => indexKey(fields, row, keyOf(layout, row))
 }
 
 function* withFrozenKeys<R>(

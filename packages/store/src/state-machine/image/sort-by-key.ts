@@ -1,33 +1,37 @@
-import { hintOf, type PrefixLength, sharedPrefix } from './key-hints.ts'
-import { compareKeys } from './key-order.ts'
-import type { KeyOf } from './tree-node.ts'
+import type { KeyPart } from '../../schema/definition/parts.ts'
+import { hintOfPart, type PartOf, sharedLength } from './key-hints.ts'
+import { compareParts } from './key-order.ts'
 
 /** Up to this many values are sorted by comparing their keys. */
 const maxCompared = 32
 /** The keys that are read in one step: about a millisecond of work. */
 export const keysPerStep = 4096
 
+/** Positions of values whose keys are equal before `field`. */
+interface Run {
+  readonly positions: Int32Array
+  readonly field: number
+}
+
 /**
  * The positions of `values` in the order of their keys, computed in short steps.
  *
- * It is a radix sort by hints, repeated behind a longer prefix wherever hints are equal. So it reads each key a few times, where a
- * comparison sort of a million would read it forty times.
+ * It is a radix sort by hints, repeated behind a longer prefix wherever hints are equal. So it reads a field of each key a few
+ * times, where a comparison sort of a million would read the key forty times.
  */
-export function* sortByKey<V>(values: readonly V[], keyOf: KeyOf<V>): Generator<void, Int32Array, undefined> {
+export function* sortByKey<V>(
+  values: readonly V[],
+  partOf: PartOf<V>,
+): Generator<void, Int32Array, undefined> {
   const order = new Int32Array(values.length)
   for (let i = 0; i < order.length; i++) order[i] = i
-  const keyAt: KeyOf<number> = (position) => keyOf(values[position] as V)
-  const unsorted: Int32Array[] = [order]
+  const partAt: PartOf<number> = (position, field) => partOf(values[position] as V, field)
+  const unsorted: Run[] = [{ positions: order, field: 0 }]
   let work = 0
   for (let run = unsorted.pop(); run !== undefined; run = unsorted.pop()) {
-    work += run.length
-    if (run.length <= maxCompared) sortByComparing(run, keyAt)
-    else
-      for (const tie of yield* sortByHints(run, keyAt)) {
-        // Hints cannot tell all keys apart: bigints that round to one double, for example.
-        if (tie.length === run.length) sortByComparing(tie, keyAt)
-        else if (unsorted.push(tie) % keysPerStep === 0) yield
-      }
+    work += run.positions.length
+    if (run.positions.length <= maxCompared) sortByComparing(run, partAt)
+    else for (const rest of yield* split(run, partAt)) if (unsorted.push(rest) % keysPerStep === 0) yield
     if (work < keysPerStep) continue
     work = 0
     yield
@@ -35,34 +39,58 @@ export function* sortByKey<V>(values: readonly V[], keyOf: KeyOf<V>): Generator<
   return order
 }
 
-function sortByComparing(run: Int32Array, keyAt: KeyOf<number>): void {
-  const keyed = []
-  for (const position of run) keyed.push({ position, key: keyAt(position) })
-  keyed.sort((a, b) => compareKeys(a.key, b.key))
-  for (let i = 0; i < run.length; i++) run[i] = keyed[i]!.position
+/** Sorts a run by the hints of its field. @returns the runs that are still to be sorted */
+function* split(run: Run, partAt: PartOf<number>): Generator<void, Iterable<Run>, undefined> {
+  const { positions, field } = run
+  const hints = yield* hintsOf(run, partAt)
+  if (hints === undefined) return [{ positions, field: field + 1 }]
+  yield* sortByHints({ hints, positions })
+  if (hints[0] !== hints.at(-1)) return tiesIn(run, hints)
+  // Hints cannot tell all keys apart: bigints that round to one double, for example.
+  sortByComparing(run, partAt)
+  return []
 }
 
-/** @returns the parts of `run` whose hints are equal */
-function* sortByHints(
-  run: Int32Array,
-  keyAt: KeyOf<number>,
-): Generator<void, Iterable<Int32Array>, undefined> {
-  const sample = keyAt(run[0]!)
-  let prefix: PrefixLength = Infinity
-  yield* inSteps(run.length, (i) => {
-    if (prefix > 0) prefix = Math.min(prefix, sharedPrefix(sample, keyAt(run[i]!)))
+function sortByComparing({ positions, field: first }: Run, partAt: PartOf<number>): void {
+  positions.sort((a, b) => {
+    for (let field = first; ; field++) {
+      const left = partAt(a, field)
+      const right = partAt(b, field)
+      if (left === undefined || right === undefined)
+        return Number(left !== undefined) - Number(right !== undefined)
+      if (left !== right) return compareParts(left, right)
+    }
   })
-  const hints = new Int32Array(run.length)
+}
+
+/** The hints of a run's field, or `undefined` if that is equal in all keys too. */
+function* hintsOf(
+  { positions, field }: Run,
+  partAt: PartOf<number>,
+): Generator<void, Int32Array | undefined, undefined> {
+  const sample = partAt(positions[0]!, field)
+  const parts: (KeyPart | undefined)[] = []
+  let offset = Infinity
+  yield* inSteps(positions.length, (i) => {
+    const part = partAt(positions[i]!, field)
+    parts.push(part)
+    if (offset > 0 && part !== sample) offset = Math.min(offset, sharedLength(sample, part))
+  })
+  if (offset === Infinity && sample !== undefined) return undefined
+  const hints = new Int32Array(positions.length)
   // With the sign bit flipped, the bytes sort as the numbers do.
-  yield* inSteps(run.length, (i) => (hints[i] = hintOf(keyAt(run[i]!), prefix) ^ (1 << 31)))
-  const here = { hints, positions: run }
-  const there = { hints: new Int32Array(run.length), positions: new Int32Array(run.length) }
+  yield* inSteps(positions.length, (i) => (hints[i] = hintOfPart(parts[i], offset) ^ (1 << 31)))
+  return hints
+}
+
+function* sortByHints(here: Hinted): Generator<void, void, undefined> {
+  const { length } = here.hints
+  const there = { hints: new Int32Array(length), positions: new Int32Array(length) }
   for (let shift = 0; shift < 32; shift += 8) {
     if (shift % 16 === 0) distribute(here, there, shift)
     else distribute(there, here, shift)
-    if (run.length > keysPerStep) yield
+    if (length > keysPerStep) yield
   }
-  return tiesIn(here)
 }
 
 interface Hinted {
@@ -82,10 +110,10 @@ function distribute({ hints, positions }: Hinted, to: Hinted, shift: number): vo
   }
 }
 
-function* tiesIn({ hints, positions }: Hinted): Generator<Int32Array, void, undefined> {
+function* tiesIn({ positions, field }: Run, hints: Int32Array): Generator<Run, void, undefined> {
   for (let start = 0, end = 1; end <= hints.length; end++) {
     if (end < hints.length && hints[end] === hints[start]) continue
-    if (end - start > 1) yield positions.subarray(start, end)
+    if (end - start > 1) yield { positions: positions.subarray(start, end), field }
     start = end
   }
 }

@@ -1,5 +1,12 @@
 import type { Key } from '../../schema/definition/parts.ts'
-import { hintOf, type PrefixLength, sharedPrefix, type Sought } from './key-hints.ts'
+import {
+  hintOf,
+  hintOfValue,
+  type PartOf,
+  type PrefixLength,
+  sharedPrefix,
+  type Sought,
+} from './key-hints.ts'
 import { compareKeys } from './key-order.ts'
 
 /**
@@ -16,6 +23,12 @@ export type Node = unknown[]
 /** Derives the key of a value. */
 export type KeyOf<V> = (value: V) => Key
 
+/** Derives the key of a value, whole or field by field. */
+export interface DerivedKey<V> {
+  readonly keyOf: KeyOf<V>
+  readonly partOf: PartOf<V>
+}
+
 /** Where a node has its first entry. */
 export const first = 4
 export const branchWidth = 3
@@ -29,23 +42,29 @@ export function emptyLeaf(keyOf?: KeyOf<never>): Node {
 }
 
 /** A leaf of sorted values, for the keys from `low` to before `high`. */
-export function newLeaf<V>(values: readonly V[], keyOf: KeyOf<V>, low: Key, high: Key | undefined): Node {
-  const leaf: Node = [undefined, values.length, 0, keyOf]
-  for (const value of values) leaf.push(0, value)
-  return sealed(leaf, low, high)
+export function newLeaf<V>(
+  values: readonly V[],
+  { keyOf, partOf }: DerivedKey<V>,
+  low: Key,
+  high: Key | undefined,
+): Node {
+  const prefix = prefixBetween(low, high)
+  const leaf: Node = [undefined, values.length, prefix, keyOf]
+  for (const value of values) leaf.push(hintOfValue(value, partOf, prefix), value)
+  // A copy has no spare capacity.
+  return leaf.slice()
 }
 
 /** A branch of sorted children with their lower bounds, for the keys before `high`. */
 export function newBranch(children: readonly Node[], bounds: readonly Key[], high: Key | undefined): Node {
   const branch: Node = [undefined, children.reduce((sum, child) => sum + sizeOf(child), 0), 0, undefined]
   for (const [i, child] of children.entries()) branch.push(0, child, bounds[i])
-  return sealed(branch, bounds[0]!, high)
+  setPrefix(branch, prefixBetween(bounds[0]!, high))
+  return branch.slice()
 }
 
-/** A copy without spare capacity, and with hints. */
-function sealed(node: Node, low: Key, high: Key | undefined): Node {
-  setPrefix(node, high === undefined ? 0 : sharedPrefix(low, high))
-  return node.slice()
+function prefixBetween(low: Key, high: Key | undefined): PrefixLength {
+  return high === undefined ? 0 : sharedPrefix(low, high)
 }
 
 /** The entries in all leaves below a node. */

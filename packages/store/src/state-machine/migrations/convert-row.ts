@@ -9,7 +9,7 @@ import { storedSchema } from '../../schema/zod/variants.ts'
 import { convertOnce } from '../conversion/convert-once.ts'
 import { Provenance } from '../conversion/provenance.ts'
 import { type Read, reportReadsTo, trackRow, untracked } from '../conversion/tracked.ts'
-import type { AnyRow } from '../image/row-map.ts'
+import type { AnyRow } from '../image/row-indexes.ts'
 import type { RowRecords } from '../parts/row-records.ts'
 
 const scratch = new ByteWriter()

@@ -3,7 +3,7 @@ import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader
 import type { Key } from '../../schema/definition/parts.ts'
 import { partDifferences, versionsOf } from '../../schema/evolution/outline-changes.ts'
 import type { Compiled } from '../apply/compiled.ts'
-import type { AnyRow } from '../image/row-map.ts'
+import type { AnyRow } from '../image/row-indexes.ts'
 import { UniqueValues } from '../image/unique-values.ts'
 import type { PartHandler, Shown } from '../parts/part-handler.ts'
 import { TableHandler } from '../parts/table-handler.ts'

@@ -2,7 +2,8 @@ import type { FieldNames, Key } from '../../schema/definition/parts.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
 import type { StoreError } from '../../errors.ts'
 import { orderedMap } from '../image/ordered-map.ts'
-import { type AnyRow, RowMap } from '../image/row-map.ts'
+import type { AnyRow } from '../image/row-indexes.ts'
+import { RowMap } from '../image/row-map.ts'
 import {
   type Conversion,
   latestRow,

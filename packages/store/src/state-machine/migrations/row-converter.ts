@@ -2,7 +2,8 @@ import { StoreError } from '../../errors.ts'
 import type { Key } from '../../schema/definition/parts.ts'
 import { differences } from '../image/differences.ts'
 import { type OrderedMap, orderedMap } from '../image/ordered-map.ts'
-import { type AnyRow, type Layout, RowMap } from '../image/row-map.ts'
+import type { AnyRow, Layout } from '../image/row-indexes.ts'
+import { RowMap } from '../image/row-map.ts'
 import { describeDuplicate } from '../image/unique-values.ts'
 
 /** A row that the leader has not rewritten yet. */

@@ -4,7 +4,7 @@ import { Marked } from '../../schema/definition/marked.ts'
 import { schemasAt } from '../../schema/zod/conversions.ts'
 import type { Provenance } from '../conversion/provenance.ts'
 import { originOf, trackRow, untracked, withoutReads } from '../conversion/tracked.ts'
-import type { AnyRow } from '../image/row-map.ts'
+import type { AnyRow } from '../image/row-indexes.ts'
 import type { Access } from './part-handler.ts'
 import { type TableInfo, TableWriter } from './table-writer.ts'
 

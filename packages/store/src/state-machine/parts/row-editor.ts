@@ -1,4 +1,4 @@
-import type { AnyRow } from '../image/row-map.ts'
+import type { AnyRow } from '../image/row-indexes.ts'
 
 /** What an editor must know of its row. */
 export interface EditedRow {

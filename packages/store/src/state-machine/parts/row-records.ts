@@ -10,7 +10,7 @@ import type { Slot } from '../../schema/definition/plan.ts'
 import { action, typeBytesOf } from '../../schema/record.ts'
 import { objectOf } from '../../schema/zod/conversions.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
-import type { AnyRow } from '../image/row-map.ts'
+import type { AnyRow } from '../image/row-indexes.ts'
 import type { Shown } from './part-handler.ts'
 
 /** The records of a table in one of its versions: 0 at first, and one more after each migration. */

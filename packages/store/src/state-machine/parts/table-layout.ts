@@ -2,7 +2,7 @@ import type { FieldsCodec } from '../../schema/codecs/fields.ts'
 import type { Shape } from '../../schema/codecs/shape.ts'
 import { inside, ValueError } from '../../schema/codecs/value-error.ts'
 import type { AnyTable, FieldNames } from '../../schema/definition/parts.ts'
-import type { Layout } from '../image/row-map.ts'
+import { indexKeyOf, type Layout } from '../image/row-indexes.ts'
 
 /** Checks the key and the indexes of a table against its fields. @throws ValueError */
 export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): Layout {
@@ -31,7 +31,7 @@ export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): La
     warn(
       `${name}: unknown table option '${option}' is ignored; the options are key, index, unique, migrations and rows`,
     )
-  return { key: table.key, indexes, unique }
+  return { key: table.key, indexes, indexKeys: indexes.map((index) => indexKeyOf(key, index)), unique }
 }
 
 function listOf(names: FieldNames): readonly string[] {

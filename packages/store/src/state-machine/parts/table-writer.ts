@@ -9,7 +9,8 @@ import type { Access, PartHandler } from './part-handler.ts'
 import { editorOf } from './row-editor.ts'
 import type { RowRecords } from './row-records.ts'
 import { origin, originOf } from '../conversion/tracked.ts'
-import type { AnyRow, RowMap } from '../image/row-map.ts'
+import type { AnyRow } from '../image/row-indexes.ts'
+import type { RowMap } from '../image/row-map.ts'
 
 /** What a writer must know of its table. */
 export interface TableInfo extends PartHandler {

@@ -12,7 +12,7 @@ const maxPieceBytes = 256 * 2 ** 20
 
 /** Options of a {@link Loader}. */
 export interface LoaderOptions {
-  /** Builds the indexes after the last row. That is faster, but `finish` blocks unless `buildIndexes` has run. @default false */
+  /** Leaves the indexes to be built in bulk, which is faster: see `PostponedIndexes`. @default false */
   readonly postponesIndexes?: boolean
 }
 
@@ -52,17 +52,9 @@ export class Loader {
     this.#begun.length = length - start
   }
 
-  /** Builds the postponed indexes in short steps, after the last bytes. */
-  *buildIndexes(): Generator<void, void, undefined> {
-    const { images } = this.#applier
-    for (const [i, image] of images.entries())
-      if (image instanceof RowMap) images[i] = yield* image.withIndexes()
-  }
-
   /** @throws STORE_SNAPSHOT_INVALID: the end is missing */
   finish(): State {
     if (this.#head === undefined || !this.#isComplete) throw invalid('its end is missing')
-    Array.from(this.buildIndexes())
     this.#applier.offset = this.#head.offset
     return this.#applier.stateWith(this.#head.recordsHash, this.#head.effectsHash)
   }
