@@ -67,7 +67,6 @@ export class OrderedMap<V> {
   }
 
   delete(key: Key, owner: object): OrderedMap<V> {
-    if (this.get(key) === undefined) return this
     let { height } = this
     let root = remove(this.root, height, new Sought(key), owner)
     for (; height > 0 && root.length === first + branchWidth; height--) root = childAt(root, first)

@@ -188,18 +188,27 @@ export function splitRoot(root: Node, height: number, added: Key): Node {
   return branch
 }
 
-/** Removes an entry that exists below `node`. */
+/** Removes an entry below `node`. If there is none, nothing is copied. */
 export function remove(node: Node, height: number, sought: Sought, owner: object): Node {
+  if (height === 0) return removeFromLeaf(node, sought, owner)
+  const at = route(node, sought)
+  const old = childAt(node, at)
+  const before = sizeOf(old)
+  const child = remove(old, height - 1, sought, owner)
+  if (sizeOf(child) === before) return node
   const own = owned(node, owner)
   own[1] = sizeOf(own) - 1
-  if (height === 0) {
-    own.splice(search(own, sought), widthOf(own))
-    return own
-  }
-  const at = route(own, sought)
-  const child = remove(childAt(own, at), height - 1, sought, owner)
   own[at + 1] = child
   if (entriesIn(child) < minEntries && entriesIn(own) > 1) mend(own, at, height - 1, owner)
+  return own
+}
+
+function removeFromLeaf(leaf: Node, sought: Sought, owner: object): Node {
+  const at = search(leaf, sought)
+  if (at < 0) return leaf
+  const own = leaf.toSpliced(at, widthOf(leaf))
+  own[0] = owner
+  own[1] = sizeOf(own) - 1
   return own
 }
 
