@@ -62,13 +62,21 @@ t.test('where both are damaged nothing is opened, and the reason is named', asyn
 })
 
 t.test('a snapshot keeps up with a log that grows during each of its writes', async (t) => {
-  const { ordering, snapshots, close } = await (await world(0)).open()
+  const { ordering, log, snapshots, close } = await (await world(0)).open()
   const notes = table(1, { id: z.int(), text: z.string() }, { key: 'id' })
   const put = command({ notes }, { from: z.int() }, (tx, { from }) => {
     for (let id = from; id < from + 40; id++) tx.notes.set({ id, text: 'a'.repeat(10_000) })
   })
-  const store = await openOn(ordering, { notes, put })
-  for (let from = 0; from < 640; from += 40) await store.execute.put({ from })
+  const first = await openOn(ordering, { notes, put })
+  for (let from = 0; from < 640; from += 40) await first.execute.put({ from })
+  await first.snapshot()
+  await first.close()
+  // Several intervals pass during one snapshot.
+  const store = await openOn(localOrdering({ log, snapshots, snapshotIntervalBytes: 2 ** 20 }), {
+    notes,
+    put,
+  })
+  await store.execute.put({ from: 0 })
   let logBytes = 0
   const create = snapshots.create.bind(snapshots)
   snapshots.create = async (snapshot) => {

@@ -162,7 +162,8 @@ class LocalOrdering implements Ordering {
     } catch (error) {
       return this.#stop(error)
     }
-    if (this.#snapshots === undefined || this.#bytesSinceSnapshot < this.#intervalBytes) return
+    if (this.#snapshots === undefined || this.#snapshot !== undefined) return
+    if (this.#bytesSinceSnapshot < this.#intervalBytes) return
     const scale = (this.#snapshots.latest?.bytes ?? 0) / largeSnapshotBytes
     if (this.#bytesSinceSnapshot < scale * this.#intervalBytes) return
     // The log has everything, so a snapshot that fails costs time at the next start. The next interval tries again.
