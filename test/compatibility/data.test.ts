@@ -3,6 +3,7 @@ import { node } from './data/node.ts'
 import { partitions } from './data/partitions.ts'
 import { backup, coordination, migrated, store } from './data/stores.ts'
 import { testFixture } from './data/test-fixture.ts'
+import { transactions } from './data/transactions.ts'
 
 testFixture('log', log)
 testFixture('log-set', logSet)
@@ -13,3 +14,4 @@ testFixture('migrated', migrated)
 testFixture('coordination', coordination)
 testFixture('node', node)
 testFixture('partitions', partitions)
+testFixture('transactions', transactions)

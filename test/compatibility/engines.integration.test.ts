@@ -1,7 +1,10 @@
 import * as etcdServers from '@quorate/testkit/etcd'
 import * as postgresqlServer from '@quorate/testkit/postgresql'
-import { etcd, postgresql } from './data/engines.ts'
+import { etcd, postgresql, postgresqlHistory } from './data/engines.ts'
 import { testFixture } from './data/test-fixture.ts'
 
-testFixture('postgresql', postgresql, !postgresqlServer.findPostgresql() && postgresqlServer.notInstalled)
+const withoutPostgresql = !postgresqlServer.findPostgresql() && postgresqlServer.notInstalled
+
+testFixture('postgresql', postgresql, withoutPostgresql)
+testFixture('postgresql-history', postgresqlHistory, withoutPostgresql)
 testFixture('etcd', etcd, !etcdServers.findEtcd() && etcdServers.notInstalled)

@@ -6,6 +6,7 @@ import { startEtcd } from '@quorate/testkit/etcd'
 import { startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import type { Fixture } from './fixture.ts'
+import { readHistory, writeHistory } from './histories.ts'
 import { readStore, writeStore } from './stores.ts'
 
 const name = 'fixture'
@@ -21,23 +22,44 @@ async function withPool<T>(use: (pool: Pool) => Promise<T>): Promise<T> {
   }
 }
 
-export const postgresql: Fixture = {
-  write: (path) =>
-    withPool(async (pool) => {
-      await writeStore({ log: postgresqlLog({ pool, name }) })
-      const statements = [`${schema};`]
-      for (const table of schema.match(/(?<=table if not exists )\w+/g)!) {
-        const { rows } = await pool.query(`select quote_literal(t::text) as row from ${table} t`)
-        statements.push(...rows.map(({ row }) => `insert into ${table} select (${row}::${table}).*;`))
-      }
-      writeFileSync(join(path, 'dump.sql'), statements.join('\n'))
-    }),
-  read: (path) =>
-    withPool(async (pool) => {
-      await pool.query(readFileSync(join(path, 'dump.sql'), 'utf8'))
-      return readStore({ log: postgresqlLog({ pool, name }) })
-    }),
+/** A fixture whose rows are in `dump.sql`. Its other files are in the same directory. */
+function onPostgresql(
+  write: (pool: Pool, path: string) => Promise<void>,
+  read: (pool: Pool, path: string) => Promise<unknown>,
+): Fixture {
+  return {
+    write: (path) =>
+      withPool(async (pool) => {
+        await write(pool, path)
+        const statements = [`${schema};`]
+        for (const table of schema.match(/(?<=table if not exists )\w+/g)!) {
+          const { rows } = await pool.query(`select quote_literal(t::text) as row from ${table} t`)
+          statements.push(...rows.map(({ row }) => `insert into ${table} select (${row}::${table}).*;`))
+        }
+        writeFileSync(join(path, 'dump.sql'), statements.join('\n'))
+      }),
+    read: (path) =>
+      withPool(async (pool) => {
+        await pool.query(readFileSync(join(path, 'dump.sql'), 'utf8'))
+        return read(pool, path)
+      }),
+  }
 }
+
+export const postgresql: Fixture = onPostgresql(
+  (pool) => writeStore({ log: postgresqlLog({ pool, name }) }),
+  (pool) => readStore({ log: postgresqlLog({ pool, name }) }),
+)
+
+const indexed = (pool: Pool, path: string) => ({
+  log: postgresqlLog({ pool, name }),
+  indexPath: join(path, 'index'),
+})
+
+export const postgresqlHistory: Fixture = onPostgresql(
+  (pool, path) => writeHistory(() => indexed(pool, path)),
+  (pool, path) => readHistory(indexed(pool, path)),
+)
 
 export const etcd: Fixture = {
   async write(path) {

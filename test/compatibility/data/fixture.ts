@@ -14,6 +14,8 @@ export function toJson(contents: unknown): string {
     const original = this[key]
     if (original instanceof Uint8Array) return { bytes: Buffer.from(original).toString('hex') }
     if (original instanceof Date) return { date: value }
+    if (original instanceof Set) return { set: [...original] }
+    if (original instanceof Map) return { map: [...original] }
     return typeof value === 'bigint' ? inspect(value) : value
   })
 }

@@ -1,12 +1,14 @@
 /** Writes every fixture, and the contents that this checkout reads from it, to the directory given as the argument. */
 import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { etcd, postgresql } from './engines.ts'
+import { etcd, postgresql, postgresqlHistory } from './engines.ts'
 import { toJson } from './fixture.ts'
+import { history, historyBackup } from './histories.ts'
 import { log, logSet, raft } from './logs.ts'
 import { node } from './node.ts'
 import { partitions } from './partitions.ts'
 import { backup, coordination, migrated, store } from './stores.ts'
+import { transactions } from './transactions.ts'
 
 const fixtures = {
   log,
@@ -20,6 +22,10 @@ const fixtures = {
   partitions,
   postgresql,
   etcd,
+  history,
+  'history-backup': historyBackup,
+  'postgresql-history': postgresqlHistory,
+  transactions,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {
