@@ -183,7 +183,7 @@ t.test('published code works in the realm of a test framework, and under its fak
     const code = readFileSync(join(root, file), 'utf8').replaceAll(/\/\*.*?\*\/|\/\/[^\n]*/gs, '')
     return !isExempt.test(file) && (otherRealm.test(code) || fakeable.test(code))
   })
-  t.same(offenders, [], 'use isInstance, defer or a Clock from @quorate/base')
+  t.same(offenders, [], 'use a Clock, or isInstance or defer from @quorate/base/internal')
 })
 
 /** Files of one package that import each other in a loop, types included: each loop once, in alphabetical order. */

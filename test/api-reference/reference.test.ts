@@ -16,7 +16,7 @@ const entries = Array.from(entryPoints(root), ([specifier, path]) => ({
 }))
 const packages = Map.groupBy(entries, ({ specifier }) => specifier.split('/')[1]!)
 const note =
-  'Generated from the doc comments by `REWRITE=1 pnpm test test/api-reference`. Deprecated names are left out.'
+  'Generated from the doc comments by `REWRITE=1 pnpm test test/api-reference`. Deprecated and internal names are left out.'
 
 for (const [name, files] of packages) {
   t.test(`the API reference of ${name} matches its doc comments`, async (t) => {
@@ -29,6 +29,17 @@ for (const [name, files] of packages) {
     assertPage(t, `reference/api/${name}.md`, [`# API: ${name}`, note, ...sections].join('\n\n'))
   })
 }
+
+t.test('a name is left out wherever its @internal stands', async (t) => {
+  project.createSourceFile(
+    '/parts.ts',
+    '/** @internal */ export type A = 1; export type B = 2; export type C = 3',
+  )
+  const index =
+    "export type { A, C } from './parts.ts'\n/** @internal */\nexport type { B } from './parts.ts'"
+  const page = renderEntryPoint('parts', project.createSourceFile('/index.ts', index))
+  t.same(page, ['## parts', '### C', '`type C = 3`'])
+})
 
 const links = [...packages.keys()].map((name) => `- [${name}](api/${name}.md)`)
 assertPage(t, 'reference/api.md', ['# API reference', note, links.join('\n')].join('\n\n'))

@@ -82,7 +82,18 @@ function currentExports(file: SourceFile): (readonly [string, readonly ExportedD
   const deprecated = new Set(
     referenced.filter(isCompat).flatMap((one) => Array.from(one.getExportedDeclarations().keys())),
   )
-  return [...file.getExportedDeclarations()].filter(([name]) => !deprecated.has(name))
+  const internal = internalReexports(file)
+  return [...file.getExportedDeclarations()].filter(([name]) => !deprecated.has(name) && !internal.has(name))
+}
+
+/** The names whose `@internal` stands at their `export ... from`, and not at their declaration. */
+function internalReexports(file: SourceFile): Set<string> {
+  const isMarked = (node: Node): boolean =>
+    node.getLeadingCommentRanges().some((comment) => /@internal\b/.test(comment.getText()))
+  const specifiers = file
+    .getExportDeclarations()
+    .flatMap((statement) => statement.getNamedExports().filter((one) => isMarked(statement) || isMarked(one)))
+  return new Set(specifiers.map((one) => one.getAliasNode()?.getText() ?? one.getName()))
 }
 
 /** The reference of one entry point: values first, then types, each in alphabetical order. */

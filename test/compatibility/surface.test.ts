@@ -19,6 +19,13 @@ for (const file of releases) {
   })
 }
 
+t.test('the internal entry points are not recorded', async (t) => {
+  t.same(
+    Object.keys(current).filter((name) => name.includes('/internal')),
+    [],
+  )
+})
+
 t.test('a removed export, option, flag, key or code is reported', async (t) => {
   const { '@quorate/store openStore': _, ...withoutExport } = current
   t.same(removals(current, withoutExport), ['@quorate/store openStore'])

@@ -1,6 +1,8 @@
 /**
  * `instanceof` for built-in classes such as `Error`, `Promise` and `Date` that also accepts instances from another realm.
  * Jest runs modules in a realm of their own, but Node.js creates its errors and results in the main one.
+ *
+ * @internal
  */
 export function isInstance<Instance>(
   value: unknown,

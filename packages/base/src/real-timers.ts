@@ -29,7 +29,7 @@ export const realClearImmediate = (
 export const realNow: () => number = realPerformance.now.bind(realPerformance)
 export const realWallTime: () => number = original('Date', Date).now
 
-/** Schedules work within the current event-loop tick, even while a test framework fakes these functions. */
+/** Schedules work within the current event-loop tick, even while a test framework fakes these functions. @internal */
 export const defer = {
   /** `queueMicrotask` */
   microtask: (action: () => void): void => microtask(action),

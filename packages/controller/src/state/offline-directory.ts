@@ -3,6 +3,8 @@ import type { Partition } from './partition.ts'
 /**
  * Log directory ids that take one replica out of service, and say why. They are among the ids that KRaft reserves, so no broker
  * has them, and no controller of any release elects a replica in them.
+ *
+ * @internal
  */
 export const OfflineDirectory = {
   /** The replica has lost records, and is not yet back in the ISR with a new copy. */

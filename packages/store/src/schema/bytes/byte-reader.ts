@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { immutableDate } from './immutable.ts'
 import { decodeString } from './string-cache.ts'
 

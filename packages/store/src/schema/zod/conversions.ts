@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { z } from 'zod'
 import { defOf, eachNested, resolved, type Schema } from './walk.ts'
 

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { childrenOf, defOf, eachNested, type Schema } from './walk.ts'
 
 /** Entries of zod's definitions that restrict values. Messages and other metadata do not. */

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { maxDepth } from '../../schema/bytes/byte-reader.ts'
 import { immutableMap, immutableSet } from '../../schema/bytes/immutable.ts'
 import { isPlainObject } from '../../schema/codecs/plain-value.ts'

@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import { maxDepth } from '../../schema/bytes/byte-reader.ts'
 import type { Layout } from './row-indexes.ts'
 

@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 import type { Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { Range } from '../../schema/definition/tables.ts'
 

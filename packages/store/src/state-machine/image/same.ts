@@ -1,4 +1,4 @@
-import { isInstance } from '@quorate/base'
+import { isInstance } from '@quorate/base/internal'
 
 /** Whether two values from an image are equal, all the way down. */
 export function isSame(a: unknown, b: unknown): boolean {
