@@ -14,6 +14,7 @@ export type StoreErrorCode =
   | 'STORE_DEFINITION_CHANGED'
   | 'STORE_DEFINITION_INVALID'
   | 'STORE_DIRECTORY_INVALID'
+  | 'STORE_EVENT_UNREADABLE'
   | 'STORE_FAILED'
   | 'STORE_FOLD_FAILED'
   | 'STORE_HISTORY_DISABLED'
@@ -65,8 +66,10 @@ export type StoreWarningCode =
   | 'STORE_INDEX_DAMAGED'
   | 'STORE_MEMORY_LOW'
   | 'STORE_NOT_A_VOTER'
+  | 'STORE_REWRITE_BLOCKED'
   | 'STORE_RULE_VIOLATED'
   | 'STORE_STATE_MISMATCH'
+  | 'STORE_VERSION_UNDECLARED'
 
 /** An error of a store. `code` is stable, `message` is for people, and `details` is for programs. */
 export class StoreError extends Error {

@@ -54,6 +54,11 @@ export class CheckedStorage {
     return keys.map((key, index) => recent[index] ?? verified(key, stored[next++] ?? missing(key)))
   }
 
+  /** The flushed keys that start with `prefix`, as far as the database can list them. */
+  async keys(prefix: string): Promise<string[]> {
+    return (await this.#storage.keys?.(prefix)) ?? []
+  }
+
   /** Writes what was put, atomically. One call at a time. After a failure, this object must not be written again. */
   async flush(): Promise<void> {
     this.#writing = this.#buffered

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib'
+import { assertInvariant } from '@quorate/base'
 import {
   type ArchivedEvent,
   type ArchivedReceipt,
@@ -7,9 +8,11 @@ import {
   writeEntry,
 } from '../protocol/history/archive.ts'
 import type { Query } from '../protocol/history/query.ts'
+import { TypeRegistry } from '../protocol/history/type-registry.ts'
 import { VarintReader, writeVarint } from '../protocol/varint.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
-import type { EventCatalog, TypeId } from '../state-machine/events/event-catalog.ts'
+import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
+import { type TypeId, unknownTag } from '../state-machine/events/taggers.ts'
 import { CheckedStorage } from './checked-storage.ts'
 import { FlushLog } from './flush-log.ts'
 import { matcherOf, terms } from './matcher.ts'
@@ -38,8 +41,8 @@ const maxComparisons = 20_000
 /** A larger entry is stored apart and read singly, which bounds the memory of a page. */
 const largeBytes = 16_384
 const pageBytes = 1_048_576
-/** Events of each type whose tags are computed again when the index is opened. */
 const sampledEvents = 16
+const flushBytes = 4_194_304
 
 const receiptsTerm = 'r'
 const receiptTerm = (key: Uint8Array): string => `k${Buffer.from(key).toString('base64url')}`
@@ -53,16 +56,25 @@ const keyOf = (kind: 'e' | 'r', number: number): string => kind + number.toStrin
 export class EventIndex {
   /** Also holds the checkpoints of projections. */
   readonly storage: CheckedStorage
+  registry = new TypeRegistry()
+  /** Whether the tags come from the log. Otherwise this node has derived them. */
+  storesTags = false
+  /** See `Page.generation`. */
+  generation = 0
   readonly #catalog: EventCatalog
   readonly #postings: Postings
   readonly #flushes: FlushLog
   readonly #out = new ByteWriter()
+  #lastOffset: number
+  #hasUnknownTags: boolean
 
   constructor(storage: IndexStorage, catalog: EventCatalog) {
     this.storage = new CheckedStorage(storage)
     this.#catalog = catalog
     this.#postings = new Postings(this.storage)
     this.#flushes = new FlushLog(this.storage)
+    this.#lastOffset = this.#postings.last(terms.all)
+    this.#hasUnknownTags = this.#postings.last(terms.tag(unknownTag)) > 0
   }
 
   /** What the last flush before the opening was given; undefined for a new index. */
@@ -74,19 +86,22 @@ export class EventIndex {
     return this.storage.bufferedBytes + this.#postings.bufferedBytes
   }
 
-  /** Adds the next event or receipt. @throws STORE_TAGS_INVALID, STORE_RECORD_UNREADABLE */
-  add(entry: ArchiveEntry): void {
-    if ('record' in entry) {
-      const { typeId, tags } = this.#catalog.termsOf(entry.record)
-      this.#put(keyOf('e', entry.offset), entry, checksumOf(tags))
-      this.#postings.add(terms.all, entry.offset)
-      this.#postings.add(terms.type(typeId), entry.offset)
-      for (const tag of tags) this.#postings.add(terms.tag(tag), entry.offset)
-      return
-    }
+  addEvent(event: ArchivedEvent, typeId: TypeId, tags: readonly string[]): void {
+    const { offset } = event
+    assertInvariant(offset > this.#lastOffset, 'events are indexed in the order of their offsets')
+    this.#lastOffset = offset
+    const { storesTags } = this
+    this.#put(keyOf('e', offset), { ...event, tags: storesTags ? tags : undefined }, storesTags ? 0 : checksumOf(tags))
+    this.#postings.add(terms.all, offset)
+    this.#postings.add(terms.type(typeId), offset)
+    for (const tag of tags) this.#postings.add(terms.tag(tag), offset)
+    this.#hasUnknownTags ||= tags[0] === unknownTag
+  }
+
+  addReceipt(receipt: ArchivedReceipt): void {
     const number = this.receiptCount + 1
-    this.#put(keyOf('r', number), entry, 0)
-    for (const term of [receiptsTerm, receiptTerm(entry.key)]) this.#postings.add(term, number)
+    this.#put(keyOf('r', number), receipt, 0)
+    for (const term of [receiptsTerm, receiptTerm(receipt.key)]) this.#postings.add(term, number)
   }
 
   /** Makes everything that was added durable, together with the JSON value `progress`. One call at a time. */
@@ -95,8 +110,10 @@ export class EventIndex {
     return this.#flushes.flush(progress)
   }
 
-  /** Searches part of a range. It may return before it has found anything. */
-  search(query: Query, { after, until, limit, backwards = false }: SearchRange): Found {
+  /** Searches part of a range. It may return before it has found anything. An event whose tags are unknown has every tag. */
+  search(given: Query, { after, until, limit, backwards = false }: SearchRange): Found {
+    const byTag = this.#hasUnknownTags ? given.filter(({ tags }) => tags.length > 0) : []
+    const query = [...given, ...byTag.map(({ typeIds }) => ({ tags: [unknownTag], typeIds }))]
     const matcher = matcherOf(this.#postings, query, backwards)
     const size = query.reduce((sum, { tags, typeIds }) => sum + tags.length + typeIds.length, 1)
     const lastRead = this.storage.reads + maxReads
@@ -116,8 +133,18 @@ export class EventIndex {
     return (await this.#read(offsets.map((offset) => keyOf('e', offset)))) as ArchivedEvent[]
   }
 
-  hasEventsOf(typeId: TypeId): boolean {
-    return this.#postings.last(terms.type(typeId)) > 0
+  /** The event at `offset`. It blocks the event loop for one read. */
+  eventAt(offset: number): ArchivedEvent {
+    return this.#get(keyOf('e', offset)) as ArchivedEvent
+  }
+
+  /** The offset of the last event with this record id; 0 if there is none. */
+  lastOf(typeId: TypeId): number {
+    return this.#postings.last(terms.type(typeId))
+  }
+
+  get hasUnknownTags(): boolean {
+    return this.#hasUnknownTags
   }
 
   /** Receipts are numbered from 1, in the order of the log. */
@@ -136,7 +163,7 @@ export class EventIndex {
     let [low, high] = [0, this.receiptCount]
     while (low < high) {
       const middle = Math.floor((low + high) / 2)
-      if (this.#get(keyOf('r', middle + 1)).entry.timeMs < timeMs) low = middle + 1
+      if (this.#get(keyOf('r', middle + 1)).timeMs < timeMs) low = middle + 1
       else high = middle
     }
     return low
@@ -145,11 +172,11 @@ export class EventIndex {
   /** The latest receipt with this key. */
   receipt(key: Uint8Array): ArchivedReceipt | undefined {
     const number = this.#postings.last(receiptTerm(key))
-    return number === 0 ? undefined : (this.#get(keyOf('r', number)).entry as ArchivedReceipt)
+    return number === 0 ? undefined : (this.#get(keyOf('r', number)) as ArchivedReceipt)
   }
 
-  /** Whether a sample of the events of a type still has the tags that it was indexed with. @throws STORE_TAGS_INVALID */
-  hasSameTags(typeId: TypeId): boolean {
+  /** The newest events of a type, and a few from all over the history. */
+  sampleOf(typeId: TypeId): ArchivedEvent[] {
     const term = terms.type(typeId)
     const { chunks, tail } = this.#postings.head(term)
     const spread = new Set(
@@ -157,10 +184,18 @@ export class EventIndex {
     )
     const earlier =
       chunks === 0 ? [] : Array.from(spread, (index) => this.#postings.chunk(term, index)[index % 64]!)
-    return [...earlier, ...tail].every((offset) => {
-      const { entry, tagsChecksum } = this.#get(keyOf('e', offset))
-      return tagsChecksum === checksumOf(this.#catalog.termsOf((entry as ArchivedEvent).record).tags)
-    })
+    return [...earlier, ...tail].map((offset) => this.eventAt(offset))
+  }
+
+  /** Copies the checkpoints of projections, whose keys start with `p`, unless `to` has its own. */
+  async copyCheckpoints(to: EventIndex, flush: () => Promise<void>): Promise<void> {
+    if ((await to.storage.keys('p ')).length > 0) return
+    // The pointers sort first, and must be written last.
+    for (const key of (await this.storage.keys('p')).toReversed()) {
+      to.storage.put(key, (await this.storage.requireAll([key]))[0]!)
+      if (to.bufferedBytes >= flushBytes) await flush()
+    }
+    await flush()
   }
 
   #put(key: string, entry: ArchiveEntry, tagsChecksum: number): void {
@@ -173,9 +208,9 @@ export class EventIndex {
     this.storage.put(`l${key}`, out.written())
   }
 
-  #get(key: string): ReturnType<typeof decode> {
+  #get(key: string): ArchiveEntry {
     const value = this.storage.require(key)
-    return decode(value.length > 0 ? value : this.storage.require(`l${key}`))
+    return this.#decode(value.length > 0 ? value : this.storage.require(`l${key}`))
   }
 
   async #read(keys: readonly string[]): Promise<ArchiveEntry[]> {
@@ -183,17 +218,26 @@ export class EventIndex {
     let bytes = 0
     for (const small of await this.storage.requireAll(keys)) {
       const [value] = small.length > 0 ? [small] : await this.storage.requireAll([`l${keys[entries.length]}`])
-      entries.push(decode(value!).entry)
+      entries.push(this.#decode(value!))
       bytes += value!.length
       if (bytes >= pageBytes) break
     }
     return entries
   }
-}
 
-function decode(value: Uint8Array): { readonly tagsChecksum: number; readonly entry: ArchiveEntry } {
-  const from = new VarintReader(value)
-  return { tagsChecksum: from.varint(), entry: readEntry(from) }
+  #decode(value: Uint8Array): ArchiveEntry {
+    const from = new VarintReader(value)
+    const [checksum, entry] = [from.varint(), readEntry(from)]
+    return this.storesTags || !('record' in entry) ? entry : { ...entry, tags: this.#derivedTags(entry, checksum) }
+  }
+
+  /** Those of this definition's tags under which the event is listed; undefined if only an earlier definition could tell. */
+  #derivedTags({ offset, record }: ArchivedEvent, checksum: number): readonly string[] | undefined {
+    const isListed = (tag: string): boolean => matcherOf(this.#postings, [{ tags: [tag], typeIds: [] }], false)(offset) === offset
+    if (this.#hasUnknownTags && isListed(unknownTag)) return [unknownTag]
+    const own = this.#catalog.tagsOf(record)
+    return own === undefined || checksumOf(own) === checksum ? own : own.filter(isListed)
+  }
 }
 
 function checksumOf(tags: readonly string[]): number {

@@ -11,7 +11,8 @@ interface LastFlush {
   readonly progress: unknown
 }
 
-const version = 1
+/** Version 2 has entries with tags, and a registry. An index of version 1 is continued. */
+const version = 2
 /** Two copies in distant key ranges: an older value takes the place of one that the database loses. */
 const lastKeys = ['!last', '~last']
 /** More than the write-ahead logs can hold, as the buffer counts bytes. */
@@ -35,7 +36,7 @@ export class FlushLog {
     const last = text
       ? (JSON.parse(text) as LastFlush)
       : { version, number: 0, verified: 0, progress: undefined }
-    if (last.version !== version) throw new IndexDamagedError(`it has version ${last.version}`)
+    if (last.version > version) throw new IndexDamagedError(`it has version ${last.version}`)
     for (let [number, bytes] = [last.number, 0]; number > last.verified && bytes < unverifiedBytes; number--)
       bytes += Number(Buffer.from(storage.require(`f${number}`)).toString())
     this.saved = last.progress

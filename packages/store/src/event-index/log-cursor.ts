@@ -1,9 +1,12 @@
 import { StoreError } from '../errors.ts'
 import { type Batch, readBatch } from '../protocol/batch-codec.ts'
-import { decodeEntries } from '../protocol/history/archive.ts'
-import type { HistoryState } from '../protocol/history/history-state.ts'
+import { type ArchivedEvent, type ArchiveEntry, decodeEntries } from '../protocol/history/archive.ts'
+import type { Generation } from '../protocol/history/history-state.ts'
+import { readStoredTags, type WrittenType } from '../protocol/history/stored-tags.ts'
+import { decodeReport, TypeRegistry } from '../protocol/history/type-registry.ts'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
+import { noTagger, type Taggers, unknownTag } from '../state-machine/events/taggers.ts'
 import type { EventIndex } from './event-index.ts'
 import { IndexDamagedError } from './storage.ts'
 
@@ -16,7 +19,7 @@ export interface LogPoint {
 
 /** How far an index has read the log. */
 export interface Progress {
-  /** The batch that began the history. */
+  /** The batch that began the generation. */
   readonly begin: LogPoint
   /** The last batch that is completely in the index. */
   readonly last: LogPoint
@@ -24,7 +27,7 @@ export interface Progress {
   readonly isImporting: boolean
 }
 
-const noMetadata = new Uint8Array()
+const noBytes = new Uint8Array()
 
 /** Adds the events and receipts in consecutive batches to an index. */
 export class LogCursor {
@@ -32,12 +35,22 @@ export class LogCursor {
   isBroken = false
   readonly #index: EventIndex
   readonly #catalog: EventCatalog
+  readonly #taggers: Taggers
+  readonly #isOfRewrite: boolean
   #progress: Progress
   /** The last batch that was taken. It is past `#progress` while a transaction or an import is incomplete. */
   #last: Pick<LogPoint, 'position' | 'id'>
   #parts: Uint8Array[] = []
+  #tagParts: Uint8Array[] = []
 
-  constructor(index: EventIndex, catalog: EventCatalog, progress: Progress) {
+  constructor(
+    index: EventIndex,
+    { catalog, taggers }: { readonly catalog: EventCatalog; readonly taggers: Taggers },
+    progress: Progress,
+    isOfRewrite: boolean,
+  ) {
+    this.#taggers = taggers
+    this.#isOfRewrite = isOfRewrite
     this.#index = index
     this.#catalog = catalog
     this.#progress = progress
@@ -45,7 +58,7 @@ export class LogCursor {
   }
 
   /** The progress of an empty index. Its offset is -1 until the first batch is read. */
-  static start({ id, position }: HistoryState): Progress {
+  static start({ id, position }: Generation): Progress {
     const begin = { id, position, offset: -1 }
     return { begin, last: begin, isImporting: true }
   }
@@ -62,8 +75,8 @@ export class LogCursor {
   /**
    * Takes the next batch. The batch at {@link last} is accepted again, to verify that the log still has it.
    *
-   * @returns false if the cursor has moved back, so that the log must be read again from {@link last}
-   * @throws IndexDamagedError if the batch does not continue the index; what `EventIndex.add` throws
+   * @returns false if the cursor has moved back or not at all, so that the log must be read again from {@link last}
+   * @throws IndexDamagedError, also if the batch does not continue the index
    */
   take({ position, bytes }: OrderedBatch): boolean {
     const batch = readBatch(bytes)
@@ -77,8 +90,10 @@ export class LogCursor {
       return true
     }
     if (begin.offset < 0) throw this.notContinued()
+    // This rewrite was abandoned, and the next imports belong to another.
+    if (isImporting && mark?.kind === 'rewrite') return false
     this.#last = { position, id: batch.id }
-    if (isImporting && mark?.kind === 'end') {
+    if (isImporting && mark?.kind === (this.#isOfRewrite ? 'switch' : 'end')) {
       // The batches between the imports hold the first events after them.
       this.#progress = { begin, last: begin, isImporting: false }
       this.#last = begin
@@ -86,7 +101,7 @@ export class LogCursor {
       return false
     }
     this.isBroken = true
-    if (mark?.kind === 'resume') this.#reach(mark.offset, false)
+    if (mark?.kind === 'resume' && !(isImporting && this.#isOfRewrite)) this.#reach(mark.offset, false)
     else if (isImporting) this.#import(batch)
     else this.#follow(batch)
     this.isBroken = false
@@ -103,35 +118,66 @@ export class LogCursor {
   }
 
   #import({ history }: Batch): void {
-    const { kind, bytes } = history?.mark ?? {}
-    if (bytes !== undefined) this.#parts.push(bytes)
-    if (kind === 'import')
-      for (const entry of decodeEntries(Buffer.concat(this.#parts))) this.#index.add(entry)
+    const { kind, bytes = noBytes } = history?.mark ?? {}
+    if (kind === 'continue') this.#parts = []
+    if (kind === 'import' || kind === 'import-part') this.#parts.push(bytes)
+    if (kind === 'import') for (const entry of decodeEntries(Buffer.concat(this.#parts))) this.#importEntry(entry)
     if (kind === 'import' || this.#parts.length === 0) this.#reach(-1, true)
+  }
+
+  #importEntry(entry: ArchiveEntry): void {
+    const index = this.#index
+    if ('record' in entry) this.#addEvent(entry, undefined)
+    else if ('registry' in entry) index.registry = TypeRegistry.decode(entry.registry)
+    // A rewrite that is resumed copies the receipts again.
+    else if ((index.receipt(entry.key)?.timeMs ?? -1) < entry.timeMs) index.addReceipt(entry)
   }
 
   #follow({ continues, isContinued, replaces, records, now: timeMs, history }: Batch): void {
     if (replaces === true) return
-    if (!continues) this.#parts = []
-    if (isContinued) return void this.#parts.push(records)
+    if (!continues) [this.#parts, this.#tagParts] = [[], []]
+    this.#parts.push(records)
+    this.#tagParts.push(history?.tags ?? noBytes)
+    if (isContinued) return
     const after = this.#progress.last.offset
-    const ranges = history?.metadata ?? []
-    let range = 0
-    const whole = this.#parts.length === 0 ? records : Buffer.concat([...this.#parts, records])
-    const count = this.#catalog.scan(whole, (record, index) => {
+    const [ranges, stored] = [history?.metadata ?? [], readStoredTags(joined(this.#tagParts))]
+    let [range, next] = [0, 0]
+    const isListed = (index: number): boolean => stored[next]?.offset === after + index + 1
+    const add = (record: Uint8Array, index: number): void => {
       const offset = after + index + 1
       while ((ranges[range]?.until ?? Infinity) < offset) range += 1
-      const metadata = (ranges[range]?.after ?? Infinity) < offset ? ranges[range]!.bytes : noMetadata
-      this.#index.add({ offset, timeMs, record, metadata })
-    })
+      const metadata = (ranges[range]?.after ?? Infinity) < offset ? ranges[range]!.bytes : noBytes
+      const { tags, commandEnd, type } = (isListed(index) ? stored[next++] : undefined) ?? {}
+      this.#addEvent({ offset, timeMs, record, metadata, tags, commandEnd }, type)
+    }
+    const count = this.#catalog.scan(joined(this.#parts), add, isListed)
+    if (next < stored.length) throw new IndexDamagedError(`the log has tags for offset ${stored[next]!.offset}, and no event`)
     for (const receipt of history?.receipts ?? [])
-      this.#index.add({ ...receipt, timeMs, offset: after + count })
+      this.#index.addReceipt({ ...receipt, timeMs, offset: after + count })
+    const report = history?.mark?.kind === 'report' ? decodeReport(history.mark.bytes) : undefined
+    if (report?.generation === this.#index.generation) this.#index.registry.take(report)
     this.#reach(after + count, false)
+  }
+
+  /** @param type - absent for an import, which a registry follows */
+  #addEvent(event: ArchivedEvent, type: WrittenType | undefined): void {
+    const index = this.#index
+    const typeId = type?.typeId ?? this.#catalog.typeIdOf(event.record)
+    const tags = (index.storesTags ? event.tags : this.#catalog.tagsOf(event.record)) ?? [unknownTag]
+    const tagger = index.storesTags ? type?.tagger : this.#taggers.get(typeId)
+    index.addEvent(event, typeId, tags)
+    index.registry.written(typeId, tagger ?? noTagger, event.offset)
+    if (type !== undefined && type.links.length > 0) index.registry.link([typeId, ...type.links])
   }
 
   #reach(offset: number, isImporting: boolean): void {
     this.#parts = []
+    this.#tagParts = []
     const { position, id } = this.#last
     this.#progress = { begin: this.#progress.begin, last: { position, id, offset }, isImporting }
   }
+}
+
+function joined(parts: readonly Uint8Array[]): Uint8Array {
+  return parts.length === 1 ? parts[0]! : Buffer.concat(parts)
 }

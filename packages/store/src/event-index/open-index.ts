@@ -1,61 +1,30 @@
-import type { Logger } from '@quorate/base'
-import type { HistoryState } from '../protocol/history/history-state.ts'
+import type { Random } from '@quorate/base'
+import { currentGeneration, type Generation, type HistoryState } from '../protocol/history/history-state.ts'
+import { type SavedRegistry, TypeRegistry } from '../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
+import { noTagger, type Taggers, type TypeId } from '../state-machine/events/taggers.ts'
 import { EventIndex } from './event-index.ts'
 import { LogCursor, type Progress } from './log-cursor.ts'
-import type { IndexPlace, IndexStorage } from './storage.ts'
+import type { IndexStorage } from './storage.ts'
 
 /** What each flush stores about the index as a whole. */
 interface Saved {
   readonly progress: Progress
-  /** `EventCatalog.fingerprints` of the definition that indexed the events. */
-  readonly fingerprints: EventCatalog['fingerprints']
+  readonly historyId?: number
+  readonly storesTags?: boolean
+  readonly registry?: SavedRegistry
+  /** Release bfdfcf1 stored this in place of the three before: `EventCatalog.fingerprints` of its definition. */
+  readonly fingerprints?: EventCatalog['fingerprints']
 }
 
-/** Options of {@link openIndex}. */
-export interface OpenIndexOptions {
-  readonly place: IndexPlace
+/** What an index needs from its node. */
+export interface IndexContext {
   readonly catalog: EventCatalog
-  readonly history: HistoryState
-  /** Discards the stored index unread. */
-  readonly isDamaged: boolean
-  readonly onRebuild: () => void
-  readonly logger: Logger
-}
-
-/** Opens the stored index, or an empty one if that is of another history or has other tags. @throws IndexDamagedError */
-export async function openIndex(options: OpenIndexOptions): Promise<OpenIndex> {
-  const { place, catalog, history, isDamaged, onRebuild, logger } = options
-  const storage = await place.open(isDamaged)
-  let reason: string | undefined
-  try {
-    const index = new EventIndex(storage, catalog)
-    const saved = index.saved as Saved | undefined
-    reason = saved && outdatedBy(index, saved, options)
-    if (isDamaged) onRebuild()
-    if (reason === undefined)
-      return new OpenIndex(storage, index, catalog, saved?.progress ?? LogCursor.start(history))
-  } catch (error) {
-    await storage.close()
-    throw error
-  }
-  await storage.close()
-  logger.info({}, `indexing all events again, because ${reason}`)
-  return openIndex({ ...options, isDamaged: true })
-}
-
-function outdatedBy(
-  index: EventIndex,
-  saved: Saved,
-  { catalog, history }: OpenIndexOptions,
-): string | undefined {
-  if (saved.progress.begin.id !== history.id) return 'the index is of another history'
-  const { fingerprints } = catalog
-  // A function can also change through what it calls, which its fingerprint may not show.
-  const changed = Object.keys({ ...saved.fingerprints, ...fingerprints }).find(
-    (id) => index.hasEventsOf(id) && (saved.fingerprints[id] !== fingerprints[id] || !index.hasSameTags(id)),
-  )
-  return changed && `the tags of ${catalog.nameOf(changed)} have changed`
+  /** They tag the events of a history that stores no tags. */
+  readonly taggers: Taggers
+  /** The names of all events in the recorded schema. */
+  readonly recordedNames: () => ReadonlyMap<TypeId, string>
+  readonly random: Random
 }
 
 /** An index with its position in the log. */
@@ -64,16 +33,37 @@ export class OpenIndex {
   readonly cursor: LogCursor
   readonly historyId: number
   readonly #storage: IndexStorage
-  readonly #fingerprints: Saved['fingerprints']
   #flushed: Progress
   #flushing: Promise<void> = Promise.resolve()
 
-  constructor(storage: IndexStorage, index: EventIndex, catalog: EventCatalog, progress: Progress) {
+  /** The index in `storage`; undefined if it is empty, or of no use for `history`. @throws IndexDamagedError */
+  static stored(storage: IndexStorage, history: HistoryState, context: IndexContext): OpenIndex | undefined {
+    const index = new EventIndex(storage, context.catalog)
+    const saved = index.saved as Saved | undefined
+    if (saved === undefined || (saved.historyId ?? saved.progress.begin.id) !== history.id) return undefined
+    const registry = saved.registry ? new TypeRegistry(saved.registry) : adopted(index, saved, context)
+    if (registry === undefined) return undefined
+    index.registry = registry
+    return new OpenIndex(storage, index, context, { ...saved, historyId: history.id })
+  }
+
+  /** A new index of `generation` in the empty `storage`. */
+  static empty(storage: IndexStorage, history: HistoryState, generation: Generation, context: IndexContext): OpenIndex {
+    const storesTags = generation.id !== currentGeneration(history).id || history.generations?.current !== undefined
+    const saved = { progress: LogCursor.start(generation), historyId: history.id, storesTags }
+    return new OpenIndex(storage, new EventIndex(storage, context.catalog), context, saved)
+  }
+
+  private constructor(storage: IndexStorage, index: EventIndex, context: IndexContext, saved: Saved & { readonly historyId: number }) {
+    const { progress, historyId, storesTags = false } = saved
+    index.storesTags = storesTags
+    // Tags that a node derives are its own, so what a caller has compared here holds nowhere else.
+    index.generation = storesTags ? progress.begin.id : 1 + Math.floor(context.random() * 2 ** 52)
+    if (!storesTags) linkByName(index.registry, context)
     this.index = index
-    this.cursor = new LogCursor(index, catalog, progress)
-    this.historyId = progress.begin.id
+    this.cursor = new LogCursor(index, context, progress, progress.begin.id !== historyId)
+    this.historyId = historyId
     this.#storage = storage
-    this.#fingerprints = catalog.fingerprints
     this.#flushed = progress
   }
 
@@ -92,8 +82,10 @@ export class OpenIndex {
     return (this.#flushing = this.#flushing.then(() => {
       // A batch that was half added must not be stored, because it is read again.
       if (this.cursor.isBroken) throw new Error('the index has an incomplete batch')
-      this.#flushed = this.cursor.progress
-      return this.index.flush({ progress: this.#flushed, fingerprints: this.#fingerprints } satisfies Saved)
+      const { historyId, index } = this
+      const progress = (this.#flushed = this.cursor.progress)
+      const registry = index.registry.toJSON()
+      return index.flush({ progress, historyId, storesTags: index.storesTags, registry } satisfies Saved)
     }))
   }
 
@@ -102,4 +94,26 @@ export class OpenIndex {
     await this.#flushing.catch(() => undefined)
     await this.#storage.close()
   }
+}
+
+/** Links the record ids of this definition, and those that a history without stored tags shows only by their equal names. */
+export function linkByName(registry: TypeRegistry, { catalog, recordedNames }: Pick<IndexContext, 'catalog' | 'recordedNames'>): void {
+  for (const group of catalog.links) registry.link(group)
+  for (const [typeId, name] of recordedNames())
+    if (!catalog.taggers.has(typeId)) registry.link([typeId, ...(catalog.typeIdsOf(name) ?? [])])
+}
+
+/** The registry for an index of release bfdfcf1; undefined if that has listed events under no tag because it did not know them. */
+function adopted(index: EventIndex, { fingerprints = {} }: Saved, context: IndexContext): TypeRegistry | undefined {
+  const { catalog, taggers, recordedNames } = context
+  const own = catalog.fingerprints
+  const registry = new TypeRegistry()
+  for (const typeId of new Set([...taggers.keys(), ...Object.keys(fingerprints), ...recordedNames().keys()])) {
+    const last = index.lastOf(typeId)
+    if (last === 0) continue
+    if (!taggers.has(typeId) && fingerprints[typeId] === undefined) return undefined
+    const tagger = fingerprints[typeId] === own[typeId] ? taggers.get(typeId) : undefined
+    registry.written(typeId, tagger ?? noTagger, last)
+  }
+  return registry
 }

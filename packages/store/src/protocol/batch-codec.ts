@@ -63,7 +63,7 @@ export interface Batch extends BatchHeader {
   readonly history?: BatchHistory | undefined
 }
 
-const versions = { plain: 1, withHistory: 2 } as const
+const versions = { plain: 1, withHistory: 2, withTags: 3 } as const
 const flag = { continues: 1, isContinued: 2, replaces: 4 } as const
 
 /** Writes a batch to the end of `out`. docs/formats/store.md describes its bytes. */
@@ -83,7 +83,7 @@ export function writeBatch(
   }: Batch,
 ): void {
   out.reserve(2)
-  out.bytes[out.length++] = history === undefined ? versions.plain : versions.withHistory
+  out.bytes[out.length++] = versionOf(history)
   out.bytes[out.length++] =
     (continues ? flag.continues : 0) | (isContinued ? flag.isContinued : 0) | (replaces ? flag.replaces : 0)
   writeVarint(out, id)
@@ -105,10 +105,16 @@ export function writeBatch(
   }
 }
 
+function versionOf(history: BatchHistory | undefined): number {
+  if (history === undefined) return versions.plain
+  return history.tags === undefined ? versions.withHistory : versions.withTags
+}
+
 /** Decodes a batch; its parts are views of `bytes`. @throws RangeError */
 export function readBatch(bytes: Uint8Array): Batch {
-  if (bytes[0] !== versions.plain && bytes[0] !== versions.withHistory)
-    throw new RangeError(`a batch of version ${bytes[0]}; this release reads up to ${versions.withHistory}`)
+  const [version = 0] = bytes
+  if (version < versions.plain || version > versions.withTags)
+    throw new RangeError(`a batch of version ${bytes[0]}; this release reads up to ${versions.withTags}`)
   const reader = new VarintReader(bytes, 2)
   const id = reader.varint()
   const previous = reader.varint()
@@ -122,7 +128,7 @@ export function readBatch(bytes: Uint8Array): Batch {
     // Most commands return nothing.
     answered.push({ session, sequence, acknowledged, answer: reader.bytes(answered.at(-1)?.answer) })
   }
-  const history = bytes[0] === versions.withHistory ? readBatchHistory(reader) : undefined
+  const history = version === versions.plain ? undefined : readBatchHistory(reader, version === versions.withTags)
   const announced: Announcement[] = []
   while (reader.left > 0) {
     const nodeId = reader.varint()

@@ -1,19 +1,20 @@
 import { backoffMs, type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
-import { type ArchivedEvent, encodeEntries } from '../../protocol/history/archive.ts'
-import { decodeMetadata } from '../../protocol/history/call-options.ts'
 import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
 import { invalidQuery, offsetOf, parseQuery, type Query } from '../../protocol/history/query.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import { EventDecoder, type Selection, skipsUnknownOf } from './event-decoder.ts'
 import type { EventsOptions, SubscribeOptions } from './event-streams.ts'
+import { type TagComparison, tagsPending } from './tags/tag-comparison.ts'
 
 /** Dependencies of an {@link EventReader}. */
 export interface EventReaderOptions {
   readonly catalog: EventCatalog
   readonly source: PageSource
+  readonly comparison: TagComparison
   /** Whether the store or the client was closed, which ends a subscription without an error. */
   readonly isClosed: () => boolean
-  /** Milliseconds for which one request of a subscription waits for an event. */
+  /** Milliseconds for which one request of a subscription waits for an event, and a read for a rewrite that does not advance. */
   readonly waitMs: number
   /** Pages may come from different nodes, so each one is confirmed with the leader. */
   readonly isRemote: boolean
@@ -22,7 +23,6 @@ export interface EventReaderOptions {
   readonly logger: Logger
 }
 
-const everything: Query = [{ tags: [], typeIds: [] }]
 /** A subscription outlasts these. */
 const passing: ReadonlySet<string | undefined> = new Set(['STORE_NO_LEADER', 'STORE_UNREACHABLE'])
 const loginFailures: ReadonlySet<string | undefined> = new Set(['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'])
@@ -39,22 +39,25 @@ export class EventReader {
   /** See `EventStreams.events`. */
   events(options: EventsOptions = {}): AsyncIterable<StoredEvent> {
     return failingLater(() => {
-      const others = ['until', 'backwards', 'limit', 'signal']
+      const others = ['until', 'backwards', 'limit', 'unknown', 'signal']
       const { query, after } = parseQuery(options, this.#options.catalog, 'events', others)
       const { backwards = false, signal } = options
       if (typeof backwards !== 'boolean') throw invalidQuery('events.backwards: expected a boolean')
       const [until, limit] = (['until', 'limit'] as const).map((name) =>
         (options[name] ?? Infinity) === Infinity ? Infinity : offsetOf(options[name], `events.${name}`),
       ) as [number, number]
-      return this.#read({ query, after, until, limit, backwards, waitMs: 0 }, signal)
+      const selection = { query, skipsUnknown: skipsUnknownOf(options, 'events') }
+      return this.#read({ query, after, until, limit, backwards, waitMs: 0 }, selection, signal)
     })
   }
 
   /** See `EventStreams.subscribe`. */
   subscribe(options: SubscribeOptions = {}): AsyncIterable<StoredEvent> {
     return failingLater(() => {
-      const { query, after } = parseQuery(options, this.#options.catalog, 'subscribe', ['signal'])
-      return this.#subscribe(query, after, options.signal)
+      const { query, after } = parseQuery(options, this.#options.catalog, 'subscribe', ['commandEnds', 'unknown', 'signal'])
+      const { commandEnds: marksCommandEnds = false, signal } = options
+      if (typeof marksCommandEnds !== 'boolean') throw invalidQuery('subscribe.commandEnds: expected a boolean')
+      return this.#subscribe({ query, skipsUnknown: skipsUnknownOf(options, 'subscribe'), marksCommandEnds }, after, signal)
     })
   }
 
@@ -63,23 +66,23 @@ export class EventReader {
     query: Query,
     from: number,
     signal: AbortSignal | undefined,
-    reportsProgress: boolean = false,
+    reportsProgress: () => boolean,
   ): AsyncGenerator<Page, void, undefined> {
-    const { source, isClosed, waitMs, isRemote, clock, random, logger } = this.#options
+    const { isClosed, waitMs, isRemote, clock, random, logger } = this.#options
     const isOver = (): boolean => signal?.aborted === true || isClosed()
     // An idle remote node may be cut off from the leader. A confirmation finds that out.
     for (let [after, failures, isIdle] = [from, 0, false]; !isOver();) {
       let page: Page
       try {
-        const isLinearizable = isRemote && isIdle
-        page = await source(
-          { query, after, until: Infinity, limit: Infinity, waitMs, isLinearizable, reportsProgress },
-          signal,
-        )
+        const flags = { isLinearizable: isRemote && isIdle, reportsProgress: reportsProgress() }
+        page = await this.page({ query, after, until: Infinity, limit: Infinity, waitMs, ...flags }, signal)
       } catch (err) {
         if (isOver()) return
-        if (!passing.has(errorCode(err)) || loginFailures.has(errorCode((err as Error).cause))) throw err
-        if (failures === 0) logger.warn({ err }, 'a subscription cannot reach the store; retrying')
+        const isAwaitingTags = errorCode(err) === 'STORE_UPGRADE_PENDING' && this.#options.comparison.isIncomplete(query, after)
+        if (!isAwaitingTags && (!passing.has(errorCode(err)) || loginFailures.has(errorCode((err as Error).cause)))) throw err
+        if (failures === 0 && isAwaitingTags)
+          logger.warn({ code: errorCode(err), err }, 'a subscription waits until stored events have its tags')
+        else if (failures === 0) logger.warn({ err }, 'a subscription cannot reach the store; retrying')
         await sleep(clock, backoffMs(failures++, random, retry), signal).catch(() => undefined)
         continue
       }
@@ -88,83 +91,56 @@ export class EventReader {
     }
   }
 
-  /** The events of a page, without those whose type only a newer definition has. */
-  *decode({ entries }: Page): Generator<StoredEvent, void, undefined> {
-    for (const { offset, timeMs, record, metadata } of entries as readonly ArchivedEvent[]) {
-      const event = this.#options.catalog.decode(record)
-      if (event === undefined) continue
-      yield {
-        offset,
-        timeMs,
-        type: event.type,
-        data: event.data,
-        tags: event.tags,
-        metadata: decodeMetadata(metadata),
-      }
-    }
-  }
-
-  /** Every event in a range of offsets, encoded for a backup or a move. */
-  async *archive(
-    after: number,
-    until: number,
-    signal?: AbortSignal,
-  ): AsyncGenerator<Uint8Array, void, undefined> {
-    const request = { query: everything, after, until, limit: Infinity, waitMs: 0 }
-    for await (const { entries } of this.#pages(request, signal))
-      if (entries.length > 0) yield encodeEntries(entries)
-  }
-
-  /** The receipts up to offset `until` that have not expired, encoded in the same way. */
-  async *receipts(until: number, signal?: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
-    const request = {
-      query: everything,
-      after: 0,
-      until: Infinity,
-      limit: Infinity,
-      waitMs: 0,
-      isOfReceipts: true,
-    }
-    for await (const page of this.#pages(request, signal)) {
-      // A later receipt would report a write that the copy does not have.
-      const entries = page.entries.filter(({ offset }) => offset <= until)
-      if (entries.length > 0) yield encodeEntries(entries)
+  /**
+   * A page that is complete for the tags of this process.
+   *
+   * @throws STORE_UPGRADE_PENDING if stored events lack a tag of the query, and no rewrite advances; what the source throws
+   */
+  async page(first: PageRequest, signal: AbortSignal | undefined): Promise<Page> {
+    const { source, comparison, waitMs, clock, random } = this.#options
+    const { query, after } = first
+    let [{ until }, polls, progress, dueMs] = [first, 0, -1, Infinity]
+    for (;;) {
+      const page = await source({ ...first, until, claim: comparison.claimFor(query, after) }, signal)
+      if (page.doubt === undefined || (first.backwards !== true && page.reached > after)) return page
+      // New events must not keep a read from ending.
+      if (first.waitMs === 0) until = page.end
+      await comparison.reach(page.end, page.generation ?? 0, signal)
+      if (!comparison.isIncomplete(query, after)) continue
+      if (page.doubt !== progress) [progress, dueMs] = [page.doubt, clock.now() + waitMs]
+      if (clock.now() >= dueMs) throw tagsPending()
+      await sleep(clock, backoffMs(polls++, random, retry), signal)
     }
   }
 
   async *#read(
-    request: PageRequest,
+    first: PageRequest,
+    selection: Selection,
     signal: AbortSignal | undefined,
   ): AsyncGenerator<StoredEvent, void, undefined> {
-    let left = request.limit
+    const decoder = new EventDecoder(this.#options.catalog, selection)
+    let { after, until, limit: left } = first
     if (left === 0) return
-    for await (const page of this.#pages(request, signal)) {
-      for (const event of this.decode(page)) {
+    do {
+      const page = await this.page({ ...first, after, until, isLinearizable: this.#options.isRemote }, signal)
+      if (first.backwards === true) until = page.reached
+      else [after, until] = [page.reached, Math.min(until, page.end)]
+      for (const event of decoder.of(page)) {
         signal?.throwIfAborted()
         yield event
         if (--left === 0) return
       }
-    }
-  }
-
-  async *#pages(first: PageRequest, signal: AbortSignal | undefined): AsyncGenerator<Page, void, undefined> {
-    const { source, isRemote } = this.#options
-    let { after, until } = first
-    do {
-      const page = await source({ ...first, after, until, isLinearizable: isRemote }, signal)
-      if (first.backwards === true) until = page.reached
-      else [after, until] = [page.reached, Math.min(until, page.end)]
-      yield page
     } while (after < until)
   }
 
   async *#subscribe(
-    query: Query,
+    selection: Selection,
     after: number,
     signal: AbortSignal | undefined,
   ): AsyncGenerator<StoredEvent, void, undefined> {
-    for await (const page of this.follow(query, after, signal)) {
-      for (const event of this.decode(page)) {
+    const decoder = new EventDecoder(this.#options.catalog, selection)
+    for await (const page of this.follow(selection.query, after, signal, () => decoder.heldOffset !== undefined)) {
+      for (const event of decoder.of(page)) {
         if (signal?.aborted) return
         yield event
       }

@@ -112,8 +112,8 @@ export class Replica {
     for (const { position, bytes } of batches) {
       const batch = read(bytes)
       const own = this.#fold(batch, records)
-      const mark = batch.history?.mark
-      if (mark !== undefined) this.#history = withMark(this.#history, mark, { id: batch.id, position })
+      if (batch.history?.mark !== undefined)
+        this.#history = withMark(this.#history, batch.history, { id: batch.id, position, now: batch.now })
       if (own !== undefined) settle.push(own)
     }
     if (records.length > 0) this.#options.onStep({ state: this.#folded.state, records })

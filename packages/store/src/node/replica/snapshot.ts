@@ -23,8 +23,8 @@ export interface Replicated extends Folded {
   readonly history?: HistoryState | undefined
 }
 
-/** Earlier releases refuse the second, and so cannot compact a permanent history. */
-const versions = { plain: 1, withHistory: 2 } as const
+/** A release refuses the versions of later ones, and so cannot compact a permanent history, or write to it without tags. */
+const versions = { plain: 1, withHistory: 2, withGenerations: 3 } as const
 const lengthBytes = 4
 /** What is loaded in one go: a millisecond or two of work. */
 const sliceBytes = 32_768
@@ -142,7 +142,8 @@ async function* slices(
 }
 
 function encodeHead({ last, memberSchemas, unfinished, sessions, history }: Replicated): Uint8Array {
-  const version = history === undefined ? versions.plain : versions.withHistory
+  const withHistory = history?.generations === undefined ? versions.withHistory : versions.withGenerations
+  const version = history === undefined ? versions.plain : withHistory
   const out = new ByteWriter()
   out.length = lengthBytes
   for (const number of [version, last.id, last.now, unfinished.length]) writeVarint(out, number)
@@ -170,8 +171,8 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
   try {
     const reader = new VarintReader(bytes)
     const written = reader.varint()
-    if (written !== versions.plain && written !== versions.withHistory)
-      throw invalid(`it has version ${written}; this release reads up to version ${versions.withHistory}`)
+    if (written < versions.plain || written > versions.withGenerations)
+      throw invalid(`it has version ${written}; this release reads up to version ${versions.withGenerations}`)
     const last = { id: reader.varint(), now: reader.varint() }
     const unfinished = reader.list(() => copied(reader))
     const memberSchemas = new Map(reader.list(() => [reader.varint(), copied(reader).toString()] as const))
@@ -180,7 +181,7 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
       reader.list(() => decodeSession(reader)),
       forgottenBefore,
     )
-    const history = written === versions.withHistory ? readHistoryState(reader) : undefined
+    const history = written === versions.plain ? undefined : readHistoryState(reader, written === versions.withGenerations)
     return { last, memberSchemas, unfinished, sessions, history }
   } catch (error) {
     throw isInstance(error, RangeError) ? invalid(error.message) : error

@@ -1,5 +1,6 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { VarintReader, writeBytes, writeVarint } from '../varint.ts'
+import { readTexts, writeTexts } from './stored-tags.ts'
 
 /** The result of a command that was called with an idempotency key. */
 export interface Receipt {
@@ -17,6 +18,10 @@ export interface ArchivedEvent {
   readonly record: Uint8Array
   /** Empty if there is none. */
   readonly metadata: Uint8Array
+  /** Absent in a history that does not store tags. */
+  readonly tags?: readonly string[] | undefined
+  /** The offset of the last record of its command. Absent if that was not stored; a command then has one `timeMs`. */
+  readonly commandEnd?: number | undefined
 }
 
 /** A receipt outside its batch. */
@@ -26,30 +31,55 @@ export interface ArchivedReceipt extends Receipt {
   readonly timeMs: number
 }
 
+/** An encoded `TypeRegistry` that describes the events before it. Its offset is that of the image. */
+export interface ArchivedRegistry {
+  readonly offset: number
+  readonly timeMs: number
+  readonly registry: Uint8Array
+}
+
 /** The unit of the history in the index, in backups, in moves and in responses. */
-export type ArchiveEntry = ArchivedEvent | ArchivedReceipt
+export type ArchiveEntry = ArchivedEvent | ArchivedReceipt | ArchivedRegistry
 
 /** Milliseconds for which a receipt answers a retry. */
 export const receiptLifetimeMs = 7 * 86_400_000
 
-const kinds = { event: 1, receipt: 2 } as const
+const kinds = { event: 1, receipt: 2, taggedEvent: 3, registry: 4 } as const
 
 /** Appends one entry. docs/formats/events.md describes its bytes. */
 export function writeEntry(out: ByteWriter, entry: ArchiveEntry): void {
-  writeVarint(out, 'record' in entry ? kinds.event : kinds.receipt)
+  writeVarint(out, kindOf(entry))
   writeVarint(out, entry.timeMs)
   writeVarint(out, entry.offset)
+  if ('registry' in entry) return writeBytes(out, entry.registry)
   if (!('record' in entry)) return writeReceipt(out, entry)
   writeBytes(out, entry.record)
   writeBytes(out, entry.metadata)
+  if (entry.tags === undefined) return
+  writeVarint(out, entry.commandEnd === undefined ? 0 : 1 + entry.commandEnd - entry.offset)
+  writeTexts(out, entry.tags)
+}
+
+/** The entry as a history without stored tags has it. */
+export function withoutTags(entry: ArchiveEntry): ArchiveEntry {
+  return 'record' in entry && entry.tags !== undefined ? { ...entry, tags: undefined } : entry
+}
+
+function kindOf(entry: ArchiveEntry): number {
+  if ('record' in entry) return entry.tags === undefined ? kinds.event : kinds.taggedEvent
+  return 'registry' in entry ? kinds.registry : kinds.receipt
 }
 
 /** Reads the next entry, whose parts are views. @throws RangeError */
 export function readEntry(from: VarintReader): ArchiveEntry {
   const [kind, timeMs, offset] = [from.varint(), from.varint(), from.varint()]
   if (kind === kinds.receipt) return { timeMs, offset, ...readReceipt(from) }
-  if (kind !== kinds.event) throw new RangeError(`unknown kind ${kind} of a history entry`)
-  return { timeMs, offset, record: from.bytes(), metadata: from.bytes() }
+  if (kind === kinds.registry) return { timeMs, offset, registry: from.bytes() }
+  if (kind === kinds.event) return { timeMs, offset, record: from.bytes(), metadata: from.bytes() }
+  if (kind !== kinds.taggedEvent) throw new RangeError(`unknown kind ${kind} of a history entry`)
+  const [record, metadata, left] = [from.bytes(), from.bytes(), from.varint()]
+  const commandEnd = left === 0 ? undefined : offset + left - 1
+  return { timeMs, offset, record, metadata, commandEnd, tags: readTexts(from) }
 }
 
 export function writeReceipt(out: ByteWriter, { key, input, answer }: Receipt): void {

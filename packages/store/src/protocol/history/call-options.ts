@@ -6,16 +6,22 @@ import { isPlainObject, readPlain, writePlain } from '../../schema/codecs/plain-
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { CallOptions, EventMetadata } from '../../schema/definition/events.ts'
 import { nameFault } from '../../schema/tags.ts'
-import type { EventCatalog, TypeId } from '../../state-machine/events/event-catalog.ts'
+import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
 import { parseQuery, type Query, readQuery, writeQuery } from './query.ts'
+import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
 
 /** The option `unchanged`. */
 export interface Condition {
   readonly query: Query
   readonly after: number
-  /** The caller's `EventCatalog.sampleTags`, encoded. */
+  /** The caller's `EventCatalog.sampleTags`, encoded. A history without stored tags has nothing else to compare. */
   readonly sampleTags: Uint8Array
+  /** Absent in the call of an earlier release. */
+  readonly claim?: TagClaim | undefined
+  /** Other writers have repeatedly outrun the caller's comparison, so it asks the leader to hold them back briefly. */
+  readonly wantsTurn?: boolean
 }
 
 /** Validated options of a call. */
@@ -71,6 +77,9 @@ export function writeCall(out: ByteWriter, { isFromNode, condition, idempotencyK
   writeVarint(out, condition.after)
   writeQuery(out, condition.query)
   writeBytes(out, condition.sampleTags)
+  if (condition.claim === undefined) return
+  writeClaim(out, condition.claim)
+  writeVarint(out, Number(condition.wantsTurn === true))
 }
 
 /** Reads and validates a peer's options. @throws Error */
@@ -81,9 +90,13 @@ export function readCall(from: VarintReader): Call {
   const sent = from.bytes()
   // Every reader of the events must be able to decode it.
   const metadata = sent.length === 0 ? noBytes : encodeMetadata(decodeMetadata(sent))
-  const condition =
-    flags < 2 ? undefined : { after: from.varint(), query: readQuery(from), sampleTags: from.bytes() }
+  const condition = flags < 2 ? undefined : readCondition(from)
   return { isFromNode: flags % 2 === 1, condition, idempotencyKey, metadata }
+}
+
+function readCondition(from: VarintReader): Condition {
+  const [after, query, sampleTags, claim] = [from.varint(), readQuery(from), from.bytes(), readClaim(from)]
+  return { after, query, sampleTags, claim, wantsTurn: claim !== undefined && from.varint() === 1 }
 }
 
 /** @throws UnreadableBytesError */

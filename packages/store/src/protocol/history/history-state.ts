@@ -1,11 +1,40 @@
 import { StoreError } from '../../errors.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Ordering } from '../ordering.ts'
-import { type VarintReader, writeVarint } from '../varint.ts'
-import type { HistoryMark } from './batch-history.ts'
+import { type VarintReader, writeText, writeVarint } from '../varint.ts'
+import type { BatchHistory } from './batch-history.ts'
 
 /** The place of a phase is its number in a snapshot. */
 const phases = ['importing', 'copying', 'complete'] as const
+
+/** One copy of all events: the imports after a batch with a `begin` or a `rewrite`, and the events that are written after it. */
+export interface Generation {
+  /** The id of that batch, and its position. */
+  readonly id: number
+  readonly position: number
+}
+
+/** A rewrite that has not switched yet. */
+export interface Rewrite extends Generation {
+  /** It copies the events up to this offset, and has got to `copied`. */
+  readonly offset: number
+  readonly copied: number
+  /** A leader that would write the same plan can resume it. */
+  readonly plan: string
+}
+
+/** The generations of a history that stores tags, or is being converted to one. */
+export interface Generations {
+  /** The newest that is complete. Absent while the history of an earlier release is converted. */
+  readonly current: Generation | undefined
+  readonly next: Rewrite | undefined
+  /** The rewrites that have begun in close succession, and the time of the last. */
+  readonly recent: number
+  readonly rewrittenAtMs: number
+}
+
+/** A rewrite that begins this many milliseconds after the previous one does not count as recent. */
+export const recentRewriteMs = 3_600_000
 
 /** The stored property of a store with permanent history. It is equal on all nodes. */
 export interface HistoryState {
@@ -18,17 +47,41 @@ export interface HistoryState {
   readonly start: number
   /** The offsets that each restore or recovery skipped, without both ends. Clients may have seen lost writes there. */
   readonly gaps: readonly (readonly [from: number, to: number])[]
+  /** Once it is present, every event is written with its tags, and earlier releases cannot open the store. */
+  readonly generations?: Generations | undefined
 }
 
-/** The state after the batch `id` at `position`, which has `mark`. */
+/** The generation that is read. */
+export function currentGeneration(history: HistoryState): Generation {
+  return history.generations?.current ?? history
+}
+
+/** The state after the batch `id` at `position`, which has the time `now`. */
 export function withMark(
   history: HistoryState | undefined,
-  { kind, offset }: HistoryMark,
-  { id, position }: Pick<HistoryState, 'id' | 'position'>,
+  { mark, tags }: BatchHistory,
+  { id, position, now }: Generation & { readonly now: number },
 ): HistoryState | undefined {
-  if (kind === 'end') return history && { ...history, phase: 'complete', start: offset }
-  if (kind !== 'begin' && kind !== 'begin-copy') return history
-  return { id, position, phase: kind === 'begin' ? 'importing' : 'copying', start: offset, gaps: [] }
+  if (mark === undefined) return history
+  const { kind, offset } = mark
+  const first = { current: undefined, next: undefined, recent: 0, rewrittenAtMs: 0 }
+  if (kind === 'begin' || kind === 'begin-copy') {
+    const generations = tags && { ...first, current: { id, position } }
+    return { id, position, phase: kind === 'begin' ? 'importing' : 'copying', start: offset, gaps: [], generations }
+  }
+  if (history === undefined) return undefined
+  if (kind === 'end') return { ...history, phase: 'complete', start: offset }
+  const before = history.generations ?? first
+  const changed = (change: Partial<Generations>): HistoryState => ({ ...history, generations: { ...before, ...change } })
+  if (kind === 'rewrite') {
+    const recent = now - before.rewrittenAtMs < recentRewriteMs ? before.recent + 1 : 1
+    const plan = Buffer.from(mark.bytes).toString()
+    return changed({ next: { id, position, offset, copied: 0, plan }, recent, rewrittenAtMs: now })
+  }
+  const { next } = before
+  if (next === undefined) return history
+  if (kind === 'import') return changed({ next: { ...next, copied: offset } })
+  return kind === 'switch' ? changed({ current: { id: next.id, position: next.position }, next: undefined }) : history
 }
 
 /** The state after another store's snapshot has replaced this one's. The events are in this store's log. */
@@ -37,7 +90,7 @@ export function withReplacement(
   replacement: HistoryState | undefined,
 ): HistoryState | undefined {
   if (own === undefined || replacement?.phase !== 'complete') return undefined
-  return { ...replacement, id: own.id, position: own.position }
+  return { ...replacement, id: own.id, position: own.position, generations: own.generations }
 }
 
 /**
@@ -72,14 +125,31 @@ export function assertRetainsHistory({ retainsHistory }: Pick<Ordering, 'retains
 }
 
 /** docs/formats/events.md describes the bytes. */
-export function writeHistoryState(out: ByteWriter, { id, position, phase, start, gaps }: HistoryState): void {
-  for (const number of [id, position, phases.indexOf(phase), start, gaps.length, ...gaps.flat()])
-    writeVarint(out, number)
+export function writeHistoryState(out: ByteWriter, history: HistoryState): void {
+  const { id, position, phase, start, gaps, generations } = history
+  const write = (...numbers: number[]): void => numbers.forEach((number) => writeVarint(out, number))
+  write(id, position, phases.indexOf(phase), start, gaps.length, ...gaps.flat())
+  if (generations === undefined) return
+  const { current, next, recent, rewrittenAtMs } = generations
+  write(recent, rewrittenAtMs, ...(current ? [current.id, current.position] : [0]))
+  write(...(next ? [next.id, next.position, next.offset, next.copied] : [0]))
+  if (next !== undefined) writeText(out, next.plan)
 }
 
 /** @throws RangeError */
-export function readHistoryState(from: VarintReader): HistoryState {
+export function readHistoryState(from: VarintReader, hasGenerations: boolean): HistoryState {
   const [id, position, phase, start] = [from.varint(), from.varint(), phases[from.varint()], from.varint()]
   if (phase === undefined) throw new RangeError('unknown phase of the history')
-  return { id, position, phase, start, gaps: from.list(() => [from.varint(), from.varint()] as const) }
+  const gaps = from.list(() => [from.varint(), from.varint()] as const)
+  return { id, position, phase, start, gaps, generations: hasGenerations ? readGenerations(from) : undefined }
+}
+
+function readGenerations(from: VarintReader): Generations {
+  const generation = (): Generation | undefined => {
+    const id = from.varint()
+    return id === 0 ? undefined : { id, position: from.varint() }
+  }
+  const [recent, rewrittenAtMs, current, begun] = [from.varint(), from.varint(), generation(), generation()]
+  const next = begun && { ...begun, offset: from.varint(), copied: from.varint(), plan: from.text() }
+  return { current, next, recent, rewrittenAtMs }
 }

@@ -1,14 +1,19 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { VarintReader, writeVarint } from '../varint.ts'
-import { type ArchiveEntry, decodeEntries, writeEntry } from './archive.ts'
+import type { TypeId } from '../../state-machine/events/taggers.ts'
+import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
+import { type ArchiveEntry, decodeEntries, withoutTags, writeEntry } from './archive.ts'
 import { type Query, readQuery, writeQuery } from './query.ts'
 import { assertNotRejected } from './rejection.ts'
+import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
 
 /** The read-only command that requests a page. No definition can have a command of this name. */
 export const eventsCommand = '.events'
 
-/** The command that requests permanent history, if its input is 1, or else asks whether the store has it. */
+/** The command about the history as a whole. Its input starts with one of {@link historyRequests}. */
 export const historyCommand = '.history'
+
+/** Asks whether the store has permanent history; requests it; or delivers the `TagReport` that follows. */
+export const historyRequests = { ask: 0, switchOn: 1, report: 2 } as const
 
 /** Requests the next events of a query. */
 export interface PageRequest {
@@ -29,6 +34,10 @@ export interface PageRequest {
   readonly isOfReceipts?: boolean
   /** The sender is a node, which may fetch the whole log anyway. */
   readonly isFromNode?: boolean
+  /** Requests the events that are not known to have the tags of `claim`, whatever the query. */
+  readonly isComparison?: boolean
+  /** Absent in the request of an earlier release, which gets a page of version 1. */
+  readonly claim?: TagClaim | undefined
 }
 
 /** Some events of a query, possibly none. */
@@ -38,38 +47,55 @@ export interface Page {
   readonly reached: number
   /** The `until` of the request, limited to the node's offset. */
   readonly end: number
+  /** Identifies the tags that the node has. Absent in the page of an earlier release, or of a node that cannot read yet. */
+  readonly generation?: number | undefined
+  /** Set if the next event may lack a tag of the query. The number changes while the node sees a rewrite advance. */
+  readonly doubt?: number | undefined
+  /** The recorded names of the events that the caller does not know. */
+  readonly names?: ReadonlyMap<TypeId, string> | undefined
+  /** The encoded `TypeRegistry`, in the first page of receipts of a history that stores tags. */
+  readonly registry?: Uint8Array | undefined
 }
 
 /** Serves pages: from the node's own index, or from another node. */
 export type PageSource = (request: PageRequest, signal: AbortSignal | undefined) => Promise<Page>
 
-const version = 1
-const flags = ['backwards', 'isLinearizable', 'isOfReceipts', 'isFromNode', 'reportsProgress'] as const
+const versions = { plain: 1, withTags: 2 } as const
+const flags = ['backwards', 'isLinearizable', 'isOfReceipts', 'isFromNode', 'reportsProgress', 'isComparison'] as const
 
 /** docs/formats/events.md describes the bytes. */
 export function encodePageRequest(request: PageRequest): Uint8Array {
   const out = new ByteWriter(256)
   const bits = flags.reduce((sum, flag, bit) => sum + (request[flag] === true ? 2 ** bit : 0), 0)
-  for (const number of [version, bits, request.after, request.until, request.limit, request.waitMs])
+  for (const number of [versions.plain, bits, request.after, request.until, request.limit, request.waitMs])
     writeVarint(out, Math.min(number, Number.MAX_SAFE_INTEGER))
   writeQuery(out, request.query)
+  if (request.claim !== undefined) writeClaim(out, request.claim)
   return out.written()
 }
 
 /** @throws RangeError, STORE_QUERY_INVALID */
 export function decodePageRequest(bytes: Uint8Array): PageRequest {
   const from = new VarintReader(bytes)
-  assertVersion(from)
+  readVersion(from, versions.plain)
   const bits = from.varint()
   const numbers = { after: from.varint(), until: from.varint(), limit: from.varint(), waitMs: from.varint() }
   const set = Object.fromEntries(flags.map((flag, bit) => [flag, (bits & (2 ** bit)) !== 0]))
-  return { ...numbers, ...set, query: readQuery(from) }
+  return { ...numbers, ...set, query: readQuery(from), claim: readClaim(from) }
 }
 
-export function encodePage({ entries, reached, end }: Page): Uint8Array {
+/** @param request - decides the version */
+export function encodePage(page: Page, request: PageRequest): Uint8Array {
+  const { entries, reached, end, generation = 0, doubt = -1, names = new Map(), registry } = page
+  const isPlain = request.claim === undefined
   const out = new ByteWriter(4_096)
-  for (const number of [version, reached, end]) writeVarint(out, number)
-  for (const entry of entries) writeEntry(out, entry)
+  for (const number of [isPlain ? versions.plain : versions.withTags, reached, end]) writeVarint(out, number)
+  if (!isPlain) {
+    for (const number of [generation, doubt + 1, names.size]) writeVarint(out, number)
+    for (const texts of names) for (const text of texts) writeText(out, text)
+    writeBytes(out, registry ?? new Uint8Array())
+  }
+  for (const entry of entries) writeEntry(out, isPlain ? withoutTags(entry) : entry)
   return out.written()
 }
 
@@ -77,11 +103,23 @@ export function encodePage({ entries, reached, end }: Page): Uint8Array {
 export function decodePage(bytes: Uint8Array): Page {
   assertNotRejected(bytes)
   const from = new VarintReader(bytes)
-  assertVersion(from)
-  return { reached: from.varint(), end: from.varint(), entries: decodeEntries(from.take(from.left)) }
+  const version = readVersion(from, versions.withTags)
+  const range = { reached: from.varint(), end: from.varint() }
+  if (version === versions.plain) return { ...range, entries: decodeEntries(from.take(from.left)) }
+  const [generation, doubt] = [from.varint() || undefined, from.varint() - 1]
+  const [names, registry] = [new Map(from.list(() => [from.text(), from.text()] as const)), from.bytes()]
+  return {
+    ...range,
+    generation,
+    doubt: doubt < 0 ? undefined : doubt,
+    names,
+    registry: registry.length === 0 ? undefined : registry,
+    entries: decodeEntries(from.take(from.left)),
+  }
 }
 
-function assertVersion(from: VarintReader): void {
+function readVersion(from: VarintReader, latest: number): number {
   const written = from.varint()
-  if (written !== version) throw new RangeError(`a page of version ${written}; this release reads ${version}`)
+  if (written >= versions.plain && written <= latest) return written
+  throw new RangeError(`a page of version ${written}; this release reads up to ${latest}`)
 }

@@ -4,7 +4,8 @@ import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 import type { EventFilter, EventQuery } from '../../schema/definition/events.ts'
 import { tagsFault } from '../../schema/tags.ts'
-import type { EventCatalog, EventTerms, TypeId } from '../../state-machine/events/event-catalog.ts'
+import type { EventCatalog, EventTerms } from '../../state-machine/events/event-catalog.ts'
+import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { type VarintReader, writeText, writeVarint } from '../varint.ts'
 
 /** Matches the events that have all of `tags` and any of `typeIds`. An empty list does not restrict. */
@@ -15,6 +16,9 @@ export interface Filter {
 
 /** A validated query: an event must match one of its filters. */
 export type Query = readonly Filter[]
+
+/** Matches every event. */
+export const everything: Query = [{ tags: [], typeIds: [] }]
 
 const maxFilters = 256
 /** Tags and types of all filters together. Each costs a lookup on the leader. */

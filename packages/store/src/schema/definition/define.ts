@@ -88,9 +88,9 @@ export function value<T extends z.ZodType>(id: number, schema: T, initial: z.out
 export function event<const Id extends number, F extends Fields>(
   id: Id,
   fields: FieldsOrObject<F>,
-  { tags, upcasts, ...unknown }: EventOptions<NoInfer<F>> = {},
+  { tags, tagsVersion, upcasts, ...unknown }: EventOptions<NoInfer<F>> = {},
 ): PlainEvent<F, Id> {
-  const indexed: Indexed = { tags, upcasts, unknownOptions: Object.keys(unknown) }
+  const indexed: Indexed = { tags, tagsVersion, upcasts, unknownOptions: Object.keys(unknown) }
   const plain = { kind: 'event', id, ...declared(fields), uses: {}, ...indexed } as const
   return {
     ...plain,

@@ -12,11 +12,17 @@ export interface Upcast<Data = unknown> extends Declared {
 /** Options of `event`. */
 export interface EventOptions<F extends Fields> {
   /**
-   * The tags by which queries find the event: at most 32, each of 1 to 255 bytes. It must depend on the event alone. If it
-   * changes, every node indexes the old events again.
+   * The tags by which queries find the event: at most 32, each of 1 to 255 bytes. It must depend on the event alone. They are
+   * stored with each event. If the function changes, the store adds the new tags to the old events.
    * @default no tags
    */
   readonly tags?: (data: Row<F>) => readonly string[]
+  /**
+   * An integer from 1 that you raise whenever `tags` or an upcast gives any event other tags. Only a higher one removes stored
+   * tags. Builds with the same version need no comparison, whatever their text.
+   * @default the text of `tags` and of the upcasts is the version
+   */
+  readonly tagsVersion?: number
   /** The earlier versions of the event. @default none */
   readonly upcasts?: readonly Upcast<Row<F>>[]
 }
@@ -24,6 +30,7 @@ export interface EventOptions<F extends Fields> {
 /** The properties that the options add to an event. They are kept out of its type, to keep compiler messages short. */
 export interface Indexed {
   readonly tags?: ((data: never) => readonly string[]) | undefined
+  readonly tagsVersion?: number | undefined
   readonly upcasts?: readonly Upcast[] | undefined
   readonly unknownOptions?: readonly string[]
   /** Set on an earlier version: the event that it is read as. */
@@ -63,6 +70,8 @@ export interface StoredEvent<Type extends string = string, Data = unknown> {
   readonly tags: readonly string[]
   /** Empty if the command was called without any. */
   readonly metadata: EventMetadata
+  /** Only with the option `commandEnds` of `subscribe`: whether it is the last matching event of its command. */
+  readonly endsCommand?: boolean
 }
 
 /** The events of a definition, as a union. */

@@ -89,11 +89,13 @@ export function planOf(definition: Definition): Plan {
 
 /** An event for each upcast, with its own record id and fields. @throws STORE_DEFINITION_INVALID for invalid options */
 function earlierVersionsOf(event: Event<Any> & Indexed, name: string): (Event<Any> & Indexed)[] {
-  const { tags, upcasts = [], unknownOptions: [unknown] = [] } = event
+  const { tags, tagsVersion = 1, upcasts = [], unknownOptions: [unknown] = [] } = event
   if (unknown !== undefined)
-    throw invalid(`${name}: an event has no option '${unknown}'; its options are tags and upcasts`)
+    throw invalid(`${name}: an event has no option '${unknown}'; its options are tags, tagsVersion and upcasts`)
   if (tags !== undefined && typeof tags !== 'function')
     throw invalid(`${name}: tags must be a function that returns the tags of an event`)
+  if (!Number.isSafeInteger(tagsVersion) || tagsVersion < 1)
+    throw invalid(`${name}: tagsVersion must be an integer from 1`)
   if (
     !Array.isArray(upcasts) ||
     !upcasts.every((each) => each?.kind === 'upcast' && typeof each.up === 'function')

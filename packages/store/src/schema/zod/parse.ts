@@ -22,3 +22,14 @@ function safeParse(schema: Schema, value: unknown): z.ZodSafeParseResult<unknown
     throw new ValueError('refinements and transforms must be synchronous', { cause })
   }
 }
+
+/** Why `schema` rejects a stored value, in words that continue the value's name. Undefined if it accepts it. */
+export function violationOf(schema: Schema, value: unknown): string | undefined {
+  try {
+    parse(schema, value)
+    return undefined
+  } catch (error) {
+    if (!(error instanceof ValueError)) throw error
+    return `${error.path.map((step) => `.${step}`).join('')} has a stored value that the schema rejects: ${error.message}`
+  }
+}

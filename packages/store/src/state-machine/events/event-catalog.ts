@@ -3,13 +3,11 @@ import { StoreError } from '../../errors.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import { action } from '../../schema/record.ts'
-import { tagsFault } from '../../schema/tags.ts'
+import { nameFault, tagsFault } from '../../schema/tags.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import { EventHandler } from '../parts/event-handler.ts'
 import { sampleEvents } from './sample-events.ts'
-
-/** The record id of an event, as in an outline: `10.3` is record 3 in scope 10. */
-export type TypeId = string
+import { taggerOf, type Taggers, type TypeId } from './taggers.ts'
 
 /** What queries match an event by. */
 export interface EventTerms {
@@ -22,6 +20,9 @@ export interface WrittenEvent extends EventTerms {
   readonly offset: number
 }
 
+/** An event as this definition reads it. */
+export type DecodedEvent = Pick<StoredEvent, 'type' | 'data' | 'tags'> & { readonly typeId: TypeId }
+
 const noTags: readonly string[] = Object.freeze([])
 
 /** Finds, tags and decodes the events among the records of a definition. */
@@ -33,6 +34,7 @@ export class EventCatalog {
   readonly #typeIds: ReadonlyMap<string, readonly TypeId[]>
   readonly #reader = new ByteReader()
   #samples: ReadonlyMap<TypeId, readonly number[]> | undefined
+  #taggers: Taggers | undefined
 
   constructor({ handlers, types }: Compiled) {
     const events = handlers.filter((handler) => handler instanceof EventHandler)
@@ -47,6 +49,21 @@ export class EventCatalog {
     return this.#typeIds.get(name)
   }
 
+  /** The other record ids of the same event. */
+  linksOf(typeId: TypeId): readonly TypeId[] {
+    return this.typeIdsOf(this.nameOf(typeId))?.filter((id) => id !== typeId) ?? []
+  }
+
+  /** The record ids of each event that has upcasts. */
+  get links(): TypeId[][] {
+    return [...this.#typeIds.values()].filter((ids) => ids.length > 1).map((ids) => [...ids])
+  }
+
+  /** The record id of an event, whether or not this definition has it. */
+  typeIdOf(record: Uint8Array): TypeId {
+    return this.#handlerOf(record)?.typeId ?? typeIdOf(record)
+  }
+
   /** The name of an event, or its id if this definition does not have it. */
   nameOf(typeId: TypeId): string {
     return this.#handlers.get(typeId)?.slot.name ?? typeId
@@ -55,10 +72,11 @@ export class EventCatalog {
   /**
    * Calls `onEvent` with a view of each event among `records`, including those of unknown types, and its index among all records.
    *
+   * @param isEvent - whether the log says that the record with this index is an event, whatever the definition says
    * @returns the number of records
    * @throws UnreadableBytesError
    */
-  scan(records: Uint8Array, onEvent: (record: Uint8Array, index: number) => void): number {
+  scan(records: Uint8Array, onEvent: (record: Uint8Array, index: number) => void, isEvent?: (index: number) => boolean): number {
     const from = new ByteReader().reset(records)
     let index = 0
     for (; !from.isAtEnd; index++) {
@@ -68,7 +86,7 @@ export class EventCatalog {
       const handler = this.#types.read(from)
       const isTold = from.number() === action.tell
       for (let field = 0; field < count; field++) from.skip()
-      if (handler === undefined ? isTold : handler instanceof EventHandler)
+      if (isEvent?.(index) === true || (handler === undefined ? isTold : handler instanceof EventHandler))
         onEvent(records.subarray(start, from.at), index)
     }
     return index
@@ -86,6 +104,17 @@ export class EventCatalog {
     return events
   }
 
+  /** The tags that queries could find an old event by; undefined if this definition cannot compute them. */
+  tagsOf(record: Uint8Array): readonly string[] | undefined {
+    if (this.#handlerOf(record) === undefined) return undefined
+    try {
+      return this.termsOf(record).tags.filter((tag) => nameFault(tag) === undefined)
+    } catch (error) {
+      if (error instanceof StoreError) return undefined
+      throw error
+    }
+  }
+
   /** An event of an unknown type has no tags. @throws STORE_TAGS_INVALID, STORE_RECORD_UNREADABLE */
   termsOf(record: Uint8Array): EventTerms {
     const handler = this.#handlerOf(record)
@@ -97,11 +126,36 @@ export class EventCatalog {
   }
 
   /** Undefined for an event of an unknown type. @throws STORE_TAGS_INVALID, STORE_RECORD_UNREADABLE */
-  decode(record: Uint8Array): Pick<StoredEvent, 'type' | 'data' | 'tags'> | undefined {
+  decode(record: Uint8Array): DecodedEvent | undefined {
     const handler = this.#handlerOf(record)
     if (handler === undefined) return undefined
     const data = this.#dataOf(handler, record)
-    return { type: handler.slot.name, data, tags: tagsOf(handler, data) }
+    return { type: handler.slot.name, data, tags: tagsOf(handler, data), typeId: handler.typeId }
+  }
+
+  /** Which rule of this definition a decoded event breaks, if any. Readers get such an event as it is stored. */
+  violationIn({ type, typeId, data }: DecodedEvent): string | undefined {
+    const [current = typeId] = this.typeIdsOf(type) ?? []
+    return this.#handlers.get(current)?.violationIn(data as object)
+  }
+
+  /** A declared `tagsVersion` takes the place of the text. Different sample tags prove that two functions differ, so they count. */
+  get taggers(): Taggers {
+    return (this.#taggers ??= new Map(
+      Array.from(this.#handlers, ([typeId, { tagsVersion = 0 }]) => {
+        const samples = this.sampleTags.get(typeId)?.join()
+        const text = tagsVersion === 0 ? this.sourceOf(typeId) : ''
+        return [typeId, taggerOf(tagsVersion, samples === undefined ? undefined : `${text} ${samples}`)]
+      }),
+    ))
+  }
+
+  /** The events whose `tags` are bound or native, and have no `tagsVersion`: their text hides every change. */
+  get withHiddenTags(): string[] {
+    const hidden = [...this.#handlers.values()].filter(
+      ({ tags, tagsVersion }) => tagsVersion === undefined && tags !== undefined && isNative(tags),
+    )
+    return [...new Set(hidden.map(({ slot }) => slot.name))]
   }
 
   /**
@@ -116,20 +170,20 @@ export class EventCatalog {
     ))
   }
 
-  /** By type, a checksum that changes with the functions that produce its tags. */
+  /** By type, what release bfdfcf1 stored in its index about the functions that produce the tags. */
   get fingerprints(): Readonly<Record<TypeId, number>> {
     return Object.fromEntries(
-      Array.from(this.sampleTags, ([typeId, tags]) => [
-        typeId,
-        crc32(`${this.sourceOf(typeId)} ${tags.join()}`),
-      ]),
+      Array.from(this.sampleTags, ([typeId, samples]) => {
+        const { tags, up } = this.#handlers.get(typeId) as EventHandler
+        return [typeId, crc32(`${String(tags)} ${String(up)} ${samples.join()}`)]
+      }),
     )
   }
 
-  /** The source text of the `tags` function and the upcast of a type. */
+  /** The source text of the upcast of a type, and of its `tags` unless they have a version. */
   sourceOf(typeId: TypeId): string {
-    const { tags, up } = this.#handlers.get(typeId) ?? {}
-    return `${String(tags)} ${String(up)}`
+    const { tags, tagsVersion, up } = this.#handlers.get(typeId) ?? {}
+    return `${String(tagsVersion ?? tags)} ${String(up)}`
   }
 
   #handlerOf(record: Uint8Array): EventHandler | undefined {
@@ -152,6 +206,11 @@ export class EventCatalog {
       throw new StoreError('STORE_RECORD_UNREADABLE', message, { type }, { cause })
     }
   }
+}
+
+/** Whether a function is bound or built in, so that it has no source text. */
+export function isNative(run: (...args: never[]) => unknown): boolean {
+  return /\{\s*\[native code\]\s*\}$/.test(String(run))
 }
 
 function typeIdOf(record: Uint8Array): TypeId {

@@ -1,11 +1,10 @@
 import type { Key } from '../../schema/definition/parts.ts'
 import type { Rows } from '../../schema/definition/rows.ts'
-import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { PartShape, Shape } from '../../schema/codecs/shape.ts'
 import { latestFields, migrationAdvice } from '../../schema/evolution/outline-changes.ts'
 import { changeOf, losesDefault } from '../../schema/evolution/shape-changes.ts'
 import { fingerprintOf } from '../../schema/zod/fingerprint.ts'
-import { parse } from '../../schema/zod/parse.ts'
+import { violationOf } from '../../schema/zod/parse.ts'
 import { storedSchema } from '../../schema/zod/variants.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
 import { compareKeys } from '../image/key-order.ts'
@@ -137,16 +136,6 @@ function validatorOf(
   if (!isRollback && losesDefault(was, now)) return () => ` ${narrowing}`
   if (narrowing === undefined && !hasNewRules) return undefined
   return (value) => violationOf(storedSchema(schema), value)
-}
-
-function violationOf(schema: Schema, value: unknown): string | undefined {
-  try {
-    parse(schema, value)
-    return undefined
-  } catch (error) {
-    if (!(error instanceof ValueError)) throw error
-    return `${error.path.map((step) => `.${step}`).join('')} has a stored value that the schema rejects: ${error.message}`
-  }
 }
 
 function prefixed(prefix: string, problem: string | undefined): string | undefined {

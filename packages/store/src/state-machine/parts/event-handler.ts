@@ -8,6 +8,9 @@ import type { Indexed, Upcast } from '../../schema/definition/events.ts'
 import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import { action } from '../../schema/record.ts'
 import type { FieldShapes, PartShape } from '../../schema/codecs/shape.ts'
+import { violationOf } from '../../schema/zod/parse.ts'
+import { storedSchema } from '../../schema/zod/variants.ts'
+import type { Schema } from '../../schema/zod/walk.ts'
 import { DataHandler } from './data-handler.ts'
 import type { Access, Folding, PartHandler, Shown } from './part-handler.ts'
 
@@ -19,6 +22,7 @@ export class EventHandler extends DataHandler implements PartHandler {
   readonly shape: PartShape
   readonly typeId: string
   readonly tags: Indexed['tags']
+  readonly tagsVersion: Indexed['tagsVersion']
   /** The upcast, if this is an earlier version. */
   readonly up: Upcast['up'] | undefined
   /** A member that does not know this event would leave it out of streams and conditions. */
@@ -31,6 +35,7 @@ export class EventHandler extends DataHandler implements PartHandler {
     super(slot, event, event.follow === undefined ? action.tell : action.fold)
     this.typeId = slot.ids.join('.')
     this.tags = event.tags
+    this.tagsVersion = event.tagsVersion
     this.up = event.readAs?.up
     this.mustBeKnown = event.tags !== undefined || event.upcasts !== undefined
     this.#follow = event.follow
@@ -47,6 +52,17 @@ export class EventHandler extends DataHandler implements PartHandler {
   /** Reads the rest of a record, in the current version. @throws UnreadableBytesError, ValueError, and what the upcast throws */
   dataOf(itsAction: number, count: number, from: ByteReader): unknown {
     return this.#current(this.read(itsAction, count, from))
+  }
+
+  /** Which rule of its fields the stored `data` breaks, if any. */
+  violationIn(data: object): string | undefined {
+    const { fields, refinement } = this.fields
+    for (const { name, schema } of fields) {
+      const problem = violationOf(storedSchema(schema as Schema), Reflect.get(data, name))
+      if (problem !== undefined) return `${this.slot.name}.${name}${problem}`
+    }
+    const problem = refinement && violationOf(refinement, data)
+    return problem && this.slot.name + problem
   }
 
   override show(itsAction: number, count: number, from: ByteReader): Shown {

@@ -1,0 +1,362 @@
+import { backoffMs, type Clock, EarliestTimer, errorCode, type Logger, sleep } from '@quorate/base'
+import { StoreError } from '../errors.ts'
+import { currentGeneration, type Generation, type HistoryState } from '../protocol/history/history-state.ts'
+import type { OrderedBatch, Ordering } from '../protocol/ordering.ts'
+import type { EventIndex } from './event-index.ts'
+import { type IndexContext, OpenIndex } from './open-index.ts'
+import { IndexDamagedError, type IndexPlace, type IndexSlot, type IndexStorage } from './storage.ts'
+import { Waiters } from './waiters.ts'
+
+/** The generation in a slot. It is complete once it has all imports, although it may still lag. */
+export interface Held extends Generation {
+  readonly isComplete: boolean
+}
+
+/** Dependencies of an {@link IndexFollower}. */
+export interface IndexFollowerOptions extends IndexContext {
+  readonly place: IndexPlace
+  readonly slot: IndexSlot
+  readonly ordering: Pick<Ordering, 'read' | 'members'>
+  /** What this node has applied. */
+  readonly applied: () => {
+    readonly history: HistoryState | undefined
+    readonly id: number
+    readonly offset: number
+  }
+  /** Whether to keep the index in this slot. */
+  readonly isWanted: (held: Held, history: HistoryState) => boolean
+  /** What to build while the slot is empty, if anything. */
+  readonly nextTarget: (history: HistoryState) => Generation | undefined
+  /** The index has advanced; or, with `isOfState`, the slot holds something else. */
+  readonly onChange: (isOfState: boolean) => void
+  /** A complete index was opened, or has caught up. @throws IndexDamagedError */
+  readonly onComplete: (index: EventIndex) => void
+  readonly onRebuild: () => void
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+/** The index is flushed at this many buffered bytes, or after this time. The log has whatever a crash loses. */
+const flushBytes = 4_194_304
+const flushMs = 1_000
+/** With this many buffered bytes, the disk is slower than the writers. The index then falls behind, and reads the log later. */
+const maxBufferedBytes = 8 * flushBytes
+/** Bytes of the log that are indexed before yielding to the event loop. */
+const sliceBytes = 32_768
+const retry = { minMs: 100, maxMs: 10_000 }
+
+/**
+ * Keeps the index in one slot up to date with the log.
+ *
+ * An open index is *verified* once the log has shown the batch at which it ends; until then it may be of another log, and is not
+ * read. It is *attached* while it has everything that is applied, and each batch is then added as it is applied. After a start, a
+ * failure or a burst of writes it is detached, and reads the log. The few batches that it *misses* meanwhile are kept, so that it
+ * can attach under load.
+ */
+export class IndexFollower {
+  /** Why the index is unavailable, until it has caught up again. */
+  failure: StoreError | undefined
+  /** What the slot held at the start is known. */
+  isProbed = false
+  readonly #options: IndexFollowerOptions
+  readonly #work: Waiters
+  readonly #timer: EarliestTimer
+  readonly #closed = new AbortController()
+  #running: Promise<void> | undefined
+  #open: OpenIndex | undefined
+  #held: Held | undefined
+  #contents: 'unknown' | 'useless' | 'none' = 'unknown'
+  #isWoken = false
+  #isVerified = false
+  #isAttached = false
+  #wasAttached = false
+  /** Undefined if they are too many. */
+  #missed: OrderedBatch[] | undefined
+  #missedBytes = 0
+  #fault: { readonly error: unknown } | undefined
+
+  constructor(options: IndexFollowerOptions) {
+    this.#options = options
+    this.#work = new Waiters(options.clock)
+    this.#timer = new EarliestTimer(options.clock, () => this.#work.wake())
+  }
+
+  /** What the slot holds, also while the index is being opened again. */
+  get held(): Held | undefined {
+    if (this.#held?.isComplete === false && (this.#open?.offset ?? -1) >= 0) this.#held = { ...this.#held, isComplete: true }
+    return this.#held
+  }
+
+  /** How far it has read the log. */
+  get position(): number {
+    return this.#open?.cursor.last.position ?? 0
+  }
+
+  /** The index, while it can be read. */
+  get index(): EventIndex | undefined {
+    return this.#isVerified && this.#isUsable ? this.#open?.index : undefined
+  }
+
+  /** The index has every event up to this offset; -1 if it cannot be read. */
+  get offset(): number {
+    return this.index === undefined ? -1 : this.#open!.offset
+  }
+
+  /** Whether the index has everything that is applied. */
+  get isCurrent(): boolean {
+    return this.#isAttached && this.offset >= 0
+  }
+
+  /** Call it once the log can be read. */
+  start(): void {
+    this.#running ??= this.#run()
+  }
+
+  /** The node has applied `batches`. */
+  applied(batches: readonly OrderedBatch[]): void {
+    if (this.#open === undefined) return
+    if (this.#isAttached && this.#isUsable) return this.#takeLive(batches)
+    this.#isAttached = false
+    this.#miss(batches)
+    this.#work.wake()
+  }
+
+  /** The node has loaded a snapshot. */
+  loaded(): void {
+    this.#isAttached = false
+    this.#missed = undefined
+    this.wake()
+  }
+
+  /** The history or the other slot has changed. */
+  wake(): void {
+    this.#isWoken = true
+    if (!this.#isAttached || !this.#isUsable) this.#work.wake()
+  }
+
+  /** A use of the index has thrown `error`. The index is opened again, or rebuilt if it is damaged. */
+  report(error: unknown): void {
+    this.#fault ??= { error }
+    this.#work.wake()
+  }
+
+  /** Deletes the index. */
+  discard(): void {
+    this.#contents = 'useless'
+    this.#held = undefined
+    this.#options.onChange(true)
+  }
+
+  /** Makes what was put into `index` durable. @throws Error if it is no longer this node's index, or cannot be written */
+  async flush(index: EventIndex): Promise<void> {
+    if (this.index !== index) throw new Error('the index was closed')
+    await this.#open!.flush().catch((error: unknown) => {
+      if (this.index === index) this.report(error)
+      throw error
+    })
+  }
+
+  /** Flushes and closes the index. */
+  async close(): Promise<void> {
+    this.#closed.abort()
+    this.#timer.cancel()
+    this.#work.wake()
+    await this.#running
+  }
+
+  get #isUsable(): boolean {
+    const [{ history }, { held }] = [this.#options.applied(), this]
+    const isOfHistory = history !== undefined && this.#open?.historyId === history.id
+    return isOfHistory && this.#fault === undefined && held !== undefined && this.#options.isWanted(held, history)
+  }
+
+  async #run(): Promise<void> {
+    const { clock, random, applied, onRebuild } = this.#options
+    const { signal } = this.#closed
+    let failures = 0
+    while (!signal.aborted) {
+      const { history } = applied()
+      const beganMs = clock.now()
+      this.#isWoken = false
+      try {
+        this.#open = history && ((await this.#openStored(history)) ?? (await this.#openEmpty(history)))
+        if (this.#open !== undefined) await this.#follow(this.#open)
+        else if (!this.#isWoken && !signal.aborted) await this.#work.wait(Infinity)
+      } catch (thrown) {
+        const error = this.#explained(thrown)
+        if (error instanceof IndexDamagedError) {
+          this.discard()
+          onRebuild()
+        }
+        failures = clock.now() - beganMs > retry.maxMs ? 1 : failures + 1
+        // A node can start from a snapshot of an import that was later abandoned, and whose log is gone.
+        const isAbandoned = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && history?.phase !== 'complete'
+        if (!signal.aborted && !isAbandoned) this.#failed(error, failures)
+        this.#probed()
+      }
+      await this.#closeIndex()
+      if (failures > 1)
+        await sleep(clock, backoffMs(failures - 2, random, retry), signal).catch(() => undefined)
+    }
+    if (this.#contents === 'useless') await this.#options.place.remove?.(this.#options.slot)
+  }
+
+  /** @returns undefined if the slot is empty, or held nothing of use and has been emptied */
+  async #openStored(history: HistoryState): Promise<OpenIndex | undefined> {
+    const { place, slot, isWanted, onComplete } = this.#options
+    if (this.#contents === 'unknown' && (await place.has?.(slot)) !== false) {
+      const open = await this.#opened(false, (storage) => OpenIndex.stored(storage, history, this.#options))
+      const held = open && { ...open.cursor.progress.begin, isComplete: open.offset >= 0 }
+      if (open && held && isWanted(held, history) && this.#contents === 'unknown') {
+        ;[this.#open, this.#held] = [open, held]
+        if (held.isComplete) onComplete(open.index)
+        this.#probed()
+        return open
+      }
+      await open?.close()
+      this.#contents = 'useless'
+    }
+    if (this.#contents === 'useless') await place.remove?.(slot)
+    const wasHeld = this.#held !== undefined
+    ;[this.#contents, this.#held] = ['none', undefined]
+    if (wasHeld || !this.isProbed) this.#probed()
+    return undefined
+  }
+
+  async #openEmpty(history: HistoryState): Promise<OpenIndex | undefined> {
+    const target = this.#options.nextTarget(history)
+    if (target === undefined) return undefined
+    ;[this.#contents, this.#held] = ['unknown', { id: target.id, position: target.position, isComplete: false }]
+    this.#options.onChange(true)
+    return this.#opened(true, (storage) => OpenIndex.empty(storage, history, target, this.#options))
+  }
+
+  /** Closes the storage again unless `make` returns an index. */
+  async #opened(isFresh: boolean, make: (storage: IndexStorage) => OpenIndex | undefined): Promise<OpenIndex | undefined> {
+    const storage = await this.#options.place.open(isFresh, this.#options.slot)
+    let open: OpenIndex | undefined
+    try {
+      return (open = make(storage))
+    } finally {
+      if (open === undefined) await storage.close()
+    }
+  }
+
+  #probed(): void {
+    this.isProbed = true
+    this.#options.onChange(true)
+  }
+
+  /** A log that lacks the start of a generation is incomplete only if its history has that generation. */
+  #explained(error: unknown): unknown {
+    const { history } = this.#options.applied()
+    const ids = history && [currentGeneration(history).id, history.generations?.next?.id]
+    const isOfOther = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && !ids?.includes(this.#held?.id)
+    return isOfOther && history?.phase === 'complete' ? new IndexDamagedError('the log does not continue it') : error
+  }
+
+  /** Returns when the store closes, or no longer wants this index. */
+  async #follow(open: OpenIndex): Promise<void> {
+    while (this.#isUsable && !this.#closed.signal.aborted) {
+      if (!this.#isAttached) await this.#catchUp(open)
+      else {
+        if (open.index.bufferedBytes < flushBytes) await this.#work.wait(open.isDirty ? flushMs : Infinity)
+        if (this.#isUsable && open.isDirty) await open.flush()
+      }
+    }
+    if (this.#fault !== undefined) throw this.#fault.error
+    if (this.#isUsable && open.isDirty) await open.flush()
+  }
+
+  async #catchUp(open: OpenIndex): Promise<void> {
+    const { ordering, applied, clock } = this.#options
+    const { cursor, index } = open
+    const before = applied()
+    let [isEmpty, bytes] = [true, 0]
+    this.#missed = []
+    this.#missedBytes = 0
+    for await (const batches of ordering.read?.(cursor.last.position) ?? []) {
+      for (const batch of batches) {
+        if (!this.#isUsable || this.#closed.signal.aborted || !cursor.take(batch)) return
+        isEmpty = false
+        this.#isVerified = true
+        bytes += batch.bytes.length
+        if (bytes < sliceBytes) continue
+        bytes = 0
+        this.#options.onChange(false)
+        await (index.bufferedBytes >= flushBytes ? open.flush() : sleep(clock, 0))
+      }
+    }
+    if (isEmpty) {
+      // A member of a quorum can restart with less than it had applied. Any other log has been rolled back.
+      if (ordering.members === undefined || open.offset < before.offset) throw cursor.notContinued()
+      this.#isVerified = true
+      this.#options.onChange(false)
+      if (applied().id === before.id && !this.#closed.signal.aborted) await this.#work.wait(Infinity)
+      return
+    }
+    for (const batch of this.#missed ?? [])
+      if (batch.position > cursor.last.position && (!this.#isUsable || !cursor.take(batch))) return
+    this.#missed = undefined
+    this.#isAttached = cursor.last.id === applied().id
+    if (this.#isAttached && open.offset >= 0 && open.offset !== applied().offset)
+      throw new IndexDamagedError(`it ends at offset ${open.offset}, and the image at ${applied().offset}`)
+    if (this.isCurrent && !this.#wasAttached) {
+      this.#wasAttached = true
+      this.#options.onComplete(index)
+    }
+    if (this.#isAttached) this.failure = undefined
+    else await sleep(clock, 0)
+    this.#options.onChange(false)
+  }
+
+  #takeLive(batches: readonly OrderedBatch[]): void {
+    const open = this.#open!
+    const { clock } = this.#options
+    try {
+      this.#isAttached = batches.every((batch) => open.cursor.take(batch))
+    } catch (error) {
+      return this.report(error)
+    }
+    this.#isAttached &&= open.index.bufferedBytes < maxBufferedBytes
+    if (!this.#isAttached || open.index.bufferedBytes >= flushBytes) this.#work.wake()
+    else if (!this.#closed.signal.aborted) this.#timer.arm(clock.now() + flushMs)
+  }
+
+  #miss(batches: readonly OrderedBatch[]): void {
+    if (this.#missed === undefined) return
+    for (const batch of batches) this.#missedBytes += batch.bytes.length
+    if (this.#missedBytes > 8 * sliceBytes) this.#missed = undefined
+    else this.#missed.push(...batches)
+  }
+
+  #failed(error: unknown, failures: number): void {
+    const { logger } = this.#options
+    const { message } = error as Error
+    // Damage is repaired without failing any call, unless it keeps coming back.
+    if (error instanceof IndexDamagedError && failures < 3) {
+      const fields = { code: 'STORE_INDEX_DAMAGED', err: error }
+      return logger.warn(fields, `the event index is damaged, and is rebuilt from the log: ${message}`)
+    }
+    this.failure = errorCode(error) === 'STORE_HISTORY_INCOMPLETE'
+      ? (error as StoreError)
+      : new StoreError(
+          'STORE_INDEX_FAILED',
+          `the event index is unavailable: ${message}`,
+          {},
+          { cause: error },
+        )
+    logger.error({ code: this.failure.code, err: error }, this.failure.message)
+  }
+
+  async #closeIndex(): Promise<void> {
+    const open = this.#open
+    this.#open = this.#fault = this.#missed = undefined
+    this.#isAttached = this.#wasAttached = this.#isVerified = false
+    if (open === undefined) return
+    this.#options.onChange(false)
+    await open
+      .close()
+      .catch((err: unknown) => this.#options.logger.warn({ err }, 'cannot close the event index'))
+  }
+}

@@ -1,0 +1,101 @@
+import { StoreError } from '../../errors.ts'
+import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import { decodeMetadata } from '../../protocol/history/call-options.ts'
+import type { Page } from '../../protocol/history/pages.ts'
+import { invalidQuery, matches, type Query } from '../../protocol/history/query.ts'
+import type { StoredEvent } from '../../schema/definition/events.ts'
+import type { DecodedEvent, EventCatalog } from '../../state-machine/events/event-catalog.ts'
+
+/** What one reader wants. */
+export interface Selection {
+  readonly query: Query
+  /** Leaves out the events of record ids that the definition lacks. */
+  readonly skipsUnknown: boolean
+  /** Sets `endsCommand` on each event. Pages must then ascend. */
+  readonly marksCommandEnds?: boolean
+}
+
+/** Validates the option `unknown`. @throws STORE_QUERY_INVALID */
+export function skipsUnknownOf({ unknown = 'fail' }: { readonly unknown?: unknown }, name: string): boolean {
+  if (unknown !== 'fail' && unknown !== 'skip') throw invalidQuery(`${name}.unknown: expected 'fail' or 'skip'`)
+  return unknown === 'skip'
+}
+
+/** Decodes the consecutive pages of one reader. */
+export class EventDecoder {
+  readonly #catalog: EventCatalog
+  readonly #selection: Selection
+  /** The last event, until it is known whether another of its command matches. */
+  #held: { readonly event: StoredEvent; readonly commandEnd: number | undefined } | undefined
+
+  constructor(catalog: EventCatalog, selection: Selection) {
+    this.#catalog = catalog
+    this.#selection = selection
+  }
+
+  /** The offset of an event that was read and not yielded yet. */
+  get heldOffset(): number | undefined {
+    return this.#held?.event.offset
+  }
+
+  /** The events that can be delivered after `page`. @throws STORE_EVENT_UNREADABLE, after the events before it */
+  *of(page: Page): Generator<StoredEvent, void, undefined> {
+    for (const entry of page.entries as readonly ArchivedEvent[]) {
+      if (this.#held !== undefined && this.#startsCommand(entry)) yield this.#release(true)
+      const event = this.#eventOf(entry, page)
+      if (event === undefined) continue
+      if (this.#held !== undefined) yield this.#release(false)
+      if (this.#selection.marksCommandEnds === true) this.#held = { event, commandEnd: entry.commandEnd }
+      else yield event
+    }
+    // The offset of a node is never within a command.
+    if (this.#held !== undefined && page.reached >= (this.#held.commandEnd ?? page.end)) yield this.#release(true)
+  }
+
+  #startsCommand({ offset, timeMs, commandEnd }: ArchivedEvent): boolean {
+    const held = this.#held!
+    if (held.commandEnd !== undefined) return offset > held.commandEnd
+    return commandEnd !== undefined || timeMs !== held.event.timeMs
+  }
+
+  #release(endsCommand: boolean): StoredEvent {
+    const { event } = this.#held!
+    this.#held = undefined
+    return { ...event, endsCommand }
+  }
+
+  #eventOf(entry: ArchivedEvent, { names }: Page): StoredEvent | undefined {
+    const { query, skipsUnknown } = this.#selection
+    const decoded = decodeStored(this.#catalog, entry)
+    if (decoded === undefined) {
+      if (skipsUnknown) return undefined
+      throw unknownEvent(this.#catalog, entry, names)
+    }
+    // A stored tag stays until a higher `tagsVersion` removes it.
+    if (!query.some((filter) => matches(filter, decoded))) return undefined
+    const { offset, timeMs, metadata } = entry
+    return { offset, timeMs, type: decoded.type, data: decoded.data, tags: decoded.tags, metadata: decodeMetadata(metadata) }
+  }
+}
+
+/** Undefined for an event of an unknown record id. @throws STORE_EVENT_UNREADABLE */
+export function decodeStored(catalog: EventCatalog, { offset, record }: ArchivedEvent): DecodedEvent | undefined {
+  try {
+    return catalog.decode(record)
+  } catch (cause) {
+    if (!(cause instanceof StoreError)) throw cause
+    const recordId = catalog.typeIdOf(record)
+    const message = `the event at offset ${offset} cannot be decoded: ${cause.message}. Correct its fields, upcast or tags`
+    throw new StoreError('STORE_EVENT_UNREADABLE', message, { offset, type: catalog.nameOf(recordId), recordId }, { cause })
+  }
+}
+
+/** STORE_EVENT_UNREADABLE for an event whose record id the definition lacks. */
+export function unknownEvent(catalog: EventCatalog, { offset, record }: ArchivedEvent, names: Page['names']): StoreError {
+  const recordId = catalog.typeIdOf(record)
+  const type = names?.get(recordId) ?? recordId
+  const message =
+    `the event at offset ${offset} (${JSON.stringify(type)}) has the record id ${recordId}, which this definition lacks. ` +
+    "Run a version that declares it or has an upcast for it, or pass unknown: 'skip'"
+  return new StoreError('STORE_EVENT_UNREADABLE', message, { offset, type, recordId })
+}

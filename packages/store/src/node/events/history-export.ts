@@ -1,0 +1,105 @@
+import {
+  type ArchivedEvent,
+  type ArchiveEntry,
+  encodeEntries,
+  withoutTags,
+} from '../../protocol/history/archive.ts'
+import type { HistoryState } from '../../protocol/history/history-state.ts'
+import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
+import { everything } from '../../protocol/history/query.ts'
+import { TypeRegistry } from '../../protocol/history/type-registry.ts'
+
+const whole = {
+  query: everything,
+  after: 0,
+  until: Infinity,
+  limit: Infinity,
+  waitMs: 0,
+  claim: { taggers: new Map(), generation: 0, compared: 0 },
+} as const satisfies PageRequest
+
+/** Reads a whole history as it is stored, without decoding an event. A rewrite may switch generations meanwhile. */
+export class HistoryExport {
+  readonly #source: (request: PageRequest) => Promise<Page>
+  #generation: number | undefined
+  #storesTags = false
+  /** Some events came from another generation than the first. */
+  #isMixed = false
+
+  private constructor(source: (request: PageRequest) => Promise<Page>) {
+    this.#source = source
+  }
+
+  static async open(source: PageSource, isRemote: boolean, signal?: AbortSignal): Promise<HistoryExport> {
+    const opened = new HistoryExport((request) => source({ ...request, isLinearizable: isRemote }, signal))
+    const { generation, registry } = await opened.#receiptsAfter(0, 0)
+    opened.#generation = generation
+    opened.#storesTags = registry !== undefined
+    return opened
+  }
+
+  /** Whether the copy has the tags of its events. */
+  get storesTags(): boolean {
+    return this.#storesTags
+  }
+
+  /** `history` as the copy has it. */
+  describe(history: HistoryState): HistoryState {
+    const current = { id: history.id, position: history.position }
+    const generations = { current, next: undefined, recent: 0, rewrittenAtMs: 0 }
+    return { ...history, generations: this.#storesTags ? generations : undefined }
+  }
+
+  /** Every event in a range of offsets, a page at a time. */
+  async *events(from: number, until: number): AsyncGenerator<readonly ArchivedEvent[], void, undefined> {
+    let after = from
+    do {
+      const { entries, reached, generation } = await this.#source({ ...whole, after, until })
+      after = reached
+      if (entries.length === 0) continue
+      this.#isMixed ||= generation !== this.#generation
+      yield entries as readonly ArchivedEvent[]
+    } while (after < until)
+  }
+
+  /** The receipts up to offset `until` that have not expired. */
+  async *receipts(until: number): AsyncGenerator<readonly ArchiveEntry[], void, undefined> {
+    let [after, end, earliestMs, lastMs] = [0, Infinity, 0, 0]
+    for (let generation: number | undefined; after < end;) {
+      const page = await this.#receiptsAfter(after, Infinity)
+      const isRenumbered = after > 0 && page.generation !== generation
+      generation = page.generation
+      ;[after, end] = isRenumbered ? [0, Infinity] : [page.reached, Math.min(end, page.end)]
+      if (isRenumbered) earliestMs = lastMs
+      // A later receipt would report a write that the copy does not have.
+      const entries = isRenumbered ? [] : page.entries.filter(({ offset, timeMs }) => offset <= until && timeMs >= earliestMs)
+      lastMs = entries.at(-1)?.timeMs ?? lastMs
+      if (entries.length > 0) yield entries
+    }
+  }
+
+  /** {@link events}, encoded for a backup or a move. */
+  async *encodedEvents(after: number, until: number): AsyncGenerator<Uint8Array, void, undefined> {
+    for await (const events of this.events(after, until))
+      yield encodeEntries(this.#storesTags ? events : events.map(withoutTags))
+  }
+
+  /** What follows the events up to offset `until` in a backup or a move: the receipts, and the registry. */
+  async *encodedRest(until: number): AsyncGenerator<Uint8Array, void, undefined> {
+    for await (const receipts of this.receipts(until)) yield encodeEntries(receipts)
+    if (!this.#storesTags) return
+    const { generation, registry } = await this.#receiptsAfter(0, 0)
+    const isOfEvents = !this.#isMixed && generation === this.#generation
+    // Without a registry, no event is known to have any process's tags.
+    if (registry === undefined) return
+    yield encodeEntries([{ offset: until, timeMs: 0, registry: TypeRegistry.decode(registry).until(until, isOfEvents).encode() }])
+  }
+
+  /** Waits until the node's index has caught up. */
+  async #receiptsAfter(after: number, limit: number): Promise<Page> {
+    for (;;) {
+      const page = await this.#source({ ...whole, after, limit, isOfReceipts: true })
+      if (page.end < Number.MAX_SAFE_INTEGER) return page
+    }
+  }
+}

@@ -1,0 +1,56 @@
+import { type Clock, sleep } from '@quorate/base'
+import type { ArchivedEvent, ArchiveEntry } from '../../../protocol/history/archive.ts'
+import { markOf } from '../../../protocol/history/batch-history.ts'
+import type { Rewrite } from '../../../protocol/history/history-state.ts'
+import type { TypeRegistry } from '../../../protocol/history/type-registry.ts'
+import type { EventCatalog } from '../../../state-machine/events/event-catalog.ts'
+import type { HistoryExport } from '../history-export.ts'
+import type { MarkWriter } from './mark-writer.ts'
+import { registryAfter, retagged, type RewritePlan } from './rewrite-plan.ts'
+import { sizeOf } from './survey.ts'
+
+/** Dependencies of {@link copyHistory}. */
+export interface CopyOptions {
+  readonly catalog: EventCatalog
+  readonly from: HistoryExport
+  /** The registry of that generation. */
+  readonly registry: TypeRegistry
+  readonly marks: MarkWriter
+  /** Called before each import. @throws to stop the rewrite */
+  readonly onStep: () => Promise<void>
+  readonly clock: Clock
+}
+
+/** Every node indexes an import in one turn of its event loop. */
+const maxEntries = 256
+const maxBytes = 131_072
+/** After each import, commands alone get this share of the time that it took. */
+const pauseShare = 0.5
+
+/** Copies the rest of a rewrite that has begun, and switches to it. One import is in flight at a time. */
+export async function copyHistory(rewrite: Rewrite, start: number, plan: RewritePlan, options: CopyOptions): Promise<void> {
+  const { catalog, from, registry, marks, onStep, clock } = options
+  const { offset } = rewrite
+  const paced = async (entries: readonly ArchiveEntry[], copied: number): Promise<void> => {
+    await onStep()
+    const beganMs = clock.now()
+    await marks.import(entries, copied)
+    await sleep(clock, pauseShare * (clock.now() - beganMs), marks.signal)
+  }
+  for await (const page of from.events(Math.max(start, rewrite.copied), offset))
+    for (const events of piecesOf(page.map((event) => retagged(event, plan, catalog)))) await paced(events, events.at(-1)!.offset)
+  for await (const receipts of from.receipts(offset))
+    for (let first = 0; first < receipts.length; first += maxEntries) await paced(receipts.slice(first, first + maxEntries), offset)
+  await marks.import([{ offset, timeMs: 0, registry: registryAfter(registry, plan, offset).encode() }], offset)
+  await marks.append(markOf('switch'))
+}
+
+function* piecesOf(events: readonly ArchivedEvent[]): Generator<ArchivedEvent[], void, undefined> {
+  let [first, bytes] = [0, 0]
+  for (const [index, event] of events.entries()) {
+    bytes += sizeOf(event)
+    if (bytes < maxBytes && index + 1 - first < maxEntries && index + 1 < events.length) continue
+    yield events.slice(first, index + 1)
+    ;[first, bytes] = [index + 1, 0]
+  }
+}

@@ -1,0 +1,88 @@
+import { type Clock, sleep } from '@quorate/base'
+import { type Feature, supports } from '../../../protocol/announcements.ts'
+import { type ArchiveEntry, encodeEntries } from '../../../protocol/history/archive.ts'
+import { type HistoryMark, importMarks } from '../../../protocol/history/batch-history.ts'
+import { historyCommand } from '../../../protocol/history/pages.ts'
+import type { Ordering, ReleaseFeature } from '../../../protocol/ordering.ts'
+import { errorOf } from '../../../protocol/reply.ts'
+import type { CallChecks } from '../../leader/call-checks.ts'
+import type { CommandExecutor } from '../../leader/command-executor.ts'
+import type { Replica } from '../../replica/replica.ts'
+
+/** Dependencies of a {@link MarkWriter}. */
+export interface MarkWriterOptions {
+  readonly ordering: Ordering
+  readonly replica: Replica
+  readonly executor: CommandExecutor
+  readonly checks: Pick<CallChecks, 'storeTags'>
+  readonly limits: { readonly maxBatchBytes: number }
+  readonly clock: Clock
+  readonly commandTimeoutMs: number
+}
+
+const pollMs = 20
+
+/** The term is over, or is about to be. */
+export class TermEnded extends Error {}
+
+/** Appends the marks of a history in one term of the leader, and tells whether every process can read them. */
+export class MarkWriter {
+  readonly #options: MarkWriterOptions
+  readonly #ended = new AbortController()
+  readonly #beganMs: number
+
+  constructor(options: MarkWriterOptions) {
+    this.#options = options
+    this.#beganMs = options.clock.now()
+  }
+
+  /** Aborts with {@link TermEnded}. */
+  get signal(): AbortSignal {
+    return this.#ended.signal
+  }
+
+  end(): void {
+    this.#ended.abort(new TermEnded())
+  }
+
+  /** From now on, marks have version 3 and every event is written with its tags. */
+  storeTags(): void {
+    this.#options.checks.storeTags()
+  }
+
+  /** @returns the offset of the image at the mark, once it is committed @throws TermEnded */
+  async append(mark: HistoryMark): Promise<number> {
+    const { executor, clock } = this.#options
+    for (;;) {
+      const reply = await executor.run({ command: historyCommand, input: new Uint8Array(), mark })
+      if (reply.kind === 'answered') return reply.offset
+      if (reply.kind !== 'failed') throw new TermEnded()
+      if (reply.code !== 'STORE_OVERLOADED') throw errorOf(historyCommand, reply)
+      await sleep(clock, pollMs)
+    }
+  }
+
+  /** @param copied - see `HistoryMark` */
+  async import(entries: readonly ArchiveEntry[], copied: number = 0): Promise<void> {
+    for (const mark of importMarks(encodeEntries(entries), this.#options.limits.maxBatchBytes, copied)) await this.append(mark)
+  }
+
+  /** Names a process of a release without `feature`, if there is one. @throws TermEnded */
+  async olderProcess(feature: Feature & ReleaseFeature): Promise<string | undefined> {
+    const { ordering, replica, clock, commandTimeoutMs } = this.#options
+    if (ordering.members === undefined) {
+      const isFound = ordering.hasOlderProcesses === undefined ? false : ordering.hasOlderProcesses(feature)
+      if (isFound === undefined) throw new TermEnded()
+      return isFound ? 'a process' : undefined
+    }
+    const others = (await ordering.members.list()).filter(({ id }) => id !== ordering.nodeId)
+    const announcementOf = (id: number): string | undefined => replica.folded.memberSchemas.get(id)
+    // A voter announces itself when it has caught up. One that stays silent has never had the log, and so cannot be elected.
+    const isAwaited = (): boolean =>
+      clock.now() - this.#beganMs < commandTimeoutMs / 4 &&
+      others.some(({ id, isVoter }) => isVoter && announcementOf(id) === undefined)
+    while (isAwaited()) await sleep(clock, pollMs, this.signal)
+    const older = others.find(({ id }) => announcementOf(id) !== undefined && !supports(announcementOf(id)!, feature))
+    return older && `node ${older.id}`
+  }
+}

@@ -1,0 +1,127 @@
+import { type Clock, sleep } from '@quorate/base'
+import { StoreError } from '../../errors.ts'
+import type { EventIndex } from '../../event-index/event-index.ts'
+import type { Indexer } from '../../event-index/indexer.ts'
+import { type Condition, decodeSampleTags, encodeSampleTags } from '../../protocol/history/call-options.ts'
+import { type HistoryState, offsetFault } from '../../protocol/history/history-state.ts'
+import { matches, type Query } from '../../protocol/history/query.ts'
+import { areSameTaggers, comparedIn, type TagClaim } from '../../protocol/history/tag-claim.ts'
+import { doubtsAbout, selectsByTag, TypeRegistry } from '../../protocol/history/type-registry.ts'
+import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import { givesTags, type TypeId } from '../../state-machine/events/taggers.ts'
+import { type TagComparison, tagsPending } from '../events/tags/tag-comparison.ts'
+import type { CheckedOptions } from './pending-command.ts'
+import { Turns } from './turns.ts'
+import type { UncommittedEvents } from './uncommitted-events.ts'
+
+/** Dependencies of a {@link ConditionCheck}. */
+export interface ConditionCheckOptions {
+  readonly catalog: EventCatalog
+  readonly comparison: TagComparison
+  readonly indexer: Indexer
+  readonly history: () => HistoryState | undefined
+  /** The offset of the committed image. */
+  readonly committed: () => number
+  readonly clock: Clock
+}
+
+/** Decides on the leader whether a condition holds. It holds only if no event matches, and none could under the caller's tags. */
+export class ConditionCheck {
+  readonly turns: Turns
+  readonly #options: ConditionCheckOptions
+  readonly #uncommitted: UncommittedEvents
+  /** The links of this definition, which the log lacks until its first events are committed. */
+  readonly #ownLinks: TypeRegistry
+
+  constructor(options: ConditionCheckOptions, uncommitted: UncommittedEvents) {
+    this.#options = options
+    this.#uncommitted = uncommitted
+    this.#ownLinks = new TypeRegistry({ types: {}, links: options.catalog.links })
+    this.turns = new Turns(options.clock)
+  }
+
+  /** @returns a promise if it is not decided yet @throws the reason why the call fails */
+  check(index: EventIndex, condition: Condition, checked: CheckedOptions, newest: number): Promise<unknown> | undefined {
+    const { history, committed, comparison, clock } = this.#options
+    const { after, claim } = condition
+    const fault = checked.failure ?? offsetFault(history() as HistoryState, after, newest)
+    if (fault !== undefined) throw fault
+    // Without stored tags, or without a claim, the caller counts as this node if their samples agree.
+    if (!index.storesTags || claim === undefined) this.#assertSameSamples(index, condition)
+    const foreign = index.storesTags && claim && !areSameTaggers(claim.taggers, comparison.taggers) ? claim : undefined
+    const query = this.#ownLinks.withLinks(index.registry.withLinks(condition.query, claim?.taggers), claim?.taggers)
+    // A new generation has more tags, so what was searched in the old one proves nothing.
+    if (checked.generation !== index.generation) [checked.generation, checked.after] = [index.generation, after]
+    const until = committed()
+    const { offsets: [found], reached } = index.search(query, { after: checked.after, until, limit: 1 })
+    checked.after = Math.max(checked.after, reached)
+    if (found === undefined ? reached < until : this.#hasLostTag(index, found, query, foreign)) return sleep(clock, 0)
+    const offset = found ?? this.#uncommitted.find(query, after)?.offset
+    if (offset !== undefined) {
+      const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
+      throw new StoreError('STORE_CONDITION_FAILED', message, { offset })
+    }
+    if (foreign === undefined) return this.#awaitOwnTags(index, condition, checked)
+    return void this.#assertCompared(index, condition, foreign, newest)
+  }
+
+  /** Whether the caller's reads leave the event out, because its `tags` no longer gives the stored tag. */
+  #hasLostTag(index: EventIndex, offset: number, query: Query, foreign: TagClaim | undefined): boolean {
+    const { catalog, comparison } = this.#options
+    const { record } = index.eventAt(offset)
+    const typeId = catalog.typeIdOf(record)
+    if (foreign !== undefined && foreign.taggers.get(typeId) !== comparison.taggers.get(typeId)) return false
+    const tags = catalog.tagsOf(record)
+    return tags !== undefined && !query.some((filter) => matches(filter, { typeId, tags }))
+  }
+
+  /** @throws STORE_UPGRADE_PENDING */
+  #awaitOwnTags(index: EventIndex, { query, after }: Condition, checked: CheckedOptions): Promise<unknown> | undefined {
+    const { catalog, comparison, indexer, committed, clock } = this.#options
+    const from = Math.max(after, comparedIn(comparison.claimFor(query, after), index.generation))
+    const [doubt] = doubtsAbout(query, index.registry.doubts(comparison.taggers, from), Infinity)
+    if (doubt === undefined) return undefined
+    if (clock.now() >= checked.dueMs) throw tagsPending({ type: catalog.nameOf(doubt.typeId) })
+    if (comparison.generation === index.generation && comparison.isIncomplete(query, after))
+      return indexer.changed(checked.dueMs - clock.now())
+    return comparison
+      .reach(committed(), index.generation, undefined, checked.dueMs)
+      .catch((error: unknown) => (checked.failure = error as Error))
+  }
+
+  /** @throws STORE_UPGRADE_PENDING, with what the caller must compare */
+  #assertCompared(index: EventIndex, { query, after, wantsTurn }: Condition, claim: TagClaim, newest: number): void {
+    const { catalog, comparison } = this.#options
+    const { generation, registry } = index
+    const from = Math.max(after, comparedIn(claim, generation))
+    const isUncompared = ([typeId, tagger]: [TypeId, string]): boolean =>
+      tagger !== comparison.taggers.get(typeId) &&
+      givesTags(tagger) &&
+      selectsByTag(query, typeId) &&
+      this.#hasUncommitted(typeId, from)
+    const typeId =
+      doubtsAbout(query, registry.doubts(claim.taggers, from), Infinity)[0]?.typeId ?? [...claim.taggers].find(isUncompared)?.[0]
+    if (typeId === undefined) return
+    if (wantsTurn === true) this.turns.begin(newest)
+    throw tagsPending({ type: catalog.nameOf(typeId), offset: newest, generation })
+  }
+
+  /** A condition on a tag that only the caller's definition gives would always hold here. @throws STORE_UPGRADE_PENDING */
+  #assertSameSamples(index: EventIndex, { query, sampleTags }: Condition): void {
+    const { catalog } = this.#options
+    const own = encodeSampleTags(catalog)
+    if (sampleTags === own || Buffer.compare(sampleTags, own) === 0) return
+    for (const [typeId, checksums] of decodeSampleTags(sampleTags)) {
+      const known = catalog.sampleTags.get(typeId) ?? []
+      if (checksums.every((checksum) => known.includes(checksum)) || !selectsByTag(query, typeId)) continue
+      if (index.lastOf(typeId) === 0 && !this.#hasUncommitted(typeId, 0)) continue
+      const type = catalog.nameOf(typeId)
+      const message = `the leader does not give events of ${type} the tags that this caller does; retry when both run the same definition`
+      throw new StoreError('STORE_UPGRADE_PENDING', message, { type })
+    }
+  }
+
+  #hasUncommitted(typeId: TypeId, after: number): boolean {
+    return this.#uncommitted.find([{ tags: [], typeIds: [typeId] }], after) !== undefined
+  }
+}
