@@ -20,6 +20,9 @@ export interface EarlierSnapshot {
   readonly contents: AsyncIterable<Uint8Array>
 }
 
+/** What earlier releases lack: permanent history up to c3848d5, and stored tags up to bfdfcf1. */
+export type ReleaseFeature = 'history' | 'stored-tags'
+
 /** The current leader. */
 export interface Leadership {
   /** Increases with each change, identically on every node. */
@@ -162,13 +165,14 @@ export interface Ordering extends AsyncDisposable {
    */
   readonly retainsHistory?: true | string
   /**
-   * For a backend without `members`: whether a process of a release without permanent history has the store open. Only the
-   * leader calls it.
+   * For a backend without `members`: whether a process of a release without `feature` has the store open. Only the leader
+   * calls it, and may do so often: after finding one, the backend keeps returning true for a while, up to 15 minutes.
    *
+   * @param feature - @default 'history'
    * @returns undefined if the backend first has to find out, which ends the term
    * @default absent: no other process can have it open
    */
-  hasOlderProcesses?(): boolean | undefined
+  hasOlderProcesses?(feature?: ReleaseFeature): boolean | undefined
   /**
    * Appends batches as part of the caller's transaction, whichever node leads. The backend defines what `transaction`
    * is.

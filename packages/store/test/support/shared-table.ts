@@ -10,8 +10,11 @@ export class SharedTable {
   snapshot: { readonly at: StoredSnapshot['at']; readonly pieces: readonly Uint8Array[] } | undefined
   readonly #random: () => number
   readonly #listeners = new Set<(number: number) => void>()
+  readonly #isInstant: boolean
 
-  constructor(random: () => number) {
+  /** @param options - `isInstant`: requests take no turn of the event loop, as a manual clock requires */
+  constructor(random: () => number, { isInstant = false } = {}) {
+    this.#isInstant = isInstant
     this.#random = random
   }
 
@@ -66,6 +69,7 @@ export class SharedTable {
   }
 
   async #delay(): Promise<void> {
+    if (this.#isInstant) return
     for (let turns = this.#random() * 4; turns > 0; turns--) await new Promise(setImmediate)
   }
 }

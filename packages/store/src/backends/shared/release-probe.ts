@@ -1,63 +1,88 @@
 import type { Cancel, Clock } from '@quorate/base'
+import type { ReleaseFeature } from '../../protocol/ordering.ts'
 import type { Leader } from './entry-codec.ts'
 
-/** The address of a resignation that is a probe. Part of the format. */
-const probeAddress = 'probe'
-/** Milliseconds that the log stays without a leader: longer than any `pollIntervalMs`, and shorter than a takeover. */
+/** The addresses of resignations that are probes. Part of the format. */
+const probeAddresses: Readonly<Record<ReleaseFeature, string>> = {
+  history: 'probe',
+  'stored-tags': 'probe:stored-tags',
+}
+/** Milliseconds that the log stays without a leader: longer than any `pollIntervalMs`. */
 const probeMs = 1_500
-/** Milliseconds for which a found process is assumed to be still running. */
-const foundMs = 3_000
+/**
+ * Milliseconds within which a displaced leader notices that. It does not poll, so this covers a heartbeat interval and a
+ * `pollIntervalMs`. It is shorter than a takeover.
+ */
+const displacedMs = 2_600
+/** Milliseconds for which a found process is assumed to be still running. Each probe that finds one again waits longer. */
+const foundMs = { min: 3_000, factor: 1.5, max: 900_000 }
 
-/** Whether a resignation is a probe, to which this release does not react. */
+/** Whether a resignation is a probe for a feature of this release, to which it does not react. */
 export function isProbe({ nodeId, address }: Leader): boolean {
-  return nodeId === 0 && address === probeAddress
+  return nodeId === 0 && Object.values(probeAddresses).includes(address ?? '')
 }
 
 /**
- * Finds processes of release c3848d5 or earlier on a shared log, which has no list of members.
+ * Finds processes of earlier releases on a shared log, which has no list of members.
  *
- * The leader resigns with a marked entry. Such a process ignores the mark and claims the leadership at once, while later
- * releases wait. If no claim arrives, the former leader takes over again.
+ * The leader resigns with an entry that names a feature. A process without that feature ignores the name and claims the
+ * leadership at once, while the others wait. If no claim arrives, the former leader takes over again.
  */
 export class ReleaseProbe {
-  /** The leader must append {@link entry} next. */
-  isDue = false
   readonly #clock: Clock
   readonly #claim: () => void
+  /** The feature of the probe that the leader must append next. */
+  #due: ReleaseFeature | undefined
   /** Set while this node's probe is the last change of leader. */
-  #cancelWait: Cancel | undefined
-  /** A term that no older process can have seen begin. The first entry of a log starts one. */
-  #clearTerm = 1
-  #foundAtMs = -Infinity
+  #waiting: { readonly feature: ReleaseFeature; readonly cancel: Cancel } | undefined
+  /** For each feature, a term that no older process can have seen begin. The first entry of a log starts one. */
+  readonly #clearTerms: Record<ReleaseFeature, number> = { history: 1, 'stored-tags': 1 }
+  readonly #found = new Map<ReleaseFeature, { readonly atMs: number; readonly forMs: number }>()
+  #leaderId = 0
+  #displacedAtMs = -Infinity
 
   constructor(clock: Clock, claim: () => void) {
     this.#clock = clock
     this.#claim = claim
   }
 
-  /** Whether an older process is running, for the leader of `term`. If that is unknown, a probe becomes due. */
-  verdict(term: number): boolean | undefined {
-    if (term === this.#clearTerm) return false
-    if (this.#clock.now() - this.#foundAtMs < foundMs) return true
-    this.isDue = true
+  /** Whether a process without `feature` is running, for the leader of `term`. If that is unknown, a probe becomes due. */
+  verdict(feature: ReleaseFeature, term: number): boolean | undefined {
+    // A release with stored tags has permanent history.
+    if (term === this.#clearTerms[feature] || term === this.#clearTerms['stored-tags']) return false
+    const found = this.#found.get(feature)
+    if (found !== undefined && this.#clock.now() - found.atMs < found.forMs) return true
+    this.#due ??= feature
     return undefined
   }
 
-  entry(term: number): Leader {
-    return { term, nodeId: 0, address: probeAddress }
+  /** The probe that the leader must append as entry `term`, if one is due. */
+  due(term: number): Leader | undefined {
+    return this.#due && { term, nodeId: 0, address: probeAddresses[this.#due] }
   }
 
   /** An entry changed the leader. @param isOwn - this node appended it */
   leaderChanged(leader: Leader, isOwn: boolean): void {
-    if (this.#cancelWait !== undefined && isOwn) this.#clearTerm = leader.term
-    else if (this.#cancelWait !== undefined) this.#foundAtMs = this.#clock.now()
+    const [nowMs, probed, due] = [this.#clock.now(), this.#waiting?.feature, this.#due]
     this.cancel()
-    if (isOwn && isProbe(leader)) this.#cancelWait = this.#clock.setTimer(probeMs, this.#claim)
+    if (this.#leaderId !== 0 && leader.nodeId !== 0 && leader.nodeId !== this.#leaderId)
+      this.#displacedAtMs = nowMs
+    this.#leaderId = leader.nodeId
+    if (probed !== undefined && isOwn) this.#clearTerms[probed] = leader.term
+    else if (probed !== undefined) {
+      const forMs = Math.min(foundMs.max, foundMs.factor * (this.#found.get(probed)?.forMs ?? 0))
+      this.#found.set(probed, { atMs: nowMs, forMs: forMs || foundMs.min })
+    }
+    // A process has closed, and may have been the older one.
+    if (leader.nodeId === 0 && !isProbe(leader)) this.#found.clear()
+    if (!isOwn || !isProbe(leader) || due === undefined) return
+    const waitMs = Math.max(probeMs, this.#displacedAtMs + displacedMs - nowMs)
+    this.#waiting = { feature: due, cancel: this.#clock.setTimer(waitMs, this.#claim) }
   }
 
   cancel(): void {
-    this.isDue = false
-    this.#cancelWait?.()
-    this.#cancelWait = undefined
+    this.#due = undefined
+    this.#waiting?.cancel()
+    this.#waiting = undefined
   }
 }

@@ -10,6 +10,7 @@ import type {
   Ordering,
   OrderingTransaction,
   Position,
+  ReleaseFeature,
 } from '../../protocol/ordering.ts'
 import { BatchQueue } from './batch-queue.ts'
 import type { EntryContent, Leader } from './entry-codec.ts'
@@ -223,8 +224,8 @@ class SharedOrdering implements Ordering {
     return newestSnapshotOf(this.#log)
   }
 
-  hasOlderProcesses(): boolean | undefined {
-    const verdict = this.#probe.verdict(this.#told?.term ?? 0)
+  hasOlderProcesses(feature: ReleaseFeature = 'history'): boolean | undefined {
+    const verdict = this.#probe.verdict(feature, this.#told?.term ?? 0)
     if (verdict === undefined) this.#work()
     return verdict
   }
@@ -300,7 +301,8 @@ class SharedOrdering implements Ordering {
     if (this.#claims) return { leader: { term, nodeId: this.nodeId, address: this.#address }, batches: [] }
     if (this.#told?.nodeId !== this.nodeId) return undefined
     if (this.#closing !== undefined) return { leader: { term, nodeId: 0, address: undefined }, batches: [] }
-    if (this.#probe.isDue) return { leader: this.#probe.entry(term), batches: [] }
+    const probe = this.#probe.due(term)
+    if (probe !== undefined) return { leader: probe, batches: [] }
     const batches = this.#queue.first(this.#log.maxEntryBytes - entryOverhead)
     if (batches.length === 0 && !this.#queue.isEmpty) {
       // The log lowered its limit after the oldest batch was queued. In a new term, callers resend their commands.
