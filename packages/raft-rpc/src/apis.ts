@@ -18,7 +18,7 @@ import type {
 } from '@quorate/raft'
 import { fetchRequestCodec } from './fetch-request-codec.ts'
 import { fetchResponseCodec } from './fetch-response-codec.ts'
-import { fetchRequestCodecV1, fetchResponseCodecV1 } from './fetch-v1-codecs.ts'
+import { fetchRequestCodecV1, prefixedResponseCodec } from './fetch-v1-codecs.ts'
 import { refusals } from './refusals.ts'
 
 /** Above the size of any request here; the largest lists all voters. */
@@ -121,13 +121,14 @@ export const readIndexApi = defineApi<ReadIndexRequest, ReadIndexResponse>({
 const snapshotId = z.object({ endOffset: offset, epoch })
 const byteCount = z.int().nonnegative()
 
-/** Batches for a follower or an observer; Kafka's key. */
+/** Batches for a follower or an observer; Kafka's key. Version 2 adds the leader's latest snapshot. */
 export const fetchApi = defineApi<FetchRequest, FetchResponse>({
   key: 1,
   name: 'Fetch',
   versions: [
     { request: fetchRequestCodec, response: fetchResponseCodec },
-    { request: fetchRequestCodecV1, response: fetchResponseCodecV1 },
+    { request: fetchRequestCodecV1, response: prefixedResponseCodec(1) },
+    { request: fetchRequestCodecV1, response: prefixedResponseCodec(2) },
   ],
 })
 

@@ -7,7 +7,7 @@ import t from 'tap'
 import type { FetchRequest, FetchResponse } from '@quorate/raft'
 import { fetchRequestCodec } from '../src/fetch-request-codec.ts'
 import { fetchResponseCodec } from '../src/fetch-response-codec.ts'
-import { fetchRequestCodecV1, fetchResponseCodecV1 } from '../src/fetch-v1-codecs.ts'
+import { fetchRequestCodecV1, prefixedResponseCodec } from '../src/fetch-v1-codecs.ts'
 import { refusals } from '../src/refusals.ts'
 
 /** Bytes before and behind the body, which are not its own. */
@@ -215,6 +215,8 @@ t.test('a response in pieces has the same bytes, and its payloads are not copied
   t.equal(fetchResponseCodec.pieces?.({ ...response, batches: [] }), undefined, 'copying a little costs less')
 })
 
+const fetchResponseCodecV1 = prefixedResponseCodec(1)
+
 t.test('version 1 carries the incarnation, and detects every flipped bit outside the batches', async (t) => {
   const fetch: FetchRequest = {
     ...fc.sample(requests, { seed: 1, numRuns: 1 })[0]!,
@@ -237,4 +239,16 @@ t.test('version 1 carries the incarnation, and detects every flipped bit outside
       assert.throws(() => codec.read(bytes.with(bit >> 3, bytes[bit >> 3]! ^ (1 << (bit & 7)))))
     }
   }
+})
+
+t.test('version 2 carries the latest snapshot, which version 1 leaves out', async (t) => {
+  const plain: FetchResponse = { type: 'fetch', epoch: 7, leaderId: 2, highWatermark: 12, batches: [] }
+  const answer = { ...plain, latestSnapshot: { endOffset: 9, epoch: 6 } }
+  const codec = prefixedResponseCodec(2)
+  const bytes = encode(codec, answer)
+  t.same(codec.read(bytes), answer)
+  t.same(codec.read(encode(codec, plain)), plain)
+  t.equal(Buffer.from(bytes).toString('hex', 4, 28), '000000490000000600000000000000090100000000000007')
+  t.same(encode(fetchResponseCodecV1, answer), encode(fetchResponseCodecV1, plain))
+  assert.throws(() => codec.read(bytes.with(19, 8)))
 })

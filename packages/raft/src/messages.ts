@@ -186,6 +186,8 @@ export interface FetchResponse extends ResponseEnvelope {
   readonly divergingEpoch?: DivergingEpoch
   /** Set if the leader has compacted records that the follower needs: the follower fetches this snapshot. No batches follow. */
   readonly snapshotId?: SnapshotId
+  /** The leader's latest snapshot, if it retains log before that. Absent before Fetch version 2. */
+  readonly latestSnapshot?: SnapshotId
   readonly batches: readonly Batch[]
   /** The response to the request's attachment. */
   readonly attachment?: Uint8Array

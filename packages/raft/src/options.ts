@@ -140,6 +140,19 @@ export interface RaftOptions extends RaftTuning {
    * @default nothing more is retained, as when it returns `undefined`
    */
   readonly retainFrom?: () => Offset | undefined
+  /**
+   * A node that joins, or starts behind the leader's latest snapshot, still stores the whole retained log, but loads that
+   * snapshot instead of applying the log before it. It cannot be added as a voter until it has both. A node that is elected
+   * first, or whose leader does not name such a snapshot, applies the log.
+   * @default false
+   */
+  readonly skipsRetainedLog?: boolean
+  /**
+   * Polled while this node leads. If it returns false, the node transfers the leadership to a voter that has caught up. Repeated
+   * transfers are up to five minutes apart. An exception stops the node.
+   * @default the node hands over only if it cannot read old data for a follower
+   */
+  readonly shouldLead?: () => boolean
   readonly transport: RaftTransport
   readonly stateMachine: StateMachine
   readonly clock?: Clock
@@ -172,6 +185,7 @@ const coreOptions = {
   voters: bootstrapVotersSchema,
   joins: withDefault(flag, false),
   waitForAllVoters: optional(flag),
+  skipsRetainedLog: optional(flag),
   electionTimeoutMs: milliseconds(1_000),
   fetchTimeoutMs: milliseconds(2_000),
   fetchMaxWaitMs: milliseconds(500),
@@ -197,6 +211,7 @@ const nodeOptions = {
   log: withMethods<RaftLog>('write', 'read', 'deleteBefore', 'reset'),
   snapshots: optional(withMethods<Snapshots>('create', 'read', 'contents', 'delete')),
   retainFrom: optional(callable<() => Offset | undefined>()),
+  shouldLead: optional(callable<() => boolean>()),
   transport: withMethods<RaftTransport>('request', 'serve'),
   stateMachine: withMethods<StateMachine>('apply', 'leadership'),
   clock: withDefault(withMethods<Clock>('now', 'wallTime', 'setTimer'), systemClock),
@@ -225,6 +240,7 @@ export type NodeOptions = Checked<typeof optionsSchema> & CoreConfig
 const alwaysReported = [
   'RAFT_OPTIONS_INVALID',
   'DUPLICATE_PROCESS',
+  'HISTORY_UNREADABLE',
   'VOTER_ROLLED_BACK',
   'UNVERIFIED_TRUNCATION',
 ]

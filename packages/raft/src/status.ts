@@ -63,6 +63,8 @@ export interface RaftStatus {
   readonly highWatermark: Offset
   /** The state machine of this node has applied everything before this offset. */
   readonly appliedOffset: Offset
+  /** Present while the node fetches the retained log without applying it: see `skipsRetainedLog`. */
+  readonly isSkipping?: true
   /** Voters and observers as the leader sees them; empty elsewhere. */
   readonly replicas: readonly ReplicaStatus[]
 }

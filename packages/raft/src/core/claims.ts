@@ -103,6 +103,8 @@ export function isCommittedLost(
 export function fetchProblem(replica: Replica, response: FetchResponse): string | undefined {
   const { log, epoch } = replica
   const { snapshotId, divergingEpoch, batches, highWatermark } = response
+  if ((response.latestSnapshot?.epoch ?? 0) > epoch)
+    return `its latest snapshot is of an epoch after ${epoch}`
   if (snapshotId !== undefined) return snapshotProblem(replica, snapshotId)
   if (divergingEpoch !== undefined) {
     // The leader may already have counted this node's acknowledgement of those records.

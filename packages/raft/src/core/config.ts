@@ -11,6 +11,8 @@ export interface CoreConfig {
   readonly waitForAllVoters?: boolean | undefined
   /** Whether the driver can install snapshots. @default true */
   readonly hasSnapshots?: boolean | undefined
+  /** Whether a node that starts behind the leader's latest snapshot loads it, instead of applying the log before it. @default false */
+  readonly skipsRetainedLog?: boolean | undefined
   /** Whether the directory was formatted to join an existing quorum. */
   readonly isJoiner: boolean
   /** The voters until the log names some. Empty on a node that joins an existing quorum. */

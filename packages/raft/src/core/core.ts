@@ -87,6 +87,11 @@ export class Core {
     return this.#replica.latestSnapshot
   }
 
+  /** Whether this node stores the log without committing it, in order to load a later snapshot. */
+  get isSkipping(): boolean {
+    return this.#replica.skipTo !== undefined || this.#replica.isLoadDeferred
+  }
+
   /** Where the log begins: at 0, or at the end of a snapshot. */
   get startOffset(): Offset {
     return this.#replica.log.startOffset

@@ -68,7 +68,11 @@ export type Effect =
       readonly snapshot: SnapshotId
       /** The old start of the log. Records after it may belong to a different history than the snapshot. */
       readonly historyEnd: Offset
+      /** The state machine must not load it, and is given nothing until `load-snapshot`. Needs `skipsRetainedLog`. */
+      readonly isDeferred?: true
     }
+  /** The state machine loads a snapshot that is on disk. The log stays as it is. Needs `skipsRetainedLog`. */
+  | { readonly type: 'load-snapshot'; readonly snapshot: SnapshotId }
   /** Log a warning about a peer. */
   | {
       readonly type: 'warning'

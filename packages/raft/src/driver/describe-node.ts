@@ -41,6 +41,7 @@ export function describeNode({ core, options, appliedOffset, nowMs }: NodeParts)
     endEpoch: core.lastEpoch,
     highWatermark: core.highWatermark,
     appliedOffset,
+    ...(core.isSkipping && { isSkipping: true }),
     replicas: core.progress.map((replica) => ({
       id: replica.id,
       directoryId: replica.directoryId,

@@ -1,6 +1,7 @@
 import { guardedMetrics } from '@quorate/base'
 import { Core } from '../core/core.ts'
 import type { NodeOptions } from '../options.ts'
+import { HandOver } from './calls/hand-over.ts'
 import { LeadershipTransfer } from './calls/leadership-transfer.ts'
 import { LinearizableReads } from './calls/linearizable-reads.ts'
 import { VoterChanges } from './calls/voter-changes.ts'
@@ -16,7 +17,7 @@ import { NodeSnapshots } from './snapshots/node-snapshots.ts'
 import { nameOf } from './snapshots/stored-snapshots.ts'
 import { Delivery } from './state-machine/delivery.ts'
 import { LogStorage } from './storage/log-storage.ts'
-import type { StartPoint } from './storage/start-point.ts'
+import { type StartPoint, wasSkipping } from './storage/start-point.ts'
 import { WarningLog } from './warning-log.ts'
 
 /** The parts of a node. Calls go from them to the loop and its core, effects from the loop to them. */
@@ -26,8 +27,12 @@ export type NodeParts = ReturnType<typeof makeParts>
 export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (error: Error) => void) {
   const { clock, random, logger, log } = options
   const [newest] = start.snapshots
+  const [snapshot, isDeferred] = [
+    newest && nameOf(newest),
+    options.skipsRetainedLog === true && wasSkipping(log, start),
+  ]
   const core = new Core(
-    { config: options, hardState: log.hardState, log: start.log, snapshot: newest && nameOf(newest), random },
+    { config: options, hardState: log.hardState, log: start.log, snapshot, isDeferred, random },
     { now: clock.now(), wallTime: clock.wallTime() },
   )
   const metrics = options.metrics && guardedMetrics(options.metrics, logger)
@@ -35,7 +40,9 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
   const loop = new CoreLoop({ core, options, meter, onFailed })
   const storage = new LogStorage(options, loop, meter, start.log.endOffset)
   const warnings = new WarningLog(logger, clock, meter)
-  const requests = new IncomingRequests(loop, storage, warnings)
+  const transfer = new LeadershipTransfer(options, loop)
+  const handOver = new HandOver(options, loop, transfer)
+  const requests = new IncomingRequests(loop, storage, warnings, handOver)
   const quorumLog = new QuorumLog(options, loop)
   const peers = new Peers(options, loop, quorumLog, warnings)
   const outcomes = new Outcomes(clock, options.outcomeTimeoutMs, core)
@@ -49,10 +56,16 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
     outcomes,
     onApplied: (bytes) => snapshots.applied(bytes),
   })
-  const snapshots = new NodeSnapshots({ options, loop, delivery, sessions: sessions.table, requests })
+  const snapshots = new NodeSnapshots({
+    options,
+    loop,
+    delivery,
+    sessions: sessions.table,
+    requests,
+    handOver,
+  })
   const proposer = new Proposer({ options, loop, storage, delivery, outcomes, sessions })
   const reads = new LinearizableReads(options, loop, peers)
-  const transfer = new LeadershipTransfer(options, loop)
   const voterChanges = new VoterChanges(options, loop)
   return {
     core,
@@ -70,6 +83,7 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
     proposer,
     reads,
     transfer,
+    handOver,
     voterChanges,
   }
 }

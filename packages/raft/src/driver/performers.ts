@@ -8,7 +8,11 @@ import type { NodeParts } from './node-parts.ts'
 export function performersOf(parts: NodeParts, { id, logger }: NodeOptions): Performers {
   const { core, storage, requests, peers, delivery, snapshots, reads, transfer, voterChanges } = parts
   return {
-    write: (effect) => storage.write(effect),
+    write: (effect) => {
+      storage.write(effect)
+      // Otherwise commits evict the cache.
+      if (core.isSkipping) storage.evict(Infinity)
+    },
     commit: ({ highWatermark }) => {
       storage.checkpointSoon()
       delivery.commit(highWatermark)
@@ -16,6 +20,7 @@ export function performersOf(parts: NodeParts, { id, logger }: NodeOptions): Per
     leadership: (effect) => {
       transfer.leads(effect.leaderId)
       parts.outcomes.leads(effect.epochStart === undefined ? undefined : effect.epoch)
+      parts.handOver.leads(effect.epochStart !== undefined)
       parts.sessions.leads(effect)
       parts.quorumLog.leadership(effect)
       delivery.leadership(effect, effect.epochStart)
@@ -32,8 +37,10 @@ export function performersOf(parts: NodeParts, { id, logger }: NodeOptions): Per
     'drop-received': () => snapshots.dropReceived(),
     'install-snapshot': (effect) => {
       storage.install(effect)
-      snapshots.install(effect.snapshot)
+      if (effect.isDeferred === true) snapshots.defer()
+      else snapshots.install(effect.snapshot)
     },
+    'load-snapshot': ({ snapshot }) => snapshots.install(snapshot),
 
     'read-index': ({ readId, offset }) => reads.succeeded(readId, offset),
     'read-failed': ({ readId }) => reads.failed(readId),

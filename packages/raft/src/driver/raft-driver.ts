@@ -156,6 +156,7 @@ export class RaftDriver implements RaftNode {
     const { loop, meter, peers, requests, reads, delivery, outcomes, transfer, voterChanges } = this.#parts
     const error = loop.stopError()
     meter?.stopped()
+    this.#parts.handOver.leads(false)
     this.#parts.storage.stop()
     peers.stop(error)
     requests.refuseAll()

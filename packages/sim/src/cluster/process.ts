@@ -100,7 +100,7 @@ export class SimulatedProcess implements Host {
   openRaft(
     stateMachine: Required<StateMachine>,
     stateHash: () => number,
-    more: Pick<RaftOptions, 'retainFrom'> = {},
+    more: Pick<RaftOptions, 'retainFrom' | 'skipsRetainedLog'> = {},
   ): RaftNode {
     try {
       this.#raft = openRaft({

@@ -63,7 +63,10 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
       options.onLoaded?.()
     }
     const hashOf = (): number => mix(mix(store.stateHash, store.stateHash / 2 ** 32), store.offset)
-    const raft = host.openRaft({ ...stateMachine, apply, load }, hashOf, { retainFrom })
+    const raft = host.openRaft({ ...stateMachine, apply, load }, hashOf, {
+      retainFrom,
+      skipsRetainedLog: true,
+    })
     const propose = raft.propose.bind(raft)
     raft.propose = (...proposal) => {
       monitor.touch(host.node)

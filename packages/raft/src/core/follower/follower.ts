@@ -9,6 +9,7 @@ import { fetchProblem } from '../claims.ts'
 import { warnOfAnswer, warnOfEmptyFetches } from '../warnings.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Follower, Transition } from '../state/roles.ts'
+import { noteLatestSnapshot, reachedSnapshot } from './skip-ahead.ts'
 import { abandonPull, askForChunk, beginPull } from './snapshot-pull.ts'
 
 /** Early responses without news that are tolerated in a row. A repeated request causes one. */
@@ -38,6 +39,7 @@ export function enterFollower(replica: Replica, leaderId: NodeId, inDoubt = fals
     fetch: undefined,
     retryMs: -Infinity,
     pulling: false,
+    isSkipConfirmed: false,
     emptyResponses: 0,
     leaderHighWatermark: 0,
     readRound: 0,
@@ -61,6 +63,8 @@ export function tickFollower(replica: Replica, role: Follower): Transition | und
   }
   replica.commit(role.leaderHighWatermark)
   if (role.fetch === undefined && replica.log.isDurable && replica.now >= role.retryMs) {
+    const reached = role.isSkipConfirmed && !role.pulling ? reachedSnapshot(replica) : undefined
+    if (reached !== undefined) beginPull(replica, role, reached)
     if (role.pulling) {
       askForChunk(replica, role)
       return undefined
@@ -102,8 +106,11 @@ export function onFetchResponse(
   paceFetches(replica, role, response)
   heardLeader(replica, role)
   extendVotePromise(replica)
+  noteLatestSnapshot(replica, response)
   if (response.snapshotId !== undefined) return beginPull(replica, role, response.snapshotId)
-  abandonPull(replica)
+  // A transfer of the snapshot to skip to continues from another leader that has the same one.
+  if (replica.pull?.snapshotId.endOffset !== replica.skipTo?.endOffset) abandonPull(replica)
+  role.isSkipConfirmed = true
   role.readRound = response.readRound ?? 0
   if (response.divergingEpoch !== undefined) {
     const common = replica.log.commonEnd(response.divergingEpoch)

@@ -23,6 +23,7 @@ export function beginPull(replica: Replica, role: Follower, snapshotId: Snapshot
     'a leader never asks a follower to replace what is committed',
   )
   role.pulling = true
+  role.isSkipConfirmed = false
   if (replica.pull !== undefined && isSame(replica.pull.snapshotId, snapshotId)) return
   replica.pull = { snapshotId, position: 0, whole: undefined, isStoring: true }
   replica.outbox.emit({ type: 'receive-snapshot', snapshotId })
@@ -78,7 +79,7 @@ export function onStored(replica: Replica, snapshotId: SnapshotId, position: num
 }
 
 /**
- * The snapshot is complete and durable. A follower that still needs it installs it.
+ * The snapshot is complete and durable. A follower that still needs it installs it, or skips to it.
  *
  * In any other role, the node treats it as one of its own snapshots.
  */
@@ -93,7 +94,8 @@ export function onComplete(
   replica.pull = undefined
   if (role === undefined || !role.pulling) return
   role.pulling = false
-  replica.install(snapshotId, named)
+  if (replica.skipTo !== undefined && isSame(replica.skipTo, snapshotId)) replica.stopSkipping(snapshotId)
+  else replica.install(snapshotId, named)
 }
 
 /** The snapshot was corrupt or could not be stored. The follower requests it again. */

@@ -22,8 +22,11 @@ export function recordProgress(
   const before = known?.directoryId === request.replicaDirectoryId ? known.lastFetchMs : -Infinity
   const progress = recordContact(replica, role, request, receivedMs)
   if (progress === undefined) return
-  if (request.fetchOffset >= log.endOffset) progress.lastCaughtUpMs = now
-  else if (request.fetchOffset >= progress.leaderEndOffset) progress.lastCaughtUpMs = before
+  // A node that skips ahead commits nothing until it has the snapshot too.
+  if (!replica.retainsLog || request.highWatermark >= (replica.latestSnapshot?.endOffset ?? 0)) {
+    if (request.fetchOffset >= log.endOffset) progress.lastCaughtUpMs = now
+    else if (request.fetchOffset >= progress.leaderEndOffset) progress.lastCaughtUpMs = before
+  }
   progress.endOffset = request.fetchOffset
   progress.readRound = Math.max(progress.readRound, request.readRound)
   const { readRound, leaseMs } = request

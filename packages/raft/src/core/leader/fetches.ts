@@ -124,8 +124,10 @@ function isAskedToConfirm(replica: Replica, role: Leader, fetch: ParkedFetch): b
 }
 
 function fetchResponse(replica: Replica, role: Leader): FetchResponse {
-  const { epoch, highWatermark, config, now } = replica
+  const { epoch, highWatermark, config, now, retainsLog, latestSnapshot } = replica
   if (config.readLease !== undefined) markRound(role, config.readLease, now)
   role.roundSent = true
-  return { type: 'fetch', epoch, leaderId: config.id, highWatermark, readRound: role.round, batches: [] }
+  const [leaderId, readRound] = [config.id, role.round]
+  const response: FetchResponse = { type: 'fetch', epoch, leaderId, highWatermark, readRound, batches: [] }
+  return retainsLog && latestSnapshot ? Object.assign(response, { latestSnapshot }) : response
 }

@@ -33,6 +33,7 @@ import {
  * | a higher epoch is heard of                              | follower, unattached |
  */
 export function enterLeader(replica: Replica, grantedBy: readonly NodeId[]): Leader {
+  replica.stopSkipping()
   const epochStart = replica.log.endOffset
   const records: ControlRecord[] = [
     {

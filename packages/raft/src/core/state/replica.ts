@@ -27,6 +27,8 @@ export interface ReplicaStart {
   readonly log: LogStart
   /** The newest snapshot; the state machine has everything before its end, so that is committed. */
   readonly snapshot?: SnapshotId | undefined
+  /** The state machine has not loaded `snapshot`, and waits for a `load-snapshot` effect. @default false */
+  readonly isDeferred?: boolean
   readonly random: Random
 }
 
@@ -51,6 +53,10 @@ export class Replica {
   latestSnapshot: SnapshotId | undefined
   /** See the `snapshot-made` event. */
   retainsLog = false
+  /** Whether this node has yet to learn if it skips ahead, or is doing so. See `skip-ahead.ts`. */
+  maySkip: boolean
+  /** The snapshot that it skips to. Nothing is committed meanwhile. */
+  skipTo: SnapshotId | undefined
   /** The snapshot transfer in progress. It survives a leader change, because the next leader may have the same snapshot. */
   pull: SnapshotPull | undefined
   /** This node withholds its vote until then, for a leader's lease. See `read-lease.ts`. */
@@ -61,6 +67,8 @@ export class Replica {
   now = 0
   /** Wall-clock milliseconds of the current step, for the timestamps of batches. */
   wallTime = 0
+  /** The snapshot at which the log starts, while the state machine has not loaded it. */
+  #deferred: SnapshotId | undefined
   #epoch: Epoch
   #vote: Vote | undefined
   #quorumId: string | undefined
@@ -89,6 +97,8 @@ export class Replica {
     this.#vote = start.hardState?.epoch === this.#epoch ? start.hardState.vote : undefined
     this.#quorumId = start.hardState?.quorumId
     this.latestSnapshot = start.snapshot
+    this.maySkip = start.config.skipsRetainedLog === true
+    this.#deferred = start.isDeferred === true ? start.snapshot : undefined
     const committedEnd = start.hardState?.highWatermark ?? 0
     this.#highWatermark = Math.max(start.snapshot?.endOffset ?? start.log.startOffset, committedEnd)
     assertInvariant(this.#highWatermark <= this.log.endOffset, 'a log holds what it knew to be committed')
@@ -105,6 +115,11 @@ export class Replica {
 
   get highWatermark(): Offset {
     return this.#highWatermark
+  }
+
+  /** Whether the state machine waits for a `load-snapshot` effect. */
+  get isLoadDeferred(): boolean {
+    return this.#deferred !== undefined
   }
 
   /**
@@ -255,9 +270,27 @@ export class Replica {
     this.#highWatermark = snapshot.endOffset
     this.#isHardStateNew = true
     this.latestSnapshot = snapshot
-    this.outbox.emit({ type: 'install-snapshot', id, snapshot, historyEnd })
+    this.maySkip = this.skipTo !== undefined
+    this.#deferred = this.maySkip ? snapshot : undefined
+    const deferral = this.maySkip ? ({ isDeferred: true } as const) : {}
+    this.outbox.emit({ type: 'install-snapshot', id, snapshot, historyEnd, ...deferral })
     const base = named?.voters ?? this.config.bootstrapVoters
     this.beginWith({ base, isRecorded: named !== undefined, quorumId: named?.quorumId, records: [] })
+  }
+
+  /**
+   * Resumes committing.
+   *
+   * @param snapshot - what the state machine loads; it is on disk and within the log. @default a deferred one, if any
+   */
+  stopSkipping(snapshot = this.#deferred): void {
+    this.maySkip = false
+    this.skipTo = this.#deferred = undefined
+    if (snapshot === undefined) return
+    this.latestSnapshot = snapshot
+    this.#isHardStateNew = true
+    this.outbox.emit({ type: 'load-snapshot', snapshot })
+    this.commit(snapshot.endOffset)
   }
 
   /** Every write also carries any changed hard state, so a commit needs no write of its own. */
@@ -272,7 +305,8 @@ export class Replica {
   get #hardState(): HardState {
     const state: { -readonly [Key in keyof HardState]: HardState[Key] } = {
       epoch: this.#epoch,
-      highWatermark: this.#highWatermark,
+      // A high watermark before the start of the log tells the next start that the snapshot there was never loaded.
+      highWatermark: this.isLoadDeferred ? 0 : this.#highWatermark,
     }
     if (this.#vote !== undefined) state.vote = this.#vote
     if (this.#quorumId !== undefined) state.quorumId = this.#quorumId
@@ -292,7 +326,7 @@ export class Replica {
   /** Raises the high watermark, if `highWatermark` is higher. Never beyond what is durable here. */
   commit(highWatermark: Offset): void {
     const reached = Math.min(highWatermark, this.log.durableEndOffset)
-    if (reached <= this.#highWatermark) return
+    if (reached <= this.#highWatermark || this.skipTo !== undefined) return
     this.#highWatermark = reached
     this.#isHardStateNew = true
     this.outbox.emit({ type: 'commit', highWatermark: reached })

@@ -129,6 +129,8 @@ export interface Follower {
   leaderHighWatermark: Offset
   /** The leader named the snapshot that is being transferred; the next request is for a chunk of it. */
   pulling: boolean
+  /** This leader has responded with log since the last transfer began, so `Replica.skipTo` is a snapshot that it has. */
+  isSkipConfirmed: boolean
   /** Newest round of reads that the leader named; the next fetch echoes it. */
   readRound: number
 }

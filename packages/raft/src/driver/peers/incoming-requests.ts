@@ -2,6 +2,7 @@ import { type Batch, errorCode, isInstance } from '@quorate/base'
 import type { Effect } from '../../core/effects.ts'
 import { refusal } from '../../core/refusals.ts'
 import type { FetchResponse, RaftRequest, RaftResponse } from '../../messages.ts'
+import type { HandOver } from '../calls/hand-over.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import type { LogStorage } from '../storage/log-storage.ts'
 import type { WarningLog } from '../warning-log.ts'
@@ -19,12 +20,14 @@ export class IncomingRequests {
   readonly #loop: CoreLoop
   readonly #storage: LogStorage
   readonly #warnings: WarningLog
+  readonly #handOver: HandOver
   readonly #pending = new Map<number, Pending>()
   #nextId = 1
   /** Fetches that are completed at the end of the tick, so that they include every batch appended until then. */
   #fetches: ReplyBatches[] = []
 
-  constructor(loop: CoreLoop, storage: LogStorage, warnings: WarningLog) {
+  constructor(loop: CoreLoop, storage: LogStorage, warnings: WarningLog, handOver: HandOver) {
+    this.#handOver = handOver
     this.#warnings = warnings
     this.#loop = loop
     this.#storage = storage
@@ -86,7 +89,12 @@ export class IncomingRequests {
         // The log was compacted meanwhile. After an empty response the follower fetches again and is sent the snapshot id.
         const isCut = errorCode(error) === 'LOG_OFFSET_OUT_OF_RANGE'
         if (isCut && from < this.#loop.core.startOffset) return this.#send(requestId, response, [], from)
-        this.#loop.fail(error as Error)
+        // This node needs the log after its snapshot for itself.
+        const isOld = from < (this.#loop.core.latestSnapshot?.endOffset ?? 0)
+        if (!isOld || !['LOG_CORRUPT', 'LOG_IO'].includes(errorCode(error) ?? ''))
+          return this.#loop.fail(error as Error)
+        this.#handOver.unreadable(error, from)
+        this.#send(requestId, response, [], from)
       },
     )
   }

@@ -59,12 +59,13 @@ export function malformedResponse(response: RaftResponse): string | undefined {
   if (response.type === 'read-index')
     return isCount(response.offset) ? undefined : 'its offset is out of range'
   if (response.type !== 'fetch') return undefined
-  const { highWatermark, readRound = 0, divergingEpoch, snapshotId, batches } = response
+  const { highWatermark, readRound = 0, divergingEpoch, snapshotId, latestSnapshot, batches } = response
   const isValid =
     isCount(highWatermark) &&
     isCount(readRound) &&
     (divergingEpoch === undefined || isPosition(divergingEpoch)) &&
     (snapshotId === undefined || isPosition(snapshotId)) &&
+    (latestSnapshot === undefined || isPosition(latestSnapshot)) &&
     Array.isArray(batches)
   if (!isValid) return 'a field of the fetch response is out of range'
   const index = response.batches.findIndex(isMalformed)

@@ -1,17 +1,18 @@
-import type { SnapshotId, SnapshotInfo } from '@quorate/base'
+import { raceSignal, type SnapshotId, type SnapshotInfo } from '@quorate/base'
 import type { Effect } from '../../core/effects.ts'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
+import type { HandOver } from '../calls/hand-over.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import type { IncomingRequests } from '../peers/incoming-requests.ts'
 import type { SessionTable } from '../sessions/session-table.ts'
-import { beginning, type Delivery } from '../state-machine/delivery.ts'
+import { beginning, type Delivery, type Position } from '../state-machine/delivery.ts'
 import type { StartPoint } from '../storage/start-point.ts'
 import { type Loaded, loadNewest, type LoadOptions, loadSnapshot } from './load-snapshot.ts'
 import { SnapshotAnswers } from './snapshot-answers.ts'
 import { SnapshotKeeper } from './snapshot-keeper.ts'
 import { SnapshotReceiver } from './snapshot-receiver.ts'
-import { findSnapshot } from './stored-snapshots.ts'
+import { findSnapshot, votersOf } from './stored-snapshots.ts'
 
 /** Dependencies of {@link NodeSnapshots}. */
 export interface NodeSnapshotsOptions {
@@ -20,6 +21,7 @@ export interface NodeSnapshotsOptions {
   readonly delivery: Delivery
   readonly sessions: SessionTable
   readonly requests: IncomingRequests
+  readonly handOver: HandOver
 }
 
 /** The parts that exist only on a node that was opened with `snapshots`. */
@@ -35,12 +37,14 @@ export class NodeSnapshots {
   readonly #options: NodeSnapshotsOptions
   readonly #parts: Parts | undefined
   readonly #stopped = new AbortController()
+  /** Set while the state machine waits to be told which snapshot to load. */
+  #choose: ((snapshot: SnapshotInfo) => void) | undefined
 
   constructor(all: NodeSnapshotsOptions) {
     this.#options = all
-    const { options, loop, requests } = all
+    const { options, loop, requests, handOver } = all
     const { snapshots, stateMachine, logger } = options
-    this.answers = new SnapshotAnswers(options, loop, requests)
+    this.answers = new SnapshotAnswers(options, loop, requests, handOver)
     if (snapshots === undefined) return
     const load: LoadOptions['load'] = async (contents, snapshot) => stateMachine.load?.(contents, snapshot)
     this.#parts = {
@@ -53,19 +57,18 @@ export class NodeSnapshots {
   /** Loads the initial state, and completes an interrupted install by resetting the log. */
   async load(start: StartPoint): Promise<Loaded> {
     const { loading } = this.#enabled()
-    const loaded = await this.#replaceState(() => loadNewest(loading, start))
     const [newest] = start.snapshots
+    const loaded = await (newest !== undefined && this.#options.loop.core.isSkipping
+      ? this.#deferAtStart(newest)
+      : this.#replaceState(() => loadNewest(loading, start)))
     if (newest !== undefined && start.isLogBehind) await emptyLog(this.#options.options, newest)
     return loaded
   }
 
   /** The node has started. */
   begin(): void {
-    const { loop, delivery, options } = this.#options
-    const { offset: endOffset, epoch } = delivery.position
     // The core assumed that the newest snapshot was intact, but an older one may have been loaded.
-    const retainsLog = options.retainFrom?.() !== undefined
-    if (endOffset > 0) loop.step({ type: 'snapshot-made', snapshotId: { endOffset, epoch }, retainsLog })
+    this.#noteLoaded(this.#options.delivery.position)
     this.#parts?.keeper.begin()
   }
 
@@ -87,18 +90,31 @@ export class NodeSnapshots {
     this.#enabled().receiver.drop()
   }
 
-  /** The log is being reset to a snapshot, which the state machine loads. */
+  /** Stops delivering to the state machine, until {@link install} names the snapshot that it loads. */
+  defer(): void {
+    if (this.#choose !== undefined) return
+    const { keeper, loading } = this.#enabled()
+    const { promise, resolve } = Promise.withResolvers<SnapshotInfo>()
+    this.#choose = resolve
+    this.#replaceState(async () => loadSnapshot(loading, await raceSignal(promise, loading.signal)))
+      .then(({ position }) => {
+        keeper.replaced()
+        this.#noteLoaded(position)
+      })
+      .catch((error: unknown) => this.#options.loop.fail(error as Error))
+  }
+
+  /** The state machine loads a snapshot from the leader. */
   install(snapshot: SnapshotId): void {
     const { loop, options } = this.#options
-    const { keeper, loading } = this.#enabled()
+    const { loading } = this.#enabled()
     const info = findSnapshot(loading.snapshots, snapshot)
     if (info === undefined)
       return loop.fail(new RaftError('RAFT_SNAPSHOT_MISSING', 'the snapshot to install no longer exists'))
     options.logger.info({ ...snapshot, bytes: info.bytes }, 'installing a snapshot from the leader')
-    this.#replaceState(() => loadSnapshot(loading, info)).then(
-      () => keeper.replaced(),
-      (error: unknown) => loop.fail(error as Error),
-    )
+    this.defer()
+    this.#choose?.(info)
+    this.#choose = undefined
   }
 
   /** @throws RAFT_SNAPSHOTS_DISABLED, and what {@link SnapshotKeeper.make} throws */
@@ -113,6 +129,23 @@ export class NodeSnapshots {
     this.#stopped.abort(new RaftError('RAFT_CLOSED', 'the node stopped'))
     const { keeper, receiver } = this.#parts ?? {}
     await Promise.all([keeper?.stop(), receiver?.stop(), this.#options.delivery.replaced])
+  }
+
+  /** Tells the core which snapshot the state comes from, and what that state retains. */
+  #noteLoaded({ offset: endOffset, epoch }: Position): void {
+    const { loop, options } = this.#options
+    const retainsLog = options.retainFrom?.() !== undefined
+    // Another snapshot may have been installed during the load.
+    if (endOffset > 0 && endOffset >= loop.core.startOffset)
+      loop.step({ type: 'snapshot-made', snapshotId: { endOffset, epoch }, retainsLog })
+  }
+
+  /** Reads only the voters of `snapshot`. */
+  async #deferAtStart(snapshot: SnapshotInfo): Promise<Loaded> {
+    this.defer()
+    const { quorumId, voters } = (await votersOf(this.#enabled().loading.snapshots, snapshot)) ?? {}
+    const preamble = { ...(quorumId !== undefined && { quorumId }), ...(voters && { voters }) }
+    return { position: { ...snapshot, offset: snapshot.endOffset }, preamble }
   }
 
   async #replaceState(load: () => Promise<Loaded>): Promise<Loaded> {

@@ -2,6 +2,7 @@ import { errorCode, type SnapshotId } from '@quorate/base'
 import type { Effect } from '../../core/effects.ts'
 import type { FetchSnapshotResponse, RaftRefusal } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
+import type { HandOver } from '../calls/hand-over.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import type { IncomingRequests } from '../peers/incoming-requests.ts'
 import { findSnapshot } from './stored-snapshots.ts'
@@ -19,10 +20,12 @@ export class SnapshotAnswers {
   readonly #options: NodeOptions
   readonly #loop: CoreLoop
   readonly #requests: IncomingRequests
+  readonly #handOver: HandOver
   /** When a chunk of each snapshot was last requested, by end offset. Of different epochs the last counts. */
   readonly #askedMs = new Map<number, number>()
 
-  constructor(options: NodeOptions, loop: CoreLoop, requests: IncomingRequests) {
+  constructor(options: NodeOptions, loop: CoreLoop, requests: IncomingRequests, handOver: HandOver) {
+    this.#handOver = handOver
     this.#options = options
     this.#loop = loop
     this.#requests = requests
@@ -55,8 +58,12 @@ export class SnapshotAnswers {
       },
       (error: unknown) => {
         const refusal = refusals[errorCode(error) ?? '']
-        if (refusal === undefined) return this.#loop.fail(error as Error)
-        this.#answer(requestId, { ...response, error: refusal })
+        if (refusal === undefined) {
+          const isOld = info.endOffset < (this.#loop.core.latestSnapshot?.endOffset ?? 0)
+          if (!isOld) return this.#loop.fail(error as Error)
+          this.#handOver.unreadable(error, info.endOffset)
+        }
+        this.#answer(requestId, { ...response, error: refusal ?? 'SNAPSHOT_NOT_FOUND' })
       },
     )
   }

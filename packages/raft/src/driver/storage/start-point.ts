@@ -46,6 +46,20 @@ export function startPoint(log: RaftLog, snapshots: Snapshots | undefined): Star
   return { log: { ...start, epochs }, snapshots: usable, isLogWhole, isLogBehind: false }
 }
 
+/**
+ * Whether the node stopped while it was skipping ahead, before it loaded the snapshot at which its log starts. This also holds
+ * after a crash in an ordinary install, which then merely waits for the leader.
+ */
+export function wasSkipping(
+  { hardState, startOffset }: RaftLog,
+  { snapshots, isLogBehind }: StartPoint,
+): boolean {
+  const [only, other] = snapshots
+  if (only === undefined || other !== undefined) return false
+  const isCommitted = (hardState?.highWatermark ?? Infinity) >= only.endOffset
+  return !isCommitted && (isLogBehind || startOffset === only.endOffset)
+}
+
 /** Whether the log holds the end of the snapshot, or begins there, so that it can be applied on top of it. */
 function leadsUpTo(log: RaftLog, snapshot: { readonly endOffset: Offset; readonly epoch: Epoch }): boolean {
   const { endOffset, epoch } = snapshot
