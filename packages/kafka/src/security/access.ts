@@ -54,11 +54,23 @@ export class ClientAccess {
 
   /** Decides without an audit entry. For filtering lists, where a denial is not a failed attempt. */
   allows(operation: Operation, resourceType: Resource, resourceName = clusterName): boolean {
-    return this.#authorization?.isAllowed({ ...this.#client, operation, resourceType, resourceName }) ?? true
+    if (this.#authorization === undefined) return true
+    return (
+      (this.#authorization.isAllowed({
+        ...this.#client,
+        operation,
+        resourceType,
+        resourceName,
+      }) as unknown) === true
+    )
   }
 
   allowsSomewhere(operation: Operation, resourceType: Resource): boolean {
-    return this.#authorization?.isAllowedSomewhere({ ...this.#client, operation, resourceType }) ?? true
+    if (this.#authorization === undefined) return true
+    return (
+      (this.#authorization.isAllowedSomewhere({ ...this.#client, operation, resourceType }) as unknown) ===
+      true
+    )
   }
 
   /** The allowed operations as a bit mask (KIP-430), or the protocol's placeholder if the client did not ask for them. */

@@ -26,7 +26,7 @@ export type NeedsOf = (request: unknown) => readonly Need[]
 export interface Authorization {
   /** The required permissions of each API, by key. `serveRpc` refuses an API that has no entry. */
   readonly needs: ReadonlyMap<number, NeedsOf>
-  /** Evaluates one required permission. If it cannot do so yet, it throws a retriable RpcError. */
+  /** Evaluates one required permission. Only `true` allows it, so a promise refuses. If it cannot do so yet, it throws a retriable RpcError. */
   readonly isAllowed: (access: Access) => boolean
   /** Receives each decision: denials at `info`, and grants at `debug`. @default none */
   readonly audit?: Logger
@@ -48,7 +48,8 @@ function isMet(
 ): boolean {
   for (let one: Need | undefined = need; one !== undefined; one = one.or) {
     const access = accessOf(who, one)
-    if (!isAllowed(access)) continue
+    // A promise is truthy, and would allow everything.
+    if ((isAllowed(access) as unknown) !== true) continue
     audit?.debug(access, 'allowed')
     return true
   }
