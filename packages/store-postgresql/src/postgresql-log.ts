@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { assertInvariant } from '@quorate/base'
+import { assertInvariant, errorCode, type Logger } from '@quorate/base'
 import {
   type EntryName,
   type LogEntry,
@@ -19,10 +19,14 @@ import {
   type Statements,
   statementsFor,
   type Tables,
+  timeline,
 } from './statements.ts'
 
 /** Opening, snapshots and deletions get this multiple of the request timeout for each statement. */
 const slowFactor = 3
+
+/** SQLSTATE classes: not supported, undefined function or no privilege, and not in the required state. */
+const unsupported = /^(0A|42|55)...$/
 
 /** An append of this process whose commit PostgreSQL has not confirmed. */
 interface Unconfirmed {
@@ -40,6 +44,8 @@ export class PostgresqlLog implements PagedSharedLog {
   readonly #timeoutMs: number
   /** By entry id. */
   readonly #unconfirmed = new Map<number, Unconfirmed>()
+  /** The timeline of the server at the last read, and the one that the store has accepted. */
+  #timelines = { current: 0, accepted: 0 }
   #found: { readonly tables: Tables; readonly statements: Statements } | undefined
 
   constructor(pool: PostgresqlPool, name: string, timeoutMs: number) {
@@ -49,7 +55,12 @@ export class PostgresqlLog implements PagedSharedLog {
     this.#timeoutMs = timeoutMs
   }
 
-  async open(): Promise<void> {
+  get mayBeRolledBack(): boolean {
+    return this.#timelines.current !== this.#timelines.accepted
+  }
+
+  async open(context?: { readonly logger: Logger }): Promise<void> {
+    const hasTimeline = await this.#revealsTimeline(context?.logger)
     await this.#connections.transaction(slowFactor * this.#timeoutMs, async (query) => {
       let [found] = (await query({ text: findTables })).rows
       if (found?.['log'] === null || found?.['snapshots'] === null) {
@@ -57,9 +68,18 @@ export class PostgresqlLog implements PagedSharedLog {
         ;[found] = (await query({ text: findTables })).rows
       }
       const tables = found as unknown as Tables
-      this.#found = { tables, statements: statementsFor(tables) }
-      await query(this.#bind('createLog'))
+      this.#found = { tables, statements: statementsFor(tables, hasTimeline) }
+      const isNew = (await query(this.#bind('createLog'))).rows.length > 0
+      if (hasTimeline) await query(this.#bind('createTimeline'))
+      // A deleted store of this name may have left its timeline behind.
+      if (hasTimeline && isNew) await query(this.#bind('setTimeline', null))
     })
+  }
+
+  async acceptRollback(): Promise<void> {
+    const { current } = this.#timelines
+    await this.#connections.transaction(this.#timeoutMs, (query) => query(this.#bind('setTimeline', current)))
+    this.#timelines = { ...this.#timelines, accepted: current }
   }
 
   /** No notification arrives through a pooler in transaction mode. */
@@ -75,17 +95,21 @@ export class PostgresqlLog implements PagedSharedLog {
 
   async append(after: EntryName, { number, id, bytes }: LogEntry): Promise<boolean> {
     const isFirstAttempt = !this.#unconfirmed.has(id)
-    const attempt = this.#query('append', after.number, after.id, id, bufferOf(bytes)).then(({ rows }) => {
-      if (rows.length > 0 || isFirstAttempt) this.#unconfirmed.delete(id)
-      return rows.length > 0
-    })
+    const { current } = this.#timelines
+    const attempt = this.#query('append', after.number, after.id, id, bufferOf(bytes), current).then(
+      ({ rows }) => {
+        if (rows.length > 0 || isFirstAttempt) this.#unconfirmed.delete(id)
+        return rows.length > 0
+      },
+    )
     this.#unconfirmed.set(id, { number, attempt })
     return attempt
   }
 
   /** @param client - a `pg.ClientBase` in a READ COMMITTED transaction */
   async appendWithin(client: object, after: EntryName, { id, bytes }: LogEntry): Promise<boolean> {
-    const { text, values = [] } = this.#bind('append', after.number, after.id, id, bufferOf(bytes))
+    const { accepted } = this.#timelines
+    const { text, values = [] } = this.#bind('append', after.number, after.id, id, bufferOf(bytes), accepted)
     const { rows } = await (client as PostgresqlClient).query({ text, values })
     return rows.length > 0
   }
@@ -98,7 +122,10 @@ export class PostgresqlLog implements PagedSharedLog {
   }
 
   async readPage(number: number): Promise<LogPage> {
-    const page = pageOf(await this.#query('read', number))
+    const result = await this.#query('read', number)
+    const page = pageOf(result)
+    const current = Number(result.rows[0]?.['timeline'])
+    this.#timelines = { current, accepted: current && Number(result.rows[0]?.['accepted'] ?? current) }
     if (this.#unconfirmed.size > 0) await this.#settle(page.entries, number)
     return page
   }
@@ -154,6 +181,18 @@ export class PostgresqlLog implements PagedSharedLog {
     }
     const last = entries.at(-1)?.number ?? after
     for (const [id, { number }] of this.#unconfirmed) if (number <= last) this.#unconfirmed.delete(id)
+  }
+
+  /** Some hosted and compatible servers lack the functions, or deny them. */
+  async #revealsTimeline(logger: Logger | undefined): Promise<boolean> {
+    try {
+      await this.#connections.query({ text: `select ${timeline}` }, slowFactor * this.#timeoutMs)
+      return true
+    } catch (err) {
+      if (!unsupported.test(errorCode(err) ?? '')) throw err
+      logger?.warn({ err }, 'the server does not reveal its timeline; call advanceStore after each failover')
+      return false
+    }
   }
 
   async *#pieces(number: number): AsyncGenerator<Uint8Array, void, undefined> {

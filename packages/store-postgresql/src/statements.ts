@@ -33,13 +33,19 @@ export const findTables = `
 /** The lock serializes processes that start at the same time. */
 export const createTables = `select pg_advisory_xact_lock(hashtext('quorate')); ${schema}`
 
+/** The timeline of the server, which changes when a standby is promoted or a point in time is restored. Null on a standby. */
+export const timeline = `case when not pg_is_in_recovery() then ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::bigint end`
+
+/** The id of this row is the timeline on which the store last checked its offsets. No store can have such a name. */
+const timelineRow = `store = $1::text || '/timeline' and number = 0`
+
 /**
  * Returns at least one row, which describes the session. `octet_length` does not fetch a value, so rows beyond the page cost
  * little.
  */
-function page(log: string, store: string, number: string): string {
+function page(log: string, store: string, number: string, more = ''): string {
   return `
-    select number, id, case when number > ${number} then bytes end as bytes, last, pg_is_in_recovery() as standby,
+    select number, id, case when number > ${number} then bytes end as bytes, last, pg_is_in_recovery() as standby,${more}
       current_setting('transaction_isolation') in ('read committed', 'read uncommitted') as current
     from (select max(number) as last from ${log} where store = ${store}) as tail left join (
       select number, id, bytes, count(*) filter (where number > ${number}) over earlier as place,
@@ -72,6 +78,8 @@ const durably = `case current_setting('synchronous_commit') when 'off' then set_
 export type Statements = Readonly<
   Record<
     | 'createLog'
+    | 'createTimeline'
+    | 'setTimeline'
     | 'append'
     | 'settle'
     | 'read'
@@ -84,23 +92,35 @@ export type Statements = Readonly<
   >
 >
 
-/** The statements for `tables`. */
-export function statementsFor({ log, snapshots, oid }: Tables): Statements {
+/** The statements for `tables`. @param hasTimeline - whether the server reveals its {@link timeline} */
+export function statementsFor({ log, snapshots, oid }: Tables, hasTimeline: boolean): Statements {
+  const current = `(select ${hasTimeline ? timeline : '0::bigint'})`
+  const timelines = ` ${current} as timeline, (select id from ${log} where ${timelineRow}) as accepted,`
+  // A session may have prepared the statements of an earlier release.
+  const suffix = `${hasTimeline ? 'timeline' : 'plain'}-${oid}`
   return {
     createLog: {
       text: `
         insert into ${log} (store, number, id, bytes)
         select $1::text, 0, 0, '' where not exists (select from ${log} where store = $1)
-        on conflict do nothing`,
+        on conflict do nothing returning number`,
+    },
+    createTimeline: {
+      text: `
+        insert into ${log} (store, number, id, bytes) select $1::text || '/timeline', 0, ${current}, ''
+        where not exists (select from ${log} where ${timelineRow}) on conflict do nothing`,
+    },
+    setTimeline: {
+      text: `update ${log} set id = coalesce($2::bigint, ${current}) where ${timelineRow} returning ${durably}`,
     },
     // The lock on the previous entry keeps it from being deleted with a successor that this writer has not seen. It also marks
     // the next number as taken until the transaction ends: `skip locked` makes a competitor return instead of waiting.
     append: {
-      name: `quorate-append-${oid}`,
+      name: `quorate-append-${suffix}`,
       text: `
         insert into ${log} (store, number, id, bytes)
         select store, number + 1, $4::bigint, $5::bytea from ${log}
-        where store = $1::text and number = $2::bigint and id = $3::bigint for update skip locked
+        where store = $1::text and number = $2::bigint and id = $3::bigint and ${current} = $6::bigint for update skip locked
         on conflict do nothing
         returning pg_notify('quorate:' || store, number::text), ${durably}`,
     },
@@ -110,7 +130,7 @@ export function statementsFor({ log, snapshots, oid }: Tables): Statements {
         update ${log} set id = id
         where store = $1 and number = (select min(number) from ${log} where store = $1) returning ${durably}`,
     },
-    read: { name: `quorate-read-${oid}`, text: page(log, '$1::text', '$2::bigint') },
+    read: { name: `quorate-read-${suffix}`, text: page(log, '$1::text', '$2::bigint', timelines) },
     deleteEntries: {
       text: `
         with deleted as (

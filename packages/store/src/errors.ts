@@ -60,9 +60,12 @@ export type StoreErrorCode =
 /** Codes of conditions that a store logs. Without a `logger` they are emitted as process warnings. */
 export type StoreWarningCode =
   | 'STORE_CHANGES_ADDED'
+  | 'STORE_CLOCK_SKEW'
   | 'STORE_CLUSTER_SPLIT'
   | 'STORE_FOREIGN_DATA'
   | 'STORE_INDEX_DAMAGED'
+  | 'STORE_LOG_DAMAGED'
+  | 'STORE_LOG_ROLLED_BACK'
   | 'STORE_MEMORY_LOW'
   | 'STORE_NOT_A_VOTER'
   | 'STORE_RULE_VIOLATED'

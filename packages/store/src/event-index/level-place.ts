@@ -1,5 +1,4 @@
-import { mkdtemp, readdir, rename, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import type { Level } from 'level'
@@ -7,8 +6,6 @@ import { IndexDamagedError, type IndexPlace, type IndexStorage } from './storage
 
 /** Bytes of LevelDB's write buffer. Its write-ahead logs hold at most two of them. */
 export const writeBufferBytes = 8_388_608
-
-const temporaryPrefix = 'quorate-events-'
 
 /** Keeps an index in LevelDB, in the subdirectory `event-index` of `parent`. */
 export function levelPlace(parent: string): IndexPlace {
@@ -18,19 +15,6 @@ export function levelPlace(parent: string): IndexPlace {
       if (isFresh) await remove(path)
       return storageOn(await openLevel(path))
     },
-  }
-}
-
-/** Keeps an index in a temporary directory, which is deleted with the store or else by a later process. */
-export function temporaryPlace(): IndexPlace {
-  let parent: string | undefined
-  return {
-    async open(isFresh) {
-      if (parent === undefined) await removeAbandoned()
-      parent ??= await mkdtemp(join(tmpdir(), `${temporaryPrefix}${process.pid}-`))
-      return levelPlace(parent).open(isFresh)
-    },
-    release: async () => void (parent !== undefined && (await rm(parent, { recursive: true, force: true }))),
   }
 }
 
@@ -88,26 +72,4 @@ async function remove(path: string): Promise<void> {
     (error: unknown) => errorCode(error) === 'ENOENT' || Promise.reject(error),
   )
   await rm(removed, { recursive: true, force: true })
-}
-
-/** Deletes the temporary indexes of killed processes. A failure only leaves one in place. */
-async function removeAbandoned(): Promise<void> {
-  for (const name of await readdir(tmpdir())) {
-    const [, pid] = new RegExp(`^${temporaryPrefix}(\\d+)-`).exec(name) ?? []
-    if (pid === undefined || isRunning(Number(pid))) continue
-    const path = join(tmpdir(), name)
-    // A process in another container may share the directory, and then holds the lock.
-    await openLevel(join(path, 'event-index'))
-      .then((database) => database.close())
-      .then(() => rm(path, { recursive: true, force: true }))
-      .catch(() => undefined)
-  }
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0)
-  } catch (error) {
-    return errorCode(error) !== 'ESRCH'
-  }
 }

@@ -44,7 +44,8 @@ export class RequestHandler {
     return (
       this.#guard?.refusal(request, asker) ??
       (request.command === eventsCommand
-        ? history.serve(request.input)
+        ? // The caller may have lost its rights while the page waited for events.
+          history.serve(request.input).then((page) => this.#guard?.refusal(request, asker) ?? page)
         : readLocally(engine, state, askedBy(request, asker), this.#readPorts))
     )
   }

@@ -17,6 +17,7 @@ import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
 import type { Folded } from './leader/executor-options.ts'
 import { LeaderTerm } from './leader/leader-term.ts'
+import { LogTime } from './leader/log-time.ts'
 import { warnOfAddedChanges } from './schema/added-changes.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'
 import { announceSchema } from './rpc/announce-schema.ts'
@@ -71,6 +72,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #observer: Observer
   readonly #published: PublishedState<D>
   readonly #transactions: TransactionCallers
+  readonly #time: LogTime
   readonly #resolveFailed: (error: Error) => void
   #term: LeaderTerm | undefined
   #closing: Promise<void> | undefined
@@ -85,11 +87,15 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#observer = new Observer({ store: this, nodeId: ordering.nodeId, clock, meter })
     const { auditIntervalMs: intervalMs = defaultAuditIntervalMs } = options
     this.#auditor = new Auditor({ ...options, meter, intervalMs, onDiverged: (error) => this.#fail(error) })
+    const time = (this.#time = new LogTime(options))
     this.#replica = new Replica({
       engine,
       clock,
       onStep: (step) => this.#onStep(step),
-      onChange: (state) => this.#auditor.reached(state),
+      onChange: (state) => {
+        time.passed(this.#replica.folded.last.now)
+        this.#auditor.reached(state)
+      },
       onLoaded: (state) => this.#onLoaded(state),
     })
     this.#published = new PublishedState({
@@ -138,7 +144,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       onFailure,
     })
     const folded = (): Folded => this.replicated()
-    this.#transactions = new TransactionCallers({ ...options, folded, timeoutMs: commandTimeoutMs })
+    this.#transactions = new TransactionCallers({ ...options, folded, time, timeoutMs: commandTimeoutMs })
     const commands = commandsOf(engine, this.#caller, {
       watch: meter && ((call) => meter.called(call)),
       isFromNode: true,
@@ -152,7 +158,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   /** Starts following the log. @returns when the locally committed batches are applied */
-  async open(follow?: Ordering['follow']): Promise<void> {
+  async open(follow?: Ordering['follow'], wrap = (own: Follower): Follower => own): Promise<void> {
     const { ordering } = this.#options
     ordering.serve((message, asker) =>
       dispatchMessage(message, {
@@ -165,7 +171,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
         audit: (report) => this.#auditor.answer(report),
       }),
     )
-    const follower: Follower = {
+    const follower = wrap({
       logger: this.#options.logger,
       apply: (batches) => {
         this.#published.milestones.pass(batches, this.#replica)
@@ -175,6 +181,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
         this.#mover.applied(batches)
       },
       retainFrom: () => this.eventHistory.retainFrom(),
+      shouldLead: () => this.eventHistory.indexer?.failure === undefined,
       snapshot: () => {
         this.#observer.snapshotBegan(this.#replica.folded)
         return this.#replica.snapshot()
@@ -182,7 +189,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       snapshotMade: () => this.#observer.snapshotMade(),
       load: (contents) => this.#replica.load(contents).then(() => this.eventHistory.indexer?.loaded()),
       leadership: (leadership) => this.#leadership(leadership),
-    }
+    })
     await (follow?.(follower) ?? followLog(ordering, follower, this.#replica))
     this.eventHistory.start()
     if (follow !== undefined) return
@@ -327,7 +334,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       this.#schema.caughtUp()
     }
     this.#term?.end()
-    const [options, { folded }] = [{ ...this.#options, meter: this.#meter }, this.#replica]
+    const [options, { folded }] = [{ ...this.#options, meter: this.#meter, time: this.#time }, this.#replica]
     this.#term = leadership.isOwn
       ? new LeaderTerm(options, leadership.term, folded, this.eventHistory.newChecks())
       : undefined
@@ -349,6 +356,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   #onLoaded(state: State): void {
+    this.#time.passed(this.#replica.folded.last.now, true)
     this.#schema.applied()
     this.#auditor.reached(state)
     this.#published.reset(state)

@@ -56,10 +56,32 @@ export interface Follower {
    * backend that honours this sets {@link Ordering.retainsHistory}.
    */
   retainFrom?(): Position | undefined
+  /**
+   * False while this node is impaired. A backend then leaves the leadership to another node, if there is one that can take it.
+   *
+   * @default true
+   */
+  shouldLead?(): boolean
+  /** For a backend whose log can be rolled back from outside. @default the follower cannot react to that */
+  readonly rollbackGuard?: RollbackGuard
   /** The most recent `snapshot` is durable. */
   snapshotMade(): void
   /** Replaces the whole state. The old state stays until `contents` has ended; `contents` throws if it is damaged. */
   load(contents: AsyncIterable<Uint8Array>): Promise<void>
+}
+
+/** Keeps a store from using offsets again after its log has lost writes. */
+export interface RollbackGuard {
+  /** Looks for evidence of lost writes. The backend calls it in `follow`, once `read` works and before this node leads. */
+  inspect(): Promise<void>
+  /** Whether it found some, and the store has not advanced since. */
+  readonly hasEvidence: boolean
+  /**
+   * Appends a jump of the offsets. The backend calls it in a term of this node, for which it reports no leader.
+   *
+   * @throws STORE_RESTORE_FAILED if another writer came first
+   */
+  advance(): Promise<void>
 }
 
 /** The receiver and the deadline of {@link OrderingTransaction.read}. */

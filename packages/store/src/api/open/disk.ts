@@ -1,7 +1,8 @@
-import { type Closers, type Logger, type Random, type RaftLog, randomId, type Snapshots } from '@quorate/base'
+import { type Closers, type Random, type RaftLog, randomId, type Snapshots } from '@quorate/base'
 import { openLog, openSnapshots } from '@quorate/log'
 import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { anonymousObserver } from '@quorate/raft'
+import { LogScrubber, type LogScrubberOptions } from '../../backends/raft/log-scrubber.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { checkOutline } from './check-outline.ts'
 import { warnOfForeignData } from './foreign-data.ts'
@@ -17,17 +18,18 @@ export interface Disk {
   readonly log: RaftLog
   readonly snapshots: Snapshots
   readonly retainFrom?: () => number
+  /** The store's own; not an option of Raft. */
+  readonly scrubber?: LogScrubber
 }
 
 /** Options of {@link openDisk}. */
-export interface DiskOptions {
+export interface DiskOptions extends Omit<LogScrubberOptions, 'log' | 'snapshots'> {
   readonly path: string
   readonly clusterId: string
   /** Undefined: it does not matter, and is drawn when the directory is made. */
   readonly nodeId: number | undefined
   readonly joins: boolean
   readonly random: Random
-  readonly logger: Logger
   readonly outline: Outline
   readonly keepHistoryBytes: number
   readonly minFreeBytes: number
@@ -37,10 +39,8 @@ export interface DiskOptions {
 const drawnIds = { first: 2 ** 30, count: 2 ** 30 } as const
 
 /** Opens the directory of a node, and makes it if it is new. @throws STORE_DIRECTORY_INVALID, STORE_DEFINITION_CHANGED, what the log throws */
-export async function openDisk(
-  { path, clusterId, random, logger, outline, nodeId, joins, keepHistoryBytes, minFreeBytes }: DiskOptions,
-  parts: Closers,
-): Promise<Disk> {
+export async function openDisk(options: DiskOptions, parts: Closers): Promise<Disk> {
+  const { path, clusterId, random, logger, outline, nodeId, joins, keepHistoryBytes, minFreeBytes } = options
   const identity = await openIdentity(path, {
     nodeId: nodeId ?? drawnIds.first + Math.floor(random() * drawnIds.count),
     directoryId: randomId(random),
@@ -60,6 +60,7 @@ export async function openDisk(
     joins: identity.joins,
     log,
     snapshots,
+    scrubber: parts.add(new LogScrubber({ ...options, log, snapshots })),
     ...(keepHistoryBytes > 0 && { retainFrom: () => startOfLast(log, keepHistoryBytes) }),
   }
 }

@@ -28,7 +28,7 @@ export async function openMember(
     // An address that is in use is found while nothing on disk was touched.
     const link = await openLink({ ...options, transport, listen }, parts)
     const joins = start === 'join' || id === undefined
-    const disk =
+    const { scrubber, ...disk } =
       path === undefined
         ? await openMemory(clusterId, parts)
         : await openDisk({ ...options, path, outline, nodeId: id, joins }, parts)
@@ -47,6 +47,7 @@ export async function openMember(
     })
     const node = {
       waitForAllVoters: options.waitForPeers,
+      skipsRetainedLog: path !== undefined,
       ...raft,
       ...disk,
       voters,
@@ -57,7 +58,9 @@ export async function openMember(
     }
     return new RaftOrdering({
       raft: node,
-      open: (stateMachine, retainFrom) => (opened = openRaft({ ...node, stateMachine, retainFrom })),
+      open: (stateMachine, retainFrom, shouldLead) =>
+        (opened = openRaft({ ...node, stateMachine, retainFrom, shouldLead })),
+      scrubber,
       link: commands,
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),

@@ -1,12 +1,16 @@
 import { errorCode, isInstance } from '@quorate/base'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
-import { levelPlace, temporaryPlace } from '../../event-index/level-place.ts'
+import { StoreError } from '../../errors.ts'
+import { type IndexedPoint, readLastPoint } from '../../event-index/last-point.ts'
+import { levelPlace } from '../../event-index/level-place.ts'
+import { guardedPlace, temporaryPlace } from '../../event-index/guarded-place.ts'
 import type { IndexPlace } from '../../event-index/storage.ts'
 import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { StoreNode } from '../../node/store-node.ts'
+import { guardRollback } from './guard-rollback.ts'
 import { heapBytes } from './heap-limit.ts'
 import { openSingleNode } from './open-single-node.ts'
 import { openMember } from './open-member.ts'
@@ -36,6 +40,7 @@ export async function openNode<D extends Definition>(
   }
   const ports = { clock, random, logger, ...(metrics === undefined ? {} : { metrics }) }
   const authorization = options.kind === 'member' ? options.authorization : undefined
+  const indexPlace = indexPlaceOf(options)
   const store = new StoreNode<D>({
     engine,
     ordering,
@@ -43,13 +48,19 @@ export async function openNode<D extends Definition>(
     commandTimeoutMs,
     auditIntervalMs: options.auditIntervalMs,
     limits,
-    indexPlace: indexPlaceOf(options),
+    indexPlace,
     wantsHistory: options.history !== undefined,
     ...(authorization && { authorization }),
   })
   try {
     if (options.history !== undefined) assertRetainsHistory(ordering)
-    await store.open(follow)
+    if (options.kind !== 'ordered' || indexPlace === undefined) await store.open(follow)
+    else {
+      // A store without permanent history never touches the directory.
+      const early = options.history && { point: await lastPointIn(indexPlace) }
+      const indexed = async () => (early ? early.point : lastPointIn(indexPlace))
+      await store.open(follow, (follower) => guardRollback(follower, store, indexed))
+    }
     return store
   } catch (error) {
     await store.close()
@@ -59,10 +70,17 @@ export async function openNode<D extends Definition>(
   }
 }
 
+/** @throws STORE_INDEX_FAILED */
+function lastPointIn(place: IndexPlace): Promise<IndexedPoint | undefined> {
+  return readLastPoint(place).catch((cause: unknown) => {
+    const message = `cannot open the event index: ${(cause as Error).message}. Give each process an indexPath of its own`
+    throw new StoreError('STORE_INDEX_FAILED', message, {}, { cause })
+  })
+}
+
 function indexPlaceOf(options: ValidOptions): IndexPlace | undefined {
-  const path = options.kind === 'ordered' ? options.indexPath : options.path
-  if (path !== undefined) return levelPlace(path)
-  return options.kind === 'ordered' ? temporaryPlace() : undefined
+  if (options.kind !== 'ordered') return options.path === undefined ? undefined : levelPlace(options.path)
+  return options.indexPath === undefined ? temporaryPlace() : guardedPlace(options.indexPath)
 }
 
 /**

@@ -20,24 +20,16 @@ export async function openSingleNode(
   options: ValidOptions & { readonly kind: 'alone' },
   outline: Outline,
 ): Promise<Ordering> {
-  const { path, keepHistoryBytes, minFreeBytes, clock, random, logger } = options
+  const { clock, random, logger } = options
   const parts = closers()
   try {
-    const given = {
-      path,
-      clusterId: 'store',
-      random,
-      logger,
-      outline,
-      nodeId,
-      keepHistoryBytes,
-      minFreeBytes,
-    }
-    const disk = await openDisk({ ...given, joins: false }, parts)
+    const given = { ...options, clusterId: 'store', outline, nodeId, joins: false }
+    const { scrubber, ...disk } = await openDisk(given, parts)
     const raft = { ...disk, voters: [nodeId], transport: noTransport, clock, random, logger }
     return new RaftOrdering({
       raft,
       open: (stateMachine, retainFrom) => openRaft({ ...raft, stateMachine, retainFrom }),
+      scrubber,
       timeoutMs: options.commandTimeoutMs,
       release: () => parts.closeAll(),
     })

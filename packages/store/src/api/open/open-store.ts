@@ -14,7 +14,7 @@ import { hasRecoveryMarker, openRecovered } from './recovery-marker.ts'
  * @throws STORE_DEFINITION_INVALID, STORE_DEFINITION_CHANGED, STORE_MIGRATION_FAILED,
  *   STORE_DIRECTORY_INVALID (another node's directory, or data in
  *   another layout), STORE_RECORD_UNREADABLE or STORE_FOLD_FAILED (the log cannot be replayed), STORE_RESTORE_INCOMPLETE,
- *   STORE_HISTORY_UNSUPPORTED, TRANSPORT_ADDRESS_IN_USE,
+ *   STORE_HISTORY_UNSUPPORTED, STORE_INDEX_FAILED (`indexPath` cannot be created or locked), TRANSPORT_ADDRESS_IN_USE,
  *   TRANSPORT_ADDRESS_INVALID, what `openLog` throws, and TypeError for invalid options
  */
 export async function openStore<D extends Definition>(

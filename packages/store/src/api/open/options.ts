@@ -78,6 +78,12 @@ export interface DirectoryOptions extends CommonOptions {
   readonly keepHistoryBytes?: number
   /** The node stops with LOG_DISK_FULL rather than leave less than this many bytes free on its disk. @default 64 MiB */
   readonly minFreeBytes?: number
+  /**
+   * The rate at which a node that retains old log, for `history` or `keepHistoryBytes`, verifies it: after each start, and then
+   * daily. Damage is reported as STORE_LOG_DAMAGED. 0 disables it.
+   * @default 8 MiB
+   */
+  readonly scrubBytesPerSecond?: number
 }
 
 /** A single durable node, without a network. */
@@ -153,7 +159,7 @@ export interface OrderedOptions extends CommonOptions {
   readonly log: Ordering
   /**
    * A directory of this process alone, for the index of a permanent history and the checkpoints of projections. It holds
-   * nothing that the backend lacks.
+   * nothing that the backend lacks, unless the backend was rolled back: the store then notices that, and advances its offsets.
    * @default a temporary directory, so that every start reads the whole history in the background
    */
   readonly indexPath?: string
@@ -187,19 +193,27 @@ const port = <Port>(...methods: readonly string[]): z.ZodType<Port> =>
     { error: `must have ${methods.join(', ')}` },
   )
 
-type RaftDataWarning = 'DUPLICATE_PROCESS' | 'UNVERIFIED_TRUNCATION' | 'VOTER_ROLLED_BACK'
+type RaftDataWarning =
+  | 'DUPLICATE_PROCESS'
+  | 'HISTORY_UNREADABLE'
+  | 'UNVERIFIED_TRUNCATION'
+  | 'VOTER_ROLLED_BACK'
 
 /** Reported even without a logger: data is at risk, and no call fails. */
 const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarning)[] = [
   'DUPLICATE_PROCESS',
+  'HISTORY_UNREADABLE',
   'UNVERIFIED_TRUNCATION',
   'VOTER_ROLLED_BACK',
   'STORE_CHANGES_ADDED',
+  'STORE_CLOCK_SKEW',
   'STORE_CLUSTER_SPLIT',
   'STORE_FOREIGN_DATA',
   'STORE_HISTORY_INCOMPLETE',
   'STORE_INDEX_DAMAGED',
   'STORE_INDEX_FAILED',
+  'STORE_LOG_DAMAGED',
+  'STORE_LOG_ROLLED_BACK',
   'STORE_MEMORY_LOW',
   'STORE_MIGRATION_FAILED',
   'STORE_NOT_A_VOTER',
@@ -231,6 +245,7 @@ const directory = {
     .int()
     .min(0)
     .default(64 * 1024 * 1024),
+  scrubBytesPerSecond: z.int().min(0).default(8_388_608),
 }
 const address = z.string().min(1)
 const clusterId = z.string().min(1).max(100)

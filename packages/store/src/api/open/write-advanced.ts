@@ -1,3 +1,4 @@
+import { correctedTime } from '../../node/leader/log-time.ts'
 import type { Replicated } from '../../node/replica/snapshot.ts'
 import type { StoreCopy } from '../../node/replica/store-copy.ts'
 import type { StoreNode } from '../../node/store-node.ts'
@@ -38,11 +39,12 @@ export async function writeAdvanced<D extends Definition>(
     sessions: source.sessions.withRestoreAt(offset),
     unfinished: [],
   }
-  copy.begin(node.replicated().last)
+  const { id, now } = node.replicated().last
+  copy.begin({ id, now: Math.min(now, correctedTime(now, nowMs)) })
   if (events !== undefined) {
     copy.beginHistory()
     copy.addHistory(events)
   }
-  copy.addState(engine, advanced, Math.max(source.last.now, nowMs))
+  copy.addState(engine, advanced, correctedTime(source.last.now, nowMs))
   await copy.written()
 }

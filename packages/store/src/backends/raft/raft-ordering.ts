@@ -53,8 +53,14 @@ export interface RaftOrderingOptions {
     RaftOptions,
     'id' | 'directoryId' | 'clock' | 'logger' | 'log' | 'snapshots' | 'retainFrom'
   >
-  /** Opens the node, which is closed with the ordering. Its ports stay the caller's. Pass both arguments on to Raft. */
-  readonly open: (stateMachine: Required<StateMachine>, retainFrom: () => Position | undefined) => RaftNode
+  /** Opens the node, which is closed with the ordering. Its ports stay the caller's. Pass the arguments on to Raft. */
+  readonly open: (
+    stateMachine: Required<StateMachine>,
+    retainFrom: () => Position | undefined,
+    shouldLead: () => boolean,
+  ) => RaftNode
+  /** Started with the node. @default none */
+  readonly scrubber?: { readonly isDamaged: boolean; start(isRetained: () => boolean): void } | undefined
   /** A single node needs none. */
   readonly link?: CommandLink
   /** The initial addresses of this node and the others. @default none */
@@ -120,11 +126,15 @@ export class RaftOrdering implements Ordering {
       snapshotMade: () => follower.snapshotMade(),
       load: (contents) => follower.load(contents),
     }
-    const raft = this.#options.open(stateMachine, () => {
+    const { open, scrubber } = this.#options
+    const retainFrom = (): Position | undefined => {
       const [required, configured] = [follower.retainFrom?.(), this.#options.raft.retainFrom?.()]
       return required === undefined ? configured : Math.min(required, configured ?? required)
-    })
+    }
+    const shouldLead = (): boolean => scrubber?.isDamaged !== true && follower.shouldLead?.() !== false
+    const raft = open(stateMachine, retainFrom, shouldLead)
     this.#raft = raft
+    scrubber?.start(() => retainFrom() !== undefined)
     // A principal that may fetch may read everything. Each command is authorized separately, and membership requests do not use
     // this path.
     if (this.#answer !== undefined) raft.attachments.serve(inAttachments(this.#answer))

@@ -37,7 +37,10 @@ async function replayMember(
   { leads, clock, timeoutMs }: ReplayOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  await raft.applied(raft.status().highWatermark)
+  const { isSkipping, highWatermark } = raft.status()
+  // A node that stopped while it was joining has no state until the leader names a snapshot.
+  if (isSkipping === true) return
+  await raft.applied(highWatermark)
   const { voters, directoryId, appliedOffset, endOffset } = raft.status()
   const isSoleVoter = voters.length === 1 && voters[0]?.directoryId === directoryId
   if (isSoleVoter && appliedOffset < endOffset) await Promise.race([leads, sleep(clock, timeoutMs, signal)])

@@ -10,6 +10,11 @@ export interface Leader {
   readonly nodeId: number
   /** Undefined if the leader has no listener. */
   readonly address: Address | undefined
+  /**
+   * A `stand-in` is impaired, and leads only until a healthy node takes over. An `advancing` leader executes no commands: see
+   * `RollbackRepair`. Releases up to bfdfcf1 take both for ordinary leaders.
+   */
+  readonly role?: (typeof roles)[number]
 }
 
 /** The decoded content of an entry. */
@@ -23,6 +28,8 @@ export interface EntryContent {
 }
 
 const version = 1
+/** By the value of the field `leads`, from 1. */
+const roles = [undefined, 'stand-in', 'advancing'] as const
 
 /** Maximum framing bytes per batch. */
 export const batchOverhead = 8
@@ -31,7 +38,8 @@ export const batchOverhead = 8
 export function encodeEntry({ previous, leader, batches }: EntryContent): Uint8Array {
   const bytes = batches.reduce((sum, batch) => sum + batch.length + batchOverhead, 0)
   const out = new ByteWriter(bytes + 64)
-  for (const number of [version, previous, leader === undefined ? 0 : 1]) writeVarint(out, number)
+  for (const number of [version, previous, leader === undefined ? 0 : 1 + roles.indexOf(leader.role)])
+    writeVarint(out, number)
   if (leader !== undefined) {
     writeVarint(out, leader.term)
     writeVarint(out, leader.nodeId)
@@ -48,14 +56,15 @@ export function decodeEntry(bytes: Uint8Array): EntryContent {
   if (written !== version)
     throw new RangeError(`the entry has version ${written}; this release reads version ${version}`)
   const previous = reader.varint()
-  const leader = reader.varint() === 0 ? undefined : decodeLeader(reader)
+  const leads = reader.varint()
+  const leader = leads === 0 ? undefined : decodeLeader(reader, roles[leads - 1])
   const batches: Uint8Array[] = []
   while (reader.left > 0) batches.push(reader.take(reader.varint()))
   return { previous, leader, batches }
 }
 
-function decodeLeader(reader: VarintReader): Leader {
+function decodeLeader(reader: VarintReader, role: Leader['role']): Leader {
   const [term, nodeId] = [reader.varint(), reader.varint()]
   const address = Buffer.from(reader.take(reader.varint())).toString()
-  return { term, nodeId, address: address === '' ? undefined : address }
+  return { term, nodeId, address: address === '' ? undefined : address, ...(role && { role }) }
 }

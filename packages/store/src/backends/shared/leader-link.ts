@@ -39,8 +39,16 @@ export class LeaderLink {
     this.#options = options
   }
 
-  /** @returns the bound address @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
-  async listen(address: Address): Promise<Address> {
+  /** Listens at `listen`. @returns the address that other nodes dial @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID */
+  async advertise(listen: Address, advertised: Address | undefined, logger: Logger): Promise<Address> {
+    const bound = await this.#listen(listen)
+    const address = advertised ?? bound
+    if (isWildcard(address))
+      logger.warn({ address }, 'other machines cannot dial a wildcard address; set the `address` option')
+    return address
+  }
+
+  async #listen(address: Address): Promise<Address> {
     const { store, nodeId, transport, clock } = this.#options
     const own = recipient(store, nodeId)
     const execute = handle(executeApi, ({ clusterId, message }) => {
@@ -101,7 +109,7 @@ export function isUnreachable(error: unknown): boolean {
 }
 
 /** Whether `address` means every interface, and so names no particular machine. */
-export function isWildcard(address: Address): boolean {
+function isWildcard(address: Address): boolean {
   return /^(?:0\.0\.0\.0|\[[0:]+\])?:\d+$/.test(address)
 }
 

@@ -198,7 +198,8 @@ export class LogReader {
 function replaced({ number }: EntryName): StoreError {
   const message =
     `log entry ${number} is missing or differs from the one this node applied: the history was replaced, for example by a ` +
-    'failover to a lagging replica or a restore; reopen the store'
+    'failover to a lagging replica or a restore. Stop all processes, call advanceStore so that no offset is used again, and ' +
+    'reopen the store. With permanent history and an indexPath, reopening is enough'
   return new StoreError('STORE_HISTORY_REPLACED', message, { number })
 }
 

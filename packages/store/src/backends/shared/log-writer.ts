@@ -14,6 +14,8 @@ export interface LogWriterOptions {
   readonly pause: () => Promise<void>
   /** The entry to append after `reader.last`, if any. */
   readonly next: () => NewEntry | undefined
+  /** Whether batches must not be appended in this term any more. Checked before each attempt. */
+  readonly isFenced: () => boolean
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
@@ -76,9 +78,9 @@ export class LogWriter {
     }
   }
 
-  /** Returns when this entry or another follows the current last entry, or when this one is too large. */
+  /** Returns when this entry or another follows the current last entry, or when this one is too large or fenced. */
   async #append(content: NewEntry): Promise<void> {
-    const { log, reader, random, logger, signal } = this.#options
+    const { log, reader, isFenced, random, logger, signal } = this.#options
     const after = reader.last
     const bytes = encodeEntry({ ...content, previous: after.id })
     const entry = { number: after.number + 1, id: 1 + Math.floor(random() * 2 ** 52), bytes }
@@ -87,6 +89,7 @@ export class LogWriter {
     const isPending = (): boolean => reader.last === after && !signal.aborted
     // The append is conditional, so the entry is written at most once however often it is sent.
     for (let attempt = 0; isPending(); attempt += 1) {
+      if (content.batches.length > 0 && isFenced()) return
       try {
         const moved = new Promise<void>((resolve) => (this.#wake = resolve))
         const isAppended = await Promise.race([log.append(after, entry), moved])

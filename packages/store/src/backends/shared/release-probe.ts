@@ -18,8 +18,13 @@ const displacedMs = 2_600
 const foundMs = { min: 3_000, factor: 1.5, max: 900_000 }
 
 /** Whether a resignation is a probe for a feature of this release, to which it does not react. */
-export function isProbe({ nodeId, address }: Leader): boolean {
+function isProbe({ nodeId, address }: Leader): boolean {
   return nodeId === 0 && Object.values(probeAddresses).includes(address ?? '')
+}
+
+/** Whether the leader has resigned in order to be replaced. */
+export function hasResigned(leader: Leader | undefined): boolean {
+  return leader?.nodeId === 0 && !isProbe(leader)
 }
 
 /**
@@ -74,7 +79,7 @@ export class ReleaseProbe {
       this.#found.set(probed, { atMs: nowMs, forMs: forMs || foundMs.min })
     }
     // A process has closed, and may have been the older one.
-    if (leader.nodeId === 0 && !isProbe(leader)) this.#found.clear()
+    if (hasResigned(leader)) this.#found.clear()
     if (!isOwn || !isProbe(leader) || due === undefined) return
     const waitMs = Math.max(probeMs, this.#displacedAtMs + displacedMs - nowMs)
     this.#waiting = { feature: due, cancel: this.#clock.setTimer(waitMs, this.#claim) }

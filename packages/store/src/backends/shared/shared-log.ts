@@ -52,6 +52,15 @@ export interface SharedLog {
   /** Why the log cannot grow without bound. Permanent history is refused with this reason. @default it can */
   readonly historyRefusal?: string
   /**
+   * Whether the last read showed that committed entries may have been lost since the last `acceptRollback` of any process, for
+   * example in a failover. Until a read has shown that, `append` must return false; `appendWithin` must until it is accepted.
+   *
+   * @default false: the system cannot tell
+   */
+  readonly mayBeRolledBack?: boolean
+  /** Durably records that the store has dealt with `mayBeRolledBack`. */
+  acceptRollback?(): Promise<void>
+  /**
    * Creates the log with entry 0 if it does not exist. Called once, before any other method.
    *
    * @param context - `logger` receives failures that do not fail a call

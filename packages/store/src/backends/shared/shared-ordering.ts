@@ -14,7 +14,7 @@ import type {
 } from '../../protocol/ordering.ts'
 import { BatchQueue } from './batch-queue.ts'
 import type { EntryContent, Leader } from './entry-codec.ts'
-import { isUnreachable, isWildcard, isWrongNode, LeaderLink } from './leader-link.ts'
+import { isUnreachable, isWrongNode, LeaderLink } from './leader-link.ts'
 import { newestSnapshotOf, readBatches } from './log-pages.ts'
 import { LogReader } from './log-reader.ts'
 import { LogTransaction } from './log-transaction.ts'
@@ -25,17 +25,16 @@ import {
   type SharedOrderingOptions,
   type SharedOrderingSettings,
 } from './shared-options.ts'
-import { isProbe, ReleaseProbe } from './release-probe.ts'
+import { hasResigned, ReleaseProbe } from './release-probe.ts'
+import { RollbackRepair } from './rollback-repair.ts'
+import { SnapshotTaker } from './snapshot-taker.ts'
+import { claimRetryMs, heartbeatMs, leaderTimeoutMs, shouldReplace } from './takeover.ts'
 import { Turns } from './turns.ts'
 import { watchLog } from './watch-log.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 
-/** Milliseconds after which an idle leader appends a heartbeat. */
-const heartbeatMs = 1_000
-/** Milliseconds without a new entry after which another node takes over. */
-const leaderTimeoutMs = 3_000
-/** Milliseconds between attempts to take over. */
-const claimRetryMs = 2
+/** Milliseconds for which an opening waits for a failing log, while the offsets have to advance. */
+const advanceTimeoutMs = 10_000
 /** Milliseconds by which the response to an append may trail its notification. */
 const answerMs = 20
 /** Milliseconds that a closing leader waits for its resignation to commit. */
@@ -67,6 +66,7 @@ class SharedOrdering implements Ordering {
   readonly #settings: SharedOrderingSettings
   readonly #link: LeaderLink
   readonly #turns: Turns
+  readonly #snapshots: SnapshotTaker
   readonly #probe: ReleaseProbe
   readonly #closed = new AbortController()
   readonly #hasOwnLogger: boolean
@@ -75,6 +75,7 @@ class SharedOrdering implements Ordering {
   #follower: Follower | undefined
   #reader: LogReader | undefined
   #writer: LogWriter | undefined
+  #repair: RollbackRepair | undefined
   /** The leader that was last reported to the follower. */
   #told: Leader | undefined
 
@@ -90,7 +91,6 @@ class SharedOrdering implements Ordering {
   #notifiedMs = -Infinity
   #cancelTick: Cancel | undefined
   #watching: Promise<void> | undefined
-  #snapshot: Promise<void> | undefined
   #closing: Promise<void> | undefined
 
   constructor(log: SharedLog | PagedSharedLog, settings: SharedOrderingSettings, hasOwnLogger: boolean) {
@@ -106,6 +106,7 @@ class SharedOrdering implements Ordering {
     const names = { store: log.name ?? '', nodeId: this.nodeId }
     this.#link = new LeaderLink({ ...names, transport, clock, random, logger, timeoutMs: leaderTimeoutMs })
     this.#turns = new Turns(clock)
+    this.#snapshots = new SnapshotTaker(settings.snapshotIntervalBytes)
     this.#probe = new ReleaseProbe(clock, () => this.#claim())
     const { promise, resolve } = Promise.withResolvers<Error>()
     this.failed = promise
@@ -139,30 +140,28 @@ class SharedOrdering implements Ordering {
       onFailure: (error) => this.#stop(error),
       signal,
     })
-    if (listen !== undefined) {
-      const bound = await this.#link.listen(listen)
-      this.#address = address ?? bound
-      if (isWildcard(this.#address))
-        logger.warn(
-          { address: this.#address },
-          'other machines cannot dial a wildcard address; set the `address` option',
-        )
-    }
+    if (listen !== undefined) this.#address = await this.#link.advertise(listen, address, logger)
     await log.open({ logger })
     await reader.start()
-    this.#follower = follower
     this.#reader = reader
+    await follower.rollbackGuard?.inspect()
+    this.#follower = follower
+    this.#repair = new RollbackRepair({ log, guard: follower.rollbackGuard, clock, random, logger, signal })
     const onAppended = (number: number): void => this.#heardOf(number)
     this.#watching = watchLog({ log, onAppended, clock, random, logger, signal })
-    const [pause, next] = [() => this.#pause(), () => this.#next()]
-    this.#writer = new LogWriter({ log, reader, pause, next, clock, random, logger, signal })
+    const [pause, next, isFenced] = [() => this.#pause(), () => this.#next(), () => this.#mustAdvance]
+    this.#writer = new LogWriter({ log, reader, pause, next, isFenced, clock, random, logger, signal })
     this.#heardMs = clock.now()
     this.#onMoved()
     const { leader } = reader
     // A leader that had this node's address is no longer running.
     const isGone = leader?.address !== undefined && leader.address === this.#address
-    if (leader === undefined || (leader.nodeId === 0 && !isProbe(leader)) || isGone) this.#claim()
+    if (leader === undefined || hasResigned(leader) || isGone || this.#mustAdvance) this.#claim()
     this.#tickLater()
+    while (this.#repair.isDue) {
+      if (this.appendFailure && clock.now() - this.#heardMs > advanceTimeoutMs) throw this.appendFailure
+      await sleep(clock, answerMs, signal)
+    }
   }
 
   append(bytes: Uint8Array): boolean {
@@ -189,6 +188,8 @@ class SharedOrdering implements Ordering {
     try {
       if (leader.address === undefined)
         throw new TransportError('TRANSPORT_UNREACHABLE', 'the leader was opened without the `listen` option')
+      if (leader.role === 'stand-in' && this.#isFit && request[0] !== messageType.audit)
+        throw new TransportError('TRANSPORT_UNREACHABLE', 'the leader is impaired')
       const answer = await this.#link.ask(leaderId, leader.address, request)
       // The caller waits to see its write. If notifications do not arrive, read now instead of at the next poll.
       if (this.#settings.clock.now() - this.#notifiedMs > 2 * heartbeatMs) this.#look()
@@ -231,8 +232,7 @@ class SharedOrdering implements Ordering {
   }
 
   snapshot(): Promise<void> {
-    this.#snapshot ??= this.#opened.makeSnapshot().finally(() => (this.#snapshot = undefined))
-    return this.#snapshot
+    return this.#snapshots.take(this.#opened)
   }
 
   close(): Promise<void> {
@@ -246,6 +246,15 @@ class SharedOrdering implements Ordering {
 
   get #leads(): boolean {
     return this.#told?.nodeId === this.nodeId && this.#closing === undefined
+  }
+
+  get #isFit(): boolean {
+    return this.#follower?.shouldLead?.() !== false
+  }
+
+  /** The offsets have to advance, and no node is doing that. */
+  get #mustAdvance(): boolean {
+    return this.#closing === undefined && this.#repair?.isDue === true && this.#told?.role !== 'advancing'
   }
 
   get #opened(): LogReader {
@@ -266,7 +275,7 @@ class SharedOrdering implements Ordering {
   /** Reports a leader change to the follower. */
   #onMoved(): void {
     this.#writer?.moved()
-    this.#snapshotIfDue()
+    if (this.#leads && this.#reader !== undefined) this.#snapshots.takeIfDue(this.#reader, this.#logger)
     const { leader } = this.#reader ?? {}
     if (leader === this.#told || this.#follower === undefined) return
     if (this.#leads) this.#turns.end()
@@ -274,10 +283,16 @@ class SharedOrdering implements Ordering {
     if (this.#leads) this.#turns.begin()
     this.#claims = false
     this.#claimTries = 0
-    const { term = 0, nodeId = 0 } = leader ?? {}
-    const leaderId = nodeId === 0 ? undefined : nodeId
-    this.#follower.leadership({ term, leaderId, isOwn: nodeId === this.nodeId })
-    if (leader?.nodeId === 0 && !isProbe(leader)) this.#claim()
+    const { term = 0, nodeId = 0, role } = leader ?? {}
+    const leaderId = nodeId === 0 || role === 'advancing' ? undefined : nodeId
+    this.#follower.leadership({ term, leaderId, isOwn: leaderId === this.nodeId })
+    if (hasResigned(leader) && this.#isFit) this.#claim()
+    if (role !== 'advancing' || !this.#leads) return
+    const leads = (): boolean => this.#told === leader && this.#leads
+    this.#repair?.run(leads).then(
+      () => leads() && this.#claim(),
+      (error: unknown) => this.#stop(error as Error),
+    )
   }
 
   /** Starts a term of this node, unless another node claims first. */
@@ -298,7 +313,10 @@ class SharedOrdering implements Ordering {
 
   #next(): NewEntry | undefined {
     const term = this.#opened.last.number + 1
-    if (this.#claims) return { leader: { term, nodeId: this.nodeId, address: this.#address }, batches: [] }
+    if ((this.#claims ||= this.#mustAdvance)) {
+      const role = this.#repair?.isDue === true ? 'advancing' : this.#isFit ? undefined : 'stand-in'
+      return { leader: { term, nodeId: this.nodeId, address: this.#address, role }, batches: [] }
+    }
     if (this.#told?.nodeId !== this.nodeId) return undefined
     if (this.#closing !== undefined) return { leader: { term, nodeId: 0, address: undefined }, batches: [] }
     const probe = this.#probe.due(term)
@@ -330,9 +348,11 @@ class SharedOrdering implements Ordering {
     const { clock, pollIntervalMs } = this.#settings
     this.#cancelTick = clock.setTimer(pollIntervalMs, () => {
       this.#tickLater()
-      const isSilent = clock.now() - this.#heardMs >= heartbeatMs
+      const silentMs = clock.now() - this.#heardMs
+      const node = { nodeId: this.nodeId, address: this.#address, isFit: this.#isFit }
+      if (shouldReplace(this.#told, node, silentMs)) this.#claim()
       if (!this.#leads) this.#look()
-      else if (isSilent) {
+      else if (silentMs >= heartbeatMs) {
         this.#isHeartbeatDue = true
         this.#work()
       }
@@ -345,22 +365,12 @@ class SharedOrdering implements Ordering {
     const { clock } = this.#settings
     this.#reader?.catchUp().then(
       () => {
-        if (!this.#leads && clock.now() - this.#heardMs >= leaderTimeoutMs) this.#claim()
+        const isSilent = !this.#leads && clock.now() - this.#heardMs >= leaderTimeoutMs
+        if (isSilent || this.#mustAdvance) this.#claim()
       },
       (err: unknown) => {
         if (!this.#closed.signal.aborted) this.#logger.warn({ err }, 'cannot read the log; retrying')
       },
-    )
-  }
-
-  #snapshotIfDue(): void {
-    if (!this.#leads || this.#reader === undefined || this.#snapshot !== undefined) return
-    const { bytesSinceSnapshot, snapshotBytes } = this.#reader
-    // A snapshot costs no more than what was written since the last one.
-    if (bytesSinceSnapshot < Math.max(this.#settings.snapshotIntervalBytes, snapshotBytes)) return
-    // A failed snapshot loses no data, because the log is retained.
-    this.snapshot().catch((err: unknown) =>
-      this.#logger.warn({ err }, 'cannot save a snapshot; retrying after the next snapshot interval'),
     )
   }
 
@@ -382,7 +392,7 @@ class SharedOrdering implements Ordering {
     if (resigning !== undefined)
       await Promise.race([resigning, sleep(clock, resignMs, signal).catch(() => undefined)])
     this.#closed.abort(new StoreError('STORE_CLOSED', 'the store was closed'))
-    await this.#snapshot?.catch(() => undefined)
+    await this.#snapshots.idle()
     await this.#watching
     await Promise.all([this.#link.close(), this.#log.close()])
   }

@@ -104,12 +104,13 @@ async function eventsIn(
 }
 
 async function receiptsIn(
-  { indexer, replica }: LocalPagesSource,
+  { indexer, replica, clock }: LocalPagesSource,
   { after }: PageRequest,
 ): Promise<Page | undefined> {
   if (!indexer.isCurrent) return undefined
   const index = indexer.index as EventIndex
-  const from = after > 0 ? after : index.receiptsBefore(replica.folded.last.now - receiptLifetimeMs)
+  const now = Math.min(replica.folded.last.now, clock.wallTime())
+  const from = after > 0 ? after : index.receiptsBefore(now - receiptLifetimeMs)
   const end = index.receiptCount
   const entries = await index.receipts(from, maxEvents)
   return { entries, reached: from + entries.length, end }

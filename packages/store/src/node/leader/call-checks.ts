@@ -1,10 +1,8 @@
-import { hash } from 'node:crypto'
 import { type Clock, sleep } from '@quorate/base'
 import { anonymous } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
-import { receiptLifetimeMs } from '../../protocol/history/archive.ts'
 import {
   type Call,
   type Condition,
@@ -17,6 +15,7 @@ import type { Decision } from '../../state-machine/commands/run.ts'
 import type { EventCatalog, TypeId } from '../../state-machine/events/event-catalog.ts'
 import type { ExecutedBatch } from './executed-batch.ts'
 import type { CheckedOptions, PendingCommand } from './pending-command.ts'
+import { firstResult, hashBytes, hashesOf, receiptsOf } from './receipts.ts'
 import { UncommittedEvents } from './uncommitted-events.ts'
 
 /** Dependencies of {@link CallChecks}. */
@@ -33,7 +32,6 @@ export interface CallChecksOptions {
   readonly hasAuthorization: boolean
 }
 
-const hashBytes = 16
 const maxReceiptBytes = 65_536
 
 /** Enforces the options of calls on the leader, for one term: retries first, then conditions. */
@@ -69,7 +67,8 @@ export class CallChecks {
     try {
       this.#uncommitted.retain(committed(), newest)
       const verdict =
-        firstResult(index, checked, now) ?? (condition && this.#check(index, condition, checked, newest))
+        firstResult(index, checked.hashes, now) ??
+        (condition && this.#check(index, condition, checked, newest))
       if (verdict !== undefined) return verdict
     } catch (error) {
       if (error instanceof StoreError) return encodeRejection(error)
@@ -116,8 +115,8 @@ export class CallChecks {
     if (bytes === undefined && hashes === undefined) return false
     batch.history ??= { metadata: [], receipts: [] }
     if (bytes !== undefined) batch.history.metadata.push({ after, until: state.offset, bytes })
-    if (hashes !== undefined) batch.history.receipts.push({ ...hashes, answer })
-    batch.answerBytes += (bytes?.length ?? 0) + (hashes === undefined ? 0 : answer.length + 2 * hashBytes)
+    if (hashes !== undefined) batch.history.receipts.push(...receiptsOf(hashes, answer))
+    batch.answerBytes += (bytes?.length ?? 0) + (hashes === undefined ? 0 : answer.length + 4 * hashBytes)
     return hashes !== undefined
   }
 
@@ -127,9 +126,7 @@ export class CallChecks {
     const ofNodes = hasAuthorization ? null : anonymous
     const principal = isFromNode ? ofNodes : (onBehalfOf?.principal ?? anonymous)
     const hashes =
-      idempotencyKey === undefined
-        ? undefined
-        : { key: hashOf(JSON.stringify([principal, command, idempotencyKey])), input: hashOf(input) }
+      idempotencyKey === undefined ? undefined : hashesOf([principal, command, idempotencyKey], input)
     return { dueMs: clock.now() + waitMs, after: condition?.after ?? 0, hashes, isAdmitted: false }
   }
 
@@ -174,19 +171,6 @@ export class CallChecks {
       throw new StoreError('STORE_UPGRADE_PENDING', message, { type })
     }
   }
-}
-
-/** The result of an earlier call with the same idempotency key. @throws STORE_IDEMPOTENCY_MISMATCH */
-function firstResult(index: EventIndex, { hashes }: CheckedOptions, now: number): Uint8Array | undefined {
-  const receipt = hashes && index.receipt(hashes.key)
-  if (receipt === undefined || now - receipt.timeMs > receiptLifetimeMs) return undefined
-  if (hashes?.input.equals(receipt.input)) return receipt.answer
-  const message = 'this idempotencyKey was used with another input; nothing was written'
-  throw new StoreError('STORE_IDEMPOTENCY_MISMATCH', message)
-}
-
-function hashOf(data: string | Uint8Array): Buffer {
-  return hash('sha256', data, 'buffer').subarray(0, hashBytes)
 }
 
 function indexPending(): StoreError {

@@ -309,7 +309,8 @@ export class CommandExecutor {
   }
 
   #begin(): ExecutedBatch {
-    return emptyBatch(this.#newest, Math.max(this.#last.now, this.#options.clock.wallTime()))
+    const [{ time, clock }, { now }] = [this.#options, this.#last]
+    return emptyBatch(this.#newest, time?.next(now) ?? Math.max(now, clock.wallTime()))
   }
 
   #endTurn(): void {

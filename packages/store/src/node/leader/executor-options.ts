@@ -5,6 +5,7 @@ import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { CallChecks } from './call-checks.ts'
+import type { LogTime } from './log-time.ts'
 
 /** Limits of the leader. */
 export interface ExecutorLimits {
@@ -38,6 +39,8 @@ export interface CommandExecutorOptions {
   /** How long this node has led, as commands see it. */
   readonly up: () => number
   readonly limits: ExecutorLimits
+  /** @default the clock, but never before the last batch */
+  readonly time?: LogTime
   /** Enforces the options of calls. Without it, no call may have any. */
   readonly calls?: CallChecks | undefined
   readonly meter?: StoreMeter | undefined

@@ -6,6 +6,7 @@ import type { StoreMeter } from '../metrics/store-meter.ts'
 import { CommandExecutor } from './command-executor.ts'
 import type { ExecutorLimits, Folded } from './executor-options.ts'
 import { LeaderUptime } from './leader-uptime.ts'
+import type { LogTime } from './log-time.ts'
 import { PeriodicCommands } from './periodic-commands.ts'
 
 /** Dependencies of a term. */
@@ -16,6 +17,7 @@ export interface LeaderTermOptions {
   readonly random: Random
   readonly logger: Logger
   readonly limits: ExecutorLimits
+  readonly time: LogTime
   readonly meter?: StoreMeter | undefined
 }
 
@@ -27,14 +29,25 @@ export class LeaderTerm {
   #time: LeaderUptime | undefined
 
   constructor(options: LeaderTermOptions, number: number, folded: Folded, calls?: CallChecks) {
-    const { engine, ordering, clock, random, logger, limits, meter } = options
+    const { engine, ordering, clock, random, logger, limits, time, meter } = options
     this.number = number
     const couldAnswer = (): Promise<unknown> => Promise.all([ordering.confirm(), this.executor.drained()])
     // Most stores never use it, and confirming costs messages. Periodic commands run by this time.
     const up = (): number => (this.#time ??= new LeaderUptime(clock, couldAnswer)).upMs
     if ([...engine.commands.values()].some(({ every }) => every !== undefined)) up()
     this.executor = new CommandExecutor(
-      { engine, ordering, clock, random, logger: limitRepeats(logger, clock), limits, up, calls, meter },
+      {
+        engine,
+        ordering,
+        clock,
+        random,
+        logger: limitRepeats(logger, clock),
+        limits,
+        time,
+        up,
+        calls,
+        meter,
+      },
       folded,
     )
     this.#own = new PeriodicCommands(engine, clock, this.executor, (command, code, message) =>

@@ -2,6 +2,7 @@ import type { Request } from '../../state-machine/engine.ts'
 import type { CommandRequest, Reply } from '../../protocol/reply.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Ending } from './in-flight.ts'
+import type { CallHashes } from './receipts.ts'
 
 /** Steps of one command that may be uncommitted: enough to avoid waiting for the disk, but bounded. */
 export const maxStepsInFlight = 4
@@ -13,7 +14,7 @@ export interface CheckedOptions {
   /** No event up to this offset fails its condition. */
   after: number
   /** The hashes for its receipt, if it has an idempotency key. */
-  readonly hashes: { readonly key: Buffer; readonly input: Buffer } | undefined
+  readonly hashes: CallHashes | undefined
   isAdmitted: boolean
 }
 

@@ -82,6 +82,16 @@ export const storeMetrics = [
     help: 'Projections that stopped on an error. Alert on any increase',
   },
   {
+    name: 'store_scrubbed_bytes',
+    kind: 'counter',
+    help: 'Bytes of retained log and snapshots that were verified',
+  },
+  {
+    name: 'store_log_damaged',
+    kind: 'gauge',
+    help: '1 if the last scrub found damage in the retained log or a snapshot. Alert on it',
+  },
+  {
     name: 'store_state_mismatches',
     kind: 'counter',
     help: 'Comparisons that found replicas with different state hashes at the same offset. Alert on any increase',

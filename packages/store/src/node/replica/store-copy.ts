@@ -19,7 +19,7 @@ import { type Replicated, writeReplicated } from './snapshot.ts'
 /** Dependencies of a {@link StoreCopy}. */
 export interface StoreCopyOptions {
   /** The target. No other node may write to it. */
-  readonly ordering: Ordering
+  readonly ordering: Pick<Ordering, 'follow' | 'append' | 'failed' | 'maxBatchBytes' | 'retainsHistory'>
   readonly clock: Clock
   readonly random: Random
   /** The code of every failure. */

@@ -1,5 +1,5 @@
 import { clusterAction } from '@quorate/raft-rpc'
-import { missingNeed, type Need, RpcError } from '@quorate/transport'
+import { type Access, missingNeed, type Need, RpcError } from '@quorate/transport'
 import { announceCommand, endCommand } from '../../protocol/announcements.ts'
 import { decodePageRequest, eventsCommand, historyCommand } from '../../protocol/history/pages.ts'
 import type { Query } from '../../protocol/history/query.ts'
@@ -60,31 +60,32 @@ export class CommandGuard {
     throw new StoreError('STORE_NOT_AUTHORIZED', message, { operation, resourceType })
   }
 
-  #needsOf(request: GuardedRequest, { principal }: Asker): readonly Need[] {
+  #needsOf(request: GuardedRequest, { principal, remoteAddress }: Asker): readonly Need[] {
     const { command, options } = request
+    const who = { principal, remoteAddress, api: command }
     if (ofNodes.has(command)) return [clusterAction]
     if (command === eventsCommand) {
       const { isFromNode, isOfReceipts, query } = decodePageRequest(request.input)
-      return isFromNode === true || isOfReceipts === true
-        ? [clusterAction]
-        : this.#eventNeeds(query, principal)
+      return isFromNode === true || isOfReceipts === true ? [clusterAction] : this.#eventNeeds(query, who)
     }
     const input = this.#engine.decodeInput(request)
     // Nothing is done for what is not understood.
     const needs = input === undefined ? [] : this.#authorization.commandNeeds({ principal, command, input })
     if (options?.isFromNode === true) return [...needs, clusterAction]
     // A failed condition shows that a matching event exists.
-    return options?.condition ? [...needs, ...this.#eventNeeds(options.condition.query, principal)] : needs
+    return options?.condition ? [...needs, ...this.#eventNeeds(options.condition.query, who)] : needs
   }
 
   /** @throws STORE_NOT_AUTHORIZED */
-  #eventNeeds(query: Query, principal: Asker['principal']): readonly Need[] {
+  #eventNeeds(query: Query, who: Pick<Access, 'api' | 'principal' | 'remoteAddress'>): readonly Need[] {
+    const { principal } = who
     const filters = query.map(({ tags, typeIds }) => ({
       tags,
       types: [...new Set(typeIds.map((id) => this.#engine.events.nameOf(id)))],
     }))
     const needs = this.#authorization.eventNeeds?.({ principal, filters })
     if (needs !== undefined) return needs
+    this.#authorization.audit?.info({ ...who, filters }, 'refused')
     const message = `${principal} may not read these events: the store's authorization does not allow it in eventNeeds`
     throw new StoreError('STORE_NOT_AUTHORIZED', message)
   }

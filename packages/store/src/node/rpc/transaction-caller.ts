@@ -2,6 +2,7 @@ import { backoffMs, type Clock, raceSignal, type Random, sleep } from '@quorate/
 import { schemaUpdate, withAnnouncements } from '../../protocol/announcements.ts'
 import { finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
 import type { Folded } from '../leader/executor-options.ts'
+import type { LogTime } from '../leader/log-time.ts'
 import { StoreError } from '../../errors.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering, OrderingTransaction } from '../../protocol/ordering.ts'
@@ -18,6 +19,7 @@ export interface TransactionCallerOptions {
   readonly folded: () => Folded
   readonly clock: Clock
   readonly random: Random
+  readonly time: LogTime
   /** Milliseconds within which each command settles. */
   readonly timeoutMs: number
 }
@@ -131,8 +133,8 @@ export class TransactionCaller {
     command: string,
     input: Uint8Array,
   ): { readonly after: Folded; readonly answer: Uint8Array } {
-    const { engine, clock, random } = this.#options
-    const now = Math.max(before.last.now, clock.wallTime())
+    const { engine, time, random } = this.#options
+    const now = time.next(before.last.now)
     const leading = { now, up: () => 0, random, memories: new Map(), others: [] }
     this.#records.length = 0
     let decision = engine.decide(before.state, { command, input }, leading, this.#records)

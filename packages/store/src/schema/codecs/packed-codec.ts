@@ -7,10 +7,10 @@ import { isPlainObject } from './plain-value.ts'
 import { cannotStore, inside, ValueError } from './value-error.ts'
 
 /** The extension around a packed value. Inside it, an older release can skip and carry a value that it cannot read. */
-const packedExtension = 0x51
+export const packedExtension = 0x51
 
 /** The first element of every array says what it is, so that the bytes are standard MessagePack. */
-const tag = { array: 0, set: 1, map: 2, negativeZero: 3, buffer: 4 } as const
+export const tag = { array: 0, set: 1, map: 2, negativeZero: 3, buffer: 4 } as const
 
 const packr = new Packr({
   useRecords: false,

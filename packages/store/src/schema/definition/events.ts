@@ -55,7 +55,7 @@ export type EventMetadata = Readonly<Record<string, unknown>>
 export interface StoredEvent<Type extends string = string, Data = unknown> {
   /** Its position among all records of the store. It never changes; pass it as `after` to continue with the next event. */
   readonly offset: number
-  /** When the leader wrote it, in milliseconds since 1970. It never decreases. */
+  /** When the leader wrote it, in milliseconds since 1970. It decreases only after a clock that was more than an hour ahead. */
   readonly timeMs: number
   /** Its name in the definition; in a scope, `scope.name`. */
   readonly type: Type

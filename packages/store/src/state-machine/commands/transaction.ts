@@ -14,7 +14,7 @@ import { type View, type Viewing, viewOf } from '../apply/view.ts'
 
 /** The leader's context for executing a command. */
 export interface Leading {
-  /** Milliseconds since 1970; it never goes back from one batch to the next. */
+  /** Milliseconds since 1970; it goes back only to undo a clock that was more than an hour ahead. */
   readonly now: number
   /** See `CommandAt`. It is called only when a command uses it, because it may cost messages. */
   up(): number

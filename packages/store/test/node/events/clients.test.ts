@@ -1,3 +1,4 @@
+import { silentLogger, sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import { scramCredential, scramLogin, scramMechanism } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
@@ -111,4 +112,30 @@ t.test('eventNeeds decides each query', async (t) => {
   await owner.execute.audit({}, { unchanged: { ...ann, after: 1 } })
   await t.rejects(centsOf(owner.events()), refused)
   await t.rejects(centsOf(other.subscribe({ anyOf: [{ tags: ['account:bob'] }, ann] })), refused)
+})
+
+t.test('a page that has waited is not sent after the rights were withdrawn', async (t) => {
+  let [isGranted, pages] = [true, 0]
+  const connect = await secured(t, { eventNeeds: () => (pages++, isGranted ? [] : undefined) })
+  await using client = connect('ann')
+  const next = client.subscribe({ after: 1 })[Symbol.asyncIterator]().next()
+  await until(() => pages > 0)
+  await sleep(systemClock, 50)
+  isGranted = false
+  const rejected = t.rejects(next, refused)
+  await client.execute.audit({})
+  await rejected
+})
+
+t.test('only true allows, and a refusal by eventNeeds is audited', async (t) => {
+  const audited: object[] = []
+  const connect = await secured(t, {
+    commandNeeds: () => [{ operation: 'write', resourceType: 'ledger', resourceName: '*' }],
+    isAllowed: ({ principal }) => principal === 'User:node' || (Promise.resolve(false) as never),
+    audit: { ...silentLogger, info: (fields) => audited.push(fields) },
+  })
+  await using client = connect('ann')
+  await t.rejects(centsOf(client.events(ann)), refused)
+  t.match(audited, [{ principal: 'User:ann', api: '.events', filters: [ann] }])
+  await t.rejects(client.execute.audit({}), refused)
 })

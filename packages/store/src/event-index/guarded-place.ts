@@ -1,0 +1,82 @@
+import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { errorCode } from '@quorate/base'
+import { type Guard, guardDirectory } from '@quorate/log/internal'
+import { levelPlace } from './level-place.ts'
+import { IndexDamagedError, type IndexPlace } from './storage.ts'
+
+const temporaryPrefix = 'quorate-events-'
+const guardName = 'event-index.guard'
+
+/**
+ * Keeps an index in `parent`, which it locks from the first `open` until `release`. LevelDB's own lock is not enough: a failed
+ * second open in the same process releases it.
+ */
+export function guardedPlace(parent: string): IndexPlace {
+  let guard: Guard | undefined
+  return {
+    async open(...which) {
+      await mkdir(parent, { recursive: true })
+      // The addon for file locks ends a Deno process.
+      if (!('Deno' in globalThis)) guard ??= await guardDirectory(join(parent, guardName))
+      return levelPlace(parent).open(...which)
+    },
+    release: async () => guard?.release(),
+  }
+}
+
+/** Keeps an index in a temporary directory, which is deleted with the store or else by a later process. */
+export function temporaryPlace(): IndexPlace {
+  let made: { readonly path: string; readonly place: IndexPlace } | undefined
+  return {
+    async open(...which) {
+      if (made === undefined) {
+        await removeAbandoned()
+        const path = await mkdtemp(join(tmpdir(), `${temporaryPrefix}${process.pid}-`))
+        made = { path, place: guardedPlace(path) }
+      }
+      return made.place.open(...which)
+    },
+    async release() {
+      await made?.place.release?.()
+      if (made !== undefined) await rm(made.path, { recursive: true, force: true })
+    },
+  }
+}
+
+/** Deletes the temporary indexes of killed processes. A failure only leaves one in place. */
+async function removeAbandoned(): Promise<void> {
+  for (const name of await readdir(tmpdir())) {
+    const [, pid] = new RegExp(`^${temporaryPrefix}(\\d+)-`).exec(name) ?? []
+    if (pid !== undefined) await removeIfAbandoned(join(tmpdir(), name), Number(pid)).catch(() => undefined)
+  }
+}
+
+/** The locks decide, because in containers a process id is reused, or belongs to another container. @throws if one is held */
+async function removeIfAbandoned(path: string, pid: number): Promise<void> {
+  // A guard is empty until it is locked. Earlier releases have none.
+  const hasGuard = await stat(join(path, guardName)).then(
+    ({ size }) => size > 0,
+    () => false,
+  )
+  const isOfPredecessor = pid === process.pid && (await stat(path)).mtimeMs < performance.timeOrigin
+  if (!hasGuard && isRunning(pid) && !isOfPredecessor) return
+  const place = guardedPlace(path)
+  try {
+    await (await place.open(false)).close()
+  } catch (error) {
+    if (!(error instanceof IndexDamagedError)) throw error
+  } finally {
+    await place.release?.()
+  }
+  await rm(path, { recursive: true, force: true })
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch (error) {
+    return errorCode(error) !== 'ESRCH'
+  }
+}

@@ -1,0 +1,59 @@
+import { hash } from 'node:crypto'
+import { StoreError } from '../../errors.ts'
+import type { EventIndex } from '../../event-index/event-index.ts'
+import { type ArchivedReceipt, receiptLifetimeMs } from '../../protocol/history/archive.ts'
+import { inCanonicalOrder } from '../../schema/codecs/canonical-order.ts'
+
+/** The hashes of a call with an idempotency key. */
+export interface CallHashes {
+  readonly key: Buffer
+  /** Of the input as it was sent. */
+  readonly input: Buffer
+  /** Of the input in canonical order, if that differs. */
+  readonly sorted: Buffer | undefined
+}
+
+type Receipt = Pick<ArchivedReceipt, 'key' | 'input' | 'answer'>
+
+export const hashBytes = 16
+
+/** @param name - the principal, the command and the idempotency key */
+export function hashesOf(name: readonly (string | null)[], input: Uint8Array): CallHashes {
+  const sorted = inCanonicalOrder(input)
+  const isSorted = Buffer.compare(sorted, input) === 0
+  return {
+    key: hashOf(JSON.stringify(name)),
+    input: hashOf(input),
+    sorted: isSorted ? undefined : hashOf(sorted),
+  }
+}
+
+/** What to store for a call. The canonical hash gets a receipt of its own, because release bfdfcf1 compares the one as sent. */
+export function receiptsOf({ key, input, sorted }: CallHashes, answer: Uint8Array): Receipt[] {
+  const receipt = { key, input, answer }
+  return sorted === undefined
+    ? [receipt]
+    : [receipt, { key: hashOf(key), input: sorted, answer: new Uint8Array() }]
+}
+
+/** The result of an earlier call with the same idempotency key. @throws STORE_IDEMPOTENCY_MISMATCH */
+export function firstResult(
+  index: Pick<EventIndex, 'receipt'>,
+  hashes: CallHashes | undefined,
+  now: number,
+): Uint8Array | undefined {
+  const receipt = hashes && index.receipt(hashes.key)
+  if (hashes === undefined || receipt === undefined || now - receipt.timeMs > receiptLifetimeMs)
+    return undefined
+  if (hashes.input.equals(receipt.input)) return receipt.answer
+  // One with another time is left from an expired use of the key.
+  const second = index.receipt(hashOf(hashes.key))
+  const sorted = second?.timeMs === receipt.timeMs ? second.input : receipt.input
+  if ((hashes.sorted ?? hashes.input).equals(sorted)) return receipt.answer
+  const message = 'this idempotencyKey was used with another input; nothing was written'
+  throw new StoreError('STORE_IDEMPOTENCY_MISMATCH', message)
+}
+
+function hashOf(data: string | Uint8Array): Buffer {
+  return hash('sha256', data, 'buffer').subarray(0, hashBytes)
+}
