@@ -1173,6 +1173,9 @@ importers:
       cli-table3:
         specifier: 'catalog:'
         version: 0.6.5
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       kafkajs:
         specifier: 'catalog:'
         version: 2.2.4

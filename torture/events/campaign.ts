@@ -5,9 +5,9 @@ import { errorCode } from '@quorate/base'
 import { freeAddress, type SeededRandom, seededRandom } from '@quorate/base/testing'
 import { eventually, until } from '@quorate/testkit'
 import { type PostgresqlServer, startPostgresql } from '@quorate/testkit/postgresql'
-import { Pool } from 'pg'
+import type { Pool } from 'pg'
 import { Process } from './processes.ts'
-import { accounts, load, ownRoot, type Place } from './task.ts'
+import { accounts, load, ownRoot, type Place, poolOf } from './task.ts'
 import { Writers } from './writers.ts'
 
 /** Options of {@link runEvents}. */
@@ -53,7 +53,7 @@ class Campaign {
     const { directory, seed } = options
     this.#options = options
     this.#connection = connection
-    this.#pool = new Pool(connection)
+    this.#pool = poolOf(connection)
     this.#random = seededRandom(seed)
     this.#nodes = [1, 2, 3].map((id) => new Process('node.ts', join(directory, `node-${id}`)))
     this.#subscriber = new Process('subscriber.ts', join(directory, 'subscriber'), JSON.stringify(connection))

@@ -1,5 +1,5 @@
-/** One node of the events campaign. It responds to each {@link Request} with a {@link Response}. */
-import { errorCode } from '@quorate/base'
+/** One node of the events campaign. */
+import { serve } from './serve.ts'
 import { load, type Place, readTask } from './task.ts'
 
 const { root, place, wantsHistory } = readTask()
@@ -30,25 +30,4 @@ const operations = {
 /** What a node can be asked to do. */
 export type Operations = typeof operations
 
-/** A call of one of the {@link Operations}. */
-export interface Request {
-  readonly number: number
-  readonly operation: keyof Operations
-  readonly argument: unknown
-}
-
-/** Its result, or the code and message of its error. */
-export interface Response {
-  readonly number: number
-  readonly result?: unknown
-  readonly error?: { readonly code: string | undefined; readonly message: string }
-}
-
-process.on('message', ({ number, operation, argument }: Request) => {
-  const send = (response: Omit<Response, 'number'>): unknown => process.send?.({ number, ...response })
-  operations[operation](argument as never).then(
-    (result) => send({ result }),
-    (error: unknown) => send({ error: { code: errorCode(error), message: String(error) } }),
-  )
-})
-process.send?.('open')
+serve(operations)

@@ -1,19 +1,22 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Program } from '@quorate/testkit'
-import type { Operations, Response } from './node.ts'
+import type { Operations as NodeOperations } from './node.ts'
+import type { AnyOperations, Response } from './serve.ts'
 import type { Task } from './task.ts'
 
 /** A node or a subscriber, in a process that can be killed and started with another task. */
-export class Process {
+export class Process<Operations extends AnyOperations = NodeOperations> {
   task: Task | undefined
+  /** Why its store stopped, which it reports under the number 0. */
+  readonly failures: string[] = []
   readonly #program: Program
   readonly #taskFile: string
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>()
   #requests = 0
   #isOpen = false
 
-  constructor(file: 'node.ts' | 'subscriber.ts', directory: string, ...args: readonly string[]) {
+  constructor(file: string, directory: string, ...args: readonly string[]) {
     mkdirSync(directory, { recursive: true })
     this.#taskFile = join(directory, 'task.json')
     this.#program = new Program({
@@ -47,7 +50,7 @@ export class Process {
   }
 
   /** @throws Error with the node's `code`, or PROCESS_ENDED */
-  call<Name extends keyof Operations>(
+  call<Name extends keyof Operations & string>(
     operation: Name,
     ...[argument]: Parameters<Operations[Name]>
   ): ReturnType<Operations[Name]> {
@@ -60,6 +63,7 @@ export class Process {
   }
 
   #settle({ number, result, error }: Response): void {
+    if (number === 0) this.failures.push(`a store stopped: ${error?.message}`)
     const pending = this.#pending.get(number)
     this.#pending.delete(number)
     if (error === undefined) pending?.resolve(result)

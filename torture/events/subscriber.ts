@@ -1,11 +1,11 @@
 /** Copies each event into a table of PostgreSQL, together with its offset. Its second argument is the connection, as JSON. */
 import { errorCode } from '@quorate/base'
-import { Pool, type PoolConfig } from 'pg'
-import { load, readTask } from './task.ts'
+import type { PoolConfig } from 'pg'
+import { load, poolOf, readTask } from './task.ts'
 
 const { root, place } = readTask()
 const { api, definition, optionsOf } = load(root)
-const pool = new Pool(JSON.parse(process.argv[3] ?? '') as PoolConfig)
+const pool = poolOf(JSON.parse(process.argv[3] ?? '') as PoolConfig)
 const client = await pool.connect()
 // The last statement of a killed subscriber may still be running.
 await client.query('SELECT pg_advisory_lock(1)')

@@ -15,7 +15,12 @@ export type Place =
       readonly peers?: Readonly<Record<number, string>>
       readonly start?: 'join'
     }
-  | { readonly connection: PoolConfig; readonly name: string; readonly indexPath?: string }
+  | {
+      readonly connection: PoolConfig
+      readonly name: string
+      readonly indexPath?: string
+      readonly isListening?: boolean
+    }
 
 /** What a process runs. The campaign rewrites it between two starts. */
 export interface Task {
@@ -23,11 +28,21 @@ export interface Task {
   readonly root: string
   readonly place: Place
   readonly wantsHistory?: boolean
+  /** The bundle of the application, and whether a quorum is reached with `connectStore`: see versions/. */
+  readonly build?: string
+  readonly isClient?: boolean
+  /** See rewrite/. */
+  readonly hasNewTag?: boolean
 }
 
 /** This checkout. */
 export const ownRoot: string = join(import.meta.dirname, '..', '..')
 export const accounts = 20
+
+/** A pool that survives the loss of an idle connection. The next query reports an outage. */
+export function poolOf(connection: PoolConfig): Pool {
+  return new Pool(connection).on('error', () => undefined)
+}
 
 /** The task in the file that the first argument names. */
 export function readTask(): Task {
@@ -49,8 +64,11 @@ export function load(root: string) {
   })
   const optionsOf = (place: Place): StoreOptions => {
     if ('path' in place) return place
-    const { connection, name, ...rest } = place
-    return { log: postgresql({ pool: new Pool(connection), name, listen: '127.0.0.1:0' }), ...rest }
+    const { connection, name, isListening = true, ...rest } = place
+    return {
+      log: postgresql({ pool: poolOf(connection), name, ...(isListening && { listen: '127.0.0.1:0' }) }),
+      ...rest,
+    }
   }
   return { api, definition: { Paid, pay }, optionsOf }
 }

@@ -1,0 +1,52 @@
+/** A node of either release, with or without a new tag. */
+import { createHash } from 'node:crypto'
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import type * as Zod from 'zod'
+import { serve } from '../serve.ts'
+import { load, readTask } from '../task.ts'
+
+const { root, place, hasNewTag } = readTask()
+const { api, optionsOf } = load(root)
+const { z } = createRequire(join(root, 'torture', 'package.json'))('zod') as typeof Zod
+type Data = { readonly id: number }
+const tags = hasNewTag
+  ? ({ id }: Data) => [`account:${id % 10_000}`, `customer:${id % 1_000}`]
+  : ({ id }: Data) => [`account:${id % 10_000}`]
+const Paid = api.event(1, { id: z.int() }, { tags })
+const pay = api.command({ Paid }, { id: z.int(), count: z.int() }, (tx, { id, count }, at) => {
+  for (let index = 0; index < count; index++) tx.Paid({ id: id + index })
+  return at.offset
+})
+const store = await api.openStore({ Paid, pay }, { ...optionsOf(place), history: 'permanent' })
+void store.failed.then((error) =>
+  process.send?.({ number: 0, error: { message: String(error) } }, () => process.exit(1)),
+)
+
+const operations = {
+  /** Runs a command of `count` events for each id, under a key. @returns their results */
+  pay: ({ ids, count }: { ids: readonly number[]; count: number }) =>
+    Promise.all(
+      ids.map((id) => store.execute.pay({ id, count }, { idempotencyKey: `${id}`, metadata: { id } })),
+    ),
+  /** A write without a key, which does not wait for the index. */
+  payPlainly: (id: number) => store.execute.pay({ id, count: 1 }),
+  /** The number of matching events, and a hash of their offsets, times, data and metadata. */
+  async digest(query: { tags?: readonly string[]; until: number }) {
+    await store.barrier()
+    const hash = createHash('sha256')
+    let count = 0
+    for await (const { offset, timeMs, data, metadata } of store.events(query)) {
+      hash.update(JSON.stringify([offset, timeMs, data, metadata]))
+      count += 1
+    }
+    return { count, hash: hash.digest('hex') }
+  },
+  barrier: () => store.barrier(),
+  close: () => store.close(),
+}
+
+/** What such a node can be asked to do. */
+export type Operations = typeof operations
+
+serve(operations)
