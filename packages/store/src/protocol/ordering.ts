@@ -20,6 +20,9 @@ export interface EarlierSnapshot {
   readonly contents: AsyncIterable<Uint8Array>
 }
 
+/** What earlier releases lack: permanent history up to c3848d5, and stored tags up to bfdfcf1. */
+export type ReleaseFeature = 'history' | 'stored-tags'
+
 /** The current leader. */
 export interface Leadership {
   /** Increases with each change, identically on every node. */
@@ -53,10 +56,32 @@ export interface Follower {
    * backend that honours this sets {@link Ordering.retainsHistory}.
    */
   retainFrom?(): Position | undefined
+  /**
+   * False while this node is impaired. A backend then leaves the leadership to another node, if there is one that can take it.
+   *
+   * @default true
+   */
+  shouldLead?(): boolean
+  /** For a backend whose log can be rolled back from outside. @default the follower cannot react to that */
+  readonly rollbackGuard?: RollbackGuard
   /** The most recent `snapshot` is durable. */
   snapshotMade(): void
   /** Replaces the whole state. The old state stays until `contents` has ended; `contents` throws if it is damaged. */
   load(contents: AsyncIterable<Uint8Array>): Promise<void>
+}
+
+/** Keeps a store from using offsets again after its log has lost writes. */
+export interface RollbackGuard {
+  /** Looks for evidence of lost writes. The backend calls it in `follow`, once `read` works and before this node leads. */
+  inspect(): Promise<void>
+  /** Whether it found some, and the store has not advanced since. */
+  readonly hasEvidence: boolean
+  /**
+   * Appends a jump of the offsets. The backend calls it in a term of this node, for which it reports no leader.
+   *
+   * @throws STORE_RESTORE_FAILED if another writer came first
+   */
+  advance(): Promise<void>
 }
 
 /** The receiver and the deadline of {@link OrderingTransaction.read}. */
@@ -162,13 +187,14 @@ export interface Ordering extends AsyncDisposable {
    */
   readonly retainsHistory?: true | string
   /**
-   * For a backend without `members`: whether a process of a release without permanent history has the store open. Only the
-   * leader calls it.
+   * For a backend without `members`: whether a process of a release without `feature` has the store open. Only the leader
+   * calls it, and may do so often: after finding one, the backend keeps returning true for a while, up to 15 minutes.
    *
+   * @param feature - @default 'history'
    * @returns undefined if the backend first has to find out, which ends the term
    * @default absent: no other process can have it open
    */
-  hasOlderProcesses?(): boolean | undefined
+  hasOlderProcesses?(feature?: ReleaseFeature): boolean | undefined
   /**
    * Appends batches as part of the caller's transaction, whichever node leads. The backend defines what `transaction`
    * is.
