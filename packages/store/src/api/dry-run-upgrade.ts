@@ -1,17 +1,20 @@
 import { sleep } from '@quorate/base'
 import { StoreError } from '../errors.ts'
+import { decodeStored, unknownEvent } from '../node/events/event-decoder.ts'
 import { writeReplicated } from '../node/replica/snapshot.ts'
 import type { Store } from '../node/store.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'
+import type { ArchivedEvent } from '../protocol/history/archive.ts'
 import type { Complete, Definition } from '../schema/definition/parts.ts'
 import { engineOf } from '../state-machine/engine.ts'
+import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
 import type { RejectedRow } from '../state-machine/migrations/dry-run.ts'
 import { nodeOf } from './node-of.ts'
 import { recordsInSnapshot } from './offline/snapshot-records.ts'
 
 /** Options of {@link dryRunUpgrade}. */
 export interface DryRunOptions {
-  /** The most rows that the report lists. All are counted. @default 100 */
+  /** The most rows, and the most events, that the report lists. All are counted. @default 100 */
   readonly maxListed?: number
   /** Cancels the run. */
   readonly signal?: AbortSignal
@@ -19,7 +22,7 @@ export interface DryRunOptions {
 
 /** What an upgrade would find. */
 export interface DryRunReport {
-  /** Whether there are no `problems` and no rejected rows. */
+  /** Whether there are no `problems`, and no rejected rows or events. */
   readonly ok: boolean
   /** The offset of the image that was checked. */
   readonly offset: number
@@ -31,10 +34,17 @@ export interface DryRunReport {
   readonly rejected: number
   /** The first of those. */
   readonly rows: readonly RejectedRow[]
+  /** Only for a store with permanent history: how many events were read, and those that cannot be decoded or break a rule. */
+  readonly events?: {
+    readonly checked: number
+    readonly rejected: number
+    /** The first of those. */
+    readonly listed: readonly { readonly offset: number; readonly type: string; readonly message: string }[]
+  }
 }
 
 /**
- * Reports the rows of a running store that `next` would reject. It runs the migrations and the changed rules of `next` on this
+ * Reports the rows and the stored events of a running store that `next` would reject. It runs the migrations and the changed rules of `next` on this
  * node's image, in steps. It writes nothing, and retains only the values of unique indexes.
  *
  *     const { ok, rows } = await dryRunUpgrade(store, nextDefinition)
@@ -51,7 +61,7 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
     throw new TypeError(`dryRunUpgrade: maxListed must be an integer from 0, not ${String(maxListed)}`)
   const node = nodeOf(store, 'dryRunUpgrade')
   const { engine, clock } = node.parts
-  const { schema } = engineOf<Next>(next)
+  const { schema, events: catalog } = engineOf<Next>(next)
   await node.barrier(signal && { signal })
   const replicated = { ...node.replicated(), unfinished: [] }
   const { state, memberSchemas } = replicated
@@ -70,5 +80,32 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
     await sleep(clock, 0)
     signal?.throwIfAborted()
   }
-  return { ok: report.rejected === 0, ...report, checked: run.checked }
+  const rows = { ok: report.rejected === 0, ...report, checked: run.checked }
+  if (node.historyStart === undefined) return rows
+  const events = { checked: 0, rejected: 0, listed: [] as RejectedEvent[] }
+  const { eventHistory } = node
+  for await (const page of (await eventHistory.export(signal)).events(node.historyStart, state.offset)) {
+    events.checked += page.length
+    for (const event of page) {
+      const rejected = rejectionOf(event, catalog, eventHistory.recordedNames)
+      if (rejected !== undefined && ++events.rejected <= maxListed) events.listed.push(rejected)
+    }
+    await sleep(clock, 0, signal)
+  }
+  return { ...rows, ok: rows.ok && events.rejected === 0, events }
+}
+
+type RejectedEvent = NonNullable<DryRunReport['events']>['listed'][number]
+
+function rejectionOf(event: ArchivedEvent, catalog: EventCatalog, names: ReadonlyMap<string, string>): RejectedEvent | undefined {
+  const { offset } = event
+  try {
+    const decoded = decodeStored(catalog, event)
+    if (decoded === undefined) throw unknownEvent(catalog, event, names)
+    const message = catalog.violationIn(decoded)
+    return message === undefined ? undefined : { offset, type: decoded.type, message }
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error
+    return { offset, type: error.details['type'] as string, message: error.message }
+  }
 }

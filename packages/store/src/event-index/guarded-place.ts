@@ -10,37 +10,40 @@ const temporaryPrefix = 'quorate-events-'
 const guardName = 'event-index.guard'
 
 /**
- * Keeps an index in `parent`, which it locks from the first `open` until `release`. LevelDB's own lock is not enough: a failed
+ * Keeps an index in `parent`, which it locks from the first use until `release`. LevelDB's own lock is not enough: a failed
  * second open in the same process releases it.
  */
 export function guardedPlace(parent: string): IndexPlace {
-  let guard: Guard | undefined
-  return {
-    async open(...which) {
-      await mkdir(parent, { recursive: true })
-      // The addon for file locks ends a Deno process.
-      if (!('Deno' in globalThis)) guard ??= await guardDirectory(join(parent, guardName))
-      return levelPlace(parent).open(...which)
-    },
-    release: async () => guard?.release(),
-  }
+  return lockedPlace(() => mkdir(parent, { recursive: true }).then(() => parent), false)
 }
 
 /** Keeps an index in a temporary directory, which is deleted with the store or else by a later process. */
 export function temporaryPlace(): IndexPlace {
-  let made: { readonly path: string; readonly place: IndexPlace } | undefined
+  return lockedPlace(() => removeAbandoned().then(() => mkdtemp(join(tmpdir(), `${temporaryPrefix}${process.pid}-`))), true)
+}
+
+function lockedPlace(makeDirectory: () => Promise<string>, isTemporary: boolean): IndexPlace {
+  let [path, guard]: [string | undefined, Guard | undefined] = [undefined, undefined]
+  let locking: Promise<ReturnType<typeof levelPlace>> | undefined
+  const lock = async (): Promise<ReturnType<typeof levelPlace>> => {
+    path ??= await makeDirectory()
+    // The addon for file locks ends a Deno process.
+    if (!('Deno' in globalThis)) guard = await guardDirectory(join(path, guardName))
+    return levelPlace(path)
+  }
+  const place = (): Promise<ReturnType<typeof levelPlace>> =>
+    (locking ??= lock().catch((error: unknown) => {
+      locking = undefined
+      throw error
+    }))
   return {
-    async open(...which) {
-      if (made === undefined) {
-        await removeAbandoned()
-        const path = await mkdtemp(join(tmpdir(), `${temporaryPrefix}${process.pid}-`))
-        made = { path, place: guardedPlace(path) }
-      }
-      return made.place.open(...which)
-    },
+    open: async (isFresh, slot) => (await place()).open(isFresh, slot),
+    has: async (slot) => (await place()).has(slot),
+    remove: async (slot) => (await place()).remove(slot),
+    freeBytes: async () => (await place()).freeBytes(),
     async release() {
-      await made?.place.release?.()
-      if (made !== undefined) await rm(made.path, { recursive: true, force: true })
+      await guard?.release()
+      if (isTemporary && path !== undefined) await rm(path, { recursive: true, force: true })
     },
   }
 }

@@ -1,7 +1,7 @@
 import { CheckedStorage } from './checked-storage.ts'
 import { FlushLog } from './flush-log.ts'
 import type { LogPoint, Progress } from './log-cursor.ts'
-import { IndexDamagedError, type IndexPlace } from './storage.ts'
+import { IndexDamagedError, type IndexPlace, type IndexSlot } from './storage.ts'
 
 /** The last batch in a stored index, and the history that it belongs to. */
 export interface IndexedPoint extends LogPoint {
@@ -15,11 +15,17 @@ export interface IndexedPoint extends LogPoint {
  * @throws if the place cannot be created or locked
  */
 export async function readLastPoint(place: IndexPlace): Promise<IndexedPoint | undefined> {
+  const [first, second] = [await lastPointOf(place, 0), place.remove && (await lastPointOf(place, 1))]
+  return (second?.offset ?? -Infinity) > (first?.offset ?? -Infinity) ? second : first
+}
+
+async function lastPointOf(place: IndexPlace, slot: IndexSlot): Promise<IndexedPoint | undefined> {
+  if ((await place.has?.(slot)) === false) return undefined
   try {
-    const storage = await place.open(false)
+    const storage = await place.open(false, slot)
     try {
-      const saved = new FlushLog(new CheckedStorage(storage)).saved as { progress: Progress } | undefined
-      return saved && { ...saved.progress.last, historyId: saved.progress.begin.id }
+      const saved = new FlushLog(new CheckedStorage(storage)).saved as { progress: Progress; historyId?: number } | undefined
+      return saved && { ...saved.progress.last, historyId: saved.historyId ?? saved.progress.begin.id }
     } finally {
       await storage.close()
     }

@@ -1,20 +1,23 @@
-import { rename, rm } from 'node:fs/promises'
+import { rename, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import type { Level } from 'level'
-import { IndexDamagedError, type IndexPlace, type IndexStorage } from './storage.ts'
+import { IndexDamagedError, type IndexPlace, type IndexSlot, type IndexStorage } from './storage.ts'
 
 /** Bytes of LevelDB's write buffer. Its write-ahead logs hold at most two of them. */
 export const writeBufferBytes = 8_388_608
 
-/** Keeps an index in LevelDB, in the subdirectory `event-index` of `parent`. */
-export function levelPlace(parent: string): IndexPlace {
-  const path = join(parent, 'event-index')
+/** Keeps an index in LevelDB, in the subdirectory `event-index` or `event-index-2` of `parent`. */
+export function levelPlace(parent: string): Required<Omit<IndexPlace, 'release'>> {
+  const pathOf = (slot: IndexSlot = 0): string => join(parent, slot === 0 ? 'event-index' : 'event-index-2')
   return {
-    async open(isFresh) {
-      if (isFresh) await remove(path)
-      return storageOn(await openLevel(path))
+    async open(isFresh, slot) {
+      if (isFresh) await remove(pathOf(slot))
+      return storageOn(await openLevel(pathOf(slot)))
     },
+    has: (slot) => stat(pathOf(slot)).then(() => true, (error: unknown) => errorCode(error) !== 'ENOENT'),
+    remove: (slot) => remove(pathOf(slot)),
+    freeBytes: () => statfs(parent).then(({ bavail, bsize }) => bavail * bsize),
   }
 }
 
@@ -48,6 +51,7 @@ function storageOn(database: Level<string, Uint8Array>): IndexStorage {
       }
     },
     getMany: (keys) => database.getMany(keys).catch(rethrow),
+    keys: (prefix) => database.keys({ gte: prefix, lt: `${prefix}\u{10ffff}` }).all().catch(rethrow),
     write(entries) {
       const batch = database.batch()
       for (const [key, value] of entries) batch.put(key, value)

@@ -130,7 +130,7 @@ export class LogCursor {
     if ('record' in entry) this.#addEvent(entry, undefined)
     else if ('registry' in entry) index.registry = TypeRegistry.decode(entry.registry)
     // A rewrite that is resumed copies the receipts again.
-    else if ((index.receipt(entry.key)?.timeMs ?? -1) < entry.timeMs) index.addReceipt(entry)
+    else if (!this.#isOfRewrite || (index.receipt(entry.key)?.offset ?? -1) <= entry.offset) index.addReceipt(entry)
   }
 
   #follow({ continues, isContinued, replaces, records, now: timeMs, history }: Batch): void {

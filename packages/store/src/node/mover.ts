@@ -53,22 +53,22 @@ export class Mover {
 
   async #copyAll(copy: StoreCopy): Promise<void> {
     const source = this.#source
-    const { reader } = source.eventHistory
     // A node that lags may not know of the history yet.
     await source.barrier()
     if (source.replicated().history !== undefined) await source.eventHistory.untilOn()
     const [start, copied] = [source.historyStart, source.offset]
-    if (start !== undefined) {
+    const history = start === undefined ? undefined : await source.eventHistory.export()
+    if (history !== undefined) {
       // Most of the history goes first, so that the source's writes need not queue up meanwhile.
-      copy.beginHistory()
-      copy.addHistory(reader.archive(start, copied))
+      copy.beginHistory(history.storesTags)
+      copy.addHistory(history.encodedEvents(start ?? 0, copied))
       await copy.written()
     }
     const replicated = source.replicated()
     const { offset } = replicated.state
     this.#copy = copy
-    if (start !== undefined)
-      for (const rest of [reader.archive(copied, offset), reader.receipts(offset)]) copy.addHistory(rest)
+    if (history !== undefined)
+      for (const rest of [history.encodedEvents(copied, offset), history.encodedRest(offset)]) copy.addHistory(rest)
     copy.addState(source.engine, replicated, replicated.last.now)
     await copy.written()
   }

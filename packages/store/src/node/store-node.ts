@@ -24,6 +24,7 @@ import { announceSchema } from './rpc/announce-schema.ts'
 import type { Reply } from '../protocol/reply.ts'
 import type { Definition, Image, Uses } from '../schema/definition/parts.ts'
 import { EventHistory } from './events/event-history.ts'
+import { comparingCaller } from './events/tags/comparing-caller.ts'
 import type { EventsOptions, SubscribeOptions } from './events/event-streams.ts'
 import type { Projection, RunningProjection } from './projections/projection.ts'
 import { Projections } from './projections/projections.ts'
@@ -63,6 +64,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #options: StoreNodeOptions<D>
   readonly #replica: Replica
   readonly #caller: Caller
+  readonly #commands: Pick<Caller, 'call'>
   readonly #requests: RequestHandler
   readonly #mover: Mover
   readonly #auditor: Auditor
@@ -143,9 +145,11 @@ export class StoreNode<D extends Definition> implements Store<D> {
       logger,
       onFailure,
     })
-    const folded = (): Folded => this.replicated()
-    this.#transactions = new TransactionCallers({ ...options, folded, time, timeoutMs: commandTimeoutMs })
-    const commands = commandsOf(engine, this.#caller, {
+    const { comparison } = this.eventHistory
+    const view = { folded: () => this.replicated(), taggers: comparison.taggers }
+    this.#transactions = new TransactionCallers({ ...options, ...view, time, timeoutMs: commandTimeoutMs })
+    this.#commands = comparingCaller(this.#caller, comparison, clock, commandTimeoutMs / 2)
+    const commands = commandsOf(engine, this.#commands, {
       watch: meter && ((call) => meter.called(call)),
       isFromNode: true,
     })
@@ -238,7 +242,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   onBehalfOf(asker: Asker): Commands<D> {
     const { engine } = this.#options
     return commandsOf(engine, {
-      call: (command, input, take, options) => this.#caller.call(command, input, take, options, asker),
+      call: (command, input, take, options) => this.#commands.call(command, input, take, options, asker),
     })
   }
 

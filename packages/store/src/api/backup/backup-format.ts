@@ -7,7 +7,7 @@ import type { Outline } from '../../schema/codecs/shape.ts'
 /* docs/formats/store.md describes these bytes. */
 
 const magic = Buffer.from('QUORATEB')
-const versions = { plain: 1, withHistory: 2 } as const
+const versions = { plain: 1, withHistory: 2, withTags: 3 } as const
 /** The magic and the version. */
 export const prefixBytes = magic.length + 4
 const frameHeaderBytes = 8
@@ -47,7 +47,7 @@ export interface BackupInfo {
 export async function* encodeBackup(
   header: BackupHeader,
   snapshot: AsyncIterable<Uint8Array>,
-  history?: AsyncIterable<Uint8Array>,
+  history?: { readonly pieces: AsyncIterable<Uint8Array>; readonly hasTags: boolean },
 ): AsyncGenerator<Uint8Array, BackupInfo, undefined> {
   const hash = createHash('sha256')
   let bytes = digestBytes
@@ -61,7 +61,7 @@ export async function* encodeBackup(
   yield counted(
     Buffer.concat([
       magic,
-      uint32(history === undefined ? versions.plain : versions.withHistory),
+      uint32(history === undefined ? versions.plain : history.hasTags ? versions.withTags : versions.withHistory),
       frame(json),
     ]),
   )
@@ -71,7 +71,7 @@ export async function* encodeBackup(
   }
   yield counted(frame(new Uint8Array()))
   if (history !== undefined) {
-    for await (const piece of history) yield counted(frame(piece))
+    for await (const piece of history.pieces) yield counted(frame(piece))
     yield counted(frame(new Uint8Array()))
   }
   const digest = hash.digest()
@@ -87,7 +87,7 @@ export type BackupPart =
 
 /** Whether a backup that starts with `prefix` holds a permanent history. */
 export function hasHistory(prefix: Buffer): boolean {
-  return prefix.length >= prefixBytes && prefix.readUInt32BE(magic.length) === versions.withHistory
+  return prefix.length >= prefixBytes && prefix.readUInt32BE(magic.length) >= versions.withHistory
 }
 
 /** Reads a backup to its end and verifies it. @throws STORE_BACKUP_INVALID, and what `source` throws */
@@ -97,9 +97,9 @@ export async function* decodeBackup(
   await using reader = new BackupReader(source)
   if (!magic.equals(await reader.upTo(magic.length))) throw invalid('it is not a Quorate backup', 0)
   const version = (await reader.exactly(4)).readUInt32BE()
-  if (version !== versions.plain && version !== versions.withHistory)
+  if (version < versions.plain || version > versions.withTags)
     throw invalid(
-      `it has format version ${version}, and this release reads up to version ${versions.withHistory}`,
+      `it has format version ${version}, and this release reads up to version ${versions.withTags}`,
       magic.length,
     )
   const header = decodeHeader(await reader.frame())

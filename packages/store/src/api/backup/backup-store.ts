@@ -1,3 +1,4 @@
+import type { HistoryExport } from '../../node/events/history-export.ts'
 import { writeReplicated } from '../../node/replica/snapshot.ts'
 import type { Store } from '../../node/store.ts'
 import { recordedSchemaId } from '../../protocol/announcements.ts'
@@ -41,19 +42,20 @@ export async function backupStore<D extends Definition>(
   async function* pieces(): AsyncGenerator<Uint8Array, void, undefined> {
     if (!allowStale) await node.barrier(signal && { signal })
     if (node.replicated().history !== undefined) await node.eventHistory.untilOn(signal)
-    const replicated = { ...node.replicated(), unfinished: [] }
+    const source = node.historyStart === undefined ? undefined : await node.eventHistory.export(signal)
+    const { history: kept, ...rest } = node.replicated()
+    const replicated = { ...rest, unfinished: [], history: kept && source?.describe(kept) }
     const { offset } = replicated.state
     const cluster = ordering.members && { clusterId: ordering.members.view().clusterId }
     // During an upgrade, this node's definition is ahead of the stored data.
     const recorded = replicated.memberSchemas.get(recordedSchemaId)
     const outline = engine.schema.storedOutline(recorded, replicated.state)
     const header = { offset, createdAtMs: clock.wallTime(), ...cluster, outline }
-    const { reader } = node.eventHistory
-    async function* history(start: number): AsyncGenerator<Uint8Array, void, undefined> {
-      yield* reader.archive(start, offset, signal)
-      yield* reader.receipts(offset, signal)
+    async function* history(from: HistoryExport): AsyncGenerator<Uint8Array, void, undefined> {
+      yield* from.encodedEvents(kept?.start ?? 0, offset)
+      yield* from.encodedRest(offset)
     }
-    const events = replicated.history && history(replicated.history.start)
+    const events = source && { pieces: history(source), hasTags: source.storesTags }
     info = yield* encodeBackup(header, writeReplicated(engine, replicated), events)
   }
   await writeDestination(to, pieces(), signal)

@@ -5,6 +5,8 @@ import { Caller } from '../../node/rpc/caller.ts'
 import { type Commands, commandsOf } from '../../node/rpc/commands-of.ts'
 import { EventReader } from '../../node/events/event-reader.ts'
 import type { EventsOptions, EventStreams, SubscribeOptions } from '../../node/events/event-streams.ts'
+import { comparingCaller } from '../../node/events/tags/comparing-caller.ts'
+import { TagComparison } from '../../node/events/tags/tag-comparison.ts'
 import { Forwarder } from '../../node/rpc/forwarder.ts'
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import type { Execute } from '../../state-machine/commands/execute.ts'
@@ -151,15 +153,13 @@ export function connectStore<D extends Definition>(
 
   const source = clientPages(places, ask, closed.signal)
   const isClosed = (): boolean => closed.signal.aborted
-  const ports = { clock, random, logger }
-  const events = new EventReader({
-    ...ports,
-    catalog: engine.events,
-    source,
-    isClosed,
-    isRemote: true,
-    waitMs: commandTimeoutMs / 2,
-  })
+  const found = <Result>(call: Promise<Result>): Promise<Result> => {
+    if (leader === undefined) finder.search()
+    return call
+  }
+  const ports = { catalog: engine.events, source, isRemote: true, waitMs: commandTimeoutMs / 2, clock, random, logger }
+  const comparison = new TagComparison({ ...ports, caller: { call: (...call) => found(caller.call(...call)) } })
+  const events = new EventReader({ ...ports, comparison, isClosed })
 
   let closing: Promise<void> | undefined
   const close = async (): Promise<void> => {
@@ -170,12 +170,8 @@ export function connectStore<D extends Definition>(
     await connections.close()
   }
   const closeOnce = (): Promise<void> => (closing ??= close())
-  const found = (call: Promise<unknown>): Promise<unknown> => {
-    if (leader === undefined) finder.search()
-    return call
-  }
   return {
-    ...commandsOf(engine, caller, { watch: found }),
+    ...commandsOf(engine, comparingCaller(caller, comparison, clock, ports.waitMs), { watch: found }),
     events: (query?: EventsOptions) => events.events(query) as AsyncIterable<any>,
     subscribe: (query?: SubscribeOptions) => events.subscribe(query) as AsyncIterable<any>,
     read: commandsOf(engine, reader).execute,

@@ -42,7 +42,7 @@ export async function writeAdvanced<D extends Definition>(
   const { id, now } = node.replicated().last
   copy.begin({ id, now: Math.min(now, correctedTime(now, nowMs)) })
   if (events !== undefined) {
-    copy.beginHistory()
+    copy.beginHistory(before?.generations?.current !== undefined)
     copy.addHistory(events)
   }
   copy.addState(engine, advanced, correctedTime(source.last.now, nowMs))

@@ -1,17 +1,23 @@
 import { errorCode, limitRepeats, type Logger, raceSignal, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
+import type { EventIndex } from '../../event-index/event-index.ts'
 import { Indexer } from '../../event-index/indexer.ts'
+import { recordedSchemaId } from '../../protocol/announcements.ts'
 import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
 import {
   decodePageRequest,
   encodePage,
   historyCommand,
+  historyRequests,
   type Page,
   type PageRequest,
 } from '../../protocol/history/pages.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
+import { decodeReport } from '../../protocol/history/type-registry.ts'
 import type { OrderedBatch, Position } from '../../protocol/ordering.ts'
-import { type CommandRequest, failure, type Reply } from '../../protocol/reply.ts'
+import { type CommandRequest, failure, notLeader, type Reply } from '../../protocol/reply.ts'
+import type { TypeId } from '../../state-machine/events/taggers.ts'
+import { decodeRecordedSchema } from '../../state-machine/migrations/recorded-schema.ts'
 import { CallChecks } from '../leader/call-checks.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
@@ -21,9 +27,13 @@ import type { Replica } from '../replica/replica.ts'
 import type { Caller } from '../rpc/caller.ts'
 import type { Milestones } from '../watch/milestones.ts'
 import { EventReader } from './event-reader.ts'
-import { HistorySwitch } from './history-switch.ts'
+import { HistoryExport } from './history-export.ts'
 import { localPage, noProgress } from './local-pages.ts'
 import { remotePage } from './remote-pages.ts'
+import { HistoryKeeper } from './rewrite/history-keeper.ts'
+import { HistorySwitch } from './rewrite/history-switch.ts'
+import { MarkWriter, TermEnded } from './rewrite/mark-writer.ts'
+import { TagComparison } from './tags/tag-comparison.ts'
 
 /** Dependencies of an {@link EventHistory}. */
 export interface EventHistoryOptions extends StoreNodeOptions<any> {
@@ -43,6 +53,7 @@ const pollMs = 10
 /** The permanent history on one node: it requests and switches it on, keeps the index, and serves its events. */
 export class EventHistory {
   readonly reader: EventReader
+  readonly comparison: TagComparison
   /** Absent on a node without a disk, which reads from the leader. */
   readonly indexer: Indexer | undefined
   readonly #options: EventHistoryOptions
@@ -51,7 +62,12 @@ export class EventHistory {
   /** This node has the option, or as the leader it was asked by one that has. */
   #isWanted: boolean
   #leaderId: number | undefined
-  #switch: HistorySwitch | undefined
+  readonly #keeper: HistoryKeeper | undefined
+  #checks: CallChecks | undefined
+  /** While this node leads, and has an index. */
+  #term: { readonly marks: MarkWriter; readonly switch: HistorySwitch; isKept: boolean } | undefined
+  #recorded: { readonly text: string | undefined; readonly names: ReadonlyMap<TypeId, string> } | undefined
+  #hasVerifiedTags = false
   #asking: Promise<void> | undefined
 
   constructor(options: EventHistoryOptions) {
@@ -60,13 +76,17 @@ export class EventHistory {
     const catalog = engine.events
     this.#options = options
     this.#isWanted = options.wantsHistory === true
+    const source = this.#page.bind(this)
+    const isRemote = place === undefined
+    const comparison = (this.comparison = new TagComparison({ ...options, catalog, source, isRemote, logger }))
+    const context = { catalog, taggers: comparison.taggers, recordedNames: () => this.recordedNames, logger }
     this.indexer =
       place &&
       new Indexer({
         ...options,
+        ...context,
         place,
-        catalog,
-        logger,
+        onComplete: (index) => this.#verifyTags(index),
         applied: () => ({
           history: replica.history,
           id: replica.folded.last.id,
@@ -75,14 +95,18 @@ export class EventHistory {
         onIndexed: (offset) => meter?.set('store_indexed_offset', Math.max(0, offset)),
         onRebuild: () => meter?.add('store_index_rebuilds', 1),
       })
+    const { indexer } = this
+    const exportHistory = this.export.bind(this)
+    this.#keeper = indexer && place && new HistoryKeeper({ ...options, ...context, comparison, indexer, place, exportHistory })
     this.reader = new EventReader({
       catalog,
+      comparison,
       clock,
       random,
       logger,
-      isRemote: place === undefined,
+      isRemote,
       waitMs: commandTimeoutMs / 2,
-      source: (request, signal) => this.#page(request, signal),
+      source,
       isClosed: () => ended()?.code === 'STORE_CLOSED',
     })
   }
@@ -91,14 +115,37 @@ export class EventHistory {
     return this.#options.replica.history?.phase === 'complete'
   }
 
+  /** By record id, the names of the events that any definition has recorded. */
+  get recordedNames(): ReadonlyMap<TypeId, string> {
+    const text = this.#options.replica.folded.memberSchemas.get(recordedSchemaId)
+    if (this.#recorded !== undefined && this.#recorded.text === text) return this.#recorded.names
+    const events = Object.entries(decodeRecordedSchema(text ?? '{}').outline).filter(([, { kind }]) => kind === 'event')
+    return (this.#recorded = { text, names: new Map(events.map(([id, { name }]) => [id, name])) }).names
+  }
+
+  /** Starts reading the whole history, which must be on. */
+  export(signal?: AbortSignal): Promise<HistoryExport> {
+    return HistoryExport.open(this.#page.bind(this), this.indexer === undefined, signal)
+  }
+
   /** Call it once the log can be read. */
   start(): void {
+    for (const type of this.#isWanted || this.isOn ? this.#options.engine.events.withHiddenTags : [])
+      this.#logger.warn(
+        { code: 'STORE_VERSION_UNDECLARED', type },
+        `the tags of ${type} are a bound function, whose changes the store cannot see; declare tagsVersion`,
+      )
     this.indexer?.start()
     if (this.#isWanted && !this.isOn) void this.#keepAsking()
   }
 
   applied(batches: readonly OrderedBatch[]): void {
     this.indexer?.applied(batches)
+    this.#keep()
+    const { generations } = this.#options.replica.history ?? {}
+    if (generations === undefined) return
+    const { offset = 0, copied = 0 } = generations.next ?? {}
+    this.#options.meter?.set('store_rewrite_remaining', offset - copied)
   }
 
   /** See `Follower.retainFrom`. Until the history is on, everything is retained, so that it can start as early as possible. */
@@ -111,26 +158,27 @@ export class EventHistory {
   /** The checks for a new term of this node. */
   newChecks(): CallChecks | undefined {
     const { engine, replica, clock, commandTimeoutMs, authorization } = this.#options
-    const { indexer } = this
+    const { indexer, comparison } = this
     const [history, committed] = [() => replica.history, () => replica.folded.state.offset]
     const [waitMs, hasAuthorization] = [commandTimeoutMs / 2, authorization !== undefined]
-    return (
-      indexer &&
-      new CallChecks({ catalog: engine.events, indexer, history, committed, clock, waitMs, hasAuthorization })
-    )
+    const parts = { catalog: engine.events, comparison, history, committed, clock, waitMs, hasAuthorization }
+    return (this.#checks = indexer && new CallChecks({ ...parts, indexer }))
   }
 
   /** `executor` is given if this node leads. */
   leadership(leaderId: number | undefined, executor: CommandExecutor | undefined): void {
     const options = this.#options
     this.#leaderId = leaderId
-    this.#switch?.end()
-    this.#switch =
-      executor &&
-      this.indexer &&
-      new HistorySwitch({ ...options, catalog: options.engine.events, executor, logger: this.#logger })
+    this.#term?.marks.end()
+    this.#term = undefined
+    if (executor === undefined) this.#checks = undefined
+    if (executor === undefined || this.#checks === undefined) return
+    const marks = new MarkWriter({ ...options, executor, checks: this.#checks })
+    const context = { catalog: options.engine.events, taggers: this.comparison.taggers, recordedNames: () => this.recordedNames }
+    this.#term = { marks, switch: new HistorySwitch({ ...options, ...context, marks, logger: this.#logger }), isKept: false }
     // An earlier leader may have left it unfinished.
-    if (this.#isWanted || options.replica.history?.phase === 'importing') void this.#switch?.run()
+    if (this.#isWanted || options.replica.history?.phase === 'importing') void this.#term.switch.run()
+    this.#keep()
   }
 
   /** Lets the leader know that this node wants the history, before it gets a call that needs it. */
@@ -151,8 +199,10 @@ export class EventHistory {
     { command, input, options }: CommandRequest,
     resume: () => Promise<Reply>,
   ): Promise<Reply> | undefined {
-    if (command !== historyCommand && (options === undefined || (this.isOn && this.indexer))) return undefined
-    if (command === historyCommand && input[0] === 1) this.#isWanted = true
+    if (command !== historyCommand && (options === undefined || (this.isOn && this.indexer)))
+      return this.#checks?.turns.wait(options?.condition)?.then(resume)
+    if (command === historyCommand && input[0] === historyRequests.report) return this.#record(input.subarray(1))
+    if (command === historyCommand && input[0] === historyRequests.switchOn) this.#isWanted = true
     return this.#switchOn().then((refusal) => {
       if (refusal !== undefined) return refusal
       const { offset } = this.#options.replica.folded.state
@@ -162,8 +212,11 @@ export class EventHistory {
 
   /** Responds to another process's request for a page. */
   async serve(input: Uint8Array): Promise<Reply> {
-    const answer = await this.#page(decodePageRequest(input), undefined).then(
-      encodePage,
+    const request = decodePageRequest(input)
+    // A process of an earlier release counts as having the tags of this one.
+    const page = request.claim ? this.#page(request, undefined) : this.reader.page(request, undefined)
+    const answer = await page.then(
+      (found) => encodePage(found, request),
       (error: unknown) => {
         if (error instanceof StoreError) return encodeRejection(error)
         throw error
@@ -185,8 +238,37 @@ export class EventHistory {
 
   async close(): Promise<void> {
     this.#closed.abort()
-    this.#switch?.end()
+    this.#term?.marks.end()
     await this.indexer?.close()
+  }
+
+  #keep(): void {
+    if (this.#term?.isKept !== false || !this.isOn) return
+    this.#term.isKept = true
+    void this.#keeper?.run(this.#term.marks)
+  }
+
+  async #record(report: Uint8Array): Promise<Reply> {
+    try {
+      if (this.#term !== undefined) await this.#keeper?.record(this.#term.marks, decodeReport(report))
+      return { kind: 'answered', answer: new Uint8Array(), offset: 0 }
+    } catch (error) {
+      return error instanceof TermEnded ? notLeader : failure(historyCommand, error)
+    }
+  }
+
+  /** A change in a function that `tags` calls shows in neither text nor version, but may show in stored events. */
+  #verifyTags(index: EventIndex): void {
+    const { comparison } = this
+    for (const typeId of this.#options.engine.events.sampleTags.keys()) {
+      const tagger = comparison.taggers.get(typeId) as string
+      const [doubt] = index.registry.doubts(new Map([[typeId, tagger]]))
+      for (const event of index.sampleOf(typeId)) {
+        const isInDoubt = doubt !== undefined && event.offset > doubt.after && event.offset <= doubt.until
+        if (!isInDoubt && comparison.taggers.get(typeId) === tagger) comparison.verify(event)
+      }
+    }
+    this.#hasVerifiedTags = true
   }
 
   async #page(request: PageRequest, signal: AbortSignal | undefined): Promise<Page> {
@@ -195,8 +277,12 @@ export class EventHistory {
     const assertOpen = (): void => this.#assertOpen()
     assertOpen()
     if (!this.isOn && !(await this.#becomesOn(signal))) return noProgress(request, Infinity)
-    if (indexer !== undefined)
-      return localPage({ indexer, replica, clock, barrier, assertOpen }, request, signal)
+    if (indexer !== undefined) {
+      const progress = (): number =>
+        (this.#keeper?.steps ?? 0) + (replica.history?.generations?.next?.copied ?? 0) + indexer.successorProgress
+      const facts = { progress, recordedNames: () => this.recordedNames, hasVerifiedTags: () => this.#hasVerifiedTags }
+      return localPage({ indexer, replica, clock, barrier, assertOpen, ...facts }, request, signal)
+    }
     if (this.#leaderId === undefined) await barrier(signal)
     const ask = (message: Uint8Array): Promise<Uint8Array> =>
       ordering.ask(this.#leaderId ?? -1, message).catch((cause: unknown) => {
@@ -221,7 +307,7 @@ export class EventHistory {
   }
 
   #ask(): Promise<void> {
-    const input = Uint8Array.of(Number(this.#isWanted))
+    const input = Uint8Array.of(this.#isWanted ? historyRequests.switchOn : historyRequests.ask)
     return this.#options.caller.call(historyCommand, input, () => undefined)
   }
 
@@ -243,7 +329,7 @@ export class EventHistory {
     const { replica, clock, commandTimeoutMs } = this.#options
     try {
       if (replica.history === undefined && !this.#isWanted) throw disabled()
-      if (this.#switch === undefined)
+      if (this.#term === undefined)
         assertRetainsHistory({ retainsHistory: 'its leader has no place for an index' })
     } catch (error) {
       return failure(historyCommand, error)
@@ -252,7 +338,7 @@ export class EventHistory {
     const cancel = clock.setTimer(commandTimeoutMs / 2, () =>
       late.resolve(failure(historyCommand, importing())),
     )
-    return Promise.race([this.#switch!.run(), late.promise]).finally(cancel)
+    return Promise.race([this.#term!.switch.run(), late.promise]).finally(cancel)
   }
 
   #assertOpen(): void {

@@ -2,6 +2,10 @@ import type { EventOf, EventQuery, EventType } from '../../schema/definition/eve
 
 /** Options of `subscribe`. */
 export interface SubscribeOptions<Type extends string = string> extends EventQuery<Type> {
+  /** What to do at a matching event whose record id the definition lacks. @default 'fail', with STORE_EVENT_UNREADABLE */
+  readonly unknown?: 'fail' | 'skip' | undefined
+  /** For `subscribe` only: sets `endsCommand` on each event, so that a subscriber can commit whole commands. @default false */
+  readonly commandEnds?: boolean | undefined
   /** Ends a subscription. `events` rejects with its reason, so that a partial read does not look complete. */
   readonly signal?: AbortSignal | undefined
 }
@@ -16,7 +20,7 @@ export interface EventsOptions<Type extends string = string> extends SubscribeOp
   readonly limit?: number | undefined
 }
 
-/** Reads the permanent history of a store. Events of types that only a newer definition has are skipped. */
+/** Reads the permanent history of a store. No event is skipped unless the caller asks for that. */
 export interface EventStreams<D> {
   /**
    * Iterates over the committed events that match, in order, up to the present. On a node, the present is its `offset`: call
@@ -24,7 +28,8 @@ export interface EventStreams<D> {
    *
    * @throws STORE_QUERY_INVALID; STORE_HISTORY_DISABLED, STORE_UPGRADE_PENDING: the store has no permanent history yet;
    *   STORE_HISTORY_GONE: it begins after `after`, at `details.offset`; STORE_HISTORY_LOST: `after` is among the writes that a
-   *   restore or recovery lost; STORE_INDEX_FAILED, STORE_NOT_AUTHORIZED, STORE_NO_LEADER, STORE_UNREACHABLE, STORE_CLOSED
+   *   restore or recovery lost; STORE_EVENT_UNREADABLE: this definition cannot decode the matching event at `details.offset`;
+   *   STORE_UPGRADE_PENDING: stored events lack a tag of the query; STORE_INDEX_FAILED, STORE_NOT_AUTHORIZED, STORE_NO_LEADER, STORE_UNREACHABLE, STORE_CLOSED
    */
   events<Type extends EventType<D>>(
     options: EventsOptions<Type> & { readonly types: readonly Type[] },
@@ -33,7 +38,7 @@ export interface EventStreams<D> {
 
   /**
    * Iterates over the committed events that match, in order, and then waits for new ones. It never skips or repeats one, and reads
-   * only as fast as its consumer. It outlasts elections and lost connections, and ends when `signal` aborts or on `close`.
+   * only as fast as its consumer. It outlasts elections, lost connections and a change of tags, and ends when `signal` aborts or on `close`.
    *
    * @throws STORE_MOVED after the last event; STORE_FAILED; the errors of `events`, except the last three
    */

@@ -64,16 +64,16 @@ export class HistoryExport {
 
   /** The receipts up to offset `until` that have not expired. */
   async *receipts(until: number): AsyncGenerator<readonly ArchiveEntry[], void, undefined> {
-    let [after, end, earliestMs, lastMs] = [0, Infinity, 0, 0]
+    let [after, end, earliest, last] = [0, Infinity, 0, 0]
     for (let generation: number | undefined; after < end;) {
       const page = await this.#receiptsAfter(after, Infinity)
       const isRenumbered = after > 0 && page.generation !== generation
       generation = page.generation
       ;[after, end] = isRenumbered ? [0, Infinity] : [page.reached, Math.min(end, page.end)]
-      if (isRenumbered) earliestMs = lastMs
+      if (isRenumbered) earliest = last
       // A later receipt would report a write that the copy does not have.
-      const entries = isRenumbered ? [] : page.entries.filter(({ offset, timeMs }) => offset <= until && timeMs >= earliestMs)
-      lastMs = entries.at(-1)?.timeMs ?? lastMs
+      const entries = isRenumbered ? [] : page.entries.filter(({ offset }) => offset >= earliest && offset <= until)
+      last = entries.at(-1)?.offset ?? last
       if (entries.length > 0) yield entries
     }
   }

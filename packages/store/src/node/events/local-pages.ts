@@ -6,7 +6,10 @@ import { finalBatch } from '../../protocol/batch-codec.ts'
 import { receiptLifetimeMs } from '../../protocol/history/archive.ts'
 import { type HistoryState, offsetFault } from '../../protocol/history/history-state.ts'
 import type { Page, PageRequest } from '../../protocol/history/pages.ts'
+import { comparedIn, type TagClaim } from '../../protocol/history/tag-claim.ts'
+import { doubtsAbout } from '../../protocol/history/type-registry.ts'
 import { moved } from '../../protocol/reply.ts'
+import type { TypeId } from '../../state-machine/events/taggers.ts'
 import type { Replica } from '../replica/replica.ts'
 
 /** Dependencies of {@link localPage}. */
@@ -15,6 +18,11 @@ export interface LocalPagesSource {
   readonly replica: Pick<Replica, 'folded' | 'history'>
   readonly barrier: (signal: AbortSignal | undefined) => Promise<unknown>
   readonly assertOpen: () => void
+  readonly recordedNames: () => ReadonlyMap<TypeId, string>
+  /** This node has checked its taggers against stored events, which may change them. */
+  readonly hasVerifiedTags: () => boolean
+  /** See `Page.doubt`. */
+  readonly progress: () => number
   readonly clock: Clock
 }
 
@@ -51,6 +59,7 @@ export async function localPage(
       if (indexer.index === index) indexer.report(error)
     }
     if (page === undefined && indexer.failure !== undefined) throw indexer.failure
+    if (page?.doubt !== undefined) return page
     const isNews =
       page?.entries.length || (request.reportsProgress === true && page?.reached !== request.after)
     if (page !== undefined && (isNews || request.waitMs === 0 || request.backwards === true)) {
@@ -76,42 +85,51 @@ export function noProgress({ after, until, backwards }: PageRequest, offset: num
 }
 
 /** @returns undefined if the index is not far enough */
-async function eventsIn(
-  { indexer, replica }: LocalPagesSource,
-  request: PageRequest,
-): Promise<Page | undefined> {
-  const { query, backwards = false } = request
+async function eventsIn(source: LocalPagesSource, request: PageRequest): Promise<Page | undefined> {
+  const { indexer, replica } = source
+  const { backwards = false, isComparison = false } = request
+  const claim = request.claim as TagClaim
   const history = replica.history as HistoryState
   const { offset } = replica.folded.state
   const end = Math.min(request.until, offset)
   // The newest events can be read even if the oldest are gone.
-  const after = backwards && end > history.start ? Math.max(request.after, history.start) : request.after
-  const fault = offsetFault(history, after, offset)
+  const skipsStart = isComparison || (backwards && end > history.start)
+  const after = skipsStart ? Math.max(request.after, history.start) : request.after
+  const fault = isComparison ? undefined : offsetFault(history, after, offset)
   if (fault !== undefined) throw fault
-  if (after >= end) return { entries: [], reached: backwards ? end : after, end }
-  const until = Math.min(end, indexer.offset)
-  if (backwards ? until < end : until <= after) return undefined
+  if (after >= end) return { entries: [], reached: backwards ? end : after, end, generation: indexer.index?.generation }
+  const indexed = Math.min(end, indexer.offset)
+  if (backwards ? indexed < end : indexed <= after) return undefined
+  if (!source.hasVerifiedTags() && (isComparison || request.query.some(({ tags }) => tags.length > 0))) return undefined
   const index = indexer.index as EventIndex
-  const { offsets, reached } = index.search(query, {
-    after,
-    until,
-    backwards,
-    limit: Math.min(request.limit, maxEvents),
-  })
+  const { registry, generation } = index
+  const doubts = registry.doubts(claim.taggers, Math.max(after, comparedIn(claim, generation)))
+  if (isComparison && doubts.length === 0) return { entries: [], reached: indexed, end, generation }
+  const firstDoubt = Math.min(...(isComparison ? doubts : doubtsAbout(request.query, doubts, indexed)).map((doubt) => doubt.after))
+  const until = isComparison ? indexed : Math.min(indexed, firstDoubt)
+  if (backwards ? until < end : until <= after)
+    return { entries: [], reached: backwards ? end : after, end, generation, doubt: source.progress() }
+  const query = isComparison
+    ? [{ tags: [], typeIds: doubts.map(({ typeId }) => typeId) }]
+    : registry.withLinks(request.query, claim.taggers)
+  const range = { after: isComparison ? firstDoubt : after, until, backwards }
+  const { offsets, reached } = index.search(query, { ...range, limit: Math.min(request.limit, maxEvents) })
   const entries = await index.events(offsets)
-  if (entries.length === offsets.length) return { entries, reached, end }
-  return { entries, reached: entries.at(-1)!.offset - Number(backwards), end }
+  const unknown = entries.length === 0 ? [] : [...source.recordedNames()].filter(([typeId]) => !claim.taggers.has(typeId))
+  const page = { entries, reached, end, generation, names: unknown.length === 0 ? undefined : new Map(unknown) }
+  return entries.length === offsets.length ? page : { ...page, reached: entries.at(-1)!.offset - Number(backwards) }
 }
 
 async function receiptsIn(
   { indexer, replica, clock }: LocalPagesSource,
-  { after }: PageRequest,
+  { after, limit }: PageRequest,
 ): Promise<Page | undefined> {
   if (!indexer.isCurrent) return undefined
   const index = indexer.index as EventIndex
+  const registry = index.storesTags && after === 0 ? index.registry.encode() : undefined
   const now = Math.min(replica.folded.last.now, clock.wallTime())
   const from = after > 0 ? after : index.receiptsBefore(now - receiptLifetimeMs)
   const end = index.receiptCount
-  const entries = await index.receipts(from, maxEvents)
-  return { entries, reached: from + entries.length, end }
+  const entries = await index.receipts(from, Math.min(limit, maxEvents))
+  return { entries, reached: from + entries.length, end, generation: index.generation, registry }
 }

@@ -1,31 +1,18 @@
-import { type Clock, sleep } from '@quorate/base'
 import { anonymous } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
-import type { EventIndex } from '../../event-index/event-index.ts'
-import type { Indexer } from '../../event-index/indexer.ts'
-import {
-  type Call,
-  type Condition,
-  decodeSampleTags,
-  encodeSampleTags,
-} from '../../protocol/history/call-options.ts'
-import { type HistoryState, offsetFault } from '../../protocol/history/history-state.ts'
+import type { Call } from '../../protocol/history/call-options.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
+import { TagWriter } from '../../protocol/history/stored-tags.ts'
 import type { Decision } from '../../state-machine/commands/run.ts'
-import type { EventCatalog, TypeId } from '../../state-machine/events/event-catalog.ts'
+import { ConditionCheck, type ConditionCheckOptions } from './condition-check.ts'
 import type { ExecutedBatch } from './executed-batch.ts'
 import type { CheckedOptions, PendingCommand } from './pending-command.ts'
 import { firstResult, hashBytes, hashesOf, receiptsOf } from './receipts.ts'
+import type { Turns } from './turns.ts'
 import { UncommittedEvents } from './uncommitted-events.ts'
 
 /** Dependencies of {@link CallChecks}. */
-export interface CallChecksOptions {
-  readonly catalog: EventCatalog
-  readonly indexer: Indexer
-  readonly history: () => HistoryState | undefined
-  /** The offset of the committed image. */
-  readonly committed: () => number
-  readonly clock: Clock
+export interface CallChecksOptions extends ConditionCheckOptions {
   /** Milliseconds for which a call waits for the index. */
   readonly waitMs: number
   /** Without one, every caller may name any principal, so a node's own calls count as anonymous. */
@@ -40,9 +27,28 @@ export class CallChecks {
   readonly #uncommitted = new UncommittedEvents()
   /** The calls in flight, by their idempotency keys. */
   readonly #running = new Map<string, PendingCommand>()
+  readonly #conditions: ConditionCheck
+  readonly #tags: TagWriter
+  #storesTags = false
 
   constructor(options: CallChecksOptions) {
     this.#options = options
+    this.#conditions = new ConditionCheck(options, this.#uncommitted)
+    this.#tags = new TagWriter(options.catalog, options.comparison.taggers)
+  }
+
+  get turns(): Turns {
+    return this.#conditions.turns
+  }
+
+  /** The tags of the events in the open batch; undefined if the log stores none. */
+  get tags(): TagWriter | undefined {
+    return this.#storesTags || this.#options.history()?.generations !== undefined ? this.#tags : undefined
+  }
+
+  /** Stores tags from now on, before the mark that requires them is committed. */
+  storeTags(): void {
+    this.#storesTags = true
   }
 
   /**
@@ -68,7 +74,7 @@ export class CallChecks {
       this.#uncommitted.retain(committed(), newest)
       const verdict =
         firstResult(index, checked.hashes, now) ??
-        (condition && this.#check(index, condition, checked, newest))
+        (condition && this.#conditions.check(index, condition, checked, newest))
       if (verdict !== undefined) return verdict
     } catch (error) {
       if (error instanceof StoreError) return encodeRejection(error)
@@ -95,7 +101,7 @@ export class CallChecks {
     records: () => Uint8Array,
   ): boolean {
     const { catalog, history, committed } = this.#options
-    if (history() === undefined) return false
+    if (history() === undefined && !this.#storesTags) return false
     const { options, command } = pending.request
     const { state, count, answer, again } = decision
     const hashes = again ? undefined : pending.checked?.hashes
@@ -111,6 +117,7 @@ export class CallChecks {
     const events = count === 0 ? [] : (decision.events ?? catalog.written(records(), after))
     this.#uncommitted.retain(committed(), after)
     for (const event of events) this.#uncommitted.add(event)
+    this.tags?.add(events, state.offset)
     const bytes = events.length > 0 && options?.metadata.length ? options.metadata : undefined
     if (bytes === undefined && hashes === undefined) return false
     batch.history ??= { metadata: [], receipts: [] }
@@ -128,48 +135,6 @@ export class CallChecks {
     const hashes =
       idempotencyKey === undefined ? undefined : hashesOf([principal, command, idempotencyKey], input)
     return { dueMs: clock.now() + waitMs, after: condition?.after ?? 0, hashes, isAdmitted: false }
-  }
-
-  /** @returns a promise if the search is not finished @throws the reason why the call fails */
-  #check(
-    index: EventIndex,
-    condition: Condition,
-    checked: CheckedOptions,
-    newest: number,
-  ): Promise<void> | undefined {
-    const { history, committed, clock } = this.#options
-    const { query, after } = condition
-    const fault = offsetFault(history() as HistoryState, after, newest)
-    if (fault !== undefined) throw fault
-    this.#assertSameTags(index, condition)
-    const until = committed()
-    const { offsets, reached } = index.search(query, { after: checked.after, until, limit: 1 })
-    checked.after = Math.max(checked.after, reached)
-    if (offsets.length === 0 && reached < until) return sleep(clock, 0)
-    const offset = offsets[0] ?? this.#uncommitted.find(query, after)?.offset
-    if (offset === undefined) return undefined
-    const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
-    throw new StoreError('STORE_CONDITION_FAILED', message, { offset })
-  }
-
-  /** A condition on a tag that only the caller's definition gives would always hold here. @throws STORE_UPGRADE_PENDING */
-  #assertSameTags(index: EventIndex, { query, sampleTags }: Condition): void {
-    const { catalog } = this.#options
-    const own = encodeSampleTags(catalog)
-    if (sampleTags === own || Buffer.compare(sampleTags, own) === 0) return
-    const mayMatch = (typeId: TypeId): boolean =>
-      query.some(
-        ({ tags, typeIds }) => tags.length > 0 && (typeIds.length === 0 || typeIds.includes(typeId)),
-      ) &&
-      (index.hasEventsOf(typeId) ||
-        this.#uncommitted.find([{ tags: [], typeIds: [typeId] }], 0) !== undefined)
-    for (const [typeId, checksums] of decodeSampleTags(sampleTags)) {
-      const known = catalog.sampleTags.get(typeId) ?? []
-      if (checksums.every((checksum) => known.includes(checksum)) || !mayMatch(typeId)) continue
-      const type = catalog.nameOf(typeId)
-      const message = `the leader does not give events of ${type} the tags that this caller does; retry when both run the same definition`
-      throw new StoreError('STORE_UPGRADE_PENDING', message, { type })
-    }
   }
 }
 

@@ -29,13 +29,11 @@ import { logCommandError } from '../node-errors.ts'
 import { Confirmations } from './confirmations.ts'
 import type { CommandExecutorOptions, Folded } from './executor-options.ts'
 import { Sessions } from './sessions.ts'
-import { emptyBatch, type ExecutedBatch, type OwnBatch, type SentBatch } from './executed-batch.ts'
+import { emptyBatch, type ExecutedBatch, type OwnBatch, type Piece, piecesOf, type SentBatch } from './executed-batch.ts'
 import { InFlight } from './in-flight.ts'
 import { MemoryGuard, smallestLimit } from './memory-guard.ts'
 import { RuleCheck } from './rule-check.ts'
 import { maxStepsInFlight, PendingCommand } from './pending-command.ts'
-
-const nothing = { answered: [], announced: [], history: undefined } as const
 
 /**
  * Executes commands on the leader for one term. Each runs on the latest state, including uncommitted writes, and its records
@@ -139,6 +137,7 @@ export class CommandExecutor {
     for (const { outcome } of this.#sent.splice(0)) outcome?.resolve()
     this.#open = undefined
     this.#records.length = 0
+    this.#options.calls?.tags?.take()
     this.#unwritten = []
     this.#confirmations.clear()
     this.#newest = state
@@ -229,7 +228,7 @@ export class CommandExecutor {
       logCommandError(this.#options.logger ?? silentLogger, request.command, error)
       return this.#holdUnwritten(waiting, failure(request.command, error))
     }
-    if (Math.max(this.#records.length, batch.answerBytes) >= limits.maxBatchBytes) this.#send()
+    if (Math.max(this.#records.length + (calls?.tags?.length ?? 0), batch.answerBytes) >= limits.maxBatchBytes) this.#send()
   }
 
   /** The outcome depends on the newest state, so it is sent when that state is committed. */
@@ -244,7 +243,8 @@ export class CommandExecutor {
     this.#sendIfUsed()
     const batch = (this.#open = this.#begin())
     const { offset } = batch.state
-    batch.history = { mark: mark.kind === 'begin' ? { ...mark, offset } : mark, metadata: [], receipts: [] }
+    const isAtImage = mark.kind === 'begin' || mark.kind === 'rewrite'
+    batch.history = { mark: isAtImage ? { ...mark, offset } : mark, metadata: [], receipts: [] }
     batch.commands.push(waiting)
     waiting.unsettled += 1
     waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset }
@@ -295,7 +295,8 @@ export class CommandExecutor {
     waiting.unsettled += 1
     waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset: batch.state.offset }
     batch.commands.push(waiting)
-    if (!this.#append(new Uint8Array(), false, batch, true, finalBatch)) this.#requestRetry([waiting])
+    const [piece] = piecesOf(batch, new Uint8Array(), undefined, 1)
+    if (!this.#append(piece as Piece, batch, finalBatch)) this.#requestRetry([waiting])
   }
 
   /** Schedules the next step of a multi-step command, after other commands and without waiting for earlier steps to commit. */
@@ -335,34 +336,22 @@ export class CommandExecutor {
     const executed = this.#open
     this.#open = undefined
     if (executed === undefined) return
-    const { maxBatchBytes } = this.#options.limits
+    const { limits, calls } = this.#options
     const records = this.#records.written()
     this.#records.length = 0
-    let from = 0
-    do {
-      const piece = records.subarray(from, from + maxBatchBytes)
-      const isLast = from + piece.length === records.length
-      if (!this.#append(piece, from > 0, executed, isLast)) return this.#rollBack(executed)
-      from += piece.length
-    } while (from < records.length)
+    for (const piece of piecesOf(executed, records, calls?.tags?.take(), limits.maxBatchBytes))
+      if (!this.#append(piece, executed)) return this.#rollBack(executed)
     this.#sentState = executed.state
     this.#sentSchemas = withAnnouncements(this.#sentSchemas, executed.announced)
   }
 
-  #append(
-    records: Uint8Array,
-    continues: boolean,
-    executed: ExecutedBatch,
-    isLast: boolean,
-    id: BatchId = 1 + Math.floor(this.#options.random() * 2 ** 52),
-  ): boolean {
-    const header = { id, previous: this.#last.id, now: executed.now, continues, isContinued: !isLast }
+  #append(piece: Piece, executed: ExecutedBatch, id: BatchId = 1 + Math.floor(this.#options.random() * 2 ** 52)): boolean {
+    const header = { id, previous: this.#last.id, now: executed.now }
     this.#bytes.length = 0
-    const { answered, announced, history } = isLast ? executed : nothing
-    writeBatch(this.#bytes, { ...header, records, answered, announced, history })
+    writeBatch(this.#bytes, { ...header, ...piece })
     if (!this.#options.ordering.append(this.#bytes.written())) return false
     this.#last = header
-    this.#sent.push({ id, executed: isLast ? executed : undefined })
+    this.#sent.push({ id, executed: piece.isContinued ? undefined : executed })
     return true
   }
 

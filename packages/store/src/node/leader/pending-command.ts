@@ -13,6 +13,10 @@ export interface CheckedOptions {
   readonly dueMs: number
   /** No event up to this offset fails its condition. */
   after: number
+  /** Of the index that `after` refers to. */
+  generation?: number
+  /** Why the comparison of tags that it waited for has failed. */
+  failure?: Error
   /** The hashes for its receipt, if it has an idempotency key. */
   readonly hashes: CallHashes | undefined
   isAdmitted: boolean

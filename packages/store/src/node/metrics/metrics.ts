@@ -74,7 +74,12 @@ export const storeMetrics = [
   {
     name: 'store_index_rebuilds',
     kind: 'counter',
-    help: 'Times that the event index was discarded, after damage or a change of tags',
+    help: 'Times that the event index was discarded after damage',
+  },
+  {
+    name: 'store_rewrite_remaining',
+    kind: 'gauge',
+    help: 'Offsets that a rewrite of the history has yet to copy; 0 without one',
   },
   {
     name: 'store_projection_failures',

@@ -10,9 +10,18 @@ export interface Checkpoint {
   readonly offset: number
 }
 
+/** Identifies the code that a checkpoint is valid for. */
+export interface CheckpointName {
+  readonly fingerprint: string
+  /** Changes with the tags that its events get. */
+  readonly tags: string
+}
+
 /** Names the pieces of the latest checkpoint. */
 interface Pointer {
   readonly fingerprint: string
+  /** See {@link CheckpointName}. Release bfdfcf1 stored none. */
+  readonly tags?: string
   readonly offset: number
   /** Checkpoints alternate between two sets of keys, so that an interrupted one leaves the previous one whole. */
   readonly slot: number
@@ -21,7 +30,7 @@ interface Pointer {
 
 const flushBytes = 4_194_304
 
-/** Stores the checkpoints of one projection in the node's index. They are discarded with it, for example when tags change. */
+/** Stores the checkpoints of one projection in the node's index. They are discarded with it, and move with a rewrite. */
 export class Checkpoints {
   /** The size of the latest checkpoint. */
   bytes = 0
@@ -29,20 +38,20 @@ export class Checkpoints {
   readonly #engine: Machine
   readonly #clock: Clock
   readonly #name: string
-  readonly #fingerprint: string
+  readonly #code: CheckpointName
 
-  constructor(indexer: Indexer, engine: Machine, clock: Clock, name: string, fingerprint: string) {
+  constructor(indexer: Indexer, engine: Machine, clock: Clock, name: string, code: CheckpointName) {
     this.#indexer = indexer
     this.#engine = engine
     this.#clock = clock
     this.#name = name
-    this.#fingerprint = fingerprint
+    this.#code = code
   }
 
   /** @returns undefined if there is none of this version of the projection @throws IndexDamagedError */
   async load(index: EventIndex): Promise<Checkpoint | undefined> {
     const pointer = this.#pointer(index)
-    if (pointer?.fingerprint !== this.#fingerprint) return undefined
+    if (pointer?.fingerprint !== this.#code.fingerprint || (pointer.tags ?? this.#code.tags) !== this.#code.tags) return undefined
     const loader = this.#engine.loader()
     for (let number = 0; number < pointer.pieces; number++) {
       const [piece] = await index.storage.requireAll([this.#key(pointer.slot, number)])
@@ -62,7 +71,7 @@ export class Checkpoints {
       this.bytes += piece.length
       await (index.bufferedBytes >= flushBytes ? this.#indexer.flush(index) : sleep(this.#clock, 0))
     }
-    const pointer: Pointer = { fingerprint: this.#fingerprint, offset, slot, pieces }
+    const pointer: Pointer = { ...this.#code, offset, slot, pieces }
     index.storage.put(`p ${this.#name}`, Buffer.from(JSON.stringify(pointer)))
     await this.#indexer.flush(index)
   }

@@ -1,12 +1,15 @@
-import { hash } from 'node:crypto'
 import { type Clock, errorCode, type Logger, NewestValue, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
-import { parseQuery, type Query } from '../../protocol/history/query.ts'
+import { parseQuery } from '../../protocol/history/query.ts'
+import type { StoredEvent } from '../../schema/definition/events.ts'
 import type { Image, Uses } from '../../schema/definition/parts.ts'
 import { nameFault } from '../../schema/tags.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import type { Taggers } from '../../state-machine/events/taggers.ts'
+import { EventDecoder, type Selection, skipsUnknownOf } from '../events/event-decoder.ts'
 import type { EventReader } from '../events/event-reader.ts'
+import { checkpointNameOf, warnOfHiddenHandlers } from './checkpoint-name.ts'
 import { type Checkpoint, Checkpoints } from './checkpoints.ts'
 import { ProjectionMachine } from './projection-machine.ts'
 import type { Projection, RunningProjection } from './projection.ts'
@@ -15,6 +18,7 @@ import type { Projection, RunningProjection } from './projection.ts'
 export interface ProjectionRunnerOptions {
   readonly catalog: EventCatalog
   readonly reader: EventReader
+  readonly taggers: Taggers
   /** Without one, the projection is built at every start. */
   readonly indexer: Indexer | undefined
   readonly clock: Clock
@@ -33,9 +37,10 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   readonly failed: Promise<Error>
   readonly #options: ProjectionRunnerOptions
   readonly #name: string
-  readonly #query: Query
+  readonly #selection: Selection
   readonly #machine: ProjectionMachine
-  readonly #checkpoints: Checkpoints | undefined
+  readonly #makeCheckpoints: () => Checkpoints | undefined
+  #checkpoints: Checkpoints | undefined
   readonly #current: NewestValue<Checkpoint>
   readonly #stop = new AbortController()
   readonly #resolveFailed: (error: Error) => void
@@ -54,23 +59,15 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       throw new StoreError('STORE_DEFINITION_INVALID', `the name of a projection: ${fault}`)
     const { catalog, indexer, clock } = options
     const types = Object.keys(handlers).filter((type) => handlers[type] !== undefined)
-    const { query, after } = parseQuery({ ...given, types }, catalog, `projection ${name}`, ['version'])
+    const { query, after } = parseQuery({ ...given, types }, catalog, `projection ${name}`, ['version', 'rebuildOn', 'unknown'])
     this.#options = options
     this.#name = name
-    this.#query = query
+    this.#selection = { query, skipsUnknown: skipsUnknownOf(given, `projection ${name}`), marksCommandEnds: true }
+    warnOfHiddenHandlers(projection, options.logger)
     this.#machine = new ProjectionMachine(projection)
     const { engine } = this.#machine
-    const sources = query.flatMap(({ typeIds }) => typeIds.map((id) => catalog.sourceOf(id)))
-    const parts = [
-      engine.outline,
-      query,
-      after,
-      given.version ?? 0,
-      types.map((type) => String(handlers[type])),
-      sources,
-    ]
-    this.#checkpoints =
-      indexer && new Checkpoints(indexer, engine, clock, name, hash('sha256', JSON.stringify(parts)))
+    const code = { projection, outline: engine.outline, query, after, catalog, taggers: options.taggers }
+    this.#makeCheckpoints = () => indexer && new Checkpoints(indexer, engine, clock, name, checkpointNameOf(code))
     this.#current = new NewestValue({ state: engine.migrated(engine.empty), offset: after })
     this.#savedOffset = after
     ;({ promise: this.failed, resolve: this.#resolveFailed } = Promise.withResolvers<Error>())
@@ -124,7 +121,9 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     const { indexer, logger } = this.#options
     await indexer?.until(() => indexer.index !== undefined, this.#stop.signal)
     try {
-      const loaded = indexer?.index && (await this.#checkpoints?.load(indexer.index))
+      // The node has checked its taggers by now.
+      this.#checkpoints = this.#makeCheckpoints()
+      const loaded = await indexer?.withCheckpoints(async () => indexer.index && this.#checkpoints?.load(indexer.index))
       if (loaded === undefined) return
       this.#current.set(loaded)
       this.#savedOffset = loaded.offset
@@ -151,12 +150,29 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   }
 
   async #follow(): Promise<void> {
-    const { reader } = this.#options
-    for await (const page of reader.follow(this.#query, this.offset, this.#stop.signal, true)) {
-      const events = [...reader.decode(page)]
-      const { state, failure } = this.#machine.apply(this.#current.current.state, events)
-      this.#current.set({ state, offset: failure === undefined ? page.reached : failure.event.offset - 1 })
-      if (failure !== undefined) return this.#fail(failure.event.offset, failure.cause)
+    const { reader, catalog } = this.#options
+    const decoder = new EventDecoder(catalog, this.#selection)
+    /** The events of a command that continues in the next page. */
+    const open: StoredEvent[] = []
+    for await (const page of reader.follow(this.#selection.query, this.offset, this.#stop.signal, () => true)) {
+      let unreadable: StoreError | undefined
+      try {
+        for (const event of decoder.of(page)) open.push(event)
+      } catch (error) {
+        if (errorCode(error) !== 'STORE_EVENT_UNREADABLE') throw error
+        unreadable = error as StoreError
+      }
+      const events = open.splice(0, wholeCommandsIn(open))
+      const before = this.#current.current.state
+      const { state, failure } = this.#machine.apply(before, events)
+      if (failure !== undefined) {
+        const earlier = events.splice(0, wholeCommandsIn(events.slice(0, events.indexOf(failure.event))))
+        this.#current.set({ state: this.#machine.apply(before, earlier).state, offset: events[0]!.offset - 1 })
+        return this.#fail(failure.event.offset, failure.cause)
+      }
+      const stoppedAt = unreadable?.details['offset'] as number | undefined
+      this.#current.set({ state, offset: (open[0]?.offset ?? decoder.heldOffset ?? stoppedAt ?? page.reached + 1) - 1 })
+      if (stoppedAt !== undefined) return this.#fail(stoppedAt, unreadable, true)
       this.#unsavedEvents += events.length
       if (this.#unsavedEvents >= Math.max(minEventsBetween, (this.#checkpoints?.bytes ?? 0) / bytesPerEvent))
         this.#saving ??= this.#save().finally(() => (this.#saving = undefined))
@@ -169,19 +185,26 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     if (indexer?.index === undefined) return
     this.#unsavedEvents = 0
     try {
-      await this.#checkpoints?.save(indexer.index, checkpoint)
+      await indexer.withCheckpoints(async () => indexer.index && this.#checkpoints?.save(indexer.index, checkpoint))
       this.#savedOffset = checkpoint.offset
     } catch (err) {
       logger.warn({ err, projection: this.#name }, 'cannot save the checkpoint of a projection')
     }
   }
 
-  #fail(offset: number, cause: unknown): void {
+  #fail(offset: number, cause: unknown, isUnreadable: boolean = false): void {
     const projection = this.#name
     const message = `the projection ${projection} stopped at offset ${offset}: ${String(cause)}`
-    this.#failure = new StoreError('STORE_PROJECTION_FAILED', message, { projection, offset }, { cause })
-    this.#options.logger.error({ code: this.#failure.code, err: cause, projection, offset }, message)
+    this.#failure = isUnreadable
+      ? new StoreError('STORE_EVENT_UNREADABLE', `the projection ${projection} stopped: ${(cause as Error).message}`, { ...(cause as StoreError).details, projection }, { cause })
+      : new StoreError('STORE_PROJECTION_FAILED', message, { projection, offset }, { cause })
+    this.#options.logger.error({ code: this.#failure.code, err: cause, projection, offset }, this.#failure.message)
     this.#options.onFailure()
     this.#resolveFailed(this.#failure)
   }
+}
+
+/** How many of the first events make up whole commands. */
+function wholeCommandsIn(events: readonly StoredEvent[]): number {
+  return events.findLastIndex(({ endsCommand }) => endsCommand) + 1
 }

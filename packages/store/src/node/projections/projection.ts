@@ -9,6 +9,14 @@ export interface ProjectionOptions {
    * @default 0
    */
   readonly version?: number | string
+  /**
+   * With `'version'`, the text of its handlers and of their events' `tags` and upcasts is ignored, so a new build keeps the
+   * checkpoint. Other tables or events still have it built again.
+   * @default 'text'
+   */
+  readonly rebuildOn?: 'text' | 'version'
+  /** What to do at an event of a handled type whose record id the definition lacks. @default 'fail' */
+  readonly unknown?: 'fail' | 'skip'
   /** Only events with all of these tags are handled. @default any tags */
   readonly tags?: readonly string[]
   /** Only events after this offset are handled. A store whose history begins later needs it. @default 0 */
@@ -26,19 +34,19 @@ export interface Projection<Tables extends Uses> {
 
 /** A projection that a node keeps up to date. */
 export interface RunningProjection<Tables extends Uses> extends AsyncDisposable {
-  /** The tables after every event up to `offset`. It is immutable. */
+  /** The tables after every event up to `offset`. It is immutable, and never has a part of a command. */
   readonly image: Image<Tables>
   /** It lags behind the store's offset, and far behind while the projection is being built. */
   readonly offset: number
   /**
    * Resolves with the image once it has every event up to `offset`.
    *
-   * @throws STORE_PROJECTION_FAILED, STORE_CLOSED, or the signal's reason
+   * @throws STORE_PROJECTION_FAILED, STORE_EVENT_UNREADABLE, STORE_CLOSED, or the signal's reason
    */
   reached(offset: number, options?: { readonly signal?: AbortSignal }): Promise<Image<Tables>>
   /**
-   * Resolves with STORE_PROJECTION_FAILED if the projection stops on an error, which is its `cause`. The image stays as it was
-   * before the event at `details.offset`.
+   * Resolves with STORE_PROJECTION_FAILED if the projection stops on an error, which is its `cause`, or with
+   * STORE_EVENT_UNREADABLE. The image stays as it was before the command of the event at `details.offset`.
    */
   readonly failed: Promise<Error>
   /** Stops it, and saves a checkpoint. Idempotent. */

@@ -25,9 +25,9 @@ export class Projections {
     if (projection?.kind !== 'projection')
       throw new TypeError('project: the argument must come from projection()')
     const { name } = projection
-    const { reader, indexer } = this.#history
+    const { reader, indexer, comparison } = this.#history
     const onClosed = (): void => void this.#running.delete(name)
-    const runner = new ProjectionRunner(projection, { ...this.#options, reader, indexer, onClosed })
+    const runner = new ProjectionRunner(projection, { ...this.#options, reader, indexer, taggers: comparison.taggers, onClosed })
     await this.#history.untilOn()
     if (this.#isClosed) throw closed()
     if (this.#running.has(name))

@@ -107,9 +107,9 @@ export class StoreCopy {
   }
 
   /** Starts a new permanent history in the target. @throws STORE_HISTORY_UNSUPPORTED */
-  beginHistory(): void {
+  beginHistory(storesTags: boolean): void {
     assertRetainsHistory(this.#options.ordering)
-    this.#enqueue(() => this.#writeMark(markOf('begin-copy')))
+    this.#enqueue(() => this.#writeMark(markOf('begin-copy'), storesTags ? new Uint8Array() : undefined))
   }
 
   /** Queues entries of that history, each piece with whole entries. */
@@ -134,10 +134,11 @@ export class StoreCopy {
     if (this.#waitingBytes > maxWaitingBytes) this.#fail('it cannot keep up with the writes to the source')
     this.#enqueue(async () => {
       for (const batch of batches.map((each) => readBatch(each.bytes))) {
-        if (batch.history?.mark)
-          this.#fail('the source is switching on permanent history. Try again afterwards')
-        // The target has its own members.
-        if (batch.id !== finalBatch) await this.#write({ ...batch, announced: [] })
+        const { kind } = batch.history?.mark ?? {}
+        if (kind === 'begin' || kind === 'resume')
+          this.#fail('the source is switching on permanent history, or advancing its offsets. Try again afterwards')
+        // The target has its own members, and rewrites its own history.
+        if (batch.id !== finalBatch && kind === undefined) await this.#write({ ...batch, announced: [] })
       }
       this.#waitingBytes -= bytes
     })
@@ -182,9 +183,9 @@ export class StoreCopy {
     return this.#options.ordering.maxBatchBytes ?? 1_048_576
   }
 
-  #writeMark(mark: HistoryMark): Promise<void> {
+  #writeMark(mark: HistoryMark, tags?: Uint8Array): Promise<void> {
     const header = { id: noBatch, previous: noBatch, now: this.#now, continues: false, isContinued: false }
-    const history = { mark, metadata: [], receipts: [] }
+    const history = { mark, metadata: [], receipts: [], tags }
     return this.#write({ ...header, records: new Uint8Array(), answered: [], announced: [], history })
   }
 

@@ -2,7 +2,7 @@ import { clusterAction } from '@quorate/raft-rpc'
 import { type Access, missingNeed, type Need, RpcError } from '@quorate/transport'
 import { announceCommand, endCommand } from '../../protocol/announcements.ts'
 import { decodePageRequest, eventsCommand, historyCommand } from '../../protocol/history/pages.ts'
-import type { Query } from '../../protocol/history/query.ts'
+import { everything, type Query } from '../../protocol/history/query.ts'
 import { type CommandRequest, notLeader, failure, type Reply } from '../../protocol/reply.ts'
 import type { Request } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
@@ -65,8 +65,9 @@ export class CommandGuard {
     const who = { principal, remoteAddress, api: command }
     if (ofNodes.has(command)) return [clusterAction]
     if (command === eventsCommand) {
-      const { isFromNode, isOfReceipts, query } = decodePageRequest(request.input)
-      return isFromNode === true || isOfReceipts === true ? [clusterAction] : this.#eventNeeds(query, who)
+      const { isFromNode, isOfReceipts, isComparison, query } = decodePageRequest(request.input)
+      // A comparison returns events whatever its query says.
+      return isFromNode === true || isOfReceipts === true ? [clusterAction] : this.#eventNeeds(isComparison === true ? everything : query, who)
     }
     const input = this.#engine.decodeInput(request)
     // Nothing is done for what is not understood.

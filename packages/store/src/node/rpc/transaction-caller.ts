@@ -1,13 +1,14 @@
 import { backoffMs, type Clock, raceSignal, type Random, sleep } from '@quorate/base'
 import { schemaUpdate, withAnnouncements } from '../../protocol/announcements.ts'
 import { finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
-import type { Folded } from '../leader/executor-options.ts'
+import { TagWriter } from '../../protocol/history/stored-tags.ts'
+import type { Taggers } from '../../state-machine/events/taggers.ts'
 import type { LogTime } from '../leader/log-time.ts'
 import { StoreError } from '../../errors.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering, OrderingTransaction } from '../../protocol/ordering.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { TransactionView } from './transaction-view.ts'
+import { type Committed, TransactionView, type Viewed, viewOf } from './transaction-view.ts'
 
 /** Dependencies of a {@link TransactionCaller}. */
 export interface TransactionCallerOptions {
@@ -16,7 +17,8 @@ export interface TransactionCallerOptions {
   /** The caller's transaction, as the log backend sees it. */
   readonly transaction: OrderingTransaction
   /** This node's committed state. */
-  readonly folded: () => Folded
+  readonly folded: () => Committed
+  readonly taggers: Taggers
   readonly clock: Clock
   readonly random: Random
   readonly time: LogTime
@@ -35,7 +37,7 @@ export class TransactionCaller {
   readonly #records = new ByteWriter()
   readonly #view: TransactionView
   /** For a backend that cannot read through the transaction: the state after this handle's last write. */
-  #remembered: Folded | undefined
+  #remembered: Viewed | undefined
   /** Commands run one at a time. */
   #last: Promise<unknown> = Promise.resolve()
 
@@ -100,12 +102,12 @@ export class TransactionCaller {
   }
 
   /** The state that the transaction sees. */
-  async #current(remainingMs: () => number, signal: AbortSignal): Promise<Folded> {
+  async #current(remainingMs: () => number, signal: AbortSignal): Promise<Viewed> {
     const { ordering, transaction, folded } = this.#options
     if (transaction.read === undefined) {
       if (this.#remembered !== undefined) return this.#remembered
       await raceSignal(ordering.confirm({ signal }), signal)
-      return folded()
+      return viewOf(folded())
     }
     const view = this.#view
     await transaction.read({
@@ -129,10 +131,10 @@ export class TransactionCaller {
 
   /** Leaves the batch in `#bytes`, if the command writes. @throws what the command throws */
   #execute(
-    before: Folded,
+    before: Viewed,
     command: string,
     input: Uint8Array,
-  ): { readonly after: Folded; readonly answer: Uint8Array } {
+  ): { readonly after: Viewed; readonly answer: Uint8Array } {
     const { engine, time, random } = this.#options
     const now = time.next(before.last.now)
     const leading = { now, up: () => 0, random, memories: new Map(), others: [] }
@@ -147,9 +149,13 @@ export class TransactionCaller {
     const announced = update === undefined ? [] : [update]
     this.#bytes.length = 0
     const header = { ...last, previous: before.last.id, continues: false, isContinued: false }
-    writeBatch(this.#bytes, { ...header, records: this.#records.written(), answered: [], announced })
+    const [records, { storesTags }] = [this.#records.written(), before]
+    const tags = new TagWriter(engine.events, this.#options.taggers)
+    if (storesTags) tags.add(engine.events.written(records, before.state.offset), state.offset)
+    const history = tags.length === 0 ? undefined : { metadata: [], receipts: [], tags: tags.take() }
+    writeBatch(this.#bytes, { ...header, records, answered: [], announced, history })
     return {
-      after: { state, last, memberSchemas: withAnnouncements(before.memberSchemas, announced) },
+      after: { state, last, storesTags, memberSchemas: withAnnouncements(before.memberSchemas, announced) },
       answer,
     }
   }

@@ -1,5 +1,5 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import type { Taggers } from '../../state-machine/events/taggers.ts'
+import type { Tagger, Taggers, TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
 
 /** What a caller says about its tags, with each query. */
@@ -18,6 +18,12 @@ let recent: Taggers | undefined
 /** The offset up to which a claim holds for the tags of `generation`. */
 export function comparedIn(claim: TagClaim, generation: number): number {
   return claim.generation === generation ? claim.compared : 0
+}
+
+/** Changes `taggers` in place, so that the requests that wait with them have the new one. */
+export function setTagger(taggers: Map<TypeId, Tagger>, typeId: TypeId, tagger: Tagger): void {
+  taggers.set(typeId, tagger)
+  encoded.delete(taggers)
 }
 
 export function areSameTaggers(one: Taggers, other: Taggers): boolean {

@@ -1,0 +1,51 @@
+import { hash } from 'node:crypto'
+import type { Logger } from '@quorate/base'
+import { StoreError } from '../../errors.ts'
+import type { Query } from '../../protocol/history/query.ts'
+import type { Outline } from '../../schema/codecs/shape.ts'
+import type { Uses } from '../../schema/definition/parts.ts'
+import { type EventCatalog, isNative } from '../../state-machine/events/event-catalog.ts'
+import { type Taggers, tagsVersionOf } from '../../state-machine/events/taggers.ts'
+import type { CheckpointName } from './checkpoints.ts'
+import type { Projection } from './projection.ts'
+
+/** Everything that decides the tables of a projection. */
+export interface ProjectionCode {
+  readonly projection: Projection<Uses>
+  readonly outline: Outline
+  readonly query: Query
+  readonly after: number
+  readonly catalog: EventCatalog
+  readonly taggers: Taggers
+}
+
+/** Without the options `rebuildOn` and `unknown`, the fingerprint is the one that release bfdfcf1 stored. */
+export function checkpointNameOf({ projection, outline, query, after, catalog, taggers }: ProjectionCode): CheckpointName {
+  const { version = 0, rebuildOn, tags, unknown } = projection.options
+  const typeIds = query.flatMap((filter) => filter.typeIds)
+  const texts = rebuildOn === 'version' ? [] : [handlersOf(projection).map(String), typeIds.map((id) => catalog.sourceOf(id))]
+  const parts = [outline, query, after, version, ...texts, ...(unknown === 'skip' ? [unknown] : [])]
+  const own = typeIds.map((id) => taggers.get(id) ?? '')
+  const ofTags = rebuildOn !== 'version' ? own : tags === undefined ? [] : own.map(tagsVersionOf)
+  return { fingerprint: hash('sha256', JSON.stringify(parts)), tags: ofTags.join() }
+}
+
+/** Warns if the text of a handler cannot show its changes, and nothing else is declared to. @throws STORE_DEFINITION_INVALID */
+export function warnOfHiddenHandlers(projection: Projection<Uses>, logger: Logger): void {
+  const { name, options } = projection
+  if (![undefined, 'text', 'version'].includes(options.rebuildOn))
+    throw new StoreError('STORE_DEFINITION_INVALID', `projection ${name}: rebuildOn must be 'text' or 'version'`)
+  if (options.version !== undefined || options.rebuildOn === 'version') return
+  const handlers = [...new Set(handlersOf(projection))]
+  // A handler that declares no parameter can only pass them on to another function.
+  const isWrapped = handlers.some((handler) => handler.length === 0 || isNative(handler))
+  if (isWrapped || new Set(handlers.map(String)).size < handlers.length)
+    logger.warn(
+      { code: 'STORE_VERSION_UNDECLARED', projection: name },
+      `the projection ${name} has wrapped or bound handlers, whose changes the store cannot see; declare version, and raise it with every change`,
+    )
+}
+
+function handlersOf({ handlers }: Projection<Uses>): ((...args: never[]) => unknown)[] {
+  return Object.values(handlers).filter((handler) => handler !== undefined)
+}
