@@ -28,7 +28,8 @@ export function commandsOf<D extends Definition>(
   const calls = (take: (answer: Uint8Array) => unknown): object => {
     const call = (command: string, input: unknown, given: unknown): Promise<unknown> => {
       try {
-        const options = parseCall(given, engine.events, isFromNode)
+        // `Set.prototype.forEach` passes each value twice.
+        const options = parseCall(given === input ? undefined : given, engine.events, isFromNode)
         return caller.call(command, engine.encodeInput(command, input), take, options)
       } catch (error) {
         // What cannot be sent is a rejection too. An async function would cost every call two more promise jobs.

@@ -8,6 +8,7 @@ import type { CallOptions, EventMetadata } from '../../schema/definition/events.
 import { nameFault } from '../../schema/tags.ts'
 import type { EventCatalog, TypeId } from '../../state-machine/events/event-catalog.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
+import { isForeignArgument } from '../foreign-argument.ts'
 import { parseQuery, type Query, readQuery, writeQuery } from './query.ts'
 
 /** The option `unchanged`. */
@@ -43,6 +44,7 @@ const encodedSamples = new WeakMap<EventCatalog, Uint8Array>()
  */
 export function parseCall(given: unknown, catalog: EventCatalog, isFromNode: boolean): Call | undefined {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) return undefined
+  if (isForeignArgument(given, optionKeys)) return undefined
   const unknown = isPlainObject(given)
     ? Object.keys(given).find((key) => !optionKeys.includes(key))
     : undefined

@@ -17,12 +17,13 @@ export type Runnable<D> = {
 }[keyof D]
 
 /**
- * A command as its caller sees it. The form without options comes last, so that the function can still be passed to `map`.
+ * A command as its caller sees it. One signature, so that a wrapper can infer its arguments. The other types of the second one
+ * are what `map`, `forEach` and streams pass to a callback.
  */
-interface Callable<I extends Fields, Result, Type extends string> {
-  (input: Input<I>[0], options: CallOptions<Type> | undefined): Promise<Result>
-  (...input: Input<I>): Promise<Result>
-}
+type Callable<I extends Fields, Result, Type extends string> = (
+  ...call: [...Input<I>, options?: CallOptions<Type> | Passed | Input<I>[0] | undefined]
+) => Promise<Result>
+type Passed = number | string | { readonly signal?: AbortSignal | undefined }
 
 /** Every command, by name. A refusal rejects the promise. */
 export type Execute<D, Type extends string = EventType<D>> = {
