@@ -72,6 +72,9 @@ catalogs:
     ioredis:
       specifier: ^5.4.2
       version: 5.11.1
+    js-tokens:
+      specifier: ^9.0.1
+      version: 9.0.1
     kafkajs:
       specifier: ^2.2.4
       version: 2.2.4
@@ -182,6 +185,9 @@ importers:
       fs-native-extensions:
         specifier: ^1.5.1
         version: 1.5.1
+      js-tokens:
+        specifier: ^9.0.1
+        version: 9.0.1
       level:
         specifier: ^10.0.0
         version: 10.0.0
@@ -883,6 +889,9 @@ importers:
       '@quorate/transport-tcp':
         specifier: workspace:^
         version: link:../transport-tcp
+      js-tokens:
+        specifier: 'catalog:'
+        version: 9.0.1
       level:
         specifier: 'catalog:'
         version: 10.0.0
@@ -899,6 +908,9 @@ importers:
       '@quorate/transport-memory':
         specifier: workspace:^
         version: link:../transport-memory
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -3229,6 +3241,9 @@ packages:
 
   js-tokens@4.0.0:
     resolution: {integrity: sha512-RdJUflcE3cUzKiMqQgsCu06FPu9UdIJO0beYbPhHN4k6apgJtifcoCtT9bcxOpYBtpD2kCM6Sbzg4CausW/PKQ==}
+
+  js-tokens@9.0.1:
+    resolution: {integrity: sha512-mxa9E9ITFOt0ban3j6L5MpjwegGz6lBQmM1IJkWeBZGcMxto50+eWdjC/52xDbS2vy0k7vIMK0Fe2wfL9OQSpQ==}
 
   json-parse-even-better-errors@5.0.0:
     resolution: {integrity: sha512-ZF1nxZ28VhQouRWhUcVlUIN3qwSgPuswK05s/HIaoetAoE/9tngVmCHjSxmSQPav1nd+lPtTL0YZ/2AFdR/iYQ==}
@@ -5852,6 +5867,8 @@ snapshots:
   joycon@3.1.1: {}
 
   js-tokens@4.0.0: {}
+
+  js-tokens@9.0.1: {}
 
   json-parse-even-better-errors@5.0.0: {}
 

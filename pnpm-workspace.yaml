@@ -38,6 +38,7 @@ catalog:
   fastest-levenshtein: ^1.0.16
   fs-native-extensions: ^1.5.1
   ioredis: ^5.4.2
+  js-tokens: ^9.0.1
   kafkajs: ^2.2.4
   knip: ^6.44.2
   level: ^10.0.0

@@ -62,7 +62,7 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
   'transport-tcp': [],
   raft: [],
   'raft-rpc': ['zod'],
-  store: ['level', 'msgpackr', 'zod'],
+  store: ['js-tokens', 'level', 'msgpackr', 'zod'],
   coordination: ['zod'],
   'store-etcd': ['@grpc/grpc-js', 'protobufjs'],
   'store-postgresql': [],

@@ -61,6 +61,7 @@ export type StoreErrorCode =
 export type StoreWarningCode =
   | 'STORE_CHANGES_ADDED'
   | 'STORE_CLUSTER_SPLIT'
+  | 'STORE_CONVERSION_INFERRED'
   | 'STORE_FOREIGN_DATA'
   | 'STORE_INDEX_DAMAGED'
   | 'STORE_MEMORY_LOW'

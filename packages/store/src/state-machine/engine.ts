@@ -13,6 +13,7 @@ import type {
   RecordOf,
   RowChanges,
 } from '../schema/definition/parts.ts'
+import type { Slot } from '../schema/definition/plan.ts'
 import { StoreError } from '../errors.ts'
 import { type Compiled, compile, explained } from './apply/compiled.ts'
 import { RecordApplier } from './apply/record-applier.ts'
@@ -171,6 +172,11 @@ export class Engine<D extends Definition = Definition> {
     return byScope(handlers, plan.root, (handler) =>
       handler.changes?.(older.images[handler.slot.index], newer.images[handler.slot.index]),
     ) as RowChanges<D>
+  }
+
+  /** The parts that have records. */
+  get slots(): readonly Slot[] {
+    return this.#compiled.plan.slots
   }
 
   /** See {@link imageGrowth}. */

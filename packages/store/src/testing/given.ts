@@ -1,8 +1,10 @@
+import { warningLogger } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
 import type { Any } from '../schema/definition/any.ts'
 import { again } from '../state-machine/commands/command.ts'
 import { callsOf, type Input, type Runnable } from '../state-machine/commands/execute.ts'
 import type { Command, Complete, Definition, Image, RecordOf, Scope } from '../schema/definition/parts.ts'
+import { warnOfInference } from '../state-machine/deprecated-inference/inferred-parts.ts'
 import { engineOf } from '../state-machine/engine.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 
@@ -34,6 +36,10 @@ export interface TestWorld {
   readonly random?: () => number
 }
 
+/** A suite calls `given` many times with the same parts, and is warned once. */
+const seen = new WeakSet<object>()
+const processWarnings = warningLogger(['STORE_CONVERSION_INFERRED'])
+
 /**
  * Tests a definition without a store: given these records, run a command and inspect its result and writes. Every command
  * starts from the same records.
@@ -48,6 +54,8 @@ export function given<D extends Definition>(
   { now = 0, up = 0, principal, random = seededRandom(1) }: TestWorld = {},
 ): { readonly image: Image<D>; readonly when: When<D> } {
   const engine = engineOf<D>(definition)
+  if (engine.slots.some(({ part }) => !seen.has(part))) warnOfInference(engine.slots, processWarnings)
+  for (const { part } of engine.slots) seen.add(part)
   const state = engine.fold(engine.migrated(engine.empty), engine.encodeRecords(records), { now })
   const call = principal === undefined ? {} : { onBehalfOf: { principal } }
   const when = callsOf(engine.commands.keys(), (command, input) => {

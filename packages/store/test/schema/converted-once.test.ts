@@ -187,12 +187,17 @@ t.test('a value that is computed in a copy is refused, and an unchanged one is k
   t.equal(after(fromInput, { price: z.number() }, { price: 3 }).cart.price, 600)
 })
 
-t.test('an input that equals a stored value is refused, unless it has another use', async (t) => {
-  const input = { id: z.int(), price: z.number() }
-  const update = (tx: Any, changes: Any): void => tx.carts.set({ ...tx.carts.get(1), ...changes })
-  t.throws(() => after(update, input, { id: 1, price: 150 }), inDoubt('carts.price'))
-  t.equal(after(update, { id: z.int() }, { id: 150 }).carts.get(150).price, 150)
-})
+t.test(
+  'an input that equals a stored value is input under its own name, and refused under another',
+  async (t) => {
+    const input = { id: z.int(), price: z.number() }
+    const update = (tx: Any, changes: Any): void => tx.carts.set({ ...tx.carts.get(1), ...changes })
+    t.equal(after(update, input, { id: 1, price: 150 }).cart.price, 15_000)
+    const renamed = (tx: Any, { dollars }: Any): void => tx.carts.set({ ...tx.carts.get(1), price: dollars })
+    t.throws(() => after(renamed, { dollars: z.number() }, { dollars: 150 }), inDoubt('carts.price'))
+    t.equal(after(update, { id: z.int() }, { id: 150 }).carts.get(150).price, 150)
+  },
+)
 
 t.test('literals, unconverted input and idempotent transforms are never in doubt', async (t) => {
   const { cart } = after(

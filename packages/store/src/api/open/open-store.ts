@@ -1,4 +1,5 @@
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
+import { warnOfInference } from '../../state-machine/deprecated-inference/inferred-parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import type { Store } from '../../node/store.ts'
 import { migrated, openNode, openOrdering } from './open-node.ts'
@@ -23,6 +24,7 @@ export async function openStore<D extends Definition>(
 ): Promise<Store<D>> {
   const valid = parseStoreOptions(options)
   const engine = engineOf<D>(definition)
+  warnOfInference(engine.slots, valid.logger)
   const path = valid.kind === 'ordered' ? undefined : valid.path
   const node =
     path !== undefined && (await hasRecoveryMarker(path))

@@ -196,6 +196,7 @@ const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarn
   'VOTER_ROLLED_BACK',
   'STORE_CHANGES_ADDED',
   'STORE_CLUSTER_SPLIT',
+  'STORE_CONVERSION_INFERRED',
   'STORE_FOREIGN_DATA',
   'STORE_HISTORY_INCOMPLETE',
   'STORE_INDEX_DAMAGED',

@@ -165,6 +165,15 @@ export class ByteReader {
     return this.isImage && this.freezes ? immutableDate(date) : date
   }
 
+  /** The type of the extension that comes next, if one does. */
+  get extensionType(): number | undefined {
+    const { at, next } = this
+    if (!((next >= 0xc7 && next <= 0xc9) || (next >= 0xd4 && next <= 0xd8))) return undefined
+    const { type } = this.#extension()
+    this.at = at
+    return type
+  }
+
   /** The data of an extension of this type, not copied. */
   extensionData(wanted: number): Uint8Array {
     const byte = this.next

@@ -8,9 +8,10 @@ import { expected } from './value-error.ts'
 
 /**
  * Whether a value is parsed before it is written. The leader parses; replay and snapshots store values as they are.
- * With `'stored'`, a value is validated, and parsed only if it is left out, to get its default.
+ * With `'stored'`, a value is validated, and parsed only if it is left out, to get its default. With `'output'`, the
+ * rules that follow a transform are checked too, and what `asInput` wraps is parsed.
  */
-export type Check = boolean | 'stored'
+export type Check = boolean | 'stored' | 'output'
 
 /** Serializes the values of one schema. What it reads is frozen, and equal on every node. */
 export interface Codec {

@@ -1,5 +1,7 @@
 import { ByteReader, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import type { ByteWriter } from '../bytes/byte-writer.ts'
+import { Marked } from '../definition/marked.ts'
+import { unset } from '../definition/unset.ts'
 import { parse } from '../zod/parse.ts'
 import type { Schema } from '../zod/walk.ts'
 import type { Check, Field } from './codec.ts'
@@ -69,6 +71,24 @@ export class FieldsCodec {
     return this.fields.map(({ name, codec, formerNames }) =>
       formerNames?.length ? [name, codec.shape, formerNames] : [name, codec.shape],
     )
+  }
+
+  /**
+   * `object` with `asInput` and `asStored` only on fields that convert. One around the whole object moves to each of those.
+   */
+  withMarksOnFields(object: unknown): unknown {
+    const whole = object instanceof Marked ? object : undefined
+    const given = whole === undefined ? object : whole.value
+    if (!isPlainObject(given)) return given
+    let result = given
+    for (const { name, codec } of this.fields) {
+      const value = given[name]
+      if (value instanceof Marked) {
+        if (codec.converts !== true) result = { ...result, [name]: value.value }
+      } else if (whole && codec.converts === true && value !== unset && value !== undefined)
+        result = { ...result, [name]: new Marked(value, whole.kind) }
+    }
+    return result
   }
 
   /**

@@ -2,6 +2,7 @@ import { isInstance } from '@quorate/base/internal'
 import { Packr } from 'msgpackr'
 import { ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import { immutableDate, immutableMap, immutableSet } from '../bytes/immutable.ts'
+import { Marked } from '../definition/marked.ts'
 import type { Codec } from './codec.ts'
 import { isPlainObject } from './plain-value.ts'
 import { cannotStore, inside, ValueError } from './value-error.ts'
@@ -10,7 +11,10 @@ import { cannotStore, inside, ValueError } from './value-error.ts'
 const packedExtension = 0x51
 
 /** The first element of every array says what it is, so that the bytes are standard MessagePack. */
-const tag = { array: 0, set: 1, map: 2, negativeZero: 3, buffer: 4 } as const
+const tag = { array: 0, set: 1, map: 2, negativeZero: 3, buffer: 4, stored: 5, input: 6 } as const
+
+/** Where a value is going to or coming from. Only the input of a command may have `asStored` and `asInput` in it. */
+type Use = 'image' | 'input' | 'other'
 
 const packr = new Packr({
   useRecords: false,
@@ -26,11 +30,12 @@ const packr = new Packr({
  * @param depth - the nesting level of the value, which counts toward `maxDepth`
  */
 export function packedCodec(kind: string, depth = 0): Codec {
+  const use = kind === 'input' ? kind : 'other'
   return {
-    write: (out, value) => out.extension(packedExtension, packr.pack(toWire(value, depth))),
+    write: (out, value) => out.extension(packedExtension, packr.pack(toWire(value, depth, use))),
     read(from) {
       const bytes = from.extensionData(packedExtension)
-      return fromWire(unpack(bytes, from), depth, from.isImage && from.freezes)
+      return fromWire(unpack(bytes, from), depth, from.isImage && from.freezes ? 'image' : use)
     },
     accepts: (value) => value !== undefined || !['set', 'map', 'object'].includes(kind),
     composites: [],
@@ -39,15 +44,20 @@ export function packedCodec(kind: string, depth = 0): Codec {
   }
 }
 
+/** Whether a packed value comes next. */
+export function isAtPacked(from: ByteReader): boolean {
+  return from.extensionType === packedExtension
+}
+
 /** Tags what MessagePack has no type for, and refuses what msgpackr would change silently. @throws ValueError */
-function toWire(value: unknown, depth: number): unknown {
+function toWire(value: unknown, depth: number, use: Use): unknown {
   if (depth > maxDepth) throw new ValueError(`it is nested more than ${maxDepth} deep, or holds itself`)
   if (typeof value === 'string') return wellFormed(value)
   if (typeof value === 'function' || typeof value === 'symbol') throw cannotStore(value)
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? [tag.negativeZero] : value
   const nested = (item: unknown, step: string | number): unknown => {
     try {
-      return toWire(item, depth + 1)
+      return toWire(item, depth + 1, use)
     } catch (error) {
       throw inside(step, error)
     }
@@ -70,6 +80,8 @@ function toWire(value: unknown, depth: number): unknown {
   if (isInstance(value, Map)) return [tag.map, ...[...value].flat().map((item, i) => nested(item, i >> 1))]
   if (value instanceof Uint8Array) return Buffer.isBuffer(value) ? [tag.buffer, value] : value
   if (isInstance(value, Date) && !Number.isNaN(value.getTime())) return value
+  if (value instanceof Marked && use === 'input')
+    return [tag[value.kind], toWire(value.value, depth + 1, use)]
   throw cannotStore(value)
 }
 
@@ -92,22 +104,23 @@ function unpack(bytes: Uint8Array, outer: ByteReader): unknown {
 }
 
 /** The inverse of {@link toWire}. The result is frozen, and shares no memory with the bytes. @throws UnreadableBytesError */
-function fromWire(wire: unknown, depth: number, isImage: boolean): unknown {
+function fromWire(wire: unknown, depth: number, use: Use): unknown {
   if (typeof wire !== 'object' || wire === null) return wire
   if (depth > maxDepth) throw new UnreadableBytesError(`they are nested more than ${maxDepth} deep`)
   if (wire instanceof Uint8Array) return new Uint8Array(wire)
-  if (isInstance(wire, Date) && !Number.isNaN(wire.getTime())) return isImage ? immutableDate(wire) : wire
+  if (isInstance(wire, Date) && !Number.isNaN(wire.getTime()))
+    return use === 'image' ? immutableDate(wire) : wire
   if (isInstance(wire, Map)) {
     const object: Record<string, unknown> = {}
     for (const [name, item] of wire) {
       if (typeof name !== 'string' || name === '__proto__') throw damaged()
-      object[name] = fromWire(item, depth + 1, isImage)
+      object[name] = fromWire(item, depth + 1, use)
     }
     return Object.freeze(object)
   }
   if (!Array.isArray(wire)) throw damaged()
   if (wire[0] === tag.buffer && wire[1] instanceof Uint8Array) return Buffer.from(wire[1])
-  const items = wire.slice(1).map((item) => fromWire(item, depth + 1, isImage))
+  const items = wire.slice(1).map((item) => fromWire(item, depth + 1, use))
   switch (wire[0]) {
     case tag.array:
       return Object.freeze(items)
@@ -120,6 +133,10 @@ function fromWire(wire: unknown, depth: number, isImage: boolean): unknown {
     }
     case tag.negativeZero:
       return -0
+    case tag.stored:
+    case tag.input:
+      if (use !== 'input' || items.length !== 1) throw damaged()
+      return new Marked(items[0], wire[0] === tag.stored ? 'stored' : 'input')
     default:
       throw damaged()
   }

@@ -1,3 +1,5 @@
+import { hasMarks } from '../definition/marked.ts'
+import { inputSchema, outputSchema } from '../zod/marked-schemas.ts'
 import { Converted } from '../zod/conversions.ts'
 import { parse } from '../zod/parse.ts'
 import { strictSchema, writtenSchema } from '../zod/variants.ts'
@@ -29,10 +31,12 @@ export function convertingCodec(layout: Codec, schema: Schema, keepsLayout = fal
     keepsLayout,
     write(out, value, check) {
       if (value instanceof Converted) return layout.write(out, value.value, false)
+      if (check === 'output') return layout.write(out, parse(outputSchema(schema), value), false)
       if (check === true || (check === 'stored' && value === undefined)) {
         // z.coerce.string() would store 'undefined'.
         if (value === undefined && schema._zod.optin === undefined) throw new ValueError('it is missing')
-        return layout.write(out, parse(writtenSchema(schema), value), false)
+        const variant = hasMarks(value) ? inputSchema(schema) : writtenSchema(schema)
+        return layout.write(out, parse(variant, value), false)
       }
       if (value === undefined && !layout.accepts(value)) {
         throw new ValueError(

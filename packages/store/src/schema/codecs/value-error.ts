@@ -1,3 +1,5 @@
+import { Marked } from '../definition/marked.ts'
+
 /** A value cannot be stored, or its schema rejects it. `path` leads to it. */
 export class ValueError extends Error {
   override readonly name = 'ValueError'
@@ -12,11 +14,16 @@ export function inside(step: string | number, error: unknown): unknown {
 
 /** `value` is not a `kind`. */
 export function expected(kind: string, value: unknown): ValueError {
+  if (value instanceof Marked) return cannotStore(value)
   return new ValueError(`expected ${kind}, not ${kindOf(value)}`)
 }
 
 /** `value` has a type that would not be read back unchanged. */
 export function cannotStore(value: unknown): ValueError {
+  if (value instanceof Marked) {
+    const name = value.kind === 'input' ? 'asInput' : 'asStored'
+    return new ValueError(`${name}() applies only where a command or a migration could run a transform`)
+  }
   return new ValueError(`${kindOf(value)} cannot be stored`)
 }
 

@@ -12,6 +12,7 @@ import type {
   KeyField,
   KeyOf,
   Memory,
+  OutputEvent,
   PlainEvent,
   Row,
   Scope,
@@ -24,8 +25,9 @@ import { declared, type Fields, type FieldsOrObject } from './fields.ts'
 import type { EventOptions, Indexed } from './events.ts'
 import type { Migration } from './migration.ts'
 import type { Rows } from './rows.ts'
+import { givenWrites, type WritesOption, type Writing } from './writes.ts'
 
-const tableOptions: ReadonlySet<string> = new Set(['key', 'index', 'unique', 'migrations', 'rows'])
+const tableOptions: ReadonlySet<string> = new Set(['key', 'index', 'unique', 'migrations', 'rows', 'writes'])
 
 /**
  * A table: rows by key. `id` identifies its records in the log, and must never be reused.
@@ -41,6 +43,7 @@ export function table<
   Own extends Rows<KeyOf<F, K>, Row<F>> | undefined = undefined,
   const Index extends IndexField<F> | KeyField<F> | readonly (IndexField<F> | KeyField<F>)[] = never,
   const Unique extends IndexField<F> | readonly IndexField<F>[] = never,
+  Writes extends 'output' | undefined = undefined,
 >(
   id: Id,
   fields: FieldsOrObject<F>,
@@ -55,11 +58,13 @@ export function table<
     readonly migrations?: readonly Migration[]
     /** A custom, empty container for the rows. */
     readonly rows?: Own
+    /** With `'output'`, writes take zod's output types, and only `asInput` runs a transform. Set it if a field has one. */
+    readonly writes?: Writes
   },
-): Table<F, K, Id, Own, Index | Unique> {
-  const { key, index = [], unique = [], migrations = [], rows } = options
+): Table<F, K, Id, Own, Index | Unique> & Writing<Writes> {
+  const { key, index = [], unique = [], migrations = [], rows, writes } = options
   const unknownOptions = Object.keys(options).filter((name) => !tableOptions.has(name))
-  return {
+  const made: Table<F, K, Id, Own, Index | Unique> = {
     kind: 'table',
     id,
     ...declared(fields),
@@ -70,11 +75,17 @@ export function table<
     rows: rows as Own,
     unknownOptions,
   }
+  return Object.assign(made, { writes }) as typeof made & Writing<Writes>
 }
 
 /** Declares a single value: `value(2, z.int(), 0)`. It is `initial` until a record sets it. */
-export function value<T extends z.ZodType>(id: number, schema: T, initial: z.output<T>): Value<T> {
-  return { kind: 'value', id, schema, initial }
+export function value<T extends z.ZodType, Writes extends 'output' | undefined = undefined>(
+  id: number,
+  schema: T,
+  initial: z.output<T>,
+  options?: WritesOption<Writes>,
+): Value<T> & Writing<Writes> {
+  return { kind: 'value', id, schema, initial, ...givenWrites(options) } as Value<T> & Writing<Writes>
 }
 
 /**
@@ -85,29 +96,36 @@ export function value<T extends z.ZodType>(id: number, schema: T, initial: z.out
  *       tx.orders.patch(id, { shipped: true }),
  *     )
  */
-export function event<const Id extends number, F extends Fields>(
+export function event<
+  const Id extends number,
+  F extends Fields,
+  Writes extends 'output' | undefined = undefined,
+>(
   id: Id,
   fields: FieldsOrObject<F>,
-  { tags, upcasts, ...unknown }: EventOptions<NoInfer<F>> = {},
-): PlainEvent<F, Id> {
+  { tags, upcasts, writes, ...unknown }: EventOptions<NoInfer<F>> & WritesOption<Writes> = {},
+): [Writes] extends ['output'] ? OutputEvent<F, Id> : PlainEvent<F, Id> {
   const indexed: Indexed = { tags, upcasts, unknownOptions: Object.keys(unknown) }
-  const plain = { kind: 'event', id, ...declared(fields), uses: {}, ...indexed } as const
-  return {
+  const plain = { kind: 'event', id, ...declared(fields), uses: {}, ...indexed, writes } as const
+  const declaredEvent: PlainEvent<F, Id> = {
     ...plain,
     changes<U extends Uses>(uses: U, fold: (tx: Tx<U>, event: Row<F>, at: At) => unknown) {
       const made: Event<F, Id, U> & Followed = { ...plain, uses, follow: fold }
       return made
     },
   }
+  return declaredEvent as OutputEvent<F, Id>
 }
 
 /** Declares a custom image with its own fold function, for data that does not fit a table. */
-export function fold<F extends Fields, Own>(
+export function fold<F extends Fields, Own, Writes extends 'output' | undefined = undefined>(
   id: number,
   fields: FieldsOrObject<F>,
   how: FoldSteps<F, Own>,
-): Fold<F, Own> {
-  return { kind: 'fold', id, ...declared(fields), how }
+  options?: WritesOption<Writes>,
+): Fold<F, Own> & Writing<Writes> {
+  return { kind: 'fold', id, ...declared(fields), how, ...givenWrites(options) } as Fold<F, Own> &
+    Writing<Writes>
 }
 
 /** Nests a definition in another. It keeps its own names and record ids, and may be nested several times. */

@@ -1,31 +1,53 @@
-/** A value of which the command has said whether it is converted already. */
+import { isInstance } from '@quorate/base/internal'
+import { maxDepth } from '../bytes/byte-reader.ts'
+
+/** A value of which the program has said whether it is input or output. */
 export class Marked {
   readonly value: unknown
-  /** `edited`: it was assigned to a field of `edit()` after the field was read. */
-  readonly kind: 'stored' | 'input' | 'edited'
+  readonly kind: 'stored' | 'input'
 
   constructor(value: unknown, kind: Marked['kind']) {
     this.value = value
     this.kind = kind
   }
+
+  /** Its type hides the wrapper, so `asInput(1) + 1` compiles. It must not become the text `[object Object]1`. */
+  [Symbol.toPrimitive](): never {
+    throw new TypeError('the result of asInput() or asStored() can only be written or passed to a command')
+  }
 }
 
 /**
- * Tells a command's write that `value` is in its stored form, so that no transform runs on it. The rules that follow the
- * transform still apply. Use it only as the value of a field that has a transform.
+ * Says that `value`, in the input of a command, is an output already, so that no transform runs on it. The rules that follow the
+ * transform still apply. It wraps a field that has a transform, a part of such a field, or the whole input.
  *
- *     tx.items.patch(id, { price: asStored(item.price + 1) })
+ *     await store.execute.put({ id, price: asStored(item.price) })
+ *
+ * The result has the type that its place expects. A leader of bfdfcf1 or earlier fails the call with STORE_UPGRADE_PENDING.
  */
-export function asStored<T>(value: T): T {
-  return new Marked(value, 'stored') as T
+export function asStored<T, Expected = T>(value: T): Expected {
+  return new Marked(value, 'stored') as Expected
 }
 
 /**
- * Tells a command's write that `value` is input, so that the field's transforms run on it. Use it only as the value of a field
- * that has a transform.
+ * Says that `value`, in a write to a part with `writes: 'output'`, is input, so that the transforms run on it. It wraps a field
+ * that has a transform, a part of such a field, or the whole row.
  *
- *     tx.items.patch(id, { price: asInput(item.price / 100 + 1) })
+ *     tx.items.patch(id, { price: asInput(9.99) })
+ *
+ * The result has the type that its place expects. An event's `changes` cannot use it.
  */
-export function asInput<T>(value: T): T {
-  return new Marked(value, 'input') as T
+export function asInput<T, Expected = T>(value: T): Expected {
+  return new Marked(value, 'input') as Expected
+}
+
+/** Whether a value is or contains a {@link Marked}. */
+export function hasMarks(value: unknown, seen: readonly object[] = []): boolean {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
+  if (value instanceof Marked) return true
+  // The codec refuses a value that is too deep or holds itself.
+  if (seen.length > 2 * maxDepth || seen.includes(value)) return false
+  const nested = isInstance(value, Set) || isInstance(value, Map) ? [...value] : Object.values(value)
+  const path = [...seen, value]
+  return nested.some((item) => hasMarks(item, path))
 }

@@ -3,6 +3,7 @@ import { defOf, type Schema } from '../zod/walk.ts'
 import { type Declared, declared, type Fields, type FieldsOrObject } from './fields.ts'
 import type { Any } from './any.ts'
 import type { NewRow, Row } from './row-types.ts'
+import { givenWrites, type WritesOption } from './writes.ts'
 
 /** One step in the history of a table. See {@link migration}. */
 export interface Migration extends Declared {
@@ -25,14 +26,25 @@ export interface Migration extends Declared {
  *
  * `down` is the inverse of `up`. With it, the table accepts writes during the rolling upgrade too, and stores them in the previous
  * version. A row that `down` and then `up` would change is refused with STORE_UPGRADE_PENDING until the migration begins.
- * docs/reference/migrations.md has the details.
+ *
+ * With `{ writes: 'output' }` as the last argument, both functions return stored values, and only `asInput` runs a transform. A
+ * migration does not inherit that option from its table. docs/reference/migrations.md has the details.
  */
 export function migration<F extends Fields>(
   from: FieldsOrObject<F>,
   up: (row: Row<F>) => Readonly<Record<string, unknown>> | null,
-  down?: (row: Any) => NewRow<F> | Row<F>,
+  down?: ((row: Any) => NewRow<F> | Row<F>) | WritesOption,
+  options?: WritesOption,
 ): Migration {
-  return { kind: 'migration', ...declared(from), up, down }
+  if (typeof down === 'object' && down !== null && options === undefined)
+    return { kind: 'migration', ...declared(from), up, down: undefined, ...givenWrites(down) }
+  return {
+    kind: 'migration',
+    ...declared(from),
+    up,
+    down: down as Migration['down'],
+    ...givenWrites(options),
+  }
 }
 
 const formerNames = new WeakMap<Schema, readonly string[]>()

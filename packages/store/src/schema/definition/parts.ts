@@ -1,9 +1,10 @@
 import type { Any } from './any.ts'
 import type { Declared, Fields } from './fields.ts'
 import type { Migration } from './migration.ts'
-import type { FieldNames, KeyOf, NewRow, ParsedRow, Row } from './row-types.ts'
+import type { FieldNames, KeyOf, NewRow, OutputRow, ParsedRow, Row } from './row-types.ts'
 import type { RowChange } from './rows.ts'
-import type { TableImage, TableWriter } from './tables.ts'
+import type { OutputTableWriter, TableImage, TableWriter } from './tables.ts'
+import type { WritesOutput } from './writes.ts'
 import type { z } from 'zod'
 
 export type * from './row-types.ts'
@@ -100,6 +101,16 @@ export interface PlainEvent<F extends Fields, Id extends number = number> extend
   ): Event<F, Id, U>
 }
 
+/** An event with `writes: 'output'` and without `changes`. */
+export interface OutputEvent<F extends Fields, Id extends number = number>
+  extends PlainEvent<F, Id>, WritesOutput {
+  /** See {@link PlainEvent}. */
+  changes<U extends Uses>(
+    uses: U,
+    fold: (tx: Tx<U>, event: Row<F>, at: At) => Synchronous | void,
+  ): Event<F, Id, U> & WritesOutput
+}
+
 /** The properties that `changes` adds to an event. They are kept out of the event's type, to keep compiler messages short. */
 export interface Followed {
   readonly follow: (tx: never, event: never, at: At) => unknown
@@ -179,14 +190,14 @@ export type Complete<D> = {
 /** A value as a command sees it. */
 export interface ValueWriter<T, Given = T> {
   get(): T
-  /** Parses the value and stores the output. */
+  /** Checks the value and stores it. */
   set(value: Given): void
 }
 
 /** A custom image as a command sees it. */
-export interface FoldWriter<F extends Fields, Own> {
+export interface FoldWriter<F extends Fields, Own, Given = NewRow<F> | ParsedRow<F>> {
   readonly image: Own
-  record(record: NewRow<F> | ParsedRow<F>): void
+  record(record: Given): void
 }
 
 /** A transaction. Reads see the latest state and the transaction's own writes; writes become records. */
@@ -198,15 +209,21 @@ export type Tx<U> = {
     infer Own,
     infer Index
   >
-    ? TableWriter<F, K, Own, Index>
+    ? U[Name] extends WritesOutput
+      ? OutputTableWriter<F, K, Own, Index>
+      : TableWriter<F, K, Own, Index>
     : U[Name] extends Memory<infer T, Any>
       ? T
       : U[Name] extends Value<infer T>
-        ? ValueWriter<z.output<T>, z.input<T> | z.output<T>>
+        ? ValueWriter<z.output<T>, U[Name] extends WritesOutput ? z.output<T> : z.input<T> | z.output<T>>
         : U[Name] extends Event<infer F, Any, Any>
-          ? (event: NewRow<F> | ParsedRow<F>) => void
+          ? U[Name] extends WritesOutput
+            ? (event: OutputRow<F>) => void
+            : (event: NewRow<F> | ParsedRow<F>) => void
           : U[Name] extends Fold<infer F, infer Own>
-            ? FoldWriter<F, Own>
+            ? U[Name] extends WritesOutput
+              ? FoldWriter<F, Own, OutputRow<F>>
+              : FoldWriter<F, Own>
             : U[Name] extends Scope<infer D>
               ? Tx<D>
               : never

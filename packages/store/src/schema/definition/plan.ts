@@ -2,6 +2,7 @@ import type { Any } from './any.ts'
 import { StoreError } from '../../errors.ts'
 import type { Indexed } from './events.ts'
 import type { AnyCommand, Data, Definition, Event, Scope, Uses } from './parts.ts'
+import { optionsFault } from './writes.ts'
 
 /** A part that has records of its own. */
 type Recorded = Exclude<Data, Scope<Any> | { readonly kind: 'memory' }>
@@ -67,6 +68,8 @@ export function planOf(definition: Definition): Plan {
         throw invalid(`${path} is not a part of a store; use table(), command() and the like`)
       if (part.kind === 'command') commands.set(path, { command: part, scope })
       if (part.kind === 'command' || part.kind === 'memory') continue
+      const fault = optionsFault(part)
+      if (fault !== undefined) throw invalid(`${path}: ${fault}`)
       const { id } = part
       claim(id, name)
       if (part.kind === 'scope') scope.scopes.set(part, visit(part.definition, [...ids, id], `${path}.`))
@@ -91,7 +94,7 @@ export function planOf(definition: Definition): Plan {
 function earlierVersionsOf(event: Event<Any> & Indexed, name: string): (Event<Any> & Indexed)[] {
   const { tags, upcasts = [], unknownOptions: [unknown] = [] } = event
   if (unknown !== undefined)
-    throw invalid(`${name}: an event has no option '${unknown}'; its options are tags and upcasts`)
+    throw invalid(`${name}: an event has no option '${unknown}'; its options are tags, upcasts and writes`)
   if (tags !== undefined && typeof tags !== 'function')
     throw invalid(`${name}: tags must be a function that returns the tags of an event`)
   if (

@@ -42,6 +42,21 @@ export type Patch<F extends Fields, K> = {
     | (undefined extends Input<F>[Name] ? typeof unset : never)
     | undefined
 } & {}
+/** A row as a part with `writes: 'output'` takes it: zod's output types. A field with a default may be omitted. */
+export type OutputRow<F extends Fields> = Merged<
+  Omit<Row<F>, Omittable<F>> & { readonly [Name in Omittable<F> & keyof Row<F>]?: Row<F>[Name] | undefined }
+>
+type Omittable<F extends Fields> = {
+  [Name in keyof Input<F>]-?: {} extends Pick<Input<F>, Name> ? Name : never
+}[keyof Input<F>]
+type Merged<T> = { [Name in keyof T]: T[Name] } & {}
+/** The fields to change in a row of a table with `writes: 'output'`, except those in `K`. */
+export type OutputPatch<F extends Fields, K> = {
+  readonly [Name in keyof Input<F> as Name extends K ? never : Name]?:
+    | Frozen<Output<F>[Name & keyof Output<F>]>
+    | (undefined extends Input<F>[Name] ? typeof unset : never)
+    | undefined
+} & {}
 /** The values that `where` looks for. */
 export type Filter<F extends Fields> = {
   readonly [Name in keyof Output<F>]?: Frozen<Output<F>[Name]> | undefined

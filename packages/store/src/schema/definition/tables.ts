@@ -1,6 +1,16 @@
 import type { z } from 'zod'
 import type { Fields } from './fields.ts'
-import type { FieldNames, Filter, KeyOf, NewRow, ParsedRow, Patch, Row } from './row-types.ts'
+import type {
+  FieldNames,
+  Filter,
+  KeyOf,
+  NewRow,
+  OutputPatch,
+  OutputRow,
+  ParsedRow,
+  Patch,
+  Row,
+} from './row-types.ts'
 import type { RowsUpdate } from './rows.ts'
 
 /** A range of rows in key order. A compound key may be given by its first fields, which sort before every key that starts with them. */
@@ -97,6 +107,29 @@ export type TableWriter<
   Index extends FieldNames = FieldNames,
 > = TableImage<F, K, Own, Index> & TableWrites<F, K> & ([Own] extends [undefined] ? unknown : OwnWrites<Own>)
 
+/** A table with `writes: 'output'` inside a command. */
+export type OutputTableWriter<
+  F extends Fields,
+  K extends FieldNames,
+  Own = undefined,
+  Index extends FieldNames = FieldNames,
+> = TableImage<F, K, Own, Index> & OutputWrites<F, K> & ([Own] extends [undefined] ? unknown : OwnWrites<Own>)
+
+/** The writes of a table with `writes: 'output'`. They run a transform only on a value that is wrapped in `asInput`. */
+export interface OutputWrites<F extends Fields, K extends FieldNames> extends Pick<
+  TableWrites<F, K>,
+  'edit' | 'delete'
+> {
+  /** Checks the row, and inserts it or replaces the row with its key. @throws STORE_RECORD_INVALID, STORE_UNIQUE_VIOLATION */
+  set(row: OutputRow<F>): void
+  /**
+   * Changes some fields, and checks only those. A field that is `undefined` stays unchanged; `unset` clears it.
+   *
+   * @throws STORE_ROW_MISSING, STORE_RECORD_INVALID, STORE_UNIQUE_VIOLATION
+   */
+  patch(key: KeyOf<F, K>, fields: OutputPatch<F, KeyNames<K>>): void
+}
+
 /** The additional writes of a table with custom `rows`. */
 export interface OwnWrites<Own> {
   /**
@@ -121,7 +154,7 @@ export interface TableWrites<F extends Fields, K extends FieldNames> {
   patch(key: KeyOf<F, K>, fields: Patch<F, KeyNames<K>>): void
   /**
    * The row, to assign to: `tx.accounts.edit('alice').balance += 5`. Consecutive assignments become one record, and only the
-   * assigned fields are parsed. `+=` and the like compute with the stored number, and run no transform. Assigning `undefined` clears a field.
+   * assigned fields are checked. Assigning `undefined` clears a field.
    *
    * @throws STORE_ROW_MISSING
    */

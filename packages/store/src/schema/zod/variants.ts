@@ -3,7 +3,8 @@ import { z } from 'zod'
 import { Converted, hasConversions, isConversion, overwriteOf } from './conversions.ts'
 import { defOf, resolved, type Schema } from './walk.ts'
 
-type Mapper = (schema: Schema) => Schema
+/** Derives a variant of a schema. */
+export type Mapper = (schema: Schema) => Schema
 
 /**
  * The schema with unknown object keys rejected at every depth. zod would strip them, and a misspelled field would be lost.
@@ -40,11 +41,14 @@ const takingConverted: Mapper = memoized((schema) => {
 })
 
 /** A schema that accepts the outputs of `schema`. It validates stored values, and runs no transform or coercion. */
-export const storedSchema: Mapper = memoized((schema) => {
+export const storedSchema: Mapper = memoized((schema) => outputsOf(schema, storedSchema))
+
+/** One level of {@link storedSchema}. @param map - makes the variants of the nested schemas */
+export function outputsOf(schema: Schema, map: Mapper): Schema {
   const def = defOf(schema)
   // The checks before an overwrite apply to its input.
   const overwrite = def.checks?.findLastIndex((check) => overwriteOf(check) !== undefined) ?? -1
-  if (overwrite >= 0) return storedSchema(copy(schema, { checks: def.checks?.slice(overwrite + 1) }))
+  if (overwrite >= 0) return outputsOf(copy(schema, { checks: def.checks?.slice(overwrite + 1) }), map)
   const checked = (base: Schema): Schema =>
     def.checks?.length ? copy(base, { checks: [...(defOf(base).checks ?? []), ...def.checks] }) : base
   switch (def.type) {
@@ -55,33 +59,34 @@ export const storedSchema: Mapper = memoized((schema) => {
     case 'success':
       return z.boolean()
     case 'pipe':
-      return checked(storedSchema(def.out))
+      return checked(map(def.out))
     case 'prefault':
     case 'readonly':
-      return checked(storedSchema(def.innerType))
+      return checked(map(def.innerType))
     // zod does not validate a default or a fallback.
     case 'default':
-      return checked(orValue(storedSchema(def.innerType), () => def.defaultValue))
+      return checked(orValue(map(def.innerType), () => def.defaultValue))
     case 'catch':
       return checked(
-        orValue(storedSchema(def.innerType), (input) =>
+        orValue(map(def.innerType), (input) =>
           def.catchValue({ value: input, input, issues: [], error: { issues: [] } }),
         ),
       )
     case 'union':
-      return checked(z.union(def.options.map(storedSchema)))
+      return checked(z.union(def.options.map(map)))
     default:
       return copy(schema, {
-        ...mappedChildren(schema, storedSchema),
+        ...mappedChildren(schema, map),
         ...('coerce' in def && { coerce: false }),
       })
   }
-})
+}
 
 function orValue(schema: Schema, other: (value: unknown) => unknown): Schema {
   return z.any().check((payload) => {
-    const { error } = z.safeParse(schema, payload.value)
-    if (error === undefined || isDeepStrictEqual(payload.value, other(payload.value))) return
+    const { error, data } = z.safeParse(schema, payload.value)
+    if (error === undefined) return void (payload.value = data)
+    if (isDeepStrictEqual(payload.value, other(payload.value))) return
     for (const { message, path } of error.issues)
       payload.issues.push({ code: 'custom', message, path, input: payload.value })
   })
@@ -99,7 +104,7 @@ const childKeys = [
 ] as const
 
 /** The entries of a definition that hold nested schemas, mapped. Objects and `z.lazy()` map on demand, which ends recursion. */
-function mappedChildren(schema: Schema, map: Mapper): Record<string, unknown> {
+export function mappedChildren(schema: Schema, map: Mapper): Record<string, unknown> {
   const def = defOf(schema)
   const changes: Record<string, unknown> = {}
   for (const key of childKeys) {
@@ -119,11 +124,12 @@ function mappedChildren(schema: Schema, map: Mapper): Record<string, unknown> {
 }
 
 /** Copies property descriptors: spreading a definition would evaluate its default once and for all. */
-function copy(schema: Schema, changes: object): Schema {
+export function copy(schema: Schema, changes: object): Schema {
   return z.core.clone(schema, z.core.util.mergeDefs(schema._zod.def, changes))
 }
 
-function memoized(map: Mapper): Mapper {
+/** Maps each schema once, which also keeps recursive schemas finite. */
+export function memoized(map: Mapper): Mapper {
   const known = new WeakMap<Schema, Schema>()
   return (schema) => {
     const mapped = known.get(schema) ?? map(schema)

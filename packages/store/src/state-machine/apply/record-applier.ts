@@ -17,7 +17,7 @@ import {
   type PartHandler,
   type Shown,
 } from '../parts/part-handler.ts'
-import type { Provenance } from '../conversion/provenance.ts'
+import type { Provenance } from '../deprecated-inference/provenance.ts'
 import { State } from '../image/state.ts'
 import { type View, viewOf } from './view.ts'
 

@@ -11,7 +11,7 @@ import type {
 import type { ScopePlan } from '../../schema/definition/plan.ts'
 import { StoreError } from '../../errors.ts'
 import { isPromise } from '../apply/is-promise.ts'
-import { track } from '../conversion/tracked.ts'
+import { isExact } from '../deprecated-inference/inferred-parts.ts'
 import { Transaction } from './transaction.ts'
 import { source, type View } from '../apply/view.ts'
 import { declared, type Fields, type FieldsOrObject } from '../../schema/definition/fields.ts'
@@ -30,7 +30,8 @@ export const again = new Again()
  *
  *     const remove = command({ flags }, { name: z.string() }, (tx, { name }) => tx.flags.delete(name))
  *
- * Other commands can call it with their `tx`.
+ * The transforms of the input's schema run before the function, except on values that are wrapped in `asStored`. Other commands
+ * can call it with their `tx`.
  */
 export function command<U extends Uses, I extends Fields, Answer extends Synchronous | void>(
   uses: U,
@@ -59,11 +60,15 @@ export function command<U extends Uses, I extends Fields, Answer extends Synchro
     },
     run: (transaction, scope, given) => {
       const { converting } = body.input
-      transaction.enter({ run, input: given, converting })
-      const tracked = converting === undefined ? given : track(given, [converting], true).value
-      return undoing(transaction, () =>
-        run(transaction.view(scope, uses) as Tx<U>, tracked as Row<I>, transaction.at),
-      )
+      const outer = transaction.enter({ run, input: given, converting }, isExact(scope, uses))
+      try {
+        const tracked = converting && transaction.provenance?.tracker.track(given, [converting], true).value
+        return undoing(transaction, () =>
+          run(transaction.view(scope, uses) as Tx<U>, (tracked ?? given) as Row<I>, transaction.at),
+        )
+      } finally {
+        transaction.leave(outer)
+      }
     },
   }
   const call = (tx: Tx<U>, given: unknown): Answer => {
@@ -76,7 +81,8 @@ export function command<U extends Uses, I extends Fields, Answer extends Synchro
       )
     }
     const provenance = transaction.provenanceFor(body.input.converting)
-    return body.run(transaction, scope, body.input.parse(given, 'input', provenance)) as Answer
+    const parsed = body.input.parse(given, 'input', provenance, transaction.infersCalls)
+    return body.run(transaction, scope, parsed) as Answer
   }
   const { every, answerDelayMs = 0, withFetch = false } = options
   const made = Object.assign(call, {

@@ -4,14 +4,15 @@ import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Codec } from '../../schema/codecs/codec.ts'
 import { objectCodec, optionalCodec } from '../../schema/codecs/composite-codecs.ts'
 import { carried, FieldsCodec } from '../../schema/codecs/fields.ts'
-import { packedCodec } from '../../schema/codecs/packed-codec.ts'
+import { isAtPacked, packedCodec } from '../../schema/codecs/packed-codec.ts'
 import { fieldsCodecOf } from '../../schema/codecs/schema.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { Declared } from '../../schema/definition/fields.ts'
+import { hasMarks } from '../../schema/definition/marked.ts'
 import { convertingObjectOf } from '../../schema/zod/conversions.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
-import { convertOnce } from '../conversion/convert-once.ts'
-import type { Provenance } from '../conversion/provenance.ts'
+import { convertOnce } from '../deprecated-inference/convert-once.ts'
+import type { Provenance } from '../deprecated-inference/provenance.ts'
 
 const scratch = new ByteWriter()
 const reader = new ByteReader()
@@ -26,6 +27,7 @@ let packed: { readonly codec: InputCodec; readonly bytes: Uint8Array } | undefin
 export class InputCodec {
   /** The fields as one schema, if they have conversions. */
   readonly converting: Schema | undefined
+  readonly #fields: FieldsCodec
   readonly #parsed: Codec
   readonly #wire: Codec
   readonly #converts: boolean
@@ -35,6 +37,7 @@ export class InputCodec {
   /** @throws ValueError */
   constructor(declared: Declared) {
     const fields = fieldsCodecOf(declared)
+    this.#fields = fields
     this.#parsed = objectCodec(fields)
     this.#converts = fields.converts
     this.converting = convertingObjectOf(declared.fields)
@@ -42,21 +45,27 @@ export class InputCodec {
     this.#wire = fields.converts ? objectCodec(new FieldsCodec(sent)) : this.#parsed
   }
 
-  /** A parsed, frozen copy of `input`. @param provenance - of the command that passes it @throws STORE_INPUT_INVALID */
-  parse(input: unknown, name: string, provenance?: Provenance): object {
+  /**
+   * A parsed, frozen copy of `input`.
+   *
+   * @param provenance - of the command that passes it, if that is watched
+   * @param isInferred - whether that command uses the deprecated inference
+   * @throws STORE_INPUT_INVALID
+   */
+  parse(input: unknown, name: string, provenance?: Provenance, isInferred = false): object {
     let prepared = input
     try {
-      if (provenance) prepared = convertOnce(input, this.converting, provenance)
+      if (provenance) prepared = convertOnce(input, isInferred ? this.converting : undefined, provenance)
     } catch (error) {
       throw invalidInput(name, error)
     }
-    write(this.#parsed, prepared, name)
+    write(this.#parsed, this.#fields.withMarksOnFields(prepared), name)
     return this.#parsed.read(reader.reset(scratch.bytes, 0, scratch.length)) as object
   }
 
   /** Serializes the input of the command `name` for the leader. @throws STORE_INPUT_INVALID */
   pack(input: unknown, name: string): Uint8Array {
-    write(this.#wire, input, name)
+    write(this.#wire, this.#fields.withMarksOnFields(input), name)
     const bytes = scratch.copy()
     packed = { codec: this, bytes }
     return bytes
@@ -111,8 +120,10 @@ function wireCodecOf(codec: Codec): Codec {
       const start = out.length
       codec.write(out, value, check)
       out.length = start
-      codec.write(out, value, false)
+      if (hasMarks(value)) unparsed.write(out, value, false)
+      else codec.write(out, value, false)
     },
+    read: (from) => (isAtPacked(from) ? unparsed : codec).read(from),
   }
 }
 

@@ -3,12 +3,13 @@ import type { ScopePlan } from '../../schema/definition/plan.ts'
 import { StoreError } from '../../errors.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
+import { writesOutput } from '../../schema/definition/writes.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import { RecordApplier } from '../apply/record-applier.ts'
 import { appendRecord, type PartHandler, type Shown } from '../parts/part-handler.ts'
-import { type Call, Provenance } from '../conversion/provenance.ts'
-import { type Read, reportReadsTo } from '../conversion/tracked.ts'
+import { type Call, Provenance } from '../deprecated-inference/provenance.ts'
+import { type Read, reportReadsTo } from '../deprecated-inference/tracked.ts'
 import type { State } from '../image/state.ts'
 import { type View, type Viewing, viewOf } from '../apply/view.ts'
 
@@ -47,6 +48,9 @@ interface Savepoint {
   readonly length: number
 }
 
+/** Which of the running commands use the deprecated inference. */
+type Inference = 'none' | 'caller' | 'own'
+
 /** The transaction of a command. Each write becomes a record, and is folded from its bytes as on every other node. */
 export class Transaction extends RecordApplier {
   override readonly isExecuting = true
@@ -67,6 +71,7 @@ export class Transaction extends RecordApplier {
   readonly #outerReads = reportReadsTo(this.#reads)
   #provenance: Provenance | undefined
   #hasConvertedInput = false
+  #inference: Inference = 'none'
 
   constructor(compiled: Compiled, state: State, leading: Leading, out: ByteWriter) {
     super(compiled, state, leading.now)
@@ -91,21 +96,36 @@ export class Transaction extends RecordApplier {
   }
 
   /** Created on first use: most definitions have no conversions. */
-  override get provenance(): Provenance {
+  override get provenance(): Provenance | undefined {
+    if (this.#inference === 'none') return undefined
     return (this.#provenance ??= new Provenance(this.#calls, this.#reads))
   }
 
   /** Undefined if neither the schema of a write nor anything that the command has got has conversions. */
   provenanceFor(converting: Schema | undefined): Provenance | undefined {
-    return converting === undefined && !this.#hasConvertedInput ? this.#provenance : this.provenance
+    const isNeeded = converting !== undefined || this.#hasConvertedInput || this.#provenance !== undefined
+    return isNeeded ? this.provenance : undefined
   }
 
-  /** A command begins. */
-  enter(call: Call): void {
+  /** Whether the running command passes input to other commands by the deprecated inference. */
+  get infersCalls(): boolean {
+    return this.#inference === 'own'
+  }
+
+  /** A command begins. It is watched even if it is exact, if its caller may write what it returns. @returns the argument of `leave` */
+  enter(call: Call, isExact: boolean): Inference {
+    const outer = this.#inference
+    this.#inference = isExact ? (outer === 'none' ? outer : 'caller') : 'own'
+    if (this.#inference === 'none') return outer
     // Most commands call no other, and `push` would reserve room for seventeen.
     if (this.#calls.length === 0) this.#calls = [call]
     else this.#calls.push(call)
     this.#hasConvertedInput ||= call.converting !== undefined
+    return outer
+  }
+
+  leave(outer: Inference): void {
+    this.#inference = outer
   }
 
   /** The parts that a command uses. */
@@ -187,7 +207,8 @@ export class Transaction extends RecordApplier {
     // Serializing reads tracked objects too.
     const reads = reportReadsTo(undefined)
     try {
-      appendRecord(this.#out, handler, record, true, this.provenanceFor(handler.converting))
+      const check = writesOutput(handler.slot.part) ? 'output' : true
+      appendRecord(this.#out, handler, record, check, this.provenanceFor(handler.converting))
     } finally {
       reportReadsTo(reads)
     }

@@ -7,6 +7,7 @@ import type { Migration } from '../../schema/definition/migration.ts'
 import type { AnyTable, Key } from '../../schema/definition/parts.ts'
 import type { Slot } from '../../schema/definition/plan.ts'
 import type { RowChange, Rows } from '../../schema/definition/rows.ts'
+import { optionsFault } from '../../schema/definition/writes.ts'
 import { action } from '../../schema/record.ts'
 import { within } from '../../schema/zod/walk.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
@@ -41,6 +42,8 @@ export class MigratingTableHandler extends TableHandler {
           throw new ValueError('expected migration(fields, up)')
         if (migration.down !== undefined && typeof migration.down !== 'function')
           throw new ValueError('`down` must be a function')
+        const fault = optionsFault(migration)
+        if (fault !== undefined) throw new ValueError(fault)
         return new RowRecords(slot, migration, table.key, version)
       }),
     )
@@ -157,7 +160,7 @@ export class MigratingTableHandler extends TableHandler {
     for (let { version } = old; row !== null && version < this.records.version; version++) {
       try {
         const [from, to] = this.#versions.slice(version) as [RowRecords, RowRecords]
-        row = convertRow(row, (this.#migrations[version] as Migration).up, from, to)
+        row = convertRow(row, this.#migrations[version] as Migration, 'up', [from, to])
         if (row !== null && !isSame(this.keyOf(row), key))
           throw new ValueError(
             'a migration cannot change the key; copy the rows to a new table with a command',
@@ -188,7 +191,7 @@ export class MigratingTableHandler extends TableHandler {
       let old: AnyRow | null = row
       for (let i = this.#migrations.length - 1; i >= version; i--) {
         const [to, from] = this.#versions.slice(i) as [RowRecords, RowRecords]
-        old = convertRow(old, this.#migrations[i]?.down as Migration['up'], from, to)
+        old = convertRow(old, this.#migrations[i] as Migration, 'down', [from, to])
         if (old === null || !isSame(this.keyOf(old), key))
           throw new ValueError('`down` must return a row with the same key')
       }

@@ -35,7 +35,9 @@ export class DataHandler {
     const start = out.openArray()
     out.raw(this.#type)
     out.number(this.#action)
-    out.closeArray(start, 2 + this.fields.write(out, 'data' in record ? record.data : undefined, check))
+    const given = 'data' in record ? record.data : undefined
+    const data = check === 'output' ? this.fields.withMarksOnFields(given) : given
+    out.closeArray(start, 2 + this.fields.write(out, data, check))
   }
 
   protected read(itsAction: number, count: number, from: ByteReader): unknown {

@@ -8,8 +8,8 @@ import type { IsStored } from '../../schema/codecs/fields.ts'
 import type { PartShape } from '../../schema/codecs/shape.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
-import { convertOnce } from '../conversion/convert-once.ts'
-import type { Provenance } from '../conversion/provenance.ts'
+import { convertOnce } from '../deprecated-inference/convert-once.ts'
+import type { Provenance } from '../deprecated-inference/provenance.ts'
 
 /** What a record can change, and what it may know beside itself. */
 export interface Folding {
@@ -73,7 +73,7 @@ export interface PartHandler {
 export interface Access {
   /** What is written becomes a record, and does not follow from one. */
   readonly isRecorded: boolean
-  /** What the running command has read. Absent in an event's `changes`, which convert nothing. */
+  /** What the running command has read. Absent if nothing is inferred: in an event's `changes`, and see `isExact`. */
   readonly provenance?: Provenance | undefined
   /** The newest image. @throws STORE_WRITE_MISPLACED: the transaction is over */
   image(handler: PartHandler): unknown
@@ -102,7 +102,8 @@ export function appendRecord(
 ): void {
   const start = out.length
   try {
-    handler.write(out, provenance ? prepared(record, handler.converting, provenance) : record, check)
+    const inferred = check === 'output' ? undefined : handler.converting
+    handler.write(out, provenance ? prepared(record, inferred, provenance) : record, check)
   } catch (error) {
     out.length = start
     if (!(error instanceof ValueError)) throw error

@@ -1,3 +1,4 @@
+import { hasMarks } from '../../schema/definition/marked.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
 
 /** What an editor must know of its row. */
@@ -25,7 +26,11 @@ export function editorOf(row: EditedRow): object {
   return new Proxy(
     {},
     {
-      get: (_, name) => Reflect.get(current(), name),
+      get(_, name) {
+        // What `asInput` wraps has its stored value only once it is written.
+        const isMarked = draft !== undefined && assigned.has(name as string) && hasMarks(draft[name])
+        return Reflect.get(isMarked ? row.current() : current(), name)
+      },
       set(_, name, value) {
         if (typeof name !== 'string' || !row.has(name))
           throw new TypeError(`'${String(name)}' is not a field that can be assigned`)

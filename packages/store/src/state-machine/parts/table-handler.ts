@@ -7,13 +7,14 @@ import type { TableShape } from '../../schema/codecs/shape.ts'
 import type { AnyTable, FieldNames, Key } from '../../schema/definition/parts.ts'
 import type { Slot } from '../../schema/definition/plan.ts'
 import type { RowChange, Rows } from '../../schema/definition/rows.ts'
+import { writesOutput } from '../../schema/definition/writes.ts'
 import { action } from '../../schema/record.ts'
 import { convertingObjectOf } from '../../schema/zod/conversions.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
+import { WatchedTableWriter } from '../deprecated-inference/watched-table-writer.ts'
 import { type AnyRow, keyOf, type Layout } from '../image/row-indexes.ts'
 import { RowMap } from '../image/row-map.ts'
 import { describeValues } from '../image/unique-values.ts'
-import { ConvertingTableWriter } from './converting-table-writer.ts'
 import type { Access, Folding, PartHandler, Shown } from './part-handler.ts'
 import { RowRecords } from './row-records.ts'
 import { layoutOf } from './table-layout.ts'
@@ -128,8 +129,9 @@ export class TableHandler implements PartHandler {
   }
 
   writer(access: Access): TableWriter {
-    const provenance = this.fields.converts ? access.provenance : undefined
-    return provenance ? new ConvertingTableWriter(access, this, provenance) : new TableWriter(access, this)
+    const isWatched = writesOutput(this.slot.part) ? this.converting !== undefined : this.fields.converts
+    const provenance = isWatched ? access.provenance : undefined
+    return provenance ? new WatchedTableWriter(access, this, provenance) : new TableWriter(access, this)
   }
 
   keyOf(row: AnyRow): Key {

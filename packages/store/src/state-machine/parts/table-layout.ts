@@ -29,7 +29,7 @@ export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): La
     throw new ValueError('a table with custom `rows` cannot have `unique` or `migrations`')
   for (const option of table.unknownOptions ?? [])
     warn(
-      `${name}: unknown table option '${option}' is ignored; the options are key, index, unique, migrations and rows`,
+      `${name}: unknown table option '${option}' is ignored; the options are key, index, unique, migrations, rows and writes`,
     )
   return { key: table.key, indexes, indexKeys: indexes.map((index) => indexKeyOf(key, index)), unique }
 }

@@ -1,5 +1,9 @@
+import { z } from 'zod'
 import type { FieldNames, Key } from '../../schema/definition/parts.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
+import { Marked } from '../../schema/definition/marked.ts'
+import { writesOutput } from '../../schema/definition/writes.ts'
+import { inputSchema } from '../../schema/zod/marked-schemas.ts'
 import { unset } from '../../schema/definition/unset.ts'
 import type { Rows, RowsUpdate } from '../../schema/definition/rows.ts'
 import { StoreError } from '../../errors.ts'
@@ -8,7 +12,6 @@ import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 import type { Access, PartHandler } from './part-handler.ts'
 import { editorOf } from './row-editor.ts'
 import type { RowRecords } from './row-records.ts'
-import { origin, originOf } from '../conversion/tracked.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
 import type { RowMap } from '../image/row-map.ts'
 
@@ -24,10 +27,13 @@ export interface TableInfo extends PartHandler {
 export class TableWriter implements Ordered<Key, AnyRow> {
   readonly #access: Access
   protected readonly table: TableInfo
+  /** A command writes to a table with `writes: 'output'`. */
+  protected readonly takesOutput: boolean
 
   constructor(access: Access, table: TableInfo) {
     this.#access = access
     this.table = table
+    this.takesOutput = access.isRecorded && writesOutput(table.slot.part)
   }
 
   get size(): number {
@@ -65,7 +71,8 @@ export class TableWriter implements Ordered<Key, AnyRow> {
     this.writeRow(row, undefined)
   }
 
-  patch(key: Key, fields: AnyRow): void {
+  patch(key: Key, given: AnyRow): void {
+    const fields = this.#withMarksOnFields(given)
     const row: Record<string | symbol, unknown> = { ...this.#existing(key) }
     for (const name in fields) {
       const value = fields[name]
@@ -79,9 +86,8 @@ export class TableWriter implements Ordered<Key, AnyRow> {
       }
       row[name] = value === unset ? undefined : value
     }
-    if (this.table.converting !== undefined) row[origin] = originOf(fields)
     const isStored = (name: string): boolean => fields[name] === undefined || this.#isKey(name)
-    this.writeRow(row, this.table.fields.hasChecks ? isStored : undefined)
+    this.writeRow(this.patched(row, fields), this.table.fields.hasChecks ? isStored : undefined)
   }
 
   update(update: RowsUpdate<unknown>): void {
@@ -104,7 +110,16 @@ export class TableWriter implements Ordered<Key, AnyRow> {
   }
 
   protected writeRow(row: AnyRow, isStored: IsStored | undefined): void {
-    this.#access.write(this.table, { set: this.#withCarried(row), isStored })
+    this.#access.write(this.table, { set: this.#withCarried(this.#withMarksOnFields(row)), isStored })
+  }
+
+  /** The row that a patch with `_fields` writes. */
+  protected patched(row: Record<string | symbol, unknown>, _fields: AnyRow): AnyRow {
+    return row
+  }
+
+  #withMarksOnFields(row: AnyRow): AnyRow {
+    return this.takesOutput ? (this.table.fields.withMarksOnFields(row) as AnyRow) : row
   }
 
   /**
@@ -113,8 +128,18 @@ export class TableWriter implements Ordered<Key, AnyRow> {
    */
   #withCarried(row: AnyRow): AnyRow {
     if (!this.table.fields.hasCarried || !this.#access.isRecorded || !isPlainObject(row)) return row
-    const before = this.#newest.get(this.table.keyOf(row)) as { readonly [carried]?: unknown } | undefined
+    const before = this.#newest.get(this.#storedKeyOf(row)) as { readonly [carried]?: unknown } | undefined
     return before?.[carried] === undefined ? row : { [carried]: before[carried], ...row }
+  }
+
+  /** A key field that is invalid counts as absent: the write reports it. */
+  #storedKeyOf(row: AnyRow): Key {
+    const { fields, records } = this.table
+    const key = records.keyNames.map((name) => {
+      const [value, schema] = [row[name], fields.field(name)?.schema]
+      return [name, value instanceof Marked && schema ? z.safeParse(inputSchema(schema), value).data : value]
+    })
+    return this.table.keyOf(Object.fromEntries(key) as AnyRow)
   }
 
   get #newest(): RowMap {

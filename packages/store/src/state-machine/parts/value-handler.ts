@@ -10,7 +10,6 @@ import type { PartShape } from '../../schema/codecs/shape.ts'
 import { inside } from '../../schema/codecs/value-error.ts'
 import { hasConversions } from '../../schema/zod/conversions.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
-import { track } from '../conversion/tracked.ts'
 import type { Access, Folding, PartHandler, Shown } from './part-handler.ts'
 
 /** Keeps one value. */
@@ -61,7 +60,7 @@ export class ValueHandler implements PartHandler {
   writer(access: Access): unknown {
     const get = (): unknown => {
       if (this.converting === undefined || access.provenance === undefined) return access.image(this)
-      const { value, outputs } = track(access.image(this), [this.converting])
+      const { value, outputs } = access.provenance.tracker.track(access.image(this), [this.converting])
       access.provenance.see(outputs)
       return value
     }

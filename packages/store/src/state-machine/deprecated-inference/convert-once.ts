@@ -1,3 +1,8 @@
+/**
+ * The deprecated inference, for parts without `writes: 'output'`: it guesses from equal values, watched reads and the text of a
+ * command whether a written value is input. It cannot be made exact, and released programs depend on its results and its
+ * refusals, so it is frozen. Do not add a rule here. Decision 55 has the reasons.
+ */
 import { z } from 'zod'
 import { maxDepth } from '../../schema/bytes/byte-reader.ts'
 import type { IsStored } from '../../schema/codecs/fields.ts'
@@ -9,14 +14,20 @@ import { parse } from '../../schema/zod/parse.ts'
 import { storedSchema } from '../../schema/zod/variants.ts'
 import { type Schema, within } from '../../schema/zod/walk.ts'
 import { attempt, compare, isIdempotent } from './compare-conversions.ts'
+import { Edited } from './edited.ts'
 import { type Provenance, unconvertedIn } from './provenance.ts'
-import { origin, originOf, type Output, withoutOrigins, withoutReads } from './tracked.ts'
+import { type Origin, origin, originOf, type Output, withoutOrigins, withoutReads } from './tracked.ts'
+
+/** The property of a patched row that holds the fields as the command gave them. */
+export const patchedWith = Symbol('patch')
 
 /** Where a written value stands. */
 interface Position {
   readonly depth: number
   /** The name of its property. */
   readonly name?: string
+  /** The object that has the property. */
+  readonly parent?: Readonly<Record<string, unknown>>
   /** What its property held in the object that the command copied or passed on, if the property is unchanged. */
   readonly unchanged?: ReadonlyMap<unknown, readonly Output[]> | undefined
   /** Its property is part of a spread copy, where the command may have replaced it by an equal input. */
@@ -56,6 +67,8 @@ class Write {
   readonly #options: ConvertOptions
   /** How often each value was taken for an output that the command read. */
   readonly #uses = new Map<unknown, number>()
+  /** How often each spread was taken for the source of a property. */
+  readonly #copyUses = new Map<unknown, number>()
   #unconverted: Map<unknown, number> | undefined
 
   constructor(value: unknown, schema: Schema, provenance: Provenance, options: ConvertOptions) {
@@ -71,13 +84,15 @@ class Write {
 
   #visit(given: unknown, schemas: readonly Schema[], position: Position): unknown {
     if (position.depth > 2 * maxDepth) return given
-    const { value, kind } = given instanceof Marked ? given : { value: given, kind: undefined }
+    const edited = given instanceof Edited ? given : undefined
+    const { value, kind } =
+      given instanceof Marked ? given : { value: edited ? edited.value : given, kind: undefined }
     if (kind === 'input') return withoutOrigins(value)
     const at = kind === 'stored' ? { ...position, isStored: true } : position
+    if (at.isStored !== true && this.#isInputObject(value)) return value
     const places = placesOf(schemas, value)
     const conversions = places.filter(isConversion)
-    if (conversions.length > 0 && this.#isOutput(value, conversions, at, kind === 'edited'))
-      return new Converted(value)
+    if (conversions.length > 0 && this.#isOutput(value, conversions, at, edited)) return new Converted(value)
     const containers = places.filter((place) => !isConversion(place))
     if (containers.length === 0) return withoutOrigins(value)
     if (isPlainObject(value)) return this.#visitObject(value, containers, at)
@@ -92,18 +107,22 @@ class Write {
     containers: readonly Schema[],
     at: Position,
   ): object {
-    const from = originOf(object)
-    const { [origin]: _, ...prepared } = object as Record<string | symbol, unknown>
+    const { [origin]: _, [patchedWith]: patch, ...prepared } = object as Record<string | symbol, unknown>
+    const source = patch ?? object
+    const from = originOf(source)
+    const isInput =
+      at.isStored !== true && this.#isInputObject(from?.tracked === source ? from?.stored : source)
     for (const name of Object.keys(object)) {
       if (at.depth === 0 && this.#options.isStored?.(name) === true) continue
+      if (isInput && from?.converts(name) !== true) continue
       const schemas = schemasAt(containers, name)
-      const was = schemas.length === 0 ? undefined : from?.property(name)
-      const isUnchanged = was !== undefined && Object.is(was.value, object[name])
+      const outputs = schemas.length === 0 ? undefined : this.#unchangedOutputs(object, name, from)
       const position = {
         depth: at.depth + 1,
         name,
-        unchanged: isUnchanged ? Map.groupBy(was.outputs, ({ value }) => value) : undefined,
-        isInCopy: from?.tracked !== object,
+        parent: object,
+        unchanged: outputs && Map.groupBy(outputs, ({ value }) => value),
+        isInCopy: from?.tracked !== source,
         isStored: at.isStored === true,
       }
       prepared[name] = within(name, () => this.#visit(object[name], schemas, position))
@@ -111,8 +130,35 @@ class Write {
     return prepared
   }
 
+  #isInputObject(value: unknown): boolean {
+    return typeof value === 'object' && value !== null && this.#provenance.countInInput(value) > 0
+  }
+
+  /** The outputs in a property that the command has passed on or copied with its object. */
+  #unchangedOutputs(
+    object: Readonly<Record<string, unknown>>,
+    name: string,
+    from: Origin | undefined,
+  ): readonly Output[] | undefined {
+    const was = from?.property(name)
+    if (was !== undefined && Object.is(was.value, object[name])) return was.outputs
+    const copies = this.#provenance.copiesTo(object, name)
+    const [first] = copies
+    if (first === undefined) return undefined
+    const uses = (this.#copyUses.get(first) ?? 0) + 1
+    this.#copyUses.set(first, uses)
+    // One object more than there were spreads may have an equal literal.
+    if (uses > copies.length && this.#provenance.hasInText('literals', object[name])) return undefined
+    return copies.flatMap(({ outputs }) => outputs)
+  }
+
   /** Whether `value` must not be converted. In a union, any of several conversions may apply. */
-  #isOutput(value: unknown, conversions: readonly Schema[], at: Position, isEdited: boolean): boolean {
+  #isOutput(
+    value: unknown,
+    conversions: readonly Schema[],
+    at: Position,
+    edited: Edited | undefined,
+  ): boolean {
     if (at.isStored === true) return validated(value, conversions)
     const unchanged = at.unchanged?.get(value)
     // `undefined` is an omitted field, unless the copied object has it too.
@@ -122,13 +168,17 @@ class Write {
       conversions.map((target) => ({ output, target, verdict: compare(output, target) })),
     )
     const same = matches.find(({ verdict }) => verdict === 'same')
-    if (same !== undefined && !this.#mayBeInput(value, unchanged !== undefined, at))
+    const placed = matches.length > 0 ? this.#placement(value, unchanged !== undefined, at) : undefined
+    if (placed === 'input') return false
+    if (same !== undefined && (placed === 'kept' || !this.#mayBeInput(value, unchanged !== undefined, at)))
       return same.output.conversion === same.target || validated(value, [same.target])
-    const isUpdate = isEdited && this.#isUpdate(value, at.name)
+    const editedBy = edited?.originIn(this.#provenance, at.name)
+    const isUpdate = editedBy === 'update'
     const isInDoubt =
       isUpdate ||
+      editedBy === 'unclear' ||
       matches.some(({ verdict }) => verdict !== 'other') ||
-      (matches.length === 0 && this.#mayBeDerived(value, conversions, at.name))
+      (matches.length === 0 && editedBy !== 'input' && this.#mayBeDerived(value, conversions, at.name))
     if (!isInDoubt) return false
     const conversion = conversions.find((each) => attempt(each, value) !== undefined)
     if (conversion === undefined)
@@ -141,8 +191,33 @@ class Write {
     if (this.#options.isLenient === true) return same !== undefined
     throw new ValueError(
       'cannot tell whether this value is input or is converted already, and converting it would change it; ' +
-        'wrap it in asInput() or asStored()',
+        `wrap it in asInput() or asStored(), or give the part the option writes: 'output'`,
     )
+  }
+
+  /** For a value that is both an output and in the input: whether a spread has kept it, or it is the input of its own name. */
+  #placement(value: unknown, isUnchanged: boolean, at: Position): 'input' | 'kept' | undefined {
+    const { name, parent, isInCopy } = at
+    const provenance = this.#provenance
+    if (
+      name === undefined ||
+      !Object.is(parent?.[name] instanceof Edited ? parent[name].value : parent?.[name], value)
+    )
+      return undefined
+    if ((isUnchanged && isInCopy !== true) || provenance.countInInput(value) === 0) return undefined
+    const fields = provenance.inputFieldsWith(value)
+    const placements = provenance.placementsOf(name, isUnchanged)
+    if (placements.length > 0) {
+      if (placements.every((one) => one === 'kept')) return 'kept'
+      return fields.includes(name) && placements.every((one) => one === 'input') ? 'input' : undefined
+    }
+    // The text shows nothing, as for a wrapped command.
+    if (isUnchanged) {
+      const written = fields.filter((other) => other !== name && Object.is(parent?.[other], value))
+      return written.length === provenance.countInInput(value) ? 'kept' : undefined
+    }
+    const isRead = provenance.sightingsOf(value).some(({ reads }) => reads > 0)
+    return fields.includes(name) && !isRead ? 'input' : undefined
   }
 
   /** Whether a value that equals an output may be an input that is equal by chance. */
@@ -163,12 +238,6 @@ class Write {
       provenance.hasInText('updated', name) ||
       !(this.#isInInput(value) || provenance.hasInText('literals', value))
     )
-  }
-
-  /** Whether a field of `edit()` that was read and then assigned was changed by an operator such as `+=`. */
-  #isUpdate(value: unknown, name: string | undefined): boolean {
-    if (typeof value !== 'number' && typeof value !== 'bigint') return false
-    return this.#provenance.hasInText('updated', name) && !this.#provenance.hasInText('assigned', name)
   }
 
   #isInInput(value: unknown): boolean {

@@ -2,14 +2,20 @@ import type { FieldNames, Key } from '../../schema/definition/parts.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
 import { Marked } from '../../schema/definition/marked.ts'
 import { schemasAt } from '../../schema/zod/conversions.ts'
-import type { Provenance } from '../conversion/provenance.ts'
-import { originOf, trackRow, untracked, withoutReads } from '../conversion/tracked.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
-import type { Access } from './part-handler.ts'
-import { type TableInfo, TableWriter } from './table-writer.ts'
+import type { Access } from '../parts/part-handler.ts'
+import { type TableInfo, TableWriter } from '../parts/table-writer.ts'
+import { callSite, mayBeOneFunction } from './call-site.ts'
+import { patchedWith } from './convert-once.ts'
+import { Edited } from './edited.ts'
+import type { Provenance } from './provenance.ts'
+import { originOf, untracked, withoutReads } from './tracked.ts'
 
-/** A table with transforms, inside a command. It returns tracked rows, so that a write can tell stored values from input. */
-export class ConvertingTableWriter extends TableWriter {
+/**
+ * A table with transforms, in a command that uses the inference. It returns tracked rows, so that a write can tell stored values
+ * from input. A table with `writes: 'output'` needs that too if the command may pass its values to a part without the option.
+ */
+export class WatchedTableWriter extends TableWriter {
   readonly #provenance: Provenance
 
   constructor(access: Access, table: TableInfo, provenance: Provenance) {
@@ -54,7 +60,7 @@ export class ConvertingTableWriter extends TableWriter {
   override set(row: AnyRow): void {
     withoutReads(() => {
       const from = originOf(row)
-      if (from?.containers[0] !== this.table.records.schema) return super.set(row)
+      if (this.takesOutput || from?.containers[0] !== this.table.records.schema) return super.set(row)
       // An unchanged field without a transform is not parsed again either: a refinement may depend on the time.
       const isStored = (name: string): boolean =>
         !this.#converts(name) && name in from.stored && Object.is(row[name], from.stored[name])
@@ -69,23 +75,46 @@ export class ConvertingTableWriter extends TableWriter {
 
   override edit(key: Key): object {
     this.#provenance.seeKey(key)
-    const read = new Set<string | symbol>()
+    const { tracker } = this.#provenance
+    const editor = super.edit(key) as AnyRow
+    const read = new Map<
+      string | symbol,
+      { readonly value: unknown; readonly site: NodeJS.CallSite | undefined }
+    >()
     let copied: string | symbol | undefined
-    return new Proxy(super.edit(key), {
-      get: (editor, name) => {
-        if (!this.#converts(name)) return Reflect.get(editor, name)
-        if (copied !== name) read.add(name)
-        copied = undefined
-        // This writes what was assigned so far, so the value is a stored one.
-        return (this.get(key) ?? (editor as AnyRow))[name as string]
-      },
-      set: (editor, name, value) => {
-        const isEdited = read.delete(name) && !(value instanceof Marked)
-        return Reflect.set(editor, name, isEdited ? new Marked(value, 'edited') : value)
-      },
+    let isAssigned = false
+    const get = (_: object, name: string | symbol): unknown => {
+      if (!this.#converts(name)) return tracker.earliest(Reflect.get(editor, name))
+      // Reading a table writes what was assigned so far, so the value is a stored one.
+      const draft = isAssigned ? { ...editor } : {}
+      const stored = super.get(key)
+      for (const [field, value] of Object.entries(draft))
+        tracker.keepIdentity(value instanceof Edited ? value.value : value, stored?.[field])
+      const value = (this.#tracked(stored) ?? editor)[name as string]
+      if (copied !== name) read.set(name, { value, site: isNumeric(value) ? callSite(get) : undefined })
+      ;[copied, isAssigned] = [undefined, false]
+      return value
+    }
+    const set = (_: object, name: string | symbol, value: unknown): boolean => {
+      const before = read.get(name)
+      read.delete(name)
+      isAssigned = true
+      if (before === undefined || value instanceof Marked || this.takesOutput)
+        return Reflect.set(editor, name, value)
+      const isByReader = mayBeOneFunction(before.site, before.site && callSite(set))
+      return Reflect.set(editor, name, new Edited(value, before.value, isByReader))
+    }
+    return new Proxy(editor, {
+      get,
+      set,
       // A spread asks for each descriptor before it reads the value.
-      getOwnPropertyDescriptor: (editor, name) => Reflect.getOwnPropertyDescriptor(editor, (copied = name)),
+      getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(editor, (copied = name)),
     })
+  }
+
+  protected override patched(row: Record<string | symbol, unknown>, fields: AnyRow): AnyRow {
+    if (this.table.converting !== undefined && !this.takesOutput) row[patchedWith] = fields
+    return row
   }
 
   #converts(name: string | symbol): boolean {
@@ -93,7 +122,7 @@ export class ConvertingTableWriter extends TableWriter {
   }
 
   #tracked(row: AnyRow | undefined): AnyRow | undefined {
-    return row && trackRow(row, this.table.records.schema)
+    return row && this.#provenance.tracker.trackRow(row, this.table.records.schema)
   }
 
   #allTracked(rows: Iterable<AnyRow>): Iterable<AnyRow> {
@@ -103,4 +132,8 @@ export class ConvertingTableWriter extends TableWriter {
   *#eachTracked(rows: Iterable<AnyRow>): Generator<AnyRow, void, undefined> {
     for (const row of rows) yield this.#tracked(row) as AnyRow
   }
+}
+
+function isNumeric(value: unknown): boolean {
+  return typeof value === 'number' || typeof value === 'bigint'
 }
