@@ -8,11 +8,15 @@ import type { OldRow, StoredRows } from './migrations/row-converter.ts'
 import type { PartHandler } from './parts/part-handler.ts'
 import { TableHandler } from './parts/table-handler.ts'
 
+interface Sized {
+  readonly size: number
+}
+
 const noOldRows = orderedMap<OldRow>()
 
 /**
  * By how many heap bytes `newer` exceeds `older`, as an estimate in many small terms. It costs what has changed. Custom `rows`
- * have a representation of their own, and do not count.
+ * have a representation of their own, and count one word each, so that a full heap refuses more of them.
  */
 export function* imageGrowth(
   handlers: readonly PartHandler[],
@@ -27,7 +31,10 @@ export function* imageGrowth(
       continue
     }
     const [was, now] = [storedRowsOf(before), storedRowsOf(after)]
-    if (was === undefined || now === undefined) continue
+    if (was === undefined || now === undefined) {
+      yield 8 * ((after as Sized).size - (before as Sized).size)
+      continue
+    }
     const entry = entrySize(handler.layout)
     const rowSize = (row: unknown): number => (row === undefined ? 0 : entry + sizeOf(row))
     for (const change of now.migrated.since(was.migrated))

@@ -7,7 +7,7 @@ import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { StoreNode } from '../../node/store-node.ts'
-import { heapBytes } from './heap-limit.ts'
+import { processHeap } from './process-heap.ts'
 import { openSingleNode } from './open-single-node.ts'
 import { openMember } from './open-member.ts'
 import type { ValidOptions } from './options.ts'
@@ -28,7 +28,7 @@ export async function openNode<D extends Definition>(
     ...stepLimits,
     maxPendingCommands,
     maxImageBytes: options.maxImageBytes,
-    heapBytes,
+    heap: processHeap(),
     // A shared log may lower its limit while the store runs.
     get maxBatchBytes(): number {
       return ordering.maxBatchBytes ?? maxBatchBytes

@@ -42,8 +42,8 @@ export interface CommonOptions {
   readonly history?: 'permanent'
   /**
    * The estimated heap bytes up to which the image may grow. The lowest value among the voters applies. The leader warns at 80%,
-   * and refuses writes that exceed it with STORE_MEMORY_FULL. `Infinity` disables the limit.
-   * @default half of the heap's old space (`--max-old-space-size`) beyond 32 MiB
+   * and refuses writes that exceed it, or its real heap, with STORE_MEMORY_FULL. `Infinity` disables both checks.
+   * @default half of the heap's old space (`--max-old-space-size`) beyond 32 MiB; three quarters for a node without peers
    */
   readonly maxImageBytes?: number
   /** Receives the metrics of this node, which `storeMetrics` lists. @default nothing is measured */
@@ -306,7 +306,10 @@ export type ValidOptions =
 export function parseStoreOptions(options: StoreOptions): ValidOptions {
   if ('log' in options) return { kind: 'ordered', ...parse(ordered, options) }
   if ('id' in options || 'peers' in options) return { kind: 'member', ...parse(member, options) }
-  return { kind: 'alone', ...parse(alone, options) }
+  return {
+    kind: 'alone',
+    ...parse(alone, { ...options, maxImageBytes: options.maxImageBytes ?? defaultMaxImageBytes(true) }),
+  }
 }
 
 /** @throws TypeError that names every option that is wrong */

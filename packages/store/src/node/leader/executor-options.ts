@@ -5,6 +5,7 @@ import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { CallChecks } from './call-checks.ts'
+import type { Heap } from './heap-check.ts'
 
 /** Limits of the leader. */
 export interface ExecutorLimits {
@@ -14,8 +15,8 @@ export interface ExecutorLimits {
   readonly maxBatchBytes: number
   /** Estimated heap bytes of the image that this node can hold. @default no limit */
   readonly maxImageBytes?: number
-  /** The bytes in use in this process's heap. @default unknown */
-  readonly heapBytes?: () => number
+  /** This process's heap. @default unknown */
+  readonly heap?: Heap | undefined
 }
 
 /** How far the log was folded. */

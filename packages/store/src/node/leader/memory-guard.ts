@@ -5,6 +5,7 @@ import type { Ordering } from '../../protocol/ordering.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
+import { type Heap, HeapCheck } from './heap-check.ts'
 
 /** Dependencies of a {@link MemoryGuard}. */
 export interface MemoryGuardOptions {
@@ -14,8 +15,8 @@ export interface MemoryGuardOptions {
   readonly meter?: StoreMeter | undefined
   /** The lowest `maxImageBytes` among the voters. */
   readonly limit: () => number
-  /** The bytes in use in this process's heap, which bound the image. @default unknown */
-  readonly heapBytes?: (() => number) | undefined
+  /** This process's heap, which bounds the image. @default unknown */
+  readonly heap?: Heap | undefined
 }
 
 /** The share of the limit from which the leader warns, and weighs every write. */
@@ -31,13 +32,18 @@ const rowsPerTick = 20_000
 
 /**
  * Refuses the writes that would grow the image beyond the limit. Every voter holds the same image, so the leader can estimate it
- * for all. Unlike the heap's own figures, the estimate follows a deletion at once.
+ * for all. Unlike the heap's own figures, the estimate follows a deletion at once. The leader also refuses growth while its
+ * real heap is full, whatever the estimate says.
  */
 export class MemoryGuard {
   readonly #options: MemoryGuardOptions
   /** The state that `#bytes` describes, once the first weighing is complete. Undefined while nothing is weighed. */
   #weighed: State | undefined
+  readonly #heap: HeapCheck | undefined
   #bytes = 0
+  /** The live objects of the heap, once it has been nearly full. */
+  #liveBytes = 0
+  #heapRoom = Infinity
   #limit: number
   #unweighedCommands = 0
   #unweighedBytes = 0
@@ -49,6 +55,7 @@ export class MemoryGuard {
   constructor(options: MemoryGuardOptions, state: State) {
     this.#options = options
     this.#limit = options.limit()
+    this.#heap = options.heap && new HeapCheck(options.heap, options.clock)
     this.#beginIfNeeded(state)
   }
 
@@ -62,7 +69,7 @@ export class MemoryGuard {
   admit(before: State, after: State, recordBytes: number, isExempt: boolean): StoreError | undefined {
     this.#unweighedCommands += 1
     this.#unweighedBytes += recordBytes
-    const room = this.#limit * warningShare - this.#bytes
+    const room = Math.min(this.#limit * warningShare - this.#bytes, this.#heapRoom)
     const isDue =
       this.#unweighedCommands >= this.#commandsPerWeighing ||
       this.#unweighedBytes >= Math.min(maxUnweighedBytes, room / maxHeapBytesPerRecordByte)
@@ -86,7 +93,8 @@ export class MemoryGuard {
     this.#unweighedCommands = this.#unweighedBytes = 0
     this.#bytes += earlier
     this.#weighed = before
-    const isRefused = !isExempt && growth > 0 && this.#bytes + growth > this.#limit
+    this.#checkHeap()
+    const isRefused = !isExempt && growth > 0 && (this.#bytes + growth > this.#limit || this.#heapShare >= 1)
     if (!isRefused) [this.#weighed, this.#bytes] = [after, this.#bytes + growth]
     this.#report()
     if (!isRefused) return undefined
@@ -100,15 +108,35 @@ export class MemoryGuard {
 
   /** Weighing slows small commands, so it is skipped while the whole heap is far below the limit and no metric needs it. */
   #beginIfNeeded(state: State): void {
-    const { engine, meter, heapBytes } = this.#options
+    const { engine, meter, heap } = this.#options
     if (this.#weighed !== undefined) return
-    if (meter === undefined && heapBytes !== undefined && heapBytes() < this.#limit / 2) return
+    if (meter === undefined && heap !== undefined && heap.usedBytes() < this.#threshold(heap)) return
     this.#weighed = state
     this.#weighSome(engine.growth(engine.empty, state))
   }
 
+  #threshold({ usableBytes }: Heap): number {
+    return this.#limit === Infinity ? Infinity : Math.min(this.#limit, usableBytes) / 2
+  }
+
+  #checkHeap(): void {
+    if (this.#heap === undefined || this.#limit === Infinity) return
+    this.#liveBytes = this.#heap.liveBytes(this.#bytes)
+    this.#heapRoom = this.#heapShare >= warningShare ? 0 : this.#heap.roomBytes
+  }
+
+  get #heapShare(): number {
+    return this.#liveBytes / (this.#heap?.heap.usableBytes ?? Infinity)
+  }
+
   get #usage(): string {
-    const [used, limit] = [this.#bytes, this.#limit].map((bytes) => (bytes / 2 ** 20).toFixed(1))
+    if (this.#heapShare > this.#bytes / this.#limit) {
+      const [live, image, usable] = [this.#liveBytes, this.#bytes, this.#heap?.heap.usableBytes ?? 0].map(
+        mebibytes,
+      )
+      return `the leader's heap, with an image estimated at ${image} MiB, holds ${live} of the ${usable} MiB that it can`
+    }
+    const [used, limit] = [this.#bytes, this.#limit].map(mebibytes)
     return `the image takes about ${used} of the ${limit} MiB that the smallest voter allows (maxImageBytes)`
   }
 
@@ -134,7 +162,8 @@ export class MemoryGuard {
     const [bytes, limitBytes] = [this.#bytes, this.#limit]
     meter?.set('store_image_bytes', bytes)
     meter?.set('store_image_limit_bytes', limitBytes)
-    if (bytes < limitBytes * warningShare || clock.now() < this.#warnedAtMs + warningIntervalMs) return
+    const isLow = bytes >= limitBytes * warningShare || this.#heapShare >= warningShare
+    if (!isLow || clock.now() < this.#warnedAtMs + warningIntervalMs) return
     this.#warnedAtMs = clock.now()
     const message = `${this.#usage}, and writes that exceed that will be refused; ${remedy}`
     logger.warn({ code: 'STORE_MEMORY_LOW', bytes, limitBytes }, message)
@@ -153,5 +182,7 @@ export function smallestLimit(
   )
   return Math.min(own ?? Infinity, ...announced.filter((limit) => typeof limit === 'number'))
 }
+
+const mebibytes = (bytes: number): string => (bytes / 2 ** 20).toFixed(1)
 
 const remedy = 'delete rows, or restart the voters with a larger --max-old-space-size'

@@ -4,6 +4,7 @@ import type { Layout } from './row-indexes.ts'
 
 /** A value of at least this size is weighed once: images share their unchanged parts. */
 const largeBytes = 4096
+const maxIndexGap = 1024
 const largeValues = new WeakMap<object, number>()
 
 /**
@@ -40,15 +41,22 @@ function containerSize(value: object, ancestors: object[]): number {
   let bytes = 48
   if (Array.isArray(value)) for (const item of value) bytes += 8 + sizeOf(item, ancestors)
   else if (isInstance(value, Set) || isInstance(value, Map)) {
-    bytes += 192
+    bytes += 256
     for (const [key, item] of value.entries())
       bytes += 48 + sizeOf(item, ancestors) + (isInstance(value, Map) ? sizeOf(key, ancestors) : 0)
   } else {
     const names = Object.keys(value)
     // V8 turns an object with many properties into a hash table, and those of a record have names of their own.
     const isTable = names.length > 16
-    for (const name of names)
+    let lastIndex = -1
+    for (const name of names) {
       bytes += (isTable ? 56 + sizeOf(name) : 12) + sizeOf(Reflect.get(value, name), ancestors)
+      const index = name.charCodeAt(0) <= 0x39 ? Number(name) : NaN
+      if (index <= lastIndex + maxIndexGap) lastIndex = Math.max(lastIndex, index)
+      else if (index > 0) bytes += 160
+    }
+    // Names that are integers are kept in an array, half as long again as the largest, unless they are far apart.
+    if (lastIndex >= 0) bytes += 160 + 12 * lastIndex
   }
   return bytes
 }

@@ -8,6 +8,7 @@ import { inferMigratedRow, type MigratedRow } from '../deprecated-inference/migr
 import type { AnyRow } from '../image/row-indexes.ts'
 import type { RowRecords } from '../parts/row-records.ts'
 
+const sharedLength = 64
 const scratch = new ByteWriter()
 const reader = new ByteReader()
 reader.isImage = true
@@ -34,5 +35,15 @@ export function convertRow(
     throw new ValueError('the function must return a row, synchronously; `up` may return null to delete it')
   scratch.length = 0
   const count = to.fields.write(scratch, given, isOutput ? 'output' : true, 0, isStored)
-  return to.fields.read(reader.reset(scratch.bytes, 0, scratch.length), count)
+  return sharing(row, to.fields.read(reader.reset(scratch.bytes, 0, scratch.length), count))
+}
+
+/** `converted` with the long strings of `row` in place of their copies. A node holds both versions until the rewrite. */
+function sharing(row: AnyRow, converted: AnyRow): AnyRow {
+  const long = Object.values(row).filter((value) => typeof value === 'string' && value.length >= sharedLength)
+  if (long.length === 0) return converted
+  const shared: Record<string, unknown> = { ...converted }
+  for (const [name, value] of Object.entries(converted))
+    shared[name] = long.find((old) => old === value) ?? value
+  return Object.freeze(shared)
 }

@@ -77,8 +77,9 @@ t.test('the effects of events and the images of folds count too', async (t) => {
 t.test('the leader begins to weigh the image when the heap has reached half of the limit', async (t) => {
   const leader = new Leader(definition)
   const ports = { engine: leader.engine, clock: manualClock(), logger: silentLogger }
-  const heapBytes = (): number => leader.image.rows.size * text.length
-  const guard = new MemoryGuard({ ...ports, limit: () => 1_000_000, heapBytes }, leader.state)
+  const usedBytes = (): number => leader.image.rows.size * text.length
+  const heap = { sizeBytes: 1e9, usableBytes: 1e9, usedBytes, collect() {} }
+  const guard = new MemoryGuard({ ...ports, limit: () => 1_000_000, heap }, leader.state)
   const count = await fill(async (row) => {
     const before = leader.state
     leader.run('put', row)
@@ -87,6 +88,32 @@ t.test('the leader begins to weigh the image when the heap has reached half of t
   })
   t.equal(count, 98)
 })
+
+t.test(
+  'rows that take 90 times their estimate get the warning, then the refusal, until some are deleted',
+  async (t) => {
+    const leader = new Leader(definition)
+    const codes: unknown[] = []
+    const logger = { ...silentLogger, warn: (fields: object) => void codes.push(Reflect.get(fields, 'code')) }
+    const usedBytes = (): number => leader.image.rows.size * text.length * 90
+    const heap = { sizeBytes: 90e6, usableBytes: 67e6, usedBytes, collect() {} }
+    const ports = { engine: leader.engine, clock: manualClock(), logger }
+    const guard = new MemoryGuard({ ...ports, limit: () => 40e6, heap }, leader.state)
+    const run = async (name: string, row: object): Promise<void> => {
+      const before = leader.state
+      leader.run(name, row)
+      const refusal = guard.admit(before, leader.state, text.length, false)
+      if (refusal === undefined) return
+      leader.state = before
+      throw refusal
+    }
+    const count = await fill((row) => run('put', row))
+    t.ok(count >= 74 && count < 85, `${count} rows`)
+    t.same(codes, ['STORE_MEMORY_LOW'])
+    for (let id = 0; id < 15; id++) await run('remove', { id })
+    await t.resolves(run('put', { id: 0 }))
+  },
+)
 
 t.test('the limit of the smallest voter applies', async (t) => {
   const cluster = await threeNodes(t)

@@ -1,0 +1,31 @@
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import t from 'tap'
+
+const firstSeed = Number(process.env['SEED'] ?? 1)
+const runs = Number(process.env['RUNS'] ?? 3)
+t.setTimeout(60_000 * (runs + 2))
+
+function run(mebibytes: number, ...args: string[]) {
+  const command = [`--max-old-space-size=${mebibytes}`, join(import.meta.dirname, 'fill.ts'), ...args]
+  return JSON.parse(execFileSync(process.execPath, command, { env: {}, encoding: 'utf8', stdio: 'pipe' }))
+}
+
+for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
+  t.test(
+    `rows of generated schema ${seed} get the warning and the refusal before the heap ends`,
+    async (t) => {
+      t.same(run(128, String(seed), t.testdir()).codes, ['STORE_MEMORY_LOW', 'STORE_MEMORY_FULL'])
+    },
+  )
+}
+
+t.test('a node without peers stores more than half of its heap', async (t) => {
+  t.equal(run(256, 'text', t.testdir()).size, 15_000)
+})
+
+t.test('a table that takes half of the heap is migrated', async (t) => {
+  const path = t.testdir()
+  run(128, 'migrate', path)
+  t.equal(run(128, 'migrate', path, 'reopen').size, 45_000)
+})
