@@ -8,13 +8,17 @@ import { expandReferences } from '../references.ts'
 export class Properties {
   /** Keys that occur again later in the file. As in Kafka, the last value applies. */
   readonly overridden: Property[] = []
+  /** The key of the last error. */
+  faultyKey: string | undefined
   readonly #name: string
   readonly #entries = new Map<string, Property>()
   readonly #read = new Set<string>()
 
-  constructor(text: string, name: string) {
+  /** @param skipped - keys that count as absent */
+  constructor(text: string, name: string, skipped: readonly string[] = []) {
     this.#name = name
     for (const property of readProperties(text)) {
+      if (skipped.includes(property.key)) continue
       const earlier = this.#entries.get(property.key)
       if (earlier !== undefined && earlier.value !== property.value) this.overridden.push(earlier)
       this.#entries.set(property.key, property)
@@ -24,6 +28,10 @@ export class Properties {
   /** The keys that have not been read, in the order of the file. */
   get unread(): readonly Property[] {
     return [...this.#entries.values()].filter(({ key }) => !this.#read.has(key))
+  }
+
+  has(key: string): boolean {
+    return this.#entries.has(key)
   }
 
   /** The first of `keys` that has a value, or else the first of them. */
@@ -76,6 +84,7 @@ export class Properties {
 
   /** The error for a key. `what` continues the sentence that the key starts. */
   invalid(key: string, what: string): ServerError {
+    this.faultyKey = key
     return invalidProperties(this.at(key, `"${key}" ${what}`))
   }
 }
