@@ -15,7 +15,6 @@ for (const line of [
   'group.coordinator.rebalance.protocols=consumer',
   'transaction.state.log.num.partitions=2000',
   'transaction.max.timeout.ms=${TXN}',
-  'max.connections=many',
 ]) {
   t.test(`${line}, which c3848d5 ignored, is skipped with a warning`, async (t) => {
     const path = join(t.testdir({ 'server.properties': valid + line }), 'server.properties')

@@ -79,9 +79,8 @@ const origins: Readonly<Record<string, string>> = {
   maxConnectionsPerIpOverrides: 'max.connections.per.ip.overrides',
 }
 
-/** Release c3848d5 ignored these keys, so the file of a formatted node may have any value for them. */
-const onceIgnored =
-  /^(group\.consumer\.|group\.coordinator\.|transaction|max\.connection|quorate\.memory\.|producer\.id\.)/
+/** Release c3848d5 ignored these keys, so the file of a formatted node may have any value for them. Limits on connections are not skipped: they may guard access. */
+const onceIgnored = /^(group\.consumer\.|group\.coordinator\.|transaction|quorate\.memory\.|producer\.id\.)/
 
 /**
  * Translates the text of a KRaft `server.properties`. `name` is its path. An invalid value that an earlier release ignored is

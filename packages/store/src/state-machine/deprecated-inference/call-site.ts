@@ -19,11 +19,11 @@ type Site = NodeJS.CallSite | undefined
 /** Whether one spread or `Object.assign` made both reads. Other built-ins, such as `JSON.stringify`, use what they read. */
 export function isOneSpread(first: Site, second: Site): boolean {
   if (first === undefined || second === undefined) return false
-  const file = second.getFileName()
+  const file = second.isEval() ? 'eval' : second.getFileName()
   if (!file) return first.getFunctionName() === 'assign' && second.getFunctionName() === 'assign'
   return (
     !file.startsWith('node:') &&
-    first.getFileName() === file &&
+    first.getFileName() === second.getFileName() &&
     first.getLineNumber() === second.getLineNumber() &&
     first.getColumnNumber() === second.getColumnNumber()
   )
