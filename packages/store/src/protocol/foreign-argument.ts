@@ -1,5 +1,5 @@
 /** A condition that was not put under `unchanged`. */
-const queryKeys = ['anyOf', 'after']
+const queryKeys: ReadonlySet<string> = new Set(['anyOf', 'after'])
 const comparedLetters = 4
 
 /**
@@ -9,8 +9,7 @@ const comparedLetters = 4
 export function isForeignArgument(given: object, optionKeys: readonly string[]): boolean {
   const keys = Object.keys(given)
   // An instance may have its options on its prototype.
-  if (optionKeys.some((option) => option in given) || keys.some((key) => queryKeys.includes(key)))
-    return false
+  if (optionKeys.some((option) => option in given) || keys.some((key) => queryKeys.has(key))) return false
   return !keys.some((key) =>
     optionKeys.some(
       (option) =>

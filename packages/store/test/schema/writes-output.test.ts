@@ -154,6 +154,7 @@ t.test('a command can be wrapped, and passed to a stream, a set or an array', as
     put: (...args) => store.execute.put(...args),
   }
   await Readable.from([{ id: 1, price: 1 }]).forEach(wrapped.put, { concurrency: 8 })
+  // oxlint-disable-next-line typescript/no-misused-promises -- the next call waits for it
   new Set([{ id: 2, price: 1 }]).forEach(store.execute.put)
   await Promise.all([{ id: 3, price: 1 }].map(store.execute.put))
   t.equal(store.image.items.size, 3)

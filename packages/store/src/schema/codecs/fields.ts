@@ -80,15 +80,15 @@ export class FieldsCodec {
     const whole = object instanceof Marked ? object : undefined
     const given = whole === undefined ? object : whole.value
     if (!isPlainObject(given)) return given
-    let result = given
+    let result: Record<string, unknown> | undefined
     for (const { name, codec } of this.fields) {
       const value = given[name]
       if (value instanceof Marked) {
-        if (codec.converts !== true) result = { ...result, [name]: value.value }
+        if (codec.converts !== true) (result ??= { ...given })[name] = value.value
       } else if (whole && codec.converts === true && value !== unset && value !== undefined)
-        result = { ...result, [name]: new Marked(value, whole.kind) }
+        (result ??= { ...given })[name] = new Marked(value, whole.kind)
     }
-    return result
+    return result ?? given
   }
 
   /**

@@ -1,3 +1,4 @@
+/* oxlint-disable typescript/no-unnecessary-type-parameters -- `Expected` is inferred from the place of the call */
 import { isInstance } from '@quorate/base/internal'
 import { maxDepth } from '../bytes/byte-reader.ts'
 

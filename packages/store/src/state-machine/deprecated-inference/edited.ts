@@ -35,7 +35,7 @@ export class Edited {
     const [before, value] = [Number(this.before), Number(this.value)]
     const operands = [
       1,
-      ...[...allInputs, ...texts.map(({ literals }) => literals)].flatMap((some) => [...some.keys()]),
+      ...[...allInputs, ...texts.map(({ literals }) => literals)].flatMap((some) => Array.from(some.keys())),
     ]
     return operands.some((operand) => {
       if (typeof operand !== 'number' && typeof operand !== 'bigint') return false

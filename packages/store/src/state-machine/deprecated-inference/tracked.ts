@@ -255,7 +255,7 @@ export class Origin {
     if (isOneSpread(site, sweep.site)) {
       this.#copied(names.slice(-2))
       sweep = undefined
-    } else if (converts) (reads?.at(-1) as Read).how = this.#names === 1 ? 'only' : 'last'
+    } else if (converts) ((reads as Read[]).at(-1) as Read).how = this.#names === 1 ? 'only' : 'last'
   }
 
   /** A spread reads every property, and the symbols last. */
