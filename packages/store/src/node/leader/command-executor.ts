@@ -85,7 +85,7 @@ export class CommandExecutor {
     this.#rules.start()
     const limit = (): number =>
       smallestLimit(options.limits.maxImageBytes, options.ordering, this.#memberSchemas)
-    this.#memory = new MemoryGuard({ ...ports, limit, heap: options.limits.heap }, state)
+    this.#memory = new MemoryGuard({ ...ports, ...options.limits, limit }, state)
   }
 
   /** Executes a command of a session once, however often it is retried. */

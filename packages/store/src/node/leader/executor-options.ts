@@ -15,6 +15,8 @@ export interface ExecutorLimits {
   readonly maxBatchBytes: number
   /** Estimated heap bytes of the image that this node can hold. @default no limit */
   readonly maxImageBytes?: number
+  /** The bytes in use in this process's heap, if `heap` is not given. @default unknown */
+  readonly heapBytes?: () => number
   /** This process's heap. @default unknown */
   readonly heap?: Heap | undefined
 }

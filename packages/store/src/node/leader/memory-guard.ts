@@ -17,6 +17,8 @@ export interface MemoryGuardOptions {
   readonly limit: () => number
   /** This process's heap, which bounds the image. @default unknown */
   readonly heap?: Heap | undefined
+  /** The bytes in use in it, if `heap` is not given. @default unknown */
+  readonly heapBytes?: (() => number) | undefined
 }
 
 /** The share of the limit from which the leader warns, and weighs every write. */
@@ -108,15 +110,14 @@ export class MemoryGuard {
 
   /** Weighing slows small commands, so it is skipped while the whole heap is far below the limit and no metric needs it. */
   #beginIfNeeded(state: State): void {
-    const { engine, meter, heap } = this.#options
+    const { engine, meter, heap, heapBytes } = this.#options
     if (this.#weighed !== undefined) return
-    if (meter === undefined && heap !== undefined && heap.usedBytes() < this.#threshold(heap)) return
+    const usedBytes = heap?.usedBytes() ?? heapBytes?.() ?? Infinity
+    const roomBytes =
+      this.#limit === Infinity ? Infinity : Math.min(this.#limit, heap?.usableBytes ?? Infinity)
+    if (meter === undefined && usedBytes < roomBytes / 2) return
     this.#weighed = state
     this.#weighSome(engine.growth(engine.empty, state))
-  }
-
-  #threshold({ usableBytes }: Heap): number {
-    return this.#limit === Infinity ? Infinity : Math.min(this.#limit, usableBytes) / 2
   }
 
   #checkHeap(): void {
