@@ -97,7 +97,11 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
 
 type RejectedEvent = NonNullable<DryRunReport['events']>['listed'][number]
 
-function rejectionOf(event: ArchivedEvent, catalog: EventCatalog, names: ReadonlyMap<string, string>): RejectedEvent | undefined {
+function rejectionOf(
+  event: ArchivedEvent,
+  catalog: EventCatalog,
+  names: ReadonlyMap<string, string>,
+): RejectedEvent | undefined {
   const { offset } = event
   try {
     const decoded = decodeStored(catalog, event)

@@ -91,7 +91,11 @@ export class EventIndex {
     assertInvariant(offset > this.#lastOffset, 'events are indexed in the order of their offsets')
     this.#lastOffset = offset
     const { storesTags } = this
-    this.#put(keyOf('e', offset), { ...event, tags: storesTags ? tags : undefined }, storesTags ? 0 : checksumOf(tags))
+    this.#put(
+      keyOf('e', offset),
+      { ...event, tags: storesTags ? tags : undefined },
+      storesTags ? 0 : checksumOf(tags),
+    )
     this.#postings.add(terms.all, offset)
     this.#postings.add(terms.type(typeId), offset)
     for (const tag of tags) this.#postings.add(terms.tag(tag), offset)
@@ -228,12 +232,15 @@ export class EventIndex {
   #decode(value: Uint8Array): ArchiveEntry {
     const from = new VarintReader(value)
     const [checksum, entry] = [from.varint(), readEntry(from)]
-    return this.storesTags || !('record' in entry) ? entry : { ...entry, tags: this.#derivedTags(entry, checksum) }
+    return this.storesTags || !('record' in entry)
+      ? entry
+      : { ...entry, tags: this.#derivedTags(entry, checksum) }
   }
 
   /** Those of this definition's tags under which the event is listed; undefined if only an earlier definition could tell. */
   #derivedTags({ offset, record }: ArchivedEvent, checksum: number): readonly string[] | undefined {
-    const isListed = (tag: string): boolean => matcherOf(this.#postings, [{ tags: [tag], typeIds: [] }], false)(offset) === offset
+    const isListed = (tag: string): boolean =>
+      matcherOf(this.#postings, [{ tags: [tag], typeIds: [] }], false)(offset) === offset
     if (this.#hasUnknownTags && isListed(unknownTag)) return [unknownTag]
     const own = this.#catalog.tagsOf(record)
     return own === undefined || checksumOf(own) === checksum ? own : own.filter(isListed)

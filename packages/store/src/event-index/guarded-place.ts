@@ -19,7 +19,10 @@ export function guardedPlace(parent: string): IndexPlace {
 
 /** Keeps an index in a temporary directory, which is deleted with the store or else by a later process. */
 export function temporaryPlace(): IndexPlace {
-  return lockedPlace(() => removeAbandoned().then(() => mkdtemp(join(tmpdir(), `${temporaryPrefix}${process.pid}-`))), true)
+  return lockedPlace(
+    () => removeAbandoned().then(() => mkdtemp(join(tmpdir(), `${temporaryPrefix}${process.pid}-`))),
+    true,
+  )
 }
 
 function lockedPlace(makeDirectory: () => Promise<string>, isTemporary: boolean): IndexPlace {

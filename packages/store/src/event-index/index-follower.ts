@@ -83,7 +83,8 @@ export class IndexFollower {
 
   /** What the slot holds, also while the index is being opened again. */
   get held(): Held | undefined {
-    if (this.#held?.isComplete === false && (this.#open?.offset ?? -1) >= 0) this.#held = { ...this.#held, isComplete: true }
+    if (this.#held?.isComplete === false && (this.#open?.offset ?? -1) >= 0)
+      this.#held = { ...this.#held, isComplete: true }
     return this.#held
   }
 
@@ -167,7 +168,9 @@ export class IndexFollower {
   get #isUsable(): boolean {
     const [{ history }, { held }] = [this.#options.applied(), this]
     const isOfHistory = history !== undefined && this.#open?.historyId === history.id
-    return isOfHistory && this.#fault === undefined && held !== undefined && this.#options.isWanted(held, history)
+    return (
+      isOfHistory && this.#fault === undefined && held !== undefined && this.#options.isWanted(held, history)
+    )
   }
 
   async #run(): Promise<void> {
@@ -226,13 +229,19 @@ export class IndexFollower {
   async #openEmpty(history: HistoryState): Promise<OpenIndex | undefined> {
     const target = this.#options.nextTarget(history)
     if (target === undefined) return undefined
-    ;[this.#contents, this.#held] = ['unknown', { id: target.id, position: target.position, isComplete: false }]
+    ;[this.#contents, this.#held] = [
+      'unknown',
+      { id: target.id, position: target.position, isComplete: false },
+    ]
     this.#options.onChange(true)
     return this.#opened(true, (storage) => OpenIndex.empty(storage, history, target, this.#options))
   }
 
   /** Closes the storage again unless `make` returns an index. */
-  async #opened(isFresh: boolean, make: (storage: IndexStorage) => OpenIndex | undefined): Promise<OpenIndex | undefined> {
+  async #opened(
+    isFresh: boolean,
+    make: (storage: IndexStorage) => OpenIndex | undefined,
+  ): Promise<OpenIndex | undefined> {
     const storage = await this.#options.place.open(isFresh, this.#options.slot)
     let open: OpenIndex | undefined
     try {
@@ -252,7 +261,9 @@ export class IndexFollower {
     const { history } = this.#options.applied()
     const ids = history && [currentGeneration(history).id, history.generations?.next?.id]
     const isOfOther = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && !ids?.includes(this.#held?.id)
-    return isOfOther && history?.phase === 'complete' ? new IndexDamagedError('the log does not continue it') : error
+    return isOfOther && history?.phase === 'complete'
+      ? new IndexDamagedError('the log does not continue it')
+      : error
   }
 
   /** Returns when the store closes, or no longer wants this index. */
@@ -338,14 +349,15 @@ export class IndexFollower {
       const fields = { code: 'STORE_INDEX_DAMAGED', err: error }
       return logger.warn(fields, `the event index is damaged, and is rebuilt from the log: ${message}`)
     }
-    this.failure = errorCode(error) === 'STORE_HISTORY_INCOMPLETE'
-      ? (error as StoreError)
-      : new StoreError(
-          'STORE_INDEX_FAILED',
-          `the event index is unavailable: ${message}`,
-          {},
-          { cause: error },
-        )
+    this.failure =
+      errorCode(error) === 'STORE_HISTORY_INCOMPLETE'
+        ? (error as StoreError)
+        : new StoreError(
+            'STORE_INDEX_FAILED',
+            `the event index is unavailable: ${message}`,
+            {},
+            { cause: error },
+          )
     logger.error({ code: this.failure.code, err: error }, this.failure.message)
   }
 

@@ -6,7 +6,10 @@ import { type Held, IndexFollower, type IndexFollowerOptions } from './index-fol
 import { Waiters } from './waiters.ts'
 
 /** Dependencies of an {@link Indexer}. */
-export interface IndexerOptions extends Omit<IndexFollowerOptions, 'slot' | 'isWanted' | 'nextTarget' | 'onChange'> {
+export interface IndexerOptions extends Omit<
+  IndexFollowerOptions,
+  'slot' | 'isWanted' | 'nextTarget' | 'onChange'
+> {
   readonly onIndexed: (offset: number) => void
 }
 
@@ -142,7 +145,9 @@ export class Indexer {
     const current = currentGeneration(history)
     if (other?.isProbed === false) return undefined
     const held = other?.held
-    if (held === undefined || (!held.isComplete && held.id !== current.id)) return current
+    // A history that was never rewritten has its index in the first slot.
+    if (held === undefined) return other === this.#followers[0] ? undefined : current
+    if (!held.isComplete && held.id !== current.id) return current
     const newest = held.position < current.position ? current : history.generations?.next
     return newest !== undefined && newest.position > held.position ? newest : undefined
   }
@@ -151,12 +156,15 @@ export class Indexer {
     const [serving, other] = [this.#serving, this.#other]
     if (other?.held !== undefined) {
       const [own, others] = [serving.held, other.held]
-      const isBetter = own === undefined || (!own.isComplete && (others.isComplete || others.position < own.position))
+      const isBetter =
+        own === undefined || (!own.isComplete && (others.isComplete || others.position < own.position))
       if (isBetter) this.#serving = other
       else if (own.isComplete && others.isComplete) {
         const [older, newer] = own.position < others.position ? [serving, other] : [other, serving]
         if (newer.isCurrent)
-          this.#handOver ??= this.withCheckpoints(() => this.#replace(older, newer)).finally(() => (this.#handOver = undefined))
+          this.#handOver ??= this.withCheckpoints(() => this.#replace(older, newer)).finally(
+            () => (this.#handOver = undefined),
+          )
       }
     }
     if (isOfState) for (const follower of this.#followers) follower.wake()
@@ -169,7 +177,10 @@ export class Indexer {
     try {
       if (from && to) await from.copyCheckpoints(to, () => newer.flush(to))
     } catch (err) {
-      this.#options.logger.warn({ err }, 'cannot copy the checkpoints of projections to the new index; they are built again')
+      this.#options.logger.warn(
+        { err },
+        'cannot copy the checkpoints of projections to the new index; they are built again',
+      )
     }
     if (newer.index === undefined) return
     this.#serving = newer

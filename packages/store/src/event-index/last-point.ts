@@ -24,7 +24,9 @@ async function lastPointOf(place: IndexPlace, slot: IndexSlot): Promise<IndexedP
   try {
     const storage = await place.open(false, slot)
     try {
-      const saved = new FlushLog(new CheckedStorage(storage)).saved as { progress: Progress; historyId?: number } | undefined
+      const saved = new FlushLog(new CheckedStorage(storage)).saved as
+        | { progress: Progress; historyId?: number }
+        | undefined
       return saved && { ...saved.progress.last, historyId: saved.historyId ?? saved.progress.begin.id }
     } finally {
       await storage.close()

@@ -15,7 +15,11 @@ export function levelPlace(parent: string): Required<Omit<IndexPlace, 'release'>
       if (isFresh) await remove(pathOf(slot))
       return storageOn(await openLevel(pathOf(slot)))
     },
-    has: (slot) => stat(pathOf(slot)).then(() => true, (error: unknown) => errorCode(error) !== 'ENOENT'),
+    has: (slot) =>
+      stat(pathOf(slot)).then(
+        () => true,
+        (error: unknown) => errorCode(error) !== 'ENOENT',
+      ),
     remove: (slot) => remove(pathOf(slot)),
     freeBytes: () => statfs(parent).then(({ bavail, bsize }) => bavail * bsize),
   }
@@ -51,7 +55,11 @@ function storageOn(database: Level<string, Uint8Array>): IndexStorage {
       }
     },
     getMany: (keys) => database.getMany(keys).catch(rethrow),
-    keys: (prefix) => database.keys({ gte: prefix, lt: `${prefix}\u{10ffff}` }).all().catch(rethrow),
+    keys: (prefix) =>
+      database
+        .keys({ gte: prefix, lt: `${prefix}\u{10ffff}` })
+        .all()
+        .catch(rethrow),
     write(entries) {
       const batch = database.batch()
       for (const [key, value] of entries) batch.put(key, value)

@@ -121,7 +121,8 @@ export class LogCursor {
     const { kind, bytes = noBytes } = history?.mark ?? {}
     if (kind === 'continue') this.#parts = []
     if (kind === 'import' || kind === 'import-part') this.#parts.push(bytes)
-    if (kind === 'import') for (const entry of decodeEntries(Buffer.concat(this.#parts))) this.#importEntry(entry)
+    if (kind === 'import')
+      for (const entry of decodeEntries(Buffer.concat(this.#parts))) this.#importEntry(entry)
     if (kind === 'import' || this.#parts.length === 0) this.#reach(-1, true)
   }
 
@@ -130,7 +131,8 @@ export class LogCursor {
     if ('record' in entry) this.#addEvent(entry, undefined)
     else if ('registry' in entry) index.registry = TypeRegistry.decode(entry.registry)
     // A rewrite that is resumed copies the receipts again.
-    else if (!this.#isOfRewrite || (index.receipt(entry.key)?.offset ?? -1) <= entry.offset) index.addReceipt(entry)
+    else if (!this.#isOfRewrite || (index.receipt(entry.key)?.offset ?? -1) <= entry.offset)
+      index.addReceipt(entry)
   }
 
   #follow({ continues, isContinued, replaces, records, now: timeMs, history }: Batch): void {
@@ -151,7 +153,8 @@ export class LogCursor {
       this.#addEvent({ offset, timeMs, record, metadata, tags, commandEnd }, type)
     }
     const count = this.#catalog.scan(joined(this.#parts), add, isListed)
-    if (next < stored.length) throw new IndexDamagedError(`the log has tags for offset ${stored[next]!.offset}, and no event`)
+    if (next < stored.length)
+      throw new IndexDamagedError(`the log has tags for offset ${stored[next]!.offset}, and no event`)
     for (const receipt of history?.receipts ?? [])
       this.#index.addReceipt({ ...receipt, timeMs, offset: after + count })
     const report = history?.mark?.kind === 'report' ? decodeReport(history.mark.bytes) : undefined

@@ -48,13 +48,24 @@ export class OpenIndex {
   }
 
   /** A new index of `generation` in the empty `storage`. */
-  static empty(storage: IndexStorage, history: HistoryState, generation: Generation, context: IndexContext): OpenIndex {
-    const storesTags = generation.id !== currentGeneration(history).id || history.generations?.current !== undefined
+  static empty(
+    storage: IndexStorage,
+    history: HistoryState,
+    generation: Generation,
+    context: IndexContext,
+  ): OpenIndex {
+    const storesTags =
+      generation.id !== currentGeneration(history).id || history.generations?.current !== undefined
     const saved = { progress: LogCursor.start(generation), historyId: history.id, storesTags }
     return new OpenIndex(storage, new EventIndex(storage, context.catalog), context, saved)
   }
 
-  private constructor(storage: IndexStorage, index: EventIndex, context: IndexContext, saved: Saved & { readonly historyId: number }) {
+  private constructor(
+    storage: IndexStorage,
+    index: EventIndex,
+    context: IndexContext,
+    saved: Saved & { readonly historyId: number },
+  ) {
     const { progress, historyId, storesTags = false } = saved
     index.storesTags = storesTags
     // Tags that a node derives are its own, so what a caller has compared here holds nowhere else.
@@ -97,18 +108,29 @@ export class OpenIndex {
 }
 
 /** Links the record ids of this definition, and those that a history without stored tags shows only by their equal names. */
-export function linkByName(registry: TypeRegistry, { catalog, recordedNames }: Pick<IndexContext, 'catalog' | 'recordedNames'>): void {
+export function linkByName(
+  registry: TypeRegistry,
+  { catalog, recordedNames }: Pick<IndexContext, 'catalog' | 'recordedNames'>,
+): void {
   for (const group of catalog.links) registry.link(group)
   for (const [typeId, name] of recordedNames())
     if (!catalog.taggers.has(typeId)) registry.link([typeId, ...(catalog.typeIdsOf(name) ?? [])])
 }
 
 /** The registry for an index of release bfdfcf1; undefined if that has listed events under no tag because it did not know them. */
-function adopted(index: EventIndex, { fingerprints = {} }: Saved, context: IndexContext): TypeRegistry | undefined {
+function adopted(
+  index: EventIndex,
+  { fingerprints = {} }: Saved,
+  context: IndexContext,
+): TypeRegistry | undefined {
   const { catalog, taggers, recordedNames } = context
   const own = catalog.fingerprints
   const registry = new TypeRegistry()
-  for (const typeId of new Set([...taggers.keys(), ...Object.keys(fingerprints), ...recordedNames().keys()])) {
+  for (const typeId of new Set([
+    ...taggers.keys(),
+    ...Object.keys(fingerprints),
+    ...recordedNames().keys(),
+  ])) {
     const last = index.lastOf(typeId)
     if (last === 0) continue
     if (!taggers.has(typeId) && fingerprints[typeId] === undefined) return undefined

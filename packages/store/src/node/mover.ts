@@ -68,7 +68,8 @@ export class Mover {
     const { offset } = replicated.state
     this.#copy = copy
     if (history !== undefined)
-      for (const rest of [history.encodedEvents(copied, offset), history.encodedRest(offset)]) copy.addHistory(rest)
+      for (const rest of [history.encodedEvents(copied, offset), history.encodedRest(offset)])
+        copy.addHistory(rest)
     copy.addState(source.engine, replicated, replicated.last.now)
     await copy.written()
   }

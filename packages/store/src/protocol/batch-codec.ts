@@ -128,7 +128,8 @@ export function readBatch(bytes: Uint8Array): Batch {
     // Most commands return nothing.
     answered.push({ session, sequence, acknowledged, answer: reader.bytes(answered.at(-1)?.answer) })
   }
-  const history = version === versions.plain ? undefined : readBatchHistory(reader, version === versions.withTags)
+  const history =
+    version === versions.plain ? undefined : readBatchHistory(reader, version === versions.withTags)
   const announced: Announcement[] = []
   while (reader.left > 0) {
     const nodeId = reader.varint()

@@ -36,6 +36,7 @@ export async function threeNodes(t: Test) {
   }
   return {
     logged,
+    peers,
     open,
     node: (id: number): Any => nodes.get(id),
     /** Opens all three, with node 3 as their leader. */

@@ -61,7 +61,9 @@ export async function* encodeBackup(
   yield counted(
     Buffer.concat([
       magic,
-      uint32(history === undefined ? versions.plain : history.hasTags ? versions.withTags : versions.withHistory),
+      uint32(
+        history === undefined ? versions.plain : history.hasTags ? versions.withTags : versions.withHistory,
+      ),
       frame(json),
     ]),
   )

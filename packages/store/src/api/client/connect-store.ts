@@ -157,8 +157,19 @@ export function connectStore<D extends Definition>(
     if (leader === undefined) finder.search()
     return call
   }
-  const ports = { catalog: engine.events, source, isRemote: true, waitMs: commandTimeoutMs / 2, clock, random, logger }
-  const comparison = new TagComparison({ ...ports, caller: { call: (...call) => found(caller.call(...call)) } })
+  const ports = {
+    catalog: engine.events,
+    source,
+    isRemote: true,
+    waitMs: commandTimeoutMs / 2,
+    clock,
+    random,
+    logger,
+  }
+  const comparison = new TagComparison({
+    ...ports,
+    caller: { call: (...call) => found(caller.call(...call)) },
+  })
   const events = new EventReader({ ...ports, comparison, isClosed })
 
   let closing: Promise<void> | undefined

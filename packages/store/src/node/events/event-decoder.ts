@@ -17,7 +17,8 @@ export interface Selection {
 
 /** Validates the option `unknown`. @throws STORE_QUERY_INVALID */
 export function skipsUnknownOf({ unknown = 'fail' }: { readonly unknown?: unknown }, name: string): boolean {
-  if (unknown !== 'fail' && unknown !== 'skip') throw invalidQuery(`${name}.unknown: expected 'fail' or 'skip'`)
+  if (unknown !== 'fail' && unknown !== 'skip')
+    throw invalidQuery(`${name}.unknown: expected 'fail' or 'skip'`)
   return unknown === 'skip'
 }
 
@@ -49,7 +50,8 @@ export class EventDecoder {
       else yield event
     }
     // The offset of a node is never within a command.
-    if (this.#held !== undefined && page.reached >= (this.#held.commandEnd ?? page.end)) yield this.#release(true)
+    if (this.#held !== undefined && page.reached >= (this.#held.commandEnd ?? page.end))
+      yield this.#release(true)
   }
 
   #startsCommand({ offset, timeMs, commandEnd }: ArchivedEvent): boolean {
@@ -74,24 +76,43 @@ export class EventDecoder {
     // A stored tag stays until a higher `tagsVersion` removes it.
     if (!query.some((filter) => matches(filter, decoded))) return undefined
     const { offset, timeMs, metadata } = entry
-    return { offset, timeMs, type: decoded.type, data: decoded.data, tags: decoded.tags, metadata: decodeMetadata(metadata) }
+    return {
+      offset,
+      timeMs,
+      type: decoded.type,
+      data: decoded.data,
+      tags: decoded.tags,
+      metadata: decodeMetadata(metadata),
+    }
   }
 }
 
 /** Undefined for an event of an unknown record id. @throws STORE_EVENT_UNREADABLE */
-export function decodeStored(catalog: EventCatalog, { offset, record }: ArchivedEvent): DecodedEvent | undefined {
+export function decodeStored(
+  catalog: EventCatalog,
+  { offset, record }: ArchivedEvent,
+): DecodedEvent | undefined {
   try {
     return catalog.decode(record)
   } catch (cause) {
     if (!(cause instanceof StoreError)) throw cause
     const recordId = catalog.typeIdOf(record)
     const message = `the event at offset ${offset} cannot be decoded: ${cause.message}. Correct its fields, upcast or tags`
-    throw new StoreError('STORE_EVENT_UNREADABLE', message, { offset, type: catalog.nameOf(recordId), recordId }, { cause })
+    throw new StoreError(
+      'STORE_EVENT_UNREADABLE',
+      message,
+      { offset, type: catalog.nameOf(recordId), recordId },
+      { cause },
+    )
   }
 }
 
 /** STORE_EVENT_UNREADABLE for an event whose record id the definition lacks. */
-export function unknownEvent(catalog: EventCatalog, { offset, record }: ArchivedEvent, names: Page['names']): StoreError {
+export function unknownEvent(
+  catalog: EventCatalog,
+  { offset, record }: ArchivedEvent,
+  names: Page['names'],
+): StoreError {
   const recordId = catalog.typeIdOf(record)
   const type = names?.get(recordId) ?? recordId
   const message =

@@ -78,7 +78,13 @@ export class EventHistory {
     this.#isWanted = options.wantsHistory === true
     const source = this.#page.bind(this)
     const isRemote = place === undefined
-    const comparison = (this.comparison = new TagComparison({ ...options, catalog, source, isRemote, logger }))
+    const comparison = (this.comparison = new TagComparison({
+      ...options,
+      catalog,
+      source,
+      isRemote,
+      logger,
+    }))
     const context = { catalog, taggers: comparison.taggers, recordedNames: () => this.recordedNames, logger }
     this.indexer =
       place &&
@@ -97,7 +103,10 @@ export class EventHistory {
       })
     const { indexer } = this
     const exportHistory = this.export.bind(this)
-    this.#keeper = indexer && place && new HistoryKeeper({ ...options, ...context, comparison, indexer, place, exportHistory })
+    this.#keeper =
+      indexer &&
+      place &&
+      new HistoryKeeper({ ...options, ...context, comparison, indexer, place, exportHistory })
     this.reader = new EventReader({
       catalog,
       comparison,
@@ -119,7 +128,9 @@ export class EventHistory {
   get recordedNames(): ReadonlyMap<TypeId, string> {
     const text = this.#options.replica.folded.memberSchemas.get(recordedSchemaId)
     if (this.#recorded !== undefined && this.#recorded.text === text) return this.#recorded.names
-    const events = Object.entries(decodeRecordedSchema(text ?? '{}').outline).filter(([, { kind }]) => kind === 'event')
+    const events = Object.entries(decodeRecordedSchema(text ?? '{}').outline).filter(
+      ([, { kind }]) => kind === 'event',
+    )
     return (this.#recorded = { text, names: new Map(events.map(([id, { name }]) => [id, name])) }).names
   }
 
@@ -174,8 +185,16 @@ export class EventHistory {
     if (executor === undefined) this.#checks = undefined
     if (executor === undefined || this.#checks === undefined) return
     const marks = new MarkWriter({ ...options, executor, checks: this.#checks })
-    const context = { catalog: options.engine.events, taggers: this.comparison.taggers, recordedNames: () => this.recordedNames }
-    this.#term = { marks, switch: new HistorySwitch({ ...options, ...context, marks, logger: this.#logger }), isKept: false }
+    const context = {
+      catalog: options.engine.events,
+      taggers: this.comparison.taggers,
+      recordedNames: () => this.recordedNames,
+    }
+    this.#term = {
+      marks,
+      switch: new HistorySwitch({ ...options, ...context, marks, logger: this.#logger }),
+      isKept: false,
+    }
     // An earlier leader may have left it unfinished.
     if (this.#isWanted || options.replica.history?.phase === 'importing') void this.#term.switch.run()
     this.#keep()
@@ -201,7 +220,8 @@ export class EventHistory {
   ): Promise<Reply> | undefined {
     if (command !== historyCommand && (options === undefined || (this.isOn && this.indexer)))
       return this.#checks?.turns.wait(options?.condition)?.then(resume)
-    if (command === historyCommand && input[0] === historyRequests.report) return this.#record(input.subarray(1))
+    if (command === historyCommand && input[0] === historyRequests.report)
+      return this.#record(input.subarray(1))
     if (command === historyCommand && input[0] === historyRequests.switchOn) this.#isWanted = true
     return this.#switchOn().then((refusal) => {
       if (refusal !== undefined) return refusal
@@ -279,8 +299,14 @@ export class EventHistory {
     if (!this.isOn && !(await this.#becomesOn(signal))) return noProgress(request, Infinity)
     if (indexer !== undefined) {
       const progress = (): number =>
-        (this.#keeper?.steps ?? 0) + (replica.history?.generations?.next?.copied ?? 0) + indexer.successorProgress
-      const facts = { progress, recordedNames: () => this.recordedNames, hasVerifiedTags: () => this.#hasVerifiedTags }
+        (this.#keeper?.steps ?? 0) +
+        (replica.history?.generations?.next?.copied ?? 0) +
+        indexer.successorProgress
+      const facts = {
+        progress,
+        recordedNames: () => this.recordedNames,
+        hasVerifiedTags: () => this.#hasVerifiedTags,
+      }
       return localPage({ indexer, replica, clock, barrier, assertOpen, ...facts }, request, signal)
     }
     if (this.#leaderId === undefined) await barrier(signal)

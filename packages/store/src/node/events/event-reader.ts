@@ -54,10 +54,19 @@ export class EventReader {
   /** See `EventStreams.subscribe`. */
   subscribe(options: SubscribeOptions = {}): AsyncIterable<StoredEvent> {
     return failingLater(() => {
-      const { query, after } = parseQuery(options, this.#options.catalog, 'subscribe', ['commandEnds', 'unknown', 'signal'])
+      const { query, after } = parseQuery(options, this.#options.catalog, 'subscribe', [
+        'commandEnds',
+        'unknown',
+        'signal',
+      ])
       const { commandEnds: marksCommandEnds = false, signal } = options
-      if (typeof marksCommandEnds !== 'boolean') throw invalidQuery('subscribe.commandEnds: expected a boolean')
-      return this.#subscribe({ query, skipsUnknown: skipsUnknownOf(options, 'subscribe'), marksCommandEnds }, after, signal)
+      if (typeof marksCommandEnds !== 'boolean')
+        throw invalidQuery('subscribe.commandEnds: expected a boolean')
+      return this.#subscribe(
+        { query, skipsUnknown: skipsUnknownOf(options, 'subscribe'), marksCommandEnds },
+        after,
+        signal,
+      )
     })
   }
 
@@ -78,8 +87,13 @@ export class EventReader {
         page = await this.page({ query, after, until: Infinity, limit: Infinity, waitMs, ...flags }, signal)
       } catch (err) {
         if (isOver()) return
-        const isAwaitingTags = errorCode(err) === 'STORE_UPGRADE_PENDING' && this.#options.comparison.isIncomplete(query, after)
-        if (!isAwaitingTags && (!passing.has(errorCode(err)) || loginFailures.has(errorCode((err as Error).cause)))) throw err
+        const isAwaitingTags =
+          errorCode(err) === 'STORE_UPGRADE_PENDING' && this.#options.comparison.isIncomplete(query, after)
+        if (
+          !isAwaitingTags &&
+          (!passing.has(errorCode(err)) || loginFailures.has(errorCode((err as Error).cause)))
+        )
+          throw err
         if (failures === 0 && isAwaitingTags)
           logger.warn({ code: errorCode(err), err }, 'a subscription waits until stored events have its tags')
         else if (failures === 0) logger.warn({ err }, 'a subscription cannot reach the store; retrying')
@@ -139,7 +153,12 @@ export class EventReader {
     signal: AbortSignal | undefined,
   ): AsyncGenerator<StoredEvent, void, undefined> {
     const decoder = new EventDecoder(this.#options.catalog, selection)
-    for await (const page of this.follow(selection.query, after, signal, () => decoder.heldOffset !== undefined)) {
+    for await (const page of this.follow(
+      selection.query,
+      after,
+      signal,
+      () => decoder.heldOffset !== undefined,
+    )) {
       for (const event of decoder.of(page)) {
         if (signal?.aborted) return
         yield event

@@ -72,7 +72,9 @@ export class HistoryExport {
       ;[after, end] = isRenumbered ? [0, Infinity] : [page.reached, Math.min(end, page.end)]
       if (isRenumbered) earliest = last
       // A later receipt would report a write that the copy does not have.
-      const entries = isRenumbered ? [] : page.entries.filter(({ offset }) => offset >= earliest && offset <= until)
+      const entries = isRenumbered
+        ? []
+        : page.entries.filter(({ offset }) => offset >= earliest && offset <= until)
       last = entries.at(-1)?.offset ?? last
       if (entries.length > 0) yield entries
     }
@@ -92,7 +94,9 @@ export class HistoryExport {
     const isOfEvents = !this.#isMixed && generation === this.#generation
     // Without a registry, no event is known to have any process's tags.
     if (registry === undefined) return
-    yield encodeEntries([{ offset: until, timeMs: 0, registry: TypeRegistry.decode(registry).until(until, isOfEvents).encode() }])
+    yield encodeEntries([
+      { offset: until, timeMs: 0, registry: TypeRegistry.decode(registry).until(until, isOfEvents).encode() },
+    ])
   }
 
   /** Waits until the node's index has caught up. */

@@ -97,15 +97,19 @@ async function eventsIn(source: LocalPagesSource, request: PageRequest): Promise
   const after = skipsStart ? Math.max(request.after, history.start) : request.after
   const fault = isComparison ? undefined : offsetFault(history, after, offset)
   if (fault !== undefined) throw fault
-  if (after >= end) return { entries: [], reached: backwards ? end : after, end, generation: indexer.index?.generation }
+  if (after >= end)
+    return { entries: [], reached: backwards ? end : after, end, generation: indexer.index?.generation }
   const indexed = Math.min(end, indexer.offset)
   if (backwards ? indexed < end : indexed <= after) return undefined
-  if (!source.hasVerifiedTags() && (isComparison || request.query.some(({ tags }) => tags.length > 0))) return undefined
+  if (!source.hasVerifiedTags() && (isComparison || request.query.some(({ tags }) => tags.length > 0)))
+    return undefined
   const index = indexer.index as EventIndex
   const { registry, generation } = index
   const doubts = registry.doubts(claim.taggers, Math.max(after, comparedIn(claim, generation)))
   if (isComparison && doubts.length === 0) return { entries: [], reached: indexed, end, generation }
-  const firstDoubt = Math.min(...(isComparison ? doubts : doubtsAbout(request.query, doubts, indexed)).map((doubt) => doubt.after))
+  const firstDoubt = Math.min(
+    ...(isComparison ? doubts : doubtsAbout(request.query, doubts, indexed)).map((doubt) => doubt.after),
+  )
   const until = isComparison ? indexed : Math.min(indexed, firstDoubt)
   if (backwards ? until < end : until <= after)
     return { entries: [], reached: backwards ? end : after, end, generation, doubt: source.progress() }
@@ -115,9 +119,18 @@ async function eventsIn(source: LocalPagesSource, request: PageRequest): Promise
   const range = { after: isComparison ? firstDoubt : after, until, backwards }
   const { offsets, reached } = index.search(query, { ...range, limit: Math.min(request.limit, maxEvents) })
   const entries = await index.events(offsets)
-  const unknown = entries.length === 0 ? [] : [...source.recordedNames()].filter(([typeId]) => !claim.taggers.has(typeId))
-  const page = { entries, reached, end, generation, names: unknown.length === 0 ? undefined : new Map(unknown) }
-  return entries.length === offsets.length ? page : { ...page, reached: entries.at(-1)!.offset - Number(backwards) }
+  const unknown =
+    entries.length === 0 ? [] : [...source.recordedNames()].filter(([typeId]) => !claim.taggers.has(typeId))
+  const page = {
+    entries,
+    reached,
+    end,
+    generation,
+    names: unknown.length === 0 ? undefined : new Map(unknown),
+  }
+  return entries.length === offsets.length
+    ? page
+    : { ...page, reached: entries.at(-1)!.offset - Number(backwards) }
 }
 
 async function receiptsIn(

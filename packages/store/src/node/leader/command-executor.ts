@@ -29,7 +29,14 @@ import { logCommandError } from '../node-errors.ts'
 import { Confirmations } from './confirmations.ts'
 import type { CommandExecutorOptions, Folded } from './executor-options.ts'
 import { Sessions } from './sessions.ts'
-import { emptyBatch, type ExecutedBatch, type OwnBatch, type Piece, piecesOf, type SentBatch } from './executed-batch.ts'
+import {
+  emptyBatch,
+  type ExecutedBatch,
+  type OwnBatch,
+  type Piece,
+  piecesOf,
+  type SentBatch,
+} from './executed-batch.ts'
 import { InFlight } from './in-flight.ts'
 import { MemoryGuard, smallestLimit } from './memory-guard.ts'
 import { RuleCheck } from './rule-check.ts'
@@ -228,7 +235,10 @@ export class CommandExecutor {
       logCommandError(this.#options.logger ?? silentLogger, request.command, error)
       return this.#holdUnwritten(waiting, failure(request.command, error))
     }
-    if (Math.max(this.#records.length + (calls?.tags?.length ?? 0), batch.answerBytes) >= limits.maxBatchBytes) this.#send()
+    if (
+      Math.max(this.#records.length + (calls?.tags?.length ?? 0), batch.answerBytes) >= limits.maxBatchBytes
+    )
+      this.#send()
   }
 
   /** The outcome depends on the newest state, so it is sent when that state is committed. */
@@ -345,7 +355,11 @@ export class CommandExecutor {
     this.#sentSchemas = withAnnouncements(this.#sentSchemas, executed.announced)
   }
 
-  #append(piece: Piece, executed: ExecutedBatch, id: BatchId = 1 + Math.floor(this.#options.random() * 2 ** 52)): boolean {
+  #append(
+    piece: Piece,
+    executed: ExecutedBatch,
+    id: BatchId = 1 + Math.floor(this.#options.random() * 2 ** 52),
+  ): boolean {
     const header = { id, previous: this.#last.id, now: executed.now }
     this.#bytes.length = 0
     writeBatch(this.#bytes, { ...header, ...piece })

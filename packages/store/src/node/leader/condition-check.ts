@@ -41,21 +41,35 @@ export class ConditionCheck {
   }
 
   /** @returns a promise if it is not decided yet @throws the reason why the call fails */
-  check(index: EventIndex, condition: Condition, checked: CheckedOptions, newest: number): Promise<unknown> | undefined {
+  check(
+    index: EventIndex,
+    condition: Condition,
+    checked: CheckedOptions,
+    newest: number,
+  ): Promise<unknown> | undefined {
     const { history, committed, comparison, clock } = this.#options
     const { after, claim } = condition
     const fault = checked.failure ?? offsetFault(history() as HistoryState, after, newest)
     if (fault !== undefined) throw fault
     // Without stored tags, or without a claim, the caller counts as this node if their samples agree.
     if (!index.storesTags || claim === undefined) this.#assertSameSamples(index, condition)
-    const foreign = index.storesTags && claim && !areSameTaggers(claim.taggers, comparison.taggers) ? claim : undefined
-    const query = this.#ownLinks.withLinks(index.registry.withLinks(condition.query, claim?.taggers), claim?.taggers)
+    const foreign =
+      index.storesTags && claim && !areSameTaggers(claim.taggers, comparison.taggers) ? claim : undefined
+    const query = this.#ownLinks.withLinks(
+      index.registry.withLinks(condition.query, claim?.taggers),
+      claim?.taggers,
+    )
     // A new generation has more tags, so what was searched in the old one proves nothing.
-    if (checked.generation !== index.generation) [checked.generation, checked.after] = [index.generation, after]
+    if (checked.generation !== index.generation)
+      [checked.generation, checked.after] = [index.generation, after]
     const until = committed()
-    const { offsets: [found], reached } = index.search(query, { after: checked.after, until, limit: 1 })
+    const {
+      offsets: [found],
+      reached,
+    } = index.search(query, { after: checked.after, until, limit: 1 })
     checked.after = Math.max(checked.after, reached)
-    if (found === undefined ? reached < until : this.#hasLostTag(index, found, query, foreign)) return sleep(clock, 0)
+    if (found === undefined ? reached < until : this.#hasLostTag(index, found, query, foreign))
+      return sleep(clock, 0)
     const offset = found ?? this.#uncommitted.find(query, after)?.offset
     if (offset !== undefined) {
       const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
@@ -76,7 +90,11 @@ export class ConditionCheck {
   }
 
   /** @throws STORE_UPGRADE_PENDING */
-  #awaitOwnTags(index: EventIndex, { query, after }: Condition, checked: CheckedOptions): Promise<unknown> | undefined {
+  #awaitOwnTags(
+    index: EventIndex,
+    { query, after }: Condition,
+    checked: CheckedOptions,
+  ): Promise<unknown> | undefined {
     const { catalog, comparison, indexer, committed, clock } = this.#options
     const from = Math.max(after, comparedIn(comparison.claimFor(query, after), index.generation))
     const [doubt] = doubtsAbout(query, index.registry.doubts(comparison.taggers, from), Infinity)
@@ -90,7 +108,12 @@ export class ConditionCheck {
   }
 
   /** @throws STORE_UPGRADE_PENDING, with what the caller must compare */
-  #assertCompared(index: EventIndex, { query, after, wantsTurn }: Condition, claim: TagClaim, newest: number): void {
+  #assertCompared(
+    index: EventIndex,
+    { query, after, wantsTurn }: Condition,
+    claim: TagClaim,
+    newest: number,
+  ): void {
     const { catalog, comparison } = this.#options
     const { generation, registry } = index
     const from = Math.max(after, comparedIn(claim, generation))
@@ -100,7 +123,8 @@ export class ConditionCheck {
       selectsByTag(query, typeId) &&
       this.#hasUncommitted(typeId, from)
     const typeId =
-      doubtsAbout(query, registry.doubts(claim.taggers, from), Infinity)[0]?.typeId ?? [...claim.taggers].find(isUncompared)?.[0]
+      doubtsAbout(query, registry.doubts(claim.taggers, from), Infinity)[0]?.typeId ??
+      [...claim.taggers].find(isUncompared)?.[0]
     if (typeId === undefined) return
     if (wantsTurn === true) this.turns.begin(newest)
     throw tagsPending({ type: catalog.nameOf(typeId), offset: newest, generation })

@@ -69,10 +69,20 @@ export function* piecesOf(
   const total = records.length + (tags?.length ?? 0)
   for (let from = 0; from === 0 || from < total; from += maxBytes) {
     const isContinued = from + maxBytes < total
-    const part = tags?.subarray(Math.max(0, from - records.length), Math.max(0, from + maxBytes - records.length))
-    const rest = isContinued ? { answered: [], announced: [], history: undefined } : { answered, announced, history }
+    const part = tags?.subarray(
+      Math.max(0, from - records.length),
+      Math.max(0, from + maxBytes - records.length),
+    )
+    const rest = isContinued
+      ? { answered: [], announced: [], history: undefined }
+      : { answered, announced, history }
     const hasTags = part !== undefined && (part.length > 0 || rest.history?.mark !== undefined)
-    const piece = { continues: from > 0, isContinued, records: records.subarray(from, from + maxBytes), ...rest }
+    const piece = {
+      continues: from > 0,
+      isContinued,
+      records: records.subarray(from, from + maxBytes),
+      ...rest,
+    }
     yield hasTags ? { ...piece, history: { ...(rest.history ?? noHistory), tags: part } } : piece
   }
 }

@@ -11,7 +11,9 @@ const restMs = 1_000
  */
 export class Turns {
   readonly #clock: Clock
-  #turn: { readonly offset: number; readonly ended: PromiseWithResolvers<void>; readonly cancel: Cancel } | undefined
+  #turn:
+    | { readonly offset: number; readonly ended: PromiseWithResolvers<void>; readonly cancel: Cancel }
+    | undefined
   #restsUntilMs = 0
 
   constructor(clock: Clock) {

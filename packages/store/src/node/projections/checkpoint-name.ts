@@ -20,10 +20,20 @@ export interface ProjectionCode {
 }
 
 /** Without the options `rebuildOn` and `unknown`, the fingerprint is the one that release bfdfcf1 stored. */
-export function checkpointNameOf({ projection, outline, query, after, catalog, taggers }: ProjectionCode): CheckpointName {
+export function checkpointNameOf({
+  projection,
+  outline,
+  query,
+  after,
+  catalog,
+  taggers,
+}: ProjectionCode): CheckpointName {
   const { version = 0, rebuildOn, tags, unknown } = projection.options
   const typeIds = query.flatMap((filter) => filter.typeIds)
-  const texts = rebuildOn === 'version' ? [] : [handlersOf(projection).map(String), typeIds.map((id) => catalog.sourceOf(id))]
+  const texts =
+    rebuildOn === 'version'
+      ? []
+      : [handlersOf(projection).map(String), typeIds.map((id) => catalog.sourceOf(id))]
   const parts = [outline, query, after, version, ...texts, ...(unknown === 'skip' ? [unknown] : [])]
   const own = typeIds.map((id) => taggers.get(id) ?? '')
   const ofTags = rebuildOn !== 'version' ? own : tags === undefined ? [] : own.map(tagsVersionOf)
@@ -34,7 +44,10 @@ export function checkpointNameOf({ projection, outline, query, after, catalog, t
 export function warnOfHiddenHandlers(projection: Projection<Uses>, logger: Logger): void {
   const { name, options } = projection
   if (![undefined, 'text', 'version'].includes(options.rebuildOn))
-    throw new StoreError('STORE_DEFINITION_INVALID', `projection ${name}: rebuildOn must be 'text' or 'version'`)
+    throw new StoreError(
+      'STORE_DEFINITION_INVALID',
+      `projection ${name}: rebuildOn must be 'text' or 'version'`,
+    )
   if (options.version !== undefined || options.rebuildOn === 'version') return
   const handlers = [...new Set(handlersOf(projection))]
   // A handler that declares no parameter can only pass them on to another function.

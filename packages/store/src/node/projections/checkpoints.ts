@@ -51,7 +51,11 @@ export class Checkpoints {
   /** @returns undefined if there is none of this version of the projection @throws IndexDamagedError */
   async load(index: EventIndex): Promise<Checkpoint | undefined> {
     const pointer = this.#pointer(index)
-    if (pointer?.fingerprint !== this.#code.fingerprint || (pointer.tags ?? this.#code.tags) !== this.#code.tags) return undefined
+    if (
+      pointer?.fingerprint !== this.#code.fingerprint ||
+      (pointer.tags ?? this.#code.tags) !== this.#code.tags
+    )
+      return undefined
     const loader = this.#engine.loader()
     for (let number = 0; number < pointer.pieces; number++) {
       const [piece] = await index.storage.requireAll([this.#key(pointer.slot, number)])

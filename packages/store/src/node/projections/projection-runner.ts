@@ -59,15 +59,24 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       throw new StoreError('STORE_DEFINITION_INVALID', `the name of a projection: ${fault}`)
     const { catalog, indexer, clock } = options
     const types = Object.keys(handlers).filter((type) => handlers[type] !== undefined)
-    const { query, after } = parseQuery({ ...given, types }, catalog, `projection ${name}`, ['version', 'rebuildOn', 'unknown'])
+    const { query, after } = parseQuery({ ...given, types }, catalog, `projection ${name}`, [
+      'version',
+      'rebuildOn',
+      'unknown',
+    ])
     this.#options = options
     this.#name = name
-    this.#selection = { query, skipsUnknown: skipsUnknownOf(given, `projection ${name}`), marksCommandEnds: true }
+    this.#selection = {
+      query,
+      skipsUnknown: skipsUnknownOf(given, `projection ${name}`),
+      marksCommandEnds: true,
+    }
     warnOfHiddenHandlers(projection, options.logger)
     this.#machine = new ProjectionMachine(projection)
     const { engine } = this.#machine
     const code = { projection, outline: engine.outline, query, after, catalog, taggers: options.taggers }
-    this.#makeCheckpoints = () => indexer && new Checkpoints(indexer, engine, clock, name, checkpointNameOf(code))
+    this.#makeCheckpoints = () =>
+      indexer && new Checkpoints(indexer, engine, clock, name, checkpointNameOf(code))
     this.#current = new NewestValue({ state: engine.migrated(engine.empty), offset: after })
     this.#savedOffset = after
     ;({ promise: this.failed, resolve: this.#resolveFailed } = Promise.withResolvers<Error>())
@@ -123,7 +132,9 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     try {
       // The node has checked its taggers by now.
       this.#checkpoints = this.#makeCheckpoints()
-      const loaded = await indexer?.withCheckpoints(async () => indexer.index && this.#checkpoints?.load(indexer.index))
+      const loaded = await indexer?.withCheckpoints(
+        async () => indexer.index && this.#checkpoints?.load(indexer.index),
+      )
       if (loaded === undefined) return
       this.#current.set(loaded)
       this.#savedOffset = loaded.offset
@@ -154,7 +165,12 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     const decoder = new EventDecoder(catalog, this.#selection)
     /** The events of a command that continues in the next page. */
     const open: StoredEvent[] = []
-    for await (const page of reader.follow(this.#selection.query, this.offset, this.#stop.signal, () => true)) {
+    for await (const page of reader.follow(
+      this.#selection.query,
+      this.offset,
+      this.#stop.signal,
+      () => true,
+    )) {
       let unreadable: StoreError | undefined
       try {
         for (const event of decoder.of(page)) open.push(event)
@@ -167,11 +183,17 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       const { state, failure } = this.#machine.apply(before, events)
       if (failure !== undefined) {
         const earlier = events.splice(0, wholeCommandsIn(events.slice(0, events.indexOf(failure.event))))
-        this.#current.set({ state: this.#machine.apply(before, earlier).state, offset: events[0]!.offset - 1 })
+        this.#current.set({
+          state: this.#machine.apply(before, earlier).state,
+          offset: events[0]!.offset - 1,
+        })
         return this.#fail(failure.event.offset, failure.cause)
       }
       const stoppedAt = unreadable?.details['offset'] as number | undefined
-      this.#current.set({ state, offset: (open[0]?.offset ?? decoder.heldOffset ?? stoppedAt ?? page.reached + 1) - 1 })
+      this.#current.set({
+        state,
+        offset: (open[0]?.offset ?? decoder.heldOffset ?? stoppedAt ?? page.reached + 1) - 1,
+      })
       if (stoppedAt !== undefined) return this.#fail(stoppedAt, unreadable, true)
       this.#unsavedEvents += events.length
       if (this.#unsavedEvents >= Math.max(minEventsBetween, (this.#checkpoints?.bytes ?? 0) / bytesPerEvent))
@@ -185,7 +207,9 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     if (indexer?.index === undefined) return
     this.#unsavedEvents = 0
     try {
-      await indexer.withCheckpoints(async () => indexer.index && this.#checkpoints?.save(indexer.index, checkpoint))
+      await indexer.withCheckpoints(
+        async () => indexer.index && this.#checkpoints?.save(indexer.index, checkpoint),
+      )
       this.#savedOffset = checkpoint.offset
     } catch (err) {
       logger.warn({ err, projection: this.#name }, 'cannot save the checkpoint of a projection')
@@ -196,9 +220,17 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     const projection = this.#name
     const message = `the projection ${projection} stopped at offset ${offset}: ${String(cause)}`
     this.#failure = isUnreadable
-      ? new StoreError('STORE_EVENT_UNREADABLE', `the projection ${projection} stopped: ${(cause as Error).message}`, { ...(cause as StoreError).details, projection }, { cause })
+      ? new StoreError(
+          'STORE_EVENT_UNREADABLE',
+          `the projection ${projection} stopped: ${(cause as Error).message}`,
+          { ...(cause as StoreError).details, projection },
+          { cause },
+        )
       : new StoreError('STORE_PROJECTION_FAILED', message, { projection, offset }, { cause })
-    this.#options.logger.error({ code: this.#failure.code, err: cause, projection, offset }, this.#failure.message)
+    this.#options.logger.error(
+      { code: this.#failure.code, err: cause, projection, offset },
+      this.#failure.message,
+    )
     this.#options.onFailure()
     this.#resolveFailed(this.#failure)
   }

@@ -27,7 +27,13 @@ export class Projections {
     const { name } = projection
     const { reader, indexer, comparison } = this.#history
     const onClosed = (): void => void this.#running.delete(name)
-    const runner = new ProjectionRunner(projection, { ...this.#options, reader, indexer, taggers: comparison.taggers, onClosed })
+    const runner = new ProjectionRunner(projection, {
+      ...this.#options,
+      reader,
+      indexer,
+      taggers: comparison.taggers,
+      onClosed,
+    })
     await this.#history.untilOn()
     if (this.#isClosed) throw closed()
     if (this.#running.has(name))

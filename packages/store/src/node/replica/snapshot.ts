@@ -181,7 +181,8 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
       reader.list(() => decodeSession(reader)),
       forgottenBefore,
     )
-    const history = written === versions.plain ? undefined : readHistoryState(reader, written === versions.withGenerations)
+    const history =
+      written === versions.plain ? undefined : readHistoryState(reader, written === versions.withGenerations)
     return { last, memberSchemas, unfinished, sessions, history }
   } catch (error) {
     throw isInstance(error, RangeError) ? invalid(error.message) : error

@@ -136,7 +136,9 @@ export class StoreCopy {
       for (const batch of batches.map((each) => readBatch(each.bytes))) {
         const { kind } = batch.history?.mark ?? {}
         if (kind === 'begin' || kind === 'resume')
-          this.#fail('the source is switching on permanent history, or advancing its offsets. Try again afterwards')
+          this.#fail(
+            'the source is switching on permanent history, or advancing its offsets. Try again afterwards',
+          )
         // The target has its own members, and rewrites its own history.
         if (batch.id !== finalBatch && kind === undefined) await this.#write({ ...batch, announced: [] })
       }

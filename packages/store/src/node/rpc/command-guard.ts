@@ -67,7 +67,9 @@ export class CommandGuard {
     if (command === eventsCommand) {
       const { isFromNode, isOfReceipts, isComparison, query } = decodePageRequest(request.input)
       // A comparison returns events whatever its query says.
-      return isFromNode === true || isOfReceipts === true ? [clusterAction] : this.#eventNeeds(isComparison === true ? everything : query, who)
+      return isFromNode === true || isOfReceipts === true
+        ? [clusterAction]
+        : this.#eventNeeds(isComparison === true ? everything : query, who)
     }
     const input = this.#engine.decodeInput(request)
     // Nothing is done for what is not understood.

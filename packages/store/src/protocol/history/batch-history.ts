@@ -3,7 +3,18 @@ import { type VarintReader, writeBytes, writeVarint } from '../varint.ts'
 import { readReceipt, type Receipt, writeReceipt } from './archive.ts'
 
 /** The place of a kind is its number in a batch, where 0 means that there is no mark. */
-const markKinds = ['begin', 'begin-copy', 'import', 'import-part', 'end', 'resume', 'rewrite', 'continue', 'switch', 'report'] as const
+const markKinds = [
+  'begin',
+  'begin-copy',
+  'import',
+  'import-part',
+  'end',
+  'resume',
+  'rewrite',
+  'continue',
+  'switch',
+  'report',
+] as const
 
 /**
  * A step in starting or rewriting a permanent history. The log is retained from a `begin`. Imports then bring the earlier events,
@@ -93,5 +104,10 @@ export function readBatchHistory(from: VarintReader, hasTags: boolean): BatchHis
     const after = from.varint()
     return { after, until: after + from.varint(), bytes: from.bytes() }
   })
-  return { mark, metadata, receipts: from.list(() => readReceipt(from)), ...(hasTags && { tags: from.bytes() }) }
+  return {
+    mark,
+    metadata,
+    receipts: from.list(() => readReceipt(from)),
+    ...(hasTags && { tags: from.bytes() }),
+  }
 }

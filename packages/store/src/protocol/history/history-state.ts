@@ -67,12 +67,22 @@ export function withMark(
   const first = { current: undefined, next: undefined, recent: 0, rewrittenAtMs: 0 }
   if (kind === 'begin' || kind === 'begin-copy') {
     const generations = tags && { ...first, current: { id, position } }
-    return { id, position, phase: kind === 'begin' ? 'importing' : 'copying', start: offset, gaps: [], generations }
+    return {
+      id,
+      position,
+      phase: kind === 'begin' ? 'importing' : 'copying',
+      start: offset,
+      gaps: [],
+      generations,
+    }
   }
   if (history === undefined) return undefined
   if (kind === 'end') return { ...history, phase: 'complete', start: offset }
   const before = history.generations ?? first
-  const changed = (change: Partial<Generations>): HistoryState => ({ ...history, generations: { ...before, ...change } })
+  const changed = (change: Partial<Generations>): HistoryState => ({
+    ...history,
+    generations: { ...before, ...change },
+  })
   if (kind === 'rewrite') {
     const recent = now - before.rewrittenAtMs < recentRewriteMs ? before.recent + 1 : 1
     const plan = Buffer.from(mark.bytes).toString()
@@ -81,7 +91,9 @@ export function withMark(
   const { next } = before
   if (next === undefined) return history
   if (kind === 'import') return changed({ next: { ...next, copied: offset } })
-  return kind === 'switch' ? changed({ current: { id: next.id, position: next.position }, next: undefined }) : history
+  return kind === 'switch'
+    ? changed({ current: { id: next.id, position: next.position }, next: undefined })
+    : history
 }
 
 /** The state after another store's snapshot has replaced this one's. The events are in this store's log. */

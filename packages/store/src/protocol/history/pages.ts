@@ -61,7 +61,14 @@ export interface Page {
 export type PageSource = (request: PageRequest, signal: AbortSignal | undefined) => Promise<Page>
 
 const versions = { plain: 1, withTags: 2 } as const
-const flags = ['backwards', 'isLinearizable', 'isOfReceipts', 'isFromNode', 'reportsProgress', 'isComparison'] as const
+const flags = [
+  'backwards',
+  'isLinearizable',
+  'isOfReceipts',
+  'isFromNode',
+  'reportsProgress',
+  'isComparison',
+] as const
 
 /** docs/formats/events.md describes the bytes. */
 export function encodePageRequest(request: PageRequest): Uint8Array {

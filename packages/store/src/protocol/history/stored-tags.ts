@@ -72,7 +72,8 @@ export function readStoredTags(bytes: Uint8Array): StoredTags[] {
   for (let offset = 0; from.left > 0;) {
     offset += from.varint()
     const [commandEnd, number] = [offset + from.varint(), from.varint()]
-    if (number === types.length) types.push({ typeId: from.text(), tagger: from.text(), links: readTexts(from) })
+    if (number === types.length)
+      types.push({ typeId: from.text(), tagger: from.text(), links: readTexts(from) })
     const type = types[number]
     if (type === undefined) throw new RangeError(`the tags at offset ${offset} name no type`)
     events.push({ offset, commandEnd, type, tags: readTexts(from) })

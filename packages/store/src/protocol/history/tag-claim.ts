@@ -40,7 +40,8 @@ export function writeClaim(out: ByteWriter, { taggers, generation, compared }: T
 export function readClaim(from: VarintReader): TagClaim | undefined {
   if (from.left === 0) return undefined
   const written = from.varint()
-  if (written !== version) throw new RangeError(`a claim of version ${written}; this release reads ${version}`)
+  if (written !== version)
+    throw new RangeError(`a claim of version ${written}; this release reads ${version}`)
   return { generation: from.varint(), compared: from.varint(), taggers: decodeTaggers(from.bytes()) }
 }
 

@@ -160,7 +160,9 @@ export class TypeRegistry {
     for (const state of copy.#types.values()) {
       state.last = Math.min(state.last, offset)
       state.since = Math.min(state.since, offset)
-      state.compared = trustsTags ? state.compared.map(([tagger, until]) => [tagger, Math.min(until, offset)]) : []
+      state.compared = trustsTags
+        ? state.compared.map(([tagger, until]) => [tagger, Math.min(until, offset)])
+        : []
       if (!trustsTags) state.writer = noTagger
     }
     return copy
@@ -174,7 +176,9 @@ export function doubtsAbout(query: Query, doubts: readonly Doubt[], until: numbe
 
 /** Whether the tags of an event of `typeId` can decide if it matches. */
 export function selectsByTag(query: Query, typeId: TypeId): boolean {
-  return query.some(({ tags, typeIds }) => tags.length > 0 && (typeIds.length === 0 || typeIds.includes(typeId)))
+  return query.some(
+    ({ tags, typeIds }) => tags.length > 0 && (typeIds.length === 0 || typeIds.includes(typeId)),
+  )
 }
 
 export function encodeReport(report: TagReport): Uint8Array {

@@ -94,7 +94,9 @@ export function planOf(definition: Definition): Plan {
 function earlierVersionsOf(event: Event<Any> & Indexed, name: string): (Event<Any> & Indexed)[] {
   const { tags, tagsVersion = 1, upcasts = [], unknownOptions: [unknown] = [] } = event
   if (unknown !== undefined)
-    throw invalid(`${name}: an event has no option '${unknown}'; its options are tags, tagsVersion, upcasts and writes`)
+    throw invalid(
+      `${name}: an event has no option '${unknown}'; its options are tags, tagsVersion, upcasts and writes`,
+    )
   if (tags !== undefined && typeof tags !== 'function')
     throw invalid(`${name}: tags must be a function that returns the tags of an event`)
   if (!Number.isSafeInteger(tagsVersion) || tagsVersion < 1)

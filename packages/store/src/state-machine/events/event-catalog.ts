@@ -76,7 +76,11 @@ export class EventCatalog {
    * @returns the number of records
    * @throws UnreadableBytesError
    */
-  scan(records: Uint8Array, onEvent: (record: Uint8Array, index: number) => void, isEvent?: (index: number) => boolean): number {
+  scan(
+    records: Uint8Array,
+    onEvent: (record: Uint8Array, index: number) => void,
+    isEvent?: (index: number) => boolean,
+  ): number {
     const from = new ByteReader().reset(records)
     let index = 0
     for (; !from.isAtEnd; index++) {

@@ -28,7 +28,12 @@ const maxBytes = 131_072
 const pauseShare = 0.5
 
 /** Copies the rest of a rewrite that has begun, and switches to it. One import is in flight at a time. */
-export async function copyHistory(rewrite: Rewrite, start: number, plan: RewritePlan, options: CopyOptions): Promise<void> {
+export async function copyHistory(
+  rewrite: Rewrite,
+  start: number,
+  plan: RewritePlan,
+  options: CopyOptions,
+): Promise<void> {
   const { catalog, from, registry, marks, onStep, clock } = options
   const { offset } = rewrite
   const paced = async (entries: readonly ArchiveEntry[], copied: number): Promise<void> => {
@@ -38,10 +43,15 @@ export async function copyHistory(rewrite: Rewrite, start: number, plan: Rewrite
     await sleep(clock, pauseShare * (clock.now() - beganMs), marks.signal)
   }
   for await (const page of from.events(Math.max(start, rewrite.copied), offset))
-    for (const events of piecesOf(page.map((event) => retagged(event, plan, catalog)))) await paced(events, events.at(-1)!.offset)
+    for (const events of piecesOf(page.map((event) => retagged(event, plan, catalog))))
+      await paced(events, events.at(-1)!.offset)
   for await (const receipts of from.receipts(offset))
-    for (let first = 0; first < receipts.length; first += maxEntries) await paced(receipts.slice(first, first + maxEntries), offset)
-  await marks.import([{ offset, timeMs: 0, registry: registryAfter(registry, plan, offset).encode() }], offset)
+    for (let first = 0; first < receipts.length; first += maxEntries)
+      await paced(receipts.slice(first, first + maxEntries), offset)
+  await marks.import(
+    [{ offset, timeMs: 0, registry: registryAfter(registry, plan, offset).encode() }],
+    offset,
+  )
   await marks.append(markOf('switch'))
 }
 

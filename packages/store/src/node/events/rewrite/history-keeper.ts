@@ -48,7 +48,9 @@ export class HistoryKeeper {
   steps = 0
   readonly #options: HistoryKeeperOptions
   /** The last survey, which holds until the generation changes or another event lacks a tag. */
-  #surveyed: { readonly key: string; readonly survey: Survey; readonly offset: number; isReported: boolean } | undefined
+  #surveyed:
+    | { readonly key: string; readonly survey: Survey; readonly offset: number; isReported: boolean }
+    | undefined
 
   constructor(options: HistoryKeeperOptions) {
     this.#options = options
@@ -69,7 +71,10 @@ export class HistoryKeeper {
         // On a shared log, a term can outlast a lost append.
         if (!(err instanceof TermEnded)) {
           pauseMs = blockedMs
-          logger.warn({ code: 'STORE_REWRITE_BLOCKED', err }, `cannot update the tags of stored events: ${(err as Error).message}`)
+          logger.warn(
+            { code: 'STORE_REWRITE_BLOCKED', err },
+            `cannot update the tags of stored events: ${(err as Error).message}`,
+          )
         }
       }
       await sleep(clock, pauseMs, signal).catch(() => undefined)
@@ -96,13 +101,16 @@ export class HistoryKeeper {
       return this.#copy(index, marks, next, resumed)
     }
     if (!index.storesTags)
-      return next === undefined && (await marks.olderProcess('stored-tags')) !== undefined ? pollMs : this.#rewrite(index, marks)
+      return next === undefined && (await marks.olderProcess('stored-tags')) !== undefined
+        ? pollMs
+        : this.#rewrite(index, marks)
     const links = catalog.links.filter((group) => !registry.areLinked(group))
     if (links.length > 0) await this.#report(index, marks, [], links)
     if (registry.doubts(taggers).length > 0) {
       await comparison.reach(replica.folded.state.offset, generation, marks.signal)
       // Processes that take turns on a shared log would write a report in every term.
-      if (!isFirstRound && comparison.generation === generation) await this.#report(index, marks, comparison.report().types, [])
+      if (!isFirstRound && comparison.generation === generation)
+        await this.#report(index, marks, comparison.report().types, [])
     }
     const isDue = [...taggers].some(([typeId]) => this.#isCandidate(index, typeId))
     return isDue ? this.#rewrite(index, marks) : pollMs
@@ -127,7 +135,8 @@ export class HistoryKeeper {
     if (!surveyed.isReported) for (const event of unreadable) this.#reportUnreadable(event)
     surveyed.isReported = true
     await this.#report(index, marks, exact, [])
-    if (index.storesTags ? plan.size === 0 : unreadable.length > 0) return unreadable.length > 0 ? blockedMs : pollMs
+    if (index.storesTags ? plan.size === 0 : unreadable.length > 0)
+      return unreadable.length > 0 ? blockedMs : pollMs
     await this.#assertSpace(spaceFactor * surveyed.survey.bytes)
     marks.storeTags()
     await marks.append({ kind: 'rewrite', offset: 0, bytes: Buffer.from(encodePlan(plan)) })
@@ -155,7 +164,10 @@ export class HistoryKeeper {
     return `${generation} ${Math.max(0, ...this.#options.comparison.lackingIn(generation).values())}`
   }
 
-  async #survey(index: EventIndex, signal: AbortSignal): Promise<{ readonly survey: Survey; readonly offset: number }> {
+  async #survey(
+    index: EventIndex,
+    signal: AbortSignal,
+  ): Promise<{ readonly survey: Survey; readonly offset: number }> {
     const { catalog, replica, exportHistory, clock } = this.#options
     const { offset } = replica.folded.state
     const survey = new Survey(catalog, (typeId) => this.#isCandidate(index, typeId))
@@ -172,7 +184,11 @@ export class HistoryKeeper {
     { storesTags, registry }: EventIndex,
     { differences }: Survey,
     until: number,
-  ): { readonly plan: RewritePlan; readonly exact: TagReport['types']; readonly unreadable: ArchivedEvent[] } {
+  ): {
+    readonly plan: RewritePlan
+    readonly exact: TagReport['types']
+    readonly unreadable: ArchivedEvent[]
+  } {
     const { taggers } = this.#options.comparison
     const plan = new Map<TypeId, readonly [Retagging, Tagger]>()
     const [exact, unreadable]: [TagReport['types'], ArchivedEvent[]] = [[], []]
@@ -184,13 +200,19 @@ export class HistoryKeeper {
       const changes = found.lacksTags || found.hasUnknownTags || (isNewer && found.hasOtherTags)
       if (found.unreadable !== undefined) unreadable.push(found.unreadable)
       else if (!storesTags || tagger === undefined) continue
-      else if (changes) plan.set(typeId, [isNewer ? 'replace' : found.hasUnknownTags ? 'complete' : 'add', tagger])
+      else if (changes)
+        plan.set(typeId, [isNewer ? 'replace' : found.hasUnknownTags ? 'complete' : 'add', tagger])
       else if (isNewer) exact.push({ typeId, tagger, until, isExact: true })
     }
     return { plan, exact, unreadable }
   }
 
-  async #copy({ registry }: EventIndex, marks: MarkWriter, rewrite: Rewrite, plan: RewritePlan): Promise<number> {
+  async #copy(
+    { registry }: EventIndex,
+    marks: MarkWriter,
+    rewrite: Rewrite,
+    plan: RewritePlan,
+  ): Promise<number> {
     const { exportHistory, logger } = this.#options
     const onStep = async (): Promise<void> => {
       // On a shared log, another process can write between two appends of one term.
@@ -204,10 +226,17 @@ export class HistoryKeeper {
   }
 
   /** Writes the part of a report that the registry does not have yet. */
-  async #report(index: EventIndex, marks: MarkWriter, found: TagReport['types'], links: TypeId[][]): Promise<void> {
+  async #report(
+    index: EventIndex,
+    marks: MarkWriter,
+    found: TagReport['types'],
+    links: TypeId[][],
+  ): Promise<void> {
     const { registry, generation, storesTags } = index
     const types = found.filter(({ typeId, tagger, until, isExact }) =>
-      isExact ? registry.isNewer(typeId, tagger) : registry.doubts(new Map([[typeId, tagger]])).some(({ after }) => after < until),
+      isExact
+        ? registry.isNewer(typeId, tagger)
+        : registry.doubts(new Map([[typeId, tagger]])).some(({ after }) => after < until),
     )
     if (storesTags && types.length + links.length > 0)
       await marks.append({ kind: 'report', offset: 0, bytes: encodeReport({ generation, types, links }) })
@@ -223,14 +252,18 @@ export class HistoryKeeper {
       err = error
     }
     const { message, details } = err as StoreError
-    logger.warn({ code: 'STORE_REWRITE_BLOCKED', ...details, err }, `cannot update the tags of stored events: ${message}`)
+    logger.warn(
+      { code: 'STORE_REWRITE_BLOCKED', ...details, err },
+      `cannot update the tags of stored events: ${message}`,
+    )
   }
 
   /** @throws Error */
   async #assertSpace(bytes: number): Promise<void> {
     const [free = Infinity, needed] = [await this.#options.place.freeBytes?.(), bytes + reserveBytes]
     const [has, needs] = [free, needed].map((each) => Math.ceil(each / 2 ** 20))
-    if (free < needed) throw new Error(`the rewrite needs ${needs} MiB of free disk space, and this node has ${has} MiB`)
+    if (free < needed)
+      throw new Error(`the rewrite needs ${needs} MiB of free disk space, and this node has ${has} MiB`)
   }
 
   get #history(): HistoryState {

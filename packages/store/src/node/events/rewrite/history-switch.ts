@@ -60,8 +60,10 @@ export class HistorySwitch {
     if (replica.history?.phase === 'complete') return
     assertRetainsHistory(ordering)
     // Once it has begun, the processes that cannot read it have stopped.
-    const storesTags = replica.history?.generations !== undefined || (await marks.olderProcess('stored-tags')) === undefined
-    const older = storesTags || replica.history !== undefined ? undefined : await marks.olderProcess('history')
+    const storesTags =
+      replica.history?.generations !== undefined || (await marks.olderProcess('stored-tags')) === undefined
+    const older =
+      storesTags || replica.history !== undefined ? undefined : await marks.olderProcess('history')
     if (older !== undefined) {
       const message = `${older} runs a release without permanent history; retry when it is upgraded or stopped for good`
       throw new StoreError('STORE_UPGRADE_PENDING', message)
@@ -99,7 +101,11 @@ export class HistorySwitch {
     const { catalog, taggers, replica, marks } = this.#options
     const registry = replica.history?.generations && new TypeRegistry()
     let [events, bytes]: [ArchivedEvent[], number] = [[], 0]
-    for await (const { after, now: timeMs, records } of readRecords(this.#options, { after: start, until, end: until })) {
+    for await (const { after, now: timeMs, records } of readRecords(this.#options, {
+      after: start,
+      until,
+      end: until,
+    })) {
       marks.signal.throwIfAborted()
       catalog.scan(records, (record, index) => {
         const [offset, typeId] = [after + index + 1, catalog.typeIdOf(record)]
@@ -113,6 +119,8 @@ export class HistorySwitch {
       ;[events, bytes] = [[], 0]
     }
     if (registry !== undefined) linkByName(registry, this.#options)
-    await marks.import(registry ? [...events, { offset: until, timeMs: 0, registry: registry.encode() }] : events)
+    await marks.import(
+      registry ? [...events, { offset: until, timeMs: 0, registry: registry.encode() }] : events,
+    )
   }
 }

@@ -64,7 +64,8 @@ export class MarkWriter {
 
   /** @param copied - see `HistoryMark` */
   async import(entries: readonly ArchiveEntry[], copied: number = 0): Promise<void> {
-    for (const mark of importMarks(encodeEntries(entries), this.#options.limits.maxBatchBytes, copied)) await this.append(mark)
+    for (const mark of importMarks(encodeEntries(entries), this.#options.limits.maxBatchBytes, copied))
+      await this.append(mark)
   }
 
   /** Names a process of a release without `feature`, if there is one. @throws TermEnded */
@@ -82,7 +83,9 @@ export class MarkWriter {
       clock.now() - this.#beganMs < commandTimeoutMs / 4 &&
       others.some(({ id, isVoter }) => isVoter && announcementOf(id) === undefined)
     while (isAwaited()) await sleep(clock, pollMs, this.signal)
-    const older = others.find(({ id }) => announcementOf(id) !== undefined && !supports(announcementOf(id)!, feature))
+    const older = others.find(
+      ({ id }) => announcementOf(id) !== undefined && !supports(announcementOf(id)!, feature),
+    )
     return older && `node ${older.id}`
   }
 }

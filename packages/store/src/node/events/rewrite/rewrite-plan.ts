@@ -32,14 +32,18 @@ export function retagged(event: ArchivedEvent, plan: RewritePlan, catalog: Event
   const own = how && catalog.tagsOf(event.record)
   const { tags = [unknownTag] } = event
   if (own === undefined || (how === 'add' && tags[0] === unknownTag)) return { ...event, tags }
-  return { ...event, tags: how === 'replace' || tags[0] === unknownTag ? own : [...new Set([...tags, ...own])] }
+  return {
+    ...event,
+    tags: how === 'replace' || tags[0] === unknownTag ? own : [...new Set([...tags, ...own])],
+  }
 }
 
 /** The registry of the events up to `offset` after the rewrite. */
 export function registryAfter(before: TypeRegistry, plan: RewritePlan, offset: number): TypeRegistry {
   const registry = before.until(offset)
   for (const [typeId, [how, tagger]] of plan) {
-    if (how === 'add') registry.take({ types: [{ typeId, tagger, until: offset, isExact: false }], links: [] })
+    if (how === 'add')
+      registry.take({ types: [{ typeId, tagger, until: offset, isExact: false }], links: [] })
     else registry.replace(typeId, tagger)
   }
   return registry

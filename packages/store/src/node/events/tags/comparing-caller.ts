@@ -16,11 +16,15 @@ export function comparingCaller(
   return {
     call(command, input, take, options, onBehalfOf) {
       const condition = options?.condition
-      if (options === undefined || condition === undefined) return caller.call(command, input, take, options, onBehalfOf)
+      if (options === undefined || condition === undefined)
+        return caller.call(command, input, take, options, onBehalfOf)
       const { query, after } = condition
       const dueMs = clock.now() + waitMs
       const attempt = (wantsTurn: boolean): Promise<ReturnType<typeof take>> => {
-        const claimed = { ...options, condition: { ...condition, claim: comparison.claimFor(query, after), wantsTurn } }
+        const claimed = {
+          ...options,
+          condition: { ...condition, claim: comparison.claimFor(query, after), wantsTurn },
+        }
         return caller.call(command, input, take, claimed, onBehalfOf).catch(async (error: unknown) => {
           const isDoubt = error instanceof StoreError && error.code === 'STORE_UPGRADE_PENDING'
           const { offset, generation } = isDoubt ? error.details : {}

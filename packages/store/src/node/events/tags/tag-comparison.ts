@@ -90,7 +90,12 @@ export class TagComparison {
    *
    * @throws STORE_UPGRADE_PENDING if this process may not read all events; what a read throws
    */
-  async reach(offset: number, generation: number, signal?: AbortSignal, dueMs: number = Infinity): Promise<void> {
+  async reach(
+    offset: number,
+    generation: number,
+    signal?: AbortSignal,
+    dueMs: number = Infinity,
+  ): Promise<void> {
     const { clock } = this.#options
     let isOutdated = generation !== this.generation
     while ((isOutdated || this.#found.reached < offset) && clock.now() < dueMs) {
@@ -181,7 +186,9 @@ export class TagComparison {
     const input = Buffer.concat([Uint8Array.of(historyRequests.report), encodeReport(this.report())])
     caller
       .call(historyCommand, input, () => undefined)
-      .catch((err: unknown) => logger.info({ err }, 'cannot record a comparison of tags; the next start repeats it'))
+      .catch((err: unknown) =>
+        logger.info({ err }, 'cannot record a comparison of tags; the next start repeats it'),
+      )
   }
 }
 
@@ -201,5 +208,12 @@ function cannotCompare(cause: unknown): StoreError {
 }
 
 function noFindings(generation: number): Findings {
-  return { generation, reached: 0, missing: new MissingTags(), lacking: new Map(), firstFault: new Map(), unreported: 0 }
+  return {
+    generation,
+    reached: 0,
+    missing: new MissingTags(),
+    lacking: new Map(),
+    firstFault: new Map(),
+    unreported: 0,
+  }
 }
