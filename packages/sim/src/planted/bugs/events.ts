@@ -17,20 +17,20 @@ export const eventBugs: readonly PlantedBug[] = [
   bug(
     'indexes the start of a transaction whose leader was lost',
     'event-index/log-cursor.ts',
-    'if (!continues) this.#parts = []',
+    'if (!continues) [this.#parts, this.#tagParts] = [[], []]',
     '',
   ),
   bug(
     'reads events from an index that is behind',
     'node/events/local-pages.ts',
-    'const until = Math.min(end, indexer.offset)',
-    'const until = indexer.offset < 0 ? -1 : end',
+    'const indexed = Math.min(end, indexer.offset)',
+    'const indexed = indexer.offset < 0 ? -1 : end',
   ),
   bug(
     'lets a subscription skip the events that commit while it reads',
     'node/events/local-pages.ts',
-    'return { entries, reached, end }\n  return',
-    'return { entries, reached: request.waitMs > 0 ? replica.folded.state.offset : reached, end }\n  return',
+    'entries.length === offsets.length\n    ? page',
+    'entries.length === offsets.length\n    ? { ...page, reached: request.waitMs > 0 ? replica.folded.state.offset : reached }',
   ),
   bug(
     'lets a subscription repeat an event',
@@ -40,13 +40,13 @@ export const eventBugs: readonly PlantedBug[] = [
   ),
   bug(
     'checks a condition against committed events only',
-    'node/leader/call-checks.ts',
-    'offsets[0] ?? this.#uncommitted.find(query, after)?.offset',
-    'offsets[0]',
+    'node/leader/condition-check.ts',
+    'found ?? this.#uncommitted.find(query, after)?.offset',
+    'found',
   ),
   bug(
     'fails a condition on an uncommitted event of another stream',
-    'node/leader/call-checks.ts',
+    'node/leader/condition-check.ts',
     'this.#uncommitted.find(query, after)?.offset',
     'this.#uncommitted.find([{ tags: [], typeIds: [] }], after)?.offset',
   ),
