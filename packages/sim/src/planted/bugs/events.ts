@@ -50,7 +50,12 @@ export const eventBugs: readonly PlantedBug[] = [
     'this.#uncommitted.find(query, after)?.offset',
     'this.#uncommitted.find([{ tags: [], typeIds: [] }], after)?.offset',
   ),
-  bug('forgets an idempotency key', 'node/leader/call-checks.ts', 'firstResult(index, checked, now) ??', ''),
+  bug(
+    'forgets an idempotency key',
+    'node/leader/call-checks.ts',
+    'firstResult(index, checked.hashes, now) ??',
+    '',
+  ),
   bug(
     'executes an idempotency key again while it is in flight',
     'node/leader/call-checks.ts',
