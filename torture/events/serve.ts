@@ -1,7 +1,7 @@
 import { errorCode } from '@quorate/base'
 
 /** A call of an operation of a process. */
-export interface Request {
+interface Request {
   readonly number: number
   readonly operation: string
   readonly argument: unknown
