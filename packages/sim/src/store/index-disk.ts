@@ -5,14 +5,15 @@ import type { Reach } from '../reach.ts'
 
 type IndexPlace = NonNullable<StoreNodeOptions<never>['indexPlace']>
 
-/** The event index on each simulated disk. */
-const indexes = new WeakMap<object, Map<string, Uint8Array>>()
+/** The two slots of the event index on each simulated disk. */
+const indexes = new WeakMap<object, readonly [Map<string, Uint8Array>, Map<string, Uint8Array>]>()
 
 /** Keeps the event index of a process beside its log. A write takes time, and a value may be damaged between two processes. */
 export function indexPlaceOf({ node, clock }: Host, random: SeededRandom, reach: Reach): IndexPlace {
-  const values = indexes.get(node.disk) ?? new Map<string, Uint8Array>()
-  indexes.set(node.disk, values)
-  if (values.size > 0 && random.chance(0.2)) {
+  const slots = indexes.get(node.disk) ?? [new Map<string, Uint8Array>(), new Map<string, Uint8Array>()]
+  indexes.set(node.disk, slots)
+  for (const values of slots) {
+    if (values.size === 0 || !random.chance(0.2)) continue
     const key = random.pick([...values.keys()])
     values.set(key, Buffer.concat([values.get(key)!, Uint8Array.of(1)]))
     reach.indexesDamaged += 1
@@ -20,8 +21,11 @@ export function indexPlaceOf({ node, clock }: Host, random: SeededRandom, reach:
   const later = <Result>(action: () => Result): Promise<Result> =>
     new Promise((resolve) => void clock.setTimer(random.between(0, 5), () => resolve(action())))
   return {
-    open: (isFresh) =>
+    has: (slot) => Promise.resolve(slots[slot].size > 0),
+    remove: (slot) => later(() => slots[slot].clear()),
+    open: (isFresh, slot = 0) =>
       later(() => {
+        const values = slots[slot]
         if (isFresh) values.clear()
         return {
           get: (key) => values.get(key),

@@ -25,11 +25,12 @@ export function tallyEngine(): Engine {
   }
   const linesOf = (records: Uint8Array): string[] =>
     Buffer.from(records).toString().split('\n').filter(Boolean)
-  const { schema, migrations } = engineOf({})
+  const { schema, migrations, events } = engineOf({})
   const engine = {
     outline: {},
     schema,
     migrations,
+    events,
     indexes: {
       postpone: (state: Tally) => state,
       areMissing: () => false,

@@ -103,7 +103,7 @@ t.test('a projection resumes after a restart, and a changed one is built again',
   }
 })
 
-t.test('a projection that throws stops before that event, and the store goes on', async (t) => {
+t.test('a projection that throws stops before that command, and the store goes on', async (t) => {
   const warnings = captureWarnings(t)
   await using store = await openStore(ledger, { path: t.testdir(), history })
   await store.execute.depositMany({ account: 'ann', cents: 1, count: 5 })
@@ -112,7 +112,7 @@ t.test('a projection that throws stops before that event, and the store goes on'
   await t.rejects(view.reached(5), failed)
   t.match(await view.failed, failed)
   t.match(warnings, [{ code: failed.code }])
-  t.same([view.offset, view.image.totals.get('ann')?.cents], [2, 3])
+  t.same([view.offset, view.image.totals.get('ann')?.cents], [0, undefined])
   await t.rejects(store.project(balances([])), {
     code: 'STORE_DEFINITION_INVALID',
     message: /already running/,
