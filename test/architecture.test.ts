@@ -226,6 +226,26 @@ for (const name of packages) {
 
 /** The top-level entries of a package's `src/`, lowest layer first. */
 const layers: Readonly<Record<string, readonly string[]>> = {
+  broker: [
+    'errors.ts',
+    'serial.ts',
+    'controller-channel.ts',
+    'observing',
+    'memory',
+    'storage',
+    'delta-applier',
+    'partition',
+    'replicas',
+    'cleanup',
+    'failures',
+    'replication',
+    'lifecycle',
+    'options.ts',
+    'replica-manager.ts',
+    'broker.ts',
+    'internal.ts',
+    'index.ts',
+  ],
   controller: [
     'errors.ts',
     'failure.ts',

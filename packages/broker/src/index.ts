@@ -34,7 +34,7 @@ export type { LocalPartition, LocalPartitions, Partition } from './delta-applier
 export type { PartitionFailure, PartitionResult } from './partition/failure.ts'
 export type { ProducerStatus } from './partition/producer-entry.ts'
 export type { TransactionalAppend, Verification } from './partition/producer-states.ts'
-export type { CoordinatorLink } from './replication/coordinator-link.ts'
+export type { CoordinatorLink } from './replicas/coordinator-link.ts'
 export type { ReplicationOptions } from './replication/options.ts'
 export type {
   AbortedTransaction,

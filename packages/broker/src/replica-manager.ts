@@ -184,12 +184,12 @@ export class ReplicaManager {
   }
 
   start(): void {
-    // The measurements end only with the signal's reason.
-    this.#maintaining = Promise.allSettled([
-      this.#maintenance.run(),
-      this.failures.disk.run(this.#closing.signal),
-      this.#measureTransactions(),
-    ])
+    const { signal } = this.#closing
+    const loops = [...this.#maintenance.run(), this.failures.disk.run(signal), this.#measureTransactions()]
+    const report = (error: unknown): void => {
+      if (error !== signal.reason) this.#options.onFailure(error as Error)
+    }
+    this.#maintaining = Promise.all(loops.map((loop) => loop.catch(report)))
   }
 
   /** See {@link claimStorage}. */
@@ -213,6 +213,7 @@ export class ReplicaManager {
     this.sessions.close()
     this.failures.close()
     await Promise.allSettled([this.#claim, this.#maintaining])
+    await this.#maintenance.idle()
     await this.#set.close()
     await Promise.all([this.#fetchers.close(), this.#coordinators.close()])
   }

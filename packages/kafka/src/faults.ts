@@ -19,6 +19,8 @@ interface RequestFault {
  *
  * @param api - the API's name, such as `Produce`
  * @param namesTopic - whether the request names a topic, by name or id, or asks for the metadata of all topics
+ *
+ * @internal
  */
 export type FaultInjector = (api: string, namesTopic: (topic: string) => boolean) => RequestFault | undefined
 

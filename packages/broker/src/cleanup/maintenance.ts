@@ -4,6 +4,7 @@ import { errorMessage } from '../errors.ts'
 import type { RecordWork } from '../memory/record-work.ts'
 import { failure, type PartitionResult } from '../partition/failure.ts'
 import type { Replica } from '../replicas/replica.ts'
+import { Serial } from '../serial.ts'
 import { compact, type CompactionContext } from './compaction.ts'
 import { enforceRetention } from './retention.ts'
 
@@ -29,7 +30,7 @@ export class Maintenance {
   readonly #options: MaintenanceOptions
   readonly #compaction: CompactionContext
   /** One pass runs at a time, which bounds the memory for keys. */
-  #lastPass: Promise<unknown> = Promise.resolve()
+  readonly #passes = new Serial()
 
   constructor(options: MaintenanceOptions, signal: AbortSignal) {
     const { clock, logger, work, compactionIntervalMs: intervalMs } = options
@@ -37,19 +38,22 @@ export class Maintenance {
     this.#compaction = { clock, logger, work, signal, intervalMs }
   }
 
-  /** Runs until the signal aborts. */
-  async run(): Promise<void> {
+  /** Starts the loops. Each rejects with the signal's reason, or with an unexpected error. */
+  run(): Promise<never>[] {
     const { clock, checkpointIntervalMs, retentionCheckIntervalMs, compactionIntervalMs } = this.#options
-    // Each loop ends only with the signal's reason.
-    await Promise.allSettled([
+    return [
       this.#every(checkpointIntervalMs, checkpointsAtOnce, ({ log }) => log.checkpointIfWorthwhile()),
       this.#every(retentionCheckIntervalMs, 16, (replica) => {
         replica.log.producers.expire(clock.wallTime() - this.#options.producerExpirationMs())
         return enforceRetention(replica, clock.wallTime())
       }),
       this.#every(compactionIntervalMs, 1, (replica) => this.#compact(replica)),
-    ])
-    await this.#lastPass
+    ]
+  }
+
+  /** Resolves when the compactions so far have ended. */
+  idle(): Promise<void> {
+    return this.#passes.idle()
   }
 
   /** Implements `Replicas.compact`. */
@@ -75,14 +79,15 @@ export class Maintenance {
     // The topic may have become compacted since the leader last computed the replicated offset.
     replica.review()
     const { cleanOffset } = replica.log.cleaner
-    const pass = this.#lastPass.then(() => compact(replica, this.#compaction, forcedEnd))
-    // The caller receives the failure through `pass`.
-    this.#lastPass = pass.catch(() => undefined)
-    await pass
+    await this.#passes.run(() => compact(replica, this.#compaction, forcedEnd))
     if (replica.log.cleaner.cleanOffset > cleanOffset) this.#options.onCompacted(replica)
   }
 
-  async #every(intervalMs: number, atOnce: number, task: (replica: Replica) => Promise<void>): Promise<void> {
+  async #every(
+    intervalMs: number,
+    atOnce: number,
+    task: (replica: Replica) => Promise<void>,
+  ): Promise<never> {
     const { clock, logger, signal } = this.#compaction
     const attempt = (replica: Replica): Promise<void> =>
       task(replica).catch((err: unknown) => {

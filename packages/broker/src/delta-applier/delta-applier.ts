@@ -10,6 +10,7 @@ import {
 } from '@quorate/base'
 import { type ControllerImage, deltaBetween, emptyImage, imageOffset } from '@quorate/controller'
 import { BrokerError, errorMessage } from '../errors.ts'
+import { Serial } from '../serial.ts'
 import { type BrokerDeltaRows, localChanges } from './local-changes.ts'
 import type { DeltaPublisher, LocalChanges } from './publisher.ts'
 
@@ -79,7 +80,7 @@ class OrderedApplier implements DeltaApplier {
   /** The last image that each publisher accepted. After a failure, the earlier publishers are ahead of the others. */
   readonly #accepted: Map<DeltaPublisher, ControllerImage | undefined>
   #image: ControllerImage | undefined
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly #calls = new Serial()
 
   constructor(brokerId: number, publishers: readonly DeltaPublisher[], clock: Clock) {
     this.#brokerId = brokerId
@@ -99,7 +100,7 @@ class OrderedApplier implements DeltaApplier {
     delta: BrokerDeltaRows & { readonly fromOffset: number },
     { signal = neverAborted }: { readonly signal?: AbortSignal } = {},
   ): Promise<boolean> {
-    return this.#enqueue(() => {
+    return this.#calls.run(async () => {
       const { offset } = this
       const { fromOffset, image } = delta
       if (fromOffset <= offset) return this.#apply(image, fromOffset === offset ? delta : undefined, signal)
@@ -112,14 +113,7 @@ class OrderedApplier implements DeltaApplier {
     image: ControllerImage,
     { signal = neverAborted }: { readonly signal?: AbortSignal } = {},
   ): Promise<boolean> {
-    return this.#enqueue(() => this.#apply(image, undefined, signal))
-  }
-
-  #enqueue(task: () => Promise<boolean>): Promise<boolean> {
-    const result = this.#queue.then(task)
-    // The caller receives the failure through `result`.
-    this.#queue = result.catch(() => undefined)
-    return result
+    return this.#calls.run(() => this.#apply(image, undefined, signal))
   }
 
   /** `delta`, if given, leads from the current image to `image`. */

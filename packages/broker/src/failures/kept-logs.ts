@@ -2,8 +2,10 @@ import type { Logger } from '@quorate/base'
 import type { ControllerImage } from '@quorate/controller'
 import { isReplica, partitionKey } from '../delta-applier/local-partitions.ts'
 import { BrokerError } from '../errors.ts'
+import type { LogName } from '../partition/log-name.ts'
 import type { KeptLogs } from '../replicas/replicas.ts'
-import type { LogName, SetAsideLogs } from './set-aside-logs.ts'
+import { Serial } from '../serial.ts'
+import type { SetAsideLogs } from './set-aside-logs.ts'
 
 /**
  * Keeps the logs that `image` does not assign to the broker. The metadata may have forgotten them rather than removed them.
@@ -30,18 +32,14 @@ export async function keepUnknownLogs(
 
 /** Implements `Replicas.keptLogs`. */
 export function keptLogs(aside: SetAsideLogs, logger: Logger): KeptLogs {
-  let last: Promise<unknown> = Promise.resolve()
+  const changes = new Serial()
   /** Two requests must not change the same log. */
-  const change = (name: string, apply: (log: LogName) => Promise<void>): Promise<void> => {
-    const result = last.then(() => {
+  const change = (name: string, apply: (log: LogName) => Promise<void>): Promise<void> =>
+    changes.run(async () => {
       const log = aside.findKept(name)
       if (log !== undefined) return apply(log)
       throw new BrokerError('BROKER_LOG_NOT_KEPT', `this broker keeps no log named ${name}`, { name })
     })
-    // The caller receives the failure through `result`.
-    last = result.catch(() => undefined)
-    return result
-  }
   return {
     list: () => aside.kept().map(({ name, topicId, partitionId }) => ({ name, topicId, partitionId })),
     remove: (name) =>

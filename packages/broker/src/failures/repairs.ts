@@ -4,7 +4,7 @@ import { decodeCheckpoint } from '../partition/checkpoint.ts'
 import { epochEnding } from '../partition/divergence.ts'
 import type { Replica } from '../replicas/replica.ts'
 import type { PartitionLog, PartitionStorage } from '../storage/partition-log.ts'
-import { hasOtherCopy, nextStep, type Repair } from './repair-plan.ts'
+import { hasOtherCopy, nextStep, type Repair } from '../partition/repair-plan.ts'
 import type { SetAsideLogs } from './set-aside-logs.ts'
 
 /** What the repairs of one broker work with. */

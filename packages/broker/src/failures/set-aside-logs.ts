@@ -1,30 +1,5 @@
-import { partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
+import { type LogKind, type LogName, parseLogName } from '../partition/log-name.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
-
-/**
- * A `damaged` copy is deleted when its replica is repaired or removed. A `kept` log is deleted only by the operator. A `salvaged` one
- * is empty, and says that the partition's own log has lost records although it is readable.
- */
-type Kind = 'damaged' | 'kept' | 'salvaged'
-
-/** What the name of a log says: `<topic id>-<partition>`, and `.<kind>-<number>` if it is set aside. */
-export interface LogName extends PartitionName {
-  readonly name: string
-  /** The name of the partition's own log. */
-  readonly key: string
-  readonly kind: Kind | undefined
-  readonly number: number
-}
-
-/** @returns `undefined` if the log is not that of a partition */
-function parseLogName(name: string): LogName | undefined {
-  const [, topicId, partition, kind, number = 0] =
-    /^(.+?)-(\d+)(?:\.(damaged|kept|salvaged)-(\d+))?$/.exec(name) ?? []
-  if (topicId === undefined) return undefined
-  const partitionId = Number(partition)
-  const key = partitionKey(topicId, partitionId)
-  return { name, key, topicId, partitionId, kind: kind as Kind | undefined, number: Number(number) }
-}
 
 /** The logs in a broker's storage that no replica uses. */
 export class SetAsideLogs {
@@ -49,7 +24,7 @@ export class SetAsideLogs {
     return logs
   }
 
-  of(key: string, kind: Kind): readonly LogName[] {
+  of(key: string, kind: LogKind): readonly LogName[] {
     return this.#logs.get(key)?.filter((log) => log.kind === kind) ?? []
   }
 
@@ -62,7 +37,7 @@ export class SetAsideLogs {
   }
 
   /** Sets a closed log aside, as one of the partition `key`. Without `rename`, it is kept under its own name. */
-  async setAside(name: string, key: string, kind: Kind): Promise<void> {
+  async setAside(name: string, key: string, kind: LogKind): Promise<void> {
     if (this.#storage.rename === undefined) return this.#add({ ...parseLogName(name)!, kind: 'kept' })
     const newName = `${key}.${kind}-${(this.of(key, kind).at(-1)?.number ?? 0) + 1}`
     await this.#storage.rename(name, newName)

@@ -12,7 +12,11 @@ const count = z.int().nonnegative()
 const logName = z.string().max(300)
 const partitionId = { topicId: z.string().max(100), partitionId: count }
 
-/** The requests with which tools inspect the storage of one broker. `replicationHandlers` serves them. */
+/**
+ * The requests with which tools inspect the storage of one broker. `replicationHandlers` serves them.
+ *
+ * @internal
+ */
 export const storageApis: {
   readonly health: Api<object, ReplicasHealth & { readonly brokerId: number }>
   /** Up to 10,000 kept logs in the order of their names, after the name `after`. */

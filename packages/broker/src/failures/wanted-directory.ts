@@ -1,6 +1,6 @@
 import { OfflineDirectory } from '@quorate/controller'
 import { directoryOf, isOffline, type Partition } from '../delta-applier/local-partitions.ts'
-import { mustReport, type Repair } from './repair-plan.ts'
+import { mustReport, type Repair } from '../partition/repair-plan.ts'
 
 /** What decides whether a replica is in service. */
 export interface ReplicaCondition {

@@ -3,6 +3,8 @@ import { type MemoryPool, OrderedPool } from './memory-pool.ts'
 /**
  * The memory that a broker spends on its clients. Each stage of a request has a fixed share, and a request takes them in the order
  * of these members. It therefore never waits for memory that is held by a request which waits for its own.
+ *
+ * @internal
  */
 export interface MemoryBudget {
   readonly maxBytes: number
@@ -21,7 +23,11 @@ export interface MemoryBudget {
   readonly decompressed: MemoryPool
 }
 
-/** Creates a budget of `maxBytes`. A broker creates its own; this is for a listener that opens before its broker. */
+/**
+ * Creates a budget of `maxBytes`. A broker creates its own; this is for a listener that opens before its broker.
+ *
+ * @internal
+ */
 export function memoryBudget(maxBytes: number): MemoryBudget {
   const eighths = (count: number): MemoryPool => new OrderedPool(Math.floor((maxBytes * count) / 8))
   const pools = {

@@ -1,6 +1,10 @@
 import type { CancelSignal } from '@quorate/base'
 
-/** Bytes of a {@link MemoryPool} that one user holds. */
+/**
+ * Bytes of a {@link MemoryPool} that one user holds.
+ *
+ * @internal
+ */
 export interface MemoryLease {
   readonly bytes: number
   /** Changes the amount at once, even beyond the pool's limit. Resize to 0 to release it. */
@@ -10,6 +14,8 @@ export interface MemoryLease {
 /**
  * A share of a broker's memory budget, granted in the order of the requests for it. A request for more than half of the pool is
  * granted once half is free, so that it can exceed the limit but never starves.
+ *
+ * @internal
  */
 export interface MemoryPool {
   readonly maxBytes: number

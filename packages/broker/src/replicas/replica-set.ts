@@ -3,15 +3,28 @@ import { inTurns, type Turns } from '../delta-applier/in-turns.ts'
 import { directoryOf, type LocalPartition, partitionKey } from '../delta-applier/local-partitions.ts'
 import type { DeltaPublisher, LocalChanges } from '../delta-applier/publisher.ts'
 import { type TopicConfig, topicConfig } from '../partition/topic-config.ts'
-import type { LocalFailures } from '../failures/local-failures.ts'
+import type { LogKind, LogName } from '../partition/log-name.ts'
 import { Replica, type ReplicaContext } from './replica.ts'
 
 /** Logs that are loaded, closed or deleted at once. */
 const logsAtOnce = 32
 
+/** The logs that no replica uses, and the repairs of damaged replicas. */
+interface Failures {
+  readonly aside: {
+    load(): Promise<LogName[]>
+    of(key: string, kind: LogKind): readonly LogName[]
+    kept(): LogName[]
+    setAside(name: string, key: string, kind: LogKind): Promise<void>
+    putBack(log: LogName): Promise<void>
+    delete(name: string): Promise<void>
+  }
+  readonly repairs: { resume(replica: Replica): void; close(replica: Replica): Promise<void> }
+}
+
 /** What a {@link ReplicaSet} needs beside the context of its replicas. */
 export interface ReplicaSetContext extends Omit<ReplicaContext, 'configOf'> {
-  readonly failures: LocalFailures
+  readonly failures: Failures
   /** The offset at which the metadata resumed after its last restore or recovery. */
   readonly restoredAt: () => number
 }

@@ -1,9 +1,10 @@
 import type { Clock, Logger } from '@quorate/base'
 import { OfflineDirectory } from '@quorate/controller'
 import { directoryOf, type LocalPartition, partitionKey } from '../delta-applier/local-partitions.ts'
-import type { Repair } from '../failures/repair-plan.ts'
+import type { Repair } from '../partition/repair-plan.ts'
 import { type LeaderFacts, LeaderState } from '../partition/leader-state.ts'
 import type { TopicConfig } from '../partition/topic-config.ts'
+import { Serial } from '../serial.ts'
 import { type LogContext, ReplicaLog } from './replica-log.ts'
 
 /** What the replicas of one broker share. */
@@ -41,7 +42,7 @@ export class Replica {
   #watchers: Set<() => void> | undefined
   /** Counts role changes, so that one that waited for the log can tell that it is obsolete. */
   #roleChanges = 0
-  #lastAppend: Promise<unknown> | undefined
+  #appends: Serial | undefined
 
   constructor(partition: LocalPartition, context: ReplicaContext) {
     this.key = partitionKey(partition.topicId, partition.partitionId)
@@ -96,8 +97,7 @@ export class Replica {
 
   /** Runs `task` after those of earlier appends, so that a batch which is slow to validate keeps its place. */
   inAppendOrder<Result>(task: () => Promise<Result>): Promise<Result> {
-    const result = this.#lastAppend?.then(task, task) ?? task()
-    return (this.#lastAppend = result)
+    return (this.#appends ??= new Serial()).run(task)
   }
 
   /** Takes the role that `partition` gives it, once the writes of its previous role are finished. A log that cannot be trusted takes none. */

@@ -2,7 +2,7 @@ import type { CancelSignal, Offset } from '@quorate/base'
 import type { MemoryBudget } from '../memory/memory-budget.ts'
 import type { MemoryLease } from '../memory/memory-pool.ts'
 import type { PartitionFailure, PartitionResult } from '../partition/failure.ts'
-import type { CoordinatorLink } from '../replication/coordinator-link.ts'
+import type { CoordinatorLink } from './coordinator-link.ts'
 import type { ProducerStatus } from '../partition/producer-entry.ts'
 import type { TransactionalAppend, Verification } from '../partition/producer-states.ts'
 

@@ -1,20 +1,9 @@
 import type { Cancel } from '@quorate/base'
 import { type Api, type BodyCodec, defineApi, RpcError } from '@quorate/transport'
+import type { CoordinatorLink } from '../replicas/coordinator-link.ts'
 import { PeerClients, type PeerClientsOptions } from './peer-clients.ts'
 
 type Handler = (request: Uint8Array) => Promise<Uint8Array>
-
-/** Requests between brokers, on the listener that they replicate through. The broker does not interpret the bytes. */
-export interface CoordinatorLink {
-  /** Sets the handler of the requests that this broker receives. @returns a function that removes it */
-  serve(handler: (request: Uint8Array) => Promise<Uint8Array>): Cancel
-  /**
-   * Sends a request once, and waits `timeoutMs` milliseconds for the response. After a rejection, the outcome is unknown.
-   *
-   * @throws BROKER_NOT_SERVING if either broker has stopped or the receiver has no handler, and the errors of `RpcClient.request`
-   */
-  request(brokerId: number, request: Uint8Array, timeoutMs: number): Promise<Uint8Array>
-}
 
 const bytes: BodyCodec<Uint8Array> = {
   byteLength: ({ length }) => length,

@@ -1,22 +1,10 @@
 import type { Controller } from '@quorate/controller'
 import type { Change, ChangeReader } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
-import {
-  directoryOf,
-  isOffline,
-  type Partition,
-  partitionKey,
-  type PartitionName,
-} from '../delta-applier/local-partitions.ts'
+import { directoryOf, isOffline, type Partition, partitionKey } from '../delta-applier/local-partitions.ts'
+import type { OfflineReplicas } from '../failures/local-failures.ts'
+import { Serial } from '../serial.ts'
 import type { PartitionTable } from './partition-table.ts'
-
-/** Decides which replicas with records are out of service. */
-export interface OfflineReplicas {
-  /** The replicas that may have to be taken out of service. */
-  candidates(): Iterable<PartitionName>
-  /** See `wantedDirectory`. `onReported` is called once the controller has recorded it. */
-  wanted(partition: Partition): { readonly directory: string | undefined; readonly onReported: () => void }
-}
 
 /** Options of {@link DirectoryAssignments}. */
 export interface DirectoryAssignmentsOptions {
@@ -54,7 +42,7 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
   #brokerEpoch: number | undefined
   /** The controller elects a replica that has come back online only when it is assigned once more. */
   #returned: readonly Assignment[] = []
-  #last: Promise<unknown> = Promise.resolve()
+  readonly #reports = new Serial()
 
   constructor(options: DirectoryAssignmentsOptions) {
     this.#options = options
@@ -69,10 +57,7 @@ export class DirectoryAssignments implements ChangeReader<Controller> {
 
   /** Reports what has changed, after any earlier report. */
   send(): Promise<void> {
-    const sent = this.#last.then(() => this.#send())
-    // The caller receives the failure through `sent`.
-    this.#last = sent.catch(() => undefined)
-    return sent
+    return this.#reports.run(() => this.#send())
   }
 
   async #send(): Promise<void> {

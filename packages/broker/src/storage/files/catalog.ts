@@ -4,7 +4,7 @@ import { byteLengthOf, type Disk, readFile, writeFile } from './disk.ts'
 import { encodeFrame, frameBody, frameHeaderBytes, unpack } from './frames.ts'
 import { Entry } from './layout.ts'
 import { type LogRecord, type LogState, stateOf } from './log-state.ts'
-import { Serial } from './serial.ts'
+import { Serial } from '../../serial.ts'
 import type { Tuning } from './tuning.ts'
 
 /** The version of the whole storage. Version 1 is a log set in LevelDB. */

@@ -4,7 +4,7 @@ import { retainable } from '../batch-list.ts'
 import type { PartitionLog, PartitionWrite } from '../partition-log.ts'
 import { type Change, Kind, offsetForSize } from './log-state.ts'
 import { canJoinReplacements } from './rewrite-plan.ts'
-import { Serial } from './serial.ts'
+import { Serial } from '../../serial.ts'
 import type { StoredLog } from './stored-log.ts'
 import type { Tuning } from './tuning.ts'
 

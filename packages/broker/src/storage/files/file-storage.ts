@@ -12,7 +12,7 @@ import { type Change, emptyRecord, Kind, stateOf } from './log-state.ts'
 import { OpenFiles } from './open-files.ts'
 import { recover, type Recovered, type RecoveryContext } from './recover.ts'
 import { isUntidy } from './rewrite-plan.ts'
-import { forEach } from './serial.ts'
+import { forEach } from '../../serial.ts'
 import { type LogContext, StoredLog } from './stored-log.ts'
 import { WriteBehind } from './write-behind.ts'
 

@@ -19,7 +19,7 @@ import {
 } from './log-state.ts'
 import { dueSegment, replacedSegments, segmentLimit, totalBytes } from './rewrite-plan.ts'
 import { type FileContext, newSegment, SegmentFiles } from './segment-files.ts'
-import { Serial } from './serial.ts'
+import { Serial } from '../../serial.ts'
 
 /** What the logs of one storage share. */
 export interface LogContext extends FileContext {

@@ -7,7 +7,7 @@ import { ifMissing, writeFile } from '../files/disk.ts'
 import type { FileLog } from '../files/file-log.ts'
 import { FileStorage, type FileStorageOptions } from '../files/file-storage.ts'
 import { Entry } from '../files/layout.ts'
-import { forEach } from '../files/serial.ts'
+import { forEach } from '../../serial.ts'
 import { fillGap, markSalvaged, type OffsetRange } from '../gaps.ts'
 import type { PartitionLog, PartitionStorage } from '../partition-log.ts'
 
