@@ -23,6 +23,8 @@ export interface KafkaServer extends AsyncDisposable {
   readonly groups: GroupReader | undefined
   /** Live counters of requests and record bytes. */
   readonly traffic: KafkaTraffic
+  /** The number of transactional ids that this broker coordinates. */
+  readonly transactionalIds: number
   /**
    * Starts serving clients. While the broker is fenced, a request closes its connection, so that the client tries another broker.
    *
@@ -74,6 +76,10 @@ class Server implements KafkaServer {
 
   get groups(): GroupReader | undefined {
     return this.#services && groupReader(this.#services.groups)
+  }
+
+  get transactionalIds(): number {
+    return this.#services?.transactions.idCount ?? 0
   }
 
   async listen(): Promise<void> {

@@ -51,7 +51,7 @@ export interface KafkaSettings {
   readonly transactionMaxTimeoutMs?: number
   /** Milliseconds after its last transaction at which a transactional id is forgotten. @default 604_800_000 */
   readonly transactionalIdExpirationMs?: number
-  /** Transactional ids in one partition of `__transaction_state`. A further one gets POLICY_VIOLATION. @default 10_000 */
+  /** Transactional ids in one partition of `__transaction_state`. For a further one, an idle id is forgotten. @default 10_000 */
   readonly maxTransactionalIdsPerPartition?: number
   /** Partitions in one transaction. A request that would add more gets POLICY_VIOLATION. @default 10_000 */
   readonly maxPartitionsPerTransaction?: number

@@ -1,3 +1,4 @@
+import { assertInvariant } from '@quorate/base'
 import type { Assignment } from '../assignors/assignor.ts'
 import type { ConsumerStep } from './context.ts'
 import { bytesOfNames } from './limits.ts'
@@ -104,6 +105,9 @@ export class ConsumerGroup {
 
   setCurrent(member: Member, current: Current, step: ConsumerStep): void {
     this.#own(member.current, false)
+    for (const [topicId, epochs] of current.assigned)
+      for (const partition of epochs.keys())
+        assertInvariant(!this.isOwned(topicId, partition), 'a partition that is gained has no owner')
     this.#own(current, true)
     member.current = current
     member.revocationDeadlineMs =

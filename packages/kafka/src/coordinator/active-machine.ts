@@ -12,7 +12,7 @@ import type { EncodedRecord } from '../machine/record-layout.ts'
 import type { CoordinatorLog } from './coordinator-log.ts'
 
 type Response = Effects<unknown>['responses'][number]
-type Log = Pick<CoordinatorLog, 'append' | 'appendTransactional' | 'epoch'>
+type Log = Pick<CoordinatorLog, 'append' | 'appendTransactional' | 'epoch' | 'isDiskFull'>
 
 /** One batch, and the responses that wait for it and for every batch before it. */
 interface Write {
@@ -28,15 +28,16 @@ const maxQueuedBytes = 16 * 1024 * 1024
 const maxQueuedWrites = 1_024
 
 const overloaded = failure('COORDINATOR_NOT_AVAILABLE', 'too many writes are waiting for replication')
+const diskFull = failure('COORDINATOR_NOT_AVAILABLE', "the coordinator's disk is full")
 export const notCoordinator = failure('NOT_COORDINATOR', 'this broker is not the coordinator')
 
 /** Drives a loaded {@link Machine}: writes its records, one batch at a time, and responds when they are committed. */
 export class ActiveMachine<Event, Record> {
   /** Resolves when the machine has been discarded: with the error of a failed write or step, or with `undefined` after `stop`. */
   readonly stopped: Promise<unknown>
+  readonly machine: Machine<Event, Record>
   readonly #stop: (error: unknown) => void
   readonly #kind: MachineKind<Event, Record>
-  readonly #machine: Machine<Event, Record>
   readonly #log: Log
   readonly #clock: Clock
   readonly #timer: EarliestTimer
@@ -53,7 +54,7 @@ export class ActiveMachine<Event, Record> {
     this.stopped = promise
     this.#stop = resolve
     this.#kind = kind
-    this.#machine = machine
+    this.machine = machine
     this.#log = log
     this.#clock = clock
     this.#timer = new EarliestTimer(clock, () => this.#step({ type: 'tick' }, false))
@@ -78,6 +79,7 @@ export class ActiveMachine<Event, Record> {
     const bypassesLog = this.#kind.bypassesLog(event)
     if (!bypassesLog && (this.#queuedBytes > maxQueuedBytes || this.#writes.length > maxQueuedWrites))
       return Promise.resolve(overloaded)
+    if (this.machine.needsRoom(event) && this.#log.isDiskFull) return Promise.resolve(diskFull)
     const { promise, resolve } = Promise.withResolvers<unknown>()
     this.#waiting.set(ticket, resolve)
     this.#step(event, bypassesLog)
@@ -100,7 +102,7 @@ export class ActiveMachine<Event, Record> {
   #step(event: DriverEvent | Event, bypassesLog: boolean): void {
     if (this.#isStopped) return
     try {
-      const effects = this.#machine.step(event, {
+      const effects = this.machine.step(event, {
         nowMs: this.#clock.now(),
         wallTimeMs: this.#clock.wallTime(),
       })
@@ -142,7 +144,7 @@ export class ActiveMachine<Event, Record> {
     this.#isWriting = true
     for (let write = this.#writes[0]; write !== undefined && !this.#isStopped; write = this.#writes[0]) {
       const { records, transactional } = write
-      if (transactional === undefined) await this.#log.append(records)
+      if (transactional === undefined) await this.#log.append(records, this.#kind.usesReserve)
       else {
         const rejection = await this.#log.appendTransactional(records, transactional)
         this.#step({ type: 'written', write: transactional, rejection }, true)

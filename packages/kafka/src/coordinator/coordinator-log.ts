@@ -46,10 +46,14 @@ export class CoordinatorLog {
     return this.#partition.currentLeaderEpoch ?? -1
   }
 
+  get isDiskFull(): boolean {
+    return this.#replicas.status(this.#partition)?.isDiskFull === true
+  }
+
   /** Appends one batch, and resolves when every in-sync replica has it. */
-  async append(records: readonly EncodedRecord[]): Promise<undefined> {
+  async append(records: readonly EncodedRecord[], usesReserve: boolean): Promise<undefined> {
     const batch = encodeBatch(this.#stamped(records))
-    unwrap(await this.#replicas.append({ ...this.#partition, batch, acks: -1, timeoutMs }))
+    unwrap(await this.#replicas.append({ ...this.#partition, batch, acks: -1, timeoutMs, usesReserve }))
   }
 
   /** Like `append`, for a transaction's records or marker. @returns the failure if the partition rejects the producer */

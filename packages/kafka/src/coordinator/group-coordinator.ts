@@ -19,6 +19,7 @@ export const groupKind: MachineKind<GroupEvent, GroupRecord> = {
   name: 'group',
   topic: offsetsTopic,
   barrier: { type: 'offset', key: { groupId: '', topic: '', partition: -1 }, value: null },
+  usesReserve: false,
   create: (settings) => new GroupMachine(settings),
   encode: encodeRecord,
   decode: decodeRecord,

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, sleep } from '@quorate/base'
+import { backoffMs, type Clock, type Logger, type Random, sleep } from '@quorate/base'
 import type { Broker } from '@quorate/broker'
 import { type Controller, type Partition } from '@quorate/controller'
 import { KafkaCode, kafkaCodeName } from '@quorate/kafka-protocol'
@@ -15,13 +15,13 @@ export interface MarkerSenderOptions {
   readonly broker: Pick<Broker, 'brokerEpoch' | 'id'>
   readonly store: Pick<Store<Controller>, 'barrier' | 'image'>
   readonly clock: Clock
+  readonly random: Random
   readonly logger: Logger
 }
 
 type Active = ActiveMachine<TransactionEvent, TransactionRecord>
 
-const minRetryMs = 10
-const maxRetryMs = 500
+const retryLimits = { minMs: 10, maxMs: 500 }
 const warnAfterMs = 30_000
 
 /** Sends the markers of decided transactions to the leaders of their partitions, until all have them. */
@@ -45,7 +45,7 @@ export class MarkerSender {
   async #run(active: Active, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       const decisions = (await active.submit('decisions', {})) as ResponseOf<'decisions'>
-      if (isFailure(decisions)) await sleep(this.#options.clock, minRetryMs, signal)
+      if (isFailure(decisions)) await sleep(this.#options.clock, retryLimits.minMs, signal)
       else
         for (const decision of decisions)
           this.#deliver(decision, active.epoch, signal).then(
@@ -57,11 +57,11 @@ export class MarkerSender {
 
   /** Each leader has a loop of its own, so a broker that does not respond delays only the markers of its partitions. */
   async #deliver(decision: Decision, coordinatorEpoch: number, signal: AbortSignal): Promise<unknown> {
-    const { clock, logger } = this.#options
+    const { clock, random, logger } = this.#options
     const { transactionalId, partitions, ...outcome } = decision
     const marker = { ...outcome, coordinatorEpoch }
     const beganMs = clock.now()
-    for (let wanted = partitions, retryMs = minRetryMs; ; retryMs = Math.min(2 * retryMs, maxRetryMs)) {
+    for (let wanted = partitions, attempt = 0; ; attempt++) {
       const byLeader = Map.groupBy(wanted, (each) => this.#find(each)?.leader)
       if (byLeader.size !== 1)
         return Promise.all(
@@ -82,7 +82,7 @@ export class MarkerSender {
           'a transaction cannot end, because a partition does not accept its marker',
         )
       }
-      await sleep(clock, retryMs, signal)
+      await sleep(clock, backoffMs(attempt, random, retryLimits), signal)
     }
   }
 

@@ -1,4 +1,4 @@
-import { type Clock, type Logger, sleep } from '@quorate/base'
+import { backoffMs, type Clock, type Logger, type Random, sleep } from '@quorate/base'
 import { KafkaProtocolError } from '@quorate/kafka-protocol'
 import type { MachineKind } from '../machine/machine.ts'
 import type { Settings } from '../settings.ts'
@@ -9,11 +9,11 @@ import type { CoordinatorLog } from './coordinator-log.ts'
 export interface ShardContext {
   readonly settings: Settings
   readonly clock: Clock
+  readonly random: Random
   readonly logger: Logger
 }
 
-const minRetryMs = 50
-const maxRetryMs = 2_000
+const retryLimits = { minMs: 50, maxMs: 2_000 }
 
 /** The last byte of a marker's key. */
 const commitType = 1
@@ -52,24 +52,27 @@ export class Shard<Event, Record> {
   }
 
   async #run(): Promise<void> {
-    const { clock, logger } = this.#context
+    const { clock, random, logger } = this.#context
     const { signal } = this.#closing
-    for (let retryMs = minRetryMs; ; retryMs = Math.min(2 * retryMs, maxRetryMs)) {
+    for (let attempt = 0; ; attempt++) {
       const err = await this.#load().then(
         (active) => {
-          retryMs = minRetryMs
+          attempt = 0
           this.#onLoaded?.(active)
           return active.stopped
         },
         (error: unknown) => error,
       )
+      const wasDirty = this.isDirty
       this.#unload()
+      // A write that the disk refused is not in the log. A barrier after each would use up the reserve.
+      if (err instanceof KafkaProtocolError && err.code === 'KAFKA_STORAGE_ERROR') this.isDirty = wasDirty
       if (signal.aborted) return
       logger[err instanceof KafkaProtocolError ? 'warn' : 'error'](
         { err },
         `the ${this.#kind.name} coordinator failed and reloads`,
       )
-      await sleep(clock, retryMs, signal).catch(() => undefined)
+      await sleep(clock, backoffMs(attempt, random, retryLimits), signal).catch(() => undefined)
       if (signal.aborted) return
     }
   }
@@ -79,7 +82,7 @@ export class Shard<Event, Record> {
     const { signal } = this.#closing
     const kind = this.#kind
     // Once the barrier is committed, every earlier write of this broker is in the log or lost.
-    if (this.isDirty) await this.#log.append([kind.encode(kind.barrier)])
+    if (this.isDirty) await this.#log.append([kind.encode(kind.barrier)], true)
     const machine = kind.create(settings)
     await this.#log.replay((encoded, { isControl, isTransactional, producerId }) => {
       if (isControl) return machine.replayMarker?.(producerId, encoded.key?.at(-1) === commitType)

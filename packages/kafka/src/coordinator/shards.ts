@@ -4,7 +4,7 @@ import { type Controller, type Partition } from '@quorate/controller'
 import type { Image } from '@quorate/store'
 import { topicIdIn } from '../cluster/topic-ids.ts'
 import { type Failure, failure, isFailure } from '../failure.ts'
-import type { MachineKind } from '../machine/machine.ts'
+import type { Machine, MachineKind } from '../machine/machine.ts'
 import { type ActiveMachine, notCoordinator } from './active-machine.ts'
 import { CoordinatorLog, type CoordinatorReplicas } from './coordinator-log.ts'
 import { Shard, type ShardContext } from './shard.ts'
@@ -63,6 +63,11 @@ export class Shards<Event, Record> {
     this.#cancelExpiry = this.#scheduleExpiry(expiry)
   }
 
+  /** The machines that are loaded. */
+  get machines(): Machine<Event, Record>[] {
+    return [...this.#shards.values()].flatMap(({ active }) => active?.machine ?? [])
+  }
+
   /** The machine that holds a key. */
   ofKey(key: string): Promise<ActiveMachine<Event, Record> | Failure> {
     return this.#whenLoaded(() => partitionOfKey(this.#options.store.image, this.#kind.topic, key))
@@ -116,14 +121,14 @@ export class Shards<Event, Record> {
     this.#shards.delete(key)
     if (previous?.isDirty) this.#dirty.add(key)
     if (!isLeader) return
-    const { replicas, settings, clock } = this.#options
+    const { replicas, settings, clock, random } = this.#options
     const log = new CoordinatorLog(replicas, { topicId, partitionId, currentLeaderEpoch: leaderEpoch }, clock)
     const logger = childLogger(this.#options.logger, { topic: this.#kind.topic, partitionId })
     const shard = new Shard(
       this.#kind,
       log,
       this.#dirty.delete(key),
-      { settings, clock, logger },
+      { settings, clock, random, logger },
       this.#onLoaded,
     )
     this.#shards.set(key, shard)

@@ -34,11 +34,11 @@ type Options = CoordinatorOptions &
 
 const maxIdLength = 4_096
 
-const transactionKind: MachineKind<TransactionEvent, TransactionRecord> = {
+const transactionKind: Omit<MachineKind<TransactionEvent, TransactionRecord>, 'create'> = {
   name: 'transaction',
   topic: transactionsTopic,
   barrier: { type: 'transaction', key: { transactionalId: '' }, value: null },
-  create: (settings) => new TransactionMachine(settings),
+  usesReserve: true,
   ...transactionCodec,
   bypassesLog: () => false,
 }
@@ -71,7 +71,17 @@ export class TransactionCoordinator {
     this.verifier = new Verifier(options, this.#peers)
     const sender = new MarkerSender(options, this.#peers)
     const expiry = { retentionMs: settings.transactionalIdExpirationMs, event: { type: 'expire' } } as const
-    this.#shards = new Shards(transactionKind, options, expiry, (active) => sender.run(active))
+    const onForgotten = (transactionalId: string): void =>
+      logger.warn(
+        { transactionalId, limit: settings.maxTransactionalIdsPerPartition },
+        'an idle transactional id is forgotten to make room for a new one; see maxTransactionalIdsPerPartition',
+      )
+    const kind = { ...transactionKind, create: () => new TransactionMachine(settings, onForgotten) }
+    this.#shards = new Shards(kind, options, expiry, (active) => sender.run(active))
+  }
+
+  get idCount(): number {
+    return this.#shards.machines.reduce((sum, machine) => sum + (machine as TransactionMachine).idCount, 0)
   }
 
   async submit<Type extends IdEvent['type']>(

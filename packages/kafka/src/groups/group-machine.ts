@@ -54,6 +54,10 @@ export class GroupMachine implements Machine<GroupEvent, GroupRecord> {
     this.#dropUnused(this.#transactions.end(producerId, isCommit))
   }
 
+  needsRoom({ type }: GroupEvent): boolean {
+    return type === 'commit'
+  }
+
   step(event: DriverEvent | GroupEvent, at: Instant): Effects<GroupRecord> {
     const step = new Step(this.#settings, at, this.#cluster)
     switch (event.type) {

@@ -38,10 +38,11 @@ export const txnOffsetCommit = serve(TxnOffsetCommit, (request, call, services) 
   return commitValid(topics, denied, call, services, async (offsets) => {
     const stored = partitionOfKey(store.image, offsetsTopic, member.groupId)
     if (stored === undefined) return notCoordinator
-    const [producer] = await transactions.verifier.verify(
+    const verifying = transactions.verifier.verify(
       { transactionalId, producerId, producerEpoch, version: version >= firstVersionOfKip890 ? 2 : 1 },
       [{ topicId: stored.topicId, partitionId: stored.partitionId }],
     )
+    const [producer] = await call.memory.unlessWanted(verifying, [unverified], services.clock)
     if (isFailure(producer)) return forProducer(producer, version)
     const failed = await groups.submit('commit', { ...member, offsets, producer: producer! })
     // The verification has lapsed. Only the coordinator's response to a retry is definite.

@@ -5,6 +5,7 @@ import { isInternal, offsetsTopic } from '../cluster/internal-topics.ts'
 import { partitionOfKey } from '../coordinator/shards.ts'
 import { codeOf, type Failure, failure, isFailure } from '../failure.ts'
 import type { Producer } from '../machine/machine.ts'
+import { concurrent } from '../transactions/requests.ts'
 import { type Call, serve, type Services } from './handler.ts'
 import { groupRepeats } from './repeats.ts'
 import { catchUpFor, ensureInternalTopic, topicIdFor, withPartition } from './topic-lookup.ts'
@@ -44,7 +45,7 @@ async function transactionalProducer(
     transactionTimeoutMs: timeoutMs,
     ...request
   }: KafkaRequest<typeof InitProducerId> & { readonly transactionalId: string },
-  { access }: Call,
+  { access, signal }: Call,
   { features, settings, transactions }: Services,
 ): Promise<Failure | Producer> {
   const refusal =
@@ -54,7 +55,7 @@ async function transactionalProducer(
     return failure('INVALID_REQUEST', 'the producer id and the epoch must be given together')
   if (timeoutMs <= 0 || timeoutMs > settings.transactionMaxTimeoutMs)
     return failure('INVALID_TRANSACTION_TIMEOUT', `the limit is ${settings.transactionMaxTimeoutMs} ms`)
-  return transactions.submit('init', { ...request, timeoutMs })
+  return transactions.submit('init', { ...request, timeoutMs, signal })
 }
 
 /** Adds all partitions or none. */
@@ -94,7 +95,16 @@ export const addPartitionsToTxn = serve(AddPartitionsToTxn, async (request, call
     denied ??
     (partitions.some(({ topicId }) => isFailure(topicId))
       ? notAttempted
-      : await services.transactions.submit('add', { transactionalId, ...producer, partitions }))
+      : await call.memory.unlessWanted(
+          services.transactions.submit('add', {
+            transactionalId,
+            ...producer,
+            partitions,
+            signal: call.signal,
+          }),
+          concurrent,
+          services.clock,
+        ))
   return {
     resultsByTopicV3AndBelow: topics.map((topic) => ({
       name: topic.topic,
@@ -118,6 +128,7 @@ export const addOffsetsToTxn = serve(AddOffsetsToTxn, async ({ groupId, ...produ
   const result = await services.transactions.submit('add', {
     ...producer,
     partitions: [{ topic: offsetsTopic, partition }],
+    signal: call.signal,
   })
   return { errorCode: errorCodeOf(result, call, 2) }
 })

@@ -25,8 +25,8 @@ const otherProducer = failure(
 export async function verifyProduce(
   transactionalId: string,
   { topicData }: KafkaRequest<typeof Produce>,
-  { access, version }: Call,
-  { store, transactions }: Services,
+  { access, memory, version }: Call,
+  { clock, store, transactions }: Services,
 ): Promise<Failure | Verified> {
   const denied = access.denial('write', 'transactionalId', transactionalId)
   if (denied !== undefined) return denied
@@ -52,9 +52,14 @@ export async function verifyProduce(
   if (first === undefined) return verified
   const { producerId, producerEpoch } = first
   const wanted = [...partitions.values()]
-  const results = await transactions.verifier.verify(
+  const verifying = transactions.verifier.verify(
     { transactionalId, producerId, producerEpoch, version: version >= firstVersionOfKip890 ? 2 : 1 },
     wanted.map(({ topicId, partitionId }) => ({ topicId, partitionId })),
+  )
+  const results = await memory.unlessWanted(
+    verifying,
+    wanted.map(() => unverified),
+    clock,
   )
   for (const [index, result] of results.entries())
     for (const batch of wanted[index]!.batches)

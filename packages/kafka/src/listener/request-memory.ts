@@ -1,3 +1,4 @@
+import type { Cancel, Clock } from '@quorate/base'
 import type { MemoryBudget, MemoryLease, MemoryPool } from '@quorate/broker'
 import type { Holding, Stalls } from './stalls.ts'
 
@@ -12,6 +13,8 @@ export interface ConnectionAccount {
 
 /** A waiting request that holds memory may be answered early after a second. */
 const waitPatience = 4
+
+const giveWayMs = 100
 
 /** The memory of one request, from its first bytes until its response is queued. */
 export class RequestMemory {
@@ -82,6 +85,20 @@ export class RequestMemory {
       this.watch(waitPatience, () => resolve(fallback))
       wait.then(resolve, reject)
     })
+  }
+
+  /** For a wait that is normally short. Once it is not, it resolves with `fallback` as soon as any other request waits for the memory. */
+  unlessWanted<Result>(wait: Promise<Result>, fallback: Result, clock: Clock): Promise<Result> {
+    if (this.#leases.length === 0) return wait
+    let cancel: Cancel
+    return new Promise<Result>((resolve, reject) => {
+      const check = (): void => {
+        if (this.#leases.some(({ pool }) => pool.waiting > 0)) resolve(fallback)
+        else cancel = clock.setTimer(giveWayMs, check)
+      }
+      cancel = clock.setTimer(giveWayMs, check)
+      wait.then(resolve, reject)
+    }).finally(() => cancel())
   }
 
   /** Lets the connection's next request start. */

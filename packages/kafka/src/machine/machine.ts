@@ -69,6 +69,8 @@ export interface Machine<Event, Record> {
   /** Applies a marker from the log, before the `loaded` event. */
   replayMarker?(producerId: number, isCommit: boolean): void
   step(event: DriverEvent | Event, at: Instant): Effects<Record>
+  /** Whether a request is refused while the disk is full, so that it does not get in the way of ending transactions. */
+  needsRoom(event: Event): boolean
 }
 
 /** What distinguishes one coordinator from another. */
@@ -78,6 +80,8 @@ export interface MachineKind<Event, Record> {
   readonly topic: string
   /** A tombstone for a key that is never written. */
   readonly barrier: Record
+  /** Its records may use the reserve of a full disk. */
+  readonly usesReserve: boolean
   create(settings: Settings): Machine<Event, Record>
   encode(record: Record): EncodedRecord
   /** @returns undefined for a type of record that this version does not know */

@@ -15,6 +15,8 @@ export interface TopicPartition {
 
 interface OfId {
   readonly transactionalId: string
+  /** A held request is dropped once this has aborted. */
+  readonly signal?: { readonly aborted: boolean }
 }
 
 /** A request that may have to give the producer a new id. It is repeated with a spare one after {@link needsProducerId}. */

@@ -8,7 +8,7 @@ import {
   type ResponseOf,
   type Step,
 } from './events.ts'
-import { maxEpoch, type Transaction } from './transaction.ts'
+import { maxEpoch, replaced, type Transaction } from './transaction.ts'
 
 /** The request must be repeated once the markers of the previous transaction are written. */
 export const concurrent = failure('CONCURRENT_TRANSACTIONS', 'the previous transaction is still ending')
@@ -29,11 +29,11 @@ export function init(transaction: Transaction, request: InitRequest, step: Step)
   const isNew = transaction.producerId === -1
   const isContinued = producerId !== -1 && !isNew
   if (transaction.isEnding) return concurrent
-  if (isContinued && isRetry(transaction, request, transaction.lastEpoch))
-    return current(transaction, request, step)
+  const lastEpoch = transaction.hasTimedOut ? transaction.producerEpoch - 1 : transaction.lastEpoch
+  if (isContinued && isRetry(transaction, request, lastEpoch)) return current(transaction, request, step)
   if (isContinued && rejection(transaction, request) !== undefined) return fenced
   if (transaction.state === 'Ongoing') {
-    transaction.lastEpoch = isContinued ? producerEpoch : -1
+    transaction.lastEpoch = isContinued ? producerEpoch : replaced
     transaction.decide(false, 2, step)
     return concurrent
   }

@@ -9,6 +9,7 @@ import {
   Step,
   type TransactionEvent,
 } from './events.ts'
+import { KnownIds } from './known-ids.ts'
 import type { TransactionRecord } from './records.ts'
 import { add, concurrent, endVersion1, endVersion2, init, unknownProducer, verify } from './requests.ts'
 import { Transaction } from './transaction.ts'
@@ -22,26 +23,46 @@ interface Held {
 /** Holding a request spares the client its retry backoff, and kafkajs does not retry CONCURRENT_TRANSACTIONS everywhere. */
 export const maxHoldMs = 10_000
 const maxHeldPerId = 64
+const maxForgottenAtOnce = 32
 /** The partitions of all open transactions together. */
 const maxOpenPartitions = 250_000
 
 /** The transactional ids of one partition of `__transaction_state`. */
 export class TransactionMachine implements Machine<TransactionEvent, TransactionRecord> {
   readonly #settings: Settings
-  readonly #transactions = new Map<string, Transaction>()
+  readonly #onForgotten: ((transactionalId: string) => void) | undefined
+  readonly #transactions = new KnownIds()
   /** The transactions that are open or ending, each with its held requests in arrival order. */
   readonly #active = new Map<Transaction, Held[]>()
   #openPartitions = 0
   #decisions: Decision[] = []
   #decisionsTicket: Ticket | undefined
 
-  constructor(settings: Settings) {
+  /** @param onForgotten - an idle id has made room for a new one */
+  constructor(settings: Settings, onForgotten?: (transactionalId: string) => void) {
     this.#settings = settings
+    this.#onForgotten = onForgotten
+  }
+
+  get idCount(): number {
+    return this.#transactions.size
   }
 
   replay({ key: { transactionalId }, value }: TransactionRecord): void {
-    if (value === null) this.#transactions.delete(transactionalId)
-    else this.#transactions.set(transactionalId, Transaction.restore(transactionalId, value))
+    if (value === null) return this.#transactions.delete(transactionalId)
+    const transaction = Transaction.restore(transactionalId, value)
+    // Compaction leaves only the last record. Under KIP-890, its epoch counts the transactions.
+    const isRepeat =
+      (this.#transactions.get(transactionalId)?.hasCompleted === true && !transaction.isIdle) ||
+      value.producerEpoch > 1
+    this.#transactions.use(transaction, isRepeat)
+  }
+
+  needsRoom(event: TransactionEvent): boolean {
+    return (
+      event.type === 'add' ||
+      (event.type === 'init' && !this.#transactions.get(event.request.transactionalId))
+    )
   }
 
   step(event: DriverEvent | TransactionEvent, at: Instant): Effects<TransactionRecord> {
@@ -92,12 +113,16 @@ export class TransactionMachine implements Machine<TransactionEvent, Transaction
     const { event, deadlineMs } = request
     const { transactionalId } = event.request
     const known = this.#transactions.get(transactionalId)
-    const rejection = known === undefined ? this.#rejectUnknown(event) : undefined
+    const rejection = known === undefined ? rejectUnknown(event) : undefined
     if (rejection !== undefined) return step.respond(event.ticket, rejection)
     const transaction = known ?? new Transaction(transactionalId)
-    const { isEnding: wasEnding, partitionCount } = transaction
+    const { isEnding: wasEnding, hasCompleted, partitionCount } = transaction
+    const recordCount = step.records.length
     const response = dispatch(transaction, event, maxOpenPartitions - this.#openPartitions, step)
-    if (transaction.producerId !== -1) this.#transactions.set(transactionalId, transaction)
+    if (step.records.length > recordCount) {
+      if (known === undefined) this.#makeRoom(step)
+      this.#transactions.use(transaction, hasCompleted && !transaction.isIdle)
+    }
     if (!transaction.isIdle && !this.#active.has(transaction)) this.#active.set(transaction, [])
     if (transaction.isEnding && !wasEnding) this.#decisions.push(transaction.decision())
     this.#openPartitions += transaction.partitionCount - partitionCount
@@ -107,13 +132,22 @@ export class TransactionMachine implements Machine<TransactionEvent, Transaction
     step.wakeAt(deadlineMs)
   }
 
-  #rejectUnknown({ type }: IdEvent): Failure | undefined {
-    if (type === 'describe')
-      return failure('TRANSACTIONAL_ID_NOT_FOUND', 'the transactional id does not exist')
-    if (type !== 'init') return unknownProducer
+  #makeRoom(step: Step): void {
     const limit = this.#settings.maxTransactionalIdsPerPartition
-    if (this.#transactions.size < limit) return undefined
-    return failure('POLICY_VIOLATION', `the coordinator has reached its limit of ${limit} transactional ids`)
+    // A limit that was lowered is reached over many requests.
+    for (
+      let count = 0, idle;
+      count < maxForgottenAtOnce && (idle = this.#transactions.surplus(limit, this.#active.size));
+      count++
+    ) {
+      this.#forget(idle.id, step)
+      this.#onForgotten?.(idle.id)
+    }
+  }
+
+  #forget(transactionalId: string, step: Step): void {
+    this.#transactions.delete(transactionalId)
+    step.records.push({ type: 'transaction', key: { transactionalId }, value: null })
   }
 
   #checkDeadlines(transaction: Transaction, held: Held[], step: Step): void {
@@ -132,14 +166,17 @@ export class TransactionMachine implements Machine<TransactionEvent, Transaction
     this.#active.delete(transaction)
     this.#openPartitions -= transaction.partitionCount
     transaction.complete(step)
-    for (const request of held) this.#serve(request, step)
+    this.#transactions.use(transaction)
+    for (const request of held) {
+      if (request.event.request.signal?.aborted) step.respond(request.event.ticket, concurrent)
+      else this.#serve(request, step)
+    }
   }
 
   #expire(step: Step): void {
     for (const { id: transactionalId, isIdle, updatedMs } of this.#transactions.values()) {
       if (!isIdle || step.wallTimeMs - updatedMs < this.#settings.transactionalIdExpirationMs) continue
-      this.#transactions.delete(transactionalId)
-      step.records.push({ type: 'transaction', key: { transactionalId }, value: null })
+      this.#forget(transactionalId, step)
     }
   }
 
@@ -151,6 +188,11 @@ export class TransactionMachine implements Machine<TransactionEvent, Transaction
       startMs,
     }))
   }
+}
+
+function rejectUnknown({ type }: IdEvent): Failure | undefined {
+  if (type === 'describe') return failure('TRANSACTIONAL_ID_NOT_FOUND', 'the transactional id does not exist')
+  return type === 'init' ? undefined : unknownProducer
 }
 
 function dispatch(

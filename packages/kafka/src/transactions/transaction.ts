@@ -1,3 +1,14 @@
+/**
+ * The states of a transactional id:
+ *
+ *     Empty -> Ongoing -> PrepareCommit -> CompleteCommit
+ *                      -> PrepareAbort  -> CompleteAbort
+ *
+ * Empty and the Complete states are idle. From each of them, a new epoch leads to Empty, a first partition to Ongoing, and an abort
+ * under KIP-890 to PrepareAbort. A Prepare state is the durable decision: it leads only to its own Complete state, because some
+ * partitions may have its marker already.
+ */
+import { assertInvariant } from '@quorate/base'
 import { KafkaProtocolError } from '@quorate/kafka-protocol'
 import type { Producer, TransactionVersion } from '../machine/machine.ts'
 import type { Decision, Step, TopicPartition } from './events.ts'
@@ -6,13 +17,26 @@ import { states, type StoredTransaction, type TransactionState } from './records
 /** The highest epoch that a producer gets. The one after it is reserved for a last marker. */
 export const maxEpoch = 32_766
 
+/** As `lastEpoch`: another producer has aborted the transaction. */
+export const replaced = -2
+
+const fromIdle = ['Empty', 'Ongoing', 'PrepareAbort'] as const
+const transitions: Readonly<Record<TransactionState, readonly TransactionState[]>> = {
+  Empty: fromIdle,
+  Ongoing: ['Ongoing', 'PrepareCommit', 'PrepareAbort'],
+  PrepareCommit: ['CompleteCommit'],
+  PrepareAbort: ['CompleteAbort'],
+  CompleteCommit: fromIdle,
+  CompleteAbort: fromIdle,
+}
+
 /** The state of one transactional id. Every transition writes a record. */
 export class Transaction {
   readonly id: string
   state: TransactionState = 'Empty'
   producerId = -1
   producerEpoch = -1
-  /** The epoch from which the producer itself has moved on, or -1. A request with it is a retry. */
+  /** The epoch from which the producer itself has moved on, or else -1 or {@link replaced}. A request with it is a retry. */
   lastEpoch = -1
   /** The id whose epochs ran out, or -1. During epoch 0, a request with it and {@link maxEpoch} is a retry. */
   previousProducerId = -1
@@ -26,7 +50,8 @@ export class Transaction {
   /** When an open transaction is aborted, on the monotonic clock. */
   deadlineMs = Infinity
   partitionCount = 0
-  readonly #partitions = new Map<string, Set<number>>()
+  /** Most ids are idle, and an empty map would double their memory. */
+  #partitions: Map<string, Set<number>> | undefined
 
   constructor(id: string) {
     this.id = id
@@ -53,6 +78,15 @@ export class Transaction {
     return this.state !== 'Ongoing' && !this.isEnding
   }
 
+  get hasCompleted(): boolean {
+    return this.state === 'CompleteCommit' || this.state === 'CompleteAbort'
+  }
+
+  /** Whether the coordinator has aborted the last transaction, and the epoch was not given to any producer. */
+  get hasTimedOut(): boolean {
+    return this.state === 'CompleteAbort' && this.version === 2 && this.lastEpoch === -1
+  }
+
   /** The id and epoch of the producer's next transaction. */
   get successor(): Producer {
     const { producerId, producerEpoch, nextProducerId } = this
@@ -62,7 +96,7 @@ export class Transaction {
   }
 
   includes({ topic, partition }: TopicPartition): boolean {
-    return this.#partitions.get(topic)?.has(partition) === true
+    return this.#partitions?.get(topic)?.has(partition) === true
   }
 
   /** Gives the producer its next epoch, or epoch 0 of `producerId`. */
@@ -98,14 +132,14 @@ export class Transaction {
       Object.assign(this, { previousProducerId: this.producerId, lastEpoch: -1 }, this.successor)
       this.nextProducerId = -1
     }
-    this.#partitions.clear()
+    this.#partitions = undefined
     this.partitionCount = 0
     this.#moveTo(this.state === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort', step)
   }
 
   decision(): Decision {
     const { id: transactionalId, producerId, producerEpoch, version } = this
-    const partitions = [...this.#partitions].flatMap(([topic, numbers]) =>
+    const partitions = [...(this.#partitions ?? [])].flatMap(([topic, numbers]) =>
       Array.from(numbers, (partition) => ({ topic, partition })),
     )
     return {
@@ -119,7 +153,7 @@ export class Transaction {
   }
 
   stored(): StoredTransaction {
-    const topics = Array.from(this.#partitions, ([topic, partitions]) => ({
+    const topics = Array.from(this.#partitions ?? [], ([topic, partitions]) => ({
       topic,
       partitions: [...partitions],
     }))
@@ -140,11 +174,13 @@ export class Transaction {
 
   #include({ topic, partition }: TopicPartition): void {
     if (this.includes({ topic, partition })) return
+    this.#partitions ??= new Map()
     this.#partitions.set(topic, (this.#partitions.get(topic) ?? new Set<number>()).add(partition))
     this.partitionCount += 1
   }
 
   #moveTo(state: TransactionState, step: Step): void {
+    assertInvariant(transitions[this.state].includes(state), 'a transaction takes only legal transitions')
     this.state = state
     this.updatedMs = step.wallTimeMs
     step.records.push({ type: 'transaction', key: { transactionalId: this.id }, value: this.stored() })

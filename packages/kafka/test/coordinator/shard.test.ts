@@ -45,6 +45,7 @@ class ManualPartition {
     const shard = new Shard(groupKind, log, false, {
       settings: kafkaSettings.parse({}),
       clock,
+      random: () => 0,
       logger: silentLogger,
     })
     t.teardown(() => shard.close())

@@ -309,14 +309,59 @@ t.test('ids and partitions are limited, and only an idle id expires', async (t) 
     [coordinator.add('7/0', 1, 2, 3).result, coordinator.verify('7/0', 2)],
     ['POLICY_VIOLATION', 'false'],
   )
-  t.same(
-    [coordinator.init('-1/-1', 'b').result, coordinator.init('-1/-1', 'c').result],
-    ['8/0', 'POLICY_VIOLATION'],
-  )
+  t.same([coordinator.init('-1/-1', 'b').result, coordinator.init('-1/-1', 'c').result], ['8/0', '9/0'])
   coordinator.advance(100)
   coordinator.feed({ type: 'expire' })
   coordinator.failOver()
-  t.same([coordinator.state, coordinator.init('-1/-1', 'c').result], ['Ongoing 7/0', '9/0'])
+  t.same([coordinator.state, coordinator.init('-1/-1', 'c').result], ['Ongoing 7/0', '10/0'])
+})
+
+t.test('ids that are used once make room for new ones, before the id of a steady producer', async (t) => {
+  const coordinator = ongoing({ maxTransactionalIdsPerPartition: 4 })
+  for (const _ of [1, 2]) {
+    coordinator.add('7/0', 0)
+    coordinator.end('7/0', 'commit', 1)
+    coordinator.writeMarkers()
+  }
+  for (let index = 0; index < 20; index++) {
+    if (index === 10) coordinator.failOver()
+    t.equal(coordinator.init('-1/-1', `once-${index}`).result, `${8 + index}/0`)
+  }
+  const stateOf = (transactionalId: string) => coordinator.send('describe', { transactionalId }).result
+  t.same(['tx', 'once-16', 'once-17'].map(stateOf), [
+    'CompleteCommit 7/0',
+    'TRANSACTIONAL_ID_NOT_FOUND',
+    'Empty 25/0',
+  ])
+})
+
+t.test(
+  'a producer gets its next epoch after a timeout, but not after another has aborted its transaction',
+  async (t) => {
+    const [timedOut, replaced] = [ongoing(), ongoing()]
+    timedOut.advance(timeoutMs)
+    replaced.init()
+    for (const coordinator of [timedOut, replaced]) {
+      coordinator.failOver()
+      coordinator.writeMarkers()
+      coordinator.failOver()
+    }
+    t.same(
+      [timedOut.init('7/0').result, timedOut.init('7/0').result, timedOut.add('7/1', 0).result],
+      ['7/1', '7/1', 'ok'],
+    )
+    t.equal(replaced.init('7/0').result, 'PRODUCER_FENCED')
+  },
+)
+
+t.test('a held request of a closed connection begins no transaction', async (t) => {
+  const coordinator = ongoing()
+  const closing = new AbortController()
+  coordinator.end('7/0', 'commit', 1)
+  coordinator.send('add', { ...parse('7/0'), partitions: partitionsOf([0]), signal: closing.signal })
+  closing.abort()
+  coordinator.writeMarkers()
+  t.equal(coordinator.state, 'CompleteCommit 7/0')
 })
 
 t.test('format 1 of a record has the layout of Apache Kafka', async (t) => {

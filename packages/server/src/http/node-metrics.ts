@@ -58,7 +58,15 @@ export function registerNodeMetrics(registry: Registry, node: MeasuredNode): voi
     addReplicaGauges(gauge, broker.replicas)
     registry.registerMetric(failedWrites(broker.replicas))
   }
-  if (node.kafka !== undefined) registerTrafficMetrics(registry, node.kafka.traffic)
+  const { kafka } = node
+  if (kafka !== undefined) {
+    registerTrafficMetrics(registry, kafka.traffic)
+    gauge(
+      'quorate_kafka_transactional_ids',
+      'Transactional ids that this broker coordinates',
+      () => kafka.transactionalIds,
+    )
+  }
   registry.registerMetric(replicaLag(node))
   // prom-client's default metrics start observers that cannot be stopped when an embedded node closes.
   gauge('process_resident_memory_bytes', 'Resident memory of the process', () => process.memoryUsage.rss())

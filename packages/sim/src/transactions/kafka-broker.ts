@@ -56,6 +56,7 @@ export class KafkaBroker {
       keep: (_: unknown, lease: MemoryLease) => lease.resize(0),
       reserve: async () => undefined,
       unlessNeeded: (wait: unknown) => wait,
+      unlessWanted: (wait: unknown) => wait,
       waitSignal: (signal: AbortSignal) => signal,
     }
     const call: Call = {

@@ -40,6 +40,7 @@ const kafkaNumbers = {
   transactionsTopicMinIsr: 'transaction.state.log.min.isr',
   transactionMaxTimeoutMs: 'transaction.max.timeout.ms',
   transactionalIdExpirationMs: 'transactional.id.expiration.ms',
+  maxTransactionalIdsPerPartition: 'quorate.max.transactional.ids.per.partition',
   replicaLagTimeMaxMs: 'replica.lag.time.max.ms',
   retentionCheckIntervalMs: 'log.retention.check.interval.ms',
   compactionIntervalMs: 'log.cleaner.backoff.ms',
