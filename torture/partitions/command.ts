@@ -1,7 +1,8 @@
 /**
  * Breaks the disk and the process under the partition storage:
  *
- *     pnpm torture partitions [--kill N] [--power-cut N] [--corrupt N] [--full N] [--seed S] [--json] [--directory DIR]
+ *     pnpm torture partitions [--kill N] [--power-cut N] [--corrupt N] [--full N] [--failed-sync N] [--journal N]
+ *                             [--seed S] [--json] [--directory DIR]
  *
  * Ends with exit code 1 at the first violation. docs/testing.md describes the campaigns.
  */
@@ -12,7 +13,9 @@ import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { seededRandom } from '../random.ts'
 import { corrupt } from './corrupt.ts'
+import { failedSync } from './failed-sync.ts'
 import { full } from './full.ts'
+import { journal } from './journal.ts'
 import { kill } from './kill.ts'
 import { powerCut } from './power-cut.ts'
 import { Outcomes } from './scenario.ts'
@@ -22,6 +25,8 @@ const campaigns = [
   ['power-cut', powerCut, 500],
   ['corrupt', corrupt, 2_000],
   ['full', full, 100],
+  ['failed-sync', failedSync, 300],
+  ['journal', journal, 1_000],
 ] as const
 
 const text = { type: 'string' } as const
@@ -32,6 +37,8 @@ const { values } = parseArgs({
     'power-cut': text,
     corrupt: text,
     full: text,
+    'failed-sync': text,
+    journal: text,
     seed: text,
     directory: text,
     json: { type: 'boolean' },

@@ -33,6 +33,14 @@ class File {
     }
   }
 
+  /** As Linux does after a failed write-back: reads still find the bytes, and no later sync writes them. The length becomes durable. */
+  dropUnsynced(): void {
+    for (const { position, bytes } of this.unsynced.splice(0))
+      this.durable = edited(this.durable, {
+        position: bytes ? Math.max(this.durable.length, position + bytes.length) : position,
+      })
+  }
+
   /** Each unsynced sector is there or not, and the file may have grown without its data. */
   afterPowerCut(random: Random): File {
     const percent = random.pick([0, 50, 90, 100])
@@ -83,6 +91,8 @@ interface Link {
 export class SimulatedDisk implements Disk {
   /** Called in the middle of every call that changes something. */
   onChange: () => void = () => undefined
+  /** The error code with which the sync of a file fails, if it does. */
+  syncFault: (path: string) => string | undefined = () => undefined
   openFiles = 0
   readonly #random: Random
   readonly #root: Directory
@@ -120,11 +130,23 @@ export class SimulatedDisk implements Disk {
     return new SimulatedDisk(random, copy(this.#root))
   }
 
+  /** What the end of the process at this moment leaves, once the kernel has written it all. */
+  afterKill(): SimulatedDisk {
+    const copy = ({ entries }: Directory): Directory => {
+      const result = new Directory()
+      for (const [name, node] of entries)
+        result.entries.set(name, node instanceof File ? new File(node.current) : copy(node))
+      result.initial = new Map(result.entries)
+      return result
+    }
+    return new SimulatedDisk(this.#random, copy(this.#root))
+  }
+
   async open(path: string, mode: OpenMode): Promise<DiskFile> {
     await this.#pause()
     const existing = this.#directory(dirname(path)).entries.get(basename(path))
     if (existing instanceof Directory) throw failure('EISDIR', path)
-    if (existing === undefined && mode === 'existing') throw failure('ENOENT', path)
+    if (existing === undefined && (mode === 'existing' || mode === 'read')) throw failure('ENOENT', path)
     const file = existing ?? new File()
     if (existing === undefined) this.#link([[this.#directory(dirname(path)), basename(path), file]])
     else if (mode === 'empty') file.edit({ position: 0 })
@@ -132,9 +154,13 @@ export class SimulatedDisk implements Disk {
     const sync = async (): Promise<void> => {
       const edits = [...file.unsynced]
       await this.#pause()
-      file.sync(edits)
+      const code = edits.length > 0 ? this.syncFault(path) : undefined
+      if (code === undefined) return file.sync(edits)
+      file.dropUnsynced()
+      throw failure(code, path)
     }
     const edit = async (change: Edit): Promise<void> => {
+      if (mode === 'read') throw failure('EBADF', path)
       await this.#pause()
       file.edit(change)
       this.onChange()
@@ -149,6 +175,7 @@ export class SimulatedDisk implements Disk {
       },
       truncate: (position) => edit({ position }),
       sync,
+      hasName: async () => this.#find(dirname(path))?.entries.get(basename(path)) === file,
       tryLock: () => true,
       [Symbol.asyncDispose]: async () => void this.openFiles--,
     }

@@ -20,7 +20,7 @@ export async function observe(storage: PartitionStorage, { names }: Slot): Promi
   )
 }
 
-async function readLog(storage: PartitionStorage, name: string): Promise<Observed> {
+export async function readLog(storage: PartitionStorage, name: string): Promise<Observed> {
   const batches: Batch[] = []
   let log: PartitionLog | undefined
   try {

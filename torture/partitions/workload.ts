@@ -153,7 +153,7 @@ function changeOf(before: Contents, random: Random): [Contents, (log: PartitionL
   ]
 }
 
-function newBatches(offset: Offset, epoch: number, random: Random): Batch[] {
+export function newBatches(offset: Offset, epoch: number, random: Random): Batch[] {
   return Array.from({ length: random.between(1, 4) }, () => {
     const count = random.between(1, 5)
     return batchAt((offset += count) - count, count, epoch, random)

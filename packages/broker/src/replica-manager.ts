@@ -148,6 +148,7 @@ export class ReplicaManager {
       readSlots: new OrderedPool(concurrentReads),
       work,
       waits: this.#waits,
+      isDiskFull: () => failures.disk.isFull,
       find: (partition) => this.#find(partition),
       exists: ({ topicId, partitionId }) => set.image.partitions.get([topicId, partitionId]) !== undefined,
     }
@@ -194,11 +195,11 @@ export class ReplicaManager {
 
   /** See {@link claimStorage}. */
   claimStorage(claim: Claim): Promise<boolean> {
-    const { brokerId, storage, store } = this.#options
+    const { brokerId, storage, store, logger } = this.#options
     const { aside } = this.failures
     // After the first registration the logs are in use, and the replicas see what the metadata does to them.
     const keep = async (): Promise<boolean> => !claim.isFirst || keepUnknownLogs(aside, store.image, brokerId)
-    return (this.#claim = claimStorage(storage, claim, keep))
+    return (this.#claim = claimStorage(storage, claim, keep, logger))
   }
 
   /** The broker began or ceased to serve clients. */

@@ -1,5 +1,7 @@
 import t, { type Test } from 'tap'
 import { corrupt } from '../../partitions/corrupt.ts'
+import { failedSync } from '../../partitions/failed-sync.ts'
+import { journal } from '../../partitions/journal.ts'
 import { kill } from '../../partitions/kill.ts'
 import { powerCut } from '../../partitions/power-cut.ts'
 import { type Campaign, Outcomes } from '../../partitions/scenario.ts'
@@ -24,6 +26,14 @@ t.test('damage is reported', async (t) => {
   t.ok((await run(t, corrupt, 40))['*.log: reported']! > 0)
 })
 
+t.test('failed syncs lose nothing', async (t) => {
+  t.ok((await run(t, failedSync, 25))['whole after a failed sync of a segment']! > 0)
+})
+
+t.test('a salvage returns what a damaged journal has left', async (t) => {
+  t.ok((await run(t, journal, 60))['deleted: salvaged']! > 0)
+})
+
 for (const [what, files] of Object.entries({
   journal: /journal/,
   'batch files': /\.log$/,
@@ -34,7 +44,7 @@ for (const [what, files] of Object.entries({
     const open = Reflect.get(SimulatedDisk.prototype, 'open')
     t.teardown(() => void (SimulatedDisk.prototype.open = open))
     SimulatedDisk.prototype.open = async function (path, mode) {
-      if (!files.test(path)) return open.call(this, path, mode)
+      if (!files.test(path) || mode === 'read') return open.call(this, path, mode)
       const file = await open.call(this, path, mode)
       const unsynced = await open.call(this, path, 'existing')
       await file[Symbol.asyncDispose]()

@@ -35,7 +35,7 @@ export interface HeldPartitionsOptions {
   readonly logger: Logger
 }
 
-/** Reports the logs of the replicas whose metadata has gone back in time, so that the controller can elect the newest. */
+/** Reports the logs of the replicas whose metadata has gone back in time, or that may have lost records, so that the controller can elect the newest. */
 export class HeldPartitions {
   readonly #options: HeldPartitionsOptions
   readonly #replicas = new Set<Replica>()
@@ -50,8 +50,12 @@ export class HeldPartitions {
 
   /** @returns whether the replica has just become held */
   replicaChanged(replica: Replica): boolean {
+    const { isAssigned, repair, partition } = replica
     const isHeld =
-      replica.isAssigned && replica.repair === undefined && (replica.isHeld || replica.isAheadOfMetadata)
+      isAssigned &&
+      (repair === undefined
+        ? replica.isHeld || replica.isAheadOfMetadata
+        : repair.isCandidate === true && partition.leader < 0)
     const isNew = isHeld && !this.#replicas.has(replica)
     if (isHeld) this.#replicas.add(replica)
     else this.#replicas.delete(replica)
@@ -63,11 +67,12 @@ export class HeldPartitions {
     const { store, brokerId, logger } = this.#options
     const brokerEpoch = this.#options.brokerEpoch()
     const ahead = [...this.#replicas].filter(({ isHeld }) => !isHeld)
-    if (ahead.length > 0) {
+    if (ahead.some(({ repair }) => repair === undefined))
       logger.warn(
         { partition: ahead[0]!.name, partitions: ahead.length },
         'a log has a newer leader epoch than the metadata; its partition is offline until all its replicas have been compared',
       )
+    if (ahead.length > 0) {
       await holdPartitions(
         store,
         ahead.map(({ partition }) => partition),
@@ -75,13 +80,17 @@ export class HeldPartitions {
       )
     }
     const ends = [...this.#replicas]
-      .filter(({ isHeld, log, repair }) => isHeld && log.busy === undefined && repair === undefined)
-      .map(({ partition: { topicId, partitionId, leaderEpoch }, log: { lastEpoch, endOffset } }) => ({
+      .filter(
+        ({ isHeld, log, repair }) =>
+          isHeld && log.busy === undefined && (repair === undefined || repair.isCandidate),
+      )
+      .map(({ partition: { topicId, partitionId, leaderEpoch }, log: { lastEpoch, endOffset }, repair }) => ({
         topicId,
         partitionId,
         leaderEpoch,
         lastEpoch,
         endOffset,
+        ...(repair && { isSalvaged: true }),
       }))
     if (brokerEpoch !== undefined && ends.length > 0)
       for (const logs of inRequests(ends))

@@ -2,7 +2,7 @@ import type { Logger } from '@quorate/base'
 import type { ControllerImage } from '@quorate/controller'
 import { isReplica, partitionKey } from '../delta-applier/local-partitions.ts'
 import { BrokerError } from '../errors.ts'
-import type { LogName } from '../partition/log-name.ts'
+import { isTopicId, type LogName } from '../partition/log-name.ts'
 import type { KeptLogs } from '../replicas/replicas.ts'
 import { Serial } from '../serial.ts'
 import type { SetAsideLogs } from './set-aside-logs.ts'
@@ -49,7 +49,7 @@ export function keptLogs(aside: SetAsideLogs, logger: Logger): KeptLogs {
       }),
     move: (name, topicId) =>
       change(name, ({ partitionId }) => {
-        if (!/^[\w-]{22}$/.test(topicId)) throw new TypeError(`${topicId} is not a topic id`)
+        if (!isTopicId(topicId)) throw new TypeError(`${topicId} is not a topic id`)
         if (aside.canRename) return aside.setAside(name, partitionKey(topicId, partitionId), 'kept')
         throw new BrokerError('BROKER_STORAGE_FAILED', `the storage cannot rename ${name}`, { log: name })
       }),

@@ -1,8 +1,10 @@
 import type { Clock, Logger } from '@quorate/base'
 import type { ControllerChannel } from '../controller-channel.ts'
 import { type Partition, partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
+import { isDamage } from '../errors.ts'
 import type { Replica } from '../replicas/replica.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
+import { needsComparison } from './comparison.ts'
 import { DiskSpace } from './disk-space.ts'
 import { HeldPartitions } from './held-partitions.ts'
 import { Repairs } from './repairs.ts'
@@ -52,7 +54,13 @@ export class LocalFailures implements OfflineReplicas {
     this.disk = new DiskSpace({ ...options, onChange })
     this.held = new HeldPartitions(options)
     const isRegistered = (id: number): boolean => options.store.image.brokers.get(id) !== undefined
-    this.repairs = new Repairs({ ...options, aside: this.aside, isRegistered, onChange })
+    this.repairs = new Repairs({
+      ...options,
+      aside: this.aside,
+      isRegistered,
+      onChange,
+      needsComparison: (partition) => needsComparison(partition, options.brokerId, options.store.image),
+    })
   }
 
   *candidates(): ReturnType<OfflineReplicas['candidates']> {
@@ -69,6 +77,25 @@ export class LocalFailures implements OfflineReplicas {
       ? wantedDirectory(partition, { brokerId, repair, isDiskFull: this.disk.isFull })
       : undefined
     return { directory, onReported: () => void (repair && (repair.reportedEpoch = partition.leaderEpoch)) }
+  }
+
+  /** The partitions whose logs are not known to be damaged or salvaged. Call it before the logs are in use. */
+  async undamaged(partitions: readonly PartitionName[]): Promise<PartitionName[]> {
+    const { storage } = this.#options
+    const stored = Map.groupBy(await this.aside.load(), ({ key }) => key)
+    const undamaged: PartitionName[] = []
+    for (const partition of partitions) {
+      const key = partitionKey(partition.topicId, partition.partitionId)
+      const kinds = stored.get(key)?.map(({ kind }) => kind) ?? []
+      if (kinds.includes('damaged') || kinds.includes('salvaged')) continue
+      try {
+        if (kinds.includes(undefined)) await (await storage.open(key)).close()
+        undamaged.push(partition)
+      } catch (error) {
+        if (!isDamage(error)) throw error
+      }
+    }
+    return undamaged
   }
 
   /** The metadata or the role of a replica has changed. */

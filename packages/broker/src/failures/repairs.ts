@@ -1,4 +1,5 @@
 import { type Logger, nextOffset, type Offset } from '@quorate/base'
+import type { Partition } from '../delta-applier/local-partitions.ts'
 import { isDamage } from '../errors.ts'
 import { decodeCheckpoint } from '../partition/checkpoint.ts'
 import { epochEnding } from '../partition/divergence.ts'
@@ -11,6 +12,7 @@ import type { SetAsideLogs } from './set-aside-logs.ts'
 export interface RepairsOptions {
   readonly brokerId: number
   readonly isRegistered: (brokerId: number) => boolean
+  readonly needsComparison: (partition: Partition) => boolean
   readonly storage: PartitionStorage
   readonly aside: SetAsideLogs
   readonly logger: Logger
@@ -65,6 +67,10 @@ export class Repairs {
     const { brokerId, isRegistered, onChange, onFailure } = this.#options
     const { key, repair, partition } = replica
     if (repair === undefined || !replica.isAssigned) return
+    if (repair.isCandidate && partition.leader >= 0 && partition.leader !== brokerId) {
+      repair.isCandidate = false
+      onChange()
+    }
     const isUncertain =
       partition.leader < 0
         ? !hasOtherCopy(partition, brokerId, isRegistered)
@@ -113,11 +119,16 @@ export class Repairs {
     )
   }
 
-  async #take(step: 'copy' | 'finish' | 'verify', replica: Replica, repair: Repair): Promise<void> {
+  async #take(
+    step: NonNullable<ReturnType<typeof nextStep>>,
+    replica: Replica,
+    repair: Repair,
+  ): Promise<void> {
     const { aside } = this.#options
     // The metadata has the damage by now.
     for (const { name } of aside.of(replica.key, 'salvaged')) await aside.delete(name)
     if (step === 'copy') return this.#copy(replica, repair)
+    if (step === 'accept') return this.#accept(replica, repair)
     return step === 'finish' ? this.#finish(replica, repair) : this.#verify(replica, repair)
   }
 
@@ -172,9 +183,21 @@ export class Repairs {
       await replica.renewLog().load()
     }
     for (const { name } of aside.of(key, 'damaged')) await aside.setAside(name, key, 'kept')
+    if (!this.#options.needsComparison(replica.partition)) return this.#accept(replica, repair)
+    Object.assign(repair, { isCandidate: true, isSetAside: false, isCopying: false })
+    logger.warn(
+      { partition },
+      'a salvaged log leads only if no other replica has as much; start or unregister the brokers of the others',
+    )
+  }
+
+  #accept(replica: Replica, repair: Repair): void {
     if (replica.repair !== repair) return
     replica.repair = undefined
-    logger.warn({ partition }, 'the last copy of a damaged partition is readable again, and may lack records')
+    this.#options.logger.warn(
+      { partition: replica.name },
+      'the last copy of a damaged partition is readable again, and may lack records',
+    )
   }
 
   /** @returns `undefined` if the log is too damaged to tell */

@@ -1,4 +1,4 @@
-import { type LogKind, type LogName, parseLogName } from '../partition/log-name.ts'
+import { isTopicId, type LogKind, type LogName, parseLogName } from '../partition/log-name.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
 
 /** The logs in a broker's storage that no replica uses. */
@@ -18,10 +18,16 @@ export class SetAsideLogs {
   /** Reads the names in the storage. @returns the logs of all partitions, whether set aside or not */
   async load(): Promise<LogName[]> {
     const names = await this.#storage.names()
-    const logs = names.flatMap((name) => this.findKept(name) ?? parseLogName(name) ?? [])
+    const logs = names
+      .flatMap((name) => this.findKept(name) ?? parseLogName(name) ?? [])
+      .filter(({ name, topicId }) => isTopicId(topicId) || !this.isForeign(name))
     this.#logs.clear()
     for (const log of logs.toSorted((a, b) => a.number - b.number)) if (log.kind !== undefined) this.#add(log)
     return logs
+  }
+
+  isForeign(name: string): boolean {
+    return this.#storage.isForeign?.(name) === true
   }
 
   of(key: string, kind: LogKind): readonly LogName[] {

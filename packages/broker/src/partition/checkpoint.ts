@@ -1,4 +1,5 @@
 import type { Offset } from '@quorate/base'
+import { LogError } from '@quorate/log'
 import { int16, int32, int64, struct, structs } from '@quorate/kafka-protocol/codec'
 import type { ProducerSnapshot } from './producer-entry.ts'
 import { noProducers } from './producer-states.ts'
@@ -105,6 +106,24 @@ export function decodeCheckpoint(bytes: Uint8Array | undefined): Checkpoint {
   const version = int16.decode(bytes, dialect(1))
   if (version === 1 || version === 2) return format.decode(bytes, dialect(version))
   throw new Error(`the checkpoint has version ${version}, but this release reads up to version 2`)
+}
+
+/** The offset that a log had reached when it got its checkpoint. */
+export function usedOffset({ offset, highWatermark }: Checkpoint): Offset {
+  return Math.max(offset, highWatermark)
+}
+
+/** @throws LOG_DAMAGED if a log ends before its checkpoint. It would reuse offsets, below its own high watermark */
+export function requireReach(
+  name: string,
+  { endOffset }: { readonly endOffset: Offset },
+  checkpoint: Checkpoint,
+): void {
+  const used = usedOffset(checkpoint)
+  if (used > endOffset)
+    throw new LogError('LOG_DAMAGED', `log ${name} ends at offset ${endOffset}, but had reached ${used}`, {
+      name,
+    })
 }
 
 /** Encodes a page of the abort index. */

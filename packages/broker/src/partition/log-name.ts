@@ -24,3 +24,7 @@ export function parseLogName(name: string): LogName | undefined {
   const key = partitionKey(topicId, partitionId)
   return { name, key, topicId, partitionId, kind: kind as LogKind | undefined, number: Number(number) }
 }
+
+export function isTopicId(text: string): boolean {
+  return /^[\w-]{22}$/.test(text)
+}

@@ -15,16 +15,19 @@ export interface Repair {
   mayBeSalvaged: boolean
   /** At some time no other replica had every committed record, so the damaged copy may hold some that are nowhere else. */
   wasLastCopy: boolean
+  /** The log is salvaged and readable, and leads unless a comparison finds that another replica has as much. */
+  isCandidate?: boolean
 }
 
-/** What a repair can do next: begin a new copy, end with it, or check whether the damaged log has been salvaged. */
+/** What a repair can do next: begin a new copy, end with it, check whether the damaged log has been salvaged, or lead with it. */
 export function nextStep(
-  { isCopying, mayBeSalvaged, suspectEpoch }: Repair,
+  { isCopying, isCandidate, mayBeSalvaged, suspectEpoch }: Repair,
   partition: Partition,
   brokerId: number,
   isRegistered: (brokerId: number) => boolean,
-): 'copy' | 'finish' | 'verify' | undefined {
+): 'accept' | 'copy' | 'finish' | 'verify' | undefined {
   const { isr, leader, leaderEpoch, directories } = partition
+  if (isCandidate) return leader === brokerId ? 'accept' : undefined
   if (isCopying && isr.includes(brokerId)) return 'finish'
   // The log must stay as it is until the controller can no longer elect it.
   if (directoryOf(partition, brokerId) !== OfflineDirectory.damaged) return undefined
@@ -43,6 +46,7 @@ export function nextStep(
  */
 export function mustReport(repair: Repair, partition: Partition, brokerId: number): boolean {
   const { isr, leader, leaderEpoch } = partition
+  if (repair.isCandidate) return false
   if (directoryOf(partition, brokerId) !== OfflineDirectory.damaged) return true
   if (repair.isCopying || repair.reportedEpoch >= leaderEpoch) return false
   return isr.includes(brokerId) || (leader >= 0 && leaderEpoch <= repair.suspectEpoch)

@@ -120,7 +120,7 @@ function overload({ waits, buffer }: RequestContext, { batch }: AppendRequest): 
 async function enqueueBatch(
   context: RequestContext,
   led: LedReplica,
-  { batch, acks, transaction }: AppendRequest,
+  { batch, acks, transaction, usesReserve }: AppendRequest,
 ): Promise<Position | PartitionFailure> {
   const { clock, work } = context
   const { log, config } = led.replica
@@ -131,7 +131,7 @@ async function enqueueBatch(
   if (rejection !== undefined) return rejection
   if (valid.error !== undefined) return valid
   const known = log.producers.check(valid.header, valid.header.isTransactional ? transaction : undefined)
-  if (known === undefined) return place(led, valid)
+  if (known === undefined) return place(led, valid, usesReserve)
   return 'error' in known ? known : { ...known, rollbacks: log.rollbacks }
 }
 
@@ -150,10 +150,14 @@ async function enqueueMarker(
   return place(led, { bytes: request.batch, header: readBatchHeader(request.batch) })
 }
 
-function place({ replica: { log }, leader }: LedReplica, { bytes, header }: ValidBatch): Position {
+function place(
+  { replica: { log }, leader }: LedReplica,
+  { bytes, header }: ValidBatch,
+  usesReserve?: boolean,
+): Position {
   const { rollbacks, nextOffset: baseOffset } = log
   stampBatch(bytes, baseOffset, leader.leaderEpoch)
-  log.append(bytes, header, baseOffset, leader.leaderEpoch)
+  log.append(bytes, header, baseOffset, leader.leaderEpoch, usesReserve)
   return { baseOffset, lastOffsetDelta: header.lastOffsetDelta, maxTimestamp: header.maxTimestamp, rollbacks }
 }
 

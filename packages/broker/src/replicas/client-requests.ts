@@ -40,6 +40,7 @@ export function clientRequests(
         highWatermark,
         lastStableOffset,
         logEndOffset,
+        ...(context.isDiskFull() && { isDiskFull: true }),
       }
     },
   }

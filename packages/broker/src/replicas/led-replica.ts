@@ -16,6 +16,7 @@ export interface RequestContext {
   readonly clock: Clock
   readonly logger: Logger
   readonly waits: Waits
+  readonly isDiskFull: () => boolean
   readonly buffer: WriteBuffer
   readonly memory: MemoryBudget
   /** Counts the fetches that are reading. */

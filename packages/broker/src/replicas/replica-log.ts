@@ -1,12 +1,13 @@
-import { type Batch, type EpochStart, errorCode, nextOffset, type Offset, Turn } from '@quorate/base'
+import { type Batch, type EpochStart, nextOffset, type Offset, Turn } from '@quorate/base'
 import type { BatchHeader } from '@quorate/kafka-protocol'
 import {
   type CleanerState,
   decodeCheckpoint,
   encodeCheckpoint,
   neverCleaned,
+  requireReach,
 } from '../partition/checkpoint.ts'
-import { isDamage } from '../errors.ts'
+import { isDamage, isRefusal, unlessRefused } from '../errors.ts'
 import { readMarker } from '../partition/marker.ts'
 import type { ProducerSnapshot } from '../partition/producer-entry.ts'
 import { noProducers, ProducerStates } from '../partition/producer-states.ts'
@@ -79,7 +80,7 @@ export class ReplicaLog {
   #stored: PartitionLog | undefined
   #derived: DerivedState | undefined
   #pending: Batch[] = []
-  #hasOnlyMarkers = false
+  #usesReserve = false
   #queue: Promise<boolean> | undefined
   #isClosed = false
   #closing: Promise<unknown> | undefined
@@ -147,6 +148,7 @@ export class ReplicaLog {
     this.exists = true
     return this.#change(async (log) => {
       const checkpoint = (this.#saved = decodeCheckpoint(log.checkpoint))
+      requireReach(this.#name, log, checkpoint)
       this.producers = new ProducerStates(checkpoint)
       this.cleaner = checkpoint.cleaner
       this.nextOffset = this.endOffset = log.endOffset
@@ -156,12 +158,18 @@ export class ReplicaLog {
   }
 
   /** Queues a batch that is stamped with `baseOffset` and `epoch`. It may start after `nextOffset`, or before it. */
-  append(payload: Uint8Array, header: BatchHeader, baseOffset: Offset, epoch: number): void {
+  append(
+    payload: Uint8Array,
+    header: BatchHeader,
+    baseOffset: Offset,
+    epoch: number,
+    usesReserve = header.isControl,
+  ): void {
     const wallTimeMs = this.#context.wallTime()
     const count = baseOffset + header.lastOffsetDelta + 1 - this.nextOffset
     const { maxTimestamp } = header
     const timestampMs = maxTimestamp < 0 ? wallTimeMs : Math.min(maxTimestamp, Number.MAX_SAFE_INTEGER)
-    this.#hasOnlyMarkers = header.isControl && (this.#hasOnlyMarkers || this.#pending.length === 0)
+    this.#usesReserve = usesReserve && (this.#usesReserve || this.#pending.length === 0)
     this.#pending.push({ baseOffset: this.nextOffset, count, epoch, timestampMs, attributes: 0, payload })
     this.nextOffset += count
     this.producers.record(header, baseOffset, wallTimeMs, header.isControl ? readMarker(payload) : undefined)
@@ -253,10 +261,12 @@ export class ReplicaLog {
 
   /** Stores compacted batches, unless records were removed since `removals` was read. */
   async replace(batches: readonly Batch[], removals: number): Promise<boolean> {
-    const isDone = await this.#change(async (log) => {
-      if (removals === this.removals) await log.replace(batches)
+    let isStored = false
+    await this.#change(async (log) => {
+      // A disk that has no room for a rewrite may still have room for appends.
+      if (removals === this.removals) isStored = await log.replace(batches).then(() => true, unlessRefused)
     })
-    return isDone && removals === this.removals
+    return isStored && removals === this.removals
   }
 
   /** Writes a checkpoint if the last one is out of date. */
@@ -293,7 +303,7 @@ export class ReplicaLog {
     if (batches.length === 0) return
     this.#pending = []
     const bytes = payloadBytes(batches)
-    const usesReserve = this.#hasOnlyMarkers
+    const usesReserve = this.#usesReserve
     try {
       await log.write(usesReserve ? { batches, usesReserve } : { batches })
     } finally {
@@ -358,7 +368,7 @@ export class ReplicaLog {
       // A log that exists but did not open must not pass for an empty one.
       const isUsable = this.#stored !== undefined || !this.exists
       if (isDamage(error)) this.#damaged(error)
-      else if (errorCode(error) === 'LOG_DISK_FULL' && isUsable) this.#context.onDiskFull()
+      else if (isRefusal(error) && isUsable) this.#context.onDiskFull()
       else {
         this.#isClosed = true
         this.#context.onFailure(this.#name, error)

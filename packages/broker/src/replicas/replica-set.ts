@@ -15,6 +15,7 @@ interface Failures {
     load(): Promise<LogName[]>
     of(key: string, kind: LogKind): readonly LogName[]
     kept(): LogName[]
+    isForeign(name: string): boolean
     setAside(name: string, key: string, kind: LogKind): Promise<void>
     putBack(log: LogName): Promise<void>
     delete(name: string): Promise<void>
@@ -104,6 +105,7 @@ export class ReplicaSet implements DeltaPublisher {
       if (turns.signal.aborted || kind === 'kept') return
       const log = this.#replicas.get(key)?.log
       if (log !== undefined) return kind === undefined && log.load()
+      if (aside.isForeign(name)) return aside.setAside(name, key, 'kept')
       logger.info({ log: name }, 'deleting the log of a partition that this broker no longer has')
       return aside.delete(name)
     })
@@ -141,7 +143,9 @@ export class ReplicaSet implements DeltaPublisher {
     await failures.repairs.close(replica)
     const copies = failures.aside.of(key, 'damaged').map(({ name }) => name)
     for (const name of replica.log.exists ? [...copies, key] : copies)
-      await (keeps ? failures.aside.setAside(name, key, 'kept') : failures.aside.delete(name))
+      await (keeps || failures.aside.isForeign(name)
+        ? failures.aside.setAside(name, key, 'kept')
+        : failures.aside.delete(name))
   }
 
   #replicaOf(partition: LocalPartition): Replica {

@@ -33,6 +33,8 @@ export interface AppendRequest extends LeaderRequest {
   readonly onQueued?: (failure: PartitionFailure | undefined) => void
   /** Required for a transactional batch, and ignored for any other. */
   readonly transaction?: TransactionalAppend
+  /** The batch is needed to end transactions, so it may use the reserve of a full disk, as markers do. @default false */
+  readonly usesReserve?: boolean
 }
 
 /** A producer of a partition that the caller expects this broker to lead. */
@@ -151,6 +153,8 @@ export interface ReplicaStatus {
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
   readonly logEndOffset: Offset
+  /** Present while the broker refuses appends for lack of space. */
+  readonly isDiskFull?: true
 }
 
 /** Conditions under which a broker rejects writes, or needs its operator. */

@@ -27,6 +27,10 @@ export function cachedStorage(
     delete: (name) => storage.delete(name),
     ...(storage.rename && { rename: storage.rename.bind(storage) }),
     ...(storage.space && { space: storage.space.bind(storage) }),
+    ...(storage.isForeign && { isForeign: storage.isForeign.bind(storage) }),
+    get doubt() {
+      return storage.doubt
+    },
     close,
     [Symbol.asyncDispose]: close,
   }

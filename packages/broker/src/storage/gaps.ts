@@ -22,6 +22,27 @@ export function emptyBatches(from: Offset, to: Offset, epoch: Epoch): Batch[] {
   return batches
 }
 
+/** Whether a batch is one of {@link emptyBatches}. */
+export function isFiller(batch: Batch): boolean {
+  const { baseOffset, count, epoch, timestampMs, payload } = batch
+  return (
+    timestampMs === 0 &&
+    Buffer.compare(payload, emptyBatches(baseOffset, baseOffset + count, epoch)[0]!.payload) === 0
+  )
+}
+
+export function epochAt(epochs: readonly EpochStart[], offset: Offset): Epoch | undefined {
+  return epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch
+}
+
+/** Sorts ranges that do not overlap, and joins those that touch. */
+export function joinRanges(ranges: readonly OffsetRange[]): OffsetRange[] {
+  const joined: OffsetRange[] = []
+  for (const { from, to } of ranges.toSorted((one, other) => one.from - other.from))
+    joined.push({ from: joined.at(-1)?.to === from ? joined.pop()!.from : from, to })
+  return joined
+}
+
 /** Empty batches for a range, in the epochs that its offsets had. */
 export function fillGap({ from, to }: OffsetRange, epochs: readonly EpochStart[]): Batch[] {
   return epochs.flatMap(({ epoch, startOffset }, index) =>

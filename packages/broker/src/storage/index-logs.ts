@@ -41,6 +41,7 @@ export function withIndexLogs(storage: PartitionStorage): PartitionStorage {
       },
     }),
     ...(storage.space && { space: () => storage.space!() }),
+    isForeign: (name) => storage.isForeign?.(name) === true,
     close: () => storage.close(),
     [Symbol.asyncDispose]: () => storage.close(),
   }

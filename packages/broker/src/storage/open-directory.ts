@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import { LogError } from '@quorate/log'
-import { errorMessage } from '../errors.ts'
-import { type DiskFile, isShortage } from './files/disk.ts'
+import type { DiskFile } from './files/disk.ts'
+import { ioError } from './files/disk-errors.ts'
 import { FileStorage, type FileStorageOptions } from './files/file-storage.ts'
 import { Entry } from './files/layout.ts'
 import type { OffsetRange } from './gaps.ts'
@@ -43,7 +43,7 @@ export async function openDirectory(
     return { storage: await openLocked(options, policy), lock }
   } catch (error) {
     await lock?.[Symbol.asyncDispose]()
-    throw openError(path, error)
+    throw ioError('open the partition storage in', path, error)
   }
 }
 
@@ -101,21 +101,4 @@ async function migrate(
   await old?.close()
   await switchOver(options)
   return undefined
-}
-
-function openError(path: string, cause: unknown): unknown {
-  if (cause instanceof LogError) return cause
-  const code = errorCode(cause) ?? ''
-  const isReadOnly = ['EACCES', 'EPERM', 'EROFS'].includes(code)
-  const known = isReadOnly
-    ? 'LOG_NOT_WRITABLE'
-    : isShortage(cause) && !code.endsWith('FILE')
-      ? 'LOG_DISK_FULL'
-      : 'LOG_IO'
-  return new LogError(
-    known,
-    `cannot open the partition storage in ${path}: ${errorMessage(cause)}`,
-    { path },
-    { cause },
-  )
 }

@@ -1,4 +1,4 @@
-import { errorCode } from '@quorate/base'
+import { errorCode, type Logger, silentLogger } from '@quorate/base'
 import { array, int16, int32, string, struct } from '@quorate/kafka-protocol/codec'
 import { BrokerError, isDamage, storageFailed } from '../errors.ts'
 import type { PartitionLog, PartitionStorage } from './partition-log.ts'
@@ -34,7 +34,8 @@ const format = struct({
  * Records in the storage which process uses it, before that process registers.
  *
  * Every acknowledged write is durable, so storage that the registered process used has lost nothing, however that process ended.
- * Any other storage (new, wiped, or a copy from an earlier start) makes the restart unclean.
+ * Any other storage (new, wiped, or a copy from an earlier start) makes the restart unclean, and so does one that may have
+ * discarded an acknowledged write.
  *
  * @param keep - called before the claim is recorded, unless the metadata continues the history that the storage has seen
  * @returns whether the storage holds everything that the registered process acknowledged
@@ -44,11 +45,23 @@ export async function claimStorage(
   storage: PartitionStorage,
   claim: Claim,
   keep: KeepUnknownLogs,
+  logger: Logger = silentLogger,
 ): Promise<boolean> {
   try {
     const log = await openOwner(storage)
     try {
-      return await recordClaim(log, claim, keep)
+      const { registeredIncarnationId, isFirst } = claim
+      if (
+        log.checkpoint === undefined &&
+        registeredIncarnationId !== undefined &&
+        isFirst &&
+        (await storage.names()).length === 1
+      )
+        logger.warn(
+          {},
+          'the partition storage is new, although this broker has run before; records that no other replica has are lost. If its volume is not mounted, stop the broker and mount it',
+        )
+      return await recordClaim(log, claim, keep, isFirst ? storage.doubt : undefined)
     } finally {
       await log.close()
     }
@@ -68,7 +81,12 @@ async function openOwner(storage: PartitionStorage): Promise<PartitionLog> {
   }
 }
 
-async function recordClaim(log: PartitionLog, claim: Claim, keep: KeepUnknownLogs): Promise<boolean> {
+async function recordClaim(
+  log: PartitionLog,
+  claim: Claim,
+  keep: KeepUnknownLogs,
+  doubt: PartitionStorage['doubt'],
+): Promise<boolean> {
   const { clusterId, brokerId, incarnationId, registeredIncarnationId: registered } = claim
   const owner = log.checkpoint && format.decode(log.checkpoint, dialect)
   if (owner !== undefined && owner.version !== dialect.version)
@@ -81,13 +99,15 @@ async function recordClaim(log: PartitionLog, claim: Claim, keep: KeepUnknownLog
       `the partition storage belongs to broker ${owner.brokerId} of cluster ${owner.clusterId}, not to broker ${brokerId} of cluster ${clusterId}; use this broker's own storage, or an empty one`,
       { brokerId: owner.brokerId, clusterId: owner.clusterId },
     )
-  const isIntact = registered !== undefined && owner?.incarnationIds.includes(registered) === true
-  const isRecorded = (isIntact && !claim.isRestored) || (await keep())
+  const isKnown = registered !== undefined && owner?.incarnationIds.includes(registered) === true
+  const isIntact = isKnown && doubt === undefined
+  const isRecorded = (isKnown && !claim.isRestored) || (await keep())
   if (!isRecorded) return false
   // The registered id stays, in case this process ends before it has registered.
   const incarnationIds = isIntact ? [registered, incarnationId] : [incarnationId]
   try {
     await log.write({ checkpoint: format.encode({ clusterId, brokerId, incarnationIds }, dialect) })
+    await doubt?.clear()
   } catch (error) {
     // A broker with a full disk must start, so that records can be deleted. Its next restart counts as unclean.
     if (errorCode(error) !== 'LOG_DISK_FULL') throw error

@@ -7,7 +7,7 @@ export interface PartitionWrite {
   /** Contiguous batches that start at the end offset. The log may retain their payloads. */
   readonly batches?: readonly Batch[]
   readonly checkpoint?: Uint8Array
-  /** The batches are transaction markers, which consumers wait for. A log that refuses other batches should take them if it can. */
+  /** The batches end transactions, which consumers wait for. A log that refuses other batches should take them if it can. */
   readonly usesReserve?: boolean
 }
 
@@ -69,6 +69,13 @@ export interface PartitionStorage extends AsyncDisposable {
   rename?(from: string, to: string): Promise<void>
   /** Measures the room for appends. */
   space?(): Promise<StorageSpace>
+  /** Whether a log that exists was only found, as a directory that an operator has copied there is. The broker does not delete it. */
+  isForeign?(name: string): boolean
+  /**
+   * Present if the storage has discarded its last write, and cannot tell whether that was acknowledged. The broker then restarts
+   * uncleanly, and calls `clear` once it has recorded that.
+   */
+  readonly doubt?: { clear(): Promise<void> } | undefined
   /** Idempotent. */
   close(): Promise<void>
 }

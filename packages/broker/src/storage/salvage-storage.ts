@@ -1,37 +1,15 @@
-import {
-  checkedOptions,
-  flag,
-  list,
-  type Logger,
-  loggerOption,
-  type Offset,
-  onlyFields,
-  optional,
-  text,
-  withDefault,
-} from '@quorate/base'
+import type { Offset } from '@quorate/base'
 import { LogError } from '@quorate/log'
-import { onThisMachine } from './disk-storage.ts'
-import { ifMissing } from './files/disk.ts'
+import { ifMissing, ioError } from './files/disk-errors.ts'
 import type { FileStorage, FileStorageOptions } from './files/file-storage.ts'
 import { Entry } from './files/layout.ts'
-import { salvageLog } from './files/salvage.ts'
+import { type CheckpointFacts, type Repairer, salvageLog } from './files/salvage.ts'
+import type { StoredLog } from './files/stored-log.ts'
 import { markSalvaged, type OffsetRange } from './gaps.ts'
 import { openDirectory } from './open-directory.ts'
+import { openReadOnly } from './read-only-storage.ts'
 
-/** Options of {@link salvagePartitionStorage}. */
-export interface SalvageOptions {
-  /** The directory of a storage that is not open. */
-  readonly path: string
-  /** The logs to verify. @default all */
-  readonly names?: readonly string[]
-  /** Reports the damage without repairing it. @default false */
-  readonly dryRun?: boolean
-  /** @default silentLogger */
-  readonly logger?: Logger
-}
-
-/** What {@link salvagePartitionStorage} found in one log. */
+/** What `salvagePartitionStorage` found in one log. */
 export interface SalvagedLog {
   readonly name: string
   readonly startOffset: Offset
@@ -39,39 +17,19 @@ export interface SalvagedLog {
   readonly isDamaged: boolean
   /** The offsets whose records could not be read. */
   readonly lost: readonly OffsetRange[]
-  /** The journal or the catalog was damaged, so recent changes may be missing too. */
+  /** The journal or the catalog was damaged, so changes after `endOffset` may be missing too. */
   readonly mayHaveLostMore: boolean
-}
-
-const optionsCheck = onlyFields({
-  path: text(4_096),
-  names: optional(list(text(255))),
-  dryRun: withDefault(flag, false),
-  logger: loggerOption,
-})
-
-/**
- * Verifies the logs of a stopped broker, and rewrites each damaged segment with the batches that are readable. Lost offsets become
- * gaps, which consumers skip. A broker replaces a salvaged replica if another has all records. The salvage needs free space for one segment, and can
- * be repeated after a crash.
- *
- * Partitions in the LevelDB of an earlier release are migrated first, all of them and without their unreadable parts.
- *
- * @throws LOG_NOT_FOUND, LOG_LOCKED, LOG_NOT_WRITABLE, LOG_DISK_FULL, LOG_DAMAGED, LOG_IO, LOG_READ_ONLY (a dry run that would
- *   have to migrate); TypeError for invalid options
- */
-export async function salvagePartitionStorage(options: SalvageOptions): Promise<SalvagedLog[]> {
-  const { names, dryRun, ...place } = checkedOptions('salvagePartitionStorage', optionsCheck, options)
-  return salvageDirectory(onThisMachine({ ...place, minFreeBytes: 0 }), names, dryRun)
 }
 
 export async function salvageDirectory(
   options: FileStorageOptions,
   names: readonly string[] | undefined,
   isDryRun: boolean,
+  factsOf?: (name: string, checkpoint: Uint8Array) => CheckpointFacts | undefined,
 ): Promise<SalvagedLog[]> {
   const { path, disk } = options
-  const entries = (await disk.list(path).catch(ifMissing)) ?? []
+  const unreadable = (error: unknown): Promise<never> => Promise.reject(ioError('read', path, error))
+  const entries = (await disk.list(path).catch(ifMissing).catch(unreadable)) ?? []
   if (entries.length === 0) throw new LogError('LOG_NOT_FOUND', `${path} holds no partitions`, { path })
   if (isDryRun && entries.some(({ name, isDirectory }) => name === Entry.level && isDirectory))
     throw new LogError(
@@ -80,6 +38,28 @@ export async function salvageDirectory(
       { path },
     )
   const lostInMigration = new Map<string, OffsetRange[]>()
+  const salvage = async (log: StoredLog, repairer?: Repairer): Promise<SalvagedLog> => {
+    const { name, checkpoint } = log.state
+    const facts = (checkpoint && factsOf?.(name, checkpoint)) ?? { usedOffset: 0, uncompacted: checkpoint }
+    const { isDamaged, lost, mayHaveLostMore } = await salvageLog(log, facts, repairer)
+    const { startOffset, endOffset } = log.state
+    const earlier = lostInMigration.get(name) ?? []
+    return {
+      name,
+      startOffset,
+      endOffset,
+      isDamaged: isDamaged || earlier.length > 0,
+      lost: [...earlier, ...lost],
+      mayHaveLostMore,
+    }
+  }
+  const results: SalvagedLog[] = []
+  if (isDryRun) {
+    await using storage = await openReadOnly(options)
+    const logs = [...new Set(names ?? (await storage.names()))].map((name) => storage.stored(name))
+    for (const log of logs) results.push(await salvage(log).catch(unreadable))
+    return results
+  }
   const opened = await openDirectory(options, {
     onLoss: (name, range) => lostInMigration.set(name, [...(lostInMigration.get(name) ?? []), range]),
     onRefusal: (error) => {
@@ -91,21 +71,9 @@ export async function salvageDirectory(
   const logs = [...new Set([...(names ?? (await storage.names())), ...lostInMigration.keys()])].map((name) =>
     storage.stored(name),
   )
-  const results: SalvagedLog[] = []
   for (const log of logs) {
-    const { isDamaged, lost, mayHaveLostMore } = await storage.repair(() =>
-      salvageLog(log, isDryRun ? undefined : () => markSalvaged(storage, log.state.name)),
-    )
-    const { name, startOffset, endOffset } = log.state
-    const earlier = lostInMigration.get(name) ?? []
-    results.push({
-      name,
-      startOffset,
-      endOffset,
-      isDamaged: isDamaged || earlier.length > 0,
-      lost: [...earlier, ...lost],
-      mayHaveLostMore,
-    })
+    const begin = (): Promise<void> => markSalvaged(storage, log.state.name)
+    results.push(await storage.repair((commit) => salvage(log, { begin, commit })))
   }
   return results
 }

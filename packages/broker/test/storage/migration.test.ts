@@ -59,6 +59,7 @@ t.test('without room the partitions stay in LevelDB, and a later start migrates 
   t.same(readdirSync(path).toSorted(), [
     'catalog-0',
     'catalog-1',
+    'journal+end',
     'journal-0',
     'journal-1',
     'leveldb',

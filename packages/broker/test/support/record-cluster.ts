@@ -54,6 +54,7 @@ export class RecordCluster extends TestCluster {
   readonly storages = new Map<number, PartitionStorage>()
   /** The errors that the brokers have logged. */
   readonly logged: string[] = []
+  readonly warned: string[] = []
   readonly #faults = new WeakMap<PartitionStorage, StorageFaults>()
   readonly #servers = new Map<number, RpcServer>()
   #tuning: Tuning = {}
@@ -127,7 +128,11 @@ export class RecordCluster extends TestCluster {
     this.#servers.set(id, await serveRpc({ transport, address: `broker-${id}:9092`, handlers, clock }))
     const connect: ReplicationOptions['connect'] = ({ host, port }) =>
       rpcClient({ transport, address: `${host}:${port}`, clock, random })
-    const logger = { ...silentLogger, error: (_: object, message: string) => void this.logged.push(message) }
+    const logger = {
+      ...silentLogger,
+      error: (_: object, message: string) => void this.logged.push(message),
+      warn: (_: object, message: string) => void this.warned.push(message),
+    }
     await this.start(id, { logger, replication: { ...this.#tuning, storage, connect } })
     return this.broker(id)
   }

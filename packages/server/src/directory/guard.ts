@@ -20,18 +20,18 @@ export interface Guard extends AsyncDisposable {
  * The process id written into the file is for people; nothing reads it but the error message.
  *
  * @param create makes the guard file if it is missing; only format does
+ * @param readOnly shares the lock with other readers, and writes nothing
  * @throws DIRECTORY_IN_USE, DIRECTORY_NOT_WRITABLE
  */
 export async function guardDirectory(
   directory: string,
-  options: { readonly create?: boolean } = {},
+  { create = false, readOnly = false }: { readonly create?: boolean; readonly readOnly?: boolean } = {},
 ): Promise<Guard> {
   const path = layoutOf(directory).guard
-  const file = await openGuard(path, options.create ?? false)
+  const file = await openGuard(path, create ? 'a+' : readOnly ? 'r' : 'r+')
   try {
-    if (!tryLock(file.fd)) throw await inUse(directory, file)
-    await file.truncate(0)
-    await file.write(`${process.pid}\n`, 0)
+    if (!tryLock(file.fd, { shared: readOnly })) throw await inUse(directory, file)
+    if (!readOnly) await file.truncate(0).then(() => file.write(`${process.pid}\n`, 0))
   } catch (error) {
     await file.close()
     throw error
@@ -40,9 +40,9 @@ export async function guardDirectory(
   return { close, [Symbol.asyncDispose]: close }
 }
 
-async function openGuard(path: string, create: boolean): Promise<FileHandle> {
+async function openGuard(path: string, flags: string): Promise<FileHandle> {
   try {
-    return await open(path, create ? 'a+' : 'r+')
+    return await open(path, flags)
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException
     if (code === 'ENOENT') {

@@ -44,19 +44,7 @@ export interface ExpectedIdentity {
  *   DIRECTORY_DAMAGED
  */
 export async function openDirectory(directory: string, expected: ExpectedIdentity): Promise<DataDirectory> {
-  const state = await inspectDirectory(directory)
-  if (state.is === 'half-formatted') throw halfFormatted(directory)
-  if (state.is !== 'formatted') {
-    throw new ServerError(
-      'DIRECTORY_NOT_FORMATTED',
-      `${directory} ${state.is === 'absent' ? 'does not exist' : 'is not formatted'}`,
-      'Check "dataDirectory", then run quorate format with the same config file',
-    )
-  }
-  const { identity } = state
-  const sameCluster = expected.clusterId === undefined || expected.clusterId === identity.clusterId
-  if (identity.nodeId !== expected.nodeId || !sameCluster) throw foreign(directory, identity)
-
+  const identity = await requireIdentity(directory, expected)
   const layout = layoutOf(directory)
   await requireWritable(directory)
   if (!(await hasOldIdentity(directory))) await requireWritable(layout.metadata)
@@ -84,6 +72,35 @@ export async function openDirectory(directory: string, expected: ExpectedIdentit
   }
   // Spreading or printing the result must not throw.
   return Object.defineProperty(opened, 'logPath', { enumerable: false })
+}
+
+/**
+ * Keeps a node from starting while a tool reads its directory. It writes nothing, so the directory may be read-only.
+ *
+ * @throws what {@link openDirectory} throws
+ */
+export async function inspectOwnDirectory(
+  directory: string,
+  expected: ExpectedIdentity,
+): Promise<AsyncDisposable> {
+  await requireIdentity(directory, expected)
+  return guardDirectory(directory, { readOnly: true })
+}
+
+async function requireIdentity(directory: string, expected: ExpectedIdentity): Promise<Identity> {
+  const state = await inspectDirectory(directory)
+  if (state.is === 'half-formatted') throw halfFormatted(directory)
+  if (state.is !== 'formatted') {
+    throw new ServerError(
+      'DIRECTORY_NOT_FORMATTED',
+      `${directory} ${state.is === 'absent' ? 'does not exist' : 'is not formatted'}`,
+      'Check "dataDirectory", then run quorate format with the same config file',
+    )
+  }
+  const { identity } = state
+  const sameCluster = expected.clusterId === undefined || expected.clusterId === identity.clusterId
+  if (identity.nodeId !== expected.nodeId || !sameCluster) throw foreign(directory, identity)
+  return identity
 }
 
 async function requireWritable(path: string): Promise<void> {

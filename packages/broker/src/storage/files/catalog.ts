@@ -1,10 +1,11 @@
 import { join } from 'node:path'
 import { LogError } from '@quorate/log'
+import { Serial } from '../../serial.ts'
 import { byteLengthOf, type Disk, readFile, writeFile } from './disk.ts'
+import { ifMissing } from './disk-errors.ts'
 import { encodeFrame, frameBody, frameHeaderBytes, unpack } from './frames.ts'
 import { Entry } from './layout.ts'
 import { type LogRecord, type LogState, stateOf } from './log-state.ts'
-import { Serial } from '../../serial.ts'
 import type { Tuning } from './tuning.ts'
 
 /** The version of the whole storage. Version 1 is a log set in LevelDB. */
@@ -32,6 +33,8 @@ interface Copy {
   readonly commits: number
   readonly summary: Summary
   readonly byteLength: number
+  /** The bytes of the last commit, if it was appended. */
+  readonly lastCommit: Buffer
   readonly frames: readonly Frame[]
   /** The storage was closed after the last commit, so the journal holds nothing. */
   readonly isClosed: boolean
@@ -49,6 +52,8 @@ export interface LoadedCatalog {
   readonly catalog: Catalog
   readonly logs: LogState[]
   readonly wasClosed: boolean
+  /** Prepares both copies for commits. */
+  readonly prepare: () => Promise<void>
 }
 
 /**
@@ -75,7 +80,7 @@ export class Catalog {
   }
 
   /**
-   * Reads the newer copy, and prepares both for commits.
+   * Reads the newer copy, and changes nothing.
    *
    * @returns `undefined` if neither can be read
    * @throws LOG_DAMAGED if a later release wrote it
@@ -89,16 +94,9 @@ export class Catalog {
     const copies = await Promise.all(paths.map((path) => readCopy(disk, path)))
     const best = copies.reduce((one, other) => ((other?.commits ?? 0) > (one?.commits ?? 0) ? other : one))
     if (best === undefined) return undefined
-    for (const [index, copy] of copies.entries()) {
-      // A crash between the two writes leaves one copy a commit behind.
+    // A crash between the two writes leaves one copy a commit behind.
+    for (const [index, copy] of copies.entries())
       if ((copy?.commits ?? 0) < best.commits - 1) onBadCopy(paths[index]!)
-      if (copy === undefined) continue
-      // Removes the mark of a clean close, without needing space. A killed process may also have left the last commit unsynced.
-      await using file = await disk.open(paths[index]!, 'existing')
-      await file.truncate(copy.byteLength)
-      await file.sync()
-    }
-    await disk.syncDirectory(place.path)
     const catalog = new Catalog(place, best.summary)
     const logs = replay(best.frames)
     for (const { checkpoint, pending: _, pendingBytes: __, replacements: ___, ...record } of logs)
@@ -111,6 +109,10 @@ export class Catalog {
       catalog,
       logs,
       wasClosed: copies.some((copy) => copy?.commits === best.commits && copy.isClosed),
+      async prepare() {
+        for (const [index, copy] of copies.entries()) if (copy) await reopen(disk, paths[index]!, copy)
+        await disk.syncDirectory(place.path)
+      },
     }
   }
 
@@ -147,16 +149,23 @@ export class Catalog {
         ...(isClosing ? [encodeFrame(['closed'])] : []),
       ]
       const position = this.#byteLength ?? Infinity
-      const isAppended = position <= Math.max(tuning.minCatalogBytes, 2 * this.#contentBytes)
-      const pieces = [...(isAppended ? this.#unsaved : this.#contents()), ...tail]
+      const isSmall = position <= Math.max(tuning.minCatalogBytes, 2 * this.#contentBytes)
+      const [added, whole] = [
+        [...this.#unsaved, ...tail],
+        isSmall ? undefined : [...this.#contents(), ...tail],
+      ]
       this.#unsaved = []
+      // After any failure, a sync included, the next commit writes new files.
       this.#byteLength = undefined
-      for (const name of Entry.catalogs) {
-        const file = join(path, name)
-        await (isAppended ? appendTo(disk, file, position, pieces) : replace(disk, file, pieces))
+      const files = Entry.catalogs.map((name) => join(path, name))
+      if (whole === undefined && (await appendTo(disk, files, position, added))) {
+        this.#byteLength = position + byteLengthOf(added)
+        return
       }
-      if (!isAppended) await disk.syncDirectory(path)
-      this.#byteLength = (isAppended ? position : 0) + byteLengthOf(pieces)
+      const pieces = whole ?? [...this.#contents(), ...tail]
+      for (const file of files) await replace(disk, file, pieces)
+      await disk.syncDirectory(path)
+      this.#byteLength = byteLengthOf(pieces)
     })
   }
 
@@ -177,7 +186,7 @@ export class Catalog {
 }
 
 async function readCopy(disk: Disk, path: string): Promise<Copy | undefined> {
-  const bytes = await readFile(disk, path).catch(ifBadSector)
+  const bytes = await readFile(disk, path)
   const frames: Frame[] = []
   let copy: Omit<Copy, 'frames' | 'isClosed'> | undefined
   let [count, at] = [0, 0]
@@ -192,14 +201,19 @@ async function readCopy(disk: Disk, path: string): Promise<Copy | undefined> {
         { path },
       )
     if (frame[0] !== 'commit') continue
-    copy = { commits: frame[1], summary: frame[2], byteLength: at }
+    const lastCommit = bytes!.subarray(copy?.byteLength ?? at, at)
+    copy = { commits: frame[1], summary: frame[2], byteLength: at, lastCommit }
     count = frames.length
   }
   return copy && { ...copy, frames: frames.slice(0, count), isClosed: frames[count]?.[0] === 'closed' }
 }
 
-function ifBadSector(error: unknown): undefined {
-  if ((error as NodeJS.ErrnoException).code !== 'EIO') throw error
+/** Removes the mark of a clean close, without needing space. The last commit is written again, because its sync may have failed. */
+async function reopen(disk: Disk, path: string, { byteLength, lastCommit }: Copy): Promise<void> {
+  await using file = await disk.open(path, 'existing')
+  if (lastCommit.length > 0) await file.write(byteLength - lastCommit.length, [lastCommit])
+  await file.truncate(byteLength)
+  await file.sync()
 }
 
 function replay(frames: readonly Frame[]): LogState[] {
@@ -217,15 +231,20 @@ function replay(frames: readonly Frame[]): LogState[] {
   })
 }
 
+/** @returns false if a file has been removed */
 async function appendTo(
   disk: Disk,
-  path: string,
+  paths: readonly string[],
   position: number,
   pieces: readonly Uint8Array[],
-): Promise<void> {
-  await using file = await disk.open(path, 'existing')
-  await file.write(position, pieces)
-  await file.sync()
+): Promise<boolean> {
+  for (const path of paths) {
+    await using file = await disk.open(path, 'existing').catch(ifMissing)
+    if (file === undefined) return false
+    await file.write(position, pieces)
+    await file.sync()
+  }
+  return true
 }
 
 async function replace(disk: Disk, path: string, pieces: readonly Uint8Array[]): Promise<void> {

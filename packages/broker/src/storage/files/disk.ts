@@ -1,9 +1,9 @@
 import fs from 'node:fs'
-import { readdir, rename, rm, statfs } from 'node:fs/promises'
+import { lchown, readdir, rename, rm, stat as statPath, statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
-import { errorCode } from '@quorate/base'
 import { makeDirectory, syncDirectory } from '@quorate/base/durable-file'
 import { tryLock } from 'fs-native-extensions'
+import { ifLost, ifMissing, isExhaustion, notDurable } from './disk-errors.ts'
 
 /** An open file. Positions and sizes are in bytes. */
 export interface DiskFile extends AsyncDisposable {
@@ -14,12 +14,21 @@ export interface DiskFile extends AsyncDisposable {
   write(position: number, pieces: readonly Uint8Array[]): Promise<void>
   truncate(size: number): Promise<void>
   sync(): Promise<void>
-  /** Locks the file until it is closed; `false` if another open file holds the lock. */
+  /** Whether the path by which it was opened still leads to it. */
+  hasName(): Promise<boolean>
+  /** Locks the file until it is closed; `false` if another open file holds the lock. Files that are open to `read` share theirs. */
   tryLock(): boolean
 }
 
 /** `empty` creates or truncates the file. `synced` creates it if it is missing, and makes each write durable. */
-export type OpenMode = 'empty' | 'existing' | 'synced'
+export type OpenMode = 'empty' | 'existing' | 'read' | 'synced'
+
+/** What a file system has left. Some have no fixed number of inodes. */
+export interface DiskRoom {
+  readonly freeBytes: number
+  readonly totalBytes?: number
+  readonly inodes?: { readonly free: number; readonly total: number }
+}
 
 /** The file system, as the partition storage uses it. Errors have the codes of `node:fs`. */
 export interface Disk {
@@ -31,23 +40,35 @@ export interface Disk {
   rename(from: string, to: string): Promise<void>
   /** Removes a file or a tree, if it exists. */
   remove(path: string): Promise<void>
-  space(path: string): Promise<{ readonly freeBytes: number; readonly totalBytes?: number }>
+  space(path: string): Promise<DiskRoom>
 }
 
-/** Whether an operation failed for lack of space or of file descriptors, and may succeed later. */
-export function isShortage(error: unknown): boolean {
-  return ['ENOSPC', 'EDQUOT', 'EFBIG', 'EMFILE', 'ENFILE'].includes(errorCode(error) ?? '')
-}
+const sectorBytes = 4096
 
-/** For `catch`: a missing file gives `undefined`. */
-export function ifMissing(error: unknown): undefined {
-  if (errorCode(error) !== 'ENOENT') throw error
-}
-
-/** The whole file; `undefined` if it is missing. */
+/** The whole file, with zeros for its bad sectors; `undefined` if it is missing. */
 export async function readFile(disk: Disk, path: string): Promise<Buffer | undefined> {
-  await using file = await disk.open(path, 'existing').catch(ifMissing)
-  return await file?.read(0, await file.size())
+  await using file = await disk.open(path, 'read').catch(ifLost)
+  return file && (await readAround(file, 0, await file.size()))
+}
+
+async function readAround(file: DiskFile, position: number, length: number): Promise<Buffer> {
+  const bytes = await file.read(position, length).catch(ifLost)
+  if (bytes !== undefined || length <= sectorBytes) return bytes ?? Buffer.alloc(length)
+  const half = Math.ceil(length / 2 / sectorBytes) * sectorBytes
+  return Buffer.concat([
+    await readAround(file, position, half),
+    await readAround(file, position + half, length - half),
+  ])
+}
+
+/** Syncs a directory, if it exists. Only a failure to open it may be retried. */
+export async function syncNames(disk: Disk, path: string): Promise<void> {
+  await disk
+    .syncDirectory(path)
+    .catch(ifMissing)
+    .catch((error: unknown) =>
+      Promise.reject(isExhaustion(error) ? (error as Error) : notDurable(path, error)),
+    )
 }
 
 /** Creates or overwrites a file and syncs it, but not its directory. */
@@ -61,12 +82,13 @@ export function byteLengthOf(pieces: readonly Uint8Array[]): number {
   return pieces.reduce((bytes, { length }) => bytes + length, 0)
 }
 
-const { O_CREAT, O_DSYNC, O_RDWR, O_TRUNC } = fs.constants
+const { O_CREAT, O_DSYNC, O_RDONLY, O_RDWR, O_TRUNC } = fs.constants
 /** On macOS, only a separate sync flushes the cache of the drive. */
 const hasSyncedWrites = process.platform === 'linux'
 const flags: Readonly<Record<OpenMode, number>> = {
   empty: O_RDWR | O_CREAT | O_TRUNC,
   existing: O_RDWR,
+  read: O_RDONLY,
   synced: O_RDWR | O_CREAT | (hasSyncedWrites ? O_DSYNC : 0),
 }
 
@@ -79,7 +101,8 @@ const write = promisify(fs.writev)
 const truncate = promisify(fs.ftruncate)
 const sync = promisify(fs.fdatasync)
 
-function fileOf(fd: number, syncsWrites: boolean): DiskFile {
+function fileOf(fd: number, path: string, mode: OpenMode): DiskFile {
+  const syncsWrites = mode === 'synced' && !hasSyncedWrites
   return {
     size: async () => (await stat(fd)).size,
     async read(position, length) {
@@ -100,15 +123,18 @@ function fileOf(fd: number, syncsWrites: boolean): DiskFile {
     },
     truncate: (size) => truncate(fd, size),
     sync: () => sync(fd),
-    tryLock: () => tryLock(fd),
+    async hasName() {
+      const named = await statPath(path, { bigint: true }).catch(ifLost)
+      return named?.ino === (await stat(fd, { bigint: true })).ino
+    },
+    tryLock: () => tryLock(fd, { shared: mode === 'read' }),
     [Symbol.asyncDispose]: () => close(fd),
   }
 }
 
 /** The file system of this machine. */
 export const systemDisk: Disk = {
-  open: async (path, mode) =>
-    fileOf(await open(path, flags[mode], 0o600), mode === 'synced' && !hasSyncedWrites),
+  open: async (path, mode) => fileOf(await open(path, flags[mode], 0o600), path, mode),
   async list(path) {
     const entries = await readdir(path, { withFileTypes: true })
     return entries.map((entry) => ({ name: entry.name, isDirectory: !entry.isFile() }))
@@ -118,7 +144,32 @@ export const systemDisk: Disk = {
   rename,
   remove: (path) => rm(path, { recursive: true, force: true }),
   async space(path) {
-    const { bavail, blocks, bsize } = await statfs(path)
-    return { freeBytes: bavail * bsize, totalBytes: blocks * bsize }
+    const stats = await statfs(path)
+    // Blocks are counted in `frsize`, which older releases of Node.js do not report. On virtiofs, `bsize` is 256 times that.
+    const unit = (stats as { readonly frsize?: number }).frsize || stats.bsize
+    const inodes = stats.files > 0 && { inodes: { free: stats.ffree, total: stats.files } }
+    return { freeBytes: stats.bavail * unit, totalBytes: stats.blocks * unit, ...inodes }
   },
+}
+
+/** For root, a disk that gives whatever it creates to the owner of the first of `models` that exists, who could not open it otherwise. */
+export async function keepingOwner(disk: Disk, models: readonly string[]): Promise<Disk> {
+  if (process.getuid?.() !== 0) return disk
+  const owner = (await Promise.all(models.map((path) => statPath(path).catch(() => undefined)))).find(Boolean)
+  if (owner === undefined || owner.uid === 0) return disk
+  const give = (path: string): Promise<void> => lchown(path, owner.uid, owner.gid)
+  return {
+    ...disk,
+    makeDirectory: (path) => disk.makeDirectory(path).then(() => give(path)),
+    async open(path, mode) {
+      const file = await disk.open(path, mode)
+      try {
+        if (mode === 'empty' || mode === 'synced') await give(path)
+        return file
+      } catch (error) {
+        await file[Symbol.asyncDispose]()
+        throw error
+      }
+    },
+  }
 }

@@ -1,10 +1,10 @@
 import { type Batch, type EpochStart, nextOffset, type Offset } from '@quorate/base'
 import { LogError } from '@quorate/log'
+import { Serial } from '../../serial.ts'
 import { retainable } from '../batch-list.ts'
 import type { PartitionLog, PartitionWrite } from '../partition-log.ts'
-import { type Change, Kind, offsetForSize } from './log-state.ts'
-import { canJoinReplacements } from './rewrite-plan.ts'
-import { Serial } from '../../serial.ts'
+import { type Change, Kind, offsetForSize, type Segment } from './log-state.ts'
+import { canJoinReplacements, replacedSegments } from './rewrite-plan.ts'
 import type { StoredLog } from './stored-log.ts'
 import type { Tuning } from './tuning.ts'
 
@@ -16,6 +16,8 @@ export interface LogHost {
   readonly commit: (log: StoredLog, change: Change) => Promise<void>
   /** Writes the log's replacements to its segments. */
   readonly settle: (log: StoredLog) => Promise<void>
+  /** @throws LOG_DISK_FULL unless a copy of the segments fits beyond the reserve */
+  readonly admitCopy: (log: StoredLog, segments: readonly Segment[]) => Promise<void>
   readonly onClose: (log: StoredLog) => void
 }
 
@@ -98,6 +100,11 @@ export class FileLog implements PartitionLog {
         throw new LogError('LOG_BATCH_INVALID', 'a replacement must keep the epoch of every offset')
       if (live.length === 0) return
       if (!canJoinReplacements(this.#log.state, live, this.#host.tuning)) await this.#settle()
+      const { state } = this.#log
+      const replacements = [...state.replacements, ...live].toSorted(
+        (one, other) => one.baseOffset - other.baseOffset,
+      )
+      await this.#host.admitCopy(this.#log, replacedSegments({ ...state, replacements }, this.#host.tuning))
       await this.#commit({ kind: Kind.replace, batches: live.map(retainable) })
     })
   }

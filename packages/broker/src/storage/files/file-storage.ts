@@ -1,19 +1,20 @@
 import { type Cancel, limitRepeats, type Logger } from '@quorate/base'
 import { LogError } from '@quorate/log'
-import { errorMessage } from '../../errors.ts'
+import { forEach } from '../../serial.ts'
 import { Admission } from '../admission.ts'
 import { payloadBytes } from '../batch-list.ts'
 import type { PartitionStorage, StorageSpace } from '../partition-log.ts'
-import { isShortage } from './disk.ts'
+import { isExhaustion, isShortage, withRemedy } from './disk-errors.ts'
 import { FileLog, type LogHost } from './file-log.ts'
 import { Journal } from './journal.ts'
-import { directoryOf } from './layout.ts'
-import { type Change, emptyRecord, Kind, stateOf } from './log-state.ts'
+import { compareNames, directoryOf } from './layout.ts'
+import { holdsSegments } from './log-directory.ts'
+import { type Change, emptyRecord, foundLog, isForeign, Kind, stateOf } from './log-state.ts'
 import { OpenFiles } from './open-files.ts'
 import { recover, type Recovered, type RecoveryContext } from './recover.ts'
-import { isUntidy } from './rewrite-plan.ts'
-import { forEach } from '../../serial.ts'
 import { type LogContext, StoredLog } from './stored-log.ts'
+import { Tidier } from './tidier.ts'
+import { Witness } from './witness.ts'
 import { WriteBehind } from './write-behind.ts'
 
 /** Options of {@link FileStorage.open}. The directory exists, and the caller has locked it. */
@@ -36,44 +37,59 @@ export class FileStorage implements PartitionStorage {
   readonly #busy = new Set<string>()
   /** Logs with changes that the catalog lacks. */
   readonly #changed = new Set<StoredLog>()
-  /** Logs that may be due for a rewrite, each with the offset of its last replacement at the last tick, or -1. */
-  readonly #untidy = new Map<StoredLog, number>()
+  readonly #tidier: Tidier
+  readonly #witness: Witness
   readonly #running = new Set<Promise<unknown>>()
   #journal!: Journal
-  #tidying: Promise<void> | undefined
+  #watching: Promise<void> | undefined
   #cancelTick: Cancel | undefined
+  /** The files may differ from what the kernel shows, so nothing more goes to the catalog. */
   #failure: LogError | undefined
+  /** Why changes are refused for good. */
+  #refusal: LogError | undefined
+  #lastShortage: unknown
   #closed: Promise<void> | undefined
 
-  private constructor(options: FileStorageOptions, { catalog, logs, changed }: Recovered) {
+  private constructor(options: FileStorageOptions, { catalog, testimony, logs, changed }: Recovered) {
     const { path, disk, tuning, clock, minFreeBytes } = options
     const report = (error: unknown): void => void this.#explain(error)
     this.#logger = limitRepeats(options.logger, clock)
-    this.#context = { ...options, catalog, openFiles: new OpenFiles(disk, tuning, report) }
+    const admitFiles = (): Promise<void> => this.#admission.admitFiles()
+    this.#context = { ...options, catalog, openFiles: new OpenFiles(disk, tuning, report), admitFiles }
+    this.#witness = new Witness(options, catalog.summary.marker, testimony, report)
     this.#writeBehind = new WriteBehind(tuning, report)
     this.#admission = new Admission({
       measure: () => disk.space(path),
       minFreeBytes,
       unwrittenBytes: () => this.#writeBehind.bytes,
     })
+    const isStopped = (): boolean => this.#closed !== undefined || this.#refusal !== undefined
+    this.#tidier = new Tidier({ admission: this.#admission, isStopped, onError: report })
     this.#host = {
       tuning,
       throwIfClosed: () => this.#throwIfClosed(),
       commit: (log, change) => this.#commit(log, change),
       settle: (log) => this.#explained(() => log.settle()),
+      admitCopy: async (log, segments) => {
+        if (await this.#tidier.hasRoomFor(log, segments)) return
+        const message = 'the disk has no room beyond its reserve to rewrite a segment, so compaction waits'
+        this.#logger.warn({ log: log.state.name }, message)
+        throw new LogError('LOG_DISK_FULL', message, { name: log.state.name })
+      },
       onClose: ({ state }) => this.#busy.delete(state.name),
     }
     for (const state of logs) {
       const log = new StoredLog(this.#context, state)
       this.#logs.set(state.name, log)
       if (changed.has(state)) this.#changed.add(log)
-      if (isUntidy(state)) this.#untidy.set(log, -1)
+      this.#tidier.changed(log)
     }
   }
 
   /** Opens the storage in a directory, which may be empty. Unless it is new or damaged, this needs no free space. */
   static async open(options: FileStorageOptions): Promise<FileStorage> {
     const recovered = await recover(options)
+    await recovered.prepare()
     const storage = new FileStorage(options, recovered)
     try {
       await storage.#start(recovered)
@@ -84,20 +100,24 @@ export class FileStorage implements PartitionStorage {
     }
   }
 
+  get doubt(): PartitionStorage['doubt'] {
+    return this.#witness.isInDoubt ? { clear: () => this.#witness.setDoubt(false) } : undefined
+  }
+
   async names(): Promise<string[]> {
     this.#throwIfClosed()
-    return [...this.#logs.keys()].toSorted(
-      (one, other) => one.length - other.length || (one < other ? -1 : 1),
-    )
+    return [...this.#logs.keys()].toSorted(compareNames)
+  }
+
+  isForeign(name: string): boolean {
+    return isForeign(this.stored(name).state)
   }
 
   async open(name: string): Promise<FileLog> {
     const log = await this.#holding([name], true, async () => {
-      const known = this.#logs.get(name)
+      const known = this.#logs.get(name) ?? (await this.#explained(() => this.#find(name)))
       if (known !== undefined) return known.check().then(() => known)
-      const { catalog } = this.#context
-      const id = catalog.summary.nextLogId
-      catalog.summary = { ...catalog.summary, nextLogId: id + 1 }
+      const id = this.#takeId()
       const created = new StoredLog(this.#context, stateOf(emptyRecord(id, name)))
       await this.#commit(created, { kind: Kind.create, id, name, batches: [] })
       this.#logs.set(name, created)
@@ -139,12 +159,13 @@ export class FileStorage implements PartitionStorage {
   }
 
   /** Runs offline work on a stored log, while no background rewrite does, and commits the result. */
-  repair<Result>(task: () => Promise<Result>): Promise<Result> {
+  repair<Result>(task: (commit: () => Promise<void>) => Promise<Result>): Promise<Result> {
+    const commit = (): Promise<void> => this.#context.catalog.commit()
     this.#cancelTick?.()
     return this.#explained(async () => {
-      await this.#tidying
-      const result = await task()
-      await this.#context.catalog.commit()
+      await this.#tidier.running
+      const result = await task(commit)
+      await commit()
       return result
     })
   }
@@ -157,11 +178,28 @@ export class FileStorage implements PartitionStorage {
     return this.close()
   }
 
-  async #start({ catalog, end, hasDamage }: Recovered): Promise<void> {
+  #takeId(): number {
+    const { catalog } = this.#context
+    catalog.summary = { ...catalog.summary, nextLogId: catalog.summary.nextLogId + 1 }
+    return catalog.summary.nextLogId - 1
+  }
+
+  /** Lists a directory with segments that the start has not seen. */
+  async #find(name: string): Promise<StoredLog | undefined> {
+    if (!(await holdsSegments(this.#context, name))) return undefined
+    const log = new StoredLog(this.#context, foundLog(this.#takeId(), name))
+    this.#logs.set(name, log)
+    await log.settle()
+    await this.#context.catalog.commit()
+    return log
+  }
+
+  async #start({ catalog, end, hasDamage, hasGap }: Recovered): Promise<void> {
     const { path, disk, tuning, clock } = this.#context
     const renamed = [...this.#logs.values()].filter(({ state }) => state.previousName !== null)
     for (const log of renamed) await log.moveDirectory()
     // Opening the journal repairs it, so what it has lost must be on record first.
+    if (hasGap || end.torn) await this.#witness.setDoubt(true)
     const skipped = end.nextSequence + 1
     if (hasDamage) await this.#checkpoint(skipped)
     const { totalBytes = Infinity } = await disk.space(path).catch(() => ({ totalBytes: undefined }))
@@ -174,6 +212,7 @@ export class FileStorage implements PartitionStorage {
           Math.min(tuning.maxJournalFileBytes, Math.floor(totalBytes / 32)),
         ),
         checkpoint: (sequence) => this.#checkpoint(sequence),
+        onGroup: (sequence) => this.#witness.advance(sequence),
         explain: (error) => this.#explain(error),
       },
       hasDamage ? { file: 0, position: 0, firstSequence: skipped, nextSequence: skipped } : end,
@@ -228,24 +267,31 @@ export class FileStorage implements PartitionStorage {
       for (let drained; (drained = this.#writeBehind.drained()) !== undefined;) await drained
       const admitted = this.#admission.admit(payloadBytes(batches), change.usesReserve)
       if (admitted !== undefined) await admitted
-      if (this.#writeBehind.isBlocked) throw this.#failure ?? diskFull(undefined)
+      if (this.#writeBehind.isBlocked) throw this.#refusal ?? diskFull(this.#lastShortage)
     }
-    if (this.#failure !== undefined) throw this.#failure
+    if (this.#refusal !== undefined) throw this.#refusal
     if (kind !== Kind.renamed) this.#throwIfClosed()
     const isAppend = kind === Kind.write && offset === undefined
-    await this.#journal.commit(change, (sequence) => {
+    const onDurable = (sequence: number): Promise<void> | undefined => {
       this.#changed.add(log)
       const applied = log.apply(change, sequence)
       if (isAppend && batches.length > 0) this.#writeBehind.add(log, batches)
       return applied?.then(
         () => {
           if (kind === Kind.write && batches.length > 0) this.#writeBehind.add(log, batches)
-          if (isUntidy(log.state) && !this.#untidy.has(log)) this.#untidy.set(log, -1)
+          this.#tidier.changed(log)
         },
         // The change is durable, so not even a shortage can be reported as "nothing written".
         (error: unknown) => Promise.reject(this.#fail(error)),
       )
-    })
+    }
+    try {
+      await this.#journal.commit(change, onDurable)
+    } catch (error) {
+      log.markDamaged(error)
+      this.#changed.add(log)
+      log.throwIfDamaged()
+    }
   }
 
   /** Makes all changes before `sequence` durable outside the journal. */
@@ -259,6 +305,8 @@ export class FileStorage implements PartitionStorage {
         throw this.#explain(error) === this.#failure ? this.#failure : error
       }),
     )
+    // A failed close counts as a failed sync.
+    await this.#context.openFiles.release([])
     if (this.#failure !== undefined) throw this.#failure
     await this.#context.catalog.commit(sequence, isClosing)
   }
@@ -266,12 +314,15 @@ export class FileStorage implements PartitionStorage {
   #scheduleTick(wipeAtMs: number): void {
     const { clock, tuning } = this.#context
     this.#cancelTick = clock.setTimer(tuning.tickMs, () => {
-      if (this.#failure !== undefined) return
+      if (this.#refusal !== undefined) return
       const isWipeDue = clock.now() >= wipeAtMs
       if (isWipeDue) this.#journal.wipe()
       this.#journal.tick()
       this.#retry()
-      this.#tidying ??= this.#tidy().finally(() => (this.#tidying = undefined))
+      this.#tidier.tick()
+      this.#watching ??= this.#watchJournal()
+        .catch((error: unknown) => void this.#explain(error))
+        .finally(() => (this.#watching = undefined))
       this.#scheduleTick(isWipeDue ? clock.now() + tuning.journalWipeMs : wipeAtMs)
     })
   }
@@ -281,21 +332,13 @@ export class FileStorage implements PartitionStorage {
     this.#writeBehind.tick()
   }
 
-  /** Rewrites the segments that are due, one at a time. */
-  async #tidy(): Promise<void> {
-    for (const [log, replacedBefore] of this.#untidy) {
-      const { state } = log
-      if (this.#closed !== undefined || this.#failure !== undefined) return
-      // A compaction that is still running will replace more of the same segment.
-      const replacedUpTo = state.replacements.at(-1)?.baseOffset ?? -1
-      this.#untidy.set(log, replacedUpTo)
-      if (!isUntidy(state) || state.isDamaged) this.#untidy.delete(log)
-      else if (replacedUpTo >= 0 ? replacedUpTo === replacedBefore : log.isDue) {
-        // A failed attempt would fill the reserve every second.
-        if ((await this.space().catch(() => undefined))?.isFull) return
-        await log.tidy().catch((error: unknown) => this.#explain(error))
-      }
-    }
+  /** A journal that was removed makes nothing durable, so its changes go to the segments at once. */
+  async #watchJournal(): Promise<void> {
+    await this.#witness.sync()
+    if (await this.#journal.hasNames()) return
+    this.#refuse(new Error('a file of its journal has been removed'))
+    await this.#journal.idle()
+    await this.#checkpoint(this.#journal.nextSequence, true)
   }
 
   #explained<Result>(task: () => Promise<Result>): Promise<Result> {
@@ -305,17 +348,24 @@ export class FileStorage implements PartitionStorage {
   /** Reports the failure of a write, and returns the error for those who waited for it. */
   #explain(err: unknown): LogError {
     if (!isShortage(err)) return this.#fail(err)
-    this.#logger.error({ err }, 'the partition storage cannot write; it will try again')
+    this.#lastShortage = err
+    this.#logger.error(
+      { err, reason: withRemedy(err) },
+      'the partition storage cannot write; it will try again',
+    )
     return diskFull(err)
   }
 
-  /** After a failed write or sync, the files may differ from what the kernel shows. The next start repeats the journal. */
+  /** The next start repeats the journal. */
   #fail(cause: unknown): LogError {
-    if (this.#failure !== undefined) return this.#failure
+    return (this.#failure ??= this.#refuse(cause))
+  }
+
+  #refuse(cause: unknown): LogError {
     const { path } = this.#context
     this.#logger.error({ err: cause }, 'the partition storage has failed, and takes no more changes')
-    const message = `the partition storage in ${path} has failed: ${errorMessage(cause)}`
-    return (this.#failure = new LogError('LOG_FAILED', message, { path }, { cause }))
+    const message = `the partition storage in ${path} has failed: ${withRemedy(cause)}`
+    return (this.#refusal = new LogError('LOG_FAILED', message, { path }, { cause }))
   }
 
   #throwIfClosed(): void {
@@ -324,7 +374,7 @@ export class FileStorage implements PartitionStorage {
 
   async #close(): Promise<void> {
     this.#cancelTick?.()
-    await Promise.allSettled([...this.#running, this.#tidying])
+    await Promise.allSettled([...this.#running, this.#tidier.running, this.#watching])
     await this.#journal.idle()
     await this.#writeBehind.close()
     // If this fails, the journal still has everything.
@@ -334,16 +384,12 @@ export class FileStorage implements PartitionStorage {
 
   async #release(): Promise<void> {
     await (this.#journal as Journal | undefined)?.close()
+    await this.#witness.close()
     await this.#context.openFiles.close()
   }
 }
 
 function diskFull(cause: unknown): LogError {
-  const reason = cause === undefined ? 'earlier batches cannot be written' : errorMessage(cause)
-  return new LogError(
-    'LOG_DISK_FULL',
-    `the disk is full (${reason}): free some space or delete old data`,
-    {},
-    { cause },
-  )
+  const condition = isExhaustion(cause) ? 'the process lacks file descriptors or memory' : 'the disk is full'
+  return new LogError('LOG_DISK_FULL', `${condition}: ${withRemedy(cause)}`, {}, { cause })
 }

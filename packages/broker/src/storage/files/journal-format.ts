@@ -107,6 +107,12 @@ export function findGroups(bytes: Buffer, marker: Uint8Array, firstSequence: num
   return groups
 }
 
+/** Whether a group begins at `position` whose header is incomplete or damaged. */
+export function hasBrokenHeader(bytes: Buffer, marker: Uint8Array, position: number): boolean {
+  const at = position + marker.length
+  return bytes.subarray(position, at).equals(marker) && frameBody(bytes, at) === undefined
+}
+
 /** Joins a row with its data, which starts at `at`. */
 function decodeRow(
   row: Row,

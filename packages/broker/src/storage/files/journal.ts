@@ -1,7 +1,18 @@
+/**
+ * The journal has two files. One is current and takes the groups; the other is being covered by a checkpoint, or is free.
+ *
+ * - A write starts only when the one before it is durable, so only the last group can be incomplete. After a failed write there is no
+ *   further one.
+ * - A file is reused only after a checkpoint has covered all its groups. Until then it has the only durable copy of their changes.
+ * - A log has at most one change in flight. The catalog knows a log's progress by one sequence number, which a group's changes share.
+ * - A seal is an empty group after a quiet tick. It shows that the group before it was complete.
+ * - A wipe switches files and zeroes the old one, so that deleted records do not stay in a quiet journal.
+ */
 import { join } from 'node:path'
-import { afterOthers } from '@quorate/base'
+import { afterOthers, assertInvariant } from '@quorate/base'
 import type { CatalogPlace } from './catalog.ts'
-import { byteLengthOf, type DiskFile, isShortage } from './disk.ts'
+import { byteLengthOf, type DiskFile } from './disk.ts'
+import { isShortage } from './disk-errors.ts'
 import { changeBytes, dataBytes, encodeGroup, groupOverheadBytes } from './journal-format.ts'
 import { Entry } from './layout.ts'
 import type { Change } from './log-state.ts'
@@ -14,6 +25,8 @@ export interface JournalContext extends CatalogPlace {
   readonly maxFileBytes: number
   /** Makes the changes before a sequence number durable outside the journal. It must not wait for the journal. */
   readonly checkpoint: (sequence: number) => Promise<void>
+  /** A group with changes has become durable. */
+  readonly onGroup: (sequence: number) => void
   /** Receives a failure, and returns the error for the callers. After any but a shortage, the journal is not used again. */
   readonly explain: (error: unknown) => Error
 }
@@ -53,6 +66,9 @@ export class Journal {
   /** The checkpoint of the other file; `undefined` if it has failed or not begun. */
   #freeing: Promise<void> | undefined
   #queue: Request[] = []
+  /** The ids of the logs in the queue or in the current write. */
+  readonly #inFlight = new Set<number>()
+  #failure: Error | undefined
   #writing: Promise<void> | undefined
   #scratch: Buffer = Buffer.alloc(0)
   #wantsWipe = false
@@ -79,11 +95,12 @@ export class Journal {
         const file = { handle: await disk.open(join(path, name), 'synced'), byteLength: 0, usedBytes: 0 }
         files.push(file)
         file.usedBytes = file.byteLength = await file.handle.size()
-        // A killed process can leave a write that was replayed, and is not durable yet.
         await file.handle.sync()
         await journal.#allocate(file, 1)
       }
       await disk.syncDirectory(path)
+      // The replay may have read the last group from the page cache, after its write was interrupted or had failed.
+      if (end.last) await files[end.file]!.handle.write(end.position - end.last.length, [end.last])
       if (end.torn)
         await files[end.torn.file]!.handle.write(end.torn.position, [Buffer.alloc(context.marker.length)])
       return journal
@@ -94,11 +111,13 @@ export class Journal {
   }
 
   /**
-   * Writes a change, and calls `onDurable` before any later checkpoint starts. A log has one change in flight at most.
+   * Writes a change, and calls `onDurable` before any later checkpoint starts.
    *
    * @returns what `onDurable` returns
    */
   commit(change: Change, onDurable: Request['onDurable']): Promise<void> {
+    assertInvariant(!this.#inFlight.has(change.id), 'a log has at most one change in flight')
+    this.#inFlight.add(change.id)
     return new Promise((resolve, reject) => {
       this.#queue.push({ change, bytes: changeBytes(change), onDurable, resolve, reject })
       this.#wake()
@@ -118,6 +137,11 @@ export class Journal {
   wipe(): void {
     this.#wantsWipe = this.#files.some(({ usedBytes }) => usedBytes > 0)
     if (this.#wantsWipe) this.#wake()
+  }
+
+  /** Whether a restart would find both files. */
+  async hasNames(): Promise<boolean> {
+    return (await Promise.all(this.#files.map(({ handle }) => handle.hasName()))).every(Boolean)
   }
 
   /** Waits for the writes and the checkpoint that have begun. */
@@ -142,12 +166,17 @@ export class Journal {
       await afterOthers()
       const requests = this.#take()
       try {
+        if (this.#failure !== undefined) throw this.#failure
         await this.#write(requests)
       } catch (error) {
         const reason = this.#context.explain(error)
-        for (const { reject } of requests) reject(reason)
+        if (!isShortage(error)) this.#failure = reason
+        for (const { change, reject } of requests) {
+          this.#inFlight.delete(change.id)
+          reject(reason)
+        }
       }
-    } while (this.#queue.length > 0 || this.#wantsWipe)
+    } while (this.#queue.length > 0 || (this.#wantsWipe && this.#failure === undefined))
     this.#writing = undefined
   }
 
@@ -191,7 +220,11 @@ export class Journal {
     this.#position += byteLengthOf(pieces)
     file.usedBytes = Math.max(file.usedBytes, this.#position)
     this.#last = isSeal ? 'empty' : 'new'
-    for (const { onDurable, resolve } of requests) resolve(onDurable(sequence))
+    if (!isSeal) this.#context.onGroup(sequence)
+    for (const { change, onDurable, resolve } of requests) {
+      this.#inFlight.delete(change.id)
+      resolve(onDurable(sequence))
+    }
   }
 
   /** The requests that can be written although the journal cannot grow. It rejects the others. */
@@ -202,7 +235,10 @@ export class Journal {
     return requests.filter(({ change, bytes, reject }) => {
       const fits = change.batches.length === 0 && bytes <= room
       if (fits) room -= bytes
-      else reject(reason)
+      else {
+        this.#inFlight.delete(change.id)
+        reject(reason)
+      }
       return fits
     })
   }

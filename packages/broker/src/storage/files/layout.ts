@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import type { Offset } from '@quorate/base'
 
 /** The entries of the storage's directory that are not logs. */
@@ -5,6 +6,7 @@ export const Entry = {
   lock: 'lock',
   catalogs: ['catalog-0', 'catalog-1'],
   journals: ['journal-0', 'journal-1'],
+  witness: 'journal+end',
   /** The database of version 1. In version 2 it is a file, on which earlier releases fail. */
   level: 'leveldb',
   migrating: 'migrating',
@@ -12,20 +14,27 @@ export const Entry = {
   levelFiles: ['guard', 'high-water'],
 } as const
 
-const reserved = new Set<string>(Object.values(Entry).flat())
+// The encoding of a name has no plus sign.
+const reserved = new Set<string>(
+  Object.values(Entry)
+    .flat()
+    .filter((name) => !name.includes('+')),
+)
 const longestFileName = 255
+/** Bounds the catalog. Version 1 allowed 254 bytes. */
+const longestName = 255
 
-/** The directory of a log. @throws TypeError if no directory can have that name */
+/** The directory of a log. @throws TypeError for an invalid name */
 export function directoryOf(name: string): string {
-  if (typeof name !== 'string' || name === '' || !name.isWellFormed())
-    throw new TypeError('the name of a log must be a well-formed string that is not empty')
-  const encoded = encodeURIComponent(name).replaceAll('*', escaped)
+  if (typeof name !== 'string' || name.length > longestName)
+    throw new TypeError(`the name of a log must be a string of at most ${longestName} characters`)
+  const encoded = encodeURIComponent(name.toWellFormed()).replaceAll('*', escaped)
   const directory = reserved.has(name) || name.startsWith('.') ? encoded.replace(/^./, escaped) : encoded
-  if (directory.length > longestFileName) throw new TypeError(`the name of a log is too long: ${name}`)
-  return directory
+  if (directory !== '' && directory.length <= longestFileName) return directory
+  return `${directory.slice(0, 180)}+${createHash('sha256').update(name).digest('hex')}`
 }
 
-/** The log that a directory would belong to. */
+/** The log that a directory would belong to, unless its name is shortened. */
 export function logNameOf(directory: string): string | undefined {
   try {
     const name = decodeURIComponent(directory)
@@ -58,4 +67,9 @@ export function segmentFileName({ baseOffset, version }: SegmentId, kind: FileKi
 export function segmentIdOf(fileName: string): SegmentId | undefined {
   const match = /^(\d{20})(?:\.([1-9]\d*))?\.(?:log|side)$/.exec(fileName)
   return match === null ? undefined : { baseOffset: Number(match[1]), version: Number(match[2] ?? 0) }
+}
+
+/** Orders the names of logs by length, and then by their characters. */
+export function compareNames(one: string, other: string): number {
+  return one.length - other.length || (one < other ? -1 : 1)
 }

@@ -79,6 +79,16 @@ export function emptyRecord(id: number, name: string): LogRecord {
   return { id, name, previousName: null, sequence: 0, ...contents, isDamaged: false }
 }
 
+/** A log for a directory that was copied here, or whose record was lost. A new log of that name must not overwrite it. */
+export function foundLog(id: number, name: string): LogState {
+  return stateOf({ ...emptyRecord(id, name), isDamaged: true })
+}
+
+/** Whether a log was found, and no change has been made to it since. */
+export function isForeign({ sequence }: LogRecord): boolean {
+  return sequence === 0
+}
+
 export function stateOf(record: LogRecord, checkpoint?: Uint8Array): LogState {
   return { ...record, checkpoint, pending: [], pendingBytes: 0, replacements: [] }
 }

@@ -1,4 +1,5 @@
 import type { Disk, DiskFile, OpenMode } from './disk.ts'
+import { notDurable } from './disk-errors.ts'
 import type { FileKind, SegmentId } from './layout.ts'
 import { SideFile } from './side-file.ts'
 import type { Tuning } from './tuning.ts'
@@ -6,6 +7,8 @@ import type { Tuning } from './tuning.ts'
 interface OpenFile {
   readonly segment: SegmentId
   readonly kind: FileKind
+  readonly path: string
+  readonly isWritable: boolean
   readonly file: Promise<DiskFile>
   users: number
   /** It is closed when its last user has finished. */
@@ -42,6 +45,8 @@ export class OpenFiles {
   ): Promise<Result> {
     if (this.#users < this.#tuning.maxOpenFiles) this.#users++
     else await new Promise<void>((resolve) => this.#waiting.push(resolve))
+    const known = this.#files[kind].get(segment)
+    if (known?.isWritable === false && mode !== 'read') this.#evict(known)
     const entry = this.#files[kind].get(segment) ?? this.#open(segment, kind, path(), mode)
     this.#recent.delete(entry)
     this.#recent.add(entry)
@@ -61,10 +66,10 @@ export class OpenFiles {
   /** What is known of a segment's side file, which has `bytes` by now. The caller extends it. */
   side(segment: SegmentId, bytes: number): SideFile {
     const side = this.#sides.get(segment)?.side ?? new SideFile()
-    this.#forgetSide(segment)
+    this.forgetSide(segment)
     for (const other of this.#sides.keys()) {
       if (this.#sideBytes + bytes <= this.#tuning.maxCachedSideBytes) break
-      this.#forgetSide(other)
+      this.forgetSide(other)
     }
     // The objects of a small side file cost more than its bytes.
     const cost = Math.max(bytes, 1024)
@@ -76,7 +81,7 @@ export class OpenFiles {
   /** Closes the files of segments. A file that is in use is closed afterwards. */
   async release(segments: Iterable<SegmentId>): Promise<void> {
     for (const segment of segments) {
-      this.#forgetSide(segment)
+      this.forgetSide(segment)
       for (const entry of [this.#files.log.get(segment), this.#files.side.get(segment)])
         if (entry) this.#evict(entry)
     }
@@ -93,7 +98,16 @@ export class OpenFiles {
       if (this.#recent.size < this.#tuning.maxOpenFiles) break
       if (other.users === 0) this.#evict(other)
     }
-    const entry = { segment, kind, file: this.#disk.open(path, mode), users: 0, isEvicted: false }
+    const isWritable = mode !== 'read'
+    const entry = {
+      segment,
+      kind,
+      path,
+      isWritable,
+      file: this.#disk.open(path, mode),
+      users: 0,
+      isEvicted: false,
+    }
     // Its users get the error.
     entry.file.catch(() => this.#evict(entry))
     this.#files[kind].set(segment, entry)
@@ -108,18 +122,18 @@ export class OpenFiles {
     if (entry.users === 0) this.#close(entry)
   }
 
-  #close({ file }: OpenFile): void {
+  #close({ file, path }: OpenFile): void {
     const closing = file
       .then(
         (opened) => opened[Symbol.asyncDispose](),
         () => undefined,
       )
-      .catch(this.#onError)
+      .catch((error: unknown) => this.#onError(notDurable(path, error)))
       .finally(() => this.#closing.delete(closing))
     this.#closing.add(closing)
   }
 
-  #forgetSide(segment: SegmentId): void {
+  forgetSide(segment: SegmentId): void {
     this.#sideBytes -= this.#sides.get(segment)?.bytes ?? 0
     this.#sides.delete(segment)
   }

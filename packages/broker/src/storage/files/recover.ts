@@ -1,9 +1,10 @@
-import { join } from 'node:path'
 import type { Clock, Logger, Random } from '@quorate/base'
 import { Catalog, type CatalogPlace } from './catalog.ts'
-import { directoryOf, Entry, logNameOf, segmentIdOf } from './layout.ts'
-import { emptyRecord, type LogState, stateOf } from './log-state.ts'
+import { Entry, logNameOf } from './layout.ts'
+import { holdsSegments, removeDirectory } from './log-directory.ts'
+import { foundLog, isForeign, type LogState } from './log-state.ts'
 import { emptyReplay, type Replay, replayJournal } from './replay.ts'
+import { readWitness, type Testimony } from './witness.ts'
 
 /** What recovery works with. */
 export interface RecoveryContext extends CatalogPlace {
@@ -13,14 +14,17 @@ export interface RecoveryContext extends CatalogPlace {
 }
 
 /** The logs of a storage as its last process left them. */
-export interface Recovered extends Pick<Replay, 'end' | 'hasDamage'> {
+export interface Recovered extends Pick<Replay, 'end' | 'hasDamage' | 'hasGap'> {
   readonly catalog: Catalog
+  readonly testimony: Testimony
   readonly logs: readonly LogState[]
   /** The logs that differ from the catalog. */
   readonly changed: ReadonlySet<LogState>
+  /** Prepares the catalog for commits, and completes the deletions that a crash interrupted. */
+  readonly prepare: () => Promise<void>
 }
 
-/** Reads the catalog, replays the journal and completes the deletions that a crash interrupted. It reads no segment. */
+/** Reads the catalog, and after a crash replays the journal. It changes no file. */
 export async function recover(context: RecoveryContext): Promise<Recovered> {
   const { path, disk, clock, random, logger } = context
   const entries = await disk.list(path)
@@ -31,41 +35,65 @@ export async function recover(context: RecoveryContext): Promise<Recovered> {
     logger.error({ path }, 'both copies of the catalog are damaged; every log needs a repair')
   const marker = Uint8Array.from({ length: 8 }, () => 1 + Math.floor(random() * 255))
   const catalog = loaded?.catalog ?? new Catalog(context, { marker, firstSequence: 1, nextLogId: 1 })
+  const { summary } = catalog
   const logs = new Map(loaded?.logs.map((log) => [log.id, log]))
+  const testimony = await readWitness(context, summary.marker)
+  const durableSequence = loaded === undefined ? 0 : testimony.sequence
   const replay =
-    loaded?.wasClosed === false
-      ? await replayJournal(context, catalog.summary, logs, clock.wallTime())
-      : emptyReplay(catalog.summary)
-  if (replay.hasGap) logger.error({ path }, 'a part of the journal is missing; every log needs a repair')
+    loaded?.wasClosed === false || durableSequence >= summary.firstSequence
+      ? await replayJournal(context, summary, logs, { wallTimeMs: clock.wallTime(), durableSequence })
+      : emptyReplay(summary)
+  const { end, hasGap, deleted } = replay
+  if (hasGap) logger.error({ path }, 'a part of the journal is missing; every log needs a repair')
+  else if (end.torn) logger.warn({ path }, 'the last write of the journal is incomplete, and is discarded')
 
-  let nextLogId = [...logs.values(), ...replay.deleted].reduce(
+  let nextLogId = [...logs.values(), ...deleted].reduce(
     (id, log) => Math.max(id, log.id + 1),
-    catalog.summary.nextLogId,
+    summary.nextLogId,
   )
-  const names = new Set([...logs.values()].flatMap(({ name, previousName }) => [name, previousName]))
-  for (const { name } of replay.deleted)
-    if (!names.has(name)) await disk.remove(join(path, directoryOf(name)))
-  if (replay.deleted.length > 0) await disk.syncDirectory(path)
-  for (const { id } of replay.deleted) catalog.delete(id)
-
   const changed = new Set(replay.changed)
+  for (const log of logs.values()) {
+    if (!isForeign(log) || !log.isDamaged || (await holdsSegments(context, log.name))) continue
+    // The operator has taken the directory away again.
+    logs.delete(log.id)
+    changed.delete(log)
+    catalog.delete(log.id)
+  }
+  const names = new Set([...logs.values()].flatMap(({ name, previousName }) => [name, previousName]))
+  // After a gap, the directory may be that of a later log with the same name.
+  const removed = hasGap ? [] : deleted.filter(({ name }) => !names.has(name))
+  for (const { name } of removed) names.add(name)
+  for (const { id } of deleted) catalog.delete(id)
+
   let { hasDamage } = replay
   for (const entry of entries) {
     const name = entry.isDirectory ? logNameOf(entry.name) : undefined
-    if (name === undefined || names.has(name) || !(await holdsSegments(context, entry.name))) continue
-    // It was copied here, or the catalog was lost. A new log of that name must not overwrite it.
-    const log = stateOf({ ...emptyRecord(nextLogId++, name), isDamaged: true })
-    logger.error({ log: name }, 'the catalog does not know this directory; its log needs a repair')
+    if (name === undefined || names.has(name) || !(await holdsSegments(context, name))) continue
+    const log = foundLog(nextLogId++, name)
     logs.set(log.id, log)
     changed.add(log)
     hasDamage = true
   }
-  catalog.summary = { ...catalog.summary, nextLogId }
-  return { catalog, logs: [...logs.values()], changed, end: replay.end, hasDamage }
-}
-
-async function holdsSegments({ path, disk }: CatalogPlace, directory: string): Promise<boolean> {
-  // Such as `lost+found`, which only root may list.
-  const entries = await disk.list(join(path, directory)).catch(() => [])
-  return entries.some(({ name }) => segmentIdOf(name) !== undefined)
+  const foreign = [...logs.values()].filter((log) => isForeign(log) && log.isDamaged).map(({ name }) => name)
+  if (foreign.length > 0)
+    logger.error(
+      { count: foreign.length, logs: foreign.slice(0, 10) },
+      'the catalog does not know these directories, which are kept; move them away, or run quorate salvage to use their logs',
+    )
+  catalog.summary = { ...summary, nextLogId }
+  const prepare = async (): Promise<void> => {
+    await loaded?.prepare()
+    for (const log of removed) await removeDirectory(context, log)
+  }
+  const isUnlisted = loaded === undefined && hasDamage
+  return {
+    catalog,
+    testimony,
+    logs: [...logs.values()],
+    changed,
+    end,
+    hasDamage,
+    hasGap: hasGap || isUnlisted,
+    prepare,
+  }
 }

@@ -1,8 +1,10 @@
 import { join } from 'node:path'
+import { type Batch, nextOffset } from '@quorate/base'
 import { emptyBatches } from '../gaps.ts'
 import type { CatalogPlace, Summary } from './catalog.ts'
 import { readFile } from './disk.ts'
-import { findGroups, type FoundChange, type Group } from './journal-format.ts'
+import { SegmentEvidence } from './evidence.ts'
+import { findGroups, type FoundChange, type Group, hasBrokenHeader } from './journal-format.ts'
 import { Entry } from './layout.ts'
 import { applyChange, type Change, emptyRecord, Kind, type LogState, stateOf } from './log-state.ts'
 
@@ -14,7 +16,9 @@ export interface JournalEnd {
   readonly nextSequence: number
   /** The sequence number at which that file starts. */
   readonly firstSequence: number
-  /** A write that the crash interrupted. It must be erased before its sequence number is used again. */
+  /** The bytes of the newest group. */
+  readonly last?: Buffer
+  /** A write that the crash interrupted, as far as anything shows. It must be erased before its sequence number is used again. */
   readonly torn?: { readonly file: number; readonly position: number }
 }
 
@@ -39,31 +43,39 @@ export function emptyReplay({ firstSequence }: Summary): Replay {
   return { end, changed: new Set(), deleted: [], hasGap: false, hasDamage: false }
 }
 
-/** Applies the journal to the logs of the catalog, by id, and marks those that may have lost a change as damaged. */
+/**
+ * Applies the journal to the logs of the catalog, by id, and marks those that may have lost a change as damaged.
+ *
+ * @param durableSequence - a group that is known to have been durable
+ */
 export async function replayJournal(
   place: CatalogPlace,
   summary: Summary,
   logs: Map<number, LogState>,
-  wallTimeMs: number,
+  { wallTimeMs, durableSequence }: { readonly wallTimeMs: number; readonly durableSequence: number },
 ): Promise<Replay> {
-  const { groups, isCutShort } = await readGroups(place, summary)
-  // Each write starts after the one before it is durable, so only the last one can be incomplete.
-  const torn = groups.at(-1)?.changes.some(({ isDamaged }) => isDamaged) ? groups.pop() : undefined
+  const { groups, files, isCutShort } = await readGroups(place, summary)
+  const evidence = new SegmentEvidence(place)
   const changed = new Set<LogState>()
   const deleted: LogState[] = []
   let [nextSequence, hasGap, hasDamage] = [summary.firstSequence, isCutShort, false]
-  for (const { sequence, changes } of groups) {
+  const apply = ({ sequence, changes }: Group): void => {
     hasGap ||= sequence !== nextSequence
     nextSequence = sequence + 1
     for (const change of changes) {
       const { kind, id } = change
-      if (kind === Kind.create && !logs.has(id)) logs.set(id, stateOf(emptyRecord(id, change.name!)))
+      const created = logs.has(id) ? undefined : createdBy(change, hasGap && id >= summary.nextLogId)
+      if (created !== undefined) {
+        logs.set(id, created)
+        evidence.add(created)
+      }
       const log = logs.get(id)
       if (log === undefined || sequence <= log.sequence) continue
       hasDamage ||= change.isDamaged
       log.isDamaged ||= change.isDamaged
       const applicable = hasGap || log.isDamaged ? mended(log, change) : change
       if (applicable !== undefined) applyChange(log, applicable, { sequence, wallTimeMs })
+      evidence.changed(log)
       changed.add(log)
       if (kind !== Kind.delete) continue
       logs.delete(id)
@@ -71,33 +83,83 @@ export async function replayJournal(
       deleted.push(log)
     }
   }
-  hasGap ||= torn !== undefined && torn.sequence !== nextSequence
-  nextSequence = torn?.sequence ?? nextSequence
-  for (const log of logs.values()) {
-    // The catalog can be ahead of the journal's start, but never of its end.
-    hasGap ||= log.sequence >= nextSequence
-    nextSequence = Math.max(nextSequence, log.sequence + 1)
+
+  for (const log of logs.values()) evidence.add(log)
+  // Each write starts after the one before it is durable, so only the last one can be incomplete.
+  const newest = groups.at(-1)
+  const mayBeTorn =
+    newest !== undefined &&
+    newest.sequence > durableSequence &&
+    newest.changes.some(({ isDamaged }) => isDamaged)
+  for (const group of mayBeTorn ? groups.slice(0, -1) : groups) apply(group)
+  hasGap ||= mayBeTorn && newest.sequence !== nextSequence
+  let hasLostEnd = hasGap || (await evidence.showsLoss(logs.values()))
+  const isTorn = mayBeTorn && !hasLostEnd
+  if (isTorn) groups.pop()
+  else if (mayBeTorn) {
+    apply(newest)
+    hasLostEnd = hasGap || (await evidence.showsLoss(logs.values()))
   }
+  // The catalog can be ahead of the journal's start, but never of its end.
+  const knownSequence = [...logs.values()].reduce((max, log) => Math.max(max, log.sequence), durableSequence)
+  hasGap ||= hasLostEnd || knownSequence >= nextSequence
+  nextSequence = Math.max(nextSequence, knownSequence + 1)
   if (hasGap) for (const log of logs.values()) changed.add(Object.assign(log, { isDamaged: true }))
-  const { file = 0, end: position = 0 } = groups.at(-1) ?? {}
+
+  const { file = 0, position: start = 0, end: position = 0 } = groups.at(-1) ?? {}
   const firstSequence = groups.find((group) => group.file === file)?.sequence ?? nextSequence
-  const end = { file, position, nextSequence, firstSequence, ...(torn && { torn }) }
+  const nextPlaces = [
+    { file, position },
+    { file: 1 - file, position: 0 },
+  ]
+  const torn = isTorn
+    ? newest
+    : nextPlaces.find((at) => hasBrokenHeader(files[at.file]!, summary.marker, at.position))
+  const last = position > 0 && { last: files[file]!.subarray(start, position) }
+  const end = { file, position, nextSequence, firstSequence, ...last, ...(torn && { torn }) }
   return { end, changed, deleted, hasGap, hasDamage: hasDamage || hasGap }
+}
+
+/** The last contiguous batches that the journal has for a log, up to the change with `lastSequence`. */
+export async function journaledBatches(
+  place: CatalogPlace,
+  summary: Summary,
+  { id, sequence: lastSequence }: LogState,
+): Promise<Batch[]> {
+  const batches: Batch[] = []
+  for (const { sequence, changes } of (await readGroups(place, summary)).groups) {
+    const change = changes.find((one) => one.id === id && one.kind === Kind.write && one.batches.length > 0)
+    if (change === undefined || sequence > lastSequence) continue
+    const { baseOffset } = change.batches[0]!
+    batches.length = batches.findLastIndex((batch) => nextOffset(batch) === baseOffset) + 1
+    for (const batch of change.batches) batches.push(batch)
+  }
+  return batches
 }
 
 async function readGroups(
   { path, disk, tuning }: CatalogPlace,
   { marker, firstSequence }: Summary,
-): Promise<{ groups: FoundGroup[]; isCutShort: boolean }> {
+): Promise<{ groups: FoundGroup[]; files: Buffer[]; isCutShort: boolean }> {
   const groups: FoundGroup[] = []
+  const files: Buffer[] = []
   let isCutShort = false
   for (const [file, name] of Entry.journals.entries()) {
     const bytes = (await readFile(disk, join(path, name))) ?? Buffer.alloc(0)
     const found = findGroups(bytes, marker, firstSequence)
     isCutShort ||= bytes.length < (found.at(-1)?.fileBytes ?? tuning.journalStepBytes)
+    files.push(bytes)
     for (const group of found) groups.push({ ...group, file })
   }
-  return { groups: groups.toSorted((one, other) => one.sequence - other.sequence), isCutShort }
+  return { groups: groups.toSorted((one, other) => one.sequence - other.sequence), files, isCutShort }
+}
+
+/** The log that begins with a change. If its creation may be lost, its name is too, but its batches are kept. */
+function createdBy({ kind, id, name, batches }: Change, mayBeLost: boolean): LogState | undefined {
+  if (kind === Kind.create) return stateOf(emptyRecord(id, name!))
+  if (!mayBeLost || kind !== Kind.write || batches.length === 0) return undefined
+  const { baseOffset } = batches[0]!
+  return stateOf({ ...emptyRecord(id, `unnamed.${id}`), startOffset: baseOffset, endOffset: baseOffset })
 }
 
 /** Makes a change fit a log that has missed others, so that a salvage finds as much as possible. */

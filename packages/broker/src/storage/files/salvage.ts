@@ -1,14 +1,12 @@
 import { type Batch, type EpochStart, nextOffset, type Offset } from '@quorate/base'
-import { type BatchHeader, readBatchHeader, stampBatch, verifyBatch } from '@quorate/kafka-protocol'
 import { isDamage } from '../../errors.ts'
-import { sliceBatches } from '../batch-list.ts'
-import { fillGap, type OffsetRange } from '../gaps.ts'
-import { withPayloads } from './frames.ts'
-import { type FileKind, segmentIdOf } from './layout.ts'
-import type { Segment } from './log-state.ts'
+import { batchIndex, sliceBatches } from '../batch-list.ts'
+import { epochAt, fillGap, isFiller, joinRanges, type OffsetRange } from '../gaps.ts'
+import { isForeign, type Segment } from './log-state.ts'
+import { scavenge } from './scavenge.ts'
 import { newSegment, type SegmentFiles } from './segment-files.ts'
-import { isIntact, SideFile } from './side-file.ts'
 import type { StoredLog } from './stored-log.ts'
+import { extend, findStrays, mergedEpochs, type Stray } from './strays.ts'
 
 /** What a salvage found in one log. */
 export interface Findings {
@@ -17,163 +15,191 @@ export interface Findings {
   readonly mayHaveLostMore: boolean
 }
 
+/** What the user of a log knows about its checkpoint. */
+export interface CheckpointFacts {
+  /** The log has reached at least this offset. */
+  readonly usedOffset: Offset
+  /** The checkpoint for a log that may have lost replacements. */
+  readonly uncompacted: Uint8Array | undefined
+}
+
+/** How a salvage changes the storage. */
+export interface Repairer {
+  /** Called before the first change of a log. */
+  readonly begin: () => Promise<void>
+  /** Commits the catalog. */
+  readonly commit: () => Promise<void>
+}
+
 const pieceBytes = 1024 * 1024
-/** A bad sector costs no more than this. */
-const sectorRunBytes = 4096
-const magicPosition = 16
-const batchMagic = 2
 
 /**
- * Verifies every segment of a log, rewrites the damaged ones with what is readable, and clears the damage.
+ * Verifies every segment of a log, rewrites the damaged ones with what is readable anywhere in its directory, and clears the damage.
  *
- * @param beforeRepair - called before each change; without it nothing is changed
+ * @param repairer - without it, only the state in memory is changed
  */
 export async function salvageLog(
   log: StoredLog,
-  beforeRepair: (() => Promise<void>) | undefined,
+  facts: CheckpointFacts,
+  repairer: Repairer | undefined,
 ): Promise<Findings> {
   const { state, files } = log
   const mayHaveLostMore = state.isDamaged
-  if (state.isDamaged && state.endOffset === 0) await adopt(log)
-  const lost: OffsetRange[] = []
-  let isDamaged = mayHaveLostMore
-  for (
-    let offset = state.startOffset, segment;
-    (segment = state.segments.find((one) => one.endOffset > offset));
-  ) {
-    const range = { from: Math.max(offset, segment.baseOffset), to: (offset = segment.endOffset) }
-    if (await isReadable(files, segment, range)) continue
-    isDamaged = true
-    const batches = covering(await scavenge(files, segment), range, state.epochs, lost)
-    if (beforeRepair === undefined) continue
-    await beforeRepair()
-    // Keeps the files that the catalog does not know until the end.
+  if (repairer !== undefined && state.pending.length + state.replacements.length > 0) await log.settle()
+  const wasMarked = state.isDamaged
+  const strays = wasMarked ? await findStrays(files, state) : []
+  const contents = new Contents(log)
+  const holes = wasMarked ? await contents.holes() : []
+  const [knownEnd, knownEpochs] = [state.endOffset, state.epochs]
+  if (isForeign(state) && state.segments.length === 0)
+    state.startOffset = state.endOffset = strays[0]?.from ?? 0
+  const endOffset = strays.reduce(
+    (max, { to }) => Math.max(max, to),
+    Math.max(state.endOffset, facts.usedOffset),
+  )
+  const epochs = fromOffset(mergedEpochs(state, strays, holes), state.startOffset, endOffset)
+  state.isDamaged ||= endOffset > knownEnd
+  state.epochs = epochs
+  extend(state, strays, endOffset)
+
+  const damaged: Segment[] = []
+  // A stray was never synced, and may end with a part of a write, so it is always copied.
+  const unlisted = new Set(strays.filter(({ isListed }) => !isListed).map(({ segment }) => segment))
+  for (const segment of state.segments)
+    if (unlisted.has(segment) || !(await contents.isWhole(segment, wasMarked))) damaged.push(segment)
+  const isDamaged = state.isDamaged || damaged.length > 0
+  if (isDamaged && repairer !== undefined) {
+    // The mark keeps the strays, also for a salvage that continues after a crash.
     state.isDamaged = true
-    state.replacements = []
-    const segments = [segment]
-    await log.settle(() => ({ segments, batches: inPieces(batches) }))
+    const isRewound = epochs.some(
+      ({ epoch, startOffset }) =>
+        startOffset < knownEnd &&
+        epoch !== epochAt(knownEpochs, startOffset) &&
+        !holes.some(({ from, to }) => from <= startOffset && startOffset < to),
+    )
+    if (wasMarked) state.checkpoint = isRewound ? undefined : facts.uncompacted
+    await repairer.begin()
+    await log.settle()
+    await repairer.commit()
   }
-  if (isDamaged && beforeRepair !== undefined) {
-    await beforeRepair()
+  const lost: OffsetRange[] = []
+  // From the end, because a rewrite removes its segment's files, whose strays later segments may need.
+  for (const segment of damaged.toReversed()) {
+    const batches = await contents.salvaged(segment, strays, wasMarked, lost)
+    if (repairer !== undefined) await log.settle(() => ({ segments: [segment], batches: inPieces(batches) }))
+  }
+  if (isDamaged && repairer !== undefined) {
+    for (const { segment, isListed } of strays) {
+      if (!state.segments.includes(segment)) await files.remove([segment])
+      else if (isListed) await files.cutBack(segment).then(() => files.sync(segment))
+    }
     state.isDamaged = false
     await log.settle()
   }
-  return { isDamaged, lost, mayHaveLostMore }
+  return { isDamaged, lost: joinRanges(lost), mayHaveLostMore }
 }
 
-async function isReadable(
-  files: SegmentFiles,
-  segment: Segment,
-  { from, to }: OffsetRange,
-): Promise<boolean> {
-  if ((await files.size(segment, 'log')) < segment.logBytes) return false
-  try {
-    for (let offset = from; offset < to;) {
-      const last = (await files.read(segment, { from: offset, to, maxBytes: pieceBytes, wantsOne: true })).at(
-        -1,
-      )
-      if (last === undefined || nextOffset(last) > to) return false
-      offset = nextOffset(last)
-    }
-    return true
-  } catch (error) {
-    if (isDamage(error)) return false
-    throw error
-  }
-}
+/** The batches of a log's segments. In a dry run, those that only the journal has count as one more segment. */
+class Contents {
+  readonly #log: StoredLog
+  readonly #files: SegmentFiles
+  readonly #unwritten = new Map<Segment, readonly Batch[]>()
 
-/** The intact batches of a segment, ascending. Where the side file is damaged, Kafka's own checksum decides. */
-async function scavenge(files: SegmentFiles, segment: Segment): Promise<Batch[]> {
-  const bytes = await readLeniently(files, segment, 'log', segment.logBytes)
-  const side = new SideFile()
-  side.extend(0, await readLeniently(files, segment, 'side', segment.sideBytes))
-  const batches: Batch[] = []
-  for (let number = 0; number < side.chunkCount; number++) {
-    const chunk = side.chunk(number)
-    const isWhole = isIntact(chunk, bytes, 0)
-    for (const batch of withPayloads(side.entries(number), bytes, chunk.position)) {
-      const header = isWhole ? undefined : verified(batch.payload)
-      if (header !== undefined)
-        stampBatch(batch.payload, nextOffset(batch) - header.lastOffsetDelta - 1, batch.epoch)
-      if (isWhole || header !== undefined) batches.push(batch)
-    }
+  constructor(log: StoredLog) {
+    const { pending, segments, endOffset } = log.state
+    this.#log = log
+    this.#files = log.files
+    if (pending.length === 0) return
+    segments.push({ ...newSegment(pending[0]!.baseOffset, -1), endOffset })
+    this.#unwritten.set(segments.at(-1)!, pending.splice(0))
   }
-  for (
-    let at = side.describedBytes;
-    (at = bytes.indexOf(batchMagic, at + magicPosition) - magicPosition) >= 0;
-  ) {
-    const header = verified(bytes.subarray(at), true)
-    if (header === undefined) at++
-    else {
-      const { baseOffset, lastOffsetDelta, leaderEpoch: epoch, maxTimestamp } = header
-      const payload = bytes.subarray(at, (at += header.byteLength))
-      const timestampMs = Math.min(
-        maxTimestamp < 0 ? segment.maxTimestampMs : maxTimestamp,
-        Number.MAX_SAFE_INTEGER,
-      )
-      batches.push({ baseOffset, count: lastOffsetDelta + 1, epoch, timestampMs, attributes: 0, payload })
-    }
-  }
-  return batches
-}
 
-function verified(bytes: Uint8Array, isPrefix = false): BatchHeader | undefined {
-  try {
-    return verifyBatch(isPrefix ? bytes.subarray(0, readBatchHeader(bytes).byteLength) : bytes)
-  } catch {
-    return undefined
+  /** The offsets that have no readable batch. */
+  async holes(): Promise<OffsetRange[]> {
+    const holes: OffsetRange[] = []
+    for (const segment of this.#log.state.segments)
+      if (!(await this.isWhole(segment, true))) await this.salvaged(segment, [], true, holes)
+    return joinRanges(holes)
   }
-}
 
-/** What cannot be read, such as a bad sector or a missing end, is zeros. */
-async function readLeniently(
-  files: SegmentFiles,
-  segment: Segment,
-  kind: FileKind,
-  length: number,
-): Promise<Buffer> {
-  const bytes = Buffer.alloc(length)
-  const fill = async (from: number, to: number, step: number): Promise<void> => {
-    for (let at = from; at < to; at += step) {
-      const end = Math.min(at + step, to)
-      try {
-        bytes.set(await files.readBytes(segment, kind, at, end - at), at)
-      } catch (error) {
-        if (!isDamage(error)) throw error
-        if (step > sectorRunBytes) await fill(at, end, step / 16)
+  /** With `hasFillers`, the empty batches that a replay has put in place of lost ones count as damage. */
+  async isWhole(segment: Segment, hasFillers: boolean): Promise<boolean> {
+    const { from, to } = this.#rangeOf(segment)
+    const unwritten = this.#unwritten.get(segment)
+    if (!unwritten && (await this.#files.size(segment, 'log')) < segment.logBytes) return false
+    try {
+      for (let offset = from; offset < to;) {
+        const batches = unwritten
+          ? sliceBatches(unwritten, offset, pieceBytes)
+          : await this.#files.read(segment, { from: offset, to, maxBytes: pieceBytes, wantsOne: true })
+        if (batches.length === 0 || !batches.every((batch) => this.#fits(batch, to, hasFillers))) return false
+        offset = nextOffset(batches.at(-1)!)
       }
+      return true
+    } catch (error) {
+      if (isDamage(error)) return false
+      throw error
     }
   }
-  await fill(0, length, pieceBytes)
-  return bytes
+
+  /** Contiguous batches for a segment: its own, then those of strays, and empty ones for the offsets that it adds to `lost`. */
+  async salvaged(
+    segment: Segment,
+    strays: readonly Stray[],
+    hasFillers: boolean,
+    lost: OffsetRange[],
+  ): Promise<Batch[]> {
+    const { from, to } = this.#rangeOf(segment)
+    const others = strays.filter((stray) => stray.segment !== segment && stray.from < to && stray.to > from)
+    let kept: Batch[] = []
+    for (const source of [segment, ...others.map((stray) => stray.segment)]) {
+      const found = this.#unwritten.get(source) ?? (await scavenge(this.#files, source)).batches
+      const added = found.filter(
+        (batch) =>
+          nextOffset(batch) > from &&
+          (batch.baseOffset >= from || from === this.#log.state.startOffset) &&
+          this.#fits(batch, to, hasFillers) &&
+          (kept[batchIndex(kept, batch.baseOffset)]?.baseOffset ?? Infinity) >= nextOffset(batch),
+      )
+      kept = [...kept, ...added].toSorted((one, other) => one.baseOffset - other.baseOffset)
+    }
+    let offset = from
+    const fillUpTo = (end: Offset): Batch[] => {
+      if (end > offset) lost.push({ from: offset, to: end })
+      return fillGap({ from: offset, to: end }, this.#log.state.epochs)
+    }
+    const batches = kept.flatMap((batch) => {
+      const gap = fillUpTo(batch.baseOffset)
+      offset = nextOffset(batch)
+      return [...gap, batch]
+    })
+    return [...batches, ...fillUpTo(to)]
+  }
+
+  #rangeOf({ baseOffset, endOffset }: Segment): OffsetRange {
+    return { from: Math.max(baseOffset, this.#log.state.startOffset), to: endOffset }
+  }
+
+  #fits(batch: Batch, to: Offset, hasFillers: boolean): boolean {
+    const end = nextOffset(batch)
+    return (
+      end <= to &&
+      batch.epoch === epochAt(this.#log.state.epochs, end - 1) &&
+      !(hasFillers && isFiller(batch))
+    )
+  }
 }
 
-/** Contiguous batches for `range`: those of `found` that fit the log's epochs, and empty ones for the offsets in `lost`. */
-function covering(
-  found: readonly Batch[],
-  range: OffsetRange,
-  epochs: readonly EpochStart[],
-  lost: OffsetRange[],
-): Batch[] {
-  const batches: Batch[] = []
-  let offset = range.from
-  const skipTo = (to: Offset): void => {
-    if (to <= offset) return
-    const from = lost.at(-1)?.to === offset ? lost.pop()!.from : offset
-    lost.push({ from, to })
-    batches.push(...fillGap({ from: offset, to }, epochs))
-  }
-  for (const batch of found) {
-    const end = nextOffset(batch)
-    const overlaps = batch.baseOffset < offset && batches.length > 0
-    const epoch = epochs.findLast(({ startOffset }) => startOffset < end)?.epoch
-    if (overlaps || end <= offset || end > range.to || batch.epoch !== epoch) continue
-    skipTo(batch.baseOffset)
-    batches.push(batch)
-    offset = end
-  }
-  skipTo(range.to)
-  return batches
+/** The epochs of the offsets in a range. The first begins no later than the range. */
+function fromOffset(epochs: readonly EpochStart[], from: Offset, to: Offset): EpochStart[] {
+  if (from === to) return []
+  const [first = { epoch: 0, startOffset: from }, ...rest] = epochs.slice(
+    Math.max(
+      0,
+      epochs.findLastIndex(({ startOffset }) => startOffset <= from),
+    ),
+  )
+  return [{ epoch: first.epoch, startOffset: Math.min(first.startOffset, from) }, ...rest]
 }
 
 function* inPieces(batches: readonly Batch[]): Generator<readonly Batch[]> {
@@ -184,34 +210,4 @@ function* inPieces(batches: readonly Batch[]): Generator<readonly Batch[]> {
     offset = nextOffset(piece.at(-1)!)
     yield piece
   }
-}
-
-/** Derives the state of a log that the catalog does not know from its files. */
-async function adopt({ state, files }: StoredLog): Promise<void> {
-  const ids = (await files.list()).filter((name) => name.endsWith('.log')).map((name) => segmentIdOf(name)!)
-  const epochs: EpochStart[] = []
-  // An interrupted rewrite leaves two versions, and only the older one is certain to be whole.
-  for (const { baseOffset, version } of ids.toSorted(
-    (one, other) => one.baseOffset - other.baseOffset || one.version - other.version,
-  )) {
-    const last = state.segments.at(-1)
-    if (baseOffset < (last?.endOffset ?? 0)) continue
-    const segment = newSegment(baseOffset, version)
-    segment.logBytes = await files.size(segment, 'log')
-    segment.sideBytes = await files.size(segment, 'side')
-    for (const batch of await scavenge(files, segment)) {
-      if (batch.baseOffset < segment.endOffset || batch.epoch < (epochs.at(-1)?.epoch ?? 0)) continue
-      if (batch.epoch !== epochs.at(-1)?.epoch)
-        epochs.push({ epoch: batch.epoch, startOffset: batch.baseOffset })
-      segment.endOffset = nextOffset(batch)
-      segment.maxTimestampMs = Math.max(segment.maxTimestampMs, batch.timestampMs)
-    }
-    if (segment.endOffset === baseOffset) continue
-    // The offsets of a missing file become a gap at the end of the segment before it.
-    if (last !== undefined) last.endOffset = baseOffset
-    // The files may end with a part of a write, so nothing is appended to them.
-    state.segments.push(Object.assign(segment, { isTruncated: true }))
-  }
-  const [first, last] = [state.segments[0], state.segments.at(-1)]
-  Object.assign(state, { startOffset: first?.baseOffset ?? 0, endOffset: last?.endOffset ?? 0, epochs })
 }

@@ -1,9 +1,10 @@
 import { join } from 'node:path'
 import { type Batch, nextOffset, type Offset } from '@quorate/base'
 import { LogError } from '@quorate/log'
-import { errorMessage } from '../../errors.ts'
+import { errorMessage, isDamage } from '../../errors.ts'
 import { payloadBytes } from '../batch-list.ts'
-import { byteLengthOf, type Disk, type DiskFile, ifMissing, isShortage, type OpenMode } from './disk.ts'
+import { byteLengthOf, type Disk, type DiskFile, type OpenMode, readFile, syncNames } from './disk.ts'
+import { ifLost, ioError, isLoss, notDurable } from './disk-errors.ts'
 import { type BatchEntry, entryBytes, withPayloads } from './frames.ts'
 import {
   directoryOf,
@@ -24,6 +25,8 @@ export interface FileContext {
   readonly disk: Disk
   readonly openFiles: OpenFiles
   readonly tuning: Tuning
+  /** Rejects with a shortage if new files would take the inodes that the metadata needs. */
+  readonly admitFiles: () => Promise<void>
 }
 
 /** The batches that a read wants from a segment. */
@@ -36,6 +39,13 @@ export interface Selection {
   readonly wantsOne: boolean
 }
 
+/** What was appended to a segment since its last sync. */
+interface Unsynced {
+  readonly from: Offset
+  /** The open files that took all of it. A failed write-back is certain to be reported only to those. */
+  files: readonly DiskFile[]
+}
+
 export function newSegment(baseOffset: Offset, version: number): Segment {
   const contents = { logBytes: 0, sideBytes: 0, maxTimestampMs: -1, marks: [] }
   return { baseOffset, version, endOffset: baseOffset, ...contents, isTruncated: false }
@@ -44,11 +54,13 @@ export function newSegment(baseOffset: Offset, version: number): Segment {
 /** The directory of one log. It reads and writes segments, and leaves their order to its caller. */
 export class SegmentFiles {
   readonly #context: FileContext
-  readonly #log: Pick<LogRecord, 'name'>
+  readonly #log: Pick<LogRecord, 'isDamaged' | 'name'>
   #exists = false
   #hasNewNames = false
+  #isNameInDoubt = false
+  readonly #unsynced = new WeakMap<Segment, Unsynced>()
 
-  constructor(context: FileContext, log: Pick<LogRecord, 'name'>) {
+  constructor(context: FileContext, log: Pick<LogRecord, 'isDamaged' | 'name'>) {
     this.#context = context
     this.#log = log
   }
@@ -59,22 +71,24 @@ export class SegmentFiles {
 
   /** The names of the segment files. */
   async list(): Promise<string[]> {
-    const entries = (await this.#context.disk.list(this.path).catch(ifMissing)) ?? []
+    const entries = (await this.#context.disk.list(this.path).catch(ifLost)) ?? []
     return entries.map(({ name }) => name).filter((name) => segmentIdOf(name) !== undefined)
   }
 
   /**
    * Removes what a crash left beside `segments`: other files, and the unsynced end of the last segment. The journal has all of it.
    *
+   * @returns whether the last segment was cut, which needs a sync
    * @throws LOG_DAMAGED if a file is missing or too short, and then removes nothing
    */
-  async reconcile(segments: readonly Segment[]): Promise<void> {
+  async reconcile(segments: readonly Segment[]): Promise<boolean> {
     const others = new Set(await this.list())
     for (const segment of segments)
       for (const kind of fileKinds)
         if (!others.delete(segmentFileName(segment, kind)))
           throw this.#damaged('LOG_DAMAGED', segment, kind, 'it is missing')
     const last = segments.at(-1)
+    let isCut = false
     if (last !== undefined) {
       const sizes = await Promise.all(
         fileKinds.map((kind) => this.#reading(last, kind, (file) => file.size())),
@@ -88,9 +102,12 @@ export class SegmentFiles {
             kind,
             `it has ${sizes[index]} bytes instead of ${lengths[index]}`,
           )
-      if (sizes.some((size, index) => size > lengths[index]!)) await this.#cutBack(last)
+      isCut = sizes.some((size, index) => size > lengths[index]!)
+      if (isCut) await this.cutBack(last)
     }
     for (const name of others) await this.#context.disk.remove(join(this.path, name))
+    this.#hasNewNames ||= others.size > 0
+    return isCut
   }
 
   /**
@@ -99,22 +116,27 @@ export class SegmentFiles {
    * @returns a function that adds them to `segment`, for the moment at which readers should find them there
    */
   async append(segment: Segment, batches: readonly Batch[]): Promise<() => void> {
-    const { disk, tuning } = this.#context
+    const { tuning } = this.#context
     const isNew = segment.sideBytes === 0
     const mode = isNew ? 'empty' : 'existing'
     const frames = encodeChunks(batches, tuning.chunkBytes)
     try {
-      if (isNew && !this.#exists) await disk.makeDirectory(this.path)
-      this.#exists = true
+      if (isNew) await this.#prepareFiles()
+      const write = (kind: FileKind, position: number, pieces: readonly Uint8Array[]): Promise<DiskFile> =>
+        this.#use(segment, kind, mode, (file) => file.write(position, pieces).then(() => file))
       const payloads = batches.map(({ payload }) => payload)
-      await this.#use(segment, 'log', mode, (file) => file.write(segment.logBytes, payloads))
-      await this.#use(segment, 'side', mode, (file) => file.write(segment.sideBytes, frames))
+      this.#written(segment, [
+        await write('log', segment.logBytes, payloads),
+        await write('side', segment.sideBytes, frames),
+      ])
       // Only now: a sync of the directory that began earlier may not cover the new names.
       this.#hasNewNames ||= isNew
     } catch (error) {
       this.#exists = false
+      // On NFS, a write can take the error of an earlier write-back.
+      this.#written(segment, [])
       // The first error is the one to report. What stays behind is beyond the recorded lengths.
-      await (isNew ? this.remove([segment]) : this.#cutBack(segment)).catch(() => undefined)
+      await (isNew ? this.remove([segment]) : this.cutBack(segment)).catch(() => undefined)
       throw error
     }
     return () => {
@@ -148,7 +170,7 @@ export class SegmentFiles {
     }
     if (chunks.length === 0) return []
     const [{ position }, last] = [chunks[0]!, chunks.at(-1)!]
-    const bytes = await this.readBytes(segment, 'log', position, last.position + last.length - position)
+    const bytes = await this.#readBytes(segment, 'log', position, last.position + last.length - position)
     const bad = chunks.find((chunk) => !isIntact(chunk, bytes, position))
     if (bad !== undefined)
       throw this.#damaged(
@@ -170,33 +192,65 @@ export class SegmentFiles {
     const side = this.#context.openFiles.side(segment, sideBytes)
     const position = side.byteLength
     if (position < sideBytes)
-      side.extend(position, await this.readBytes(segment, 'side', position, sideBytes - position))
+      side.extend(position, await this.#readBytes(segment, 'side', position, sideBytes - position))
     if (side.byteLength >= Math.max(1, sideBytes) && side.chunk(0).baseOffset === baseOffset) return side
     throw this.#damaged('LOG_CORRUPT', segment, 'side', `it is invalid from byte ${side.byteLength}`)
   }
 
-  /** Reads without verifying. @throws LOG_CORRUPT, LOG_IO */
-  readBytes(segment: SegmentId, kind: FileKind, position: number, length: number): Promise<Buffer> {
-    return this.#reading(segment, kind, (file) => file.read(position, length))
+  /** A whole file without verification. It is empty if the file is missing, and has zeros for bad sectors. */
+  async readAll(segment: SegmentId, kind: FileKind): Promise<Buffer> {
+    return (await readFile(this.#context.disk, this.#pathOf(segment, kind))) ?? Buffer.alloc(0)
   }
 
   /** The length of a file; 0 if it is missing. */
   async size(segment: SegmentId, kind: FileKind): Promise<number> {
-    return (await this.#use(segment, kind, 'existing', (file) => file.size()).catch(ifMissing)) ?? 0
+    return (await this.#use(segment, kind, 'read', (file) => file.size()).catch(ifLost)) ?? 0
   }
 
-  /** Makes what was appended to a segment durable, apart from the names of its files. */
-  async sync(segment: Segment): Promise<void> {
-    for (const kind of fileKinds) await this.#use(segment, kind, 'existing', (file) => file.sync())
+  /**
+   * Makes what was appended to a segment durable, apart from the names of its files. Only a shortage may be retried.
+   *
+   * @returns false if the files have been removed, or lack what was appended
+   */
+  async sync(segment: Segment): Promise<boolean> {
+    const unsynced = this.#unsynced.get(segment)
+    this.#unsynced.delete(segment)
+    try {
+      const synced: DiskFile[] = []
+      for (const kind of fileKinds) {
+        const isNamed = await this.#use(segment, kind, 'existing', async (file) => {
+          await file
+            .sync()
+            .catch((error: unknown) => Promise.reject(notDurable(this.#pathOf(segment, kind), error)))
+          synced.push(file)
+          return file.hasName()
+        }).catch(ifLost)
+        if (isNamed !== true) return false
+      }
+      return (
+        unsynced === undefined ||
+        isSame(unsynced.files, synced) ||
+        (await this.#readBack(segment, unsynced.from))
+      )
+    } catch (error) {
+      if (unsynced !== undefined) this.#unsynced.set(segment, { ...unsynced, files: [] })
+      throw error
+    }
   }
 
+  /** Makes the creations and removals of files durable. A removed file that came back would pass for a lost change. */
   async syncNames(): Promise<void> {
     if (!this.#hasNewNames) return
+    const { disk, path } = this.#context
     this.#hasNewNames = false
-    await this.#context.disk.syncDirectory(this.path).catch((error: unknown) => {
+    try {
+      if (this.#isNameInDoubt) await syncNames(disk, path)
+      this.#isNameInDoubt = false
+      await syncNames(disk, this.path)
+    } catch (error) {
       this.#hasNewNames = true
       throw error
-    })
+    }
   }
 
   async remove(segments: readonly SegmentId[]): Promise<void> {
@@ -204,11 +258,57 @@ export class SegmentFiles {
     await openFiles.release(segments)
     for (const segment of segments)
       for (const kind of fileKinds) await disk.remove(this.#pathOf(segment, kind))
+    this.#hasNewNames ||= segments.length > 0
   }
 
-  async #cutBack(segment: Segment): Promise<void> {
+  /** Removes what lies beyond the recorded lengths. */
+  async cutBack(segment: Segment): Promise<void> {
     await this.#use(segment, 'log', 'existing', (file) => file.truncate(segment.logBytes))
     await this.#use(segment, 'side', 'existing', (file) => file.truncate(segment.sideBytes))
+  }
+
+  async #prepareFiles(): Promise<void> {
+    await this.#context.admitFiles()
+    if (this.#exists && !this.#log.isDamaged) return
+    await this.#context.disk.makeDirectory(this.path).catch((error: unknown) => {
+      // The next attempt may find the directory, and would not sync its name.
+      this.#isNameInDoubt = true
+      throw error
+    })
+    this.#exists = true
+  }
+
+  #written(segment: Segment, files: readonly DiskFile[]): void {
+    const unsynced = this.#unsynced.get(segment)
+    if (unsynced === undefined) this.#unsynced.set(segment, { from: segment.endOffset, files })
+    else if (!isSame(unsynced.files, files)) unsynced.files = []
+  }
+
+  /**
+   * Verifies batches whose files were closed before their sync. The kernel forgets a failed write-back only together with the
+   * cached pages of the file, so either the sync has reported it, or this reads what the disk has.
+   *
+   * @returns false if they are not as they were written
+   */
+  async #readBack(segment: Segment, from: Offset): Promise<boolean> {
+    const { openFiles, tuning } = this.#context
+    openFiles.forgetSide(segment)
+    try {
+      for (let [offset, to] = [from, segment.endOffset]; offset < to;)
+        offset = nextOffset(
+          (await this.read(segment, { from: offset, to, maxBytes: tuning.flushBytes, wantsOne: true })).at(
+            -1,
+          )!,
+        )
+      return true
+    } catch (error) {
+      if (isDamage(error)) return false
+      throw error
+    }
+  }
+
+  #readBytes(segment: SegmentId, kind: FileKind, position: number, length: number): Promise<Buffer> {
+    return this.#reading(segment, kind, (file) => file.read(position, length))
   }
 
   #use<Result>(
@@ -226,11 +326,9 @@ export class SegmentFiles {
     kind: FileKind,
     task: (file: DiskFile) => Promise<Result>,
   ): Promise<Result> {
-    return this.#use(segment, kind, 'existing', task).catch((cause: unknown) => {
-      const path = this.#pathOf(segment, kind)
-      if (isShortage(cause))
-        throw new LogError('LOG_IO', `cannot read ${path}: ${errorMessage(cause)}`, { path }, { cause })
-      throw this.#damaged('LOG_CORRUPT', segment, kind, errorMessage(cause))
+    return this.#use(segment, kind, 'read', task).catch((cause: unknown) => {
+      if (isLoss(cause)) throw this.#damaged('LOG_CORRUPT', segment, kind, errorMessage(cause))
+      throw ioError('read', this.#pathOf(segment, kind), cause)
     })
   }
 
@@ -247,4 +345,8 @@ export class SegmentFiles {
   #pathOf(segment: SegmentId, kind: FileKind): string {
     return join(this.path, segmentFileName(segment, kind))
   }
+}
+
+function isSame(one: readonly DiskFile[], other: readonly DiskFile[]): boolean {
+  return one.length > 0 && one[0] === other[0] && one[1] === other[1]
 }

@@ -1,11 +1,32 @@
+/**
+ * A log's files follow its changes through two queues. `#changing` orders whatever changes the segments; appends to `pending` pass
+ * it. `#settling` orders whatever goes to the catalog, and is entered first. Syncs run outside `#changing`, so that flushes continue
+ * meanwhile. Neither waits for the journal, because a full journal waits for them.
+ *
+ * - The segments are adjacent, and the pending batches start where the last one ends.
+ * - The catalog gets only lengths that are synced. After a failed sync it gets nothing more, so the journal is kept for the next start.
+ * - No file of a damaged log is overwritten, cut or removed, except by a salvage. What only the journal has goes to new files.
+ */
 import { join } from 'node:path'
-import { type Batch, type Clock, type Logger, nextOffset, type Offset } from '@quorate/base'
+import {
+  assertInvariant,
+  type Batch,
+  type Clock,
+  errorCode,
+  type Logger,
+  nextOffset,
+  type Offset,
+  sleep,
+} from '@quorate/base'
 import { LogError } from '@quorate/log'
 import { isDamage } from '../../errors.ts'
+import { Serial } from '../../serial.ts'
 import { payloadBytes, sliceBatches } from '../batch-list.ts'
 import type { Catalog } from './catalog.ts'
-import { ifMissing } from './disk.ts'
-import { directoryOf } from './layout.ts'
+import { syncNames } from './disk.ts'
+import { ifMissing, ioError, isShortage } from './disk-errors.ts'
+import { directoryOf, segmentIdOf } from './layout.ts'
+import { removeDirectory } from './log-directory.ts'
 import { LogReader } from './log-reader.ts'
 import {
   applyChange,
@@ -17,9 +38,9 @@ import {
   type Segment,
   segmentBytes,
 } from './log-state.ts'
+import { journaledBatches } from './replay.ts'
 import { dueSegment, replacedSegments, segmentLimit, totalBytes } from './rewrite-plan.ts'
 import { type FileContext, newSegment, SegmentFiles } from './segment-files.ts'
-import { Serial } from '../../serial.ts'
 
 /** What the logs of one storage share. */
 export interface LogContext extends FileContext {
@@ -34,18 +55,15 @@ export interface Rewrite {
   readonly batches: AsyncIterable<readonly Batch[]> | Iterable<readonly Batch[]>
 }
 
-/**
- * Brings the files of one log up to date with its changes, which are already durable in the journal. Nothing here waits for the
- * journal, because a full journal waits for this.
- */
+const maxAttempts = 60
+
+/** Brings the files of one log up to date with its changes, which are already durable in the journal. */
 export class StoredLog {
   readonly state: LogState
   readonly files: SegmentFiles
   readonly reader: LogReader
   readonly #context: LogContext
-  /** Whatever changes the segments. Appends to `pending` pass it. */
   readonly #changing = new Serial()
-  /** Whatever goes to the catalog. It is entered first. Syncs run outside `#changing`, so that flushes continue meanwhile. */
   readonly #settling = new Serial()
   readonly #unsynced = new Set<Segment>()
   /** Rewritten segments, which the catalog may still refer to. */
@@ -53,6 +71,9 @@ export class StoredLog {
   #segmentBytes: number
   #isReconciled = false
   #isDeleted = false
+  /** Batches that were not durable yet have gone with their files. */
+  #needsRescue = false
+  #syncFailure: Error | undefined
 
   constructor(context: LogContext, state: LogState) {
     this.#context = context
@@ -66,15 +87,21 @@ export class StoredLog {
     return this.#segmentBytes - deletedBytes(this.state) + this.state.pendingBytes
   }
 
-  /** Whether {@link StoredLog.tidy} has work. */
-  get isDue(): boolean {
-    return !this.state.isDamaged && this.#dueSegment() !== undefined
+  /** The segments that {@link StoredLog.tidy} would copy. */
+  get due(): readonly Segment[] {
+    const { state } = this
+    const { clock, tuning } = this.#context
+    if (state.isDamaged) return []
+    if (state.replacements.length > 0) return replacedSegments(state, tuning)
+    return [dueSegment(state, this.sizeBytes, clock.wallTime(), tuning) ?? []].flat()
   }
 
-  /** Checks that the files are there. @throws LOG_DAMAGED, LOG_CORRUPT, LOG_IO */
+  /** Checks that the files are there. @throws LOG_DAMAGED, LOG_CORRUPT, LOG_NOT_WRITABLE, LOG_IO */
   async check(): Promise<void> {
     this.throwIfDamaged()
-    await this.#changing.run(() => this.#reconcile())
+    await this.#changing
+      .run(() => this.#reconcile())
+      .catch((error: unknown) => Promise.reject(ioError('open', this.files.path, error)))
   }
 
   throwIfDamaged(): void {
@@ -93,9 +120,9 @@ export class StoredLog {
       if (kind === Kind.write || kind === Kind.reset) this.reader.rewinds++
       this.#segmentBytes = totalBytes(this.state.segments)
       for (const segment of dropped) this.#unsynced.delete(segment)
-      if (kind === Kind.delete) await this.#removeDirectory(dropped)
-      else if (kind === Kind.rename) await this.moveDirectory()
-      else if (dropped.length > 0) await this.files.remove(dropped)
+      if (kind === Kind.delete) await this.#persistently(() => this.#removeDirectory(dropped))
+      else if (kind === Kind.rename) await this.#persistently(() => this.moveDirectory())
+      else if (dropped.length > 0) await this.#persistently(() => this.files.remove(dropped))
     }
     const movesDirectory = kind === Kind.delete || kind === Kind.rename
     return movesDirectory ? this.#settling.run(() => this.#changing.run(task)) : this.#changing.run(task)
@@ -106,7 +133,7 @@ export class StoredLog {
     const { path, disk, openFiles } = this.#context
     await openFiles.release(this.state.segments)
     await disk.rename(join(path, directoryOf(this.state.previousName!)), this.files.path).catch(ifMissing)
-    await disk.syncDirectory(path)
+    await syncNames(disk, path)
   }
 
   offsetForTimestamp(timestampMs: number): Promise<Offset | undefined> {
@@ -126,13 +153,15 @@ export class StoredLog {
   settle(plan?: () => Rewrite | undefined): Promise<void> {
     return this.#settling.run(async () => {
       if (this.#isDeleted) return
+      if (this.#syncFailure !== undefined) throw this.#syncFailure
       const { catalog } = this.#context
       const { record, checkpoint, unsynced } = await this.#changing.run(() => this.#prepare(plan))
       try {
-        for (const segment of unsynced)
-          await this.files.sync(segment).catch((error: unknown) => this.#lost(segment, error))
-        await this.files.syncNames().catch(ifMissing)
+        for (const segment of unsynced) if (!(await this.files.sync(segment))) this.#lost(segment)
+        if (this.#needsRescue) await this.#changing.run(() => this.#rescue())
+        await this.files.syncNames()
       } catch (error) {
+        if (!isShortage(error)) this.#syncFailure = error as Error
         for (const segment of unsynced) if (this.state.segments.includes(segment)) this.#unsynced.add(segment)
         throw error
       }
@@ -143,17 +172,17 @@ export class StoredLog {
     })
   }
 
-  /** Rewrites a segment without its deleted or truncated batches, if that is due. */
+  /** Rewrites the segments that are due, without their replaced, deleted or truncated batches. */
   tidy(): Promise<void> {
-    return this.settle(() => {
-      const segment = this.state.isDamaged ? undefined : this.#dueSegment()
-      return segment && this.#copyOf([segment])
-    })
+    const isReplacing = this.state.replacements.length > 0
+    return this.settle(() => (isReplacing || this.due.length === 0 ? undefined : this.#copyOf(this.due)))
   }
 
-  #dueSegment(): Segment | undefined {
-    const { clock, tuning } = this.#context
-    return dueSegment(this.state, this.sizeBytes, clock.wallTime(), tuning)
+  /** Takes the log out of service if `err` is damage or a broken invariant, and throws it otherwise. */
+  markDamaged(err: unknown): void {
+    if (!isDamage(err) && errorCode(err) !== 'INVARIANT_BROKEN') throw err
+    this.state.isDamaged = true
+    this.#context.logger.error({ err, log: this.state.name }, 'the log of a partition is damaged')
   }
 
   async #prepare(plan: (() => Rewrite | undefined) | undefined) {
@@ -161,7 +190,8 @@ export class StoredLog {
     // Appends continue meanwhile. The record describes the log as it is now, and the journal has the later ones.
     const { sequence, endOffset, epochs, checkpoint } = state
     await this.#flush()
-    if (state.replacements.length > 0)
+    await this.#reconcile().catch((error: unknown) => this.markDamaged(error))
+    if (state.replacements.length > 0 && !state.isDamaged)
       await this.#rewrite(this.#copyOf(replacedSegments(state, this.#context.tuning)))
     state.replacements = []
     const rewrite = plan?.()
@@ -187,28 +217,41 @@ export class StoredLog {
 
   async #reconcile(): Promise<void> {
     if (this.#isReconciled || this.state.isDamaged) return
-    await this.files.reconcile(this.state.segments)
+    if (await this.files.reconcile(this.state.segments)) this.#unsynced.add(this.state.segments.at(-1)!)
     this.#isReconciled = true
   }
 
   async #flush(): Promise<void> {
     const { state } = this
     const { endOffset } = state
-    if (state.pending.length > 0) await this.#reconcile().catch((error: unknown) => this.#markDamaged(error))
+    if (state.pending.length === 0) return
+    try {
+      await this.#reconcile()
+      const { baseOffset } = state.pending[0]!
+      const isAdjacent = state.isDamaged || baseOffset === (state.segments.at(-1)?.endOffset ?? baseOffset)
+      assertInvariant(isAdjacent, 'the pending batches start where the last segment ends')
+    } catch (error) {
+      this.markDamaged(error)
+    }
     while (state.pending.length > 0 && state.pending[0]!.baseOffset < endOffset) {
       const all = sliceBatches(state.pending, state.pending[0]!.baseOffset, this.#context.tuning.flushBytes)
       const batches = all.filter(({ baseOffset }) => baseOffset < endOffset)
-      // The files of a damaged log stay as they were found.
       const last = state.segments.at(-1)
       const open = last !== undefined && (!state.isDamaged || this.#unsynced.has(last)) ? last : undefined
-      const segment = this.#segmentFor(open, batches, this.#obsolete.length > 0 ? this.#nextVersion() : 0)
+      const segment = this.#segmentFor(
+        open,
+        batches,
+        state.isDamaged || this.#obsolete.length > 0 ? await this.#nextVersion() : 0,
+      )
       try {
         const record = await this.files.append(segment, batches)
         this.#segmentBytes -= segmentBytes(segment)
         record()
       } catch (error) {
-        if (segment !== last && state.isDamaged) throw error
-        this.#lost(segment, error)
+        if (segment === last) this.#unsynced.add(segment)
+        else if (state.isDamaged) throw error
+        ifMissing(error)
+        this.#lost(segment)
         continue
       }
       if (segment !== last) state.segments.push(segment)
@@ -220,10 +263,10 @@ export class StoredLog {
   }
 
   /** A version that no file in the directory has. */
-  #nextVersion(): number {
-    return (
-      1 + [...this.state.segments, ...this.#obsolete].reduce((max, { version }) => Math.max(max, version), 0)
-    )
+  async #nextVersion(): Promise<number> {
+    const unlisted = this.state.isDamaged ? (await this.files.list()).map((name) => segmentIdOf(name)!) : []
+    const all = [...this.state.segments, ...this.#obsolete, ...unlisted]
+    return 1 + all.reduce((max, { version }) => Math.max(max, version), 0)
   }
 
   /** `last` if it has room, or else a new segment for `batches`. */
@@ -256,9 +299,13 @@ export class StoredLog {
   /** Writes new files beside the old ones. If the old ones turn out to be damaged, they stay. */
   async #rewrite({ segments, batches: source }: Rewrite): Promise<void> {
     const { state } = this
-    const version = this.#nextVersion()
+    const version = await this.#nextVersion()
     const written: Segment[] = []
+    const index = state.segments.indexOf(segments[0]!)
     try {
+      const areAdjacent =
+        index >= 0 && segments.every((segment, at) => state.segments[index + at] === segment)
+      assertInvariant(areAdjacent, 'the segments of a rewrite are in the log and adjacent')
       await this.#reconcile()
       for await (const batches of source) {
         const segment = this.#segmentFor(written.at(-1), batches, version)
@@ -268,9 +315,8 @@ export class StoredLog {
       }
     } catch (error) {
       await this.files.remove(written)
-      return this.#markDamaged(error)
+      return this.markDamaged(error)
     }
-    const index = state.segments.indexOf(segments[0]!)
     if (index === 0) state.deletedSinceMs = -1
     state.segments.splice(index, segments.length, ...written)
     for (const segment of segments) this.#unsynced.delete(segment)
@@ -279,27 +325,46 @@ export class StoredLog {
     this.#segmentBytes = totalBytes(state.segments)
   }
 
-  /** Handles the failure to write or sync a segment. A file that was removed from under the log damages only that log. */
-  #lost(segment: Segment, error: unknown): void {
-    ifMissing(error)
+  /** Files that were removed from under the log damage only that log. */
+  #lost(segment: Segment): void {
     this.#unsynced.delete(segment)
     if (segment.sideBytes > 0 && !this.state.segments.includes(segment)) return
     const { path } = this.files
-    this.#markDamaged(new LogError('LOG_DAMAGED', `a file of ${path} is missing`, { path }, { cause: error }))
+    this.#needsRescue = true
+    this.markDamaged(
+      new LogError('LOG_DAMAGED', `a file of ${path} is missing or has lost batches`, { path }),
+    )
   }
 
-  #markDamaged(err: unknown): void {
-    if (!isDamage(err)) throw err
-    this.state.isDamaged = true
-    this.#context.logger.error({ err, log: this.state.name }, 'the log of a partition is damaged')
+  /** Copies the journal's batches, before it is reused, into a segment that nothing lists. A salvage takes them from there. */
+  async #rescue(): Promise<void> {
+    const batches = await journaledBatches(this.#context, this.#context.catalog.summary, this.state)
+    if (batches.length > 0) {
+      const segment = newSegment(batches[0]!.baseOffset, await this.#nextVersion())
+      ;(await this.files.append(segment, batches))()
+      if (!(await this.files.sync(segment)))
+        throw new Error(`the files of ${this.files.path} keep losing batches`)
+    }
+    this.#needsRescue = false
+  }
+
+  /** The change is durable and cannot be refused any more, so it waits for a shortage to end. */
+  async #persistently(task: () => Promise<void>): Promise<void> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await task()
+      } catch (error) {
+        if (!isShortage(error) || attempt === maxAttempts) throw error
+      }
+      await sleep(this.#context.clock, this.#context.tuning.tickMs)
+    }
   }
 
   async #removeDirectory(segments: readonly Segment[]): Promise<void> {
-    const { path, disk, openFiles, catalog } = this.#context
+    const { openFiles, catalog } = this.#context
     this.#isDeleted = true
     await openFiles.release([...segments, ...this.#obsolete])
-    await disk.remove(this.files.path)
-    await disk.syncDirectory(path)
+    await removeDirectory(this.#context, this.state)
     catalog.delete(this.state.id)
   }
 }

@@ -19,7 +19,7 @@ export const defaultTuning = {
   maxJournalFileBytes: 64 * mebibyte,
   /** The catalog is rewritten when it exceeds this and twice its contents. */
   minCatalogBytes: 256 * kibibyte,
-  maxOpenFiles: 128,
+  maxOpenFiles: 256,
   maxCachedSideBytes: 8 * mebibyte,
   tickMs: 1_000,
   /** How often a file of the journal is emptied and overwritten with zeros. */

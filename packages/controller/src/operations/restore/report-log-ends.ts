@@ -17,6 +17,8 @@ const logEnd = {
     .min(-1)
     .max(2 ** 31 - 1),
   endOffset: z.int().min(0),
+  /** The log may have gaps. It leads only if it is newer than all others, and otherwise counts as damaged. */
+  isSalvaged: z.boolean().default(false),
 }
 
 /** A report, and the registration that it belongs to. */
@@ -91,7 +93,8 @@ function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly Lo
     partitionEpoch: partition.partitionEpoch + 1,
     leaderRecoveryState: 0,
     directories: partition.replicas.map((id) =>
-      replicaDirectory(partition, id) === OfflineDirectory.damaged
+      replicaDirectory(partition, id) === OfflineDirectory.damaged ||
+      (id !== isr[0] && reports.some(({ brokerId, isSalvaged }) => isSalvaged && brokerId === id))
         ? OfflineDirectory.damaged
         : directoryOf(tx, id),
     ),
@@ -102,5 +105,5 @@ function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly Lo
 /** Orders logs as Raft does. A log whose records were all deleted has no epoch, so only its offset counts. */
 function compare(a: LogEnd, b: LogEnd): number {
   const byEpoch = a.lastEpoch < 0 || b.lastEpoch < 0 ? 0 : a.lastEpoch - b.lastEpoch
-  return byEpoch || a.endOffset - b.endOffset
+  return byEpoch || a.endOffset - b.endOffset || Number(b.isSalvaged) - Number(a.isSalvaged)
 }

@@ -1,6 +1,8 @@
 import { access } from 'node:fs/promises'
+import { basename, dirname, resolve } from 'node:path'
 import { type Batch, nextOffset, type Offset } from '@quorate/base'
-import { type Log, LogError, openLog } from '@quorate/log'
+import { inspectPartitionLog } from '@quorate/broker/internal'
+import { type Log as StoredLog, LogError, openLog } from '@quorate/log'
 import { layoutOf } from '../../directory/layout.ts'
 import { currentLogPath } from '../../directory/migration/old-log.ts'
 import { ServerError } from '../../errors.ts'
@@ -9,7 +11,7 @@ import type { Terminal } from '../terminal.ts'
 
 /** What `quorate log dump` was called with. */
 export interface DumpLogCommand {
-  /** Data directory of a node, or the directory of a log. */
+  /** Data directory of a node, or the directory of a log, of the partitions or of one partition. */
   readonly directory: string
   /** Which log of the directory. @default 'log' */
   readonly name?: string
@@ -23,6 +25,10 @@ export interface DumpLogCommand {
   readonly verify?: boolean
 }
 
+type Log = Pick<StoredLog, 'endOffset' | 'startOffset'> & {
+  read(from: Offset, options?: { readonly maxBytes?: number }): Promise<readonly Batch[]>
+}
+
 /**
  * Prints and verifies the batches of a log that no process has open. It changes only the lock.
  *
@@ -33,12 +39,13 @@ export interface DumpLogCommand {
 export async function dumpLogCommand(command: DumpLogCommand, terminal: Terminal): Promise<void> {
   const { json = false, verify = false } = command
   const path = await logPathOf(command.directory)
-  await using log = await openLog({
-    path,
-    ...(command.name !== undefined && { name: command.name }),
-    readOnly: true,
-    allowDamaged: true,
-  })
+  const { name } = command
+  await using log =
+    (await inspectPartitionLog(path, name ?? 'log')) ??
+    (await inspectPartitionLog(dirname(resolve(path)), name ?? basename(resolve(path))).catch(
+      unlessForbidden,
+    )) ??
+    (await openLog({ path, ...(name !== undefined && { name }), readOnly: true, allowDamaged: true }))
   const { from, to } = rangeOf(command, log)
   const summary = summaryOf(from)
   if (!json && !verify) terminal.print(batchColumns, 'bold')
@@ -51,7 +58,9 @@ export async function dumpLogCommand(command: DumpLogCommand, terminal: Terminal
   }
   if (verify) terminal.print(json ? JSON.stringify(summary.totals()) : summaryLine(summary.totals()))
   else if (!json) terminal.print(summaryLine(summary.totals()), 'dim')
-  failIfDamaged(path, log)
+  if ('recovery' in log) failIfDamaged(path, log)
+  else if (log.isDamaged)
+    throw new LogError('LOG_DAMAGED', `the log in ${path} may have lost records; run quorate salvage`)
 }
 
 /** A node keeps its metadata log in the store below its own directory. */
@@ -60,6 +69,11 @@ async function logPathOf(directory: string): Promise<string> {
     () => currentLogPath(directory),
     () => directory,
   )
+}
+
+/** The parent of a log's directory need not be readable. */
+function unlessForbidden(error: unknown): undefined {
+  if (!(error instanceof LogError) || error.code !== 'LOG_NOT_WRITABLE') throw error
 }
 
 function rangeOf(command: DumpLogCommand, log: Log): { readonly from: Offset; readonly to: Offset } {
@@ -94,7 +108,7 @@ async function readUntilDamage(log: Log, position: Offset): Promise<readonly Bat
   }
 }
 
-function failIfDamaged(path: string, { recovery }: Log): void {
+function failIfDamaged(path: string, { recovery }: StoredLog): void {
   if (recovery.state !== 'damaged') return
   const what = recovery.findings.map(({ file, detail }) =>
     file === undefined ? detail : `${file}: ${detail}`,

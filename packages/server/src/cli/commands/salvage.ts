@@ -1,7 +1,7 @@
 import { type SalvagedLog, salvagePartitionStorage } from '@quorate/broker'
 import { loadConfig } from '../../config/load-config.ts'
 import { layoutOf } from '../../directory/layout.ts'
-import { openDirectory } from '../../directory/open-directory.ts'
+import { inspectOwnDirectory, openDirectory } from '../../directory/open-directory.ts'
 import { ServerError } from '../../errors.ts'
 import { escapeControls } from '../../render/escape.ts'
 import type { Terminal } from '../terminal.ts'
@@ -12,8 +12,6 @@ export interface SalvageCommand {
   readonly dryRun?: true
   readonly json?: true
 }
-
-const shownRanges = 10
 
 /**
  * Verifies the partitions of a stopped broker, and rewrites the damaged ones with what is readable.
@@ -27,7 +25,7 @@ export async function salvageCommand(
 ): Promise<void> {
   const { dryRun = false } = command
   const config = await loadConfig(command.config)
-  await using _directory = await openDirectory(config.dataDirectory, config)
+  await using _directory = await (dryRun ? inspectOwnDirectory : openDirectory)(config.dataDirectory, config)
   const path = layoutOf(config.dataDirectory).partitions
   const logs = await salvagePartitionStorage({ path, dryRun, ...(names.length > 0 && { names }) })
   const damaged = logs.filter(({ isDamaged }) => isDamaged)
@@ -47,14 +45,11 @@ export async function salvageCommand(
     )
 }
 
-function describe({ name, lost, mayHaveLostMore }: SalvagedLog, isDryRun: boolean): string {
-  const ranges = lost
-    .slice(0, shownRanges)
-    .map(({ from, to }) => (to - from > 1 ? `${from} to ${to - 1}` : from))
-  const more = lost.length > shownRanges ? ` and ${lost.length - shownRanges} more ranges` : ''
+function describe({ name, lost, endOffset, mayHaveLostMore }: SalvagedLog, isDryRun: boolean): string {
+  const ranges = lost.map(({ from, to }) => (to - from > 1 ? `${from} to ${to - 1}` : from))
   const loss =
     lost.length > 0
-      ? `${isDryRun ? 'unreadable' : 'lost'} offsets ${ranges.join(', ')}${more}`
+      ? `${isDryRun ? 'unreadable' : 'lost'} offsets ${ranges.join(', ')}`
       : 'all stored records are readable'
-  return `${escapeControls(name)}: ${loss}${mayHaveLostMore ? '; its last writes before a crash may be missing' : ''}`
+  return `${escapeControls(name)}: ${loss}${mayHaveLostMore ? `; its last writes before a crash may be missing, from offset ${endOffset}` : ''}`
 }
