@@ -78,14 +78,13 @@ export function throughput(tools: PerformanceTools, system: System, shape: Shape
   })
 }
 
-/** The 99th percentile in milliseconds, at 1,000 records per second with three replicas; the median of three runs. */
+/** The 99th percentile in milliseconds, at 1,000 records per second with three replicas. */
 export function latency(tools: PerformanceTools, system: System, seconds: number): Promise<number> {
   const shape = { bytes: 256, partitions: 1, replicas: 3, records: Math.ceil(seconds * 1_000) }
   const paced = { rate: 1_000, properties: 'linger.ms=0' }
   return withTopic(system, shape, async (load) => {
     await tools.produce({ ...load, records: Math.ceil(load.records / 3) }, paced)
-    const run = async (): Promise<number> => (await tools.produce(load, paced)).p99Ms
-    return median([await run(), await run(), await run()])
+    return (await tools.produce(load, paced)).p99Ms
   })
 }
 

@@ -182,6 +182,10 @@ export class ProcessCluster implements AsyncDisposable {
     return isFull ? writeFile(this.#path(id, 'full'), '') : rm(this.#path(id, 'full'))
   }
 
+  configPath(id: number): string {
+    return this.#path(id, 'properties')
+  }
+
   /** The directory of a Quorate node's log. */
   logPath(id: number, log: string): string {
     return join(this.#path(id, 'data'), 'partitions', log)

@@ -21,12 +21,21 @@ t.test('salvage names the lost offsets, and a dry run fails until it has run', a
     })
     await (await storage.open('t-0')).write({ batches })
   }
+  for (const where of [[path, '--name=t-0'], [join(path, 't-0')]])
+    t.match(await run(['log', 'dump', '--verify', '--directory', ...where]), {
+      code: 0,
+      stdout: /^3 batches .* 6 records.* all checksums valid/,
+    })
   const file = join(path, 't-0', '00000000000000000000.log')
   writeFileSync(file, readFileSync(file, 'latin1').replace('second', 'secant'), 'latin1')
   t.match(await salvage('--dry-run'), {
     code: 1,
     stdout: 't-0: unreadable offsets 2 to 3\nlogs verified: 1; damaged: 1\n',
     stderr: /without --dry-run/,
+  })
+  t.match(await run(['log', 'dump', '--directory', join(path, 't-0')]), {
+    code: 1,
+    stderr: /LOG_CORRUPT|checksum/,
   })
   t.match(await salvage('t-1'), { code: 1, stderr: /no log named t-1/ })
   t.same(JSON.parse((await salvage('t-0', '--json')).stdout), {
