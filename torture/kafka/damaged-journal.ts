@@ -1,7 +1,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import type { SalvagedLog } from '@quorate/broker'
+import type { SalvagedLog } from '../../packages/broker/src/index.ts'
 import { readRecords, splitBatches } from '@quorate/kafka-protocol'
 import { Fetch } from '@quorate/kafka-protocol/messages'
 import { eventually, outputOf, terminate } from '@quorate/testkit'
@@ -13,10 +13,17 @@ import { type CampaignOptions, quickFailover } from './faults.ts'
 import type { Placed } from './history.ts'
 
 const program = fileURLToPath(import.meta.resolve('@quorate/server/bin'))
-const topic = 'journal'
-/** Node 1 is the one whose journal is damaged. It has the only replica of the last partition. */
-const assignments = [[1, 2, 3], [2, 3, 1], [3, 1, 2], [1]]
+/** Node 1 is the one whose journal is damaged. Records go to the three replicated partitions, and to the last of the other topic. */
+const assignments = {
+  replicated: [
+    [1, 2, 3],
+    [2, 3, 1],
+    [3, 1, 2],
+  ],
+  single: [[1], [1], [1], [1]],
+}
 const single = 3
+const topicOf = (partition: number): string => (partition === single ? 'single' : 'replicated')
 const orders = ['123', '132', '213', '231', '312', '321'].map((order) => Array.from(order, Number))
 
 /** Each changes the bytes of a journal file, given where the value of the round's last record, or of an earlier one, is. */
@@ -44,10 +51,11 @@ export async function runDamagedJournals({ directory, seed, report }: CampaignOp
   })
   cluster.start()
   await cluster.settled()
-  const replicaAssignment = assignments.map((replicas, partition) => ({ partition, replicas }))
-  await withAdmin(cluster.brokers, (admin) =>
-    admin.createTopics({ topics: [{ topic, replicaAssignment }], waitForLeaders: false }),
-  )
+  const topics = Object.entries(assignments).map(([topic, all]) => ({
+    topic,
+    replicaAssignment: all.map((replicas, partition) => ({ partition, replicas })),
+  }))
+  await withAdmin(cluster.brokers, (admin) => admin.createTopics({ topics, waitForLeaders: false }))
   let acknowledged: Placed[] = []
   const violations: string[] = []
   const figures = {
@@ -105,9 +113,13 @@ async function produce({ brokers }: ProcessCluster, round: number): Promise<Plac
   const written: Placed[] = []
   await producer.connect()
   for (let index = 0; index < 200; index++) {
-    const [partition, value] = [(index + round) % assignments.length, `<${round}.${index}>`]
+    const [partition, value] = [(index + round) % (single + 1), `<${round}.${index}>`]
     await eventually('a record is acknowledged', async () => {
-      const [result] = await producer.send({ topic, acks: -1, messages: [{ partition, value }] })
+      const [result] = await producer.send({
+        topic: topicOf(partition),
+        acks: -1,
+        messages: [{ partition, value }],
+      })
       return written.push({ partition, value, offset: Number(result!.baseOffset) })
     })
     // The first half reaches the segments.
@@ -117,7 +129,7 @@ async function produce({ brokers }: ProcessCluster, round: number): Promise<Plac
   return written
 }
 
-function partitionsOf({ brokers }: ProcessCluster) {
+function partitionsOf({ brokers }: ProcessCluster, topic = topicOf(0)) {
   return withAdmin(
     brokers,
     async (admin) => (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]!.partitions,
@@ -131,9 +143,12 @@ async function isInSync(cluster: ProcessCluster): Promise<boolean> {
 /** The values of the whole topic, by partition and offset. */
 async function eventuallyRead(cluster: ProcessCluster): Promise<Map<string, string>> {
   const stored = new Map<string, string>()
-  for (const partition of assignments.keys())
+  for (const partition of [0, 1, 2, single])
     await eventually(`partition ${partition} is read`, async () => {
-      const { leader } = (await partitionsOf(cluster)).find(({ partitionId }) => partitionId === partition)!
+      const topic = topicOf(partition)
+      const { leader } = (await partitionsOf(cluster, topic)).find(
+        ({ partitionId }) => partitionId === partition,
+      )!
       using client = await wireClient(cluster.brokers[leader - 1]!)
       const topics = [{ topic, partitions: [{ partition, fetchOffset: 0, partitionMaxBytes: 1 << 22 }] }]
       const { errorCode, records } = (await client.request(Fetch, { topics }, 12)).responses[0]!

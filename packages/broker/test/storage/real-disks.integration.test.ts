@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { errorCode } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
@@ -91,7 +92,9 @@ t.test('a full disk refuses appends, deletes a log, and loses nothing', { skip }
     await until(() => filesOf(path).some((file) => file.includes('kept')))
     fill(mounted)
     await until(async () => (await storage.space!()).isFull)
-    await t.rejects(append(kept, 1, 200e6), { code: 'LOG_DISK_FULL' })
+    // A measurement is trusted for a second.
+    await setTimeout(1_100)
+    await t.rejects(append(kept, 1), { code: 'LOG_DISK_FULL' })
     await storage.delete('bulk')
     await until(async () => !(await storage.space!()).isFull)
     await append(kept, 10)
