@@ -1,5 +1,6 @@
 import type { Batch, Epoch, EpochStart, Offset } from '@quorate/base'
 import { encodeBatch } from '@quorate/kafka-protocol'
+import { isDamage } from '../errors.ts'
 import type { PartitionStorage } from './partition-log.ts'
 
 /** The offsets from `from` up to, but not including, `to`. */
@@ -56,5 +57,11 @@ export function fillGap({ from, to }: OffsetRange, epochs: readonly EpochStart[]
 
 /** Leaves the evidence that a partition's own log has lost records. Once it is readable again, it would pass for an in-sync replica. */
 export async function markSalvaged(storage: Pick<PartitionStorage, 'open'>, name: string): Promise<void> {
-  if (/^[^.]+-\d+$/.test(name)) await (await storage.open(`${name}.salvaged-1`)).close()
+  if (!/^[^.]+-\d+$/.test(name)) return
+  try {
+    await (await storage.open(`${name}.salvaged-1`)).close()
+  } catch (error) {
+    // The mark of an earlier salvage counts as damaged after a gap in the journal, and is evidence all the same.
+    if (!isDamage(error)) throw error
+  }
 }

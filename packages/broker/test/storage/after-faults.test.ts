@@ -178,6 +178,20 @@ t.test('a salvage names the offsets that only a checkpoint shows, and they are n
   t.match(await salvagePartitionStorage({ path }), [{ endOffset: 40, lost: [{ from: 37, to: 40 }] }])
 })
 
+t.test('a log can be salvaged again while it has the mark of an earlier salvage', async (t) => {
+  const path = await killed(t)
+  for (const round of [1, 2]) {
+    rmSync(join(path, 'journal-0'))
+    // Without the mark of a clean close, as after a crash.
+    for (const name of ['catalog-0', 'catalog-1'])
+      writeFileSync(
+        join(path, name),
+        readFileSync(join(path, name)).subarray(0, round === 2 ? -1 : undefined),
+      )
+    t.match(await salvagePartitionStorage({ path }), [{ name: 't-0', isDamaged: true, endOffset: 40 }])
+  }
+})
+
 t.test('a permission error is reported with its remedy, and leaves no mark', async (t) => {
   const path = await killed(t)
   {
