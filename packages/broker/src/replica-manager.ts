@@ -148,6 +148,7 @@ export class ReplicaManager {
       readSlots: new OrderedPool(concurrentReads),
       work,
       waits: this.#waits,
+      isDiskFull: () => failures.disk.isFull,
       find: (partition) => this.#find(partition),
       exists: ({ topicId, partitionId }) => set.image.partitions.get([topicId, partitionId]) !== undefined,
     }
@@ -184,21 +185,21 @@ export class ReplicaManager {
   }
 
   start(): void {
-    // The measurements end only with the signal's reason.
-    this.#maintaining = Promise.allSettled([
-      this.#maintenance.run(),
-      this.failures.disk.run(this.#closing.signal),
-      this.#measureTransactions(),
-    ])
+    const { signal } = this.#closing
+    const loops = [...this.#maintenance.run(), this.failures.disk.run(signal), this.#measureTransactions()]
+    const report = (error: unknown): void => {
+      if (error !== signal.reason) this.#options.onFailure(error as Error)
+    }
+    this.#maintaining = Promise.all(loops.map((loop) => loop.catch(report)))
   }
 
   /** See {@link claimStorage}. */
   claimStorage(claim: Claim): Promise<boolean> {
-    const { brokerId, storage, store } = this.#options
+    const { brokerId, storage, store, logger } = this.#options
     const { aside } = this.failures
     // After the first registration the logs are in use, and the replicas see what the metadata does to them.
     const keep = async (): Promise<boolean> => !claim.isFirst || keepUnknownLogs(aside, store.image, brokerId)
-    return (this.#claim = claimStorage(storage, claim, keep))
+    return (this.#claim = claimStorage(storage, claim, keep, logger))
   }
 
   /** The broker began or ceased to serve clients. */
@@ -213,6 +214,7 @@ export class ReplicaManager {
     this.sessions.close()
     this.failures.close()
     await Promise.allSettled([this.#claim, this.#maintaining])
+    await this.#maintenance.idle()
     await this.#set.close()
     await Promise.all([this.#fetchers.close(), this.#coordinators.close()])
   }

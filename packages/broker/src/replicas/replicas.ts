@@ -2,7 +2,7 @@ import type { CancelSignal, Offset } from '@quorate/base'
 import type { MemoryBudget } from '../memory/memory-budget.ts'
 import type { MemoryLease } from '../memory/memory-pool.ts'
 import type { PartitionFailure, PartitionResult } from '../partition/failure.ts'
-import type { CoordinatorLink } from '../replication/coordinator-link.ts'
+import type { CoordinatorLink } from './coordinator-link.ts'
 import type { ProducerStatus } from '../partition/producer-entry.ts'
 import type { TransactionalAppend, Verification } from '../partition/producer-states.ts'
 
@@ -33,6 +33,8 @@ export interface AppendRequest extends LeaderRequest {
   readonly onQueued?: (failure: PartitionFailure | undefined) => void
   /** Required for a transactional batch, and ignored for any other. */
   readonly transaction?: TransactionalAppend
+  /** The batch is needed to end transactions, so it may use the reserve of a full disk, as markers do. @default false */
+  readonly usesReserve?: boolean
 }
 
 /** A producer of a partition that the caller expects this broker to lead. */
@@ -151,6 +153,8 @@ export interface ReplicaStatus {
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
   readonly logEndOffset: Offset
+  /** Present while the broker refuses appends for lack of space. */
+  readonly isDiskFull?: true
 }
 
 /** Conditions under which a broker rejects writes, or needs its operator. */
