@@ -122,9 +122,19 @@ function witnessOf(key: number): number {
   return -1 - key
 }
 
-/** The same with an extra field, table, event and command. */
+/** Each stream has a second tag, which only a rewrite gives the events that the older definition wrote. */
+const retagged = event(11, posted.fields, {
+  tags: ({ streams }) => streams.flatMap((stream) => [`stream:${stream}`, `topic:${stream}`]),
+})
+
+/** The same with an extra field, table, event, command and tag. */
 export const newer = {
   ...parts,
+  posted: retagged,
+  post: command({ posted: retagged }, posted.fields, (tx, input, at) => {
+    tx.posted(input)
+    return at.offset
+  }),
   marks,
   notes,
   cleared,

@@ -72,7 +72,8 @@ export class StoreService implements Service {
       this.#release === 'older'
         ? openOnHost(host, { ...hosted, engine: engineOf(ledgers.older) })
         : openOnHost(host, { ...hosted, engine: engineOf(ledgers.newer) })
-    this.streams = new StreamUser(host, this.#store, options.model, options)
+    const prefixes = this.#release === 'older' ? ['stream'] : ['stream', 'topic']
+    this.streams = new StreamUser(host, this.#store, options.model, options, prefixes)
     void this.#follow()
   }
 

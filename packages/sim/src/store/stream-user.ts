@@ -20,6 +20,7 @@ const expected: ReadonlySet<string | undefined> = new Set([
   'STORE_NO_LEADER',
   'STORE_OUTCOME_UNKNOWN',
   'STORE_OVERLOADED',
+  'STORE_UPGRADE_PENDING',
 ])
 
 /** Reads, appends to and subscribes to streams in one process, and compares every result with the model. */
@@ -29,10 +30,19 @@ export class StreamUser {
   readonly #model: EventModel
   readonly #options: ApplicationOptions
   readonly #subscribed: Streams
+  readonly #prefixes: readonly string[]
   /** The subscriber has handled every event up to here. */
   #position: Offset | undefined
 
-  constructor(host: Host, store: Streaming, model: EventModel, options: ApplicationOptions) {
+  /** @param prefixes - of the tags that this process gives each stream. Every version has the first */
+  constructor(
+    host: Host,
+    store: Streaming,
+    model: EventModel,
+    options: ApplicationOptions,
+    prefixes: readonly string[],
+  ) {
+    this.#prefixes = prefixes
     this.#host = host
     this.#store = store
     this.#model = model
@@ -67,7 +77,13 @@ export class StreamUser {
     const after = start + Math.floor(random.pick([0, random(), 0.95]) * (until - start))
     const limit = random.pick([1, 3, 100])
     const read: StoredEvent[] = []
-    for await (const event of this.#store.events({ ...queryOf(streams), after, until, backwards, limit }))
+    for await (const event of this.#store.events({
+      ...queryOf(streams, random.pick(this.#prefixes)),
+      after,
+      until,
+      backwards,
+      limit,
+    }))
       read.push(event)
     const all = this.#model.matching(streams, after, until)
     this.#compare('every node has every event', read, (backwards ? all.toReversed() : all).slice(0, limit))
@@ -82,7 +98,10 @@ export class StreamUser {
     const { id, streams, unchanged } = post
     const wasCommitted = this.#model.has(post)
     const options = {
-      unchanged: unchanged && { ...queryOf(unchanged.streams), after: unchanged.after },
+      unchanged: unchanged && {
+        ...queryOf(unchanged.streams, random.pick(this.#prefixes)),
+        after: unchanged.after,
+      },
       idempotencyKey: String(id),
       metadata: { id },
     }
@@ -112,7 +131,10 @@ export class StreamUser {
       try {
         const after = (this.#position ??= start)
         const due: Posted[] = []
-        for await (const event of this.#store.subscribe({ ...queryOf(this.#subscribed), after })) {
+        for await (const event of this.#store.subscribe({
+          ...queryOf(this.#subscribed, this.#prefixes[0]!),
+          after,
+        })) {
           if (due.length === 0) due.push(...this.#model.matching(this.#subscribed, this.#position))
           this.#compare('a subscription delivers each event once', [event], due.splice(0, 1))
           this.#position = event.offset
@@ -147,8 +169,8 @@ export class StreamUser {
   }
 }
 
-function queryOf(streams: Streams): { readonly anyOf: readonly EventFilter<'posted'>[] } {
+function queryOf(streams: Streams, prefix: string): { readonly anyOf: readonly EventFilter<'posted'>[] } {
   return {
-    anyOf: streams.map((all) => ({ tags: all.map((stream) => `stream:${stream}`), types: ['posted'] })),
+    anyOf: streams.map((all) => ({ tags: all.map((stream) => `${prefix}:${stream}`), types: ['posted'] })),
   }
 }

@@ -57,6 +57,24 @@ export const eventBugs: readonly PlantedBug[] = [
     '',
   ),
   bug(
+    'serves events that may lack a tag of the query',
+    'node/events/local-pages.ts',
+    'Math.min(indexed, firstDoubt)',
+    'indexed',
+  ),
+  bug(
+    'lets a condition hold on a tag that the leader does not give',
+    'node/leader/condition-check.ts',
+    'if (typeId === undefined) return',
+    'return',
+  ),
+  bug(
+    'leaves the new tags out of a rewrite',
+    'node/events/rewrite/copy-history.ts',
+    'retagged(event, plan, catalog)',
+    'event',
+  ),
+  bug(
     'executes an idempotency key again while it is in flight',
     'node/leader/call-checks.ts',
     'if (first?.isOver === false) return first.reply',

@@ -1,5 +1,6 @@
 import type { Store } from '../../node/store.ts'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
+import { warnOfInference } from '../../state-machine/deprecated-inference/inferred-parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import { openGated, parseTargetOptions, takeOverEmpty } from '../open/open-gated.ts'
 import { migrated } from '../open/open-node.ts'
@@ -51,6 +52,7 @@ export async function restoreStore<D extends Definition>(
   const options = parseTargetOptions(to, 'restoreStore')
   const least = checkedMinOffset(minOffset, 'restoreStore')
   const engine = engineOf<D>(definition)
+  warnOfInference(engine.slots, options.logger)
   await using backup = await spool(from, signal)
   const { info, replicated } = await readBackup(engine, backup.source, signal)
   const restored = await openGated(engine, options, 'STORE_RESTORE_FAILED', async (copy, node) => {

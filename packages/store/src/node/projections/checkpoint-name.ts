@@ -28,16 +28,21 @@ export function checkpointNameOf({
   catalog,
   taggers,
 }: ProjectionCode): CheckpointName {
-  const { version = 0, rebuildOn, tags, unknown } = projection.options
+  const { version = 0, rebuildOn, unknown } = projection.options
   const typeIds = query.flatMap((filter) => filter.typeIds)
   const texts =
     rebuildOn === 'version'
       ? []
       : [handlersOf(projection).map(String), typeIds.map((id) => catalog.sourceOf(id))]
   const parts = [outline, query, after, version, ...texts, ...(unknown === 'skip' ? [unknown] : [])]
-  const own = typeIds.map((id) => taggers.get(id) ?? '')
-  const ofTags = rebuildOn !== 'version' ? own : tags === undefined ? [] : own.map(tagsVersionOf)
-  return { fingerprint: hash('sha256', JSON.stringify(parts)), tags: ofTags.join() }
+  const events = typeIds.map((id) => {
+    const tagger = taggers.get(id) ?? ''
+    return [rebuildOn === 'version' ? tagsVersionOf(tagger) : tagger, catalog.fieldsOf(id)]
+  })
+  return {
+    fingerprint: hash('sha256', JSON.stringify(parts)),
+    events: hash('sha256', JSON.stringify(events)),
+  }
 }
 
 /** Warns if the text of a handler cannot show its changes, and nothing else is declared to. @throws STORE_DEFINITION_INVALID */

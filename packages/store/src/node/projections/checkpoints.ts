@@ -13,15 +13,15 @@ export interface Checkpoint {
 /** Identifies the code that a checkpoint is valid for. */
 export interface CheckpointName {
   readonly fingerprint: string
-  /** Changes with the tags that its events get. */
-  readonly tags: string
+  /** Changes with the fields and the tags of its events. */
+  readonly events: string
 }
 
 /** Names the pieces of the latest checkpoint. */
 interface Pointer {
   readonly fingerprint: string
   /** See {@link CheckpointName}. Release bfdfcf1 stored none. */
-  readonly tags?: string
+  readonly events?: string
   readonly offset: number
   /** Checkpoints alternate between two sets of keys, so that an interrupted one leaves the previous one whole. */
   readonly slot: number
@@ -53,7 +53,7 @@ export class Checkpoints {
     const pointer = this.#pointer(index)
     if (
       pointer?.fingerprint !== this.#code.fingerprint ||
-      (pointer.tags ?? this.#code.tags) !== this.#code.tags
+      (pointer.events ?? this.#code.events) !== this.#code.events
     )
       return undefined
     const loader = this.#engine.loader()

@@ -11,7 +11,7 @@ export interface ProjectionOptions {
   readonly version?: number | string
   /**
    * With `'version'`, the text of its handlers and of their events' `tags` and upcasts is ignored, so a new build keeps the
-   * checkpoint. Other tables or events still have it built again.
+   * checkpoint. A declared change still has it built again: of its tables, or of its events' fields or `tagsVersion`.
    * @default 'text'
    */
   readonly rebuildOn?: 'text' | 'version'

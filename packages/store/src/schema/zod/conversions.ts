@@ -24,6 +24,15 @@ export function overwriteOf({ _zod }: z.core.$ZodCheck): unknown {
   return tx === undefined || idempotent.has(String(tx)) ? undefined : tx
 }
 
+/** The whole text of zod's own overwrites, in any build. zod marks them in no other way. */
+const normalizer = /^\(?([\w$]+)\)?\s*=>\s*\1\.(?:(?:trim|toLowerCase|toUpperCase)\(\)|normalize\([\w$]+\))$/
+
+/** The position of the last `overwrite` check that may change an output; -1 if there is none. */
+export function lastOverwriteOf(schema: Schema): number {
+  const changesOutput = (tx: unknown): boolean => typeof tx === 'function' && !normalizer.test(String(tx))
+  return defOf(schema).checks?.findLastIndex((check) => changesOutput(overwriteOf(check))) ?? -1
+}
+
 function overwrites(schema: Schema): boolean {
   return defOf(schema).checks?.some((check) => overwriteOf(check) !== undefined) === true
 }

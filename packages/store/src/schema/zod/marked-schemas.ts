@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import { Marked } from '../definition/marked.ts'
-import { hasConversions } from './conversions.ts'
+import { hasMarks, Marked } from '../definition/marked.ts'
+import { hasConversions, lastOverwriteOf } from './conversions.ts'
 import {
   copy,
   mappedChildren,
@@ -56,8 +56,10 @@ export const outputSchema: Mapper = memoized((schema) => {
       return payload
     }
     const result = base._zod.run(payload, context)
-    if (defOf(base).type === 'object' && 'issues' in result && result.issues.length === 0)
-      copySymbols(value as object, result.value as object)
+    if (!('issues' in result) || result.issues.length > 0) return result
+    // A nested `trim` or the like must not change what the overwrite has returned.
+    if (lastOverwriteOf(schema) >= 0 && !hasMarks(value)) result.value = value
+    else if (defOf(base).type === 'object') copySymbols(value as object, result.value as object)
     return result
   })
   // The enclosing object or tuple reads these to decide what an absent value means.

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { Converted, hasConversions, isConversion, overwriteOf } from './conversions.ts'
+import { Converted, hasConversions, isConversion, lastOverwriteOf } from './conversions.ts'
 import { defOf, resolved, type Schema } from './walk.ts'
 
 /** Derives a variant of a schema. */
@@ -47,7 +47,7 @@ export const storedSchema: Mapper = memoized((schema) => outputsOf(schema, store
 export function outputsOf(schema: Schema, map: Mapper): Schema {
   const def = defOf(schema)
   // The checks before an overwrite apply to its input.
-  const overwrite = def.checks?.findLastIndex((check) => overwriteOf(check) !== undefined) ?? -1
+  const overwrite = lastOverwriteOf(schema)
   if (overwrite >= 0) return outputsOf(copy(schema, { checks: def.checks?.slice(overwrite + 1) }), map)
   const checked = (base: Schema): Schema =>
     def.checks?.length ? copy(base, { checks: [...(defOf(base).checks ?? []), ...def.checks] }) : base
@@ -73,7 +73,10 @@ export function outputsOf(schema: Schema, map: Mapper): Schema {
         ),
       )
     case 'union':
-      return checked(z.union(def.options.map(map)))
+      // An option with `trim` or the like would change the output of a later one.
+      return checked(
+        z.union(def.options.toSorted((a, b) => Number(isConversion(b)) - Number(isConversion(a))).map(map)),
+      )
     default:
       return copy(schema, {
         ...mappedChildren(schema, map),

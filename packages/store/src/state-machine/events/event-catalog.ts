@@ -49,6 +49,11 @@ export class EventCatalog {
     return this.#typeIds.get(name)
   }
 
+  /** The layout of the events of a record id. */
+  fieldsOf(typeId: TypeId): EventHandler['storedFields'] | undefined {
+    return this.#handlers.get(typeId)?.storedFields
+  }
+
   /** The other record ids of the same event. */
   linksOf(typeId: TypeId): readonly TypeId[] {
     return this.typeIdsOf(this.nameOf(typeId))?.filter((id) => id !== typeId) ?? []

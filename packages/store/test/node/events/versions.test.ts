@@ -230,7 +230,7 @@ t.test('a rewrite adds tags and keeps everything else; only a higher tagsVersion
   t.notOk(await rewrites(tagging(withSize), 'cents:1'), 'the upgrade again')
   t.ok(await rewrites(tagging(byAccount, 1), 'account:ann', true), 'a higher version')
   t.ok(await rewrites(tagging(withSize), 'cents:1'), 'the removed tag')
-  t.same(seen, [1])
+  t.same(seen, [1, 1, 1], 'only another tagsVersion rebuilds the projection')
   await using store = await openStore(tagging(byAccount, 1), { path })
   t.same(await centsOf(store.events({ tags: ['cents:1'] })), [])
   await t.resolves(store.execute.deposit({ account: 'ann', cents: 2 }, { unchanged: { tags: ['cents:1'] } }))
@@ -314,4 +314,19 @@ t.test('a wrapped handler without a version gets a warning', async (t) => {
   await store.project(projection('wrapped', first, {}, handlers))
   await until(() => warnings.length > 0)
   t.match(warnings, [{ code: 'STORE_VERSION_UNDECLARED', message: /wrapped has/ }])
+})
+
+t.test('a projection is built again when its event gains a field', async (t) => {
+  const path = t.testdir()
+  const seen: unknown[] = []
+  const handlers = { Withdrawn: (_: Any, { data }: Any) => void seen.push(data.fee) } as Any
+  for (const fields of [money, { ...money, fee: z.int().default(5) }]) {
+    const definition = bank(event(2, fields))
+    await using store: Any = await openStore(definition, { path, history })
+    if (store.offset === 0) await store.execute.withdraw({ account: 'ann', cents: 1 })
+    await (
+      await store.project(projection('fees', definition, {}, handlers, { rebuildOn: 'version' }))
+    ).reached(1)
+  }
+  t.same(seen, [undefined, 5])
 })
