@@ -64,8 +64,11 @@ async function transact(client: WireClient, producer: Producer): Promise<void> {
 
 const directory = await mkdtemp(join(tmpdir(), 'quorate-torture-'))
 {
-  const { format, start } = quorate()
-  const server = { format, start: (file: string) => start(file).toSpliced(1, 0, '--max-old-space-size=256') }
+  const plain = quorate()
+  const server = {
+    ...plain,
+    start: (file: string) => plain.start(file).toSpliced(1, 0, '--max-old-space-size=256'),
+  }
   const properties = {
     'transaction.state.log.num.partitions': values.partitions,
     'transaction.state.log.replication.factor': 1,

@@ -21,11 +21,13 @@ export const failedSync: Campaign = async ({ rounds, random }, outcomes) => {
     {
       await using opened = await openStorage(optionsFor(path, tuning, disk))
       disk.syncFault = (file) => (pattern.test(file) && --syncsLeft === 0 ? code : undefined)
-      for (let [turns, hasFailed] = [0, false]; turns < 6 && !hasFailed; turns++)
-        await runSlots(opened.storage, slots, 15, random).catch((error: unknown) => {
-          hasFailed = errorCode(error) === 'LOG_FAILED'
-          if (!hasFailed && errorCode(error) !== 'LOG_DISK_FULL') throw error
-        })
+      for (let turns = 0; turns < 6; turns++)
+        try {
+          await runSlots(opened.storage, slots, 15, random)
+        } catch (error) {
+          if (errorCode(error) === 'LOG_FAILED') break
+          if (errorCode(error) !== 'LOG_DISK_FULL') throw error
+        }
     }
     disk.syncFault = () => undefined
     let cut = disk.afterPowerCut(random)

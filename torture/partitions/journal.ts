@@ -130,10 +130,11 @@ async function write(storage: PartitionStorage, model: Model, random: Random): P
   const log = await storage.open(model.name)
   for (let steps = random.between(1, 40); steps > 0; steps--) {
     const { batches } = model
-    if (batches.length > 2 && random.chance(5)) {
+    const kind = batches.length > 2 ? random.between(1, 20) : 0
+    if (kind === 1) {
       model.batches = batches.slice(random.between(1, batches.length - 1))
       await log.setStartOffset(model.batches[0]!.baseOffset)
-    } else if (batches.length > 2 && random.chance(5)) {
+    } else if (kind === 2) {
       model.batches = batches.slice(0, -random.between(1, Math.min(5, batches.length - 1)))
       model.epoch++
       await log.write({ truncateTo: nextOffset(model.batches.at(-1)!) })

@@ -90,7 +90,7 @@ export class HeldPartitions {
         leaderEpoch,
         lastEpoch,
         endOffset,
-        ...(repair && { isSalvaged: true }),
+        isSalvaged: repair !== undefined,
       }))
     if (brokerEpoch !== undefined && ends.length > 0)
       for (const logs of inRequests(ends))

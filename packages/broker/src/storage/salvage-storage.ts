@@ -28,7 +28,9 @@ export async function salvageDirectory(
   factsOf?: (name: string, checkpoint: Uint8Array) => CheckpointFacts | undefined,
 ): Promise<SalvagedLog[]> {
   const { path, disk } = options
-  const unreadable = (error: unknown): Promise<never> => Promise.reject(ioError('read', path, error))
+  const unreadable = (cause: unknown): never => {
+    throw ioError('read', path, cause)
+  }
   const entries = (await disk.list(path).catch(ifMissing).catch(unreadable)) ?? []
   if (entries.length === 0) throw new LogError('LOG_NOT_FOUND', `${path} holds no partitions`, { path })
   if (isDryRun && entries.some(({ name, isDirectory }) => name === Entry.level && isDirectory))

@@ -3,7 +3,7 @@ import { LogError } from '@quorate/log'
 import { errorMessage, remedyFor } from '../../errors.ts'
 
 /** Linux reports a failed checksum of the file system as EBADMSG, and corrupt metadata as EUCLEAN. Node.js has names for neither. */
-const corruptionNumbers: readonly unknown[] = [-74, -117]
+const corruptionNumbers: ReadonlySet<unknown> = new Set([-74, -117])
 
 function hasCode(error: unknown, codes: readonly string[]): boolean {
   const code = errorCode(error) ?? ''
@@ -24,7 +24,7 @@ export function isShortage(error: unknown): boolean {
 export function isLoss(error: unknown): boolean {
   return (
     hasCode(error, ['EIO', 'ENODATA', 'ENOENT', 'EISDIR', 'ENOTDIR']) ||
-    corruptionNumbers.includes((error as NodeJS.ErrnoException).errno)
+    corruptionNumbers.has((error as NodeJS.ErrnoException).errno)
   )
 }
 

@@ -171,7 +171,7 @@ class Contents {
     const batches = kept.flatMap((batch) => {
       const gap = fillUpTo(batch.baseOffset)
       offset = nextOffset(batch)
-      return [...gap, batch]
+      return gap.concat(batch)
     })
     return [...batches, ...fillUpTo(to)]
   }
