@@ -63,6 +63,10 @@ export class Shards<Event, Record> {
     this.#cancelExpiry = this.#scheduleExpiry(expiry)
   }
 
+  get size(): number {
+    return this.#shards.size
+  }
+
   /** The machines that are loaded. */
   get machines(): Machine<Event, Record>[] {
     return [...this.#shards.values()].flatMap(({ active }) => active?.machine ?? [])

@@ -1,3 +1,4 @@
+import { getHeapStatistics } from 'node:v8'
 import type { PartitionId, Replicas } from '@quorate/broker'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import type { ControllerLink } from '../cluster/controller-link.ts'
@@ -33,6 +34,8 @@ type Options = CoordinatorOptions &
   }
 
 const maxIdLength = 4_096
+/** An id takes about a tenth of this, and V8 slows down sharply once half of the heap is in use. */
+const heapBytesPerId = 4_096
 
 const transactionKind: Omit<MachineKind<TransactionEvent, TransactionRecord>, 'create'> = {
   name: 'transaction',
@@ -73,10 +76,12 @@ export class TransactionCoordinator {
     const expiry = { retentionMs: settings.transactionalIdExpirationMs, event: { type: 'expire' } } as const
     const onForgotten = (transactionalId: string): void =>
       logger.warn(
-        { transactionalId, limit: settings.maxTransactionalIdsPerPartition },
+        { transactionalId, limit: Math.min(settings.maxTransactionalIdsPerPartition, Math.ceil(maxIds())) },
         'an idle transactional id is forgotten to make room for a new one; see maxTransactionalIdsPerPartition',
       )
-    const kind = { ...transactionKind, create: () => new TransactionMachine(settings, onForgotten) }
+    const idsInHeap = getHeapStatistics().heap_size_limit / heapBytesPerId
+    const maxIds = (): number => idsInHeap / this.#shards.size
+    const kind = { ...transactionKind, create: () => new TransactionMachine(settings, onForgotten, maxIds) }
     this.#shards = new Shards(kind, options, expiry, (active) => sender.run(active))
   }
 

@@ -31,6 +31,7 @@ const maxOpenPartitions = 250_000
 export class TransactionMachine implements Machine<TransactionEvent, TransactionRecord> {
   readonly #settings: Settings
   readonly #onForgotten: ((transactionalId: string) => void) | undefined
+  readonly #maxIds: () => number
   readonly #transactions = new KnownIds()
   /** The transactions that are open or ending, each with its held requests in arrival order. */
   readonly #active = new Map<Transaction, Held[]>()
@@ -38,8 +39,16 @@ export class TransactionMachine implements Machine<TransactionEvent, Transaction
   #decisions: Decision[] = []
   #decisionsTicket: Ticket | undefined
 
-  /** @param onForgotten - an idle id has made room for a new one */
-  constructor(settings: Settings, onForgotten?: (transactionalId: string) => void) {
+  /**
+   * @param onForgotten - an idle id has made room for a new one
+   * @param maxIds - the ids that the memory has room for
+   */
+  constructor(
+    settings: Settings,
+    onForgotten?: (transactionalId: string) => void,
+    maxIds = (): number => Infinity,
+  ) {
+    this.#maxIds = maxIds
     this.#settings = settings
     this.#onForgotten = onForgotten
   }
@@ -133,7 +142,7 @@ export class TransactionMachine implements Machine<TransactionEvent, Transaction
   }
 
   #makeRoom(step: Step): void {
-    const limit = this.#settings.maxTransactionalIdsPerPartition
+    const limit = Math.min(this.#settings.maxTransactionalIdsPerPartition, this.#maxIds())
     // A limit that was lowered is reached over many requests.
     for (
       let count = 0, idle;
