@@ -107,7 +107,7 @@ const directory = await mkdtemp(join(tmpdir(), 'quorate-torture-'))
   await eventually('the steady producer continues after a restart', async () => {
     using client = await wireClient(address)
     await transact(client, steady)
-    return transactionalProducer(client, 'last')
+    return await transactionalProducer(client, 'last')
   })
   printRows(
     {
