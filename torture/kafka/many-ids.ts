@@ -64,8 +64,11 @@ async function transact(client: WireClient, producer: Producer): Promise<void> {
 
 const directory = await mkdtemp(join(tmpdir(), 'quorate-torture-'))
 {
-  const { format, start } = quorate()
-  const server = { format, start: (file: string) => start(file).toSpliced(1, 0, '--max-old-space-size=256') }
+  const plain = quorate()
+  const server = {
+    ...plain,
+    start: (file: string) => plain.start(file).toSpliced(1, 0, '--max-old-space-size=256'),
+  }
   const properties = {
     'transaction.state.log.num.partitions': values.partitions,
     'transaction.state.log.replication.factor': 1,
@@ -104,7 +107,7 @@ const directory = await mkdtemp(join(tmpdir(), 'quorate-torture-'))
   await eventually('the steady producer continues after a restart', async () => {
     using client = await wireClient(address)
     await transact(client, steady)
-    return transactionalProducer(client, 'last')
+    return await transactionalProducer(client, 'last')
   })
   printRows(
     {
