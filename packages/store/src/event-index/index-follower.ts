@@ -69,7 +69,7 @@ export class IndexFollower {
   #isWoken = false
   #isVerified = false
   #isAttached = false
-  #wasAttached = false
+  #wasCurrent = false
   /** Undefined if they are too many. */
   #missed: OrderedBatch[] | undefined
   #missedBytes = 0
@@ -312,10 +312,7 @@ export class IndexFollower {
     this.#isAttached = cursor.last.id === applied().id
     if (this.#isAttached && open.offset >= 0 && open.offset !== applied().offset)
       throw new IndexDamagedError(`it ends at offset ${open.offset}, and the image at ${applied().offset}`)
-    if (this.isCurrent && !this.#wasAttached) {
-      this.#wasAttached = true
-      this.#options.onComplete(index)
-    }
+    this.#noteCurrent(open)
     if (this.#isAttached) this.failure = undefined
     else await sleep(clock, 0)
     this.#options.onChange(false)
@@ -326,12 +323,20 @@ export class IndexFollower {
     const { clock } = this.#options
     try {
       this.#isAttached = batches.every((batch) => open.cursor.take(batch))
+      // A restore or a move completes an index that is attached already.
+      this.#noteCurrent(open)
     } catch (error) {
       return this.report(error)
     }
     this.#isAttached &&= open.index.bufferedBytes < maxBufferedBytes
     if (!this.#isAttached || open.index.bufferedBytes >= flushBytes) this.#work.wake()
     else if (!this.#closed.signal.aborted) this.#timer.arm(clock.now() + flushMs)
+  }
+
+  #noteCurrent({ index }: OpenIndex): void {
+    if (this.#wasCurrent || !this.isCurrent) return
+    this.#wasCurrent = true
+    this.#options.onComplete(index)
   }
 
   #miss(batches: readonly OrderedBatch[]): void {
@@ -364,7 +369,7 @@ export class IndexFollower {
   async #closeIndex(): Promise<void> {
     const open = this.#open
     this.#open = this.#fault = this.#missed = undefined
-    this.#isAttached = this.#wasAttached = this.#isVerified = false
+    this.#isAttached = this.#wasCurrent = this.#isVerified = false
     if (open === undefined) return
     this.#options.onChange(false)
     await open

@@ -33,7 +33,6 @@ t.test('a restore warns of inferred transforms', async (t) => {
   const warnings = captureWarnings(t)
   await using store = await openStore(definition, { path: `${path}/a` })
   await backupStore(store, `${path}/backup`)
-  warnings.length = 0
   await using _ = await restoreStore(definition, `${path}/backup`, { path: `${path}/b` })
-  t.match(warnings, [{ code: 'STORE_CONVERSION_INFERRED' }])
+  t.equal(warnings.filter(({ code }) => code === 'STORE_CONVERSION_INFERRED').length, 2)
 })

@@ -1,8 +1,11 @@
 import { backoffMs, type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
+import { StoreError } from '../../errors.ts'
 import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
 import { invalidQuery, offsetOf, parseQuery, type Query } from '../../protocol/history/query.ts'
+import { selectsByTag } from '../../protocol/history/type-registry.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import { tagsVersionOf } from '../../state-machine/events/taggers.ts'
 import { EventDecoder, type Selection, skipsUnknownOf } from './event-decoder.ts'
 import type { EventsOptions, SubscribeOptions } from './event-streams.ts'
 import { type TagComparison, tagsPending } from './tags/tag-comparison.ts'
@@ -116,6 +119,7 @@ export class EventReader {
     let [{ until }, polls, progress, dueMs] = [first, 0, -1, Infinity]
     for (;;) {
       const page = await source({ ...first, until, claim: comparison.claimFor(query, after) }, signal)
+      if (page.generation === undefined) this.#assertUndeclared(first, page)
       if (page.doubt === undefined || (first.backwards !== true && page.reached > after)) return page
       // New events must not keep a read from ending.
       if (first.waitMs === 0) until = page.end
@@ -124,6 +128,17 @@ export class EventReader {
       if (page.doubt !== progress) [progress, dueMs] = [page.doubt, clock.now() + waitMs]
       if (clock.now() >= dueMs) throw tagsPending()
       await sleep(clock, backoffMs(polls++, random, retry), signal)
+    }
+  }
+
+  /** A node of bfdfcf1 answers by its own tags, which no `tagsVersion` describes. @throws STORE_UPGRADE_PENDING */
+  #assertUndeclared({ query, after, backwards }: PageRequest, { reached, end }: Page): void {
+    if (reached === (backwards === true ? end : after)) return
+    for (const [typeId, tagger] of this.#options.comparison.taggers) {
+      if (tagsVersionOf(tagger) === 0 || !selectsByTag(query, typeId)) continue
+      const message =
+        'the node runs a release without stored tags, and cannot answer for a tagsVersion; retry when it is upgraded'
+      throw new StoreError('STORE_UPGRADE_PENDING', message)
     }
   }
 

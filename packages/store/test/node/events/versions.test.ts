@@ -77,11 +77,11 @@ t.test('after a rollback, a stream with a newer event fails, and the others work
   captureWarnings(t)
   const path = t.testdir()
   {
-    await using store = await openStore(second, { path, history })
+    await using store: Any = await openStore(second, { path, history })
     await payOut(store)
   }
   rmSync(`${path}/event-index`, { recursive: true })
-  await using store = await openStore(first, { path })
+  await using store: Any = await openStore(first, { path })
   await seesTheWithdrawal(t, store)
   const view = await store.project(projection('all', first, {}, { Withdrawn: (_: Any) => undefined } as Any))
   await t.rejects(view.reached(3), unreadable)
@@ -106,7 +106,7 @@ t.test('an older client does not skip a newer event', async (t) => {
 })
 
 t.test('the dry run lists the stored events that a definition cannot read or rejects', async (t) => {
-  await using store = await openStore(first, { path: t.testdir(), history })
+  await using store: Any = await openStore(first, { path: t.testdir(), history })
   await payOut(store)
   const rejected = async (next: Any) => {
     const { ok, events } = await dryRunUpgrade(store, next)
@@ -123,13 +123,13 @@ t.test('one event that cannot be decoded fails its own stream alone, and stops n
   const warnings = captureWarnings(t)
   const path = t.testdir()
   {
-    await using store = await openStore(first, { path: `${path}/a`, history })
+    await using store: Any = await openStore(first, { path: `${path}/a`, history })
     await payOut(store)
     await store.execute.withdraw({ account: 'bob', cents: 1 })
   }
   const up = upcast(2, money, (data) => ({ ...data, cents: data.cents === 100 ? NaN : data.cents }))
   const next = bank(event(3, money, { tags: withSize, upcasts: [up] }))
-  await using store = await openStore(next, { path: `${path}/a`, commandTimeoutMs: 1_000 })
+  await using store: Any = await openStore(next, { path: `${path}/a`, commandTimeoutMs: 1_000 })
   await t.rejects(centsOf(store.events(ann)), unreadable)
   t.same(await centsOf(store.events({ tags: ['account:bob'] })), [7, 1])
   await t.rejects(centsOf(store.events({ tags: ['cents:1'] })), pending)
@@ -207,7 +207,7 @@ t.test('a rewrite adds tags and keeps everything else; only a higher tagsVersion
   let [before, generation]: Any[] = []
   /** Whether `definition` needed a rewrite to find the event by `tag`. */
   const rewrites = async (definition: Any, tag: string, removes = false) => {
-    await using store = await openStore(definition, { path, history })
+    await using store: Any = await openStore(definition, { path, history })
     await deposit(store)
     t.same(await centsOf(store.events({ tags: [tag] })), [1])
     if (removes) await until(() => generationOf(store) !== generation)
@@ -231,7 +231,7 @@ t.test('a rewrite adds tags and keeps everything else; only a higher tagsVersion
   t.ok(await rewrites(tagging(byAccount, 1), 'account:ann', true), 'a higher version')
   t.ok(await rewrites(tagging(withSize), 'cents:1'), 'the removed tag')
   t.same(seen, [1, 1, 1], 'only another tagsVersion rebuilds the projection')
-  await using store = await openStore(tagging(byAccount, 1), { path })
+  await using store: Any = await openStore(tagging(byAccount, 1), { path })
   t.same(await centsOf(store.events({ tags: ['cents:1'] })), [])
   await t.resolves(store.execute.deposit({ account: 'ann', cents: 2 }, { unchanged: { tags: ['cents:1'] } }))
 })
@@ -240,7 +240,7 @@ t.test('a change in a function that tags calls is found in the stored events', a
   const warnings = captureWarnings(t)
   const path = t.testdir()
   for (const extra of [[], ['vip']]) {
-    await using store = await openStore(
+    await using store: Any = await openStore(
       tagging(({ account }) => (account === 'ann' ? extra : [])),
       { path, history },
     )
@@ -254,7 +254,7 @@ t.test('an interrupted rewrite is resumed, under writes, a backup and a move', a
   const path = t.testdir()
   const next = tagging(withSize)
   {
-    await using store = await openStore(tagging(byAccount), { path: `${path}/a`, history })
+    await using store: Any = await openStore(tagging(byAccount), { path: `${path}/a`, history })
     await store.execute.many({ count: 3_000 })
   }
   let begun: number
@@ -279,12 +279,12 @@ t.test('a history without stored tags is converted', async (t) => {
   const path = t.testdir()
   cpSync(join(import.meta.dirname, '../../fixtures/history-2/store'), path, { recursive: true })
   {
-    await using store = await openStore(ledger, { path })
+    await using store: Any = await openStore(ledger, { path })
     await until(() => generationOf(store))
     t.same(await centsOf(store.events(ann)), [1, 2, 3])
   }
   const { Withdrawn: _, withdraw: __, ...older } = ledger
-  await using store = await openStore(older, { path })
+  await using store: Any = await openStore(older, { path })
   await t.rejects(centsOf(store.events(ann)), { code: unreadable.code, details: { offset: 4 } })
   t.same(await centsOf(store.events({ tags: ['account:bob'] })), [])
 })
@@ -307,7 +307,7 @@ t.test('projections and subscribers see where commands end', async (t) => {
 
 t.test('a wrapped handler without a version gets a warning', async (t) => {
   const warnings = captureWarnings(t)
-  await using store = await openStore(first, { path: t.testdir(), history })
+  await using store: Any = await openStore(first, { path: t.testdir(), history })
   const handler = (_: Any) => undefined
   const handlers = { Deposited: (...args: [Any]) => handler(...args) } as Any
   await store.project(projection('declared', first, {}, handlers, { version: 1 }))
