@@ -76,7 +76,8 @@ export class ConditionCheck {
       throw new StoreError('STORE_CONDITION_FAILED', message, { offset })
     }
     if (foreign === undefined) return this.#awaitOwnTags(index, condition, checked)
-    return void this.#assertCompared(index, condition, foreign, newest)
+    this.#assertCompared(index, condition, foreign, newest)
+    return undefined
   }
 
   /** Whether the caller's reads leave the event out, because its `tags` no longer gives the stored tag. */

@@ -34,7 +34,8 @@ export class Turns {
   wait(condition: Condition | undefined): Promise<void> | undefined {
     if (this.#turn === undefined) return undefined
     if ((condition?.claim?.compared ?? -1) < this.#turn.offset) return this.#turn.ended.promise
-    return void this.#end()
+    this.#end()
+    return undefined
   }
 
   #end(): void {

@@ -32,7 +32,7 @@ export interface ArchivedReceipt extends Receipt {
 }
 
 /** An encoded `TypeRegistry` that describes the events before it. Its offset is that of the image. */
-export interface ArchivedRegistry {
+interface ArchivedRegistry {
   readonly offset: number
   readonly timeMs: number
   readonly registry: Uint8Array

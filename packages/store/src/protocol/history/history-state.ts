@@ -24,7 +24,7 @@ export interface Rewrite extends Generation {
 }
 
 /** The generations of a history that stores tags, or is being converted to one. */
-export interface Generations {
+interface Generations {
   /** The newest that is complete. Absent while the history of an earlier release is converted. */
   readonly current: Generation | undefined
   readonly next: Rewrite | undefined

@@ -19,7 +19,7 @@ const idempotent = new Set(
 )
 
 /** The function of an `overwrite` check that the application wrote. */
-export function overwriteOf({ _zod }: z.core.$ZodCheck): unknown {
+function overwriteOf({ _zod }: z.core.$ZodCheck): unknown {
   const { tx } = _zod.def as Partial<z.core.$ZodCheckOverwriteDef>
   return tx === undefined || idempotent.has(String(tx)) ? undefined : tx
 }

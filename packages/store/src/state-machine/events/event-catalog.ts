@@ -61,7 +61,7 @@ export class EventCatalog {
 
   /** The record ids of each event that has upcasts. */
   get links(): TypeId[][] {
-    return [...this.#typeIds.values()].filter((ids) => ids.length > 1).map((ids) => [...ids])
+    return [...this.#typeIds.values()].filter((ids) => ids.length > 1).map((ids) => ids.slice())
   }
 
   /** The record id of an event, whether or not this definition has it. */

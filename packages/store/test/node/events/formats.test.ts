@@ -21,7 +21,7 @@ const openers = {
 }
 
 for (const [name, open, version] of [2, 3].flatMap((version) =>
-  Object.entries(openers).map((opener) => [...opener, version] as const),
+  Object.entries(openers).map(([kind, opener]) => [kind, opener, version] as const),
 )) {
   t.test(`${name} of version ${version} keeps its events, metadata and keys`, async (t) => {
     await using store = await open(t.testdir(), version)

@@ -83,7 +83,9 @@ t.test('after a rollback, a stream with a newer event fails, and the others work
   rmSync(`${path}/event-index`, { recursive: true })
   await using store: Any = await openStore(first, { path })
   await seesTheWithdrawal(t, store)
-  const view = await store.project(projection('all', first, {}, { Withdrawn: (_: Any) => undefined } as Any))
+  const view = await store.project(
+    projection('all', first, {}, { Withdrawn: (_tx: Any) => undefined } as Any),
+  )
   await t.rejects(view.reached(3), unreadable)
 })
 
@@ -153,10 +155,8 @@ t.test('a tag that only the caller gives is never taken for absent', async (t) =
   await t.rejects(claim(client), pending)
   await t.rejects(centsOf(client.events({ tags: ['promo'] })), pending)
   t.same(await centsOf(client.events({ tags: ['account:PROMO'] })), [1])
-  const subscribed = client
-    .subscribe({ tags: ['promo'] })
-    [Symbol.asyncIterator]()
-    .next()
+  const promotions = client.subscribe({ tags: ['promo'] })
+  const subscribed = promotions[Symbol.asyncIterator]().next()
   await follower.members.transferLeadership(1)
   t.match(await subscribed, { value: { offset: 1 } })
   await t.rejects(claim(follower), conflict)
@@ -308,7 +308,7 @@ t.test('projections and subscribers see where commands end', async (t) => {
 t.test('a wrapped handler without a version gets a warning', async (t) => {
   const warnings = captureWarnings(t)
   await using store: Any = await openStore(first, { path: t.testdir(), history })
-  const handler = (_: Any) => undefined
+  const handler = (_tx: Any) => undefined
   const handlers = { Deposited: (...args: [Any]) => handler(...args) } as Any
   await store.project(projection('declared', first, {}, handlers, { version: 1 }))
   await store.project(projection('wrapped', first, {}, handlers))
