@@ -117,7 +117,7 @@ export class Workload {
   }
 
   #failed(code: string | undefined, message: string): void {
-    const name = message.startsWith('TimeoutError') ? 'a timeout' : code
+    const name = message.includes('TimeoutError') ? 'a timeout' : code
     const isOfPromotion = this.isAfterPromotion && code === 'STORE_FAILED'
     if (name === 'a timeout' || expected.has(name) || isOfPromotion)
       this.errors.set(name!, (this.errors.get(name!) ?? 0) + 1)
