@@ -16,6 +16,7 @@ import { Mover } from './mover.ts'
 import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
 import type { Folded } from './leader/executor-options.ts'
+import { withCaches } from './leader/heap-check.ts'
 import { LeaderTerm } from './leader/leader-term.ts'
 import { LogTime } from './leader/log-time.ts'
 import { warnOfAddedChanges } from './schema/added-changes.ts'
@@ -338,9 +339,11 @@ export class StoreNode<D extends Definition> implements Store<D> {
       this.#schema.caughtUp()
     }
     this.#term?.end()
-    const [options, { folded }] = [{ ...this.#options, meter: this.#meter, time: this.#time }, this.#replica]
+    const { limits } = this.#options
+    const heap = limits.heap && withCaches(limits.heap, () => this.#published.releaseEarlierStates())
+    const options = { ...this.#options, limits: { ...limits, heap }, meter: this.#meter, time: this.#time }
     this.#term = leadership.isOwn
-      ? new LeaderTerm(options, leadership.term, folded, this.eventHistory.newChecks())
+      ? new LeaderTerm(options, leadership.term, this.#replica.folded, this.eventHistory.newChecks())
       : undefined
     this.#replica.setExecutor(this.#term?.executor)
     this.#auditor.leadership(leadership.leaderId)

@@ -12,6 +12,15 @@ export interface Heap {
   collect(what: 'young' | 'all'): void
 }
 
+/** `heap`, with caches that are released before it can be measured as full. Otherwise deleting rows would not make room. */
+export function withCaches(heap: Heap, release: () => void): Heap {
+  const collect: Heap['collect'] = (what) => {
+    if (what === 'all' && heap.usedBytes() >= heap.usableBytes) release()
+    heap.collect(what)
+  }
+  return { ...heap, collect }
+}
+
 /** Up to this size, a collection is short enough to be made only for an early warning. */
 const smallHeapBytes = 512 * 2 ** 20
 /** Collections that may lift a refusal take at most one part in this many of the time. */

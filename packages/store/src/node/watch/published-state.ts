@@ -60,6 +60,13 @@ export class PublishedState<D extends Definition> {
     this.newest.set(state)
   }
 
+  /** Releases the earlier states, which keep deleted rows in memory. A reader that resumes at one of them reads the log. */
+  releaseEarlierStates(): void {
+    this.#steps.forgetStates()
+    // The engine keeps the last image that it has returned.
+    this.#options.engine.imageOf(this.newest.current)
+  }
+
   /** See `Store.follow`. */
   follow(readers: readonly ChangeReader<D>[], options: ChangesOptions): Following {
     return new ReaderChain({ ...this.#options, feed: this.feed, newest: this.newest }, readers, options)

@@ -42,12 +42,17 @@ export class Steps {
     this.#bytes += bytes
     this.#stateBytes += bytes
     const { maxSteps, maxBytes, maxStateBytes } = this.#limits
+    this.forgetStates(maxStateBytes)
+    if (this.#steps.length > maxSteps + 1 || this.#bytes > maxBytes) this.#forgetHalf()
+  }
+
+  /** Forgets the oldest states until the rest is within `maxStateBytes`. By default only the newest remains. */
+  forgetStates(maxStateBytes = -1): void {
     while (this.#stateBytes > maxStateBytes && this.#firstState < this.#steps.length - 1) {
       const oldest = this.#steps[this.#firstState++] as KeptStep
       oldest.state = undefined
       this.#stateBytes -= oldest.bytes
     }
-    if (this.#steps.length > maxSteps + 1 || this.#bytes > maxBytes) this.#forgetHalf()
   }
 
   /** Restarts from a snapshot. */

@@ -23,6 +23,16 @@ t.test('readers resume where they were, with every record since', async (t) => {
   )
 })
 
+t.test('all states but the newest can be forgotten, and the records remain', async (t) => {
+  const steps = stepsTo(5, {})
+  steps.forgetStates()
+  t.same(
+    [0, 4, 5].map((offset) => steps.at(offset)?.offset),
+    [undefined, undefined, 5],
+  )
+  t.equal(steps.recordsBetween(0, 5)?.length, 5)
+})
+
 t.test('records are kept for longer than the states between them', async (t) => {
   const steps = stepsTo(20, { maxStateBytes: 50 })
   t.equal(steps.at(15), undefined)
