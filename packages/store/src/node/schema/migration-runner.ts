@@ -159,13 +159,13 @@ export class MigrationRunner {
     if (executor === undefined) await this.#catchUp().catch(() => undefined)
     let checkMs = clock.now() + departureMs
     while (this.#term === term && this.#isPending) {
-      const { state } = this.#folded()
-      if (!engine.migrations.convertSome(state)) {
+      // A variable for the state would keep every old row in memory throughout the rewrite.
+      if (!engine.migrations.convertSome(this.#folded().state)) {
         await sleep(clock, 0)
         continue
       }
       this.#isConverted = true
-      this.#setFailure(engine.migrations.failure(state))
+      this.#setFailure(engine.migrations.failure(this.#folded().state))
       const table = this.#blockedTable
       if (executor !== undefined && table === undefined && this.#failure === undefined) {
         if (await this.#rewrite(executor)) return
