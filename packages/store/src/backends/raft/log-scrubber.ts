@@ -38,8 +38,11 @@ export class LogScrubber {
 
   /** @param isRetained - whether the node retains log that its snapshots cover */
   start(isRetained: () => boolean): void {
-    // Only the signal ends it.
-    if (this.#options.scrubBytesPerSecond > 0) this.#running ??= this.#run(isRetained).catch(() => undefined)
+    const { scrubBytesPerSecond, logger } = this.#options
+    if (scrubBytesPerSecond <= 0) return
+    this.#running ??= this.#run(isRetained).catch((err: unknown) => {
+      if (!this.#closed.signal.aborted) logger.error({ err }, 'the verification of old data has stopped')
+    })
   }
 
   async close(): Promise<void> {
