@@ -265,6 +265,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'state-machine',
     'protocol',
     'backends',
+    'sorted-files',
     'event-index',
     'node',
     'api',

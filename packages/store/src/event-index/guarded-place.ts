@@ -3,16 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import { type Guard, guardDirectory } from '@quorate/log/internal'
-import { levelPlace } from './level-place.ts'
+import { directoryPlace } from './directory-place.ts'
+import { openLevelStorage } from './key-value/level-storage.ts'
 import { IndexDamagedError, type IndexPlace } from './storage.ts'
 
 const temporaryPrefix = 'quorate-events-'
 const guardName = 'event-index.guard'
 
-/**
- * Keeps an index in `parent`, which it locks from the first use until `release`. LevelDB's own lock is not enough: a failed
- * second open in the same process releases it.
- */
+/** Keeps an index in `parent`, which it locks from the first use until `release`. */
 export function guardedPlace(parent: string): IndexPlace {
   return lockedPlace(() => mkdir(parent, { recursive: true }).then(() => parent), false)
 }
@@ -26,15 +24,14 @@ export function temporaryPlace(): IndexPlace {
 }
 
 function lockedPlace(makeDirectory: () => Promise<string>, isTemporary: boolean): IndexPlace {
-  let [path, guard]: [string | undefined, Guard | undefined] = [undefined, undefined]
-  let locking: Promise<ReturnType<typeof levelPlace>> | undefined
-  const lock = async (): Promise<ReturnType<typeof levelPlace>> => {
+  let [path, guard]: [string | undefined, Pick<Guard, 'release'> | undefined] = [undefined, undefined]
+  let locking: Promise<ReturnType<typeof directoryPlace>> | undefined
+  const lock = async (): Promise<ReturnType<typeof directoryPlace>> => {
     path ??= await makeDirectory()
-    // The addon for file locks ends a Deno process.
-    if (!('Deno' in globalThis)) guard = await guardDirectory(join(path, guardName))
-    return levelPlace(path)
+    guard = await lockDirectory(path)
+    return directoryPlace(path)
   }
-  const place = (): Promise<ReturnType<typeof levelPlace>> =>
+  const place = (): Promise<ReturnType<typeof directoryPlace>> =>
     (locking ??= lock().catch((error: unknown) => {
       locking = undefined
       throw error
@@ -49,6 +46,13 @@ function lockedPlace(makeDirectory: () => Promise<string>, isTemporary: boolean)
       if (isTemporary && path !== undefined) await rm(path, { recursive: true, force: true })
     },
   }
+}
+
+async function lockDirectory(path: string): Promise<Pick<Guard, 'release'>> {
+  if (!('Deno' in globalThis)) return guardDirectory(join(path, guardName))
+  // The addon for file locks ends a Deno process. An empty LevelDB database holds a lock too.
+  const database = await openLevelStorage(join(path, 'event-index.lock'))
+  return { release: () => database.close() }
 }
 
 /** Deletes the temporary indexes of killed processes. A failure only leaves one in place. */

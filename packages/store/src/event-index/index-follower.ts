@@ -2,9 +2,11 @@ import { backoffMs, type Clock, EarliestTimer, errorCode, type Logger, sleep } f
 import { StoreError } from '../errors.ts'
 import { currentGeneration, type Generation, type HistoryState } from '../protocol/history/history-state.ts'
 import type { OrderedBatch, Ordering } from '../protocol/ordering.ts'
+import type { IndexContents } from './contents.ts'
 import type { EventIndex } from './event-index.ts'
+import { openContents } from './open-contents.ts'
 import { type IndexContext, OpenIndex } from './open-index.ts'
-import { IndexDamagedError, type IndexPlace, type IndexSlot, type IndexStorage } from './storage.ts'
+import { IndexDamagedError, type IndexPlace, type IndexSlot } from './storage.ts'
 import { Waiters } from './waiters.ts'
 
 /** The generation in a slot. It is complete once it has all imports, although it may still lag. */
@@ -208,7 +210,7 @@ export class IndexFollower {
   async #openStored(history: HistoryState): Promise<OpenIndex | undefined> {
     const { place, slot, isWanted, onComplete } = this.#options
     if (this.#contents === 'unknown' && (await place.has?.(slot)) !== false) {
-      const open = await this.#opened(false, (storage) => OpenIndex.stored(storage, history, this.#options))
+      const open = await this.#opened(false, (contents) => OpenIndex.stored(contents, history, this.#options))
       const held = open && { ...open.cursor.progress.begin, isComplete: open.offset >= 0 }
       if (open && held && isWanted(held, history) && this.#contents === 'unknown') {
         ;[this.#open, this.#held] = [open, held]
@@ -234,20 +236,28 @@ export class IndexFollower {
       { id: target.id, position: target.position, isComplete: false },
     ]
     this.#options.onChange(true)
-    return this.#opened(true, (storage) => OpenIndex.empty(storage, history, target, this.#options))
+    return this.#opened(true, (contents) => OpenIndex.empty(contents, history, target, this.#options))
   }
 
-  /** Closes the storage again unless `make` returns an index. */
+  /** Closes the contents again unless `make` returns an index. */
   async #opened(
     isFresh: boolean,
-    make: (storage: IndexStorage) => OpenIndex | undefined,
+    make: (contents: IndexContents) => OpenIndex | undefined,
   ): Promise<OpenIndex | undefined> {
-    const storage = await this.#options.place.open(isFresh, this.#options.slot)
+    const { place, slot, logger } = this.#options
+    const onError = (err: unknown): void =>
+      err instanceof IndexDamagedError
+        ? this.report(err)
+        : logger.warn(
+            { err },
+            'cannot merge the files of the event index; reads get slower until it succeeds',
+          )
+    const contents = await openContents(await place.open(isFresh, slot), { ...this.#options, onError })
     let open: OpenIndex | undefined
     try {
-      return (open = make(storage))
+      return (open = make(contents))
     } finally {
-      if (open === undefined) await storage.close()
+      if (open === undefined) await contents.close()
     }
   }
 

@@ -1,6 +1,5 @@
-import { CheckedStorage } from './checked-storage.ts'
-import { FlushLog } from './flush-log.ts'
 import type { LogPoint, Progress } from './log-cursor.ts'
+import { savedIn } from './open-contents.ts'
 import { IndexDamagedError, type IndexPlace, type IndexSlot } from './storage.ts'
 
 /** The last batch in a stored index, and the history that it belongs to. */
@@ -24,9 +23,7 @@ async function lastPointOf(place: IndexPlace, slot: IndexSlot): Promise<IndexedP
   try {
     const storage = await place.open(false, slot)
     try {
-      const saved = new FlushLog(new CheckedStorage(storage)).saved as
-        | { progress: Progress; historyId?: number }
-        | undefined
+      const saved = (await savedIn(storage)) as { progress: Progress; historyId?: number } | undefined
       return saved && { ...saved.progress.last, historyId: saved.historyId ?? saved.progress.begin.id }
     } finally {
       await storage.close()

@@ -1,97 +1,57 @@
 import type { Query } from '../protocol/history/query.ts'
-import type { Head, Postings } from './postings.ts'
-
-/** The terms under which events are listed. */
-export const terms = {
-  all: 'a',
-  tag: (tag: string): string => `t${tag}`,
-  type: (typeId: string): string => `y${typeId}`,
-}
+import type { TypeId } from '../state-machine/events/taggers.ts'
+import type { SearchRange } from './contents.ts'
 
 /**
- * Moves through the matches of a query in one direction. It returns `offset` if that event matches, and otherwise an offset
- * further on, before which nothing matches. The work of one call is bounded by the size of the query.
+ * Moves through a set of offsets in one direction. It returns `offset` if that is in the set, and otherwise an offset further on,
+ * before which none is.
  */
 export type Matcher = (offset: number) => number
 
-/** It is valid until the postings change. */
-export function matcherOf(postings: Postings, query: Query, backwards: boolean): Matcher {
-  const [nearest, furthest] = backwards ? [Math.max, Math.min] : [Math.min, Math.max]
-  const combined = (matchers: readonly Matcher[], pick: typeof Math.min): Matcher =>
-    matchers.reduce((one, other) => (offset) => pick(one(offset), other(offset)))
-  const listed = (term: string): Matcher => {
-    const cursor = new Cursor(postings, term)
-    return backwards ? (offset) => cursor.atMost(offset) : (offset) => cursor.atLeast(offset)
+/** The lists of an index. A matcher is valid until they change. */
+export interface Lists {
+  all(): Matcher
+  tag(tag: string): Matcher
+  type(typeId: TypeId): Matcher
+}
+
+/** Comparisons after which a walk returns, so that it holds the event loop for about a millisecond. */
+const maxComparisons = 20_000
+
+/**
+ * Visits the offsets in `range` that `lists` has for `query`, until the work is too much or `goesOn` returns false.
+ *
+ * @returns see `Found.reached`
+ */
+export function walk(
+  lists: Lists,
+  query: Query,
+  { after, until, backwards = false }: Omit<SearchRange, 'limit'>,
+  visit: (offset: number) => void,
+  goesOn: () => boolean,
+): number {
+  const matcher = matcherOf(lists, query, backwards)
+  const size = query.reduce((sum, { tags, typeIds }) => sum + tags.length + typeIds.length, 1)
+  let next = backwards ? until : after + 1
+  for (let work = 0; next > after && next <= until && work <= maxComparisons && goesOn(); work += size) {
+    const bound = matcher(next)
+    if (bound === next) visit(next)
+    next = bound === next ? next + (backwards ? -1 : 1) : bound
   }
+  return backwards ? Math.max(next, after) : Math.min(next - 1, until)
+}
+
+function matcherOf(lists: Lists, query: Query, backwards: boolean): Matcher {
+  const [nearest, furthest] = backwards ? [Math.max, Math.min] : [Math.min, Math.max]
   const filters = query.map(({ tags, typeIds }) => {
-    const required = tags.map((tag) => listed(terms.tag(tag)))
-    if (typeIds.length > 0)
-      required.push(
-        combined(
-          typeIds.map((id) => listed(terms.type(id))),
-          nearest,
-        ),
-      )
-    return required.length === 0 ? listed(terms.all) : combined(required, furthest)
+    const required = tags.map((tag) => lists.tag(tag))
+    const types = typeIds.map((id) => lists.type(id))
+    if (types.length > 0) required.push(combined(types, nearest))
+    return required.length === 0 ? lists.all() : combined(required, furthest)
   })
   return combined(filters, nearest)
 }
 
-/** Searches one list. It starts at the tail, where most conditions and subscriptions end. */
-class Cursor {
-  readonly #postings: Postings
-  readonly #term: string
-  readonly #head: Readonly<Head>
-  #index: number
-  #chunk: readonly number[]
-  /** The last offset of the chunk before the current one, and the first of the one after it, if they are known. */
-  #before: number | undefined
-  #after: number | undefined
-
-  constructor(postings: Postings, term: string) {
-    this.#postings = postings
-    this.#term = term
-    this.#head = postings.head(term)
-    this.#index = this.#head.chunks
-    this.#chunk = this.#head.tail
-  }
-
-  atLeast(offset: number): number {
-    if (!(offset <= this.#head.tail.at(-1)!)) return Infinity
-    const isHere =
-      offset <= this.#chunk.at(-1)! &&
-      offset > (this.#index === 0 ? -1 : (this.#before ?? this.#chunk[0]! - 1))
-    if (!isHere) this.#search((chunk) => offset <= chunk.at(-1)!, 0)
-    return this.#chunk.find((listed) => listed >= offset) as number
-  }
-
-  atMost(offset: number): number {
-    const isLast = this.#index === this.#head.chunks
-    const isHere = offset >= this.#chunk[0]! && (isLast || offset < (this.#after ?? this.#chunk.at(-1)! + 1))
-    if (!isHere && this.#head.chunks > 0) this.#search((chunk) => offset < chunk[0]!, -1)
-    return this.#chunk.findLast((listed) => listed <= offset) ?? -Infinity
-  }
-
-  /** Moves to the first chunk that `isPast`, or with a `shift` of -1 to the one before it. */
-  #search(isPast: (chunk: readonly number[]) => boolean, shift: 0 | -1): void {
-    const { chunks, tail } = this.#head
-    const read = new Map([
-      [chunks, tail as readonly number[]],
-      [this.#index, this.#chunk],
-    ])
-    let [low, high] = [0, chunks + 1]
-    // A reader usually continues in a neighbouring chunk, or starts at the beginning.
-    const guesses = [this.#index, this.#index + 1, this.#index - 1, 0]
-    while (low < high) {
-      const index = guesses.shift() ?? Math.floor((low + high) / 2)
-      if (index < low || index >= high) continue
-      if (!read.has(index)) read.set(index, this.#postings.chunk(this.#term, index))
-      if (isPast(read.get(index)!)) high = index
-      else low = index + 1
-    }
-    this.#index = Math.max(0, low + shift)
-    this.#chunk = read.get(this.#index)!
-    this.#before = read.get(this.#index - 1)?.at(-1)
-    this.#after = read.get(this.#index + 1)?.[0]
-  }
+function combined(matchers: readonly Matcher[], pick: typeof Math.min): Matcher {
+  return matchers.reduce((one, other) => (offset) => pick(one(offset), other(offset)))
 }

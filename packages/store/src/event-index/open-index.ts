@@ -3,9 +3,9 @@ import { currentGeneration, type Generation, type HistoryState } from '../protoc
 import { type SavedRegistry, TypeRegistry } from '../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
 import { noTagger, type Taggers, type TypeId } from '../state-machine/events/taggers.ts'
+import type { IndexContents } from './contents.ts'
 import { EventIndex } from './event-index.ts'
 import { LogCursor, type Progress } from './log-cursor.ts'
-import type { IndexStorage } from './storage.ts'
 
 /** What each flush stores about the index as a whole. */
 interface Saved {
@@ -32,24 +32,28 @@ export class OpenIndex {
   readonly index: EventIndex
   readonly cursor: LogCursor
   readonly historyId: number
-  readonly #storage: IndexStorage
+  readonly #contents: IndexContents
   #flushed: Progress
   #flushing: Promise<void> = Promise.resolve()
 
-  /** The index in `storage`; undefined if it is empty, or of no use for `history`. @throws IndexDamagedError */
-  static stored(storage: IndexStorage, history: HistoryState, context: IndexContext): OpenIndex | undefined {
-    const index = new EventIndex(storage, context.catalog)
-    const saved = index.saved as Saved | undefined
+  /** The index in `contents`; undefined if it is empty, or of no use for `history`. @throws IndexDamagedError */
+  static stored(
+    contents: IndexContents,
+    history: HistoryState,
+    context: IndexContext,
+  ): OpenIndex | undefined {
+    const index = new EventIndex(contents)
+    const saved = contents.saved as Saved | undefined
     if (saved === undefined || (saved.historyId ?? saved.progress.begin.id) !== history.id) return undefined
     const registry = saved.registry ? new TypeRegistry(saved.registry) : adopted(index, saved, context)
     if (registry === undefined) return undefined
     index.registry = registry
-    return new OpenIndex(storage, index, context, { ...saved, historyId: history.id })
+    return new OpenIndex(contents, index, context, { ...saved, historyId: history.id })
   }
 
-  /** A new index of `generation` in the empty `storage`. */
+  /** A new index of `generation` in the empty `contents`. */
   static empty(
-    storage: IndexStorage,
+    contents: IndexContents,
     history: HistoryState,
     generation: Generation,
     context: IndexContext,
@@ -57,11 +61,11 @@ export class OpenIndex {
     const storesTags =
       generation.id !== currentGeneration(history).id || history.generations?.current !== undefined
     const saved = { progress: LogCursor.start(generation), historyId: history.id, storesTags }
-    return new OpenIndex(storage, new EventIndex(storage, context.catalog), context, saved)
+    return new OpenIndex(contents, new EventIndex(contents), context, saved)
   }
 
   private constructor(
-    storage: IndexStorage,
+    contents: IndexContents,
     index: EventIndex,
     context: IndexContext,
     saved: Saved & { readonly historyId: number },
@@ -74,7 +78,7 @@ export class OpenIndex {
     this.index = index
     this.cursor = new LogCursor(index, context, progress, progress.begin.id !== historyId)
     this.historyId = historyId
-    this.#storage = storage
+    this.#contents = contents
     this.#flushed = progress
   }
 
@@ -88,7 +92,7 @@ export class OpenIndex {
     return this.cursor.progress !== this.#flushed
   }
 
-  /** After one failure, every later call fails: LevelDB could acknowledge and then lose a write. */
+  /** After one failure, every later call fails: the disk could acknowledge and then lose a write. */
   flush(): Promise<void> {
     return (this.#flushing = this.#flushing.then(() => {
       // A batch that was half added must not be stored, because it is read again.
@@ -96,14 +100,19 @@ export class OpenIndex {
       const { historyId, index } = this
       const progress = (this.#flushed = this.cursor.progress)
       const registry = index.registry.toJSON()
-      return index.flush({ progress, historyId, storesTags: index.storesTags, registry } satisfies Saved)
+      return this.#contents.flush({
+        progress,
+        historyId,
+        storesTags: index.storesTags,
+        registry,
+      } satisfies Saved)
     }))
   }
 
   async close(): Promise<void> {
     // The caller of that flush has reported its failure.
     await this.#flushing.catch(() => undefined)
-    await this.#storage.close()
+    await this.#contents.close()
   }
 }
 

@@ -3,7 +3,7 @@ import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import { type IndexedPoint, readLastPoint } from '../../event-index/last-point.ts'
-import { levelPlace } from '../../event-index/level-place.ts'
+import { directoryPlace } from '../../event-index/directory-place.ts'
 import { guardedPlace, temporaryPlace } from '../../event-index/guarded-place.ts'
 import type { IndexPlace } from '../../event-index/storage.ts'
 import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
@@ -79,7 +79,7 @@ function lastPointIn(place: IndexPlace): Promise<IndexedPoint | undefined> {
 }
 
 function indexPlaceOf(options: ValidOptions): IndexPlace | undefined {
-  if (options.kind !== 'ordered') return options.path === undefined ? undefined : levelPlace(options.path)
+  if (options.kind !== 'ordered') return options.path === undefined ? undefined : directoryPlace(options.path)
   return options.indexPath === undefined ? temporaryPlace() : guardedPlace(options.indexPath)
 }
 

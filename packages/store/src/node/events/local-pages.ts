@@ -117,20 +117,13 @@ async function eventsIn(source: LocalPagesSource, request: PageRequest): Promise
     ? [{ tags: [], typeIds: doubts.map(({ typeId }) => typeId) }]
     : registry.withLinks(request.query, claim.taggers)
   const range = { after: isComparison ? firstDoubt : after, until, backwards }
-  const { offsets, reached } = index.search(query, { ...range, limit: Math.min(request.limit, maxEvents) })
-  const entries = await index.events(offsets)
+  const { events: entries, reached } = index.search(query, {
+    ...range,
+    limit: Math.min(request.limit, maxEvents),
+  })
   const unknown =
     entries.length === 0 ? [] : [...source.recordedNames()].filter(([typeId]) => !claim.taggers.has(typeId))
-  const page = {
-    entries,
-    reached,
-    end,
-    generation,
-    names: unknown.length === 0 ? undefined : new Map(unknown),
-  }
-  return entries.length === offsets.length
-    ? page
-    : { ...page, reached: entries.at(-1)!.offset - Number(backwards) }
+  return { entries, reached, end, generation, names: unknown.length === 0 ? undefined : new Map(unknown) }
 }
 
 async function receiptsIn(
@@ -143,6 +136,6 @@ async function receiptsIn(
   const now = Math.min(replica.folded.last.now, clock.wallTime())
   const from = after > 0 ? after : index.receiptsBefore(now - receiptLifetimeMs)
   const end = index.receiptCount
-  const entries = await index.receipts(from, Math.min(limit, maxEvents))
+  const entries = index.receipts(from, Math.min(limit, maxEvents))
   return { entries, reached: from + entries.length, end, generation: index.generation, registry }
 }

@@ -2,6 +2,7 @@ import { type Clock, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
+import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { type Condition, decodeSampleTags, encodeSampleTags } from '../../protocol/history/call-options.ts'
 import { type HistoryState, offsetFault } from '../../protocol/history/history-state.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
@@ -64,13 +65,13 @@ export class ConditionCheck {
       [checked.generation, checked.after] = [index.generation, after]
     const until = committed()
     const {
-      offsets: [found],
+      events: [found],
       reached,
     } = index.search(query, { after: checked.after, until, limit: 1 })
     checked.after = Math.max(checked.after, reached)
-    if (found === undefined ? reached < until : this.#hasLostTag(index, found, query, foreign))
+    if (found === undefined ? reached < until : this.#hasLostTag(found, query, foreign))
       return sleep(clock, 0)
-    const offset = found ?? this.#uncommitted.find(query, after)?.offset
+    const offset = (found ?? this.#uncommitted.find(query, after))?.offset
     if (offset !== undefined) {
       const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
       throw new StoreError('STORE_CONDITION_FAILED', message, { offset })
@@ -81,9 +82,8 @@ export class ConditionCheck {
   }
 
   /** Whether the caller's reads leave the event out, because its `tags` no longer gives the stored tag. */
-  #hasLostTag(index: EventIndex, offset: number, query: Query, foreign: TagClaim | undefined): boolean {
+  #hasLostTag({ record }: ArchivedEvent, query: Query, foreign: TagClaim | undefined): boolean {
     const { catalog, comparison } = this.#options
-    const { record } = index.eventAt(offset)
     const typeId = catalog.typeIdOf(record)
     if (foreign !== undefined && foreign.taggers.get(typeId) !== comparison.taggers.get(typeId)) return false
     const tags = catalog.tagsOf(record)

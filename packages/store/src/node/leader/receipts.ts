@@ -42,7 +42,7 @@ export function firstResult(
   hashes: CallHashes | undefined,
   now: number,
 ): Uint8Array | undefined {
-  const receipt = hashes && index.receipt(hashes.key)
+  const receipt = hashes && index.receipt(hashes.key, now - receiptLifetimeMs)
   if (hashes === undefined || receipt === undefined || now - receipt.timeMs > receiptLifetimeMs)
     return undefined
   if (hashes.input.equals(receipt.input)) return receipt.answer

@@ -17,19 +17,6 @@ export interface CheckpointName {
   readonly events: string
 }
 
-/** Names the pieces of the latest checkpoint. */
-interface Pointer {
-  readonly fingerprint: string
-  /** See {@link CheckpointName}. Release bfdfcf1 stored none. */
-  readonly events?: string
-  readonly offset: number
-  /** Checkpoints alternate between two sets of keys, so that an interrupted one leaves the previous one whole. */
-  readonly slot: number
-  readonly pieces: number
-}
-
-const flushBytes = 4_194_304
-
 /** Stores the checkpoints of one projection in the node's index. They are discarded with it, and move with a rewrite. */
 export class Checkpoints {
   /** The size of the latest checkpoint. */
@@ -49,43 +36,32 @@ export class Checkpoints {
   }
 
   /** @returns undefined if there is none of this version of the projection @throws IndexDamagedError */
-  async load(index: EventIndex): Promise<Checkpoint | undefined> {
-    const pointer = this.#pointer(index)
-    if (
-      pointer?.fingerprint !== this.#code.fingerprint ||
-      (pointer.events ?? this.#code.events) !== this.#code.events
-    )
-      return undefined
+  async load({ checkpoints }: EventIndex): Promise<Checkpoint | undefined> {
+    const header = checkpoints.header(this.#name)
+    const { fingerprint, events } = this.#code
+    if (header?.fingerprint !== fingerprint || (header.events ?? events) !== events) return undefined
     const loader = this.#engine.loader()
-    for (let number = 0; number < pointer.pieces; number++) {
-      const [piece] = await index.storage.requireAll([this.#key(pointer.slot, number)])
-      loader.add(piece!)
-      this.bytes += piece!.length
-    }
-    return { state: loader.finish(), offset: pointer.offset }
+    for await (const piece of this.#paced(checkpoints.read(this.#name))) loader.add(piece)
+    return { state: loader.finish(), offset: header.offset }
   }
 
   /** @throws Error if the index is closed or fails meanwhile */
-  async save(index: EventIndex, { state, offset }: Checkpoint): Promise<void> {
-    const slot = 1 - (this.#pointer(index)?.slot ?? 0)
-    let pieces = 0
+  save(index: EventIndex, { state, offset }: Checkpoint): Promise<void> {
+    const pieces = this.#paced(this.#engine.snapshot(state))
+    return index.checkpoints.write(this.#name, { ...this.#code, offset }, pieces, () =>
+      this.#indexer.flush(index),
+    )
+  }
+
+  /** Counts the bytes of `pieces`, and yields to the event loop after each. */
+  async *#paced(
+    pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  ): AsyncGenerator<Uint8Array, void, undefined> {
     this.bytes = 0
-    for (const piece of this.#engine.snapshot(state)) {
-      index.storage.put(this.#key(slot, pieces++), piece)
+    for await (const piece of pieces) {
       this.bytes += piece.length
-      await (index.bufferedBytes >= flushBytes ? this.#indexer.flush(index) : sleep(this.#clock, 0))
+      yield piece
+      await sleep(this.#clock, 0)
     }
-    const pointer: Pointer = { ...this.#code, offset, slot, pieces }
-    index.storage.put(`p ${this.#name}`, Buffer.from(JSON.stringify(pointer)))
-    await this.#indexer.flush(index)
-  }
-
-  #pointer(index: EventIndex): Pointer | undefined {
-    const bytes = index.storage.get(`p ${this.#name}`)
-    return bytes && (JSON.parse(Buffer.from(bytes).toString()) as Pointer)
-  }
-
-  #key(slot: number, number: number): string {
-    return `p${slot}.${number} ${this.#name}`
   }
 }

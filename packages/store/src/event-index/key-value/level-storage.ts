@@ -1,28 +1,13 @@
-import { rename, rm, stat, statfs } from 'node:fs/promises'
-import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import type { Level } from 'level'
-import { IndexDamagedError, type IndexPlace, type IndexSlot, type IndexStorage } from './storage.ts'
+import { IndexDamagedError, type IndexStorage } from '../storage.ts'
 
 /** Bytes of LevelDB's write buffer. Its write-ahead logs hold at most two of them. */
 export const writeBufferBytes = 8_388_608
 
-/** Keeps an index in LevelDB, in the subdirectory `event-index` or `event-index-2` of `parent`. */
-export function levelPlace(parent: string): Required<Omit<IndexPlace, 'release'>> {
-  const pathOf = (slot: IndexSlot = 0): string => join(parent, slot === 0 ? 'event-index' : 'event-index-2')
-  return {
-    async open(isFresh, slot) {
-      if (isFresh) await remove(pathOf(slot))
-      return storageOn(await openLevel(pathOf(slot)))
-    },
-    has: (slot) =>
-      stat(pathOf(slot)).then(
-        () => true,
-        (error: unknown) => errorCode(error) !== 'ENOENT',
-      ),
-    remove: (slot) => remove(pathOf(slot)),
-    freeBytes: () => statfs(parent).then(({ bavail, bsize }) => bavail * bsize),
-  }
+/** Opens or creates a LevelDB database, and holds its lock. @throws IndexDamagedError */
+export async function openLevelStorage(path: string): Promise<IndexStorage> {
+  return storageOn(await openLevel(path))
 }
 
 async function openLevel(path: string): Promise<Level<string, Uint8Array>> {
@@ -74,14 +59,4 @@ function classified(error: unknown): unknown {
   const isDamage =
     errorCode(error) === 'LEVEL_CORRUPTION' || /Corruption|Invalid argument/.test(String(error))
   return isDamage ? new IndexDamagedError(String(error), { cause: error }) : error
-}
-
-/** Renames first, so that a crash cannot leave half of a database. */
-async function remove(path: string): Promise<void> {
-  const removed = `${path}.removed`
-  await rm(removed, { recursive: true, force: true })
-  await rename(path, removed).catch(
-    (error: unknown) => errorCode(error) === 'ENOENT' || Promise.reject(error),
-  )
-  await rm(removed, { recursive: true, force: true })
 }

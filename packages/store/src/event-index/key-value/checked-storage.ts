@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { IndexDamagedError, type IndexStorage } from './storage.ts'
+import { IndexDamagedError, type IndexStorage } from '../storage.ts'
 
 const checksumBytes = 4
 /** Roughly what an entry costs beside its key and value. */

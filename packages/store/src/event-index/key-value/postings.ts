@@ -1,7 +1,7 @@
-import { VarintReader, writeVarint } from '../protocol/varint.ts'
-import { ByteWriter } from '../schema/bytes/byte-writer.ts'
+import { VarintReader, writeVarint } from '../../protocol/varint.ts'
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { CheckedStorage } from './checked-storage.ts'
-import { IndexDamagedError } from './storage.ts'
+import { IndexDamagedError } from '../storage.ts'
 
 /** The end of a list of numbers. */
 export interface Head {

@@ -1,6 +1,6 @@
 import type { CheckedStorage } from './checked-storage.ts'
-import { writeBufferBytes } from './level-place.ts'
-import { IndexDamagedError } from './storage.ts'
+import { writeBufferBytes } from './level-storage.ts'
+import { IndexDamagedError } from '../storage.ts'
 
 /** The last flush of an index. */
 interface LastFlush {

@@ -1,0 +1,45 @@
+import { rename, rm, stat, statfs } from 'node:fs/promises'
+import { join } from 'node:path'
+import { errorCode } from '@quorate/base'
+import { makeDirectory } from '@quorate/base/durable-file'
+import { DiskFiles } from '../sorted-files/disk-files.ts'
+import { openLevelStorage } from './key-value/level-storage.ts'
+import type { IndexPlace, IndexSlot } from './storage.ts'
+
+/** Keeps an index in the subdirectory `event-index` or `event-index-2` of `parent`. The caller locks `parent`. */
+export function directoryPlace(parent: string): Required<Omit<IndexPlace, 'release'>> {
+  const pathOf = (slot: IndexSlot = 0): string => join(parent, slot === 0 ? 'event-index' : 'event-index-2')
+  return {
+    async open(isFresh, slot) {
+      const path = pathOf(slot)
+      if (isFresh) await remove(path)
+      // Release bfdfcf1 has written last, also if it has found the files of a later release here.
+      if (await exists(join(path, 'CURRENT'))) return openLevelStorage(path)
+      await makeDirectory(path)
+      return new DiskFiles(path)
+    },
+    async has(slot) {
+      await rm(`${pathOf(slot)}.removed`, { recursive: true, force: true })
+      return exists(pathOf(slot))
+    },
+    remove: (slot) => remove(pathOf(slot)),
+    freeBytes: () => statfs(parent).then(({ bavail, bsize }) => bavail * bsize),
+  }
+}
+
+function exists(path: string): Promise<boolean> {
+  return stat(path).then(
+    () => true,
+    (error: unknown) => (errorCode(error) === 'ENOENT' ? false : Promise.reject(error)),
+  )
+}
+
+/** Renames first, so that a crash cannot leave half of an index. */
+async function remove(path: string): Promise<void> {
+  const removed = `${path}.removed`
+  await rm(removed, { recursive: true, force: true })
+  await rename(path, removed).catch(
+    (error: unknown) => errorCode(error) === 'ENOENT' || Promise.reject(error),
+  )
+  await rm(removed, { recursive: true, force: true })
+}

@@ -1,0 +1,72 @@
+import { type Files, verify } from './files.ts'
+import { blockMayHave, filterBlockBytes } from './filter.ts'
+
+/** What identifies the blocks of a file. */
+interface Source {
+  readonly name: string
+  readonly id: number
+}
+
+/** Reads and verifies the blocks of sorted files. It caches filters and index pages; the operating system caches the rest. */
+export class BlockReader {
+  /** Counts the reads from files. */
+  reads = 0
+  readonly #files: Files
+  readonly #cacheBytes: number
+  /** Each block of a filter has one possible slot, so that a miss allocates nothing. */
+  #filters: { readonly bytes: Buffer; readonly places: Float64Array } | undefined
+  /** Oldest first. */
+  readonly #pages: { readonly owner: (Buffer | undefined)[]; readonly index: number }[] = []
+  #pageBytes = 0
+
+  /** @param cacheBytes - for filters, and as much again for index pages */
+  constructor(files: Files, cacheBytes: number) {
+    this.#files = files
+    this.#cacheBytes = cacheBytes
+  }
+
+  /** @throws DamagedError */
+  page({ name, id }: Source, position: number, length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(length)
+    this.reads += 1
+    this.#files.read(name, position, bytes)
+    verify(bytes, 0, length, id + position, name)
+    return bytes
+  }
+
+  /** Puts a copy of `page` into `owner`, and removes it again when the cache is full. */
+  keep(owner: (Buffer | undefined)[], index: number, page: Buffer): Buffer {
+    while (this.#pageBytes > this.#cacheBytes) {
+      const oldest = this.#pages.shift()!
+      this.#pageBytes -= oldest.owner[oldest.index]!.length
+      oldest.owner[oldest.index] = undefined
+    }
+    this.#pages.push({ owner, index })
+    this.#pageBytes += page.length
+    // A page from the pool would retain its neighbours.
+    const copy = (owner[index] = Buffer.allocUnsafeSlow(page.length))
+    copy.set(page)
+    return copy
+  }
+
+  /** False if the filter with a block at `position` was built without `hash`. @throws DamagedError */
+  mayHave({ name, id }: Source, position: number, hash: number): boolean {
+    const slots = Math.ceil(this.#cacheBytes / filterBlockBytes)
+    const { bytes, places } = (this.#filters ??= {
+      bytes: Buffer.alloc(slots * filterBlockBytes),
+      places: new Float64Array(2 * slots),
+    })
+    const slot = (id + Math.floor(position / filterBlockBytes)) % slots
+    const [start, end] = [slot * filterBlockBytes, (slot + 1) * filterBlockBytes]
+    if (places[2 * slot] !== id || places[2 * slot + 1] !== position) {
+      // No filter is at this position.
+      places[2 * slot + 1] = 0
+      this.reads += 1
+      this.#files.read(name, position, bytes.subarray(start, end))
+      verify(bytes, start, end, id + position, name)
+      places[2 * slot] = id
+      places[2 * slot + 1] = position
+    }
+    return blockMayHave(bytes, start, hash)
+  }
+}

@@ -1,0 +1,134 @@
+import { VarintReader } from '../protocol/varint.ts'
+import type { BlockReader } from './block-reader.ts'
+import { filterBlockBytes, filterBlockOf, filterHash } from './filter.ts'
+import { compareKey, type Entries, PageCursor } from './page.ts'
+
+/** What a manifest records about a sorted file. */
+export interface FileLayout {
+  readonly name: string
+  /** A random number that is part of every checksum. */
+  readonly id: number
+  /** The filters know keys by this many of their first bytes. */
+  readonly prefixBytes: number
+  readonly bytes: number
+  readonly directoryBytes: number
+}
+
+/** The caller's numbers for the oldest and the newest change in a file. */
+export interface Span {
+  readonly first: number
+  readonly last: number
+}
+
+/** An immutable file of entries. Only its directory is in memory: about 60 bytes for each 500 KiB. Reads throw `DamagedError`. */
+export class SortedFile {
+  readonly layout: FileLayout & Span
+  readonly blocks: BlockReader
+  readonly #directory: PageCursor
+  /** For each partition, the position and the length of its index page, and the number of its filter's blocks. */
+  readonly #partitions: Float64Array
+  readonly #indexPages: (Buffer | undefined)[] = []
+
+  constructor(blocks: BlockReader, layout: FileLayout & Span) {
+    const { bytes, directoryBytes } = layout
+    const directory = new PageCursor().open(blocks.page(layout, bytes - directoryBytes, directoryBytes))
+    this.layout = layout
+    this.blocks = blocks
+    this.#directory = directory
+    this.#partitions = new Float64Array(3 * directory.count)
+    for (let index = 0; directory.moveTo(index); index++) {
+      const from = new VarintReader(directory.bytes, directory.valueStart)
+      this.#partitions.set([from.varint(), from.varint(), from.varint()], 3 * index)
+    }
+  }
+
+  get partitions(): number {
+    return this.#directory.count
+  }
+
+  /** False if no key starts with `prefix`, which has `prefixBytes` or is a whole shorter key. */
+  mayHave(prefix: Uint8Array): boolean {
+    // The first key with that prefix is in this partition.
+    const at = 3 * this.partitionOf(prefix)
+    const numbers = this.#partitions
+    if (at === numbers.length) return false
+    const hash = filterHash(prefix, 0, prefix.length)
+    const block = filterBlockOf(hash, numbers[at + 2]!)
+    return this.blocks.mayHave(this.layout, numbers[at]! + numbers[at + 1]! + block * filterBlockBytes, hash)
+  }
+
+  /** The first partition with a key that is not below `key`; {@link partitions} if there is none. */
+  partitionOf(key: Uint8Array): number {
+    return this.#directory.seek(key) ? this.#directory.index : this.partitions
+  }
+
+  /** @param isKept - whether to cache it */
+  indexPage(partition: number, isKept: boolean): Buffer {
+    const cached = this.#indexPages[partition]
+    if (cached !== undefined) return cached
+    const numbers = this.#partitions
+    const page = this.blocks.page(this.layout, numbers[3 * partition]!, numbers[3 * partition + 1]!)
+    return isKept ? this.blocks.keep(this.#indexPages, partition, page) : page
+  }
+}
+
+/** A position in a sorted file. It starts before the first entry. After a move has returned false, only a seek is valid. */
+export class FileCursor extends PageCursor implements Entries {
+  readonly file: SortedFile
+  readonly #index = new PageCursor()
+  #partition = -1
+  /** The position of the current page in the file. */
+  #position = -1
+
+  constructor(file: SortedFile) {
+    super()
+    this.file = file
+  }
+
+  /** Moves to the first entry whose key is not below `key`. @returns false if there is none */
+  override seek(key: Uint8Array): boolean {
+    // Most seeks of one cursor are close to each other.
+    if (super.seek(key) && (this.index > 0 || compareKey(this, key, 0, key.length) === 0)) return true
+    if (!this.#openPartition(this.file.partitionOf(key), true)) return false
+    this.#index.seek(key)
+    this.#openPage()
+    return super.seek(key)
+  }
+
+  /** Moves to the last entry whose key is below `key`. @returns false if there is none */
+  seekBefore(key: Uint8Array): boolean {
+    const isFound = this.seek(key)
+    if (isFound && this.moveTo(this.index - 1)) return true
+    if (!(isFound && this.#index.moveTo(this.#index.index - 1))) {
+      if (!this.#openPartition((isFound ? this.#partition : this.file.partitions) - 1, true)) return false
+      this.#index.moveTo(this.#index.count - 1)
+    }
+    this.#openPage()
+    return this.moveTo(this.count - 1)
+  }
+
+  next(): boolean {
+    if (this.moveTo(this.index + 1)) return true
+    if (!this.#index.moveTo(this.#index.index + 1)) {
+      if (!this.#openPartition(this.#partition + 1, false)) return false
+      this.#index.moveTo(0)
+    }
+    this.#openPage()
+    return this.moveTo(0)
+  }
+
+  #openPartition(partition: number, isKept: boolean): boolean {
+    if (partition < 0 || partition >= this.file.partitions) return false
+    this.#partition = partition
+    this.#index.open(this.file.indexPage(partition, isKept))
+    return true
+  }
+
+  #openPage(): void {
+    const from = new VarintReader(this.#index.bytes, this.#index.valueStart)
+    const position = from.varint()
+    if (position !== this.#position)
+      this.open(this.file.blocks.page(this.file.layout, position, from.varint()))
+    this.#position = position
+  }
+}
