@@ -237,6 +237,9 @@ importers:
 
   benchmarks:
     dependencies:
+      '@grpc/grpc-js':
+        specifier: 'catalog:'
+        version: 1.14.7
       '@quorate/base':
         specifier: workspace:^
         version: link:../packages/base
@@ -303,6 +306,9 @@ importers:
       pg:
         specifier: 'catalog:'
         version: 8.23.1
+      protobufjs:
+        specifier: 'catalog:'
+        version: 7.6.6
       redlock:
         specifier: 'catalog:'
         version: 5.0.0-beta.2

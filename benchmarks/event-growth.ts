@@ -8,9 +8,10 @@ import { median } from './table.ts'
 import type { Benchmark } from './table.ts'
 
 const rows = [
-  ['heapMb', 'heap after the reads', 'MB'],
-  ['startMs', 'open the store and read one stream', 'ms'],
-  ['readMicroseconds', 'read a random stream', 'µs'],
+  ['heapMb', 'heap at the end', 'MB'],
+  ['startMs', 'open the store and read one stream', 'ms of CPU'],
+  ['readMicroseconds', 'read a random stream', 'µs of CPU'],
+  ['appendMicroseconds', 'append, 64 callers', 'µs of CPU'],
 ] as const
 
 export const benchmark: Benchmark = async function* ({ runs }) {
@@ -24,7 +25,10 @@ export const benchmark: Benchmark = async function* ({ runs }) {
   }
   try {
     const [small, large]: [Figures[], Figures[]] = [[], []]
-    await Promise.all([run('fill', 1), run('fill', 10)])
+    await run('fill', 1)
+    const { heldMs } = await run('fill', 10)
+    const pause = { row: 'longest pause of the event loop while filling', unit: 'ms of CPU', value: heldMs }
+    yield { ...pause, peer: 'limit', peerValue: 20, target: 1, promise: 'at most' }
     for (let round = 0; round < runs; round += 1) {
       small.push(await run('measure', 1))
       large.push(await run('measure', 10))

@@ -3,6 +3,7 @@
  *
  * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
  * keep its log. `log --sustained` is `log-sustained`, and `quorum --counts` is `quorum-counts`.
+ * `event-store --release PATH` also runs three nodes of another installed checkout.
  * `--plot` writes the result to docs/performance/NAME.md and docs/plots.
  */
 import { readdirSync } from 'node:fs'
@@ -23,6 +24,7 @@ const { positionals, values } = parseArgs({
     transactions: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '100' },
     log: { type: 'string' },
+    release: { type: 'string' },
     partitions: { type: 'string', default: '1000000' },
     rows: { type: 'string', default: '1000000' },
   },
@@ -46,6 +48,7 @@ if (name === undefined || !names.includes(name)) fail(`which benchmark? There is
 if (values.log !== undefined && name !== 'orderings') fail('--log takes "all", of the benchmark "store"')
 if (values.transactions && (name !== 'kafka' || values.plot))
   fail('--transactions selects rows of the benchmark "kafka", and cannot be used with --plot')
+if (values.release !== undefined && name !== 'event-store') fail('--release is an option of "event-store"')
 if (!Number.isInteger(runs) || runs < 1) fail('--runs must be a whole number from 1')
 if (!Number.isInteger(rounds) || rounds < 1) fail('--rounds must be a whole number from 1')
 if (!(seconds > 0)) fail('--seconds must be above 0')
@@ -57,7 +60,7 @@ if (!(tableRows > 0) || tableRows % 10 !== 0) fail('--rows must be a multiple of
 
 const { benchmark } = (await import(`./${name}.ts`)) as { benchmark: Benchmark }
 const rows: Verdict[] = []
-const options = { runs, seconds, gigabytes, rounds, partitions, rows: tableRows }
+const options = { runs, seconds, gigabytes, rounds, partitions, rows: tableRows, release: values.release }
 for await (const row of benchmark({ ...options, onlyTransactions: values.transactions })) {
   const line = verdict(row)
   rows.push(line)

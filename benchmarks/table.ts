@@ -38,6 +38,8 @@ export interface BenchmarkOptions {
   readonly partitions: number
   /** Size of the larger tables in the store benchmark. */
   readonly rows: number
+  /** An installed checkout of an earlier release, to compare with. */
+  readonly release?: string | undefined
   /** Limits the Kafka benchmark to its rows of transactions. */
   readonly onlyTransactions?: boolean
 }
