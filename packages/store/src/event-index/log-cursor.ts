@@ -155,8 +155,8 @@ export class LogCursor {
     const count = this.#catalog.scan(joined(this.#parts), add, isListed)
     if (next < stored.length)
       throw new IndexDamagedError(`the log has tags for offset ${stored[next]!.offset}, and no event`)
-    for (const receipt of history?.receipts ?? [])
-      this.#index.addReceipt({ ...receipt, timeMs, offset: after + count })
+    for (const { key, input, answer } of history?.receipts ?? [])
+      this.#index.addReceipt({ timeMs, offset: after + count, key, input, answer })
     const report = history?.mark?.kind === 'report' ? decodeReport(history.mark.bytes) : undefined
     if (report?.generation === this.#index.generation) this.#index.registry.take(report)
     this.#reach(after + count, false)

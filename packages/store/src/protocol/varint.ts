@@ -1,7 +1,10 @@
 import type { ByteWriter } from '../schema/bytes/byte-writer.ts'
+import { decodeString } from '../schema/bytes/string-cache.ts'
 
 /** Most bytes of a number below 2^53. */
 const maxBytes = 8
+/** Up to this many ASCII characters, a loop is faster than a call into the runtime. */
+const maxShortText = 127
 
 /** Writes a whole number below 2^53, seven bits a byte, the low ones first. */
 export function writeVarint(out: ByteWriter, value: number): void {
@@ -26,14 +29,19 @@ export function writeBytes(out: ByteWriter, bytes: Uint8Array): void {
 
 /** The same for UTF-8. */
 export function writeText(out: ByteWriter, text: string): void {
-  writeBytes(out, Buffer.from(text))
+  out.reserve(1 + maxShortText)
+  const { bytes, length } = out
+  let all = text.length > maxShortText ? 0x80 : 0
+  for (let i = 0; i < text.length && all < 0x80; i++) all |= bytes[length + 1 + i] = text.charCodeAt(i)
+  if (all >= 0x80) return writeBytes(out, Buffer.from(text))
+  bytes[length] = text.length
+  out.length += 1 + text.length
 }
-
-const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
 
 /** Reads what others wrote, and trusts none of it. */
 export class VarintReader {
   readonly #bytes: Uint8Array
+  #buffer: Buffer | undefined
   #at: number
 
   constructor(bytes: Uint8Array, at = 0) {
@@ -63,9 +71,7 @@ export class VarintReader {
 
   /** The next `count` bytes, not copied. @throws RangeError if there are fewer */
   take(count: number): Uint8Array {
-    if (count > this.left) throw new RangeError(`expected ${count} bytes, but only ${this.left} are left`)
-    this.#at += count
-    return this.#bytes.subarray(this.#at - count, this.#at)
+    return this.#bytes.subarray(this.#skip(count), this.#at)
   }
 
   /**
@@ -84,7 +90,11 @@ export class VarintReader {
 
   /** @throws RangeError */
   text(): string {
-    return decoder.decode(this.bytes())
+    const [bytes, count] = [this.#bytes, this.varint()]
+    this.#buffer ??= Buffer.isBuffer(bytes)
+      ? bytes
+      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+    return decodeString(this.#buffer, this.#skip(count), count)
   }
 
   /** Reads a count, and then that many items. The available bytes bound it, whatever the count claims. @throws RangeError */
@@ -94,5 +104,11 @@ export class VarintReader {
     const items: Item[] = []
     while (items.length < count) items.push(read())
     return items
+  }
+
+  /** @returns where the skipped bytes start */
+  #skip(count: number): number {
+    if (count > this.left) throw new RangeError(`expected ${count} bytes, but only ${this.left} are left`)
+    return (this.#at += count) - count
   }
 }

@@ -1,11 +1,11 @@
-import { hash } from 'node:crypto'
 import type { Random } from '@quorate/base'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
+import { keyedHash } from './keyed-hash.ts'
 
 /** What a manifest records about the terms of an index. */
 export interface SavedTerms {
   /** Without it, nobody can choose tags or keys that share a list. */
-  readonly secret: string
+  readonly secret: readonly [number, number]
   readonly hashBits: number
   /** Record ids, in the order of their terms. */
   readonly types: readonly TypeId[]
@@ -22,8 +22,8 @@ export function isOfReceipts(term: number): boolean {
 
 /** The terms of a new index. */
 export function newTerms(random: Random, hashBits: number): SavedTerms {
-  const secret = Array.from({ length: 3 }, () => Math.floor(random() * 2 ** 32).toString(36)).join('')
-  return { secret, hashBits, types: [] }
+  const word = (): number => Math.floor(random() * 2 ** 32)
+  return { secret: [word(), word()], hashBits, types: [] }
 }
 
 /** Numbers the lists of an index. Each record id has a list of its own. Tags, and keys of receipts, share one if their hashes collide. */
@@ -55,14 +55,10 @@ export class Terms {
   }
 
   key(key: Uint8Array): number {
-    return firstKey + this.#hash(Buffer.from(key.buffer, key.byteOffset, key.length).toString('base64'))
+    return firstKey + this.#hash(String.fromCharCode.apply(undefined, key as never))
   }
 
   #hash(text: string): number {
-    // A string costs less to allocate than a buffer.
-    const digest = hash('sha256', this.saved.secret + text, 'latin1' as 'hex')
-    let value = 0
-    for (let at = 0; at < 6; at++) value = 256 * value + digest.charCodeAt(at)
-    return value % this.#hashLimit
+    return keyedHash(this.saved.secret, text) % this.#hashLimit
   }
 }

@@ -55,5 +55,6 @@ export function firstResult(
 }
 
 function hashOf(data: string | Uint8Array): Buffer {
-  return hash('sha256', data, 'buffer').subarray(0, hashBytes)
+  // A string and a buffer from the pool cost less than a buffer of its own.
+  return Buffer.from(hash('sha256', data, 'binary').slice(0, hashBytes), 'latin1')
 }

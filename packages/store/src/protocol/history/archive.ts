@@ -73,7 +73,8 @@ function kindOf(entry: ArchiveEntry): number {
 /** Reads the next entry, whose parts are views. @throws RangeError */
 export function readEntry(from: VarintReader): ArchiveEntry {
   const [kind, timeMs, offset] = [from.varint(), from.varint(), from.varint()]
-  if (kind === kinds.receipt) return { timeMs, offset, ...readReceipt(from) }
+  if (kind === kinds.receipt)
+    return { timeMs, offset, key: from.bytes(), input: from.bytes(), answer: from.bytes() }
   if (kind === kinds.registry) return { timeMs, offset, registry: from.bytes() }
   if (kind === kinds.event) return { timeMs, offset, record: from.bytes(), metadata: from.bytes() }
   if (kind !== kinds.taggedEvent) throw new RangeError(`unknown kind ${kind} of a history entry`)
