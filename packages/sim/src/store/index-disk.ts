@@ -4,19 +4,30 @@ import type { Host } from '../cluster/application.ts'
 import type { Reach } from '../reach.ts'
 
 type IndexPlace = NonNullable<StoreNodeOptions<never>['indexPlace']>
+type Directory = Map<string, Uint8Array>
 
-/** The two slots of the event index on each simulated disk. */
-const indexes = new WeakMap<object, readonly [Map<string, Uint8Array>, Map<string, Uint8Array>]>()
+/** The synced files in the two slots of the event index on each simulated disk. */
+const indexes = new WeakMap<object, readonly [Directory, Directory]>()
 
-/** Keeps the event index of a process beside its log. A write takes time, and a value may be damaged between two processes. */
+/**
+ * Keeps the event index of a process beside its log, in small files and with a hash that often collides. A write takes time, and
+ * is lost in a crash unless it was synced. A byte may be damaged between two processes.
+ */
 export function indexPlaceOf({ node, clock }: Host, random: SeededRandom, reach: Reach): IndexPlace {
   const slots = indexes.get(node.disk) ?? [new Map<string, Uint8Array>(), new Map<string, Uint8Array>()]
   indexes.set(node.disk, slots)
-  for (const values of slots) {
-    if (values.size === 0 || !random.chance(0.2)) continue
-    const key = random.pick([...values.keys()])
-    values.set(key, Buffer.concat([values.get(key)!, Uint8Array.of(1)]))
+  for (const synced of slots) {
+    if (synced.size === 0 || !random.chance(0.2)) continue
+    const [name, bytes] = random.pick([...synced])
+    const at = random.upTo(bytes.length)
+    synced.set(name, bytes.with(at, bytes[at]! ^ 1))
     reach.indexesDamaged += 1
+  }
+  const tuning = {
+    postingsPerFile: random.pick([20, 200]),
+    segmentBytes: 2_048,
+    cacheBytes: 4_096,
+    hashBits: random.pick([2, 46]),
   }
   const later = <Result>(action: () => Result): Promise<Result> =>
     new Promise((resolve) => void clock.setTimer(random.between(0, 5), () => resolve(action())))
@@ -25,14 +36,34 @@ export function indexPlaceOf({ node, clock }: Host, random: SeededRandom, reach:
     remove: (slot) => later(() => slots[slot].clear()),
     open: (isFresh, slot = 0) =>
       later(() => {
-        const values = slots[slot]
-        if (isFresh) values.clear()
-        return {
-          get: (key) => values.get(key),
-          getMany: (keys) => later(() => keys.map((key) => values.get(key))),
-          write: (entries) => later(() => entries.forEach((value, key) => values.set(key, value))),
-          close: () => Promise.resolve(),
-        }
+        if (isFresh) slots[slot].clear()
+        return { ...filesOn(slots[slot], later), tuning }
       }),
+  }
+}
+
+function filesOn(synced: Directory, later: <Result>(action: () => Result) => Promise<Result>) {
+  const cached = new Map(synced)
+  let isClosed = false
+  const change = async (action: () => unknown): Promise<void> => {
+    if (await later(() => isClosed || (action(), false))) throw new Error('the files are closed')
+  }
+  return {
+    list: () => later(() => new Map(Array.from(cached, ([name, bytes]) => [name, bytes.length]))),
+    read: (name: string, position: number, target: Uint8Array): void =>
+      target.fill(0).set(cached.get(name)?.subarray(position, position + target.length) ?? []),
+    write: (name: string, position: number, bytes: Uint8Array) =>
+      change(() => {
+        const before = cached.get(name) ?? new Uint8Array()
+        const after = new Uint8Array(Math.max(before.length, position + bytes.length))
+        after.set(before)
+        after.set(bytes, position)
+        cached.set(name, after)
+      }),
+    sync: (name: string) => change(() => synced.set(name, cached.get(name)!)),
+    replace: (name: string, bytes: Uint8Array) =>
+      change(() => [cached, synced].map((files) => files.set(name, Uint8Array.from(bytes)))),
+    remove: (name: string) => change(() => [cached, synced].map((files) => files.delete(name))),
+    close: () => later(() => void (isClosed = true)),
   }
 }
