@@ -1,14 +1,18 @@
+import type { Clock } from '@quorate/base'
+import { finalBatch } from '../protocol/batch-codec.ts'
 import { currentGeneration, type Generation, type HistoryState } from '../protocol/history/history-state.ts'
+import type { Query } from '../protocol/history/query.ts'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 import type { StoreError } from '../errors.ts'
 import type { EventIndex } from './event-index.ts'
 import { type Held, IndexFollower, type IndexFollowerOptions } from './index-follower.ts'
+import { MatchWaiters } from './match-waiters.ts'
 import { Waiters } from './waiters.ts'
 
 /** Dependencies of an {@link Indexer}. */
 export interface IndexerOptions extends Omit<
   IndexFollowerOptions,
-  'slot' | 'isWanted' | 'nextTarget' | 'onChange'
+  'slot' | 'isWanted' | 'nextTarget' | 'onChange' | 'onEvent'
 > {
   readonly onIndexed: (offset: number) => void
 }
@@ -20,6 +24,9 @@ export interface IndexerOptions extends Omit<
 export class Indexer {
   readonly #options: IndexerOptions
   readonly #readers: Waiters
+  readonly #subscribers = new MatchWaiters()
+  /** The index that the subscribers have searched. */
+  #searched: EventIndex | undefined
   readonly #followers: readonly IndexFollower[]
   #serving: IndexFollower
   #history: HistoryState | undefined
@@ -37,6 +44,10 @@ export class Indexer {
           isWanted: (held, history) => this.#isWanted(held, history),
           nextTarget: (history) => this.#targetBeside(this.#followers[1 - slot], history),
           onChange: (isOfState) => this.#changed(isOfState),
+          onEvent: (index, typeId, tags) => {
+            if (index === this.#searched && !this.#subscribers.isEmpty)
+              this.#subscribers.wake(index.registry.linkedWith(typeId), tags)
+          },
         }),
     )
     this.#serving = this.#followers[0] as IndexFollower
@@ -80,8 +91,10 @@ export class Indexer {
 
   /** The node has applied `batches`. */
   applied(batches: readonly OrderedBatch[]): void {
-    const { history } = this.#options.applied()
+    const { history, id } = this.#options.applied()
     for (const follower of this.#followers) follower.applied(batches)
+    // A move ends the subscriptions, and a recovery may invalidate their offsets.
+    if (id === finalBatch || history?.gaps !== this.#history?.gaps) this.#subscribers.wakeAll()
     this.#changed(history !== this.#history)
     this.#history = history
   }
@@ -89,6 +102,7 @@ export class Indexer {
   /** The node has loaded a snapshot. */
   loaded(): void {
     for (const follower of this.#followers) follower.loaded()
+    this.#subscribers.wakeAll()
     this.#readers.wake()
   }
 
@@ -100,6 +114,20 @@ export class Indexer {
   /** Resolves when the index or the applied state may have changed, after `timeoutMs`, or when `signal` aborts. */
   changed(timeoutMs: number, signal?: AbortSignal): Promise<void> {
     return this.#readers.wait(timeoutMs, signal)
+  }
+
+  /**
+   * Resolves when {@link index} gets an event that may match `query`, when it is replaced or has failed, when the store ends, at
+   * its timer, or when `signal` aborts. Other writes cost it nothing.
+   */
+  matched(
+    query: Query,
+    timeoutMs: number,
+    timers: Pick<Clock, 'setTimer'>,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    this.#noteIndex()
+    return this.#subscribers.wait(query, timeoutMs, timers, signal)
   }
 
   /** Resolves when `isMet` returns true, the index has failed, or `signal` aborts. */
@@ -123,6 +151,7 @@ export class Indexer {
   async close(): Promise<void> {
     await this.#handOver
     const closed = this.#followers.map((follower) => follower.close())
+    this.#subscribers.wakeAll()
     this.#readers.wake()
     await Promise.all(closed)
     await this.#options.place.release?.()
@@ -169,7 +198,14 @@ export class Indexer {
     }
     if (isOfState) for (const follower of this.#followers) follower.wake()
     this.#options.onIndexed(this.offset)
+    this.#noteIndex()
     this.#readers.wake()
+  }
+
+  #noteIndex(): void {
+    const { index } = this
+    if (index !== this.#searched) this.#subscribers.wakeAll()
+    this.#searched = index
   }
 
   async #replace(older: IndexFollower, newer: IndexFollower): Promise<void> {

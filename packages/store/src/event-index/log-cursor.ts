@@ -6,7 +6,7 @@ import { readStoredTags, type WrittenType } from '../protocol/history/stored-tag
 import { decodeReport, TypeRegistry } from '../protocol/history/type-registry.ts'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
-import { noTagger, type Taggers, unknownTag } from '../state-machine/events/taggers.ts'
+import { noTagger, type Taggers, type TypeId, unknownTag } from '../state-machine/events/taggers.ts'
 import type { EventIndex } from './event-index.ts'
 import { IndexDamagedError } from './storage.ts'
 
@@ -27,6 +27,9 @@ export interface Progress {
   readonly isImporting: boolean
 }
 
+/** An event was added to `index`, which lists it under `tags`. */
+export type OnEvent = (index: EventIndex, typeId: TypeId, tags: readonly string[]) => void
+
 const noBytes = new Uint8Array()
 
 /** Adds the events and receipts in consecutive batches to an index. */
@@ -36,6 +39,7 @@ export class LogCursor {
   readonly #index: EventIndex
   readonly #catalog: EventCatalog
   readonly #taggers: Taggers
+  readonly #onEvent: OnEvent | undefined
   readonly #isOfRewrite: boolean
   #progress: Progress
   /** The last batch that was taken. It is past `#progress` while a transaction or an import is incomplete. */
@@ -45,11 +49,16 @@ export class LogCursor {
 
   constructor(
     index: EventIndex,
-    { catalog, taggers }: { readonly catalog: EventCatalog; readonly taggers: Taggers },
+    {
+      catalog,
+      taggers,
+      onEvent,
+    }: { readonly catalog: EventCatalog; readonly taggers: Taggers; readonly onEvent?: OnEvent | undefined },
     progress: Progress,
     isOfRewrite: boolean,
   ) {
     this.#taggers = taggers
+    this.#onEvent = onEvent
     this.#isOfRewrite = isOfRewrite
     this.#index = index
     this.#catalog = catalog
@@ -171,6 +180,7 @@ export class LogCursor {
     index.addEvent(event, typeId, tags)
     index.registry.written(typeId, tagger ?? noTagger, event.offset)
     if (type !== undefined && type.links.length > 0) index.registry.link([typeId, ...type.links])
+    this.#onEvent?.(index, typeId, tags)
   }
 
   #reach(offset: number, isImporting: boolean): void {

@@ -5,7 +5,7 @@ import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
 import { noTagger, type Taggers, type TypeId } from '../state-machine/events/taggers.ts'
 import type { IndexContents } from './contents.ts'
 import { EventIndex } from './event-index.ts'
-import { LogCursor, type Progress } from './log-cursor.ts'
+import { LogCursor, type OnEvent, type Progress } from './log-cursor.ts'
 
 /** What each flush stores about the index as a whole. */
 interface Saved {
@@ -25,6 +25,7 @@ export interface IndexContext {
   /** The names of all events in the recorded schema. */
   readonly recordedNames: () => ReadonlyMap<TypeId, string>
   readonly random: Random
+  readonly onEvent?: OnEvent | undefined
 }
 
 /** An index with its position in the log. */

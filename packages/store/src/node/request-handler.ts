@@ -1,9 +1,11 @@
 import { type Clock, limitRepeats, type Logger, type Random } from '@quorate/base'
 import { askedBy, type Asker } from '../protocol/asker.ts'
 import { eventsCommand } from '../protocol/history/pages.ts'
+import { subscriptionsCommand } from '../protocol/history/subscription-messages.ts'
 import type { CommandRequest, Reply } from '../protocol/reply.ts'
 import type { State } from '../state-machine/image/state.ts'
 import type { EventHistory } from './events/event-history.ts'
+import type { ReadPace } from './events/read-pace.ts'
 import type { LeaderTerm } from './leader/leader-term.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
 import type { StoreNodeOptions } from './node-options.ts'
@@ -41,12 +43,15 @@ export class RequestHandler {
   /** Handles a read of `state` or of the events, on any node. */
   read(request: CommandRequest, state: State, asker: Asker | undefined): Reply | Promise<Reply> {
     const { engine, history } = this.#options
+    if (request.command === eventsCommand) return this.#page(request, asker)
+    // Each page request of a session is authorized as if it had come alone.
+    if (request.command === subscriptionsCommand)
+      return history.sessions.handle(request.input, asker, (input, signal, pace) =>
+        this.#page({ ...request, command: eventsCommand, input }, asker, signal, pace),
+      )
     return (
       this.#guard?.refusal(request, asker) ??
-      (request.command === eventsCommand
-        ? // The caller may have lost its rights while the page waited for events.
-          history.serve(request.input).then((page) => this.#guard?.refusal(request, asker) ?? page)
-        : readLocally(engine, state, askedBy(request, asker), this.#readPorts))
+      readLocally(engine, state, askedBy(request, asker), this.#readPorts)
     )
   }
 
@@ -70,5 +75,18 @@ export class RequestHandler {
     if (held !== undefined) return held
     const reply = term.executor.answer(askedBy(request, asker))
     return meter?.executes(reply) ?? reply
+  }
+
+  #page(
+    request: CommandRequest,
+    asker: Asker | undefined,
+    signal?: AbortSignal,
+    pace?: ReadPace,
+  ): Reply | Promise<Reply> {
+    const refusal = (): Reply | undefined => this.#guard?.refusal(request, asker)
+    // The caller may have lost its rights while the page waited for events.
+    return (
+      refusal() ?? this.#options.history.serve(request.input, signal, pace).then((page) => refusal() ?? page)
+    )
   }
 }

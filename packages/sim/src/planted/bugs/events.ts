@@ -34,9 +34,9 @@ export const eventBugs: readonly PlantedBug[] = [
   ),
   bug(
     'lets a subscription repeat an event',
-    'node/events/event-reader.ts',
-    '[page.reached, 0, page.entries.length === 0]',
-    '[page.reached - Number(page.entries.length > 1), 0, page.entries.length === 0]',
+    'node/events/subscriptions/subscription-pages.ts',
+    '[page.reached, page.entries.length === 0]',
+    '[page.reached - Number(page.entries.length > 1), page.entries.length === 0]',
   ),
   bug(
     'checks a condition against committed events only',

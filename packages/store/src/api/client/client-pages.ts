@@ -1,40 +1,32 @@
-import { errorCode } from '@quorate/base'
+import type { Clock } from '@quorate/base'
 import type { Address } from '@quorate/transport'
-import { remotePage } from '../../node/events/remote-pages.ts'
+import { type Ask, remotePage } from '../../node/events/remote-pages.ts'
+import { SubscriptionChannel } from '../../node/events/subscriptions/subscription-channel.ts'
 import type { PageSource } from '../../protocol/history/pages.ts'
-import { assertNotRejected } from '../../protocol/history/rejection.ts'
+import { assertNotRejected, isNodeFailure } from '../../protocol/history/rejection.ts'
 import { decodeRead } from '../../protocol/messages/read-message.ts'
 import { SteadyNode } from './steady-node.ts'
-
-/** Errors of one node, which another may not have. */
-const localFailures: ReadonlySet<string | undefined> = new Set([
-  'STORE_CLOSED',
-  'STORE_FAILED',
-  'STORE_HISTORY_INCOMPLETE',
-  'STORE_INDEX_FAILED',
-  'STORE_NO_LEADER',
-])
 
 /** Reads events from one node for as long as it can serve them, and then from the next. */
 export function clientPages(
   places: readonly Address[],
   ask: (address: Address, message: Uint8Array) => Promise<Uint8Array>,
+  clock: Clock,
   closed: AbortSignal,
 ): PageSource {
   const node = new SteadyNode(places, async (address, message) => {
     closed.throwIfAborted()
     const response = await ask(address, message)
     const reply = decodeRead(response)
-    try {
-      if (reply.kind === 'answered') assertNotRejected(reply.answer)
-    } catch (error) {
-      if (localFailures.has(errorCode(error))) throw error
-    }
+    if (reply.kind === 'answered' && isNodeFailure(reply.answer)) assertNotRejected(reply.answer)
     return response
   })
-  return (request, signal) =>
-    remotePage((message) => node.ask(message), request, signal).catch((error: unknown) => {
+  const askNode: Ask = (message) =>
+    node.ask(message).catch((error: unknown) => {
       closed.throwIfAborted()
       throw error
     })
+  const channel = new SubscriptionChannel(askNode, clock)
+  return (request, signal) =>
+    request.isOfSubscription === true ? channel.page(request, signal) : remotePage(askNode, request, signal)
 }

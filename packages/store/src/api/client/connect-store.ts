@@ -1,4 +1,4 @@
-import type { Cancel, Clock } from '@quorate/base'
+import { type Cancel, type Clock, limitRepeats } from '@quorate/base'
 import { type Address, rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { Caller } from '../../node/rpc/caller.ts'
@@ -151,7 +151,7 @@ export function connectStore<D extends Definition>(
     send: ask,
   })
 
-  const source = clientPages(places, ask, closed.signal)
+  const source = clientPages(places, ask, clock, closed.signal)
   const isClosed = (): boolean => closed.signal.aborted
   const found = <Result>(call: Promise<Result>): Promise<Result> => {
     if (leader === undefined) finder.search()
@@ -164,7 +164,7 @@ export function connectStore<D extends Definition>(
     waitMs: commandTimeoutMs / 2,
     clock,
     random,
-    logger,
+    logger: limitRepeats(logger, clock),
   }
   const comparison = new TagComparison({
     ...ports,

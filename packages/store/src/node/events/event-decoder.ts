@@ -26,6 +26,8 @@ export function skipsUnknownOf({ unknown = 'fail' }: { readonly unknown?: unknow
 export class EventDecoder {
   readonly #catalog: EventCatalog
   readonly #selection: Selection
+  #page: Page | undefined
+  #at = 0
   /** The last event, until it is known whether another of its command matches. */
   #held: { readonly event: StoredEvent; readonly commandEnd: number | undefined } | undefined
 
@@ -39,19 +41,31 @@ export class EventDecoder {
     return this.#held?.event.offset
   }
 
-  /** The events that can be delivered after `page`. @throws STORE_EVENT_UNREADABLE, after the events before it */
-  *of(page: Page): Generator<StoredEvent, void, undefined> {
-    for (const entry of page.entries as readonly ArchivedEvent[]) {
-      if (this.#held !== undefined && this.#startsCommand(entry)) yield this.#release(true)
+  /** Continues with `page`, once {@link next} has returned undefined. */
+  begin(page: Page): void {
+    this.#page = page
+    this.#at = 0
+  }
+
+  /** The next event that can be delivered; undefined if that needs another page. @throws STORE_EVENT_UNREADABLE */
+  next(): StoredEvent | undefined {
+    const page = this.#page
+    if (page === undefined) return undefined
+    while (this.#at < page.entries.length) {
+      const entry = page.entries[this.#at] as ArchivedEvent
+      if (this.#held !== undefined && this.#startsCommand(entry)) return this.#release(true)
+      this.#at += 1
       const event = this.#eventOf(entry, page)
       if (event === undefined) continue
-      if (this.#held !== undefined) yield this.#release(false)
-      if (this.#selection.marksCommandEnds === true) this.#held = { event, commandEnd: entry.commandEnd }
-      else yield event
+      if (this.#selection.marksCommandEnds !== true) return event
+      const earlier = this.#held && this.#release(false)
+      this.#held = { event, commandEnd: entry.commandEnd }
+      if (earlier !== undefined) return earlier
     }
+    this.#page = undefined
     // The offset of a node is never within a command.
-    if (this.#held !== undefined && page.reached >= (this.#held.commandEnd ?? page.end))
-      yield this.#release(true)
+    const isWhole = this.#held !== undefined && page.reached >= (this.#held.commandEnd ?? page.end)
+    return isWhole ? this.#release(true) : undefined
   }
 
   #startsCommand({ offset, timeMs, commandEnd }: ArchivedEvent): boolean {

@@ -9,8 +9,7 @@ import {
   encodePage,
   historyCommand,
   historyRequests,
-  type Page,
-  type PageRequest,
+  type PageSource,
 } from '../../protocol/history/pages.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
 import { decodeReport } from '../../protocol/history/type-registry.ts'
@@ -28,11 +27,12 @@ import type { Caller } from '../rpc/caller.ts'
 import type { Milestones } from '../watch/milestones.ts'
 import { EventReader } from './event-reader.ts'
 import { HistoryExport } from './history-export.ts'
-import { localPage, noProgress } from './local-pages.ts'
-import { remotePage } from './remote-pages.ts'
+import { NodePages } from './node-pages.ts'
+import type { ReadPace } from './read-pace.ts'
 import { HistoryKeeper } from './rewrite/history-keeper.ts'
 import { HistorySwitch } from './rewrite/history-switch.ts'
 import { MarkWriter, TermEnded } from './rewrite/mark-writer.ts'
+import { SubscriptionSessions } from './subscriptions/subscription-sessions.ts'
 import { TagComparison } from './tags/tag-comparison.ts'
 
 /** Dependencies of an {@link EventHistory}. */
@@ -56,7 +56,9 @@ export class EventHistory {
   readonly comparison: TagComparison
   /** Absent on a node without a disk, which reads from the leader. */
   readonly indexer: Indexer | undefined
+  readonly sessions: SubscriptionSessions
   readonly #options: EventHistoryOptions
+  readonly #pages: NodePages
   readonly #logger: Logger
   readonly #closed = new AbortController()
   /** This node has the option, or as the leader it was asked by one that has. */
@@ -76,7 +78,7 @@ export class EventHistory {
     const catalog = engine.events
     this.#options = options
     this.#isWanted = options.wantsHistory === true
-    const source = this.#page.bind(this)
+    const source: PageSource = (request, signal) => this.#pages.page(request, signal)
     const isRemote = place === undefined
     const comparison = (this.comparison = new TagComparison({
       ...options,
@@ -107,6 +109,21 @@ export class EventHistory {
       indexer &&
       place &&
       new HistoryKeeper({ ...options, ...context, comparison, indexer, place, exportHistory })
+    this.sessions = new SubscriptionSessions({ clock, random })
+    this.#pages = new NodePages({
+      ...options,
+      indexer,
+      leaderId: () => this.#leaderId,
+      assertOpen: () => this.#assertOpen(),
+      isOn: () => this.isOn,
+      becomesOn: (signal) => this.#becomesOn(signal),
+      recordedNames: context.recordedNames,
+      hasVerifiedTags: () => this.#hasVerifiedTags,
+      progress: () =>
+        (this.#keeper?.steps ?? 0) +
+        (replica.history?.generations?.next?.copied ?? 0) +
+        (indexer?.successorProgress ?? 0),
+    })
     this.reader = new EventReader({
       catalog,
       comparison,
@@ -136,7 +153,7 @@ export class EventHistory {
 
   /** Starts reading the whole history, which must be on. */
   export(signal?: AbortSignal): Promise<HistoryExport> {
-    return HistoryExport.open(this.#page.bind(this), this.indexer === undefined, signal)
+    return HistoryExport.open(this.#pages.page.bind(this.#pages), this.indexer === undefined, signal)
   }
 
   /** Call it once the log can be read. */
@@ -230,11 +247,11 @@ export class EventHistory {
     })
   }
 
-  /** Responds to another process's request for a page. */
-  async serve(input: Uint8Array): Promise<Reply> {
-    const request = decodePageRequest(input)
+  /** Responds to another process's request for a page. @param pace - that of its session, if it has one */
+  async serve(input: Uint8Array, signal?: AbortSignal, pace?: ReadPace): Promise<Reply> {
+    const request = { ...decodePageRequest(input), isOfSubscription: pace !== undefined }
     // A process of an earlier release counts as having the tags of this one.
-    const page = request.claim ? this.#page(request, undefined) : this.reader.page(request, undefined)
+    const page = request.claim ? this.#pages.page(request, signal, pace) : this.reader.page(request, signal)
     const answer = await page.then(
       (found) => encodePage(found, request),
       (error: unknown) => {
@@ -258,6 +275,7 @@ export class EventHistory {
 
   async close(): Promise<void> {
     this.#closed.abort()
+    this.sessions.close()
     this.#term?.marks.end()
     await this.indexer?.close()
   }
@@ -289,33 +307,6 @@ export class EventHistory {
       }
     }
     this.#hasVerifiedTags = true
-  }
-
-  async #page(request: PageRequest, signal: AbortSignal | undefined): Promise<Page> {
-    const { ordering, replica, clock, barrier } = this.#options
-    const { indexer } = this
-    const assertOpen = (): void => this.#assertOpen()
-    assertOpen()
-    if (!this.isOn && !(await this.#becomesOn(signal))) return noProgress(request, Infinity)
-    if (indexer !== undefined) {
-      const progress = (): number =>
-        (this.#keeper?.steps ?? 0) +
-        (replica.history?.generations?.next?.copied ?? 0) +
-        indexer.successorProgress
-      const facts = {
-        progress,
-        recordedNames: () => this.recordedNames,
-        hasVerifiedTags: () => this.#hasVerifiedTags,
-      }
-      return localPage({ indexer, replica, clock, barrier, assertOpen, ...facts }, request, signal)
-    }
-    if (this.#leaderId === undefined) await barrier(signal)
-    const ask = (message: Uint8Array): Promise<Uint8Array> =>
-      ordering.ask(this.#leaderId ?? -1, message).catch((cause: unknown) => {
-        assertOpen()
-        throw noLeaderError(cause)
-      })
-    return remotePage(ask, { ...request, isFromNode: true }, signal)
   }
 
   /** @returns false if it is being switched on, or this node has yet to apply that */

@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
+import { backoffMs, type Clock, type Logger, type Random, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
 import { invalidQuery, offsetOf, parseQuery, type Query } from '../../protocol/history/query.ts'
@@ -6,8 +6,10 @@ import { selectsByTag } from '../../protocol/history/type-registry.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import { tagsVersionOf } from '../../state-machine/events/taggers.ts'
-import { EventDecoder, type Selection, skipsUnknownOf } from './event-decoder.ts'
+import { EventDecoder, skipsUnknownOf } from './event-decoder.ts'
+import { EventIterator, type Pages } from './event-iterator.ts'
 import type { EventsOptions, SubscribeOptions } from './event-streams.ts'
+import { retry, SubscriptionPages } from './subscriptions/subscription-pages.ts'
 import { type TagComparison, tagsPending } from './tags/tag-comparison.ts'
 
 /** Dependencies of an {@link EventReader}. */
@@ -25,11 +27,6 @@ export interface EventReaderOptions {
   readonly random: Random
   readonly logger: Logger
 }
-
-/** A subscription outlasts these. */
-const passing: ReadonlySet<string | undefined> = new Set(['STORE_NO_LEADER', 'STORE_UNREACHABLE'])
-const loginFailures: ReadonlySet<string | undefined> = new Set(['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'])
-const retry = { minMs: 20, maxMs: 1_000 }
 
 /** Turns pages into streams of events. A reader holds one page at a time, and has no other state than its offset. */
 export class EventReader {
@@ -50,7 +47,17 @@ export class EventReader {
         (options[name] ?? Infinity) === Infinity ? Infinity : offsetOf(options[name], `events.${name}`),
       ) as [number, number]
       const selection = { query, skipsUnknown: skipsUnknownOf(options, 'events') }
-      return this.#read({ query, after, until, limit, backwards, waitMs: 0 }, selection, signal)
+      const first = {
+        query,
+        after,
+        until,
+        limit,
+        backwards,
+        waitMs: 0,
+        isLinearizable: this.#options.isRemote,
+      }
+      const decoder = new EventDecoder(this.#options.catalog, selection)
+      return new EventIterator(this.#pagesOf(first, signal), decoder, limit, signal)
     })
   }
 
@@ -65,47 +72,22 @@ export class EventReader {
       const { commandEnds: marksCommandEnds = false, signal } = options
       if (typeof marksCommandEnds !== 'boolean')
         throw invalidQuery('subscribe.commandEnds: expected a boolean')
-      return this.#subscribe(
-        { query, skipsUnknown: skipsUnknownOf(options, 'subscribe'), marksCommandEnds },
-        after,
-        signal,
-      )
+      const selection = { query, skipsUnknown: skipsUnknownOf(options, 'subscribe'), marksCommandEnds }
+      const decoder = new EventDecoder(this.#options.catalog, selection)
+      const pages = this.follow(query, after, signal, () => decoder.heldOffset !== undefined)
+      return new EventIterator(pages, decoder, Infinity, signal)
     })
   }
 
   /** The pages of a subscription, which may be empty. It ends on `signal`, or when the store is closed. See {@link PageRequest}. */
-  async *follow(
+  follow(
     query: Query,
-    from: number,
+    after: number,
     signal: AbortSignal | undefined,
     reportsProgress: () => boolean,
-  ): AsyncGenerator<Page, void, undefined> {
-    const { isClosed, waitMs, isRemote, clock, random, logger } = this.#options
-    const isOver = (): boolean => signal?.aborted === true || isClosed()
-    // An idle remote node may be cut off from the leader. A confirmation finds that out.
-    for (let [after, failures, isIdle] = [from, 0, false]; !isOver();) {
-      let page: Page
-      try {
-        const flags = { isLinearizable: isRemote && isIdle, reportsProgress: reportsProgress() }
-        page = await this.page({ query, after, until: Infinity, limit: Infinity, waitMs, ...flags }, signal)
-      } catch (err) {
-        if (isOver()) return
-        const isAwaitingTags =
-          errorCode(err) === 'STORE_UPGRADE_PENDING' && this.#options.comparison.isIncomplete(query, after)
-        if (
-          !isAwaitingTags &&
-          (!passing.has(errorCode(err)) || loginFailures.has(errorCode((err as Error).cause)))
-        )
-          throw err
-        if (failures === 0 && isAwaitingTags)
-          logger.warn({ code: errorCode(err), err }, 'a subscription waits until stored events have its tags')
-        else if (failures === 0) logger.warn({ err }, 'a subscription cannot reach the store; retrying')
-        await sleep(clock, backoffMs(failures++, random, retry), signal).catch(() => undefined)
-        continue
-      }
-      ;[after, failures, isIdle] = [page.reached, 0, page.entries.length === 0]
-      yield page
-    }
+  ): Pages {
+    const page = this.page.bind(this)
+    return new SubscriptionPages(this.#options, { query, after, signal, reportsProgress, page })
   }
 
   /**
@@ -142,43 +124,17 @@ export class EventReader {
     }
   }
 
-  async *#read(
-    first: PageRequest,
-    selection: Selection,
-    signal: AbortSignal | undefined,
-  ): AsyncGenerator<StoredEvent, void, undefined> {
-    const decoder = new EventDecoder(this.#options.catalog, selection)
-    let { after, until, limit: left } = first
-    if (left === 0) return
-    do {
-      const page = await this.page({ ...first, after, until, isLinearizable: this.#options.isRemote }, signal)
-      if (first.backwards === true) until = page.reached
-      else [after, until] = [page.reached, Math.min(until, page.end)]
-      for (const event of decoder.of(page)) {
-        signal?.throwIfAborted()
-        yield event
-        if (--left === 0) return
-      }
-    } while (after < until)
-  }
-
-  async *#subscribe(
-    selection: Selection,
-    after: number,
-    signal: AbortSignal | undefined,
-  ): AsyncGenerator<StoredEvent, void, undefined> {
-    const decoder = new EventDecoder(this.#options.catalog, selection)
-    for await (const page of this.follow(
-      selection.query,
-      after,
-      signal,
-      () => decoder.heldOffset !== undefined,
-    )) {
-      for (const event of decoder.of(page)) {
-        if (signal?.aborted) return
-        yield event
-      }
+  /** The pages of a read, which ends at the offset of its first page. */
+  #pagesOf(first: PageRequest, signal: AbortSignal | undefined): Pages {
+    let request: PageRequest | undefined = first
+    const advance = (page: Page): Page => {
+      const { reached, end } = page
+      const [after, until] =
+        first.backwards === true ? [first.after, reached] : [reached, Math.min(request!.until, end)]
+      request = after < until ? { ...first, after, until } : undefined
+      return page
     }
+    return { next: () => request && this.page(request, signal).then(advance) }
   }
 }
 

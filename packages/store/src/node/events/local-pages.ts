@@ -11,6 +11,7 @@ import { doubtsAbout } from '../../protocol/history/type-registry.ts'
 import { moved } from '../../protocol/reply.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import type { Replica } from '../replica/replica.ts'
+import type { ReadPace } from './read-pace.ts'
 
 /** Dependencies of {@link localPage}. */
 export interface LocalPagesSource {
@@ -27,7 +28,8 @@ export interface LocalPagesSource {
 }
 
 const maxEvents = 512
-const maxWaitMs = 10_000
+/** The most milliseconds that a request may ask to wait. */
+export const maxWaitMs = 10_000
 /** Milliseconds after which a request that waits for the index gets an empty page, so that a remote caller does not time out. */
 const indexWaitMs = 200
 
@@ -40,6 +42,7 @@ export async function localPage(
   source: LocalPagesSource,
   given: PageRequest,
   signal: AbortSignal | undefined,
+  pace: ReadPace,
 ): Promise<Page> {
   const { indexer, replica, clock } = source
   const isAhead = given.isOfReceipts !== true && given.after > replica.folded.state.offset
@@ -47,16 +50,20 @@ export async function localPage(
   const beganMs = clock.now()
   const request = { ...given }
   for (;;) {
-    source.assertOpen()
-    signal?.throwIfAborted()
+    const turn = pace.enter()
+    if (turn !== undefined) await turn
     const { state, last } = replica.folded
     const { index } = indexer
     let page: Page | undefined
     try {
+      source.assertOpen()
+      signal?.throwIfAborted()
       page = await (request.isOfReceipts === true ? receiptsIn : eventsIn)(source, request)
     } catch (error) {
-      if (error instanceof StoreError) throw error
+      if (error instanceof StoreError || (signal?.aborted && error === signal.reason)) throw error
       if (indexer.index === index) indexer.report(error)
+    } finally {
+      pace.leave(page?.entries)
     }
     if (page === undefined && indexer.failure !== undefined) throw indexer.failure
     if (page?.doubt !== undefined) return page
@@ -74,7 +81,12 @@ export async function localPage(
     if (leftMs <= 0)
       return page ?? noProgress(request, request.isOfReceipts === true ? Infinity : state.offset)
     const hasMore = page !== undefined && (page.reached < page.end || replica.folded.last !== last)
-    await (hasMore ? sleep(clock, 0) : indexer.changed(leftMs, signal))
+    // The index reports each event after its offset. Any other reader looks again at every change.
+    const awaitsMatch =
+      request.reportsProgress !== true && indexer.index === index && page?.reached === indexer.offset
+    if (hasMore) await sleep(clock, 0)
+    else if (awaitsMatch) await indexer.matched(request.query, leftMs, pace.timers, signal)
+    else await indexer.changed(leftMs, signal)
   }
 }
 

@@ -10,15 +10,23 @@ import {
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import { errorOf } from '../../protocol/reply.ts'
 
-/** Requests a page from another node, and checks that it is one of this request. @throws what that node throws */
+/** Sends a message to another node. */
+export type Ask = (message: Uint8Array) => Promise<Uint8Array>
+
+/** Requests a page from another node. @throws what that node throws */
 export async function remotePage(
-  ask: (message: Uint8Array) => Promise<Uint8Array>,
+  ask: Ask,
   request: PageRequest,
   signal: AbortSignal | undefined,
 ): Promise<Page> {
   signal?.throwIfAborted()
   const message = encodeRead({ command: eventsCommand, input: encodePageRequest(request) })
-  const reply = decodeRead(await raceSignal(ask(message), signal))
+  return pageIn(await raceSignal(ask(message), signal), request)
+}
+
+/** Decodes a response, and checks that it is one to `request`. @throws the error that the node responded with */
+export function pageIn(response: Uint8Array, request: PageRequest): Page {
+  const reply = decodeRead(response)
   if (reply.kind === 'failed') throw errorOf(eventsCommand, reply)
   const page = decodePage(reply.answer)
   if (request.isOfReceipts === true || isInOrder(page, request)) return page

@@ -165,15 +165,12 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     const decoder = new EventDecoder(catalog, this.#selection)
     /** The events of a command that continues in the next page. */
     const open: StoredEvent[] = []
-    for await (const page of reader.follow(
-      this.#selection.query,
-      this.offset,
-      this.#stop.signal,
-      () => true,
-    )) {
+    const pages = reader.follow(this.#selection.query, this.offset, this.#stop.signal, () => true)
+    for (let page = await pages.next(); page !== undefined; page = await pages.next()) {
       let unreadable: StoreError | undefined
+      decoder.begin(page)
       try {
-        for (const event of decoder.of(page)) open.push(event)
+        for (let event = decoder.next(); event !== undefined; event = decoder.next()) open.push(event)
       } catch (error) {
         if (errorCode(error) !== 'STORE_EVENT_UNREADABLE') throw error
         unreadable = error as StoreError

@@ -36,6 +36,8 @@ export interface PageRequest {
   readonly isFromNode?: boolean
   /** Requests the events that are not known to have the tags of `claim`, whatever the query. */
   readonly isComparison?: boolean
+  /** The source may wait longer than `waitMs`. It is not sent: a session implies it. */
+  readonly isOfSubscription?: boolean
   /** Absent in the request of an earlier release, which gets a page of version 1. */
   readonly claim?: TagClaim | undefined
 }

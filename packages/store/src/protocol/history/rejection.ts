@@ -6,6 +6,14 @@ const marker = 0xc1
 
 const schema = z.object({ code: z.string(), message: z.string(), details: z.record(z.string(), z.unknown()) })
 
+const nodeFailures: ReadonlySet<string> = new Set([
+  'STORE_CLOSED',
+  'STORE_FAILED',
+  'STORE_HISTORY_INCOMPLETE',
+  'STORE_INDEX_FAILED',
+  'STORE_NO_LEADER',
+])
+
 /**
  * Encodes an error in place of a result. Unlike a failed reply, it keeps its details, and the caller's image catches up before
  * the call rejects, so that a retry reads the event that it conflicted with.
@@ -17,6 +25,15 @@ export function encodeRejection({ code, message, details }: StoreError): Uint8Ar
 /** @throws the error in `answer`, if {@link encodeRejection} wrote it */
 export function assertNotRejected(answer: Uint8Array): void {
   if (answer[0] !== marker) return
-  const { code, message, details } = schema.parse(JSON.parse(Buffer.from(answer.subarray(1)).toString()))
+  const { code, message, details } = decode(answer)
   throw new StoreError(code as StoreErrorCode, message, details)
+}
+
+/** Whether `answer` is an error of the node that sent it, which another node may not have. */
+export function isNodeFailure(answer: Uint8Array): boolean {
+  return answer[0] === marker && nodeFailures.has(decode(answer).code)
+}
+
+function decode(answer: Uint8Array): z.output<typeof schema> {
+  return schema.parse(JSON.parse(Buffer.from(answer.subarray(1)).toString()))
 }

@@ -103,6 +103,11 @@ export class TypeRegistry {
     for (const id of group) this.#links.set(id, group)
   }
 
+  /** `typeId` and the other record ids of its type. */
+  linkedWith(typeId: TypeId): readonly TypeId[] {
+    return this.#links.get(typeId) ?? [typeId]
+  }
+
   areLinked([first, ...others]: readonly TypeId[]): boolean {
     return others.every((id) => id === first || this.#links.get(id)?.includes(first as TypeId) === true)
   }

@@ -1,0 +1,68 @@
+import type { Indexer } from '../../event-index/indexer.ts'
+import type { Page, PageRequest } from '../../protocol/history/pages.ts'
+import type { Ordering } from '../../protocol/ordering.ts'
+import { noLeaderError } from '../node-errors.ts'
+import { localPage, type LocalPagesSource, noProgress } from './local-pages.ts'
+import { ReadPace, Renewals } from './read-pace.ts'
+import { type Ask, remotePage } from './remote-pages.ts'
+import { SubscriptionChannel } from './subscriptions/subscription-channel.ts'
+
+/** Dependencies of {@link NodePages}. */
+export interface NodePagesOptions extends Omit<LocalPagesSource, 'indexer'> {
+  readonly indexer: Indexer | undefined
+  readonly ordering: Pick<Ordering, 'ask'>
+  readonly leaderId: () => number | undefined
+  readonly isOn: () => boolean
+  /** Waits briefly for the history to be switched on. @returns whether it is */
+  readonly becomesOn: (signal: AbortSignal | undefined) => Promise<boolean>
+}
+
+/** The pages of a node: from its index, or from the leader if it has none. */
+export class NodePages {
+  readonly #options: NodePagesOptions
+  readonly #local: LocalPagesSource | undefined
+  /** Reads do not queue behind subscriptions. */
+  readonly #reads: ReadPace
+  readonly #subscriptions: ReadPace
+  readonly #channel: SubscriptionChannel
+
+  constructor(options: NodePagesOptions) {
+    const { indexer, clock } = options
+    this.#options = options
+    this.#local = indexer && { ...options, indexer }
+    this.#reads = new ReadPace(clock)
+    this.#subscriptions = new ReadPace(clock, new Renewals(clock))
+    this.#channel = new SubscriptionChannel(this.#askLeader, clock)
+  }
+
+  /** A `PageSource`. @param pace - that of the request's session, if it has one */
+  page(request: PageRequest, signal: AbortSignal | undefined, pace?: ReadPace): Promise<Page> {
+    if (this.#local === undefined || !this.#options.isOn()) return this.#pageLater(request, signal, pace)
+    const own = request.isOfSubscription === true ? this.#subscriptions : this.#reads
+    return localPage(this.#local, request, signal, pace ?? own)
+  }
+
+  async #pageLater(
+    given: PageRequest,
+    signal: AbortSignal | undefined,
+    pace: ReadPace | undefined,
+  ): Promise<Page> {
+    const { assertOpen, isOn, becomesOn, leaderId, barrier } = this.#options
+    assertOpen()
+    if (!isOn() && !(await becomesOn(signal))) return noProgress(given, Infinity)
+    if (this.#local !== undefined) return this.page(given, signal, pace)
+    if (leaderId() === undefined) await barrier(signal)
+    const request = { ...given, isFromNode: true }
+    return given.isOfSubscription === true
+      ? this.#channel.page(request, signal)
+      : remotePage(this.#askLeader, request, signal)
+  }
+
+  readonly #askLeader: Ask = (message) => {
+    const { ordering, leaderId, assertOpen } = this.#options
+    return ordering.ask(leaderId() ?? -1, message).catch((cause: unknown) => {
+      assertOpen()
+      throw noLeaderError(cause)
+    })
+  }
+}

@@ -1,0 +1,97 @@
+import { type Cancel, type Clock, EarliestTimer } from '@quorate/base'
+import type { ArchiveEntry } from '../../protocol/history/archive.ts'
+
+/** The work between two turns of the event loop, in events: about two milliseconds. A search and every 2 KiB count too. */
+const workPerTurn = 512
+const workPerSearch = 8
+const bytesPerWork = 2_048
+
+/**
+ * Lets a group of readers search the index one at a time, and yields to the event loop between them. Neither a long scan nor an
+ * event that wakes thousands of subscribers then delays a command.
+ */
+export class ReadPace {
+  /** For the waits of these readers. */
+  readonly timers: Pick<Clock, 'setTimer'>
+  readonly #clock: Clock
+  readonly #isFull: () => boolean
+  readonly #queue: (() => void)[] = []
+  #state: 'free' | 'busy' | 'full' = 'free'
+  #work = 0
+
+  /** @param isFull - whether the pages that were read must be taken first. Call {@link resume} when they were */
+  constructor(clock: Clock, timers: Pick<Clock, 'setTimer'> = clock, isFull: () => boolean = () => false) {
+    this.timers = timers
+    this.#clock = clock
+    this.#isFull = isFull
+  }
+
+  /** Waits for the reader's turn, if it must. The reader then calls {@link leave}. */
+  enter(): Promise<void> | undefined {
+    if (this.#state === 'free') this.#state = this.#isFull() ? 'full' : 'free'
+    if (this.#state !== 'free') return new Promise((resolve) => this.#queue.push(resolve))
+    this.#state = 'busy'
+    return undefined
+  }
+
+  /** Ends a turn in which `entries` were read. */
+  leave(entries: readonly ArchiveEntry[] = []): void {
+    this.#work += workPerSearch
+    for (const entry of entries)
+      this.#work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)
+    if (this.#work < workPerTurn) return this.#next()
+    this.#work = 0
+    this.#clock.setTimer(0, () => this.#next())
+  }
+
+  resume(): void {
+    if (this.#state === 'full') this.#next()
+  }
+
+  #next(): void {
+    this.#state = this.#queue.length === 0 ? 'free' : this.#isFull() ? 'full' : 'busy'
+    if (this.#state === 'busy') this.#queue.shift()!()
+  }
+}
+
+/** At most 25 waits end each second, in groups that share a response. */
+const renewalMs = 40
+const renewalsAtOnce = 32
+
+/**
+ * The timers of idle subscriptions. When one fires, its subscription is authorized again, compares new tags and confirms its node
+ * with the leader. They fire late if they are many, so that idle subscriptions take a constant share of the processor.
+ */
+export class Renewals implements Pick<Clock, 'setTimer'> {
+  readonly #clock: Clock
+  readonly #timer: EarliestTimer
+  /** In the order in which they were set. */
+  readonly #waiting = new Set<{ readonly dueMs: number; readonly callback: () => void }>()
+  #notBeforeMs = -Infinity
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+    this.#timer = new EarliestTimer(clock, () => this.#fire())
+  }
+
+  setTimer(delayMs: number, callback: () => void): Cancel {
+    const renewal = { dueMs: this.#clock.now() + delayMs, callback }
+    this.#waiting.add(renewal)
+    if (this.#waiting.size === 1) this.#timer.arm(Math.max(renewal.dueMs, this.#notBeforeMs))
+    return () => {
+      if (this.#waiting.delete(renewal) && this.#waiting.size === 0) this.#timer.cancel()
+    }
+  }
+
+  #fire(): void {
+    const nowMs = this.#clock.now()
+    let count = 0
+    for (const renewal of this.#waiting) {
+      if (renewal.dueMs > nowMs || count === renewalsAtOnce)
+        return this.#timer.arm(Math.max(renewal.dueMs, this.#notBeforeMs))
+      this.#notBeforeMs = nowMs + ++count * renewalMs
+      this.#waiting.delete(renewal)
+      renewal.callback()
+    }
+  }
+}

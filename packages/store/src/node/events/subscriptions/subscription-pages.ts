@@ -1,0 +1,128 @@
+import { backoffMs, type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
+import type { Page, PageRequest, PageSource } from '../../../protocol/history/pages.ts'
+import type { Query } from '../../../protocol/history/query.ts'
+import type { Pages } from '../event-iterator.ts'
+import type { TagComparison } from '../tags/tag-comparison.ts'
+
+/** What the subscriptions of one reader share. See `EventReaderOptions`. */
+interface Ports {
+  readonly comparison: Pick<TagComparison, 'isIncomplete'>
+  readonly isClosed: () => boolean
+  readonly waitMs: number
+  readonly isRemote: boolean
+  readonly clock: Clock
+  readonly random: Random
+  readonly logger: Logger
+}
+
+/** One subscription. */
+interface Subscription {
+  readonly query: Query
+  readonly after: number
+  readonly signal: AbortSignal | undefined
+  readonly reportsProgress: () => boolean
+  readonly page: PageSource
+}
+
+/** Milliseconds between two attempts to read a page. */
+export const retry = { minMs: 20, maxMs: 1_000 }
+
+/** A subscription outlasts these. */
+const passing: ReadonlySet<string | undefined> = new Set(['STORE_NO_LEADER', 'STORE_UNREACHABLE'])
+const loginFailures: ReadonlySet<string | undefined> = new Set(['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'])
+/** Without a reason, each abort would capture a stack. */
+const ended = new Error('the subscription has ended')
+/** By signal, the subscriptions that wait. Adding a listener takes time for each one that a signal has, and thousands may share it. */
+const waitingOn = new WeakMap<AbortSignal, Set<SubscriptionPages>>()
+
+/** Requests the consecutive pages of a subscription, through elections, lost connections and changes of tags. */
+export class SubscriptionPages implements Pages {
+  readonly #ports: Ports
+  readonly #subscription: Subscription
+  readonly #stop = new AbortController()
+  #after: number
+  #isIdle = false
+  #interrupt: ((page: undefined) => void) | undefined
+
+  constructor(ports: Ports, subscription: Subscription) {
+    this.#ports = ports
+    this.#subscription = subscription
+    this.#after = subscription.after
+  }
+
+  next(): Promise<Page | undefined> {
+    return new Promise((resolve, reject) => {
+      this.#interrupt = resolve
+      this.#read().then(resolve, reject)
+    })
+  }
+
+  stop(): void {
+    this.#interrupt?.(undefined)
+    this.#stop.abort(ended)
+  }
+
+  get #isOver(): boolean {
+    return this.#stop.signal.aborted || this.#subscription.signal?.aborted === true || this.#ports.isClosed()
+  }
+
+  async #read(): Promise<Page | undefined> {
+    const { clock, random } = this.#ports
+    const { signal, page: source } = this.#subscription
+    const waiting = signal && subscriptionsOf(signal).add(this)
+    try {
+      for (let failures = 0; !this.#isOver; failures++) {
+        try {
+          const page = await source(this.#request(), this.#stop.signal)
+          ;[this.#after, this.#isIdle] = [page.reached, page.entries.length === 0]
+          return page
+        } catch (error) {
+          if (this.#isOver) break
+          this.#assertPassing(error, failures === 0)
+        }
+        await sleep(clock, backoffMs(failures, random, retry), this.#stop.signal).catch(() => undefined)
+      }
+      return undefined
+    } finally {
+      waiting?.delete(this)
+      this.#interrupt = undefined
+    }
+  }
+
+  #request(): PageRequest {
+    const { waitMs, isRemote } = this.#ports
+    const { query, reportsProgress } = this.#subscription
+    return {
+      query,
+      after: this.#after,
+      until: Infinity,
+      limit: Infinity,
+      waitMs,
+      // An idle remote node may be cut off from the leader. A confirmation finds that out.
+      isLinearizable: isRemote && this.#isIdle,
+      reportsProgress: reportsProgress(),
+      isOfSubscription: true,
+    }
+  }
+
+  /** @throws `err`, unless a later attempt may succeed */
+  #assertPassing(err: unknown, isFirst: boolean): void {
+    const { comparison, logger } = this.#ports
+    const code = errorCode(err)
+    if (code === 'STORE_UPGRADE_PENDING' && comparison.isIncomplete(this.#subscription.query, this.#after)) {
+      if (isFirst) logger.warn({ code, err }, 'a subscription waits until stored events have its tags')
+      return
+    }
+    if (!passing.has(code) || loginFailures.has(errorCode((err as Error).cause))) throw err
+    if (isFirst) logger.warn({ err }, 'a subscription cannot reach the store; retrying')
+  }
+}
+
+function subscriptionsOf(signal: AbortSignal): Set<SubscriptionPages> {
+  const known = waitingOn.get(signal)
+  if (known !== undefined) return known
+  const waiting = new Set<SubscriptionPages>()
+  waitingOn.set(signal, waiting)
+  signal.addEventListener('abort', () => waiting.forEach((pages) => pages.stop()), { once: true })
+  return waiting
+}
