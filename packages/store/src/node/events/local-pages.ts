@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@quorate/base'
+import { afterOthers, type Clock } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
@@ -70,8 +70,12 @@ export async function localPage(
     const isNews =
       page?.entries.length || (request.reportsProgress === true && page?.reached !== request.after)
     if (page !== undefined && (isNews || request.waitMs === 0 || request.backwards === true)) {
-      // A search that found nothing has not yielded to the event loop yet.
-      if (page.entries.length === 0 && page.reached !== page.end) await sleep(clock, 0)
+      // A search that ended at its limit of work has held the event loop for long enough.
+      if (
+        page.entries.length === 0 &&
+        page.reached !== (request.backwards === true ? request.after : page.end)
+      )
+        await afterOthers()
       return page
     }
     if (page?.reached === state.offset && last.id === finalBatch)
@@ -84,7 +88,7 @@ export async function localPage(
     // The index reports each event after its offset. Any other reader looks again at every change.
     const awaitsMatch =
       request.reportsProgress !== true && indexer.index === index && page?.reached === indexer.offset
-    if (hasMore) await sleep(clock, 0)
+    if (hasMore) await afterOthers()
     else if (awaitsMatch) await indexer.matched(request.query, leftMs, pace.timers, signal)
     else await indexer.changed(leftMs, signal)
   }

@@ -31,7 +31,7 @@ export class NodePages {
     this.#options = options
     this.#local = indexer && { ...options, indexer }
     this.#reads = new ReadPace(clock)
-    this.#subscriptions = new ReadPace(clock, new Renewals(clock))
+    this.#subscriptions = new ReadPace(new Renewals(clock))
     this.#channel = new SubscriptionChannel(this.#askLeader, clock)
   }
 

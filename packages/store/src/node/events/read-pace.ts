@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, EarliestTimer } from '@quorate/base'
+import { afterOthers, type Cancel, type Clock, EarliestTimer } from '@quorate/base'
 import type { ArchiveEntry } from '../../protocol/history/archive.ts'
 
 /** The work between two turns of the event loop, in events: about two milliseconds. A search and every 2 KiB count too. */
@@ -13,16 +13,14 @@ const bytesPerWork = 2_048
 export class ReadPace {
   /** For the waits of these readers. */
   readonly timers: Pick<Clock, 'setTimer'>
-  readonly #clock: Clock
   readonly #isFull: () => boolean
   readonly #queue: (() => void)[] = []
   #state: 'free' | 'busy' | 'full' = 'free'
   #work = 0
 
   /** @param isFull - whether the pages that were read must be taken first. Call {@link resume} when they were */
-  constructor(clock: Clock, timers: Pick<Clock, 'setTimer'> = clock, isFull: () => boolean = () => false) {
+  constructor(timers: Pick<Clock, 'setTimer'>, isFull: () => boolean = () => false) {
     this.timers = timers
-    this.#clock = clock
     this.#isFull = isFull
   }
 
@@ -41,7 +39,7 @@ export class ReadPace {
       this.#work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)
     if (this.#work < workPerTurn) return this.#next()
     this.#work = 0
-    this.#clock.setTimer(0, () => this.#next())
+    void afterOthers().then(() => this.#next())
   }
 
   resume(): void {

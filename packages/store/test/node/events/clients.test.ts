@@ -79,8 +79,13 @@ async function secured(t: Test, more: Partial<StoreAuthorization>) {
   })
   t.teardown(() => store.close())
   await store.execute.deposit({ account: 'ann', cents: 1 }, { idempotencyKey: 'k' })
-  return (user: string) =>
-    connectStore(ledger, { peers, transport: network.transport(user), credentials: login(user) })
+  return (user: string, commandTimeoutMs = 10_000) =>
+    connectStore(ledger, {
+      peers,
+      transport: network.transport(user),
+      credentials: login(user),
+      commandTimeoutMs,
+    })
 }
 
 const refused = { code: 'STORE_NOT_AUTHORIZED' }
@@ -124,6 +129,18 @@ t.test('a page that has waited is not sent after the rights were withdrawn', asy
   isGranted = false
   const rejected = t.rejects(next, refused)
   await client.execute.audit({})
+  await rejected
+})
+
+t.test('an idle subscription ends when the rights are withdrawn', async (t) => {
+  let isGranted = true
+  const connect = await secured(t, { eventNeeds: () => (isGranted ? [] : undefined) })
+  await using client = connect('ann', 1_000)
+  const subscription = client.subscribe()[Symbol.asyncIterator]()
+  await subscription.next()
+  const rejected = t.rejects(subscription.next(), refused)
+  await sleep(systemClock, 50)
+  isGranted = false
   await rejected
 })
 

@@ -1,5 +1,6 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
@@ -105,6 +106,36 @@ t.test('an older client does not skip a newer event', async (t) => {
   await payOut(nodes.node(3))
   await using client = connectStore(first, { peers: nodes.peers, commandTimeoutMs: 30_000 })
   await seesTheWithdrawal(t, client)
+})
+
+t.test('a newer event wakes the older subscribers of its type', async (t) => {
+  const shared = new SharedTable(() => 0.5)
+  const options = { history, commandTimeoutMs: 30_000 } as const
+  await using older: Any = await openStore(first, { log: sharedOrdering(shared.log()), ...options })
+  await centsOf(older.events())
+  const waits = [{ types: ['Withdrawn'] }, { ...ann, types: ['Withdrawn'] }].map((query) =>
+    t.rejects(older.subscribe(query).next(), unreadable),
+  )
+  await using newer = await openStore(second, { log: sharedOrdering(shared.log()), ...options })
+  await payOut(newer)
+  await older.barrier()
+  t.ok(await Promise.race([Promise.all(waits), setTimeout(1_000)]))
+})
+
+t.test('a rewrite wakes a subscriber whose tag it adds to an event', async (t) => {
+  const nodes = await threeNodes(t)
+  await nodes.openAll(tagging(byAccount), () => ({ history }))
+  const follower = await nodes.upgrade(1, tagging(withSize))
+  const { indexer } = follower.eventHistory
+  const [matched, waits] = [indexer.matched.bind(indexer), [] as Promise<void>[]]
+  // This wait has no timeout.
+  indexer.matched = (query: Any) =>
+    (waits[waits.length] = matched(query, 0, { setTimer: () => () => undefined }))
+  const subscribed = follower.subscribe({ tags: ['cents:5'] }).next()
+  await until(() => waits.length > 0)
+  await nodes.node(3).execute.deposit({ account: 'ann', cents: 5 })
+  await follower.members.transferLeadership(1)
+  t.match(await subscribed, { value: { offset: 1 } })
 })
 
 t.test('the dry run lists the stored events that a definition cannot read or rejects', async (t) => {

@@ -1,4 +1,4 @@
-import type { Clock } from '@quorate/base'
+import { afterOthers, type Clock } from '@quorate/base'
 import { StoreError } from '../../../errors.ts'
 import { encodePageRequest, type Page, type PageRequest } from '../../../protocol/history/pages.ts'
 import {
@@ -92,7 +92,7 @@ export class SubscriptionChannel {
   #schedule(): void {
     if (this.#isScheduled) return
     this.#isScheduled = true
-    this.#clock.setTimer(0, () => {
+    void afterOthers().then(() => {
       this.#isScheduled = false
       this.#sendNext()
     })

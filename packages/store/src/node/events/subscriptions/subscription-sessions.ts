@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, EarliestTimer, type Random } from '@quorate/base'
+import { afterOthers, type Clock, EarliestTimer, type Random } from '@quorate/base'
 import type { Asker } from '../../../protocol/asker.ts'
 import { isNodeFailure } from '../../../protocol/history/rejection.ts'
 import {
@@ -90,7 +90,7 @@ class Session {
   #poll: PromiseWithResolvers<Reply> | undefined
   /** When the poll ends, or without one the session. */
   #dueMs = Infinity
-  #cancelResponse: Cancel | undefined
+  #isResponding = false
   /** What the next poll gets, because this node cannot serve. */
   #failure: Promise<Reply> | undefined
 
@@ -99,7 +99,7 @@ class Session {
     this.#clock = clock
     this.#room = room
     this.#onEnd = onEnd
-    this.#pace = new ReadPace(clock, new Renewals(clock), () => this.#readyBytes >= responseBytes)
+    this.#pace = new ReadPace(new Renewals(clock), () => this.#readyBytes >= responseBytes)
     this.#timer = new EarliestTimer(clock, () => this.#onTimer())
     room.bytes -= overheadBytes
     this.#dueIn(abandonedMs)
@@ -125,8 +125,8 @@ class Session {
     this.#room.bytes += overheadBytes
     for (const id of this.#waiting.keys()) this.#forget(id)?.abort(cancellation)
     this.#timer.cancel()
-    this.#cancelResponse?.()
     this.#poll?.resolve(this.#failure ?? noSession)
+    this.#poll = undefined
     this.#take(Infinity)
   }
 
@@ -170,14 +170,18 @@ class Session {
 
   /** The pages of one turn of the event loop share a response. */
   #respondSoon(): void {
-    if (this.#poll !== undefined) this.#cancelResponse ??= this.#clock.setTimer(0, () => this.#respond())
+    if (this.#poll === undefined || this.#isResponding) return
+    this.#isResponding = true
+    void afterOthers().then(() => {
+      this.#isResponding = false
+      if (this.#poll !== undefined) this.#respond()
+    })
   }
 
   #respond(): void {
     if (this.#failure !== undefined && this.#ready.length === 0) return this.end()
-    this.#cancelResponse?.()
     this.#poll?.resolve(answered(this.#id, this.#take(responseBytes)))
-    this.#poll = this.#cancelResponse = undefined
+    this.#poll = undefined
     this.#dueIn(abandonedMs)
   }
 

@@ -1,0 +1,62 @@
+/**
+ * Writes to a node whose subscribers wait for other streams, and reports the CPU time of the whole process, which includes the
+ * client if there is one. Its argument is a {@link Setup}, as JSON.
+ */
+import assert from 'node:assert/strict'
+import { setTimeout } from 'node:timers/promises'
+import { freeAddress } from '@quorate/base/testing'
+import { command, connectStore, event, openStore } from '@quorate/store'
+import { z } from 'zod'
+
+export interface Setup {
+  readonly place: 'local' | 'client'
+  readonly subscribers: number
+  /** Each load runs for five times as long: by default, as long as a poll waits. */
+  readonly seconds: number
+  readonly path: string
+}
+
+/** CPU microseconds for each write. */
+export type Costs = Record<'busy' | 'paced', number>
+
+const { place, subscribers, seconds, path } = JSON.parse(process.argv[2] ?? '') as Setup
+const Noted = event(
+  1,
+  { order: z.string(), note: z.string() },
+  { tags: ({ order }) => ['shop:1', `order:${order}`] },
+)
+const orders = { Noted, note: command({ Noted }, Noted.fields, (tx, input) => tx.Noted(input)) }
+
+const peers = { 1: await freeAddress() }
+const node = await openStore(orders, { id: 1, peers, path, history: 'permanent' })
+const store = place === 'local' ? node : connectStore(orders, { peers })
+const write = (order: string) => store.execute.note({ order, note: 'n'.repeat(300) })
+await write('first')
+
+const received = Array.from({ length: subscribers }, (_, index) =>
+  store
+    .subscribe({ tags: ['shop:1', `order:idle-${index}`] })
+    [Symbol.asyncIterator]()
+    .next(),
+)
+
+async function costOf(durationMs: number, pauseMs: number): Promise<number> {
+  const [before, endMs] = [process.cpuUsage(), performance.now() + durationMs]
+  let writes = 0
+  for (; performance.now() < endMs; writes++)
+    await Promise.all([write(`busy-${writes % 1_000}`), pauseMs > 0 && setTimeout(pauseMs)])
+  const { user, system } = process.cpuUsage(before)
+  return (user + system) / writes
+}
+
+// The code is compiled, and the first waits end.
+for (let count = 0; count < 5_000; count++) await write(`busy-${count % 1_000}`)
+await costOf(5_000, 0)
+const costs: Costs = { busy: await costOf(5_000 * seconds, 0), paced: await costOf(5_000 * seconds, 10) }
+
+// A subscriber that has stopped listening would be cheap too.
+for (let from = 0; from < subscribers; from += 500)
+  await Promise.all(Array.from({ length: 500 }, (_, index) => write(`idle-${from + index}`)))
+for (const [index, { value }] of (await Promise.all(received)).entries())
+  assert.equal(value.data.order, `idle-${index}`)
+process.send?.(costs)
