@@ -11,7 +11,7 @@ import { z } from 'zod'
 export interface Setup {
   readonly place: 'local' | 'client'
   readonly subscribers: number
-  /** Each load runs for five times as long: by default, as long as a poll waits. */
+  /** Each load runs for five times as long. A poll waits for two seconds. */
   readonly seconds: number
   readonly path: string
 }
@@ -33,12 +33,18 @@ const store = place === 'local' ? node : connectStore(orders, { peers })
 const write = (order: string) => store.execute.note({ order, note: 'n'.repeat(300) })
 await write('first')
 
-const received = Array.from({ length: subscribers }, (_, index) =>
-  store
-    .subscribe({ tags: ['shop:1', `order:idle-${index}`] })
-    [Symbol.asyncIterator]()
-    .next(),
-)
+const received: Promise<IteratorResult<{ data: { order: string } }>>[] = []
+// These writes also get the code compiled.
+for (let index = 0; index < 10_000; index++) {
+  if (index < subscribers)
+    received.push(
+      store
+        .subscribe({ tags: ['shop:1', `order:idle-${index}`] })
+        [Symbol.asyncIterator]()
+        .next(),
+    )
+  if (index % 2 === 0) await write(`busy-${index % 1_000}`)
+}
 
 async function costOf(durationMs: number, pauseMs: number): Promise<number> {
   const [before, endMs] = [process.cpuUsage(), performance.now() + durationMs]
@@ -49,9 +55,6 @@ async function costOf(durationMs: number, pauseMs: number): Promise<number> {
   return (user + system) / writes
 }
 
-// The code is compiled, and the first waits end.
-for (let count = 0; count < 5_000; count++) await write(`busy-${count % 1_000}`)
-await costOf(5_000, 0)
 const costs: Costs = { busy: await costOf(5_000 * seconds, 0), paced: await costOf(5_000 * seconds, 10) }
 
 // A subscriber that has stopped listening would be cheap too.

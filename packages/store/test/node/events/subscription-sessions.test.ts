@@ -53,7 +53,11 @@ function connect({ maxBytes = Infinity, isOlder = false } = {}) {
     node.inFlight++
     const response = await answerRead(message, ({ command, input }) => {
       if (command === '.events') return serve(input)
-      if (isOlder) return failure(command, new StoreError('STORE_COMMAND_UNKNOWN', 'there is no command'))
+      if (isOlder)
+        return failure(
+          command,
+          new StoreError('STORE_UPGRADE_PENDING', 'the leader does not accept this call'),
+        )
       return node.sessions.handle(input, undefined, serve)
     })
     node.inFlight--
@@ -122,7 +126,7 @@ t.test('a node without sessions gets at most 512 polls, which take turns', async
 
 for (const [maxBytes, singles] of [
   [0, 5],
-  [13_000, 3],
+  [19_000, 3],
 ] as const) {
   t.test(`requests beyond a limit of ${maxBytes} bytes are polled one by one`, async (t) => {
     const { node, waiting, page } = connect({ maxBytes })

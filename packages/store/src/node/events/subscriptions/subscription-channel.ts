@@ -10,7 +10,6 @@ import {
   subscriptionsCommand,
 } from '../../../protocol/history/subscription-messages.ts'
 import { decodeRead, encodeRead } from '../../../protocol/messages/read-message.ts'
-import { errorOf } from '../../../protocol/reply.ts'
 import { type Ask, pageIn } from '../remote-pages.ts'
 import { SinglePolls } from './single-polls.ts'
 
@@ -144,11 +143,8 @@ export class SubscriptionChannel {
   /** @throws what the node responded with; STORE_UNREACHABLE */
   #receive(session: Session, response: Uint8Array, isOfPoll: boolean): void {
     const reply = decodeRead(response)
-    if (reply.kind === 'failed') {
-      // Release bfdfcf1 has no sessions.
-      if (reply.code === 'STORE_COMMAND_UNKNOWN') return this.#pollSingly()
-      throw errorOf(subscriptionsCommand, reply)
-    }
+    // Release bfdfcf1 does not know the command.
+    if (reply.kind === 'failed') return this.#pollSingly()
     const { session: id, responses } = decodeSessionResponse(reply.answer)
     if (id === 0) return session.id === 0 ? this.#pollSingly() : this.#lost()
     session.id = id

@@ -25,7 +25,7 @@ export interface SubscriptionSessionsOptions {
 }
 
 /** Roughly the memory of a session, or of a waiting request beside four times its input. */
-const overheadBytes = 4_096
+const overheadBytes = 6_144
 /** A session reads no further page while this much has not been polled. */
 const responseBytes = 1_048_576
 /** A session that has this many responses and is not polled ends. Only refusals can pile up, because they need no read. */
