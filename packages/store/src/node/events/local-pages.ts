@@ -53,15 +53,14 @@ export async function localPage(
     const turn = pace.enter()
     if (turn !== undefined) await turn
     const { state, last } = replica.folded
-    const { index } = indexer
     let page: Page | undefined
     try {
       source.assertOpen()
       signal?.throwIfAborted()
-      page = await (request.isOfReceipts === true ? receiptsIn : eventsIn)(source, request)
+      page = (request.isOfReceipts === true ? receiptsIn : eventsIn)(source, request)
     } catch (error) {
       if (error instanceof StoreError || (signal?.aborted && error === signal.reason)) throw error
-      if (indexer.index === index) indexer.report(error)
+      indexer.report(error)
     } finally {
       pace.leave(page?.entries)
     }
@@ -84,10 +83,9 @@ export async function localPage(
     const leftMs = beganMs + (Math.min(request.waitMs, maxWaitMs) || indexWaitMs) - clock.now()
     if (leftMs <= 0)
       return page ?? noProgress(request, request.isOfReceipts === true ? Infinity : state.offset)
-    const hasMore = page !== undefined && (page.reached < page.end || replica.folded.last !== last)
+    const hasMore = page !== undefined && page.reached < page.end
     // The index reports each event after its offset. Any other reader looks again at every change.
-    const awaitsMatch =
-      request.reportsProgress !== true && indexer.index === index && page?.reached === indexer.offset
+    const awaitsMatch = request.reportsProgress !== true && page?.reached === indexer.offset
     if (hasMore) await afterOthers()
     else if (awaitsMatch) await indexer.matched(request.query, leftMs, pace.timers, signal)
     else await indexer.changed(leftMs, signal)
@@ -101,7 +99,7 @@ export function noProgress({ after, until, backwards }: PageRequest, offset: num
 }
 
 /** @returns undefined if the index is not far enough */
-async function eventsIn(source: LocalPagesSource, request: PageRequest): Promise<Page | undefined> {
+function eventsIn(source: LocalPagesSource, request: PageRequest): Page | undefined {
   const { indexer, replica } = source
   const { backwards = false, isComparison = false } = request
   const claim = request.claim as TagClaim
@@ -142,10 +140,10 @@ async function eventsIn(source: LocalPagesSource, request: PageRequest): Promise
   return { entries, reached, end, generation, names: unknown.length === 0 ? undefined : new Map(unknown) }
 }
 
-async function receiptsIn(
+function receiptsIn(
   { indexer, replica, clock }: LocalPagesSource,
   { after, limit }: PageRequest,
-): Promise<Page | undefined> {
+): Page | undefined {
   if (!indexer.isCurrent) return undefined
   const index = indexer.index as EventIndex
   const registry = index.storesTags && after === 0 ? index.registry.encode() : undefined

@@ -2,6 +2,7 @@ import { inspect } from 'node:util'
 import { StoreError } from '../../errors.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import { TextWindow } from '../../schema/bytes/text-window.ts'
 import { isPlainObject, readPlain, writePlain } from '../../schema/codecs/plain-value.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
 import type { CallOptions, EventMetadata } from '../../schema/definition/events.ts'
@@ -40,6 +41,7 @@ const optionKeys = ['unchanged', 'idempotencyKey', 'metadata']
 const noBytes = new Uint8Array()
 const noMetadata: EventMetadata = Object.freeze({})
 const scratch = new ByteWriter()
+const metadataReader = new ByteReader(new TextWindow())
 const encodedSamples = new WeakMap<EventCatalog, Uint8Array>()
 
 /**
@@ -103,7 +105,7 @@ function readCondition(from: VarintReader): Condition {
 
 /** @throws UnreadableBytesError */
 export function decodeMetadata(bytes: Uint8Array): EventMetadata {
-  return bytes.length === 0 ? noMetadata : (readPlain(new ByteReader().reset(bytes)) as EventMetadata)
+  return bytes.length === 0 ? noMetadata : (readPlain(metadataReader.reset(bytes)) as EventMetadata)
 }
 
 export function encodeSampleTags(catalog: EventCatalog): Uint8Array {

@@ -1,6 +1,7 @@
 import { isInstance } from '@quorate/base/internal'
 import { immutableDate } from './immutable.ts'
 import { decodeString } from './string-cache.ts'
+import type { TextWindow } from './text-window.ts'
 
 /** The bytes are not MessagePack, are truncated, or exceed a limit. */
 export class UnreadableBytesError extends Error {
@@ -24,6 +25,7 @@ export class ByteReader {
   #bytes = nothing
   #end = 0
   #elements = 0
+  readonly #window: TextWindow | undefined
   /** Where the next value begins. */
   at = 0
   /**
@@ -34,6 +36,11 @@ export class ByteReader {
   /** Whether the values become part of an image. Their dates are read-only then. */
   isImage = false
 
+  /** @param window - makes the strings, for values that the store itself does not retain */
+  constructor(window?: TextWindow) {
+    this.#window = window
+  }
+
   /** Switches to other bytes, from `start` up to `end`. */
   reset(bytes: Uint8Array, start = 0, end = bytes.length): this {
     this.#bytes = Buffer.isBuffer(bytes)
@@ -41,6 +48,7 @@ export class ByteReader {
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     this.at = start
     this.#end = end
+    this.#window?.close()
     this.#elements = 0
     return this
   }
@@ -184,7 +192,8 @@ export class ByteReader {
 
   string(): string {
     const size = this.#stringSize()
-    return decodeString(this.#bytes, this.#take(size), size)
+    const start = this.#take(size)
+    return this.#window?.cut(this.#bytes, start, size, this.#end) ?? decodeString(this.#bytes, start, size)
   }
 
   #stringSize(): number {

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { StoreError } from '../../errors.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
+import { TextWindow } from '../../schema/bytes/text-window.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import { action } from '../../schema/record.ts'
 import { nameFault, tagsFault } from '../../schema/tags.ts'
@@ -33,6 +34,7 @@ export class EventCatalog {
   readonly #handlers: ReadonlyMap<TypeId, EventHandler>
   readonly #typeIds: ReadonlyMap<string, readonly TypeId[]>
   readonly #reader = new ByteReader()
+  readonly #eventReader = new ByteReader(new TextWindow())
   #samples: ReadonlyMap<TypeId, readonly number[]> | undefined
   #taggers: Taggers | undefined
 
@@ -138,7 +140,7 @@ export class EventCatalog {
   decode(record: Uint8Array): DecodedEvent | undefined {
     const handler = this.#handlerOf(record)
     if (handler === undefined) return undefined
-    const data = this.#dataOf(handler, record)
+    const data = this.#dataOf(handler, record, this.#eventReader)
     return { type: handler.slot.name, data, tags: tagsOf(handler, data), typeId: handler.typeId }
   }
 
@@ -202,8 +204,8 @@ export class EventCatalog {
     return handler instanceof EventHandler ? handler : undefined
   }
 
-  #dataOf(handler: EventHandler, record: Uint8Array): unknown {
-    const from = this.#reader.reset(record)
+  #dataOf(handler: EventHandler, record: Uint8Array, reader: ByteReader = this.#reader): unknown {
+    const from = reader.reset(record)
     try {
       from.beginRecord()
       const count = from.array() - 2
