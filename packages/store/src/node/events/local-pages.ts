@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@quorate/base'
+import { afterOthers, type Clock } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
@@ -11,6 +11,7 @@ import { doubtsAbout } from '../../protocol/history/type-registry.ts'
 import { moved } from '../../protocol/reply.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import type { Replica } from '../replica/replica.ts'
+import type { ReadPace } from './read-pace.ts'
 
 /** Dependencies of {@link localPage}. */
 export interface LocalPagesSource {
@@ -27,7 +28,8 @@ export interface LocalPagesSource {
 }
 
 const maxEvents = 512
-const maxWaitMs = 10_000
+/** The most milliseconds that a request may ask to wait. */
+export const maxWaitMs = 10_000
 /** Milliseconds after which a request that waits for the index gets an empty page, so that a remote caller does not time out. */
 const indexWaitMs = 200
 
@@ -40,6 +42,7 @@ export async function localPage(
   source: LocalPagesSource,
   given: PageRequest,
   signal: AbortSignal | undefined,
+  pace: ReadPace,
 ): Promise<Page> {
   const { indexer, replica, clock } = source
   const isAhead = given.isOfReceipts !== true && given.after > replica.folded.state.offset
@@ -47,24 +50,31 @@ export async function localPage(
   const beganMs = clock.now()
   const request = { ...given }
   for (;;) {
-    source.assertOpen()
-    signal?.throwIfAborted()
+    const turn = pace.enter()
+    if (turn !== undefined) await turn
     const { state, last } = replica.folded
-    const { index } = indexer
     let page: Page | undefined
     try {
-      page = await (request.isOfReceipts === true ? receiptsIn : eventsIn)(source, request)
+      source.assertOpen()
+      signal?.throwIfAborted()
+      page = (request.isOfReceipts === true ? receiptsIn : eventsIn)(source, request)
     } catch (error) {
-      if (error instanceof StoreError) throw error
-      if (indexer.index === index) indexer.report(error)
+      if (error instanceof StoreError || (signal?.aborted && error === signal.reason)) throw error
+      indexer.report(error)
+    } finally {
+      pace.leave(page?.entries)
     }
     if (page === undefined && indexer.failure !== undefined) throw indexer.failure
     if (page?.doubt !== undefined) return page
     const isNews =
       page?.entries.length || (request.reportsProgress === true && page?.reached !== request.after)
     if (page !== undefined && (isNews || request.waitMs === 0 || request.backwards === true)) {
-      // A search that found nothing has not yielded to the event loop yet.
-      if (page.entries.length === 0 && page.reached !== page.end) await sleep(clock, 0)
+      // A search that ended at its limit of work has held the event loop for long enough.
+      if (
+        page.entries.length === 0 &&
+        page.reached !== (request.backwards === true ? request.after : page.end)
+      )
+        await afterOthers()
       return page
     }
     if (page?.reached === state.offset && last.id === finalBatch)
@@ -73,8 +83,12 @@ export async function localPage(
     const leftMs = beganMs + (Math.min(request.waitMs, maxWaitMs) || indexWaitMs) - clock.now()
     if (leftMs <= 0)
       return page ?? noProgress(request, request.isOfReceipts === true ? Infinity : state.offset)
-    const hasMore = page !== undefined && (page.reached < page.end || replica.folded.last !== last)
-    await (hasMore ? sleep(clock, 0) : indexer.changed(leftMs, signal))
+    const hasMore = page !== undefined && page.reached < page.end
+    // The index reports each event after its offset. Any other reader looks again at every change.
+    const awaitsMatch = request.reportsProgress !== true && page?.reached === indexer.offset
+    if (hasMore) await afterOthers()
+    else if (awaitsMatch) await indexer.matched(request.query, leftMs, pace.timers, signal)
+    else await indexer.changed(leftMs, signal)
   }
 }
 
@@ -85,7 +99,7 @@ export function noProgress({ after, until, backwards }: PageRequest, offset: num
 }
 
 /** @returns undefined if the index is not far enough */
-async function eventsIn(source: LocalPagesSource, request: PageRequest): Promise<Page | undefined> {
+function eventsIn(source: LocalPagesSource, request: PageRequest): Page | undefined {
   const { indexer, replica } = source
   const { backwards = false, isComparison = false } = request
   const claim = request.claim as TagClaim
@@ -126,10 +140,10 @@ async function eventsIn(source: LocalPagesSource, request: PageRequest): Promise
   return { entries, reached, end, generation, names: unknown.length === 0 ? undefined : new Map(unknown) }
 }
 
-async function receiptsIn(
+function receiptsIn(
   { indexer, replica, clock }: LocalPagesSource,
   { after, limit }: PageRequest,
-): Promise<Page | undefined> {
+): Page | undefined {
   if (!indexer.isCurrent) return undefined
   const index = indexer.index as EventIndex
   const registry = index.storesTags && after === 0 ? index.registry.encode() : undefined
