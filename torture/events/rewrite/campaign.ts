@@ -10,8 +10,9 @@ import type { Operations } from './node.ts'
 
 const eventsPerCommand = 10
 const patient = { timeoutMs: 1_800_000, maxPauseMs: 1_000 }
+const often = { ...patient, maxPauseMs: 100 }
 
-/** Upgrades a history that `oldRoot` wrote node by node, and then gives it a new tag, under writes and with a kill. */
+/** Upgrades a history that `oldRoot` wrote node by node, and then gives it a new tag, under writes and with a kill of the leader. */
 export async function runRewrite(
   { oldRoot, directory, seed, report }: EventsOptions,
   events: number,
@@ -67,6 +68,19 @@ export async function runRewrite(
     ['upgrade', { root: ownRoot }, 'account:7', 10_000],
     ['new tag', { hasNewTag: true }, 'customer:7', 1_000],
   ]
+  const statuses = () => Promise.all(nodes.map((node) => node.call('status')))
+  let generation: number | undefined
+  const isRewritten = async (): Promise<boolean> =>
+    (await statuses()).every((each) => ![undefined, generation].includes(each.generation) && !each.remaining)
+  /** Odd while a node restarts and catches up. */
+  let restarts = 0
+  const restart = async (node: Process<Operations>, change?: Partial<Task>): Promise<void> => {
+    restarts += 1
+    if (change !== undefined) await node.call('close')
+    await node.restart(change)
+    await eventually('the node has caught up', () => node.call('barrier'), patient)
+    restarts += 1
+  }
   for (const [name, change, tag, every] of stages) {
     const [beganMs, sizeBefore] = [performance.now(), await mebibytesOf(path)]
     const stop = new AbortController()
@@ -74,26 +88,30 @@ export async function runRewrite(
     const measuring = Promise.all([
       repeat(stop.signal, 500, async () => (peak = Math.max(peak, await mebibytesOf(path)))),
       ...Object.entries(writers).map(async ([kind, write]) => {
-        figures[`${name}: longest pause of ${kind}, ms`] = await repeat(stop.signal, 10, write)
+        const { longestMs, undisturbedMs } = await repeat(stop.signal, 10, write, () => restarts)
+        figures[`${name}: longest pause of ${kind}, ms`] = longestMs
+        figures[`${name}: longest pause of ${kind} between restarts, ms`] = undisturbedMs
       }),
     ])
     try {
-      for (const node of nodes) {
-        await node.call('close')
-        await node.restart(change)
-        await eventually('the node has caught up', () => node.call('barrier'), patient)
-      }
-      await sleep(2_000)
-      await random.pick(nodes).restart()
-      for (const node of nodes) {
-        const { count } = await digest(node, [tag])
-        if (count !== Math.ceil((events - 7) / every)) violations.push(`${name}: ${tag} has ${count} events`)
-      }
-      const seconds = await untilSettled(path, beganMs)
-      figures[`${name}: seconds`] = Math.round(seconds)
+      for (const node of nodes) await restart(node, change)
+      figures[`${name}: seconds to restart the nodes`] = secondsSince(beganMs)
+      const isHalfway = async (): Promise<boolean> =>
+        (await statuses()).some(({ remaining }) => remaining > 0 && remaining < events / 2)
+      await eventually('half is rewritten', async () => (await isHalfway()) || isRewritten(), often)
+      const leader = (await statuses()).findIndex(({ isLeader }) => isLeader)
+      figures[`${name}: offsets left at the leader's kill`] = (await statuses())[0]!.remaining
+      await restart(nodes[leader] ?? random.pick(nodes))
+      await eventually('every node serves the rewritten history', isRewritten, often)
+      figures[`${name}: seconds`] = secondsSince(beganMs)
+      await eventually('the index is current', async () => (generation = (await statuses())[0]!.generation))
     } finally {
       stop.abort()
       await measuring
+    }
+    for (const node of nodes) {
+      const { count } = await digest(node, [tag])
+      if (count !== Math.ceil((events - 7) / every)) violations.push(`${name}: ${tag} has ${count} events`)
     }
     figures[`${name}: most extra MiB on a node`] = peak - sizeBefore
     figures[`${name}: extra MiB afterwards`] = (await mebibytesOf(path)) - sizeBefore
@@ -106,30 +124,34 @@ export async function runRewrite(
   return { figures, violations: [...violations, ...nodes.flatMap(({ failures }) => failures)] }
 }
 
-/** A rewrite runs in the background. @returns the seconds from `beganMs` until the directory last changed by a MiB a second */
-async function untilSettled(path: string, beganMs: number): Promise<number> {
-  let [changedMs, size] = [performance.now(), await mebibytesOf(path)]
-  while (performance.now() - changedMs < 10_000) {
-    await sleep(2_000)
-    const now = await mebibytesOf(path)
-    if (Math.abs(now - size) >= 2) changedMs = performance.now()
-    size = now
-  }
-  return (changedMs - beganMs) / 1_000
+function secondsSince(beganMs: number): number {
+  return Math.round((performance.now() - beganMs) / 1_000)
 }
 
-/** Repeats `step` until `signal` aborts. @returns the most milliseconds between two successes */
-async function repeat(signal: AbortSignal, pauseMs: number, step: () => Promise<unknown>): Promise<number> {
-  let [longestMs, lastMs] = [0, performance.now()]
+/**
+ * Repeats `step` until `signal` aborts.
+ *
+ * @returns the most milliseconds between two successes, and the most during which `restarts` stayed even and unchanged
+ */
+async function repeat(
+  signal: AbortSignal,
+  pauseMs: number,
+  step: () => Promise<unknown>,
+  restarts = () => 0,
+) {
+  let [longestMs, undisturbedMs, lastMs, lastRestarts] = [0, 0, performance.now(), restarts()]
   for (; !signal.aborted; await sleep(pauseMs)) {
     const isDone = await step().then(
       () => true,
       () => false,
     )
-    longestMs = Math.max(longestMs, performance.now() - lastMs)
-    if (isDone) lastMs = performance.now()
+    const waitedMs = Math.round(performance.now() - lastMs)
+    longestMs = Math.max(longestMs, waitedMs)
+    if (restarts() === lastRestarts && lastRestarts % 2 === 0)
+      undisturbedMs = Math.max(undisturbedMs, waitedMs)
+    if (isDone) [lastMs, lastRestarts] = [performance.now(), restarts()]
   }
-  return Math.round(longestMs)
+  return { longestMs, undisturbedMs }
 }
 
 /** `du` fails if a file vanishes meanwhile, but still prints the sum. */

@@ -2,6 +2,8 @@
 import { createHash } from 'node:crypto'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import type { StoreMetrics } from '@quorate/store'
+import type { StoreNode } from '@quorate/store/testing'
 import type * as Zod from 'zod'
 import { serve } from '../serve.ts'
 import { load, readTask } from '../task.ts'
@@ -18,7 +20,10 @@ const pay = api.command({ Paid }, { id: z.int(), count: z.int() }, (tx, { id, co
   for (let index = 0; index < count; index++) tx.Paid({ id: id + index })
   return at.offset
 })
-const store = await api.openStore({ Paid, pay }, { ...optionsOf(place), history: 'permanent' })
+const definition = { Paid, pay }
+const gauges = new Map<string, number>()
+const metrics: StoreMetrics = { set: (name, value) => gauges.set(name, value), add() {}, record() {} }
+const store = await api.openStore(definition, { ...optionsOf(place), history: 'permanent', metrics })
 void store.failed.then((error) =>
   process.send?.({ number: 0, error: { message: String(error) } }, () => process.exit(1)),
 )
@@ -41,6 +46,15 @@ const operations = {
       count += 1
     }
     return { count, hash: hash.digest('hex') }
+  },
+  /** `generation` names the index that serves, once that stores tags and is the newest. Only for this release. */
+  async status() {
+    const { indexer } = (store as StoreNode<typeof definition>).eventHistory
+    return {
+      generation: indexer?.isNewest && indexer.index?.storesTags ? indexer.index.generation : undefined,
+      remaining: gauges.get('store_rewrite_remaining') ?? 0,
+      isLeader: store.members.view().leaderId === (place as { readonly id?: number }).id,
+    }
   },
   barrier: () => store.barrier(),
   close: () => store.close(),

@@ -17,13 +17,18 @@ const tags =
         tagOf('region', account % 2),
       ]
 
-const Deposited = event(1, money, { tags })
+/** Versions 1 and 2 are known by the text of their functions, which each build changes. */
+const tagging = { tags, ...(VERSION === 3 && { tagsVersion: 1 }) }
+
+const Deposited = event(1, money, tagging)
 const upcasts = [upcast(2, money, (old) => ({ ...old, currency: 'EUR' }))]
 /** Version 2 gives it a currency. */
 const Withdrawn =
-  VERSION < 2 ? event(2, money, { tags }) : event(3, { ...money, currency: z.string() }, { tags, upcasts })
+  VERSION < 2
+    ? event(2, money, tagging)
+    : event(3, { ...money, currency: z.string() }, { ...tagging, upcasts })
 /** Only from version 2. */
-const Charged = event(4, money, { tags })
+const Charged = event(4, money, tagging)
 /** Version 3 requires an owner. */
 const owners = table(
   5,
