@@ -1,4 +1,3 @@
-import { errorCode } from '@quorate/base'
 import type { Asker } from '../protocol/asker.ts'
 import type { StoreNodeOptions } from './node-options.ts'
 import { Auditor, defaultAuditIntervalMs } from './audit/auditor.ts'
@@ -31,7 +30,9 @@ import type { Projection, RunningProjection } from './projections/projection.ts'
 import { Projections } from './projections/projections.ts'
 import type { State } from '../state-machine/image/state.ts'
 import { StoreError } from '../errors.ts'
-import { closed, restoreIncomplete, stopped } from './node-errors.ts'
+import { restoreIncomplete } from './node-errors.ts'
+import { followerOf } from './node-follower.ts'
+import { NodeLifetime } from './node-lifetime.ts'
 import type { ChangeReader, Following } from './watch/following.ts'
 import { confirmed } from './read-barrier.ts'
 import type { Follower, Leadership, Ordering } from '../protocol/ordering.ts'
@@ -76,20 +77,28 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #published: PublishedState<D>
   readonly #transactions: TransactionCallers
   readonly #time: LogTime
-  readonly #resolveFailed: (error: Error) => void
+  readonly #lifetime: NodeLifetime
   #term: LeaderTerm | undefined
-  #closing: Promise<void> | undefined
-  /** The error for every call after the store has closed or failed. */
-  #ended: StoreError | undefined
 
   constructor(options: StoreNodeOptions<D>) {
     const { engine, ordering, clock, random, commandTimeoutMs, logger, metrics } = options
     this.#options = options
+    this.#lifetime = new NodeLifetime({
+      logger,
+      onEnd: (why) => this.#end(why),
+      onFailure: (reason) => this.#observer.stopped(reason),
+      release: () => this.#release(),
+    })
     const meter = metrics && new StoreMeter(metrics, clock, logger)
     this.#meter = meter
     this.#observer = new Observer({ store: this, nodeId: ordering.nodeId, clock, meter })
     const { auditIntervalMs: intervalMs = defaultAuditIntervalMs } = options
-    this.#auditor = new Auditor({ ...options, meter, intervalMs, onDiverged: (error) => this.#fail(error) })
+    this.#auditor = new Auditor({
+      ...options,
+      meter,
+      intervalMs,
+      onDiverged: (error) => this.#lifetime.fail(error),
+    })
     const time = (this.#time = new LogTime(options))
     this.#replica = new Replica({
       engine,
@@ -105,7 +114,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       ...options,
       replica: this.#replica,
       onFailure: this.#observer.readerFailed.bind(this.#observer),
-      ended: () => this.#ended,
+      ended: () => this.#lifetime.ended,
     })
     const committed = (): Folded => this.#replica.folded
     this.#schema = new SchemaGuard(options, committed)
@@ -134,7 +143,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       milestones: this.#published.milestones,
       caller: this.#caller,
       barrier: (signal) => this.barrier(signal && { signal }),
-      ended: () => this.#ended,
+      ended: () => this.#lifetime.ended,
     })
     const parts = { replica: this.#replica, history: this.eventHistory, migrations: this.#migrations, meter }
     this.#requests = new RequestHandler({ ...options, ...parts, term: () => this.#term })
@@ -156,10 +165,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
     })
     this.execute = commands.execute
     this.attempt = commands.attempt
-    const { promise, resolve } = Promise.withResolvers<Error>()
-    this.failed = promise
-    this.#resolveFailed = resolve
-    void ordering.failed.then((error) => this.#fail(error))
+    this.failed = this.#lifetime.failed
+    void ordering.failed.then((error) => this.#lifetime.fail(error))
   }
 
   /** Starts following the log. @returns when the locally committed batches are applied */
@@ -169,32 +176,25 @@ export class StoreNode<D extends Definition> implements Store<D> {
       dispatchMessage(message, {
         command: (request) => this.#requests.answer(request, asker),
         read: (request) => {
-          this.#assertOpen()
+          this.#lifetime.assertOpen()
           return this.#requests.read(request, this.#published.newest.current, asker)
         },
         view: () => ({ ...this.members.view(), offset: this.offset, stateHash: this.stateHash }),
         audit: (report) => this.#auditor.answer(report),
       }),
     )
-    const follower = wrap({
-      logger: this.#options.logger,
-      apply: (batches) => {
-        this.#published.milestones.pass(batches, this.#replica)
-        if (this.#meter === undefined) this.#replica.apply(batches)
-        else this.#meter.timeFold(() => this.#replica.apply(batches))
-        this.eventHistory.applied(batches)
-        this.#mover.applied(batches)
-      },
-      retainFrom: () => this.eventHistory.retainFrom(),
-      shouldLead: () => this.eventHistory.indexer?.failure === undefined,
-      snapshot: () => {
-        this.#observer.snapshotBegan(this.#replica.folded)
-        return this.#replica.snapshot()
-      },
-      snapshotMade: () => this.#observer.snapshotMade(),
-      load: (contents) => this.#replica.load(contents).then(() => this.eventHistory.indexer?.loaded()),
-      leadership: (leadership) => this.#leadership(leadership),
-    })
+    const follower = wrap(
+      followerOf({
+        replica: this.#replica,
+        milestones: this.#published.milestones,
+        history: this.eventHistory,
+        mover: this.#mover,
+        observer: this.#observer,
+        meter: this.#meter,
+        logger: this.#options.logger,
+        leadership: (leadership) => this.#leadership(leadership),
+      }),
+    )
     await (follow?.(follower) ?? followLog(ordering, follower, this.#replica))
     this.eventHistory.start()
     if (follow !== undefined) return
@@ -277,7 +277,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
 
   async barrier({ signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
     const { ordering, clock, commandTimeoutMs: timeoutMs } = this.#options
-    await confirmed(ordering, { clock, timeoutMs, signal, assertOpen: () => this.#assertOpen() })
+    await confirmed(ordering, { clock, timeoutMs, signal, assertOpen: () => this.#lifetime.assertOpen() })
     return this.offset
   }
 
@@ -294,7 +294,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     /** @deprecated Use `memberSchemas`. */
     readonly programs: Replicated['memberSchemas']
   } {
-    this.#assertOpen()
+    this.#lifetime.assertOpen()
     const { replicated } = this.#replica
     return { ...replicated, programs: replicated.memberSchemas }
   }
@@ -318,13 +318,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   async snapshot(): Promise<void> {
-    this.#assertOpen()
+    this.#lifetime.assertOpen()
     await this.#options.ordering.snapshot()
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#close()
-    return this.#closing
+    return this.#lifetime.close()
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -333,7 +332,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
 
   #leadership(leadership: Leadership): void {
     // The store may have been closed while it was opening.
-    if (this.#ended !== undefined) return
+    if (this.#lifetime.ended !== undefined) return
     if (leadership.isOwn) {
       this.assertComplete()
       this.#schema.caughtUp()
@@ -352,7 +351,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#caller.leadership(leadership)
     this.#observer.leads(this.#term?.number)
     if (leadership.leaderId !== undefined)
-      void announceSchema(this, this.#caller, this.#schema, (error) => this.#fail(error))
+      void announceSchema(this, this.#caller, this.#schema, (error) => this.#lifetime.fail(error))
   }
 
   #onStep(step: Step): void {
@@ -376,12 +375,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#caller.folded(state.offset)
   }
 
-  #assertOpen(): void {
-    if (this.#ended !== undefined) throw this.#ended
-  }
-
-  async #close(): Promise<void> {
-    this.#end(closed())
+  async #release(): Promise<void> {
     try {
       await this.#projections.close()
       await this.eventHistory.close()
@@ -390,20 +384,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     }
   }
 
-  /** Stops the store after an unrecoverable error. */
-  #fail(reason: Error): void {
-    if (this.#closing !== undefined) return
-    this.#options.logger.error({ err: reason, code: errorCode(reason) }, `the store stops: ${reason.message}`)
-    this.#end(stopped(reason))
-    this.#observer.stopped(reason)
-    this.#resolveFailed(reason)
-    // `close` returns the same promise, and so reports its failure.
-    this.close().catch(() => undefined)
-  }
-
   #end(why: StoreError): void {
-    if (this.#ended !== undefined) return
-    this.#ended = why
     this.#caller.close(why)
     this.#auditor.leadership(undefined)
     this.#migrations.stop()
