@@ -855,6 +855,9 @@ importers:
       '@quorate/store':
         specifier: workspace:^
         version: link:../store
+      '@quorate/transport':
+        specifier: workspace:^
+        version: link:../transport
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -862,9 +865,6 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@quorate/transport':
-        specifier: workspace:^
-        version: link:../transport
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

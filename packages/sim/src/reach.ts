@@ -99,6 +99,16 @@ const storeReachNames = [
   'streamsRead',
   'eventsDelivered',
   'indexesDamaged',
+  'clientUpgrades',
+  'clientDowngrades',
+  'clientReads',
+  'eventsOfNewType',
+  'eventsOfNewRecordId',
+  'eventsUpcast',
+  'eventsUnreadable',
+  'readsByNewTag',
+  'tagsPending',
+  'joinsAfterNarrowing',
 ] as const
 
 /** What happens only where instances of a service run on the nodes. */

@@ -47,6 +47,7 @@ export type Rule =
   | 'older definitions preserve unknown fields'
   | 'history is readable'
   | 'every node has every event'
+  | 'only an unknown event is unreadable'
   | 'a subscription delivers each event once'
   | 'a condition holds at its write'
   | 'writers with disjoint tags never conflict'

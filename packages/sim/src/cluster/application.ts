@@ -62,7 +62,8 @@ export interface ApplicationOptions {
 
 /** The process that an application runs in. */
 export interface Host {
-  readonly node: MonitoredNode
+  /** `restart` stops the process gracefully, and starts another. */
+  readonly node: MonitoredNode & { restart(): void }
   readonly clock: Clock
   /** Whether it is still the current process of its node. The actions of a dead one have no effect. */
   readonly isCurrent: boolean

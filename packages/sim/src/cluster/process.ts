@@ -17,7 +17,7 @@ import type { NodeClock } from '../machine/node-clock.ts'
 import type { VirtualTime } from '../machine/virtual-time.ts'
 import type { Application, Host, Service } from './application.ts'
 import type { ClusterOptions } from './cluster-options.ts'
-import type { Monitor, MonitoredNode } from './monitor.ts'
+import type { Monitor } from './monitor.ts'
 
 /** Warnings that must not occur while a majority of voters keeps its disks. */
 const impossibleWarnings: ReadonlySet<string | undefined> = new Set([
@@ -51,7 +51,7 @@ export interface Machine {
 
 /** A process on a node: the real Raft node, and the application on it. Everything here ends with it. */
 export class SimulatedProcess implements Host {
-  readonly node: MonitoredNode
+  readonly node: Host['node']
   readonly clock: NodeClock
   readonly raftOptions: Host['raftOptions']
   readonly service: Service
@@ -68,7 +68,7 @@ export class SimulatedProcess implements Host {
   #isServing = false
 
   /** @throws what `openRaft` throws */
-  constructor(node: MonitoredNode, cluster: ClusterContext, machine: Machine) {
+  constructor(node: Host['node'], cluster: ClusterContext, machine: Machine) {
     this.node = node
     this.clock = machine.clock
     this.#cluster = cluster

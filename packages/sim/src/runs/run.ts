@@ -9,7 +9,7 @@ import { swarmOfLiar } from '../scenario/swarm.ts'
 import { registers } from '../registers/registers.ts'
 import { swarmOfInstances } from '../coordination/swarm.ts'
 import { runScenario, type ScenarioOptions } from '../scenario/scenario.ts'
-import { stores } from '../store/stores.ts'
+import { stores, swarmOfStores } from '../store/stores.ts'
 import { transactions } from '../transactions/transaction-plane.ts'
 
 const runOf = (name: NetworkPartitionName, open?: Parameters<typeof parted>[1]): ScenarioOptions => ({
@@ -21,7 +21,7 @@ const runOf = (name: NetworkPartitionName, open?: Parameters<typeof parted>[1]):
 export const applications = {
   registers: { application: registers },
   liar: { application: registers, configure: swarmOfLiar },
-  stores: { application: stores },
+  stores: { application: stores, configure: swarmOfStores },
   instances: { application: instances, configure: swarmOfInstances },
   brokers: { application: brokers, configure: swarmOfBrokers },
   'lone-broker': runOf('lone-broker'),

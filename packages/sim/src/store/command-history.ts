@@ -1,7 +1,7 @@
 import type { Offset } from '@quorate/base'
 import type { RecordOf } from '@quorate/store'
 import { check } from '../checks/violation.ts'
-import type { newer } from './ledger.ts'
+import type { everyRecord } from './ledger.ts'
 
 /** A command as its caller knows it. */
 export interface IssuedCommand {
@@ -32,7 +32,7 @@ export class CommandHistory {
   }
 
   /** The log has these `records` from `offset` on. */
-  onRecords(records: readonly RecordOf<typeof newer>[], offset: Offset): void {
+  onRecords(records: readonly RecordOf<typeof everyRecord>[], offset: Offset): void {
     for (const [index, record] of records.entries())
       if (record.type === 'done' || record.type === 'counted') this.carriedOut(record.data.id, offset + index)
   }

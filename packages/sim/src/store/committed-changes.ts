@@ -3,13 +3,17 @@ import { isControlBatch } from '@quorate/raft'
 import type { RecordOf } from '@quorate/store'
 import { engineOf, readBatch } from '@quorate/store/testing'
 import type { Reach } from '../reach.ts'
-import { newer } from './ledger.ts'
+import { everyRecord } from './ledger.ts'
+
+const engine = engineOf(everyRecord)
 
 /** A change as the log has it. */
 export interface CommittedChange {
-  readonly records: readonly RecordOf<typeof newer>[]
+  readonly records: readonly RecordOf<typeof everyRecord>[]
   /** Of the first record. */
   readonly offset: Offset
+  /** The offset in the Raft log after its last batch. */
+  readonly logEnd: Offset
   /** The definitions that nodes announced with this change. */
   readonly announced: ReturnType<typeof readBatch>['announced']
 }
@@ -42,10 +46,10 @@ export class CommittedChanges {
     if (continues && !isContinued) this.#reach.largeChanges += 1
     this.#unfinished.push(records)
     if (isContinued) return
-    const all = engineOf(newer).recordsOf(Buffer.concat(this.#unfinished))
+    const all = engine.recordsOf(Buffer.concat(this.#unfinished))
     this.#unfinished = []
     const offset = this.#count
     this.#count += all.length
-    this.#onChange({ records: all, offset, announced })
+    this.#onChange({ records: all, offset, logEnd: this.#seenEnd, announced })
   }
 }

@@ -2,6 +2,7 @@ import type { Offset } from '@quorate/base'
 import { again, command, event, type Image, refuse, table, value } from '@quorate/store'
 import { z } from 'zod'
 import { check } from '../checks/violation.ts'
+import { newerStreams, newestStreams, olderStreams } from './streams.ts'
 
 /** Commands of clients, each by a number that no other has. */
 const request = { id: z.int(), key: z.int() }
@@ -58,24 +59,19 @@ const inSlices = command({ slices, done }, request, (tx, { id }) => {
   return id
 })
 
-const posted = event(
-  11,
-  { id: z.int(), streams: z.array(z.int()) },
-  { tags: ({ streams }) => streams.map((stream) => `stream:${stream}`) },
-)
+const labels = table(15, { key: z.int(), id: z.int().optional() }, { key: 'key' })
 
-/** Streams that exist only as events. `post` returns the offset of its event. */
-export const streamParts = {
-  posted,
-  post: command({ posted }, posted.fields, (tx, input, at) => {
-    tx.posted(input)
-    return at.offset
-  }),
-}
+/** The first call with key 0 writes a row without an id, and every later one corrects it. */
+const label = command({ labels, done }, request, (tx, { id, key }) => {
+  tx.labels.set(key === 0 && tx.labels.get(key) === undefined ? { key } : { key, id })
+  tx.done({ id })
+  return id
+})
 
 /** Every kind of part and command whose bugs are observable. */
 const parts = {
-  ...streamParts,
+  labels,
+  label,
   registers,
   counters,
   cells,
@@ -91,9 +87,10 @@ const parts = {
 
 const olderMarks = table(8, { key: z.int(), id: z.int() }, { key: 'key' })
 
-/** The definition of the previous release. */
-export const older = {
+/** The first version. */
+const older = {
   ...parts,
+  ...olderStreams,
   marks: olderMarks,
   mark: command({ marks: olderMarks, done }, request, (tx, { id, key }) => {
     tx.marks.set({ key, id })
@@ -122,19 +119,10 @@ function witnessOf(key: number): number {
   return -1 - key
 }
 
-/** Each stream has a second tag, which only a rewrite gives the events that the older definition wrote. */
-const retagged = event(11, posted.fields, {
-  tags: ({ streams }) => streams.flatMap((stream) => [`stream:${stream}`, `topic:${stream}`]),
-})
-
 /** The same with an extra field, table, event, command and tag. */
-export const newer = {
+const newer = {
   ...parts,
-  posted: retagged,
-  post: command({ posted: retagged }, posted.fields, (tx, input, at) => {
-    tx.posted(input)
-    return at.offset
-  }),
+  ...newerStreams,
   marks,
   notes,
   cleared,
@@ -157,14 +145,34 @@ export const newer = {
   }),
 }
 
-/** What the nodes of one cluster may run. */
-export const ledgers = { older, newer }
+const narrowLabels = table(15, { key: z.int(), id: z.int() }, { key: 'key' })
+
+/** The same with an upcast, other tags and a narrower table. */
+const newest = {
+  ...newer,
+  ...newestStreams,
+  labels: narrowLabels,
+  label: command({ labels: narrowLabels, done }, request, (tx, { id, key }) => {
+    tx.labels.set({ key, id })
+    tx.done({ id })
+    return id
+  }),
+}
+
+/** What the nodes and clients of one cluster may run. */
+export const ledgers = { older, newer, newest }
+
+/** The oldest first. */
+export const releases = ['older', 'newer', 'newest'] as const
+
+/** No node runs this definition. It reads the records of every version. */
+export const everyRecord = { ...newest, labels, label }
 
 /** One of {@link ledgers}. */
 export type Release = keyof typeof ledgers
 
 /** Checks that the older definition preserved the data that it does not know. @throws Violation */
-export function checkNotes(offset: Offset, { registers, marks, notes }: Image<typeof newer>): void {
+export function checkNotes(offset: Offset, { registers, marks, notes }: Pick<Image<typeof newer>, 'registers' | 'marks' | 'notes'>): void {
   for (const { key, id } of registers.range({ to: 0 })) {
     const [note, row] = [marks.get(witnessOf(key))?.note, notes.get(witnessOf(key))?.id]
     check(

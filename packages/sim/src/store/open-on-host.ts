@@ -13,6 +13,8 @@ export interface HostedStoreOptions<D extends Definition> extends ApplicationOpt
   readonly limits: StoreNodeOptions<D>['limits']
   /** @default it has no permanent history */
   readonly events?: Pick<StoreNodeOptions<D>, 'indexPlace' | 'wantsHistory'>
+  /** The addresses that it tells its clients. */
+  readonly peers?: Readonly<Record<number, string>>
   /** See `CommandLinkOptions`. */
   readonly answered: Set<string>
   /** Sees what is committed before the store does. */
@@ -32,6 +34,7 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
     raft: host.raftOptions,
     open: (stateMachine, retainFrom) => openRaft(stateMachine, retainFrom),
     link,
+    ...(options.peers && { peers: options.peers }),
     timeoutMs: commandTimeoutMs,
   })
   if (onConfirmed !== undefined) {
@@ -44,13 +47,17 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
   }
   const ports = { clock: host.clock, random, logger: silentLogger }
   const store = new StoreNode<D>({ engine, ordering, ...ports, commandTimeoutMs, limits, ...options.events })
-  // The process has already seen why it does not open. A real one would exit.
-  store.open().catch(() => link.serve(() => new Promise(() => undefined)))
-  void store.failed.then((error) => {
+  const onStop = (error: unknown): void => {
     // The node itself reports a failed disk.
     if (host.isCurrent && error instanceof StoreError)
       monitor.report(new Violation('a node stops only after a disk failure', error.message))
+  }
+  store.open().catch((error: unknown) => {
+    onStop(error)
+    // A real process would exit.
+    link.serve(() => new Promise(() => undefined))
   })
+  void store.failed.then(onStop)
   return store
 
   function openRaft(stateMachine: Required<StateMachine>, retainFrom: () => number | undefined): RaftNode {

@@ -3,15 +3,15 @@ import type { PastRecord } from '@quorate/store'
 import type { Monitor } from '../cluster/monitor.ts'
 import { Violation } from '../checks/violation.ts'
 import type { CommandHistory } from './command-history.ts'
-import type { ledgers } from './ledger.ts'
+import type { ledgers, Release } from './ledger.ts'
 
-/** A running store, with either definition. */
+/** A running store, with any definition. */
 interface PastStore {
   readonly offset: number
   history(options: {
     readonly after: number
     readonly until: number
-  }): AsyncIterable<PastRecord<typeof ledgers.older> | PastRecord<typeof ledgers.newer>>
+  }): AsyncIterable<{ [R in Release]: PastRecord<(typeof ledgers)[R]> }[Release]>
 }
 
 /** Records that are read at once. */

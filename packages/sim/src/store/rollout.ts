@@ -1,75 +1,151 @@
+import type { Offset } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import type { NodeId } from '@quorate/raft'
 import { engineOf, recordedSchemaId } from '@quorate/store/testing'
 import { check } from '../checks/violation.ts'
 import type { Reach } from '../reach.ts'
 import type { CommittedChange } from './committed-changes.ts'
-import { older, type Release } from './ledger.ts'
+import { canRead, sinceOf } from './event-model.ts'
+import { ledgers, type Release, releases } from './ledger.ts'
+import { eventTypes } from './streams.ts'
 
-const outlineOfOlder = JSON.stringify(engineOf(older).outline)
+/** What a rollout sees of a node. */
+export interface DeployedNode {
+  readonly id: NodeId
+  readonly disk: { readonly snapshots: { readonly latest: { readonly endOffset: Offset } | undefined } }
+  restart(): void
+}
+
+/** New events can be written only while a rollout is complete, so the next one waits for some. */
+const usesPerRollout = 8
+
+/** The version with each checksum. */
+const announcing = new Map(
+  releases.map((release) => [engineOf(ledgers[release] as typeof ledgers.older).schema.checksum, release]),
+)
 
 /**
- * Upgrades the nodes of a cluster one at a time, each at a restart, and rolls some of them back.
+ * Decides which version each process runs. Most restarts take the version that is being rolled out, which changes at random.
  *
- * One node is upgraded last. Until then nothing may be written that the older definition cannot fold, so that any other node
- * can be rolled back.
+ * It observes the two limits that an operator must. No node returns to a version that cannot fold the effects of a stored event.
+ * The narrower table is deployed only when each node has a snapshot that fits it.
  */
 export class Rollout {
+  /** Whether the run writes `cleared`. One node then leaves the first version last, and until then any other may return to it. */
+  readonly hasEffects: boolean
+  /** With key 0, the log gets a row that the narrower table cannot fold. */
+  readonly labelKey: number
   readonly #random: SeededRandom
   readonly #reach: Reach
-  readonly #running = new Map<NodeId, Release>()
-  /** The definition that each node has announced in the log. */
-  readonly #outlines = new Map<NodeId, string>()
-  /** The node that is upgraded last. No node is upgraded before this one has announced the older definition. */
+  readonly #running = new Map<NodeId, { readonly node: DeployedNode; readonly release: Release }>()
+  /** The version that each node has announced in the log. */
+  readonly #announced = new Map<NodeId, Release>()
+  /** The share of restarts that take any version. */
+  readonly #unrest: number
+  #target: Release = 'older'
+  /** The changes with events that were committed while every member ran the target. */
+  #uses = usesPerRollout
+  /** The node that is upgraded last. No node is upgraded before this one has announced the first version. */
   #last: NodeId | undefined
-  /** No node is rolled back any more. */
+  /** No node returns to the first version any more. */
   #isEnding = false
+  /** The end of the log when that row was corrected. */
+  #correctedAt: Offset | undefined
+  #hasSnapshots = false
 
   constructor(random: SeededRandom, reach: Reach) {
     this.#random = random
     this.#reach = reach
+    this.hasEffects = random.chance(0.3)
+    this.labelKey = random.upTo(2)
+    this.#unrest = random.pick([0.02, 0.02, 0.06, 0.3])
   }
 
   /** What the next process of `node` runs. */
-  next(node: NodeId): Release {
-    const before = this.#running.get(node) ?? 'older'
-    const release = this.#choose(node, before)
-    this.#running.set(node, release)
-    if (release !== before) this.#reach[release === 'newer' ? 'upgrades' : 'downgrades'] += 1
+  next(node: DeployedNode): Release {
+    const before = this.releaseOf(node.id) ?? 'older'
+    const release = this.#choose(node.id, before)
+    this.#running.set(node.id, { node, release })
+    if (release !== before) this.#reach[canRead(release, { since: before }) ? 'upgrades' : 'downgrades'] += 1
+    if (release === 'newest' && this.labelKey === 0 && node.disk.snapshots.latest === undefined)
+      this.#reach.joinsAfterNarrowing += 1
     return release
   }
 
-  /** A change is committed. @throws Violation if a node cannot fold it */
-  onCommitted({ records, announced }: CommittedChange): void {
-    const behind = this.#thoseBehind()
-    for (const { nodeId, outline } of announced) {
-      if (nodeId === recordedSchemaId) continue
-      this.#outlines.set(nodeId, JSON.stringify({ ...JSON.parse(outline), features: undefined }))
-      this.#last ??= nodeId
+  /** Now and then starts another rollout, or restarts a node for the current one. */
+  step(): void {
+    if (this.#last === undefined) return
+    const random = this.#random
+    this.#isEnding ||= this.hasEffects && random.chance(0.02)
+    const allowed = this.#allowed()
+    if (this.#uses >= usesPerRollout || random.chance(this.#unrest / 4) || !allowed.includes(this.#target)) {
+      const others = allowed.filter((release) => release !== this.#target)
+      if (others.length > 0) [this.#target, this.#uses] = [random.pick(others), 0]
     }
-    if (!records.some(({ type }) => type === 'cleared')) return
-    this.#reach.newerEvents += 1
-    // A change does not show which of its records were written before a node's announcement, and which after.
-    const still = this.#thoseBehind().find((node) => behind.includes(node))
-    check(
-      still === undefined,
-      'nothing is written that a member cannot fold',
-      () => `a record is committed that the definition of node ${still} cannot fold`,
-    )
+    const due = [...this.#running].filter(([id, { release }]) => release !== this.#target && !this.#isHeldBack(id))
+    if (due.length > 0 && random.chance(0.25)) random.pick(due)[1].node.restart()
   }
 
-  #thoseBehind(): readonly NodeId[] {
-    return [...this.#outlines].filter(([, outline]) => outline === outlineOfOlder).map(([node]) => node)
+  /** What the last process of a node ran. */
+  releaseOf(node: NodeId | undefined): Release | undefined {
+    return node === undefined ? undefined : this.#running.get(node)?.release
+  }
+
+  /** Whether the narrower table waits for a snapshot of `node`. */
+  needsSnapshot({ disk }: DeployedNode): boolean {
+    return this.labelKey === 0 && !this.#hasSnapshots && (disk.snapshots.latest?.endOffset ?? 0) < (this.#correctedAt ?? 0)
+  }
+
+  /** A change is committed. @throws Violation if a member does not know one of its events */
+  onCommitted({ records, announced, logEnd }: CommittedChange): void {
+    const before = new Map(this.#announced)
+    for (const { nodeId, outline } of announced) {
+      if (nodeId === recordedSchemaId) continue
+      const { definition } = JSON.parse(outline) as { readonly definition: string }
+      this.#announced.set(nodeId, announcing.get(definition)!)
+      this.#last ??= nodeId
+    }
+    const isComplete = [...this.#announced.values()].every((release) => release === this.#target)
+    if (isComplete && records.some(({ type }) => eventTypes.newest.some((each) => each === type))) this.#uses += 1
+    for (const record of records) {
+      if (record.type === 'labels' && 'set' in record && record.set.id !== undefined) this.#correctedAt ??= logEnd
+      if (record.type === 'cleared') this.#reach.newerEvents += 1
+      const since = sinceOf(record)
+      if (since === 'older') continue
+      // A change does not show which of its records were written before a node's announcement, and which after.
+      const [behind] =
+        [...before].find(([id, was]) => !canRead(was, { since }) && !canRead(this.#announced.get(id)!, { since })) ?? []
+      check(
+        behind === undefined,
+        'nothing is written that a member cannot fold',
+        () => `a record of ${record.type} is committed that the definition of node ${behind} does not know`,
+      )
+    }
   }
 
   #choose(node: NodeId, before: Release): Release {
     if (this.#last === undefined) return 'older'
-    if (node === this.#last) return this.#isEnding && this.#areOthersUpgraded() ? 'newer' : before
-    this.#isEnding ||= this.#random.chance(0.1)
-    return this.#isEnding ? 'newer' : this.#random.pick(['older', 'newer'])
+    if (this.#isHeldBack(node)) return before
+    const allowed = this.#allowed()
+    const isOnTarget = allowed.includes(this.#target) && !this.#random.chance(this.#unrest)
+    return isOnTarget ? this.#target : this.#random.pick(allowed)
   }
 
-  #areOthersUpgraded(): boolean {
-    return [...this.#running].every(([node, release]) => node === this.#last || release === 'newer')
+  #allowed(): readonly Release[] {
+    return releases.filter((release) =>
+      release === 'older' ? !this.#isEnding : release === 'newer' || this.#mayNarrow(),
+    )
+  }
+
+  #isHeldBack(node: NodeId): boolean {
+    if (!this.hasEffects || node !== this.#last || this.releaseOf(node) !== 'older') return false
+    return !this.#isEnding || [...this.#running].some(([id, { release }]) => id !== node && release === 'older')
+  }
+
+  /** A node whose snapshot is damaged folds the older log again. */
+  #mayNarrow(): boolean {
+    if (this.labelKey !== 0) return true
+    if (this.#correctedAt === undefined || this.#reach.snapshotsDamaged > 0) return false
+    return (this.#hasSnapshots ||= [...this.#running.values()].every(({ node }) => !this.needsSnapshot(node)))
   }
 }

@@ -1,4 +1,5 @@
 import { type Batch, errorCode } from '@quorate/base'
+import type { NodeId } from '@quorate/raft'
 import { type Change, type RecordOf, Refusal, StoreError } from '@quorate/store'
 import { engineOf, type StoreNode } from '@quorate/store/testing'
 import { check, Violation } from '../checks/violation.ts'
@@ -7,11 +8,12 @@ import type { CommandHistory, IssuedCommand } from './command-history.ts'
 import type { CommittedChanges } from './committed-changes.ts'
 import type { EventModel } from './event-model.ts'
 import { indexPlaceOf } from './index-disk.ts'
-import { checkNotes, ledgers, type Release } from './ledger.ts'
+import { checkNotes, type everyRecord, ledgers, type Release } from './ledger.ts'
 import { openOnHost } from './open-on-host.ts'
+import { addresses, RemoteUser } from './remote-user.ts'
 import { readAgain } from './read-again.ts'
 import type { Rollout } from './rollout.ts'
-import { StreamUser } from './stream-user.ts'
+import { type Streaming, StreamUser } from './stream-user.ts'
 
 /** What the stores of a cluster share. */
 export interface StoreServiceOptions extends ApplicationOptions {
@@ -19,6 +21,8 @@ export interface StoreServiceOptions extends ApplicationOptions {
   readonly committed: CommittedChanges
   readonly rollout: Rollout
   readonly model: EventModel
+  /** The nodes that have been started. */
+  readonly nodes: () => readonly NodeId[]
   /** A process that starts after this offset has the option `history`. */
   readonly historyFrom: number
   /** See `CommandLinkOptions`. */
@@ -27,12 +31,10 @@ export interface StoreServiceOptions extends ApplicationOptions {
 
 type Store = { [R in Release]: StoreNode<(typeof ledgers)[R]> }[Release]
 type StoreChange = { [R in Release]: Change<(typeof ledgers)[R]> }[Release]
-type Kind = 'swap' | 'count' | 'inSlices' | 'fill' | 'mark' | 'note' | 'clear'
+type NewerChange = Change<typeof ledgers.newer> | Change<typeof ledgers.newest>
+type Kind = 'swap' | 'count' | 'inSlices' | 'fill' | 'mark' | 'note' | 'clear' | 'label'
 
-const kinds: Readonly<Record<Release, readonly Kind[]>> = {
-  older: ['swap', 'count', 'count', 'inSlices', 'fill', 'mark', 'clear'],
-  newer: ['swap', 'count', 'count', 'inSlices', 'fill', 'mark', 'clear', 'note'],
-}
+const commonKinds: readonly Kind[] = ['swap', 'count', 'count', 'inSlices', 'fill', 'mark', 'label']
 
 /** So small that a large change of the ledger takes several batches. */
 const maxBatchBytes = 40
@@ -40,13 +42,18 @@ const maxBatchBytes = 40
 const keptSteps = { maxSteps: Infinity, maxBytes: Infinity, maxStateBytes: Infinity }
 const limits = { maxPendingCommands: 100, maxBatchBytes, ...keptSteps }
 
+const clientCount = 2
+
 /** Errors that guarantee that the command was not executed. */
 const notDone = new Set(['STORE_NO_LEADER', 'STORE_OVERLOADED', 'STORE_UPGRADE_PENDING'])
 
 /** The store of one process, and its callers. */
 export class StoreService implements Service {
   openWrites = 0
-  readonly streams: StreamUser
+  readonly #streams: StreamUser
+  /** A client on the same machine, with a version of its own. */
+  readonly #remote: RemoteUser | undefined
+  readonly #kinds: readonly Kind[]
   readonly #host: Host
   readonly #options: StoreServiceOptions
   readonly #release: Release
@@ -56,11 +63,16 @@ export class StoreService implements Service {
     this.#host = host
     this.#options = options
     const { committed, monitor, rollout, random, history, historyFrom } = options
-    this.#release = rollout.next(host.node.id)
+    this.#release = rollout.next(host.node)
+    this.#kinds = commonKinds.concat(
+      rollout.hasEffects ? ['clear'] : [],
+      this.#release === 'older' ? [] : ['note'],
+    )
     monitor.trace(host.node.id, 'release', -1, -1, -1, this.#release)
     const hosted = {
       ...options,
       limits,
+      peers: addresses,
       events: {
         indexPlace: indexPlaceOf(host, random, monitor.reach),
         wantsHistory: history.knownEnd >= historyFrom,
@@ -68,12 +80,15 @@ export class StoreService implements Service {
       onCommitted: (batch: Batch) => monitor.check(() => committed.onCommitted(batch)),
       onLoaded: () => this.#onLoaded(),
     }
-    this.#store =
-      this.#release === 'older'
-        ? openOnHost(host, { ...hosted, engine: engineOf(ledgers.older) })
-        : openOnHost(host, { ...hosted, engine: engineOf(ledgers.newer) })
-    const prefixes = this.#release === 'older' ? ['stream'] : ['stream', 'topic']
-    this.streams = new StreamUser(host, this.#store, options.model, options, prefixes)
+    const engine = engineOf(ledgers[this.#release] as typeof ledgers.older)
+    const store = (this.#store = openOnHost(host, { ...hosted, engine }))
+    this.#streams = new StreamUser(host, options, {
+      name: `node ${host.node.id}`,
+      release: this.#release,
+      store: store as Streaming,
+      range: () => store.historyStart === undefined ? undefined : [store.historyStart, store.offset],
+    })
+    this.#remote = host.node.id <= clientCount ? new RemoteUser(host, options) : undefined
     void this.#follow()
   }
 
@@ -82,18 +97,29 @@ export class StoreService implements Service {
     return this.#host.isCurrent
   }
 
+  /** What a subscriber on this machine has yet to receive. */
+  get missing(): string | undefined {
+    const { disk, status } = this.#host.node
+    const leader = this.#options.rollout.releaseOf(status?.leaderId)
+    // A node cannot index the damaged part of its log.
+    return (disk.hasDamage ? undefined : this.#streams.missing(leader)) ?? this.#remote?.missing(leader)
+  }
+
   write(key: number, count: number): void {
-    this.call(count > 1 ? 'fill' : this.#options.random.pick(kinds[this.#release]), key)
+    this.call(count > 1 ? 'fill' : this.#options.random.pick(this.#kinds), key)
   }
 
   /** Calls some command. `onOutcome` is called unless the process dies before. */
   callAny(key: number, onOutcome: () => void): void {
-    this.call(this.#options.random.pick(kinds[this.#release]), key, onOutcome)
+    this.call(this.#options.random.pick(this.#kinds), key, onOutcome)
   }
 
   call(kind: Kind, key: number, onOutcome: () => void = () => undefined): void {
     this.#host.enter(() => {
-      this.streams.step()
+      this.#streams.step()
+      this.#remote?.step()
+      // A failed snapshot is the node's to report.
+      if (this.#options.rollout.needsSnapshot(this.#host.node)) this.#store.snapshot().catch(() => undefined)
       const command = this.#options.history.issue()
       this.openWrites += 1
       this.#attempt(kind, command, key).then(
@@ -136,6 +162,7 @@ export class StoreService implements Service {
   #attempt(kind: Kind, { id }: IssuedCommand, key: number): Promise<number | Refusal> {
     const { attempt, image } = this.#store
     if (kind === 'swap') return attempt.swap({ id, key, expected: image.registers.get(key)?.id ?? 0 })
+    if (kind === 'label') return attempt.label({ id, key: this.#options.rollout.labelKey })
     if (kind !== 'note') return attempt[kind]({ id, key })
     if (!('note' in attempt)) throw new Error('older programs have no notes')
     return attempt.note({ id, key })
@@ -200,19 +227,20 @@ export class StoreService implements Service {
     if (!isNewer(change)) return
     checkNotes(offset, change.image)
     // Older programs leave out records that they do not know.
+    if (!this.#options.model.isReadableBy(this.#release)) return
     const records = recordsOf(change)
     this.#options.history.onRecords(records, offset - records.length)
   }
 }
 
-function isNewer(change: StoreChange): change is Change<typeof ledgers.newer> {
+function isNewer(change: StoreChange): change is NewerChange {
   return 'notes' in change.image
 }
 
 /** @throws Violation if what was folded cannot be read */
-function recordsOf(change: Change<typeof ledgers.newer>): readonly RecordOf<typeof ledgers.newer>[] {
+function recordsOf(change: NewerChange): readonly RecordOf<typeof everyRecord>[] {
   try {
-    return change.records ?? []
+    return (change.records ?? []) as readonly RecordOf<typeof everyRecord>[]
   } catch (error) {
     throw new Violation('a node stops only after a disk failure', String(error), { cause: error })
   }

@@ -1,6 +1,7 @@
 import type { SeededRandom } from '@quorate/base/testing'
 import type { NodeId } from '@quorate/raft'
 import type { ApplicationFactory, Client } from '../cluster/application.ts'
+import { swarm, type SwarmConfiguration } from '../scenario/swarm.ts'
 import { CommandHistory } from './command-history.ts'
 import { CommittedChanges } from './committed-changes.ts'
 import { EventModel } from './event-model.ts'
@@ -13,7 +14,7 @@ export const stores: ApplicationFactory = (options) => {
   const rollout = new Rollout(random, monitor.reach)
   const services = new Map<NodeId, StoreService>()
   const history = new CommandHistory()
-  const model = new EventModel()
+  const model = new EventModel(monitor.reach)
   const committed = new CommittedChanges(monitor.reach, (change) => {
     history.onRecords(change.records, change.offset)
     rollout.onCommitted(change)
@@ -25,7 +26,8 @@ export const stores: ApplicationFactory = (options) => {
     rollout,
     committed,
     model,
-    historyFrom: random.pick([0, 0, 0, 50, 100, 200, 400, Infinity]),
+    nodes: () => [...services.keys()],
+    historyFrom: random.pick([0, 0, 0, 0, 0, 20, 50, 100, 400, Infinity]),
     answered: new Set<string>(),
   }
   return {
@@ -36,25 +38,47 @@ export const stores: ApplicationFactory = (options) => {
     },
     missing: () =>
       [...services.values()]
-        .map(({ isCurrent, streams }) => (isCurrent ? streams.missing : undefined))
+        .map((service) => (service.isCurrent ? service.missing : undefined))
         .find(Boolean),
-    openClient: (random) => new StoreClient(random, () => [...services.values()]),
+    openClient: (random) => new StoreClient(random, rollout, () => [...services.values()]),
   }
 }
 
-/** Calls one command at a time, each on a random node. */
+/** Most runs replace disks, and have few enough faults that rollouts complete. */
+export function swarmOfStores(seed: number): SwarmConfiguration {
+  const configuration = swarm(seed)
+  if (seed % 5 === 0) return configuration
+  const { profile, faults, faultRate, crashes, cluster } = configuration
+  const { snapshotIntervalBytes } = cluster.tuning
+  // Each snapshot and each announcement has a whole definition.
+  const tuning = { ...cluster.tuning, ...(snapshotIntervalBytes && { snapshotIntervalBytes: 10 * snapshotIntervalBytes }) }
+  return {
+    ...configuration,
+    cluster: { ...cluster, tuning },
+    faults: profile === 'leases' ? faults : [...faults, 'killAndStart', 'replaceDisk', 'addVoter', 'startAll', 'heal'],
+    faultRate: faultRate / 2,
+    crashes: { ...crashes, rate: crashes.rate / 4 },
+    steps: Math.ceil(0.7 * configuration.steps),
+    losesMajority: false,
+  }
+}
+
+/** Calls one command at a time, each on a random node, and advances the rollout. */
 class StoreClient implements Client {
   readonly #random: SeededRandom
+  readonly #rollout: Rollout
   readonly #services: () => readonly StoreService[]
   /** Where it waits for an answer, which does not come if the process dies. */
   #service: StoreService | undefined
 
-  constructor(random: SeededRandom, services: () => readonly StoreService[]) {
+  constructor(random: SeededRandom, rollout: Rollout, services: () => readonly StoreService[]) {
     this.#random = random
+    this.#rollout = rollout
     this.#services = services
   }
 
   step(): void {
+    this.#rollout.step()
     if (this.#service?.isCurrent) return
     const running = this.#services().filter(({ isCurrent }) => isCurrent)
     if (running.length === 0) return

@@ -1,16 +1,29 @@
 import { errorCode, type Offset, sleep } from '@quorate/base'
-import type { EventFilter, Store, StoredEvent } from '@quorate/store'
+import type { EventFilter, Store, StoredEvent, StoreError } from '@quorate/store'
 import { check, type Rule, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
-import type { EventModel, Post, Posted, Streams } from './event-model.ts'
-import type { streamParts } from './ledger.ts'
+import { canRead, type EventModel, type Post, type Posted, type StreamQuery } from './event-model.ts'
+import type { Release } from './ledger.ts'
+import { type EventType, eventTypes, type newerStreams, prefixes, streamsOf } from './streams.ts'
 
-type Streaming = Pick<Store<typeof streamParts>, 'events' | 'subscribe' | 'offset' | 'historyStart'> & {
-  readonly execute: Pick<Store<typeof streamParts>['execute'], 'post'>
+/** A node or a client, of any version. */
+export type Streaming = Pick<Store<typeof newerStreams>, 'events' | 'subscribe' | 'execute'>
+
+/** The process that a {@link StreamUser} runs in. */
+export interface StreamProcess {
+  readonly name: string
+  readonly release: Release
+  readonly store: Streaming
+  /** The start of the history, and the offset that a read must reach. Undefined until the history is on. */
+  readonly range: () => readonly [start: Offset, end: Offset] | undefined
+  readonly isClient?: boolean
 }
+
+type Options = ApplicationOptions & { readonly model: EventModel }
 
 const streamCount = 6
 const retryMs = 200
+const commands = { posted: 'post', replied: 'reply', pinned: 'pin' } as const
 /** What a call or a read may fail with while nodes and disks fail. */
 const expected: ReadonlySet<string | undefined> = new Set([
   'STORE_CLOSED',
@@ -20,126 +33,107 @@ const expected: ReadonlySet<string | undefined> = new Set([
   'STORE_NO_LEADER',
   'STORE_OUTCOME_UNKNOWN',
   'STORE_OVERLOADED',
+  'STORE_UNREACHABLE',
   'STORE_UPGRADE_PENDING',
 ])
 
 /** Reads, appends to and subscribes to streams in one process, and compares every result with the model. */
 export class StreamUser {
   readonly #host: Host
-  readonly #store: Streaming
-  readonly #model: EventModel
-  readonly #options: ApplicationOptions
-  readonly #subscribed: Streams
-  readonly #prefixes: readonly string[]
+  readonly #options: Options
+  readonly #process: StreamProcess
+  readonly #subscribed: StreamQuery
   /** The subscriber has handled every event up to here. */
   #position: Offset | undefined
 
-  /** @param prefixes - of the tags that this process gives each stream. Every version has the first */
-  constructor(
-    host: Host,
-    store: Streaming,
-    model: EventModel,
-    options: ApplicationOptions,
-    prefixes: readonly string[],
-  ) {
-    this.#prefixes = prefixes
+  constructor(host: Host, options: Options, process: StreamProcess) {
     this.#host = host
-    this.#store = store
-    this.#model = model
     this.#options = options
-    this.#subscribed = options.random.chance(0.5) ? [[]] : this.#someStreams()
+    this.#process = process
+    const query = this.#someQuery()
+    const everything = { streams: [[]], prefix: 'stream', types: eventTypes[process.release] }
+    this.#subscribed = options.random.chance(0.4) ? everything : query
     void this.#subscribe()
   }
 
-  /** What the subscriber has yet to receive. */
-  get missing(): string | undefined {
-    const { node } = this.#host
-    const { start } = this.#model
-    // A node cannot index the damaged part of its log.
-    if (start === undefined || node.disk.hasDamage) return undefined
-    const [next] = this.#model.matching(this.#subscribed, this.#position ?? start)
-    return next && `the subscriber on node ${node.id} lacks the event at ${next.offset}`
+  /** What the subscriber has yet to receive. It may wait for a tag that the version of the leader does not give. */
+  missing(leader: Release | undefined): string | undefined {
+    const { model } = this.#options
+    if (model.start === undefined || !hasPrefix(leader ?? 'older', this.#subscribed)) return undefined
+    const [next] = model.matching(this.#subscribed, this.#position ?? model.start)
+    return next && `the subscriber of ${this.#describe(this.#subscribed)} lacks the event at ${next.offset}`
   }
 
-  /** Reads some streams and appends if they are unchanged, or repeats an earlier call of any node. */
+  /** Reads some streams and appends if they are unchanged, or repeats an earlier call of any process. */
   step(): void {
-    const { random } = this.#options
-    const start = this.#store.historyStart
-    if (start === undefined) return
-    const repeated = random.chance(0.3) ? this.#model.repeatable.shift() : undefined
-    const done = repeated === undefined ? this.#readAndPost(start) : this.#post(repeated)
+    const { random, model } = this.#options
+    const range = this.#process.range()
+    if (range === undefined) return
+    const index = random.chance(0.3) ? model.repeatable.findIndex((post) => this.#canSend(post)) : -1
+    const done = index < 0 ? this.#readAndPost(...range) : this.#post(model.repeatable.splice(index, 1)[0]!)
     done.catch((error: unknown) => this.#onError(error))
   }
 
-  async #readAndPost(start: Offset): Promise<void> {
-    const { random, monitor } = this.#options
-    const [streams, until, backwards] = [this.#someStreams(), this.#store.offset, random.chance(0.5)]
+  async #readAndPost(start: Offset, until: Offset): Promise<void> {
+    const { random, monitor, model } = this.#options
+    const { store, release, isClient } = this.#process
+    const [query, backwards, skips] = [this.#someQuery(), random.chance(0.5), random.chance(0.2)]
     const after = start + Math.floor(random.pick([0, random(), 0.95]) * (until - start))
     const limit = random.pick([1, 3, 100])
-    const read: StoredEvent[] = []
-    for await (const event of this.#store.events({
-      ...queryOf(streams, random.pick(this.#prefixes)),
-      after,
-      until,
-      backwards,
-      limit,
-    }))
-      read.push(event)
-    const all = this.#model.matching(streams, after, until)
-    this.#compare('every node has every event', read, (backwards ? all.toReversed() : all).slice(0, limit))
-    monitor.reach.streamsRead += 1
-    const unchanged = random.chance(0.8) ? { streams, after: all.at(-1)?.offset ?? after } : undefined
-    const written = [...new Set([...streams[0]!, random.upTo(streamCount)])]
-    await this.#post(this.#model.issue(written, unchanged))
+    const all = model.matching(query, after, until).filter((event) => !skips || canRead(release, event))
+    const due = (backwards ? all.toReversed() : all).slice(0, limit)
+    const options = { ...optionsOf(query), after, until, backwards, limit, unknown: skips ? 'skip' : 'fail' } as const
+    try {
+      for await (const event of store.events(options))
+        this.#compare('every node has every event', query, event, due.shift())
+      this.#compare('every node has every event', query, undefined, due[0])
+      monitor.reach[isClient === true ? 'clientReads' : 'streamsRead'] += 1
+      if (query.prefix !== 'stream') monitor.reach.readsByNewTag += 1
+    } catch (error) {
+      if (skips) throw error
+      this.#unreadable(error, query, due[0], backwards)
+    }
+    // A writer that has seen only the events that it can decode.
+    const seen = all.findLast((event) => canRead(release, event))?.offset ?? after
+    const unchanged = random.chance(0.8) ? { query, after: seen } : undefined
+    const streams = [...new Set([...query.streams[0]!, random.upTo(streamCount)])]
+    await this.#post(model.issue({ type: random.pick(eventTypes[release]), streams, unchanged }))
   }
 
   async #post(post: Post): Promise<void> {
-    const { monitor, random } = this.#options
-    const { id, streams, unchanged } = post
-    const wasCommitted = this.#model.has(post)
+    const { monitor, random, model } = this.#options
+    const { id, type, streams, unchanged } = post
+    const wasCommitted = model.has(post)
     const options = {
-      unchanged: unchanged && {
-        ...queryOf(unchanged.streams, random.pick(this.#prefixes)),
-        after: unchanged.after,
-      },
+      unchanged: unchanged && { ...optionsOf(unchanged.query), after: unchanged.after },
       idempotencyKey: String(id),
       metadata: { id },
     }
     // The repetition may race with this call, or follow the death of this process.
-    if (random.chance(0.4)) this.#model.repeatable.push(post)
+    if (random.chance(0.4)) model.repeatable.push(post)
     try {
-      const offset = await this.#store.execute.post({ id, streams: [...streams] }, options)
-      monitor.check(() => this.#model.acknowledged(post, offset))
+      const offset = await this.#process.store.execute[commands[type]]({ id, streams: [...streams] }, options)
+      monitor.check(() => model.acknowledged(post, offset))
       monitor.reach[wasCommitted ? 'keysRepeated' : 'eventsAppended'] += 1
     } catch (error) {
       if (errorCode(error) !== 'STORE_CONDITION_FAILED') throw error
-      monitor.check(() => this.#model.conflicted(post, wasCommitted))
+      monitor.check(() => model.conflicted(post, wasCommitted))
       monitor.reach.conditionsFailed += 1
     }
   }
 
   /** Each process subscribes from the start of the history, so a replaced disk must get all of it. */
   async #subscribe(): Promise<void> {
-    const { monitor } = this.#options
+    const { monitor, model } = this.#options
     for (;;) {
       await sleep(this.#host.clock, retryMs)
-      const start = this.#store.historyStart
+      const [start] = this.#process.range() ?? []
       if (start === undefined) continue
-      if (this.#model.start === undefined)
-        monitor.reach[start > 0 ? 'historiesBegunLate' : 'historiesBegun'] += 1
-      monitor.check(() => this.#model.begins(start))
+      if (model.start === undefined) monitor.reach[start > 0 ? 'historiesBegunLate' : 'historiesBegun'] += 1
+      monitor.check(() => model.begins(start))
+      this.#position ??= start
       try {
-        const after = (this.#position ??= start)
-        const due: Posted[] = []
-        for await (const event of this.#store.subscribe({
-          ...queryOf(this.#subscribed, this.#prefixes[0]!),
-          after,
-        })) {
-          if (due.length === 0) due.push(...this.#model.matching(this.#subscribed, this.#position))
-          this.#compare('a subscription delivers each event once', [event], due.splice(0, 1))
-          this.#position = event.offset
-          monitor.reach.eventsDelivered += 1
-        }
+        while (await this.#follow());
         return
       } catch (error) {
         this.#onError(error)
@@ -148,29 +142,89 @@ export class StreamUser {
     }
   }
 
-  #compare(rule: Rule, read: readonly StoredEvent[], due: readonly Posted[]): void {
-    const found = read.map(({ offset, metadata }) => `${String(metadata['id'])}@${offset}`).join(' ')
-    const wanted = due.map(({ offset, id }) => `${id}@${offset}`).join(' ')
-    this.#options.monitor.check(() =>
-      check(found === wanted, rule, () => `node ${this.#host.node.id} has [${found}], not [${wanted}]`),
+  /** @returns true after an event that this version cannot read, which the subscriber then steps over */
+  async #follow(): Promise<boolean> {
+    const { monitor, model } = this.#options
+    const query = this.#subscribed
+    let due: Posted[] = []
+    const next = (): Posted | undefined => (due.length > 0 ? due : (due = model.matching(query, this.#position!))).shift()
+    try {
+      for await (const event of this.#process.store.subscribe({ ...optionsOf(query), after: this.#position! })) {
+        this.#compare('a subscription delivers each event once', query, event, next())
+        this.#position = event.offset
+        monitor.reach.eventsDelivered += 1
+      }
+      return false
+    } catch (error) {
+      this.#position = this.#unreadable(error, query, next(), false)
+      return true
+    }
+  }
+
+  #compare(rule: Rule, query: StreamQuery, event: StoredEvent | undefined, due: Posted | undefined): void {
+    const { monitor } = this.#options
+    const data = event?.data as Parameters<typeof streamsOf>[0] & { readonly isUpcast?: boolean }
+    const found = event && `${event.type} ${String(event.metadata['id'])} in ${streamsOf(data).join()} at ${event.offset}`
+    const wanted = due && `${due.type} ${due.id} in ${due.streams.join()} at ${due.offset}`
+    if (event !== undefined && data.isUpcast === true) monitor.reach.eventsUpcast += 1
+    monitor.check(() => check(found === wanted, rule, () => `${this.#describe(query)} gave ${found}, not ${wanted}`))
+  }
+
+  /** A reader must fail exactly at an event that it cannot decode. @returns that offset @throws any other `error` */
+  #unreadable(error: unknown, query: StreamQuery, due: Posted | undefined, backwards: boolean): Offset {
+    if (errorCode(error) !== 'STORE_EVENT_UNREADABLE') throw error
+    const { monitor, model } = this.#options
+    const offset = (error as StoreError).details['offset'] as number
+    const isBeforeDue = due === undefined || (backwards ? offset > due.offset : offset < due.offset)
+    const event = isBeforeDue ? model.untagged(0).find((each) => each.offset === offset) : due
+    monitor.check(() =>
+      check(
+        event?.offset === offset && !canRead(this.#process.release, event),
+        'only an unknown event is unreadable',
+        () => `${this.#describe(query)} failed at ${offset}, and its next event is at ${due?.offset}`,
+      ),
     )
+    monitor.reach.eventsUnreadable += 1
+    return offset
   }
 
   #onError(error: unknown): void {
+    const { monitor } = this.#options
+    if (errorCode(error) === 'STORE_UPGRADE_PENDING') monitor.reach.tagsPending += 1
     if (!this.#host.isCurrent || expected.has(errorCode(error))) return
-    const what = `node ${this.#host.node.id}: ${String(error)}`
-    this.#options.monitor.report(new Violation('every node has every event', what, { cause: error }))
+    const what = `${this.#process.name} (${this.#process.release}): ${errorCode(error)}: ${String(error)}`
+    monitor.report(new Violation('every node has every event', what, { cause: error }))
   }
 
-  #someStreams(): Streams {
+  #describe(query: StreamQuery): string {
+    return `${JSON.stringify(query)} on ${this.#process.name} (${this.#process.release})`
+  }
+
+  #canSend({ type, unchanged }: Post): boolean {
+    const { release } = this.#process
+    const known: readonly EventType[] = eventTypes[release]
+    const hasTypes = [type, ...(unchanged?.query.types ?? [])].every((each) => known.includes(each))
+    return hasTypes && (unchanged === undefined || hasPrefix(release, unchanged.query))
+  }
+
+  #someQuery(): StreamQuery {
     const { random } = this.#options
+    const { release } = this.#process
     const [one, other] = [random.upTo(streamCount), random.upTo(streamCount)]
-    return random.pick([[[one]], [[one]], [[one], [other]], [[one, other]]])
+    return {
+      streams: random.pick([[[one]], [[one]], [[one], [other]], [[one, other]]]),
+      prefix: random.pick(prefixes[release]),
+      types: random.chance(0.5) ? undefined : random.shuffled(eventTypes[release]).slice(0, 1 + random.upTo(2)),
+    }
   }
 }
 
-function queryOf(streams: Streams, prefix: string): { readonly anyOf: readonly EventFilter<'posted'>[] } {
+function hasPrefix(release: Release, { prefix }: StreamQuery): boolean {
+  return prefixes[release].some((own) => own === prefix)
+}
+
+function optionsOf({ streams, prefix, types }: StreamQuery): { readonly anyOf: readonly EventFilter<EventType>[] } {
   return {
-    anyOf: streams.map((all) => ({ tags: all.map((stream) => `${prefix}:${stream}`), types: ['posted'] })),
+    anyOf: streams.map((all) => ({ tags: all.map((stream) => `${prefix}:${stream}`), ...(types && { types }) })),
   }
 }
