@@ -332,7 +332,8 @@ export class CommandExecutor {
     const unwritten = this.#unwritten
     this.#unwritten = []
     // A result may be sent only when the state it read is committed and this node is confirmed as leader.
-    const base = this.#sent.at(-1)?.executed
+    // The last batches may be the start of a transaction whose rest the backend refused.
+    const base = this.#sent.findLast(({ executed }) => executed !== undefined)?.executed
     if (base === undefined) this.#confirmations.add(unwritten)
     else base.unwritten.push(...unwritten)
   }
