@@ -1,17 +1,30 @@
 import { isDeepStrictEqual } from 'node:util'
+import { z } from 'zod'
+import { StoreError } from '../../errors.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { reconcile } from '../../schema/evolution/outline-changes.ts'
 import { definitionChanged } from '../../state-machine/migrations/recorded-schema.ts'
 import { readJson, writeJson } from './durable-file.ts'
 
+const name = z.string()
+const fields = z.array(z.tuple([name, z.unknown()], z.unknown()))
+/** The frame of an outline. The shapes of the fields are only compared. */
+const outlineSchema = z.record(
+  z.string(),
+  z.union([
+    z.looseObject({ name, kind: z.enum(['table', 'event', 'fold']), fields }),
+    z.looseObject({ name, kind: z.literal('value') }),
+  ]),
+)
+
 /**
  * Rejects a definition that would misread a store's directory, before the log is opened. `file` holds the widest outline that
  * the directory was opened with. Migrations are left out of it: one that has not run can still be corrected or withdrawn.
  *
- * @throws STORE_DEFINITION_CHANGED
+ * @throws STORE_DEFINITION_CHANGED, STORE_DIRECTORY_INVALID
  */
 export async function checkOutline(file: string, outline: Outline): Promise<void> {
-  const known = ((await readJson(file)) as Outline | undefined) ?? {}
+  const known = await readOutline(file)
   const { problems, merged } = reconcile(known, outline, () => true)
   if (problems.length > 0) throw definitionChanged(problems)
   const kept = Object.fromEntries(
@@ -21,4 +34,16 @@ export async function checkOutline(file: string, outline: Outline): Promise<void
     }),
   )
   if (!isDeepStrictEqual(known, kept)) await writeJson(file, kept)
+}
+
+async function readOutline(file: string): Promise<Outline> {
+  try {
+    const written = await readJson(file)
+    if (written !== undefined) outlineSchema.parse(written)
+    return (written ?? {}) as Outline
+  } catch (cause) {
+    if (!(cause instanceof SyntaxError || cause instanceof z.ZodError)) throw cause
+    const message = `${file} is damaged: delete it, and open the store with the definition that it last ran, which writes it again`
+    throw new StoreError('STORE_DIRECTORY_INVALID', message, { path: file }, { cause })
+  }
 }

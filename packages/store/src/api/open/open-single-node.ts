@@ -2,6 +2,7 @@ import { closers } from '@quorate/base'
 import { openRaft, type RaftTransport } from '@quorate/raft'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { RaftOrdering } from '../../backends/raft/raft-ordering.ts'
+import { ofQuorum } from '../../backends/raft/replay.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { openDisk } from './disk.ts'
 import type { ValidOptions } from './options.ts'
@@ -25,6 +26,8 @@ export async function openSingleNode(
   try {
     const given = { ...options, clusterId: 'store', outline, nodeId, joins: false }
     const { scrubber, ...disk } = await openDisk(given, parts)
+    // Such a node never bootstraps a quorum, and has no peer to fetch from.
+    if (disk.joins && disk.log.endOffset === 0) throw ofQuorum()
     const raft = { ...disk, voters: [nodeId], transport: noTransport, clock, random, logger }
     return new RaftOrdering({
       raft,

@@ -1,5 +1,5 @@
 import { layoutOf } from './identity.ts'
-import { readJson, writeJson } from './durable-file.ts'
+import { readText, writeJson } from './durable-file.ts'
 
 /**
  * Whether the node on this disk has been a voter. It then never requests promotion automatically: if it is not a voter now, it
@@ -8,7 +8,7 @@ import { readJson, writeJson } from './durable-file.ts'
  * @throws what the file system throws
  */
 export async function hasVoted(path: string): Promise<boolean> {
-  return (await readJson(layoutOf(path).voted)) !== undefined
+  return (await readText(layoutOf(path).voted)) !== undefined
 }
 
 /** Records durably that the node is a voter. @throws what the file system throws */

@@ -147,7 +147,8 @@ export class RaftOrdering implements Ordering {
       const [ask, joinsAutomatically] = [this.ask.bind(this), onVoting !== undefined]
       void checkPeers({ ...background, raft, peers, ask, joinsAutomatically, intervalMs })
     }
-    await replay(raft, { leads, hasPeers: link !== undefined, clock, timeoutMs })
+    const knowsOthers = Object.keys(peers).some((id) => Number(id) !== this.nodeId)
+    await replay(raft, { leads, hasPeers: link !== undefined, knowsOthers, clock, timeoutMs })
   }
 
   append(bytes: Uint8Array): boolean {
