@@ -3,7 +3,11 @@ import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import { Indexer } from '../../event-index/indexer.ts'
 import { recordedSchemaId } from '../../protocol/announcements.ts'
-import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
+import {
+  assertRetainsHistory,
+  currentGeneration,
+  remainingOffsets,
+} from '../../protocol/history/history-state.ts'
 import {
   decodePageRequest,
   encodePage,
@@ -98,7 +102,7 @@ export class EventHistory {
           id: replica.folded.last.id,
           offset: replica.folded.state.offset,
         }),
-        onIndexed: (offset) => meter?.set('store_indexed_offset', Math.max(0, offset)),
+        onIndexed: (offset) => this.#measure(offset),
         onRebuild: () => meter?.add('store_index_rebuilds', 1),
       })
     const { indexer } = this
@@ -153,10 +157,7 @@ export class EventHistory {
   applied(batches: readonly OrderedBatch[]): void {
     this.indexer?.applied(batches)
     this.#keep()
-    const { generations } = this.#options.replica.history ?? {}
-    if (generations === undefined) return
-    const { offset = 0, copied = 0 } = generations.next ?? {}
-    this.#options.meter?.set('store_rewrite_remaining', offset - copied)
+    if (this.indexer === undefined) this.#measure(undefined)
   }
 
   /** See `Follower.retainFrom`. Until the history is on, everything is retained, so that it can start as early as possible. */
@@ -266,6 +267,16 @@ export class EventHistory {
     if (this.#term?.isKept !== false || !this.isOn) return
     this.#term.isKept = true
     void this.#keeper?.run(this.#term.marks)
+  }
+
+  #measure(indexed: number | undefined): void {
+    const { meter, replica } = this.#options
+    const { history } = replica
+    if (indexed !== undefined) meter?.set('store_indexed_offset', Math.max(0, indexed))
+    if (meter === undefined || history?.generations === undefined) return
+    const { id } = currentGeneration(history)
+    const isOldIndexServing = (this.indexer?.index?.generation ?? id) !== id
+    meter.set('store_rewrite_remaining', remainingOffsets(history) || Number(isOldIndexServing))
   }
 
   async #record(report: Uint8Array): Promise<Reply> {

@@ -79,7 +79,7 @@ export const storeMetrics = [
   {
     name: 'store_rewrite_remaining',
     kind: 'gauge',
-    help: 'Offsets that a rewrite of the history has yet to copy; 0 without one',
+    help: 'Offsets that a rewrite of the history has yet to copy; 0 once the new index serves',
   },
   {
     name: 'store_projection_failures',

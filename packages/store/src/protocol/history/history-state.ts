@@ -56,6 +56,18 @@ export function currentGeneration(history: HistoryState): Generation {
   return history.generations?.current ?? history
 }
 
+/** The offsets that a rewrite has yet to copy, without those that no record has. At least 1 until it has switched. */
+export function remainingOffsets({ start, gaps, generations }: HistoryState): number {
+  if (generations?.next === undefined) return 0
+  const { offset, copied } = generations.next
+  const after = Math.max(start, copied)
+  const skipped = gaps.map(([from, to]) => Math.max(0, Math.min(to, offset) - Math.max(from, after)))
+  return Math.max(
+    1,
+    skipped.reduce((left, count) => left - count, offset - after),
+  )
+}
+
 /** The state after the batch `id` at `position`, which has the time `now`. */
 export function withMark(
   history: HistoryState | undefined,
