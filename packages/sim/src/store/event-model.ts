@@ -70,7 +70,9 @@ export class EventModel {
 
   /** The committed events that match, in a range of offsets. */
   matching(query: StreamQuery, after: Offset, until: Offset = Infinity): Posted[] {
-    return this.#events.filter((event) => event.offset > after && event.offset <= until && matches(event, query))
+    return this.#events.filter(
+      (event) => event.offset > after && event.offset <= until && matches(event, query),
+    )
   }
 
   /** The events after offset `after` that may match any tag. */
@@ -136,13 +138,15 @@ export class EventModel {
     return this.#offsets.has(id)
   }
 
-  /** A caller was told that the condition of `post` failed. @param wasCommitted - before that call began */
-  conflicted(post: Post, wasCommitted: boolean): void {
+  /** A caller was told that the event at `offset` failed the condition of `post`. @param wasCommitted - before that call began */
+  conflicted(post: Post, offset: unknown, wasCommitted: boolean): void {
     check(!wasCommitted, 'an idempotency key executes once', () => `post ${post.id} lost its first result`)
     check(
       this.#conflictOf(post) !== undefined || this.untagged(post.unchanged?.after ?? Infinity).length > 0,
       'writers with disjoint tags never conflict',
-      () => `post ${post.id} failed, and no event matches its condition`,
+      () =>
+        `post ${post.id} failed, and no event matches its condition ${JSON.stringify(post.unchanged)}; ` +
+        `the event at ${String(offset)} is ${JSON.stringify(this.#events.find((event) => event.offset === offset))}`,
     )
   }
 

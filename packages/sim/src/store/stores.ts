@@ -49,13 +49,20 @@ export function swarmOfStores(seed: number): SwarmConfiguration {
   const configuration = swarm(seed)
   if (seed % 5 === 0) return configuration
   const { profile, faults, faultRate, crashes, cluster } = configuration
-  const { snapshotIntervalBytes } = cluster.tuning
+  const { snapshotIntervalBytes, maxUncommittedBytes } = cluster.tuning
   // Each snapshot and each announcement has a whole definition.
-  const tuning = { ...cluster.tuning, ...(snapshotIntervalBytes && { snapshotIntervalBytes: 10 * snapshotIntervalBytes }) }
+  const tuning = {
+    ...cluster.tuning,
+    ...(snapshotIntervalBytes && { snapshotIntervalBytes: 10 * snapshotIntervalBytes }),
+    ...(maxUncommittedBytes && { maxUncommittedBytes: 5 * maxUncommittedBytes }),
+  }
   return {
     ...configuration,
     cluster: { ...cluster, tuning },
-    faults: profile === 'leases' ? faults : [...faults, 'killAndStart', 'replaceDisk', 'addVoter', 'startAll', 'heal'],
+    faults:
+      profile === 'leases'
+        ? faults
+        : [...faults, 'killAndStart', 'replaceDisk', 'addVoter', 'startAll', 'heal'],
     faultRate: faultRate / 2,
     crashes: { ...crashes, rate: crashes.rate / 4 },
     steps: Math.ceil(0.7 * configuration.steps),

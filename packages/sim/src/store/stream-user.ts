@@ -82,7 +82,14 @@ export class StreamUser {
     const limit = random.pick([1, 3, 100])
     const all = model.matching(query, after, until).filter((event) => !skips || canRead(release, event))
     const due = (backwards ? all.toReversed() : all).slice(0, limit)
-    const options = { ...optionsOf(query), after, until, backwards, limit, unknown: skips ? 'skip' : 'fail' } as const
+    const options = {
+      ...optionsOf(query),
+      after,
+      until,
+      backwards,
+      limit,
+      unknown: skips ? 'skip' : 'fail',
+    } as const
     try {
       for await (const event of store.events(options))
         this.#compare('every node has every event', query, event, due.shift())
@@ -117,7 +124,7 @@ export class StreamUser {
       monitor.reach[wasCommitted ? 'keysRepeated' : 'eventsAppended'] += 1
     } catch (error) {
       if (errorCode(error) !== 'STORE_CONDITION_FAILED') throw error
-      monitor.check(() => model.conflicted(post, wasCommitted))
+      monitor.check(() => model.conflicted(post, (error as StoreError).details['offset'], wasCommitted))
       monitor.reach.conditionsFailed += 1
     }
   }
@@ -147,9 +154,13 @@ export class StreamUser {
     const { monitor, model } = this.#options
     const query = this.#subscribed
     let due: Posted[] = []
-    const next = (): Posted | undefined => (due.length > 0 ? due : (due = model.matching(query, this.#position!))).shift()
+    const next = (): Posted | undefined =>
+      (due.length > 0 ? due : (due = model.matching(query, this.#position!))).shift()
     try {
-      for await (const event of this.#process.store.subscribe({ ...optionsOf(query), after: this.#position! })) {
+      for await (const event of this.#process.store.subscribe({
+        ...optionsOf(query),
+        after: this.#position!,
+      })) {
         this.#compare('a subscription delivers each event once', query, event, next())
         this.#position = event.offset
         monitor.reach.eventsDelivered += 1
@@ -164,10 +175,13 @@ export class StreamUser {
   #compare(rule: Rule, query: StreamQuery, event: StoredEvent | undefined, due: Posted | undefined): void {
     const { monitor } = this.#options
     const data = event?.data as Parameters<typeof streamsOf>[0] & { readonly isUpcast?: boolean }
-    const found = event && `${event.type} ${String(event.metadata['id'])} in ${streamsOf(data).join()} at ${event.offset}`
+    const found =
+      event && `${event.type} ${String(event.metadata['id'])} in ${streamsOf(data).join()} at ${event.offset}`
     const wanted = due && `${due.type} ${due.id} in ${due.streams.join()} at ${due.offset}`
     if (event !== undefined && data.isUpcast === true) monitor.reach.eventsUpcast += 1
-    monitor.check(() => check(found === wanted, rule, () => `${this.#describe(query)} gave ${found}, not ${wanted}`))
+    monitor.check(() =>
+      check(found === wanted, rule, () => `${this.#describe(query)} gave ${found}, not ${wanted}`),
+    )
   }
 
   /** A reader must fail exactly at an event that it cannot decode. @returns that offset @throws any other `error` */
@@ -214,7 +228,9 @@ export class StreamUser {
     return {
       streams: random.pick([[[one]], [[one]], [[one], [other]], [[one, other]]]),
       prefix: random.pick(prefixes[release]),
-      types: random.chance(0.5) ? undefined : random.shuffled(eventTypes[release]).slice(0, 1 + random.upTo(2)),
+      types: random.chance(0.5)
+        ? undefined
+        : random.shuffled(eventTypes[release]).slice(0, 1 + random.upTo(2)),
     }
   }
 }
@@ -223,8 +239,13 @@ function hasPrefix(release: Release, { prefix }: StreamQuery): boolean {
   return prefixes[release].some((own) => own === prefix)
 }
 
-function optionsOf({ streams, prefix, types }: StreamQuery): { readonly anyOf: readonly EventFilter<EventType>[] } {
+function optionsOf({ streams, prefix, types }: StreamQuery): {
+  readonly anyOf: readonly EventFilter<EventType>[]
+} {
   return {
-    anyOf: streams.map((all) => ({ tags: all.map((stream) => `${prefix}:${stream}`), ...(types && { types }) })),
+    anyOf: streams.map((all) => ({
+      tags: all.map((stream) => `${prefix}:${stream}`),
+      ...(types && { types }),
+    })),
   }
 }

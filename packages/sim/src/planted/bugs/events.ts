@@ -75,6 +75,47 @@ export const eventBugs: readonly PlantedBug[] = [
     'event',
   ),
   bug(
+    'keeps trusting the taggers whose tags a rewrite removed',
+    'node/events/rewrite/rewrite-plan.ts',
+    "if (how === 'add')\n",
+    "if (how !== 'complete')\n",
+  ),
+  bug(
+    'lets a caller vouch for tags that it found missing',
+    'node/events/tags/tag-comparison.ts',
+    'compared: this.isIncomplete(query, after) ? 0 : reached',
+    'compared: reached',
+  ),
+  bug(
+    'skips an event of an unknown type',
+    'node/events/event-decoder.ts',
+    "return unknown === 'skip'",
+    'return true',
+  ),
+  bug(
+    'lets a condition pass an event of a type that the leader does not know',
+    'node/leader/condition-check.ts',
+    'return tags !== undefined && !query',
+    'return tags === undefined || !query',
+  ),
+  bug(
+    'forgets the record ids that an upcast links',
+    'protocol/history/type-registry.ts',
+    'if (this.#links.size === 0) return query',
+    'return query',
+  ),
+  {
+    name: 'folds the old log with a narrower table when it joins',
+    application: 'stores',
+    edits: [
+      {
+        file: 'core/follower/skip-ahead.ts',
+        find: 'if (!replica.maySkip) return',
+        replace: 'return',
+      },
+    ],
+  },
+  bug(
     'executes an idempotency key again while it is in flight',
     'node/leader/call-checks.ts',
     'if (first?.isOver === false) return first.reply',
