@@ -3,45 +3,87 @@ import { engineOf } from '@quorate/store/testing'
 import t from 'tap'
 import { noReach } from '../../src/reach.ts'
 import type { CommittedChange } from '../../src/store/committed-changes.ts'
-import { ledgers, type Release } from '../../src/store/ledger.ts'
+import { ledgers, type Release, releases } from '../../src/store/ledger.ts'
 import { Rollout } from '../../src/store/rollout.ts'
 
-const says = (nodeId: number, release: Release): CommittedChange => {
-  const outline = JSON.stringify(engineOf(ledgers[release]).outline)
-  return { records: [], offset: 0, announced: [{ nodeId, outline }] }
-}
-const clearing: CommittedChange = {
-  records: [{ type: 'cleared', data: { key: 1 } }],
+const change = (...records: CommittedChange['records']): CommittedChange => ({
+  records,
   offset: 0,
+  logEnd: 10,
   announced: [],
+})
+const says = (nodeId: number, release: Release): CommittedChange => {
+  const { outline, schema } = engineOf(ledgers[release] as typeof ledgers.older)
+  return {
+    ...change(),
+    announced: [{ nodeId, outline: JSON.stringify({ ...outline, definition: schema.checksum }) }],
+  }
 }
 
-t.test(
-  'nodes are upgraded one after the other, and the one that the log names first is the last',
-  async (t) => {
+/** The first rollout that `isWanted`, on three nodes, of which node 2 has announced itself. */
+function setUp(isWanted: (rollout: Rollout) => boolean) {
+  for (let seed = 1; ; seed++) {
     const reach = noReach()
-    const rollout = new Rollout(seededRandom(1), reach)
-    const start = (): Release[] => [1, 2, 3].map((node) => rollout.next(node))
-    t.same(start(), ['older', 'older', 'older'], 'nobody has said yet what it runs')
+    const rollout = new Rollout(seededRandom(seed), reach)
+    if (!isWanted(rollout)) continue
+    const nodes = [1, 2, 3].map((id) => ({
+      id,
+      disk: { snapshots: { latest: { endOffset: 0 } } },
+      restart() {},
+    }))
+    const start = (): Release[] => (rollout.step(), nodes.map((node) => rollout.next(node)))
+    const first = start()
     rollout.onCommitted(says(2, 'older'))
-    for (let round = 0; round < 100; round += 1) {
-      const [one, two, three] = start()
-      if (two === 'newer' && (one === 'older' || three === 'older')) t.fail('another one is behind')
-    }
-    t.same(start(), ['newer', 'newer', 'newer'])
-    t.ok(reach.downgrades > 0, 'some were taken back meanwhile')
+    const seen = () => Array.from({ length: 2_000 }, start)
+    return { rollout, reach, nodes, first, seen }
+  }
+}
+
+t.test('every node goes through every version, in both directions', async (t) => {
+  const { reach, first, seen } = setUp(({ hasEffects, labelKey }) => !hasEffects && labelKey > 0)
+  t.same(first, ['older', 'older', 'older'])
+  const rounds = seen()
+  for (const node of [0, 1, 2]) t.same(new Set(rounds.map((round) => round[node])), new Set(releases))
+  t.ok(reach.upgrades > 0 && reach.downgrades > 0)
+})
+
+t.test(
+  'with an event that has effects, the node that the log names first leaves the first version last',
+  async (t) => {
+    const rounds = setUp(({ hasEffects }) => hasEffects).seen()
+    t.same(
+      rounds.filter((round) => round[1] !== 'older' && round.includes('older')),
+      [],
+    )
+    t.notOk(rounds.at(-1)!.includes('older'))
   },
 )
 
+t.test('the narrower table waits until every node has a snapshot with the corrected row', async (t) => {
+  const { rollout, nodes, seen } = setUp(({ labelKey }) => labelKey === 0)
+  rollout.onCommitted(change({ type: 'labels', set: { key: 0, id: 1 } }))
+  for (const node of nodes) {
+    t.notOk(seen().flat().includes('newest'))
+    t.ok(rollout.needsSnapshot(node))
+    node.disk.snapshots.latest.endOffset = 10
+  }
+  t.ok(seen().flat().includes('newest'))
+})
+
 t.test(
-  'a record that a member cannot fold is a violation until the member announces its upgrade',
+  'an event that a member does not know is a violation until the member announces its upgrade',
   async (t) => {
-    const rollout = new Rollout(seededRandom(1), noReach())
-    rollout.onCommitted(says(2, 'older'))
-    t.throws(() => rollout.onCommitted(clearing), {
-      message: /^nothing is written that a member cannot fold/,
-    })
-    rollout.onCommitted(says(2, 'newer'))
-    rollout.onCommitted(clearing)
+    const { rollout } = setUp(() => true)
+    const steps = [
+      ['newer', change({ type: 'cleared', data: { key: 1 } })],
+      ['newest', change({ type: 'replied', data: { id: 1, lanes: '1', isUpcast: false } })],
+    ] as const
+    for (const [release, written] of steps) {
+      t.throws(() => rollout.onCommitted(written), {
+        message: /^nothing is written that a member cannot fold/,
+      })
+      rollout.onCommitted(says(2, release))
+      rollout.onCommitted(written)
+    }
   },
 )

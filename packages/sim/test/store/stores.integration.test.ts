@@ -1,11 +1,11 @@
 import t from 'tap'
 import { checkDeterminism } from '../../src/runs/determinism.ts'
+import { applications } from '../../src/runs/run.ts'
 import { runScenario, type ScenarioReport } from '../../src/scenario/scenario.ts'
-import { stores } from '../../src/store/stores.ts'
 
 t.test('stores lose and repeat nothing under node faults and upgrades', async (t) => {
   const runs: ScenarioReport[] = []
-  for (const seed of [4, 5, 6, 17, 38]) runs.push(await runScenario(seed, { application: stores }))
+  for (const seed of [2, 4, 5, 6, 8, 9]) runs.push(await runScenario(seed, applications.stores))
   const nodes = [
     'commandsAnswered',
     'commandsForwarded',
@@ -15,7 +15,15 @@ t.test('stores lose and repeat nothing under node faults and upgrades', async (t
   ] as const
   const programs = ['upgrades', 'downgrades', 'newerEvents', 'newerFieldsCarried'] as const
   const events = ['eventsAppended', 'conditionsFailed', 'keysRepeated', 'eventsDelivered'] as const
-  for (const name of [...nodes, ...programs, ...events, 'commandsAheadOfMember'] as const)
+  const versions = [
+    'clientUpgrades',
+    'clientReads',
+    'eventsOfNewType',
+    'eventsUpcast',
+    'eventsUnreadable',
+    'readsByNewTag',
+  ] as const
+  for (const name of [...nodes, ...programs, ...events, ...versions, 'commandsAheadOfMember'] as const)
     t.ok(
       runs.some(({ reach }) => reach[name] > 0),
       name,
