@@ -7,9 +7,9 @@ export type Figures = Partial<
   Record<'bytes' | 'stream' | 'scan' | 'rebuild' | 'append1' | 'append64' | 'append1000' | 'decide', number>
 >
 
+const [kind, path = '', checkout = ''] = process.argv.slice(2)
 const [stored, streamLength] = [200_000, 10]
 const customers = stored / streamLength
-const [kind, path = '', checkout = ''] = process.argv.slice(2)
 const subjects = {
   'one node': async () => (await import('./on-quorate.ts')).onOneNode(path, checkout),
   'three nodes': async () => (await import('./on-quorate.ts')).onThreeNodes(path, checkout),
@@ -69,7 +69,7 @@ for (let first = 0; first < stored; first += customers) {
   const load = Array.from({ length: customers }, (_, index) =>
     appendOf(idOf('order', first + index), ((index * 7_919 + first / 3) % customers) | 0, 0),
   )
-  await cost(load, 1_000, append)
+  await (subject.load?.(load) ?? cost(load, 1_000, append))
 }
 figures.bytes = writtenBytes() / stored
 await scan()

@@ -4,7 +4,7 @@ import { Client, credentials } from '@grpc/grpc-js'
 import { freeAddress } from '@quorate/base/testing'
 import { launch, terminate } from '@quorate/testkit'
 import protobuf from 'protobufjs'
-import { type Line, type Subject, tagsOf } from './workload.ts'
+import { type Append, type Line, type Subject, tagsOf } from './workload.ts'
 
 type Stored = { position: number; event: { data: Buffer } }
 
@@ -34,22 +34,21 @@ export async function onUmadb(path: string): Promise<Subject> {
     'grpc.enable_http_proxy': 0,
   })
   await promisify(client.waitForReady.bind(client))(Date.now() + 30_000)
+  const write = (appends: readonly Append[], unchanged?: object): Promise<unknown> =>
+    new Promise((resolve, reject) => {
+      const events = appends.map(({ line, key, metadata }) => {
+        const data = Buffer.from(JSON.stringify({ line, metadata }))
+        return { type: 'LineAdded', tags: tagsOf(line), data, key }
+      })
+      const done = (error: Error | null): void => (error ? reject(error) : resolve(undefined))
+      client.makeUnaryRequest('/umadb.v1.DCB/Append', encoder('Write'), String, { events, unchanged }, done)
+    })
   return {
-    append: ({ line, after, key, metadata }) =>
-      new Promise((resolve, reject) => {
-        const tags = tagsOf(line)
-        const events = [
-          { type: 'LineAdded', tags, data: Buffer.from(JSON.stringify({ line, metadata })), key },
-        ]
-        const request = { events, unchanged: { query: queryOf(tags[0]), after } }
-        client.makeUnaryRequest(
-          '/umadb.v1.DCB/Append',
-          encoder('Write'),
-          (bytes) => bytes,
-          request,
-          (error, response) => (error ? reject(error) : resolve(response)),
-        )
-      }),
+    append: (one) => write([one], { query: queryOf(`order:${one.line.order}`), after: one.after }),
+    async load(appends) {
+      for (let first = 0; first < appends.length; first += 1_000)
+        await write(appends.slice(first, first + 1_000))
+    },
     async read(tag, onEvent) {
       const pages = client.makeServerStreamRequest('/umadb.v1.DCB/Read', encoder('Find'), decodeFound, {
         query: queryOf(tag),

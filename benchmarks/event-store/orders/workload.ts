@@ -23,6 +23,8 @@ export interface Append {
 /** A store under test. Every append is synced before it resolves. */
 export interface Subject {
   append(append: Append): Promise<unknown>
+  /** Fills the store, where that is quicker than its appends. */
+  load?(appends: readonly Append[]): Promise<void>
   /** Decodes the events with this tag, or all. */
   read(tag: string | undefined, onEvent: (offset: number, line: Line) => void): Promise<void> | void
   /** Microseconds of CPU in its processes so far. */

@@ -172,7 +172,10 @@ export const everyRecord = { ...newest, labels, label }
 export type Release = keyof typeof ledgers
 
 /** Checks that the older definition preserved the data that it does not know. @throws Violation */
-export function checkNotes(offset: Offset, { registers, marks, notes }: Pick<Image<typeof newer>, 'registers' | 'marks' | 'notes'>): void {
+export function checkNotes(
+  offset: Offset,
+  { registers, marks, notes }: Pick<Image<typeof newer>, 'registers' | 'marks' | 'notes'>,
+): void {
   for (const { key, id } of registers.range({ to: 0 })) {
     const [note, row] = [marks.get(witnessOf(key))?.note, notes.get(witnessOf(key))?.id]
     check(

@@ -56,7 +56,11 @@ export class RemoteUser {
     monitor.trace(node.id, 'release', -1, -1, -1, `client ${release}`)
     void this.#running?.close()
     const ports = { clock, random, logger: silentLogger, commandTimeoutMs: 4 * fetchTimeoutMs }
-    const link = commandLink(this.#host, { reach: monitor.reach, answered, timeoutMs: ports.commandTimeoutMs })
+    const link = commandLink(this.#host, {
+      reach: monitor.reach,
+      answered,
+      timeoutMs: ports.commandTimeoutMs,
+    })
     const client = connectStore(ledgers[release] as typeof ledgers.older, {
       ...ports,
       peers: random.shuffled(nodes()).map(String),
@@ -89,9 +93,14 @@ function transportOver(link: CommandLink, ports: Ports): Transport {
       const server = await openLink({ ...ports, peers: {}, listen: address, transport }, closers())
       server.serve((message) => link.ask(Number(address), message))
       const [handler, ended] = [handlers.get(address)!, new AbortController()]
-      const closed = new Promise<undefined>((resolve) => ended.signal.addEventListener('abort', () => resolve(undefined)))
+      const closed = new Promise<undefined>((resolve) =>
+        ended.signal.addEventListener('abort', () => resolve(undefined)),
+      )
       const close = (): Promise<void> => Promise.resolve(ended.abort())
-      const context = { peer: { remoteAddress: 'client', trust() {}, disconnect: close }, signal: ended.signal }
+      const context = {
+        peer: { remoteAddress: 'client', trust() {}, disconnect: close },
+        signal: ended.signal,
+      }
       return {
         remoteAddress: address,
         request: async (frame) => bytesOf(await handler(bytesOf(frame), context)),

@@ -82,7 +82,9 @@ export class Rollout {
       const others = allowed.filter((release) => release !== this.#target)
       if (others.length > 0) [this.#target, this.#uses] = [random.pick(others), 0]
     }
-    const due = [...this.#running].filter(([id, { release }]) => release !== this.#target && !this.#isHeldBack(id))
+    const due = [...this.#running].filter(
+      ([id, { release }]) => release !== this.#target && !this.#isHeldBack(id),
+    )
     if (due.length > 0 && random.chance(0.25)) random.pick(due)[1].node.restart()
   }
 
@@ -93,7 +95,11 @@ export class Rollout {
 
   /** Whether the narrower table waits for a snapshot of `node`. */
   needsSnapshot({ disk }: DeployedNode): boolean {
-    return this.labelKey === 0 && !this.#hasSnapshots && (disk.snapshots.latest?.endOffset ?? 0) < (this.#correctedAt ?? 0)
+    return (
+      this.labelKey === 0 &&
+      !this.#hasSnapshots &&
+      (disk.snapshots.latest?.endOffset ?? 0) < (this.#correctedAt ?? 0)
+    )
   }
 
   /** A change is committed. @throws Violation if a member does not know one of its events */
@@ -106,15 +112,19 @@ export class Rollout {
       this.#last ??= nodeId
     }
     const isComplete = [...this.#announced.values()].every((release) => release === this.#target)
-    if (isComplete && records.some(({ type }) => eventTypes.newest.some((each) => each === type))) this.#uses += 1
+    if (isComplete && records.some(({ type }) => eventTypes.newest.some((each) => each === type)))
+      this.#uses += 1
     for (const record of records) {
-      if (record.type === 'labels' && 'set' in record && record.set.id !== undefined) this.#correctedAt ??= logEnd
+      if (record.type === 'labels' && 'set' in record && record.set.id !== undefined)
+        this.#correctedAt ??= logEnd
       if (record.type === 'cleared') this.#reach.newerEvents += 1
       const since = sinceOf(record)
       if (since === 'older') continue
       // A change does not show which of its records were written before a node's announcement, and which after.
       const [behind] =
-        [...before].find(([id, was]) => !canRead(was, { since }) && !canRead(this.#announced.get(id)!, { since })) ?? []
+        [...before].find(
+          ([id, was]) => !canRead(was, { since }) && !canRead(this.#announced.get(id)!, { since }),
+        ) ?? []
       check(
         behind === undefined,
         'nothing is written that a member cannot fold',
@@ -139,7 +149,9 @@ export class Rollout {
 
   #isHeldBack(node: NodeId): boolean {
     if (!this.hasEffects || node !== this.#last || this.releaseOf(node) !== 'older') return false
-    return !this.#isEnding || [...this.#running].some(([id, { release }]) => id !== node && release === 'older')
+    return (
+      !this.#isEnding || [...this.#running].some(([id, { release }]) => id !== node && release === 'older')
+    )
   }
 
   /** A node whose snapshot is damaged folds the older log again. */

@@ -86,7 +86,7 @@ export class StoreService implements Service {
       name: `node ${host.node.id}`,
       release: this.#release,
       store: store as Streaming,
-      range: () => store.historyStart === undefined ? undefined : [store.historyStart, store.offset],
+      range: () => (store.historyStart === undefined ? undefined : [store.historyStart, store.offset]),
     })
     this.#remote = host.node.id <= clientCount ? new RemoteUser(host, options) : undefined
     void this.#follow()

@@ -46,6 +46,11 @@ export class EventIndex {
     return this.#contents.receiptCount
   }
 
+  /** The receipts up to this number have expired, and cannot be read. */
+  get deletedReceipts(): number {
+    return this.#contents.expired.count
+  }
+
   addEvent(event: ArchivedEvent, typeId: TypeId, tags: readonly string[]): void {
     assertInvariant(event.offset > this.#lastOffset, 'events are indexed in the order of their offsets')
     this.#lastOffset = event.offset
@@ -80,7 +85,7 @@ export class EventIndex {
   /** The number of receipts that were written before `timeMs`. */
   receiptsBefore(timeMs: number): number {
     this.#assertKept(timeMs)
-    let [low, high] = [this.#contents.expired.count, this.receiptCount]
+    let [low, high] = [this.deletedReceipts, this.receiptCount]
     while (low < high) {
       const middle = Math.floor((low + high) / 2)
       if (this.receipts(middle, 1)[0]!.timeMs < timeMs) low = middle + 1

@@ -35,7 +35,7 @@ type History = Store<typeof definition>
 const sums = projection(
   'sums',
   { B: B! },
-  { sum: value(1, z.int().default(0)) },
+  { sum: value(1, z.int(), 0) },
   { B: (tx, { data }) => tx.sum.set(tx.sum.get() + data.number) },
   { version: 1, rebuildOn: 'version' },
 )

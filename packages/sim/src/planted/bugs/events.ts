@@ -29,8 +29,8 @@ export const eventBugs: readonly PlantedBug[] = [
   bug(
     'lets a subscription skip the events that commit while it reads',
     'node/events/local-pages.ts',
-    'entries.length === offsets.length\n    ? page',
-    'entries.length === offsets.length\n    ? { ...page, reached: request.waitMs > 0 ? replica.folded.state.offset : reached }',
+    'return { entries, reached, end, generation, names',
+    'return { entries, reached: request.waitMs > 0 ? end : reached, end, generation, names',
   ),
   bug(
     'lets a subscription repeat an event',
@@ -41,14 +41,14 @@ export const eventBugs: readonly PlantedBug[] = [
   bug(
     'checks a condition against committed events only',
     'node/leader/condition-check.ts',
-    'found ?? this.#uncommitted.find(query, after)?.offset',
+    'found ?? this.#uncommitted.find(query, after)',
     'found',
   ),
   bug(
     'fails a condition on an uncommitted event of another stream',
     'node/leader/condition-check.ts',
-    'this.#uncommitted.find(query, after)?.offset',
-    'this.#uncommitted.find([{ tags: [], typeIds: [] }], after)?.offset',
+    'this.#uncommitted.find(query, after)',
+    'this.#uncommitted.find([{ tags: [], typeIds: [] }], after)',
   ),
   bug(
     'forgets an idempotency key',

@@ -148,7 +148,8 @@ function receiptsIn(
   const index = indexer.index as EventIndex
   const registry = index.storesTags && after === 0 ? index.registry.encode() : undefined
   const now = Math.min(replica.folded.last.now, clock.wallTime())
-  const from = after > 0 ? after : index.receiptsBefore(now - receiptLifetimeMs)
+  const from =
+    after > 0 ? Math.max(after, index.deletedReceipts) : index.receiptsBefore(now - receiptLifetimeMs)
   const end = index.receiptCount
   const entries = index.receipts(from, Math.min(limit, maxEvents))
   return { entries, reached: from + entries.length, end, generation: index.generation, registry }
