@@ -78,11 +78,12 @@ else {
   figures.scan = (await cost([1, 2], 1, () => subject.read(undefined, () => undefined))) / stored
   const streams = Array.from({ length: 20_000 }, () => `customer:${idOf('customer', randomBelow(customers))}`)
   figures.stream = await cost(streams, 1, readStream)
-  if (subject.rebuild) figures.rebuild = (await cost([1], 1, () => subject.rebuild?.())) / stored
+  await cost(appends(2_000), 1, append)
   figures.append1 = await cost(appends(4_000), 1, append)
   figures.append64 = await cost(appends(30_000), 64, append)
   figures.append1000 = await cost(appends(30_000), 1_000, append)
   figures.decide = await cost(appends(20_000), 64, decide)
+  if (subject.rebuild) figures.rebuild = (await cost([1], 1, () => subject.rebuild?.())) / (stored + usedOrders)
 }
 await subject.close()
 if (process.send === undefined) process.stdout.write(`${JSON.stringify(figures)}\n`)
