@@ -65,7 +65,8 @@ class TcpListener implements Listener {
 function bound(server: Server, host: string, port: number): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject)
-    server.listen({ host, port }, () => {
+    // Otherwise the workers of a `node:cluster` would all get the same free port. They still share one that they name.
+    server.listen({ host, port, exclusive: port === 0 }, () => {
       server.off('error', reject)
       resolve()
     })
