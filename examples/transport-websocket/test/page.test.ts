@@ -1,19 +1,10 @@
-import { existsSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
 import { openStore } from '@quorate/store'
-import { chromium } from 'playwright-core'
 import t from 'tap'
 import { freeAddresses } from '../../../packages/server/test/transports/six-nodes.ts'
 import { definition } from '../src/definition.ts'
 import { servePage } from '../src/serve-page.ts'
 import { webSocketTransport } from '../src/web-socket-transport.ts'
-
-const executablePath = (process.env['PATH'] ?? '')
-  .split(delimiter)
-  .flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)))
-  .find((file) => existsSync(file))
-const skip = executablePath === undefined && 'no Chromium is on the PATH: apt install chromium'
-if (skip && process.env['QUORATE_REQUIRE_PROGRAMS'] === '1') throw new Error(skip)
+import { launchChromium, skip } from './chromium.ts'
 
 t.test('a browser folds the same image as the nodes, also when their leader is gone', { skip }, async (t) => {
   const [path, peers, transport] = [t.testdir(), await freeAddresses(3), webSocketTransport()]
@@ -27,7 +18,7 @@ t.test('a browser folds the same image as the nodes, also when their leader is g
   await Promise.all(nodes.map((node) => node.barrier().then(() => node.snapshot())))
 
   await using server = await servePage(peers)
-  await using browser = await chromium.launch({ executablePath: executablePath! })
+  await using browser = await launchChromium()
   const page = await browser.newPage()
   page.on('pageerror', (error) => t.error(error))
   await page.goto(server.url)

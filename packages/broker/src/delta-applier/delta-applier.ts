@@ -8,7 +8,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
-import { type ControllerImage, deltaBetween, emptyImage, imageOffset } from '@quorate/controller'
+import { type ControllerImage, deltaBetween, emptyImage, imageOffset } from '@quorate/controller/fold'
 import { BrokerError, errorMessage } from '../errors.ts'
 import { Serial } from '../serial.ts'
 import { type BrokerDeltaRows, localChanges } from './local-changes.ts'

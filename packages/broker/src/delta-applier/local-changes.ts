@@ -1,4 +1,4 @@
-import { ConfigResource, type ControllerImage, type ImageDelta } from '@quorate/controller'
+import { ConfigResource, type ControllerImage, type ImageDelta } from '@quorate/controller/fold'
 import { inTurns, type Turns } from './in-turns.ts'
 import { isReplica, type LocalPartition, localPartition, type Partition } from './local-partitions.ts'
 import type { AssignedPartition, ConfigChange, LocalChanges } from './publisher.ts'

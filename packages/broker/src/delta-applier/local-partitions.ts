@@ -1,4 +1,5 @@
-import { type Controller, OfflineDirectory } from '@quorate/controller'
+import type { Controller } from '@quorate/controller'
+import { OfflineDirectory } from '@quorate/controller/fold'
 import type { Image, Row } from '@quorate/store'
 
 /** A partition as the metadata has it. */

@@ -1,4 +1,4 @@
-import { command } from '@quorate/store'
+import { command } from '@quorate/store/core'
 import { cluster } from '../state/cluster.ts'
 
 /** Returns the cluster id, the brokers and controllers, and the counts that need no scan of the partitions. */

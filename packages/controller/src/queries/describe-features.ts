@@ -1,4 +1,4 @@
-import { command } from '@quorate/store'
+import { command } from '@quorate/store/core'
 import { cluster } from '../state/cluster.ts'
 import { knownFeatures } from '../operations/features/known-features.ts'
 

@@ -1,4 +1,4 @@
-import { command, Refusal } from '@quorate/store'
+import { command, Refusal } from '@quorate/store/core'
 import { z } from 'zod'
 import { cluster } from '../state/cluster.ts'
 import type { Partition } from '../state/partition.ts'

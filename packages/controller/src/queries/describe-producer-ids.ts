@@ -1,4 +1,4 @@
-import { command } from '@quorate/store'
+import { command } from '@quorate/store/core'
 import { producerIds } from '../state/producer-ids.ts'
 
 /** Returns the broker that received the last block of producer ids, and the start of the next block. */

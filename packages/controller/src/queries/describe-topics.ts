@@ -1,4 +1,4 @@
-import { command, Refusal } from '@quorate/store'
+import { command, Refusal } from '@quorate/store/core'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../state/cluster.ts'
 import { ConfigResource } from '../state/configs.ts'

@@ -1,4 +1,4 @@
-import { type Refusal, refuse } from '@quorate/store'
+import { type Refusal, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import type { Cluster } from '../state/cluster.ts'
 import { topicNamed } from '../operations/topics/find-topic.ts'

@@ -1,4 +1,4 @@
-import { command, refuse } from '@quorate/store'
+import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { describeClientQuotas } from '../operations/quotas/describe-client-quotas.ts'
 import { quotas } from '../state/quotas.ts'

@@ -1,5 +1,5 @@
 import { isInstance } from '@quorate/base'
-import { StoreError } from '@quorate/store'
+import { StoreError } from '@quorate/store/core'
 import type { Partition } from '../state/partition.ts'
 import { ControllerRecord } from './controller-record.ts'
 import {

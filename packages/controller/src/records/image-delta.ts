@@ -1,4 +1,4 @@
-import { type Image, type RowChanges, type StateMachine, stateMachineOf } from '@quorate/store'
+import { type Image, type RowChanges, type StateMachine, stateMachineOf } from '@quorate/store/core'
 import { type Controller, controller } from '../definition.ts'
 
 /** The cluster's metadata at one offset: `topics`, `partitions`, `brokers`, `configs` and the other tables. Immutable. */

@@ -1,4 +1,4 @@
-import { type Image, table } from '@quorate/store'
+import { type Image, table } from '@quorate/store/core'
 import { z } from 'zod'
 import { aclFields } from './acl.ts'
 

@@ -1,4 +1,4 @@
-import { event, table } from '@quorate/store'
+import { event, table } from '@quorate/store/core'
 import type { Row } from '@quorate/store'
 import { z } from 'zod'
 

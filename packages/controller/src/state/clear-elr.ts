@@ -1,4 +1,4 @@
-import { event } from '@quorate/store'
+import { event } from '@quorate/store/core'
 import { z } from 'zod'
 import { topics } from './topics.ts'
 import { partitions } from './partitions.ts'

@@ -1,4 +1,4 @@
-import { type Tx, value } from '@quorate/store'
+import { type Tx, value } from '@quorate/store/core'
 import { z } from 'zod'
 import { BrokerRegistrationChange, brokers, UnregisterBroker } from './brokers.ts'
 import { silences } from './heartbeats.ts'

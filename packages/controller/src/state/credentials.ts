@@ -1,4 +1,4 @@
-import { type Image, type Row, table } from '@quorate/store'
+import { type Image, type Row, table } from '@quorate/store/core'
 import { z } from 'zod'
 
 /** Kafka's numbers for the SCRAM mechanisms (RFC 5802). */

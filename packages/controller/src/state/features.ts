@@ -1,4 +1,4 @@
-import { table } from '@quorate/store'
+import { table } from '@quorate/store/core'
 import { z } from 'zod'
 
 /** KRaft's FeatureLevelRecord: a finalized feature level. A feature without a row is at level 0, which is disabled. */

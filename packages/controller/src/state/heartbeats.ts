@@ -1,4 +1,4 @@
-import { memory, table } from '@quorate/store'
+import { memory, table } from '@quorate/store/core'
 import { z } from 'zod'
 import { brokers } from './brokers.ts'
 

@@ -1,4 +1,4 @@
-import { event, table } from '@quorate/store'
+import { event, table } from '@quorate/store/core'
 import { z } from 'zod'
 import { partitionFields } from './partition.ts'
 import { PartitionRows } from './packed/partition-rows.ts'

@@ -1,4 +1,4 @@
-import { value } from '@quorate/store'
+import { value } from '@quorate/store/core'
 import { z } from 'zod'
 
 /** KRaft's ProducerIdsRecord: the broker that received the last block of ids, and the start of the next block. */

@@ -1,4 +1,4 @@
-import { type Row, table } from '@quorate/store'
+import { type Row, table } from '@quorate/store/core'
 import { z } from 'zod'
 
 /** The components of a quota entity: a user, a client id (alone or with a user), or an IP address. */

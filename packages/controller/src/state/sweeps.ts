@@ -1,4 +1,4 @@
-import { memory, type Row, table } from '@quorate/store'
+import { memory, type Row, table } from '@quorate/store/core'
 import { z } from 'zod'
 
 /**

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto'
-import { memory, table, type Row, type Tx } from '@quorate/store'
+import { memory, table, type Row, type Tx } from '@quorate/store/core'
 import { z } from 'zod'
 
 /**

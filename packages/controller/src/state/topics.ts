@@ -1,4 +1,4 @@
-import { event, type Row, table } from '@quorate/store'
+import { event, type Row, table } from '@quorate/store/core'
 import { z } from 'zod'
 import { ConfigResource, configs } from './configs.ts'
 import { partitions } from './partitions.ts'

@@ -1,4 +1,4 @@
-import { table } from '@quorate/store'
+import { table } from '@quorate/store/core'
 import { z } from 'zod'
 
 /**

@@ -1,4 +1,4 @@
-import { command, refuse } from '@quorate/store'
+import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { type Failure, failure } from '../../failure.ts'
 import { randomUuid } from '../../random-uuid.ts'

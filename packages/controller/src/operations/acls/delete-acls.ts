@@ -1,4 +1,4 @@
-import { command, refuse } from '@quorate/store'
+import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { acls } from '../../state/acls.ts'
 import { mostAcls } from './create-acls.ts'

@@ -1,4 +1,4 @@
-import { again, command, refuse } from '@quorate/store'
+import { again, command, refuse } from '@quorate/store/core'
 import type { Row } from '@quorate/store'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'

@@ -1,4 +1,4 @@
-import { refuse } from '@quorate/store'
+import { refuse } from '@quorate/store/core'
 import type { Cluster } from '../../state/cluster.ts'
 import { type Failure, failure, repeated } from '../../failure.ts'
 import type { Settings } from '../settings.ts'

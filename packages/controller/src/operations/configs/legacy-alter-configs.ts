@@ -1,4 +1,4 @@
-import { command } from '@quorate/store'
+import { command } from '@quorate/store/core'
 import { z } from 'zod'
 import { cluster } from '../../state/cluster.ts'
 import type { Settings } from '../settings.ts'

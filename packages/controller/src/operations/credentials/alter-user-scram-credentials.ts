@@ -1,5 +1,5 @@
 import { createHash, createHmac } from 'node:crypto'
-import { command, refuse, type Row } from '@quorate/store'
+import { command, refuse, type Row } from '@quorate/store/core'
 import { z } from 'zod'
 import { features } from '../../state/features.ts'
 import { type Failure, failure } from '../../failure.ts'

@@ -1,4 +1,4 @@
-import { command, refuse } from '@quorate/store'
+import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { cluster } from '../../state/cluster.ts'
 import { credentials } from '../../state/credentials.ts'

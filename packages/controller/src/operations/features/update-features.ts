@@ -1,4 +1,4 @@
-import { command, refuse } from '@quorate/store'
+import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import type { Broker } from '../../state/brokers.ts'
 import { type Cluster, cluster } from '../../state/cluster.ts'

@@ -1,4 +1,4 @@
-import { Again, command, refuse, type Row } from '@quorate/store'
+import { Again, command, refuse, type Row } from '@quorate/store/core'
 import { z } from 'zod'
 import { isActive } from '../../state/activity.ts'
 import { type Cluster, cluster } from '../../state/cluster.ts'

@@ -1,4 +1,4 @@
-import { again, command, memory } from '@quorate/store'
+import { again, command, memory } from '@quorate/store/core'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import type { Settings } from '../settings.ts'
 import { type Election, partitionChange } from './partition-change.ts'

@@ -1,4 +1,4 @@
-import { Again, type CommandAt } from '@quorate/store'
+import { Again, type CommandAt } from '@quorate/store/core'
 import { z } from 'zod'
 import type { Cluster } from '../../state/cluster.ts'
 import { inTurns } from '../topics/in-turns.ts'

@@ -1,4 +1,4 @@
-import { command, type CommandAt, refuse, type Tx } from '@quorate/store'
+import { command, type CommandAt, refuse, type Tx } from '@quorate/store/core'
 import { z } from 'zod'
 import { brokers } from '../../state/brokers.ts'
 import { producerIds } from '../../state/producer-ids.ts'

@@ -1,5 +1,4 @@
-import { isIP } from 'node:net'
-import { command, refuse } from '@quorate/store'
+import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { type Failure, failure, repeated } from '../../failure.ts'
 import { entityKey, type EntityPart, entityPart, EntityType, quotas } from '../../state/quotas.ts'
@@ -61,7 +60,7 @@ function entityFault(entity: readonly EntityPart[]): Failure | undefined {
     )
   for (const { entityType, entityName } of entity) {
     if (entityName === '') return failure('INVALID_REQUEST', `the ${entityType} is empty`)
-    if (entityType === EntityType.ip && entityName !== null && isIP(entityName) === 0)
+    if (entityType === EntityType.ip && entityName !== null && !isAddress(entityName))
       return failure('INVALID_REQUEST', `'${entityName}' is not an address`)
   }
   return undefined
@@ -89,4 +88,9 @@ function operationsFault(entity: readonly EntityPart[], ops: readonly Operation[
     if (most < Infinity && value % 1 > 1e-6) return failure('INVALID_REQUEST', `${key} must be an integer`)
   }
   return undefined
+}
+
+/** The module is loaded here, because the fold imports every operation and must load no sockets. */
+function isAddress(text: string): boolean {
+  return process.getBuiltinModule('node:net').isIP(text) !== 0
 }

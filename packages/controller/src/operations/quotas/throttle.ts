@@ -1,4 +1,4 @@
-import { type CommandAt, memory, type Tx } from '@quorate/store'
+import { type CommandAt, memory, type Tx } from '@quorate/store/core'
 import { type Failure, failure } from '../../failure.ts'
 import { entityKey, EntityType, quotas } from '../../state/quotas.ts'
 

@@ -1,4 +1,4 @@
-import { command, refuse } from '@quorate/store'
+import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { cluster } from '../../state/cluster.ts'
 import { ConfigResource } from '../../state/configs.ts'

@@ -1,4 +1,4 @@
-import { command, memory, refuse, type Row, type Tx } from '@quorate/store'
+import { command, memory, refuse, type Row, type Tx } from '@quorate/store/core'
 import { z } from 'zod'
 import { isActive } from '../../state/activity.ts'
 import { cluster } from '../../state/cluster.ts'

@@ -1,4 +1,4 @@
-import { refuse, type Tx } from '@quorate/store'
+import { refuse, type Tx } from '@quorate/store/core'
 import type { features } from '../../state/features.ts'
 import type { Settings } from '../settings.ts'
 

@@ -1,4 +1,4 @@
-import { command, refuse } from '@quorate/store'
+import { command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { features } from '../../state/features.ts'
 import type { Settings } from '../settings.ts'

@@ -1,4 +1,4 @@
-import { again, command } from '@quorate/store'
+import { again, command } from '@quorate/store/core'
 import { tokens } from '../../state/tokens.ts'
 
 /** Tokens deleted in one step. */

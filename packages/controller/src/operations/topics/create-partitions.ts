@@ -1,4 +1,4 @@
-import { Again, command, type CommandAt, type Row } from '@quorate/store'
+import { Again, command, type CommandAt, type Row } from '@quorate/store/core'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import { type Failure, failure, repeated } from '../../failure.ts'

@@ -1,4 +1,4 @@
-import { Again, command, refuse } from '@quorate/store'
+import { Again, command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import { failure, repeated } from '../../failure.ts'

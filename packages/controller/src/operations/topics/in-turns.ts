@@ -1,4 +1,4 @@
-import { type Again, again, type CommandAt } from '@quorate/store'
+import { type Again, again, type CommandAt } from '@quorate/store/core'
 import type { Cluster } from '../../state/cluster.ts'
 
 /** Milliseconds after which a request is abandoned if its caller never retried it on the next leader. */

@@ -25,7 +25,7 @@ export interface SentBatch {
   readonly id: BatchId
   readonly executed: ExecutedBatch | undefined
   /** Created on demand, when a caller waits for the batch itself. */
-  outcome?: PromiseWithResolvers<void>
+  outcome?: { readonly promise: Promise<void>; resolve(): void }
 }
 
 /** A committed batch that this node executed. */

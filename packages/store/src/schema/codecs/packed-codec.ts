@@ -1,5 +1,6 @@
 import { isInstance } from '@quorate/base/internal'
-import { Packr } from 'msgpackr'
+// Unlike the main entry point, this one loads no native addon.
+import { Packr } from 'msgpackr/pack'
 import { ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import { immutableDate, immutableMap, immutableSet } from '../bytes/immutable.ts'
 import { Marked } from '../definition/marked.ts'

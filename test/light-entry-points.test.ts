@@ -1,0 +1,37 @@
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import t from 'tap'
+
+const heavy =
+  /^node:(net|tls|dgram|https?)$|\/(packages\/(log|raft|transport)|compat\/|(classic-)?level\/|fs-native|@node-rs)/
+const cwd = join(import.meta.dirname, '..', 'packages', 'broker')
+
+/** The modules that an import loads, and the native addons. */
+function loadedBy(specifier: string): { urls: string[]; addons: string[] } {
+  const program = `
+    import { registerHooks } from 'node:module'
+    const [urls, addons, { dlopen }] = [[], [], process]
+    process.dlopen = (module, file, ...rest) => (addons.push(file), dlopen(module, file, ...rest))
+    registerHooks({ load: (url, context, next) => (urls.push(url), next(url, context)) })
+    await import('${specifier}')
+    console.log(JSON.stringify({ urls, addons }))`
+  return JSON.parse(
+    execFileSync(process.execPath, ['--input-type=module', '-e', program], {
+      cwd,
+      env: {},
+      encoding: 'utf8',
+    }),
+  )
+}
+
+for (const specifier of [
+  '@quorate/store/core',
+  '@quorate/controller/fold',
+  '@quorate/broker/delta-applier',
+]) {
+  t.test(`${specifier} loads no native code, Raft or sockets`, async (t) => {
+    const { urls, addons } = loadedBy(specifier)
+    t.ok(urls.some((url) => url.endsWith('/state-machine/engine.ts')))
+    t.same([...urls.filter((url) => heavy.test(url)), ...addons], [])
+  })
+}
