@@ -83,7 +83,8 @@ else {
   figures.append64 = await cost(appends(30_000), 64, append)
   figures.append1000 = await cost(appends(30_000), 1_000, append)
   figures.decide = await cost(appends(20_000), 64, decide)
-  if (subject.rebuild) figures.rebuild = (await cost([1], 1, () => subject.rebuild?.())) / (stored + usedOrders)
+  if (subject.rebuild)
+    figures.rebuild = (await cost([1], 1, () => subject.rebuild?.())) / (stored + usedOrders)
 }
 await subject.close()
 if (process.send === undefined) process.stdout.write(`${JSON.stringify(figures)}\n`)
