@@ -244,6 +244,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'replica-manager.ts',
     'broker.ts',
     'internal.ts',
+    'delta-applier-entry.ts',
     'index.ts',
   ],
   controller: [
@@ -257,6 +258,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'definition.ts',
     'command-needs.ts',
     'records',
+    'fold.ts',
     'index.ts',
   ],
   store: [
@@ -272,6 +274,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'testing',
     'conformance',
     'rows.ts',
+    'core.ts',
     'index.ts',
   ],
 }

@@ -15,6 +15,8 @@ const entries = Array.from(entryPoints(root), ([specifier, path]) => ({
   file: project.addSourceFileAtPath(path),
 }))
 const packages = Map.groupBy(entries, ({ specifier }) => specifier.split('/')[1]!)
+/** These only re-export names of their package. */
+const light = /store\/core|controller\/fold|broker\/delta-applier/
 const note =
   'Generated from the doc comments by `REWRITE=1 pnpm test test/api-reference`. Deprecated and internal names are left out.'
 
@@ -25,7 +27,14 @@ for (const [name, files] of packages) {
       [],
       'functions and classes without a doc comment',
     )
-    const sections = files.flatMap(({ specifier, file }) => renderEntryPoint(specifier, file))
+    const sections = files.flatMap(({ specifier, file }) => {
+      if (!light.test(specifier)) return renderEntryPoint(specifier, file)
+      const names = [...file.getExportedDeclarations().keys()].toSorted().map((one) => `\`${one}\``)
+      return [
+        `## ${specifier}`,
+        `A [light entry point](../../install.md#light-entry-points) with ${names.join(', ')}.`,
+      ]
+    })
     assertPage(t, `reference/api/${name}.md`, [`# API: ${name}`, note, ...sections].join('\n\n'))
   })
 }

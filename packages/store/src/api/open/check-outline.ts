@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { isInstance } from '@quorate/base/internal'
 import { z } from 'zod'
 import { StoreError } from '../../errors.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
@@ -42,7 +43,7 @@ async function readOutline(file: string): Promise<Outline> {
     if (written !== undefined) outlineSchema.parse(written)
     return (written ?? {}) as Outline
   } catch (cause) {
-    if (!(cause instanceof SyntaxError || cause instanceof z.ZodError)) throw cause
+    if (!(isInstance(cause, SyntaxError) || cause instanceof z.ZodError)) throw cause
     const message = `${file} is damaged: delete it, and open the store with the definition that it last ran, which writes it again`
     throw new StoreError('STORE_DIRECTORY_INVALID', message, { path: file }, { cause })
   }
