@@ -1,5 +1,6 @@
 import {
   array,
+  bool,
   type Decoded,
   int8,
   int16,
@@ -26,6 +27,8 @@ const value = struct({
   clientVersion: int16.tagged(2),
   // Our own tag, far from Kafka's. Without it, a producer that retries an epoch bump after a failover would be fenced.
   lastEpoch: int16.default(-1).tagged(100),
+  // Format 2. In format 1 a timeout looks like an abort by a newer producer, so the earlier producer stays fenced after both.
+  hasTimedOut: bool.tagged(101),
 })
 
 /** The states of a transactional id, in the order of their numbers in a record. */

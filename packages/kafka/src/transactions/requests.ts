@@ -8,7 +8,7 @@ import {
   type ResponseOf,
   type Step,
 } from './events.ts'
-import { maxEpoch, replaced, type Transaction } from './transaction.ts'
+import { maxEpoch, type Transaction } from './transaction.ts'
 
 /** The request must be repeated once the markers of the previous transaction are written. */
 export const concurrent = failure('CONCURRENT_TRANSACTIONS', 'the previous transaction is still ending')
@@ -33,7 +33,7 @@ export function init(transaction: Transaction, request: InitRequest, step: Step)
   if (isContinued && isRetry(transaction, request, lastEpoch)) return current(transaction, request, step)
   if (isContinued && rejection(transaction, request) !== undefined) return fenced
   if (transaction.state === 'Ongoing') {
-    transaction.lastEpoch = isContinued ? producerEpoch : replaced
+    transaction.lastEpoch = isContinued ? producerEpoch : -1
     transaction.decide(false, 2, step)
     return concurrent
   }

@@ -161,8 +161,7 @@ export class TransactionMachine implements Machine<TransactionEvent, Transaction
 
   #checkDeadlines(transaction: Transaction, held: Held[], step: Step): void {
     if (transaction.deadlineMs <= step.nowMs) {
-      transaction.lastEpoch = -1
-      transaction.decide(false, 2, step)
+      transaction.timeOut(step)
       this.#decisions.push(transaction.decision())
     }
     while (held[0] !== undefined && held[0].deadlineMs <= step.nowMs)

@@ -17,9 +17,6 @@ import { states, type StoredTransaction, type TransactionState } from './records
 /** The highest epoch that a producer gets. The one after it is reserved for a last marker. */
 export const maxEpoch = 32_766
 
-/** As `lastEpoch`: another producer has aborted the transaction. */
-export const replaced = -2
-
 const fromIdle = ['Empty', 'Ongoing', 'PrepareAbort'] as const
 const transitions: Readonly<Record<TransactionState, readonly TransactionState[]>> = {
   Empty: fromIdle,
@@ -36,8 +33,10 @@ export class Transaction {
   state: TransactionState = 'Empty'
   producerId = -1
   producerEpoch = -1
-  /** The epoch from which the producer itself has moved on, or else -1 or {@link replaced}. A request with it is a retry. */
+  /** The epoch from which the producer itself has moved on, or -1. A request with it is a retry. */
   lastEpoch = -1
+  /** Whether the last transaction was aborted for its timeout, and the id has not been used since. */
+  hasTimedOut = false
   /** The id whose epochs ran out, or -1. During epoch 0, a request with it and {@link maxEpoch} is a retry. */
   previousProducerId = -1
   /** The id that the producer continues with once the markers are written, or -1. */
@@ -82,11 +81,6 @@ export class Transaction {
     return this.state === 'CompleteCommit' || this.state === 'CompleteAbort'
   }
 
-  /** Whether the coordinator has aborted the last transaction, and the epoch was not given to any producer. */
-  get hasTimedOut(): boolean {
-    return this.state === 'CompleteAbort' && this.version === 2 && this.lastEpoch === -1
-  }
-
   /** The id and epoch of the producer's next transaction. */
   get successor(): Producer {
     const { producerId, producerEpoch, nextProducerId } = this
@@ -107,6 +101,7 @@ export class Transaction {
     this.producerId = producerId ?? this.producerId
     this.timeoutMs = timeoutMs
     this.startMs = -1
+    this.hasTimedOut = false
     this.#moveTo('Empty', step)
   }
 
@@ -116,15 +111,22 @@ export class Transaction {
       this.deadlineMs = step.deadline(this.timeoutMs)
     }
     for (const partition of partitions) this.#include(partition)
+    this.hasTimedOut = false
     this.#moveTo('Ongoing', step)
   }
 
   /** Decides the outcome. With version 2, the markers have the next epoch, which fences late records of this transaction. */
-  decide(isCommit: boolean, version: TransactionVersion, step: Step): void {
+  decide(isCommit: boolean, version: TransactionVersion, step: Step, hasTimedOut = false): void {
+    this.hasTimedOut = hasTimedOut
     if (version === 2) this.producerEpoch += 1
     this.version = version
     this.deadlineMs = Infinity
     this.#moveTo(isCommit ? 'PrepareCommit' : 'PrepareAbort', step)
+  }
+
+  timeOut(step: Step): void {
+    this.lastEpoch = -1
+    this.decide(false, 2, step, true)
   }
 
   complete(step: Step): void {
@@ -169,6 +171,7 @@ export class Transaction {
       nextProducerId: this.nextProducerId,
       clientVersion: this.version === 2 ? 2 : 0,
       lastEpoch: this.lastEpoch,
+      hasTimedOut: this.hasTimedOut,
     }
   }
 

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { isFailure } from '../../src/failure.ts'
 import type { DriverEvent } from '../../src/machine/machine.ts'
@@ -372,4 +373,58 @@ t.test('format 1 of a record has the layout of Apache Kafka', async (t) => {
   const fields = ['0001', '0000000000000007', '0001', '0000ea60', '02', '020274', '03000000000000000100']
   const tags = ['02', '02020002', '64020000']
   t.equal(Buffer.from(value!).toString('hex'), [...fields, '0'.repeat(32), ...tags].join(''))
+})
+
+/** Two ids whose producer 7/0 has lost its transaction: `replaced` to a producer that has no epoch yet, `timed-out` to the clock. */
+function fixtureLog(version: number): EncodedRecord[] {
+  const text = readFileSync(new URL(`../fixtures/transaction-state-${version}.txt`, import.meta.url), 'utf8')
+  return text
+    .trim()
+    .split('\n')
+    .map((line) => line.split(' ').map((hex) => Buffer.from(hex, 'hex')))
+    .map(([key, value]) => ({ key: key!, value: value! }))
+}
+
+for (const [version, afterTimeout] of [
+  [1, 'PRODUCER_FENCED'],
+  [2, '7/1'],
+] as const)
+  t.test(`a replaced producer stays fenced in a log of format ${version}`, async (t) => {
+    for (const dropped of [undefined, 'CompleteAbort']) {
+      const coordinator = new Coordinator()
+      const stateOf = (record: EncodedRecord) => states[transactionCodec.decode(record)!.value!.state]
+      coordinator.log.push(...fixtureLog(version).filter((record) => stateOf(record) !== dropped))
+      coordinator.failOver()
+      coordinator.writeMarkers()
+      t.equal(coordinator.init('7/0', 'replaced').result, 'PRODUCER_FENCED')
+      t.equal(coordinator.init('7/0', 'timed-out').result, afterTimeout)
+    }
+  })
+
+t.test('format 2 differs from format 1 only by the tag of a timeout', async (t) => {
+  const [replaced, timedOut] = [ongoing(), ongoing()]
+  replaced.init()
+  replaced.advance(maxHoldMs)
+  timedOut.advance(timeoutMs)
+  for (const coordinator of [replaced, timedOut]) coordinator.writeMarkers()
+  const valuesOf = (log: EncodedRecord[]) => log.map(({ value }) => Buffer.from(value!).toString('hex'))
+  const written = valuesOf([...replaced.log, ...timedOut.log])
+  t.same(written, valuesOf(fixtureLog(2)))
+  t.same(
+    written.map((value) => value.replace(/0202020002650101$/, '0102020002')),
+    valuesOf(fixtureLog(1)),
+  )
+})
+
+t.test('a timeout does not help its producer once the id has moved on', async (t) => {
+  for (const moveOn of [(one: Coordinator) => one.init(), (one: Coordinator) => one.add('7/1', 0)]) {
+    const coordinator = ongoing()
+    coordinator.advance(timeoutMs)
+    coordinator.writeMarkers()
+    moveOn(coordinator)
+    coordinator.failOver()
+    const before = coordinator.state
+    const earlier = `7/${Number(before.split('/')[1]) - 1}`
+    t.equal(coordinator.init(earlier).result, 'PRODUCER_FENCED', before)
+  }
 })
