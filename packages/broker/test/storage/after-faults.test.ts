@@ -288,6 +288,31 @@ t.test('every name that version 1 accepted opens', async (t) => {
   for (const [index, name] of names.entries()) t.same(await batchesIn(path, name), all(index + 1))
 })
 
+t.test(
+  'a witness that bfdfcf1 did not advance during a rollback causes no doubt, and catches up',
+  async (t) => {
+    const path = await killed(t, { isFlushed: false })
+    const witness = join(path, 'journal+end')
+    const stale = readFileSync(witness)
+    const [rolledBack, upgraded] = [`${path}-1`, `${path}-2`]
+    for (const [from, to, endOffset] of [
+      [path, rolledBack, 50],
+      [rolledBack, upgraded, 60],
+    ] as const) {
+      await using storage = await FileStorage.open(storageOptions(from))
+      t.equal(storage.doubt, undefined)
+      const log = await storage.open('t-0')
+      while (log.endOffset < endOffset) await append(log, 1)
+      t.same(await readAll(log), all(endOffset))
+      await setTimeout(50)
+      cpSync(from, to, { recursive: true })
+      if (to === rolledBack) writeFileSync(join(to, 'journal+end'), stale)
+    }
+    zero(upgraded, 55)
+    await t.rejects(batchesIn(upgraded), { code: 'LOG_DAMAGED' })
+  },
+)
+
 t.test('the witness keeps its bytes', async (t) => {
   const found = readFileSync(join(await killed(t), 'journal+end'), 'hex')
   const fixture = new URL('../fixtures/1/witness.hex', import.meta.url)

@@ -3,7 +3,7 @@ import { lchown, readdir, rename, rm, stat as statPath, statfs } from 'node:fs/p
 import { promisify } from 'node:util'
 import { makeDirectory, syncDirectory } from '@quorate/base/durable-file'
 import { tryLock } from 'fs-native-extensions'
-import { ifLost, ifMissing, isExhaustion, notDurable } from './disk-errors.ts'
+import { ifLost, ifMissing, ioError, isExhaustion, notDurable } from './disk-errors.ts'
 
 /** An open file. Positions and sizes are in bytes. */
 export interface DiskFile extends AsyncDisposable {
@@ -143,19 +143,26 @@ export const systemDisk: Disk = {
   syncDirectory,
   rename,
   remove: (path) => rm(path, { recursive: true, force: true }),
-  async space(path) {
-    const stats = await statfs(path)
-    // Blocks are counted in `frsize`, which older releases of Node.js do not report. On virtiofs, `bsize` is 256 times that.
-    const unit = (stats as { readonly frsize?: number }).frsize || stats.bsize
-    const inodes = stats.files > 0 && { inodes: { free: stats.ffree, total: stats.files } }
-    return { freeBytes: stats.bavail * unit, totalBytes: stats.blocks * unit, ...inodes }
-  },
+  space: async (path) => roomOf(await statfs(path)),
+}
+
+/** Blocks are counted in `frsize`, which older releases of Node.js do not report. On virtiofs, `bsize` is 256 times that. */
+export function roomOf(
+  stats: Pick<fs.StatsFs, 'bavail' | 'blocks' | 'bsize' | 'ffree' | 'files'> & { readonly frsize?: number },
+): DiskRoom {
+  const unit = stats.frsize || stats.bsize
+  const inodes = stats.files > 0 && { inodes: { free: stats.ffree, total: stats.files } }
+  return { freeBytes: stats.bavail * unit, totalBytes: stats.blocks * unit, ...inodes }
 }
 
 /** For root, a disk that gives whatever it creates to the owner of the first of `models` that exists, who could not open it otherwise. */
 export async function keepingOwner(disk: Disk, models: readonly string[]): Promise<Disk> {
   if (process.getuid?.() !== 0) return disk
-  const owner = (await Promise.all(models.map((path) => statPath(path).catch(() => undefined)))).find(Boolean)
+  const statOf = (path: string) =>
+    statPath(path)
+      .catch(ifMissing)
+      .catch((cause: unknown) => Promise.reject(ioError('find the owner of', path, cause)))
+  const owner = (await Promise.all(models.map(statOf))).find(Boolean)
   if (owner === undefined || owner.uid === 0) return disk
   const give = (path: string): Promise<void> => lchown(path, owner.uid, owner.gid)
   return {
