@@ -36,13 +36,10 @@ await write('first')
 const received: Promise<IteratorResult<{ data: { order: string } }>>[] = []
 // These writes also get the code compiled.
 for (let index = 0; index < 10_000; index++) {
-  if (index < subscribers)
-    received.push(
-      store
-        .subscribe({ tags: ['shop:1', `order:idle-${index}`] })
-        [Symbol.asyncIterator]()
-        .next(),
-    )
+  if (index < subscribers) {
+    const subscription = store.subscribe({ tags: ['shop:1', `order:idle-${index}`] })
+    received.push(subscription[Symbol.asyncIterator]().next())
+  }
   if (index % 2 === 0) await write(`busy-${index % 1_000}`)
 }
 

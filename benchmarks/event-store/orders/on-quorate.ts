@@ -5,7 +5,7 @@ import { freeAddress } from '@quorate/base/testing'
 import type * as quorate from '@quorate/store'
 import { ask, nextMessage, startChild, terminate } from '@quorate/testkit'
 import type * as zod from 'zod'
-import { type Line, ownCpu, type Subject, tagsOf } from './workload.ts'
+import { ownCpu, type Subject, tagsOf } from './workload.ts'
 
 /** The store of the workload, from the packages of `checkout`. */
 export async function openOrders(checkout: string, options: quorate.StoreOptions) {
@@ -75,7 +75,7 @@ function callsOf(store: () => Orders): Pick<Subject, 'append' | 'read'> {
       }),
     async read(tag, onEvent) {
       for await (const { offset, data } of store().events(tag === undefined ? {} : { tags: [tag] }))
-        onEvent(offset, data as Line)
+        onEvent(offset, data)
     },
   }
 }

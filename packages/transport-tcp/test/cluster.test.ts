@@ -11,7 +11,7 @@ const program = `
     console.log(JSON.stringify((await Promise.all(workers.map((worker) => once(worker, 'message')))).map(([address]) => address)))
     for (const worker of workers) worker.kill()
   } else {
-    const { tcp } = await import('${new URL('../src/index.ts', import.meta.url)}')
+    const { tcp } = await import('${new URL('../src/index.ts', import.meta.url).href}')
     process.send((await tcp().listen('127.0.0.1:0', () => undefined)).address)
   }`
 

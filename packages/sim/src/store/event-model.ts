@@ -37,9 +37,9 @@ export function canRead(release: Release, { since }: Pick<Posted, 'since'>): boo
 }
 
 /** The first version that has the record id of a record, if that matters. */
-export function sinceOf({ type, data }: CommittedChange['records'][number]): Release {
-  if (type === 'replied' && !data.isUpcast) return 'newest'
-  return type === 'pinned' || type === 'cleared' ? 'newer' : 'older'
+export function sinceOf(record: CommittedChange['records'][number]): Release {
+  if (record.type === 'replied' && !record.data.isUpcast) return 'newest'
+  return record.type === 'pinned' || record.type === 'cleared' ? 'newer' : 'older'
 }
 
 /** A serial model of the permanent history: one list, searched from its start. Every check throws a `Violation`. */
@@ -90,8 +90,8 @@ export class EventModel {
   onCommitted({ records, offset: before }: CommittedChange): void {
     this.end = before + records.length
     for (const [index, record] of records.entries()) {
+      if (record.type !== 'posted' && record.type !== 'replied' && record.type !== 'pinned') continue
       const { type, data } = record
-      if (type !== 'posted' && type !== 'replied' && type !== 'pinned') continue
       const [{ id }, streams, since] = [data, streamsOf(data), sinceOf(record)]
       const offset = before + index + 1
       const [first, conflict] = [this.#offsets.get(id), this.#conflictOf(this.#posts[id])]

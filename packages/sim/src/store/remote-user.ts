@@ -69,7 +69,7 @@ export class RemoteUser {
     const user = new StreamUser(this.#host, this.#options, {
       name: `the client at node ${node.id}`,
       release,
-      store: client as Streaming,
+      store: client as unknown as Streaming,
       // Its reads are linearizable.
       range: () => [start, model.end],
       isClient: true,

@@ -85,7 +85,7 @@ export class StoreService implements Service {
     this.#streams = new StreamUser(host, options, {
       name: `node ${host.node.id}`,
       release: this.#release,
-      store: store as Streaming,
+      store: store as unknown as Streaming,
       range: () => (store.historyStart === undefined ? undefined : [store.historyStart, store.offset]),
     })
     this.#remote = host.node.id <= clientCount ? new RemoteUser(host, options) : undefined

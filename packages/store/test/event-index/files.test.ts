@@ -63,7 +63,7 @@ t.test('a page of large events reads little more than a mebibyte', async (t) => 
   await Promise.all(Array.from({ length: 300 }, () => store.execute.note()))
   await Array.fromAsync(store.events({ backwards: true, limit: 1 }))
   await flush(store)
-  const reads = t.capture(DiskFiles.prototype, 'read', DiskFiles.prototype.read)
+  const reads = t.capture(DiskFiles.prototype, 'read', Reflect.get(DiskFiles.prototype, 'read'))
   for await (const _ of store.events()) break
   const bytes = reads().reduce((sum, { args }) => sum + args[2].length, 0)
   t.ok(bytes > 0 && bytes < 1_100_000, `${bytes} bytes`)

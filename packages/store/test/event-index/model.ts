@@ -6,7 +6,7 @@ import type { IndexTuning } from '../../src/event-index/storage.ts'
 import { command, event, openStore, projection, type Store, value } from '../../src/index.ts'
 import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
 
-export const eventsPerWrite = 20
+const eventsPerWrite = 20
 const shares = { most: 0.95, half: 0.5, few: 0.02, none: 0 }
 const streams = 150
 const items: { type: 'A' | 'B'; tags: string[] }[] = []

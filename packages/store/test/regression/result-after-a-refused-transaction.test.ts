@@ -29,7 +29,8 @@ t.test(
     const run = (name: string, input: object) =>
       executor.run({ command: name, input: engine.encodeInput(name, input) })
     void run('set', { name: 'never committed' })
-    while (room === 2) await nextTick()
+    const isAppended = () => room < 2
+    while (!isAppended()) await nextTick()
     t.match(await run('set', { name: 'x'.repeat(1_500) }), { kind: 'not-leader' })
     const counted = run('count', {})
     for (let tick = 0; tick < 10; tick++) await nextTick()

@@ -35,7 +35,7 @@ interface Pending {
 
 export const noFrames: SavedFrames = { segments: [], end: 0 }
 /** A checksum and a length. */
-export const frameHeaderBytes = checksumBytes + 4
+const frameHeaderBytes = checksumBytes + 4
 /** Reading this many bytes between two frames costs less than a second read. */
 export const maxGapBytes = 2_048
 const scanBytes = 262_144

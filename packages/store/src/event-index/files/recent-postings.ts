@@ -4,10 +4,10 @@ export type Chunk = readonly number[]
 /** Numbers for each posting in a {@link Chunk}. */
 export const postingWidth = 3
 /** Postings in a full chunk. */
-export const chunkPostings = 64
+const chunkPostings = 64
 
 /** Terms are below this. */
-export const termLimit = 2 ** 48
+const termLimit = 2 ** 48
 /** A list of this many postings gets an array, so that a search need not follow its links. */
 const longList = 16
 /** Terms are sorted in this many ranges, each in a fraction of a millisecond. */

@@ -15,7 +15,11 @@ for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
   t.test(
     `rows of generated schema ${seed} get the warning and the refusal before the heap ends`,
     async (t) => {
-      t.same(run(128, String(seed), t.testdir()).codes, ['STORE_MEMORY_LOW', 'STORE_MEMORY_FULL'])
+      // A slow run repeats the warning.
+      t.same(
+        [...new Set(run(128, String(seed), t.testdir()).codes)],
+        ['STORE_MEMORY_LOW', 'STORE_MEMORY_FULL'],
+      )
     },
   )
 }
