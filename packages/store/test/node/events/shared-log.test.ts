@@ -91,9 +91,9 @@ t.test('an index directory that cannot be created or locked is rejected, and kee
   await t.rejects(open('a'), failed)
   const { history: _, ...withoutOption } = optionsOf('a')
   await t.rejects(openStore(ledger, withoutOption), failed)
-  const program = `await new (await import('level')).Level('${path}/a/event-index').open()`
+  const program = `await (await import('../../../src/event-index/guarded-place.ts')).guardedPlace('${path}/a').open(false)`
   const other = spawnSync(process.execPath, ['-e', program], { cwd: import.meta.dirname, encoding: 'utf8' })
-  t.match(other.stderr, /LEVEL_LOCKED/)
+  t.match(other.stderr, /LOG_LOCKED/)
 })
 
 t.test(
