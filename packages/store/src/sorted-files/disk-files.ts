@@ -13,7 +13,6 @@ interface Descriptor {
 }
 
 const maxDescriptors = 64
-const [writeAt, syncData] = [promisify(write), promisify(fdatasync)]
 
 /** The files of the existing directory `path`. Calls that change one file must not overlap. */
 export class DiskFiles implements Files {
@@ -55,6 +54,7 @@ export class DiskFiles implements Files {
       this.#hasNewNames ||= position === 0
       const file = this.#descriptor(name, constants.O_RDWR | (position === 0 ? constants.O_CREAT : 0))
       file.isUnsynced = true
+      const writeAt = promisify(write)
       let done = 0
       do done += (await writeAt(file.fd, bytes, done, bytes.length - done, position + done)).bytesWritten
       while (done < bytes.length)
@@ -65,7 +65,7 @@ export class DiskFiles implements Files {
     return this.#run(async () => {
       const file = this.#open.get(name)
       if (file?.isUnsynced !== true) return
-      await syncData(file.fd)
+      await promisify(fdatasync)(file.fd)
       file.isUnsynced = false
     })
   }

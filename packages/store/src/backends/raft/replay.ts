@@ -65,7 +65,7 @@ export function ofQuorum(): StoreError {
   return new StoreError('STORE_DIRECTORY_INVALID', message)
 }
 
-/** A sole voter that has another directory id than its log would wait for a leader for ever. */
+/** A sole voter that has another directory id than its log would never get a leader. */
 function assertOwnDirectory(raft: RaftNode): void {
   const { voters, directoryId } = raft.status()
   const [{ id, directoryId: expected = directoryId } = {}] = voters
