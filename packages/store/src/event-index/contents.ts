@@ -8,6 +8,8 @@ export interface SearchRange {
   readonly until: number
   readonly limit: number
   readonly backwards?: boolean | undefined
+  /** The events may lack their `tags`. */
+  readonly omitsTags?: boolean | undefined
 }
 
 /** The result of a bounded search. */

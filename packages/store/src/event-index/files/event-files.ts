@@ -1,5 +1,6 @@
 import { type ArchivedEvent, readEntry, writeEntry } from '../../protocol/history/archive.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
+import { hasText } from '../../protocol/history/stored-tags.ts'
 import { VarintReader } from '../../protocol/varint.ts'
 import type { BlockReader } from '../../sorted-files/block-reader.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
@@ -74,12 +75,7 @@ export class EventFiles {
       filter.tags.length > 0 ? { tags: filter.tags, typeIds: [] } : filter,
     )
     const { after, until, limit, backwards } = range
-    const first = this.#search(from, query, untyped, {
-      after,
-      until,
-      limit: Math.min(limit, maxUntyped),
-      backwards,
-    })
+    const first = this.#search(from, query, untyped, { ...range, limit: Math.min(limit, maxUntyped) })
     if (first.reached === (backwards === true ? after : until) || first.events.length === limit) return first
     const rest = {
       ...range,
@@ -126,18 +122,29 @@ export class EventFiles {
     }
     const goesOn = (): boolean => candidates.length < limit && bytes < pageBytes && blocks.reads <= lastRead
     const reached = walk(lists, listed, range, add, goesOn)
-    const events = this.#read(backwards ? candidates.toReversed() : candidates, query)
+    const events = this.#read(
+      backwards ? candidates.toReversed() : candidates,
+      query,
+      range.omitsTags === true,
+    )
     return { events: backwards ? events.toReversed() : events, reached, bytes }
   }
 
-  #read(candidates: readonly Candidate[], query: Query): ArchivedEvent[] {
+  #read(candidates: readonly Candidate[], query: Query, omitsTags: boolean): ArchivedEvent[] {
     const events: ArchivedEvent[] = []
+    // Most queries name one tag or none. Its bytes are compared, and no tag is decoded.
+    const [tag, ...others] = query.flatMap(({ tags }) => tags)
+    const skipsTags = omitsTags && others.length === 0
+    const wanted = skipsTags && tag !== undefined ? Buffer.from(tag) : undefined
+    const [withTag, withoutTag] = [[tag ?? ''], []]
     const hasTypes = query.some(({ typeIds }) => typeIds.length > 0)
     this.frames.read(candidates, (bytes, start, index) => {
-      const event = readEntry(new VarintReader(bytes, start)) as ArchivedEvent
+      const from = new VarintReader(bytes, start)
+      const event = readEntry(from, skipsTags) as ArchivedEvent
       const { offset } = candidates[index]!
       if (event.offset !== offset) throw new IndexDamagedError(`event ${event.offset} is listed as ${offset}`)
-      const terms = { typeId: hasTypes ? this.#catalog.typeIdOf(event.record) : '', tags: event.tags! }
+      const tags = event.tags ?? (wanted && hasText(from, wanted) ? withTag : withoutTag)
+      const terms = { typeId: hasTypes ? this.#catalog.typeIdOf(event.record) : '', tags }
       if (query.some((filter) => matches(filter, terms))) events.push(event)
     })
     return events

@@ -55,6 +55,7 @@ export class EventReader {
         backwards,
         waitMs: 0,
         isLinearizable: this.#options.isRemote,
+        omitsTags: true,
       }
       const decoder = new EventDecoder(this.#options.catalog, selection)
       return new EventIterator(this.#pagesOf(first, signal), decoder, limit, signal)

@@ -130,10 +130,12 @@ function eventsIn(source: LocalPagesSource, request: PageRequest): Page | undefi
   const query = isComparison
     ? [{ tags: [], typeIds: doubts.map(({ typeId }) => typeId) }]
     : registry.withLinks(request.query, claim.taggers)
-  const range = { after: isComparison ? firstDoubt : after, until, backwards }
   const { events: entries, reached } = index.search(query, {
-    ...range,
+    after: isComparison ? firstDoubt : after,
+    until,
+    backwards,
     limit: Math.min(request.limit, maxEvents),
+    omitsTags: index.storesTags && request.omitsTags,
   })
   const unknown =
     entries.length === 0 ? [] : [...source.recordedNames()].filter(([typeId]) => !claim.taggers.has(typeId))

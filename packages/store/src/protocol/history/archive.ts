@@ -70,8 +70,13 @@ function kindOf(entry: ArchiveEntry): number {
   return 'registry' in entry ? kinds.registry : kinds.receipt
 }
 
-/** Reads the next entry, whose parts are views. @throws RangeError */
-export function readEntry(from: VarintReader): ArchiveEntry {
+/**
+ * Reads the next entry, whose parts are views.
+ *
+ * @param omitsTags - stops before the tags of an event, which are a fifth of the cost of reading it
+ * @throws RangeError
+ */
+export function readEntry(from: VarintReader, omitsTags: boolean = false): ArchiveEntry {
   const [kind, timeMs, offset] = [from.varint(), from.varint(), from.varint()]
   if (kind === kinds.receipt)
     return { timeMs, offset, key: from.bytes(), input: from.bytes(), answer: from.bytes() }
@@ -80,7 +85,7 @@ export function readEntry(from: VarintReader): ArchiveEntry {
   if (kind !== kinds.taggedEvent) throw new RangeError(`unknown kind ${kind} of a history entry`)
   const [record, metadata, left] = [from.bytes(), from.bytes(), from.varint()]
   const commandEnd = left === 0 ? undefined : offset + left - 1
-  return { timeMs, offset, record, metadata, commandEnd, tags: readTexts(from) }
+  return { timeMs, offset, record, metadata, commandEnd, tags: omitsTags ? undefined : readTexts(from) }
 }
 
 export function writeReceipt(out: ByteWriter, { key, input, answer }: Receipt): void {

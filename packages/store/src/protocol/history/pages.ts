@@ -38,6 +38,8 @@ export interface PageRequest {
   readonly isComparison?: boolean
   /** The source may wait longer than `waitMs`. It is not sent: a session implies it. */
   readonly isOfSubscription?: boolean
+  /** The events may lack their stored tags, because the reader derives its own. It is not sent. */
+  readonly omitsTags?: boolean
   /** Absent in the request of an earlier release, which gets a page of version 1. */
   readonly claim?: TagClaim | undefined
 }

@@ -86,6 +86,12 @@ export function writeTexts(out: ByteWriter, texts: readonly string[]): void {
   for (const text of texts) writeText(out, text)
 }
 
+/** Whether the list that {@link writeTexts} wrote has the text with these bytes. @throws RangeError */
+export function hasText(from: VarintReader, text: Uint8Array): boolean {
+  for (let left = from.varint(); left > 0; left--) if (from.bytes(text) === text) return true
+  return false
+}
+
 /** @throws RangeError */
 export function readTexts(from: VarintReader): string[] {
   return from.list(() => from.text())
