@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync } from 'node:fs'
 import { systemClock } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
 import t from 'tap'
@@ -36,6 +36,19 @@ for (const [seed, hashBits] of [0, 4, 46].entries()) {
     },
   )
 }
+
+t.test('an index of version 3 serves without a rebuild', async (t) => {
+  const [path, warnings] = [t.testdir(), captureWarnings(t)]
+  cpSync(`${import.meta.dirname}/../fixtures/event-index-3`, path, { recursive: true })
+  const before = filesIn(path, '').filter((name) => /^(events|receipts|sorted)-/.test(name))
+  await using store = await openHistory(path, {
+    clock: { ...systemClock, wallTime: () => 1_800_000_000_000 },
+  })
+  t.equal(store.offset, 60)
+  t.same(await wrongAnswers(store, seededRandom(1), 20), [])
+  t.equal(await projectionError(store), 0)
+  t.same([before.filter((name) => !existsSync(`${path}/event-index/${name}`)), warnings], [[], []])
+})
 
 t.test('an index in a key-value database keeps serving', async (t) => {
   const [path, random] = [t.testdir(), seededRandom(1)]
