@@ -6,6 +6,7 @@ import { z } from 'zod'
 import { openLevelStorage } from '../../src/event-index/key-value/level-storage.ts'
 import { command, event, openStore } from '../../src/index.ts'
 import { DiskFiles } from '../../src/sorted-files/disk-files.ts'
+import { ledger } from '../support/ledger.ts'
 import { captureWarnings } from '../support/warnings.ts'
 import { flush, openHistory, projectionError, tune, writeNext, wrongAnswers } from './model.ts'
 
@@ -49,6 +50,27 @@ t.test('an index of version 3 serves without a rebuild', async (t) => {
   t.equal(await projectionError(store), 0)
   t.same([before.filter((name) => !existsSync(`${path}/event-index/${name}`)), warnings], [[], []])
 })
+
+for (const kind of ['events-', 'receipts-']) {
+  t.test(`a file ${kind}* from a copy of the store that has diverged is not trusted`, async (t) => {
+    tune({ postingsPerFile: 1 })
+    const [path, warnings] = [t.testdir(), captureWarnings(t)]
+    const open = (name: string) => openStore(ledger, { path: `${path}/${name}`, history: 'permanent' })
+    const deposit = async (name: string, account: string) => {
+      await using store = await open(name)
+      const offset = await store.execute.deposit({ account, cents: 1 }, { idempotencyKey: account })
+      return [offset, (await Array.fromAsync(store.events({ tags: [`account:${account}`] }))).length]
+    }
+    await deposit('own', 'ann')
+    cpSync(`${path}/own`, `${path}/copy`, { recursive: true })
+    const first = await deposit('own', 'bob')
+    await deposit('copy', 'eve')
+    for (const name of filesIn(`${path}/copy`, kind))
+      cpSync(`${path}/copy/event-index/${name}`, `${path}/own/event-index/${name}`)
+    t.same(await deposit('own', 'bob'), first)
+    t.match(warnings, [{ code: 'STORE_INDEX_DAMAGED' }])
+  })
+}
 
 t.test('an index in a key-value database keeps serving', async (t) => {
   const [path, random] = [t.testdir(), seededRandom(1)]

@@ -57,7 +57,7 @@ export class CheckpointFiles implements CheckpointStore {
       }
       return await frames.flush()
     } catch (error) {
-      for (const file of frames.sizes.keys()) await this.#options.files.remove(file)
+      for (const file of frames.names) await this.#options.files.remove(file)
       throw error
     }
   }

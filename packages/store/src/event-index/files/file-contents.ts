@@ -129,8 +129,7 @@ export class FileContents implements IndexContents {
     this.#receipts = new ReceiptFiles(state.receipts, this.#terms, frames)
     this.#flushed = state
     this.#lastOffset = state.lastOffset
-    for (const [name, size] of [...this.#events.frames.sizes, ...this.#receipts.frames.sizes])
-      if ((sizes.get(name) ?? 0) < size) throw new IndexDamagedError(`${name} is missing or too short`)
+    for (const { frames: each } of [this.#events, this.#receipts]) each.verifyEnds(sizes)
     this.#events.replay(state.sorted.events, this.#recent)
     this.#receipts.replay(state.sorted.receipts, this.#recent)
   }

@@ -6,6 +6,8 @@ interface Segment {
   readonly name: string
   readonly id: number
   readonly start: number
+  /** The position and the checksum of its last flushed frame. They tell it from the same file in a copy of the store that has diverged. */
+  readonly last?: readonly [position: number, checksum: number]
 }
 
 /** What a manifest records about a sequence of frames. Bytes after `end` were not committed, and are overwritten. */
@@ -47,6 +49,7 @@ export class FrameFiles {
   #segments: readonly Segment[]
   #buffered: Pending
   #writing: Pending | undefined
+  #lastPosition = 0
 
   /** @param kind - begins the names of the files */
   constructor(kind: string, { segments, end }: SavedFrames, options: FrameFilesOptions) {
@@ -74,10 +77,19 @@ export class FrameFiles {
     return this.#buffered.out.length
   }
 
-  /** The names of the files, with the bytes that they must have once everything is flushed. */
-  get sizes(): ReadonlyMap<string, number> {
-    const sizeOf = (index: number): number => this.#endOf(index) - this.#segments[index]!.start
-    return new Map(this.#segments.map((segment, index) => [segment.name, sizeOf(index)]))
+  get names(): string[] {
+    return this.#segments.map(({ name }) => name)
+  }
+
+  /** Checks at an opening that each file ends as it did at the flush. @throws DamagedError */
+  verifyEnds(sizes: ReadonlyMap<string, number>): void {
+    for (const [index, segment] of this.#segments.entries()) {
+      const { name, start, last: [position, checksum] = [start, NaN] } = segment
+      if ((sizes.get(name) ?? 0) < this.#endOf(index) - start)
+        throw new DamagedError(`${name} is missing or too short`)
+      if (this.#bytes(segment, position, position + checksumBytes).readUInt32LE() !== checksum)
+        throw new DamagedError(`${name} does not end with the frame that the manifest names`)
+    }
   }
 
   /** Begins a frame. The caller writes its payload to the result, and then calls {@link finish}. */
@@ -102,6 +114,7 @@ export class FrameFiles {
     const length = this.end - position
     out.bytes.writeUInt32LE(length, position - start + checksumBytes)
     seal(out.bytes, position - start, out.length, this.#segments.at(-1)!.id + position)
+    this.#lastPosition = position
     return length
   }
 
@@ -155,9 +168,11 @@ export class FrameFiles {
   /** Makes the frames durable that exist at the call. One call at a time, and none after a failure. */
   async flush(): Promise<SavedFrames> {
     const [{ files }, { start, out }] = [this.#options, this.#buffered]
+    if (out.length === 0) return { segments: this.#segments, end: this.end }
+    const last = [this.#lastPosition, out.bytes.readUInt32LE(this.#lastPosition - start)] as const
+    const segment = { ...this.#segments.at(-1)!, last }
+    this.#segments = this.#segments.with(-1, segment)
     const saved = { segments: this.#segments, end: this.end }
-    if (out.length === 0) return saved
-    const segment = this.#segments.at(-1)!
     this.#writing = this.#buffered
     this.#buffered = { start: saved.end, out: new ByteWriter(Math.min(out.length, scanBytes)) }
     await files.write(segment.name, start - segment.start, out.written())
