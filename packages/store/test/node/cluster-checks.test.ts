@@ -3,7 +3,15 @@ import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { command, event, type MemberOptions, openStore, table } from '../../src/index.ts'
+import {
+  backupStore,
+  command,
+  event,
+  type MemberOptions,
+  openStore,
+  restoreStore,
+  table,
+} from '../../src/index.ts'
 import { quick } from '../support/memory-quorum.ts'
 import { captureWarnings } from '../support/warnings.ts'
 
@@ -134,4 +142,26 @@ t.test('both sides of a split cluster report it', async (t) => {
     nodes.warnings.some(({ message }) => message.includes(`split: node ${id}`))
   await until(() => ids.every(hasReported))
   t.same(new Set(nodes.warnings.map(({ code }) => code)), new Set(['STORE_CLUSTER_SPLIT']))
+})
+
+t.test('an observer that has outlived a restore reports the other quorum', async (t) => {
+  const [path, network, warnings] = [t.testdir(), memoryNetwork(), captureWarnings(t)]
+  const common = { peers: { 1: 'one' }, raft: quick, auditIntervalMs: 20 }
+  const voter = (name: string) => ({
+    ...common,
+    id: 1,
+    path: `${path}/${name}`,
+    transport: network.transport('one'),
+  })
+  await using lost = await openStore(application(), voter('lost'))
+  await using observer = await openStore(application(), {
+    ...common,
+    transport: network.transport('observer'),
+  })
+  await observer.execute.add({ id: 'a' })
+  await backupStore(lost, `${path}/backup`)
+  await lost.close()
+  await using _ = await restoreStore(application(), `${path}/backup`, voter('restored'))
+  await until(() => warnings.length > 0)
+  t.equal(warnings[0]?.code, 'STORE_CLUSTER_SPLIT')
 })

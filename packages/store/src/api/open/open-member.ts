@@ -64,7 +64,8 @@ export async function openMember(
       link: commands,
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),
-      ...(id !== undefined && id in peers && { peerCheckIntervalMs: options.auditIntervalMs }),
+      peerCheckIntervalMs: options.auditIntervalMs,
+      isUnlisted: id === undefined || !(id in peers),
       timeoutMs: options.commandTimeoutMs,
       release: () => parts.closeAll(),
     })

@@ -7,7 +7,7 @@ import { viewOf } from '../../protocol/quorum-view.ts'
 /** Dependencies of {@link checkPeers}. */
 export interface CheckPeersOptions {
   readonly raft: RaftNode
-  /** The `peers` option, which lists this node. */
+  /** The `peers` option. */
   readonly peers: Readonly<Record<NodeId, Address>>
   readonly ask: (to: NodeId, request: Uint8Array) => Promise<Uint8Array>
   /** The node requests its promotion to voter by itself. */
@@ -39,6 +39,22 @@ export async function checkPeers(given: CheckPeersOptions): Promise<void> {
     const isFinal = (error: unknown): boolean => errorCode(error) === 'RPC_NOT_AUTHORIZED'
     const isDone = await Promise.all(checks.map((check) => check().catch(isFinal)))
     checks = checks.filter((_, index) => !isDone[index])
+  }
+}
+
+/**
+ * For a node that `peers` does not list: while it has no leader, reports peers of another quorum. An observer that has outlived a
+ * restore would otherwise serve its old state in silence.
+ */
+export async function watchPeers(given: CheckPeersOptions): Promise<void> {
+  const options = { ...given, logger: limitRepeats(given.logger, given.clock) }
+  const { raft, peers, intervalMs, clock, signal } = options
+  for (;;) {
+    await sleep(clock, intervalMs, signal).catch(() => undefined)
+    if (signal.aborted) return
+    // A peer that is down is checked again.
+    if (raft.status().leaderId === undefined)
+      await Promise.allSettled(Object.keys(peers).map((id) => checkQuorum(Number(id), options)))
   }
 }
 

@@ -17,7 +17,7 @@ import {
 } from '../../protocol/messages/leader-message.ts'
 import { StoreError } from '../../errors.ts'
 import { autoJoin } from '../members/auto-join.ts'
-import { checkPeers } from '../members/check-peers.ts'
+import { checkPeers, watchPeers } from '../members/check-peers.ts'
 import { answerOnLeader } from '../members/leader-members.ts'
 import type { Members } from '../../protocol/members.ts'
 import { QuorumMembers } from '../members/quorum-members.ts'
@@ -69,6 +69,8 @@ export interface RaftOrderingOptions {
   readonly onVoting?: () => Promise<void>
   /** Milliseconds between two checks that `peers` form one quorum in which this node votes. @default no checks */
   readonly peerCheckIntervalMs?: number
+  /** `peers` does not list this node, so it need not vote. @default false */
+  readonly isUnlisted?: boolean
   /** Milliseconds that a membership request may wait for a leader. */
   readonly timeoutMs: number
   /** Called after the node is closed, to release its ports. */
@@ -145,7 +147,8 @@ export class RaftOrdering implements Ordering {
     if (onVoting !== undefined) void autoJoin(this.members, { ...background, onVoting })
     if (intervalMs !== undefined) {
       const [ask, joinsAutomatically] = [this.ask.bind(this), onVoting !== undefined]
-      void checkPeers({ ...background, raft, peers, ask, joinsAutomatically, intervalMs })
+      const check = this.#options.isUnlisted === true ? watchPeers : checkPeers
+      void check({ ...background, raft, peers, ask, joinsAutomatically, intervalMs })
     }
     const knowsOthers = Object.keys(peers).some((id) => Number(id) !== this.nodeId)
     await replay(raft, { leads, hasPeers: link !== undefined, knowsOthers, clock, timeoutMs })
