@@ -1,8 +1,9 @@
-import { errorCode } from '@quorate/base'
+import { type Clock, errorCode } from '@quorate/base'
 import { endCommand } from '../protocol/announcements.ts'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 import type { Machine } from '../state-machine/machine.ts'
 import type { EventHistory } from './events/event-history.ts'
+import { correctedTime } from './leader/log-time.ts'
 import type { Replicated } from './replica/snapshot.ts'
 import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
 import type { Caller } from './rpc/caller.ts'
@@ -10,6 +11,7 @@ import type { Caller } from './rpc/caller.ts'
 /** The node whose store is moved. */
 export interface MoveSource {
   readonly engine: Machine
+  readonly parts: { readonly clock: Clock }
   readonly eventHistory: EventHistory
   readonly historyStart: number | undefined
   readonly offset: number
@@ -70,7 +72,12 @@ export class Mover {
     if (history !== undefined)
       for (const rest of [history.encodedEvents(copied, offset), history.encodedRest(offset)])
         copy.addHistory(rest)
-    copy.addState(source.engine, replicated, replicated.last.now)
+    // The target does not know that a clock was ahead, and would let every idempotency key expire.
+    copy.addState(
+      source.engine,
+      replicated,
+      correctedTime(replicated.last.now, source.parts.clock.wallTime()),
+    )
     await copy.written()
   }
 

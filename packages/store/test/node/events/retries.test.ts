@@ -2,7 +2,15 @@ import { hash } from 'node:crypto'
 import { systemClock } from '@quorate/base'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
-import { advanceStore, backupStore, command, event, openStore, restoreStore } from '../../../src/index.ts'
+import {
+  advanceStore,
+  backupStore,
+  command,
+  event,
+  moveStore,
+  openStore,
+  restoreStore,
+} from '../../../src/index.ts'
 import { firstResult, hashesOf, receiptsOf } from '../../../src/node/leader/receipts.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { ledger } from '../../support/ledger.ts'
@@ -142,4 +150,17 @@ t.test('a restore and advanceStore correct a time that is ahead, and keep the ke
     await deposit(store, 'after')
     t.same(await years(store), [0, 1, 0])
   }
+})
+
+t.test('a move corrects a time that is ahead, and keeps the keys', async (t) => {
+  const { path, clock, options } = skewed(t)
+  await using store = await openStore(ledger, options)
+  await deposit(store, 'before')
+  clock.skewMs = yearMs
+  await deposit(store, 'during')
+  clock.skewMs = 0
+  await using moved = await moveStore(store, { ...options, path: `${path}/moved` })
+  t.equal(await deposit(moved, 'before'), 1)
+  await deposit(moved, 'after')
+  t.same(await years(moved), [0, 1, 0])
 })
