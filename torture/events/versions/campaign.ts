@@ -161,7 +161,11 @@ async function startDatabase(stack: AsyncDisposableStack) {
       await primary.kill()
       await standby.start()
       const pool = poolOf(standby.connection)
-      await pool.query('select pg_promote()')
+      // Replay cancels the queries of a standby that is catching up.
+      await eventually(
+        'the standby is promoted',
+        async () => (await pool.query('select pg_promote()')).rows[0].pg_promote,
+      )
       await pool.end()
       proxy.target = socketOf(standby)
       proxy.reset()
