@@ -171,7 +171,7 @@ export class FrameFiles {
     if (out.length === 0) return { segments: this.#segments, end: this.end }
     const last = [this.#lastPosition, out.bytes.readUInt32LE(this.#lastPosition - start)] as const
     const segment = { ...this.#segments.at(-1)!, last }
-    this.#segments = this.#segments.with(-1, segment)
+    this.#segments = [...this.#segments.slice(0, -1), segment]
     const saved = { segments: this.#segments, end: this.end }
     this.#writing = this.#buffered
     this.#buffered = { start: saved.end, out: new ByteWriter(Math.min(out.length, scanBytes)) }
