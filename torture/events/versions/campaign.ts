@@ -164,7 +164,7 @@ async function startDatabase(stack: AsyncDisposableStack) {
       // Replay cancels the queries of a standby that is catching up.
       await eventually(
         'the standby is promoted',
-        async () => (await pool.query('select pg_promote()')).rows[0].pg_promote,
+        async () => (await pool.query('select not pg_is_in_recovery() or pg_promote() as done')).rows[0].done,
       )
       await pool.end()
       proxy.target = socketOf(standby)
