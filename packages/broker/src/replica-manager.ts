@@ -128,6 +128,7 @@ export class ReplicaManager {
       ...options,
       logger,
       throttle: throttle('follower'),
+      keep: (key, pieces) => failures.aside.keep(key, pieces),
       maxWaitMs: replicaFetchWaitMs,
       // A follower must be able to replace a dead connection before it leaves the ISR.
       requestTimeoutMs: replicaFetchWaitMs + maxLagMs / 3,

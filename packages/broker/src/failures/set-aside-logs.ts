@@ -1,5 +1,8 @@
+import type { Batch } from '@quorate/base'
 import { isTopicId, type LogKind, type LogName, parseLogName } from '../partition/log-name.ts'
+import { markSalvaged } from '../storage/gaps.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
+import { copyBatches } from './copy-batches.ts'
 
 /** The logs in a broker's storage that no replica uses. */
 export class SetAsideLogs {
@@ -45,10 +48,24 @@ export class SetAsideLogs {
   /** Sets a closed log aside, as one of the partition `key`. Without `rename`, it is kept under its own name. */
   async setAside(name: string, key: string, kind: LogKind): Promise<void> {
     if (this.#storage.rename === undefined) return this.#add({ ...parseLogName(name)!, kind: 'kept' })
-    const newName = `${key}.${kind}-${(this.of(key, kind).at(-1)?.number ?? 0) + 1}`
+    const newName = this.#nextName(key, kind)
     await this.#storage.rename(name, newName)
     this.#forget(name)
     this.#add(parseLogName(newName)!)
+  }
+
+  /** Copies batches of the partition `key` into a new kept log. @returns its name */
+  async keep(key: string, pieces: AsyncIterable<readonly Batch[]>): Promise<string> {
+    const name = this.#nextName(key, 'kept')
+    await copyBatches(this.#storage, name, pieces)
+    this.#add(parseLogName(name)!)
+    return name
+  }
+
+  async markSalvaged(key: string): Promise<void> {
+    if (this.of(key, 'salvaged').length > 0) return
+    await markSalvaged(this.#storage, key)
+    this.#add(parseLogName(`${key}.salvaged-1`)!)
   }
 
   /** Makes a log its partition's own again. The partition must have none. */
@@ -60,6 +77,10 @@ export class SetAsideLogs {
   async delete(name: string): Promise<void> {
     this.#forget(name)
     await this.#storage.delete(name)
+  }
+
+  #nextName(key: string, kind: LogKind): string {
+    return `${key}.${kind}-${(this.of(key, kind).at(-1)?.number ?? 0) + 1}`
   }
 
   #add(log: LogName): void {

@@ -1,10 +1,17 @@
-import type { Logger } from '@quorate/base'
+import type { Batch, Logger, Offset } from '@quorate/base'
 import { type BatchHeader, splitBatches, verifyBatch } from '@quorate/kafka-protocol'
 import { truncationOffset } from '../partition/divergence.ts'
 import { readMarker } from '../partition/marker.ts'
 import { largestBatchBytes } from '../partition/topic-config.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { type Answer, AnswerKind, type Position } from './replica-fetch-api.ts'
+
+/** What a follower needs to apply answers. */
+export interface AnswerContext {
+  /** Copies batches of a partition into a new kept log, and resolves with its name. */
+  readonly keep: (key: string, pieces: AsyncIterable<readonly Batch[]>) => Promise<string>
+  readonly logger: Logger
+}
 
 /** The position of a follower whose log is idle. */
 export function positionOf({ partition: { topicId, partitionId, leaderEpoch }, log }: Replica): Position {
@@ -27,7 +34,12 @@ export function positionOf({ partition: { topicId, partitionId, leaderEpoch }, l
  *
  * @returns false if the follower should pause before it fetches this partition again
  */
-export async function applyAnswer(replica: Replica, answer: Answer, logger: Logger): Promise<boolean> {
+export async function applyAnswer(
+  replica: Replica,
+  answer: Answer,
+  context: AnswerContext,
+): Promise<boolean> {
+  const { logger } = context
   const { log, name: partition } = replica
   try {
     switch (answer.kind) {
@@ -40,9 +52,8 @@ export async function applyAnswer(replica: Replica, answer: Answer, logger: Logg
         })
         if (offset >= log.endOffset) throw new Error(`there is nothing to truncate at offset ${offset}`)
         const fields = { partition, offset, endOffset: log.endOffset, highWatermark: log.highWatermark }
-        if (offset < log.highWatermark)
-          logger.warn(fields, 'truncating committed records after an unclean election')
-        else logger.info(fields, "truncating records that are not in the leader's log")
+        if (!(await mayDiscard(replica, offset, context))) return false
+        logger.info(fields, "truncating records that are not in the leader's log")
         return await log.truncate(offset)
       }
       case AnswerKind.reset: {
@@ -58,6 +69,7 @@ export async function applyAnswer(replica: Replica, answer: Answer, logger: Logg
           )
         )
           throw new Error(`cannot reset the log to offset ${logStartOffset}`)
+        if (!(await mayDiscard(replica, logStartOffset, context))) return false
         logger.info({ partition, logStartOffset }, "restarting a log at the leader's start offset")
         return await log.reset(logStartOffset, { producers, transactions })
       }
@@ -68,6 +80,28 @@ export async function applyAnswer(replica: Replica, answer: Answer, logger: Logg
     logger.error({ err, partition }, "the leader's response is invalid and was ignored")
     return false
   }
+}
+
+/** Keeps a copy of the records from `offset` on if any of them was committed, because no other replica may have it. */
+async function mayDiscard(
+  replica: Replica,
+  offset: Offset,
+  { keep, logger }: AnswerContext,
+): Promise<boolean> {
+  const { key, name: partition, log, following } = replica
+  const { startOffset, highWatermark, endOffset } = log
+  if (Math.max(offset, startOffset) >= highWatermark) return true
+  const fields = { partition, offset, highWatermark, endOffset }
+  try {
+    logger.warn(
+      { ...fields, log: await keep(key, log.scan(offset, endOffset)) },
+      'the leader lacks committed records after an unclean election; they are moved to a kept log, see quorate kept-logs list',
+    )
+  } catch (err) {
+    logger.error({ ...fields, err }, 'cannot keep the committed records that the leader lacks; retrying')
+    return false
+  }
+  return replica.following === following
 }
 
 async function appendRecords(replica: Replica, answer: Answer): Promise<boolean> {

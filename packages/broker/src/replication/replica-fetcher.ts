@@ -1,21 +1,13 @@
-import {
-  type BackoffLimits,
-  backoffMs,
-  type Cancel,
-  type Clock,
-  errorCode,
-  type Logger,
-  type Random,
-} from '@quorate/base'
+import { type BackoffLimits, backoffMs, type Cancel, type Clock, errorCode, type Random } from '@quorate/base'
 import { partitionKey } from '../delta-applier/local-partitions.ts'
 import type { Replica } from '../replicas/replica.ts'
-import { applyAnswer, positionOf } from './apply-answer.ts'
+import { type AnswerContext, applyAnswer, positionOf } from './apply-answer.ts'
 import type { PeerClient } from './peer-clients.ts'
 import { type Answer, maxPartitionsPerMessage, type Position, replicaFetchApi } from './replica-fetch-api.ts'
 import type { Throttle } from './throttle.ts'
 
 /** What the fetchers of one broker share. */
-export interface FetcherContext {
+export interface FetcherContext extends AnswerContext {
   readonly brokerId: number
   readonly brokerEpoch: () => number | undefined
   /** The connection to a leader at its current address. @throws if the leader has no end point for replication */
@@ -26,7 +18,6 @@ export interface FetcherContext {
   readonly retryBackoff: BackoffLimits
   readonly clock: Clock
   readonly random: Random
-  readonly logger: Logger
 }
 
 interface Session {
@@ -162,13 +153,13 @@ export class ReplicaFetcher {
   }
 
   async #apply(answer: Answer): Promise<void> {
-    const { clock, logger, retryBackoff, throttle } = this.#context
+    const { clock, retryBackoff, throttle } = this.#context
     const replica = this.#replicas.get(partitionKey(answer.topicId, answer.partitionId))
     if (replica?.following?.leaderEpoch !== answer.leaderEpoch) return
     if (replica.log.nextOffset !== answer.fetchOffset || this.#applying.has(replica)) return
     if (this.#isThrottled(replica)) throttle.record(answer.records.length)
     this.#applying.add(replica)
-    const isApplied = await applyAnswer(replica, answer, logger)
+    const isApplied = await applyAnswer(replica, answer, this.#context)
     this.#applying.delete(replica)
     if (this.#isClosed) return
     const isFetched = this.#replicas.get(replica.key) === replica
