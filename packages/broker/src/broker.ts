@@ -111,7 +111,6 @@ class ClusterBroker implements Broker {
         logDirs: options.logDirs,
         storage: options.replication && {
           claim: (claim) => this.#records!.claimStorage(claim),
-          undamaged: (partitions) => this.#records!.failures.undamaged(partitions),
           hasKeptLogs: () => this.#records!.replicas.keptLogs.list().length > 0,
         },
       },

@@ -1,4 +1,5 @@
 import { errorCode, type Logger } from '@quorate/base'
+import { lacksCompleteReplica } from '@quorate/controller'
 import type { ControllerChannel } from '../controller-channel.ts'
 import type { PartitionName } from '../delta-applier/local-partitions.ts'
 import type { Replica } from '../replicas/replica.ts'
@@ -48,14 +49,17 @@ export class HeldPartitions {
     return this.#replicas.size
   }
 
+  has(replica: Replica): boolean {
+    return this.#replicas.has(replica)
+  }
+
   /** @returns whether the replica has just become held */
   replicaChanged(replica: Replica): boolean {
-    const { isAssigned, repair, partition } = replica
+    const { isAssigned, repair } = replica
     const isHeld =
       isAssigned &&
-      (repair === undefined
-        ? replica.isHeld || replica.isAheadOfMetadata
-        : repair.isCandidate === true && partition.leader < 0)
+      (repair === undefined || repair.isCandidate === true) &&
+      (isAwaited(replica) || replica.isAheadOfMetadata)
     const isNew = isHeld && !this.#replicas.has(replica)
     if (isHeld) this.#replicas.add(replica)
     else this.#replicas.delete(replica)
@@ -66,13 +70,12 @@ export class HeldPartitions {
   async report(): Promise<boolean> {
     const { store, brokerId, logger } = this.#options
     const brokerEpoch = this.#options.brokerEpoch()
-    const ahead = [...this.#replicas].filter(({ isHeld }) => !isHeld)
-    if (ahead.some(({ repair }) => repair === undefined))
+    const ahead = [...this.#replicas].filter(({ isHeld, isAheadOfMetadata }) => isAheadOfMetadata && !isHeld)
+    if (ahead.length > 0) {
       logger.warn(
         { partition: ahead[0]!.name, partitions: ahead.length },
         'a log has a newer leader epoch than the metadata; its partition is offline until all its replicas have been compared',
       )
-    if (ahead.length > 0) {
       await holdPartitions(
         store,
         ahead.map(({ partition }) => partition),
@@ -80,10 +83,8 @@ export class HeldPartitions {
       )
     }
     const ends = [...this.#replicas]
-      .filter(
-        ({ isHeld, log, repair }) =>
-          isHeld && log.busy === undefined && (repair === undefined || repair.isCandidate),
-      )
+      .filter((replica) => isAwaited(replica) && replica.log.busy === undefined)
+      .filter(({ repair }) => repair === undefined || repair.isCandidate)
       .map(({ partition: { topicId, partitionId, leaderEpoch }, log: { lastEpoch, endOffset }, repair }) => ({
         topicId,
         partitionId,
@@ -97,4 +98,8 @@ export class HeldPartitions {
         await store.execute.reportLogEnds?.({ brokerId, brokerEpoch, logs })
     return this.#replicas.size > 0
   }
+}
+
+function isAwaited({ isHeld, partition }: Replica): boolean {
+  return isHeld || lacksCompleteReplica(partition)
 }

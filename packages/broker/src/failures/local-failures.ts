@@ -1,10 +1,14 @@
 import type { Clock, Logger } from '@quorate/base'
+import { OfflineDirectory } from '@quorate/controller'
 import type { ControllerChannel } from '../controller-channel.ts'
-import { type Partition, partitionKey, type PartitionName } from '../delta-applier/local-partitions.ts'
-import { isDamage } from '../errors.ts'
+import {
+  directoryOf,
+  type Partition,
+  partitionKey,
+  type PartitionName,
+} from '../delta-applier/local-partitions.ts'
 import type { Replica } from '../replicas/replica.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
-import { needsComparison } from './comparison.ts'
 import { DiskSpace } from './disk-space.ts'
 import { HeldPartitions } from './held-partitions.ts'
 import { Repairs } from './repairs.ts'
@@ -54,13 +58,7 @@ export class LocalFailures implements OfflineReplicas {
     this.disk = new DiskSpace({ ...options, onChange })
     this.held = new HeldPartitions(options)
     const isRegistered = (id: number): boolean => options.store.image.brokers.get(id) !== undefined
-    this.repairs = new Repairs({
-      ...options,
-      aside: this.aside,
-      isRegistered,
-      onChange,
-      needsComparison: (partition) => needsComparison(partition, options.brokerId, options.store.image),
-    })
+    this.repairs = new Repairs({ ...options, aside: this.aside, isRegistered, onChange })
   }
 
   *candidates(): ReturnType<OfflineReplicas['candidates']> {
@@ -79,27 +77,12 @@ export class LocalFailures implements OfflineReplicas {
     return { directory, onReported: () => void (repair && (repair.reportedEpoch = partition.leaderEpoch)) }
   }
 
-  /** The partitions whose logs are not known to be damaged or salvaged. Call it before the logs are in use. */
-  async undamaged(partitions: readonly PartitionName[]): Promise<PartitionName[]> {
-    const { storage } = this.#options
-    const stored = Map.groupBy(await this.aside.load(), ({ key }) => key)
-    const undamaged: PartitionName[] = []
-    for (const partition of partitions) {
-      const key = partitionKey(partition.topicId, partition.partitionId)
-      const kinds = stored.get(key)?.map(({ kind }) => kind) ?? []
-      if (kinds.includes('damaged') || kinds.includes('salvaged')) continue
-      try {
-        if (kinds.includes(undefined)) await (await storage.open(key)).close()
-        undamaged.push(partition)
-      } catch (error) {
-        if (!isDamage(error)) throw error
-      }
-    }
-    return undamaged
-  }
-
   /** The metadata or the role of a replica has changed. */
   replicaChanged(replica: Replica): void {
+    const isRejected =
+      this.held.has(replica) &&
+      directoryOf(replica.partition, this.#options.brokerId) === OfflineDirectory.damaged
+    if (isRejected && replica.isAssigned && replica.repair === undefined) return this.repairs.replace(replica)
     this.repairs.advance(replica)
     if (this.held.replicaChanged(replica)) this.#logEnds.wake()
   }

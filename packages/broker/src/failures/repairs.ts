@@ -1,5 +1,4 @@
 import { type Logger, nextOffset, type Offset } from '@quorate/base'
-import type { Partition } from '../delta-applier/local-partitions.ts'
 import { isDamage } from '../errors.ts'
 import { decodeCheckpoint } from '../partition/checkpoint.ts'
 import { epochEnding } from '../partition/divergence.ts'
@@ -12,7 +11,6 @@ import type { SetAsideLogs } from './set-aside-logs.ts'
 export interface RepairsOptions {
   readonly brokerId: number
   readonly isRegistered: (brokerId: number) => boolean
-  readonly needsComparison: (partition: Partition) => boolean
   readonly storage: PartitionStorage
   readonly aside: SetAsideLogs
   readonly logger: Logger
@@ -56,6 +54,16 @@ export class Repairs {
     onChange()
   }
 
+  /** Copies an intact replica again, because a salvaged log has been elected. Its own is kept, since it may fill the gaps. */
+  replace(replica: Replica): void {
+    this.#options.logger.warn(
+      { partition: replica.name },
+      'a salvaged log leads, so this replica is copied again',
+    )
+    this.#start(replica, { wasLastCopy: true })
+    replica.assign(replica.partition)
+  }
+
   /** Continues a repair that an earlier process began. Call it before the log is loaded. */
   resume(replica: Replica): void {
     const isSetAside = this.#options.aside.of(replica.key, 'damaged').length > 0
@@ -68,7 +76,7 @@ export class Repairs {
     const { key, repair, partition } = replica
     if (repair === undefined || !replica.isAssigned) return
     if (repair.isCandidate && partition.leader >= 0 && partition.leader !== brokerId) {
-      repair.isCandidate = false
+      Object.assign(repair, { isCandidate: false, mayBeSalvaged: true })
       onChange()
     }
     const isUncertain =
@@ -125,11 +133,11 @@ export class Repairs {
     repair: Repair,
   ): Promise<void> {
     const { aside } = this.#options
-    // The metadata has the damage by now.
+    if (step === 'verify') return this.#verify(replica, repair)
+    // The replica leads, or the metadata has the damage.
     for (const { name } of aside.of(replica.key, 'salvaged')) await aside.delete(name)
     if (step === 'copy') return this.#copy(replica, repair)
-    if (step === 'accept') return this.#accept(replica, repair)
-    return step === 'finish' ? this.#finish(replica, repair) : this.#verify(replica, repair)
+    return step === 'finish' ? this.#finish(replica, repair) : this.#accept(replica, repair)
   }
 
   async #copy(replica: Replica, repair: Repair): Promise<void> {
@@ -164,7 +172,7 @@ export class Repairs {
     logger.info({ partition }, 'a damaged replica is repaired and back in the ISR')
   }
 
-  /** Returns the last copy to service if all of it is readable, or its new copy if that has got further. */
+  /** Offers the last copy for election if all of it is readable, or its new copy if that has got further. */
   async #verify(replica: Replica, repair: Repair): Promise<void> {
     const { aside, logger } = this.#options
     const { key, name: partition } = replica
@@ -183,11 +191,13 @@ export class Repairs {
       await replica.renewLog().load()
     }
     for (const { name } of aside.of(key, 'damaged')) await aside.setAside(name, key, 'kept')
-    if (!this.#options.needsComparison(replica.partition)) return this.#accept(replica, repair)
+    // The metadata forgets the damage now, but the log must not follow another leader with its gaps, also after a restart.
+    await aside.markSalvaged(key)
     Object.assign(repair, { isCandidate: true, isSetAside: false, isCopying: false })
+    if (replica.partition.replicas.length === 1) return
     logger.warn(
       { partition },
-      'a salvaged log leads only if no other replica has as much; start or unregister the brokers of the others',
+      'a salvaged log leads only if no other replica has as much; start or unregister the brokers of the others, and salvage those that are damaged',
     )
   }
 

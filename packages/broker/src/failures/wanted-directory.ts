@@ -16,7 +16,8 @@ export interface ReplicaCondition {
 export function wantedDirectory(partition: Partition, condition: ReplicaCondition): string | undefined {
   const { brokerId, repair, isDiskFull } = condition
   const current = directoryOf(partition, brokerId)
-  if (repair !== undefined)
+  const isOffered = repair?.isCandidate === true && partition.leader < 0
+  if (repair !== undefined && !isOffered)
     return mustReport(repair, partition, brokerId) ? OfflineDirectory.damaged : undefined
   if (current === OfflineDirectory.held) return undefined
   if (!isDiskFull || isNeeded(partition, brokerId)) return 'online'

@@ -1,11 +1,10 @@
 import { errorCode } from '@quorate/base'
-import { type ControllerImage, OfflineDirectory, supportedFeatures } from '@quorate/controller'
+import { type ControllerImage, logComparison, supportedFeatures } from '@quorate/controller'
 import { StoreError } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
 import { BrokerError, errorMessage } from '../errors.ts'
-import { needsComparison } from '../failures/comparison.ts'
 import { holdPartitions } from '../failures/held-partitions.ts'
-import { directoryOf, type PartitionName } from '../delta-applier/local-partitions.ts'
+import type { PartitionName } from '../delta-applier/local-partitions.ts'
 import type { Claim } from '../storage/ownership.ts'
 
 /** The contents of a broker's registration. */
@@ -31,8 +30,6 @@ interface ClaimedStorage {
   /** Resolves with whether the storage is intact. */
   claim(claim: Claim): Promise<boolean>
   hasKeptLogs(): boolean
-  /** The partitions whose logs are not known to be damaged or salvaged. Call it before the logs are in use. */
-  undamaged(partitions: readonly PartitionName[]): Promise<PartitionName[]>
 }
 
 /** Errors that a retry cannot fix. */
@@ -79,62 +76,22 @@ export async function register(
   // The controller keeps a restarted broker eligible for leadership only if it names its previous epoch.
   const previousBrokerEpoch =
     isIntact && last?.logDirs.every((id) => logDirs.includes(id)) ? last.brokerEpoch : -1
-  const isInDoubt =
-    isFirst &&
-    clusterId === known &&
-    last !== undefined &&
-    (!isIntact || last.incarnationId === incarnationId)
-  const doubted =
-    storage !== undefined && isInDoubt ? await storage.undamaged(reliedOn(brokerId, store.image)) : []
-  // An unfenced registration may belong to a process that is still running.
-  if (last?.fenced === true) await compareLogs(store, brokerId, doubted)
   try {
-    const registered = await store.execute.registerBroker({
+    return await store.execute.registerBroker({
       ...registration,
       clusterId,
       listeners: [...listeners],
       logDirs: [...logDirs],
-      features: [...supportedFeatures],
+      features: [...supportedFeatures, ...(storage ? [logComparison] : [])],
       previousBrokerEpoch,
       hasLockedLogDirs: isFirst,
     })
-    if (doubted.length === 0) return registered
-    await store.barrier({ signal })
-    await compareLogs(store, brokerId, doubted)
-    return registered
   } catch (cause) {
     const reason = errorCode(cause)
     if (!permanentRefusals.has(reason)) throw cause
     const message = `the controller rejected the registration of broker ${brokerId}: ${errorMessage(cause)}`
     throw new BrokerError('BROKER_REGISTRATION_REFUSED', message, { brokerId, reason }, { cause })
   }
-}
-
-/** The replicated partitions that could elect the broker without an operator. */
-function reliedOn(brokerId: number, image: ControllerImage): PartitionName[] {
-  return partitionsOn(brokerId, image).filter(({ topicId, partitionId }) => {
-    const partition = image.partitions.get([topicId, partitionId])!
-    const { replicas, isr, eligibleLeaderReplicas, lastKnownElr } = partition
-    return (
-      replicas.length > 1 &&
-      directoryOf(partition, brokerId) !== OfflineDirectory.damaged &&
-      [...isr, ...eligibleLeaderReplicas, ...lastKnownElr].includes(brokerId)
-    )
-  })
-}
-
-/** Holds the partitions that are left without a replica which is known to be complete, so that the newest log leads. */
-async function compareLogs(
-  store: Pick<ControllerChannel, 'execute' | 'image'>,
-  brokerId: number,
-  names: readonly PartitionName[],
-): Promise<void> {
-  const { image } = store
-  const wanted = names.filter(({ topicId, partitionId }) => {
-    const partition = image.partitions.get([topicId, partitionId])
-    return partition !== undefined && needsComparison(partition, brokerId, image)
-  })
-  if (wanted.length > 0) await holdPartitions(store, wanted, null)
 }
 
 function partitionsOn(brokerId: number, { partitions: { rows } }: ControllerImage): PartitionName[] {

@@ -15,7 +15,7 @@ export interface Repair {
   mayBeSalvaged: boolean
   /** At some time no other replica had every committed record, so the damaged copy may hold some that are nowhere else. */
   wasLastCopy: boolean
-  /** The log is salvaged and readable, and leads unless a comparison finds that another replica has as much. */
+  /** The log is salvaged and readable, and can be elected. If another replica leads instead, it is copied again. */
   isCandidate?: boolean
 }
 

@@ -141,6 +141,7 @@ export class ReplicaSet implements DeltaPublisher {
     const { failures } = this.#context
     const { key } = replica
     await failures.repairs.close(replica)
+    for (const { name } of failures.aside.of(key, 'salvaged')) await failures.aside.delete(name)
     const copies = failures.aside.of(key, 'damaged').map(({ name }) => name)
     for (const name of replica.log.exists ? [...copies, key] : copies)
       await (keeps || failures.aside.isForeign(name)

@@ -167,7 +167,7 @@ export interface ReplicasHealth {
   readonly failedWrites: number
   /** Replicas that are damaged, or whose new copy is not in the ISR yet. */
   readonly damagedReplicas: number
-  /** Replicas that wait, after a restore of the metadata, until the other replicas of their partition have started. */
+  /** Replicas that wait until the logs of their partition are compared: after a restore of the metadata, or when none is known to be complete. */
   readonly heldReplicas: number
   /** The number of {@link KeptLogs}. */
   readonly keptLogs: number

@@ -124,12 +124,16 @@ t.test("if the follower's fetch finds the other copy damaged too, both stay on d
   await cluster.clock.advance(5_000)
   t.same([await cluster.logsOf(11), await cluster.logsOf(12)], [['t-0.damaged-1'], ['t-0']])
 
-  await cluster.stop(12)
-  cluster.faults(12).salvage()
-  await cluster.startBroker(12)
+  for (const id of [12, 11]) {
+    await cluster.clock.advance(2_000)
+    t.equal(cluster.partition.leader, -1)
+    await cluster.stop(id)
+    cluster.faults(id).salvage()
+    await cluster.startBroker(id)
+  }
   await cluster.untilIsr(11, 12)
   t.same(await cluster.consume(), records)
-  t.same(await cluster.logsOf(11), ['t-0', 't-0.kept-1'], 'it may hold what the salvage could not read')
+  t.same(await cluster.logsOf(12), ['t-0', 't-0.kept-1'], 'it may hold what the salvage could not read')
 })
 
 t.test('a salvaged copy that was set aside returns if the leader is gone for good', async (t) => {

@@ -88,7 +88,11 @@ function addReplicaGauges(gauge: AddGauge, replicas: Replicas): void {
       'Replicas that are damaged, or whose new copy is not in the ISR yet',
       'damagedReplicas',
     ],
-    ['held_replicas', 'Replicas that wait for the others of their partition after a restore', 'heldReplicas'],
+    [
+      'held_replicas',
+      'Replicas that wait for a comparison with the others of their partition',
+      'heldReplicas',
+    ],
     ['kept_logs', 'Logs that no replica uses, and that only the operator may delete', 'keptLogs'],
     ['disk_total_bytes', 'Size of the disk of the partition storage; NaN if it is unknown', 'totalBytes'],
     ['disk_free_bytes', 'Free space on that disk; NaN if it is unknown', 'freeBytes'],

@@ -30,6 +30,8 @@ export interface PartitionRules {
   readonly minInsyncReplicas: number
   /** Whether eligible leader replicas are enabled (KIP-966). */
   readonly hasEligibleLeaders: boolean
+  /** Whether a last leader that may have lost records waits for `reportLogEnds`. Kafka elects it. */
+  readonly comparesLogs: (brokerId: number) => boolean
 }
 
 /** The fields of KRaft's PartitionChangeRecord. */
@@ -55,11 +57,9 @@ export function partitionChange(
   })
   const eligible = eligibleLeaders(before, assignment, target.lostReplica, rules)
   const { leader, isUnclean } = elect(before, assignment, eligible, target.election ?? 'online', rules)
+  const kept = keptIsr(before, assignment, target.lostReplica, rules)
   // A leader elected from outside the ISR becomes its only member.
-  const isr =
-    leader !== -1 && (isUnclean || assignment.isr.length === 0)
-      ? [leader]
-      : keptIsr(before, assignment, rules)
+  const isr = leader !== -1 && (isUnclean || assignment.isr.length === 0) ? [leader] : kept
   const isRemoved = before.replicas.some((id) => !assignment.replicas.includes(id))
   return changed(before, {
     // Start a new leader epoch, so that a removed replica stops following this leader.
@@ -69,7 +69,8 @@ export function partitionChange(
     removingReplicas: assignment.removingReplicas,
     addingReplicas: assignment.addingReplicas,
     eligibleLeaderReplicas: isUnclean ? [] : eligible.filter((id) => !isr.includes(id)),
-    lastKnownElr: rules.hasEligibleLeaders ? lastKnown(before, leader) : before.lastKnownElr,
+    lastKnownElr:
+      rules.hasEligibleLeaders || isr.length === 0 ? lastKnown(before, leader, rules) : before.lastKnownElr,
     leaderRecoveryState: isUnclean ? 1 : (target.leaderRecoveryState ?? before.leaderRecoveryState),
     directories: directoriesFor(
       before.replicas,
@@ -129,24 +130,35 @@ function elect(
   const leader = isFit(favored) ? favored : replicas.find(isFit)
   if (leader !== undefined) return { leader, isUnclean: false }
   const [last] = before.lastKnownElr
-  if (rules.hasEligibleLeaders && complete.length === 0 && last !== undefined && canLead(last))
-    return { leader: last, isUnclean: true }
+  if (rules.hasEligibleLeaders && complete.length === 0 && last !== undefined && canLead(last)) {
+    const isCompared = election !== 'unclean' && replicas.length > 1 && rules.comparesLogs(last)
+    if (!isCompared) return { leader: last, isUnclean: true }
+  }
   const any = election === 'unclean' ? replicas.find((id) => canLead(id)) : undefined
   return any === undefined ? { leader: -1, isUnclean: false } : { leader: any, isUnclean: true }
 }
 
-/** Without eligible leader replicas, the last member stays in the ISR. */
+/** Without eligible leader replicas, the last member stays in the ISR, unless it has lost records and the logs can be compared. */
 function keptIsr(
   before: Partition,
-  { isr }: Assignment,
-  { hasEligibleLeaders }: PartitionRules,
+  { isr, replicas }: Assignment,
+  lostReplica: number | undefined,
+  { hasEligibleLeaders, comparesLogs }: PartitionRules,
 ): readonly number[] {
-  return isr.length > 0 || hasEligibleLeaders ? isr : before.isr
+  if (isr.length > 0 || hasEligibleLeaders) return isr
+  const hasLost = (id: number): boolean =>
+    id === lostReplica || replicaDirectory(before, id) === OfflineDirectory.damaged
+  return before.isr.filter((id) => !(replicas.length > 1 && hasLost(id) && comparesLogs(id)))
 }
 
 /** The last leader of a leaderless partition; empty while it has a leader. */
-function lastKnown({ leader: led, lastKnownElr }: Partition, leader: number): readonly number[] {
+function lastKnown(
+  { leader: led, isr, lastKnownElr }: Partition,
+  leader: number,
+  { hasEligibleLeaders }: PartitionRules,
+): readonly number[] {
   if (leader !== -1) return []
+  if (!hasEligibleLeaders && isr.length > 0) return isr
   return led === -1 ? lastKnownElr : [led]
 }
 

@@ -1,5 +1,6 @@
 import { isActive } from '../../state/activity.ts'
 import type { Cluster } from '../../state/cluster.ts'
+import { logComparison } from '../../state/comparison.ts'
 import { configByTopic } from '../configs/effective.ts'
 import type { Election, PartitionRules } from './partition-change.ts'
 
@@ -53,11 +54,14 @@ export function rulesByTopic(tx: Cluster): RulesByTopic {
   const hasEligibleLeaders = (tx.features.get('eligible.leader.replicas.version')?.featureLevel ?? 0) > 0
   const minInsyncReplicas = configByTopic(tx, 'min.insync.replicas')
   const unclean = configByTopic(tx, 'unclean.leader.election.enable')
+  const comparesLogs = (brokerId: number): boolean =>
+    tx.brokers.get(brokerId)?.features.some(({ name }) => name === logComparison.name) === true
   let last: TopicRules | undefined
   return (topicId) => {
     if (last?.topicId === topicId) return last
     const { name } = tx.topics.get(topicId)!
     const least = Number(minInsyncReplicas(name))
+    const isUnclean = unclean(name) === 'true'
     last = {
       topicId,
       canLead,
@@ -66,7 +70,9 @@ export function rulesByTopic(tx: Cluster): RulesByTopic {
       minInsyncReplicas:
         least === 1 ? least : Math.min(least, tx.partitions.get([topicId, 0])!.replicas.length),
       hasEligibleLeaders,
-      election: unclean(name) === 'true' ? 'unclean' : 'online',
+      // Such a topic prefers any leader to waiting for a broker.
+      comparesLogs: isUnclean ? () => false : comparesLogs,
+      election: isUnclean ? 'unclean' : 'online',
     }
     return last
   }

@@ -2,9 +2,10 @@ import { command, memory, refuse, type Row, type Tx } from '@quorate/store/core'
 import { z } from 'zod'
 import { isActive } from '../../state/activity.ts'
 import { cluster } from '../../state/cluster.ts'
+import { lacksCompleteReplica } from '../../state/comparison.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
-import { directoryOf } from '../partitions/rules.ts'
+import { directoryOf, rulesByTopic } from '../partitions/rules.ts'
 
 const logEnd = {
   topicId: z.string(),
@@ -39,6 +40,8 @@ const skippedEpochs = 100_000
  * Reports where a broker's logs of held partitions end. Once every replica on a registered broker has reported or is damaged, the
  * one with the newest log leads, in an epoch above all that the logs hold. A broker repeats its reports until then.
  *
+ * A partition whose eligible leaders have all lost records is decided in the same way, but also waits for its damaged replicas.
+ *
  * Refuses with STALE_BROKER_EPOCH.
  */
 export const reportLogEnds = command(
@@ -58,10 +61,10 @@ function record(tx: Tx<typeof parts>, report: LogEnd): void {
   const { topicId, partitionId } = report
   const partition = tx.partitions.get([topicId, partitionId])
   if (partition?.leaderEpoch !== report.leaderEpoch) return
-  const awaited = partition.replicas.filter(
-    (id) => replicaDirectory(partition, id) === OfflineDirectory.held && tx.brokers.get(id) !== undefined,
-  )
+  const awaited = awaitedReplicas(tx, partition)
   if (!awaited.includes(report.brokerId)) return
+  // It may have more than all others, which only a salvage can tell.
+  if (awaited.some((id) => replicaDirectory(partition, id) === OfflineDirectory.damaged)) return
   const key = `${topicId}-${partitionId}`
   const known = [report, ...(tx.logEnds.get(key) ?? [])]
   const reports = awaited.flatMap(
@@ -77,6 +80,14 @@ function record(tx: Tx<typeof parts>, report: LogEnd): void {
   if (reports.length === awaited.length && resume(tx, partition, reports)) tx.logEnds.delete(key)
 }
 
+function awaitedReplicas(tx: Tx<typeof parts>, partition: Partition): number[] {
+  const { topicId, replicas, lastKnownElr } = partition
+  const registered = replicas.filter((id) => tx.brokers.get(id) !== undefined)
+  return lacksCompleteReplica(partition) && rulesByTopic(tx)(topicId).comparesLogs(lastKnownElr[0]!)
+    ? registered
+    : registered.filter((id) => replicaDirectory(partition, id) === OfflineDirectory.held)
+}
+
 /** @returns false if no broker with the newest log can lead yet */
 function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly LogEnd[]): boolean {
   const newest = reports.reduce((best, report) => (compare(report, best) > 0 ? report : best))
@@ -84,17 +95,22 @@ function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly Lo
     .filter((report) => compare(report, newest) === 0 && isActive(tx, report.brokerId))
     .map(({ brokerId }) => brokerId)
   if (isr.length === 0) return false
+  // The newest log may still lack committed records, so this counts as an unclean election.
+  const isUnclean = lacksCompleteReplica(partition)
   tx.partitions.set({
     ...partition,
-    isr,
+    isr: isUnclean || newest.isSalvaged ? [isr[0]!] : isr,
     leader: isr[0]!,
     leaderEpoch:
       Math.max(partition.leaderEpoch, ...reports.map(({ lastEpoch }) => lastEpoch)) + skippedEpochs,
     partitionEpoch: partition.partitionEpoch + 1,
-    leaderRecoveryState: 0,
+    lastKnownElr: [],
+    leaderRecoveryState: Number(isUnclean),
+    // No other log has the gaps of a salvaged one, so all but the leader's are copied again.
     directories: partition.replicas.map((id) =>
       replicaDirectory(partition, id) === OfflineDirectory.damaged ||
-      (id !== isr[0] && reports.some(({ brokerId, isSalvaged }) => isSalvaged && brokerId === id))
+      (id !== isr[0] &&
+        (newest.isSalvaged || reports.some(({ brokerId, isSalvaged }) => isSalvaged && brokerId === id)))
         ? OfflineDirectory.damaged
         : directoryOf(tx, id),
     ),
