@@ -34,7 +34,9 @@ export const failedSync: Campaign = async ({ rounds, random }, outcomes) => {
     if (random.chance(50)) {
       await using opened = await openStorage(optionsFor(path, tuning, disk))
       await verifySlots(opened.storage, slots, true)
-      await runSlots(opened.storage, slots, random.between(0, 15), random)
+      // A log that stays idle is checkpointed as the first process left it.
+      const busy = slots.slice(0, random.between(1, slots.length))
+      await runSlots(opened.storage, busy, random.between(0, 15), random)
       cut = disk.afterPowerCut(random)
     }
     const options = optionsFor(path, tuning, cut)

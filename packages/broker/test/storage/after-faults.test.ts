@@ -319,3 +319,27 @@ t.test('the witness keeps its bytes', async (t) => {
   if (process.env['REWRITE'] === '1') writeFileSync(fixture, `${found}\n`)
   t.equal(found, readFileSync(fixture, 'utf8').trim())
 })
+
+t.test('files that an earlier process removed do not come back after a checkpoint', async (t) => {
+  const path = await killed(t)
+  const [directory, restarted, cut] = [join(path, 't-0'), `${path}-restarted`, `${path}-cut`]
+  {
+    await using storage = await FileStorage.open(storageOptions(path))
+    const log = await storage.open('t-0')
+    await storage.stored('t-0').settle()
+    cpSync(directory, join(cut, 't-0'), { recursive: true })
+    await log.reset(7, Uint8Array.of())
+    cpSync(path, restarted, { recursive: true })
+  }
+  const disk: Disk = {
+    ...systemDisk,
+    async syncDirectory(synced) {
+      // Until now, a power cut brings the removed files back.
+      if (synced.endsWith('t-0')) rmSync(join(cut, 't-0'), { recursive: true, force: true })
+    },
+  }
+  await (await FileStorage.open(storageOptions(restarted, {}, { disk }))).close()
+  await using _running = await FileStorage.open(storageOptions(restarted, {}, { disk }))
+  cpSync(restarted, cut, { recursive: true })
+  t.match(await salvagePartitionStorage({ path: cut }), [{ endOffset: 7, isDamaged: false }])
+})

@@ -106,7 +106,8 @@ export class SegmentFiles {
       if (isCut) await this.cutBack(last)
     }
     for (const name of others) await this.#context.disk.remove(join(this.path, name))
-    this.#hasNewNames ||= others.size > 0
+    // An earlier process may have removed files too, and ended before it synced the directory.
+    this.#hasNewNames = true
     return isCut
   }
 
