@@ -1,5 +1,5 @@
 import type { Batch } from '@quorate/base'
-import { encodeBatch, readBatchHeader, stampTimestamp } from '@quorate/kafka-protocol'
+import { type BatchHeader, encodeBatch, readBatchHeader, stampTimestamp } from '@quorate/kafka-protocol'
 import type { ReplicaLog } from '../replicas/replica-log.ts'
 
 /** The byte of a batch that has the transactional flag, and the flag. */
@@ -16,13 +16,16 @@ export async function decidedBatches(log: ReplicaLog, batches: readonly Batch[])
   const aborted = await log.derived.findAborts(headers)
   return batches.map((batch, index) => {
     const header = headers[index]!
-    if (!header.isTransactional || header.isControl) return batch
-    if (aborted.has(header))
-      return { ...batch, payload: encodeBatch([], { ...header, isTransactional: false }) }
-    const payload = Buffer.from(batch.payload)
-    payload[flagPosition]! &= ~transactionalFlag
-    // This computes the checksum again.
-    stampTimestamp(payload, header.maxTimestamp, header.isLogAppendTime)
-    return { ...batch, payload }
+    return header.isTransactional && !header.isControl ? decided(batch, header, !aborted.has(header)) : batch
   })
+}
+
+/** A transactional batch as a plain one, without its records unless it is committed. */
+export function decided(batch: Batch, header: BatchHeader, isCommitted: boolean): Batch {
+  if (!isCommitted) return { ...batch, payload: encodeBatch([], { ...header, isTransactional: false }) }
+  const payload = Buffer.from(batch.payload)
+  payload[flagPosition]! &= ~transactionalFlag
+  // This computes the checksum again.
+  stampTimestamp(payload, header.maxTimestamp, header.isLogAppendTime)
+  return { ...batch, payload }
 }

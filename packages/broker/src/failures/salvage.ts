@@ -17,6 +17,7 @@ import { keepingOwner } from '../storage/files/disk.ts'
 import { Entry } from '../storage/files/layout.ts'
 import type { CheckpointFacts } from '../storage/files/salvage.ts'
 import { salvageDirectory, type SalvagedLog } from '../storage/salvage-storage.ts'
+import { reviewTransactions } from './lost-markers.ts'
 
 /** Options of {@link salvagePartitionStorage}. */
 export interface SalvageOptions {
@@ -42,6 +43,8 @@ const optionsCheck = onlyFields({
  * the journal. Lost offsets become gaps, which consumers skip. A broker replaces a salvaged replica if another has all records. The
  * salvage needs free space for one segment, and can be repeated after a crash. Run by root, it keeps the owner of the files.
  *
+ * A transaction that may have lost its marker gets the outcome that the replica's checkpoint shows, or else is reported as undecided.
+ *
  * Partitions in the LevelDB of an earlier release are migrated first, all of them and without their unreadable parts.
  *
  * @throws LOG_NOT_FOUND, LOG_LOCKED, LOG_NOT_WRITABLE, LOG_DISK_FULL, LOG_DAMAGED, LOG_IO, LOG_READ_ONLY (a dry run that would
@@ -51,7 +54,10 @@ export async function salvagePartitionStorage(options: SalvageOptions): Promise<
   const { names, dryRun, ...place } = checkedOptions('salvagePartitionStorage', optionsCheck, options)
   const local = onThisMachine({ ...place, minFreeBytes: 0 })
   const disk = await keepingOwner(local.disk, [join(local.path, Entry.lock), local.path])
-  return salvageDirectory({ ...local, disk }, names, dryRun, replicaFacts)
+  return salvageDirectory({ ...local, disk }, names, dryRun, {
+    factsOf: replicaFacts,
+    review: reviewTransactions,
+  })
 }
 
 /** @returns `undefined` unless the log is a replica's, with a checkpoint that this release reads */

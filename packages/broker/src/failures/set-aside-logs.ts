@@ -1,4 +1,3 @@
-import type { Batch } from '@quorate/base'
 import { isTopicId, type LogKind, type LogName, parseLogName } from '../partition/log-name.ts'
 import { markSalvaged } from '../storage/gaps.ts'
 import type { PartitionStorage } from '../storage/partition-log.ts'
@@ -55,7 +54,7 @@ export class SetAsideLogs {
   }
 
   /** Copies batches of the partition `key` into a new kept log. @returns its name */
-  async keep(key: string, pieces: AsyncIterable<readonly Batch[]>): Promise<string> {
+  async keep(key: string, pieces: Parameters<typeof copyBatches>[2]): Promise<string> {
     const name = this.#nextName(key, 'kept')
     await copyBatches(this.#storage, name, pieces)
     this.#add(parseLogName(name)!)

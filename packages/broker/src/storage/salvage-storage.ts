@@ -3,11 +3,18 @@ import { LogError } from '@quorate/log'
 import { ifMissing, ioError } from './files/disk-errors.ts'
 import type { FileStorage, FileStorageOptions } from './files/file-storage.ts'
 import { Entry } from './files/layout.ts'
-import { type CheckpointFacts, type Repairer, salvageLog } from './files/salvage.ts'
+import {
+  type Amendment,
+  type CheckpointFacts,
+  type Remainder,
+  type Repairer,
+  salvageLog,
+} from './files/salvage.ts'
 import type { StoredLog } from './files/stored-log.ts'
 import { markSalvaged, type OffsetRange } from './gaps.ts'
 import { openDirectory } from './open-directory.ts'
-import { openReadOnly } from './read-only-storage.ts'
+import type { PartitionStorage } from './partition-log.ts'
+import { openReadOnly, type ReadOnlyStorage } from './read-only-storage.ts'
 
 /** What `salvagePartitionStorage` found in one log. */
 export interface SalvagedLog {
@@ -19,13 +26,35 @@ export interface SalvagedLog {
   readonly lost: readonly OffsetRange[]
   /** The journal or the catalog was damaged, so changes after `endOffset` may be missing too. */
   readonly mayHaveLostMore: boolean
+  /**
+   * Present if transactions may have lost their markers, and no file shows their outcome. Their records between `from` and `to` are
+   * moved from the log to a kept log.
+   */
+  readonly undecidedTransactions?: readonly (OffsetRange & { readonly producerId: number })[]
+}
+
+/** The other logs of a storage that is being salvaged. */
+export interface Neighbors extends Pick<ReadOnlyStorage, 'names' | 'stored'> {
+  /** Absent in a dry run. */
+  readonly writable?: PartitionStorage
+}
+
+/** What becomes of the transactions of a damaged log. */
+export interface Review extends Amendment {
+  readonly undecided: NonNullable<SalvagedLog['undecidedTransactions']>
+}
+
+/** What the user of a storage knows about its logs. */
+interface LogKnowledge {
+  readonly factsOf: (name: string, checkpoint: Uint8Array) => CheckpointFacts | undefined
+  readonly review: (name: string, remainder: Remainder, neighbors: Neighbors) => Promise<Review | undefined>
 }
 
 export async function salvageDirectory(
   options: FileStorageOptions,
   names: readonly string[] | undefined,
   isDryRun: boolean,
-  factsOf?: (name: string, checkpoint: Uint8Array) => CheckpointFacts | undefined,
+  { factsOf, review }: Partial<LogKnowledge> = {},
 ): Promise<SalvagedLog[]> {
   const { path, disk } = options
   const unreadable = (cause: unknown): never => {
@@ -40,10 +69,15 @@ export async function salvageDirectory(
       { path },
     )
   const lostInMigration = new Map<string, OffsetRange[]>()
-  const salvage = async (log: StoredLog, repairer?: Repairer): Promise<SalvagedLog> => {
+  const salvage = async (log: StoredLog, neighbors: Neighbors, repairer?: Repairer): Promise<SalvagedLog> => {
     const { name, checkpoint } = log.state
     const facts = (checkpoint && factsOf?.(name, checkpoint)) ?? { usedOffset: 0, uncompacted: checkpoint }
-    const { isDamaged, lost, mayHaveLostMore } = await salvageLog(log, facts, repairer)
+    let undecided: SalvagedLog['undecidedTransactions'] = []
+    const { isDamaged, lost, mayHaveLostMore } = await salvageLog(log, facts, repairer, async (remainder) => {
+      const amendment = await review?.(name, remainder, neighbors)
+      undecided = amendment?.undecided ?? []
+      return amendment
+    })
     const { startOffset, endOffset } = log.state
     const earlier = lostInMigration.get(name) ?? []
     return {
@@ -53,13 +87,14 @@ export async function salvageDirectory(
       isDamaged: isDamaged || earlier.length > 0,
       lost: [...earlier, ...lost],
       mayHaveLostMore,
+      ...(undecided.length > 0 && { undecidedTransactions: undecided }),
     }
   }
   const results: SalvagedLog[] = []
   if (isDryRun) {
     await using storage = await openReadOnly(options)
     const logs = [...new Set(names ?? (await storage.names()))].map((name) => storage.stored(name))
-    for (const log of logs) results.push(await salvage(log).catch(unreadable))
+    for (const log of logs) results.push(await salvage(log, storage).catch(unreadable))
     return results
   }
   const opened = await openDirectory(options, {
@@ -73,9 +108,14 @@ export async function salvageDirectory(
   const logs = [...new Set([...(names ?? (await storage.names())), ...lostInMigration.keys()])].map((name) =>
     storage.stored(name),
   )
+  const neighbors = {
+    names: () => storage.names(),
+    stored: (name: string) => storage.stored(name),
+    writable: storage,
+  }
   for (const log of logs) {
     const begin = (): Promise<void> => markSalvaged(storage, log.state.name)
-    results.push(await storage.repair((commit) => salvage(log, { begin, commit })))
+    results.push(await storage.repair((commit) => salvage(log, neighbors, { begin, commit })))
   }
   return results
 }

@@ -55,3 +55,24 @@ t.test('salvage names the lost offsets, and a dry run fails until it has run', a
   await using storage = await openPartitionStorage({ path })
   t.same(await storage.names(), ['t-0', 't-0.salvaged-1'], 'the broker will know that records are missing')
 })
+
+t.test('salvage names a transaction whose marker may be lost', async (t) => {
+  const root = t.testdir({ 'node.yaml': singleNode(19001, 'clusterId: c') })
+  const [config, path] = [join(root, 'node.yaml'), join(root, 'data', 'partitions')]
+  await run(['format', '--config', config])
+  {
+    await using storage = await openPartitionStorage({ path })
+    const batches = ['first', 'second'].map((text, baseOffset) => {
+      const header = { baseOffset, leaderEpoch: 0, producerId: 7, producerEpoch: 0, isTransactional: true }
+      const payload = encodeBatch([{ value: Buffer.from(text) }], header)
+      return { baseOffset, count: 1, epoch: 0, timestampMs: 0, attributes: 0, payload }
+    })
+    await (await storage.open('t-0')).write({ batches })
+  }
+  const file = join(path, 't-0', '00000000000000000000.log')
+  writeFileSync(file, readFileSync(file, 'latin1').replace('second', 'secant'), 'latin1')
+  t.match(await run(['salvage', '--config', config]), {
+    stdout:
+      /transaction of producer 7 from offset 0 is unknown; its records before offset 1 are moved to a kept log/,
+  })
+})

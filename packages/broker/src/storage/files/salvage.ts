@@ -15,6 +15,24 @@ export interface Findings {
   readonly mayHaveLostMore: boolean
 }
 
+/** A damaged log as a salvage would leave it. */
+export interface Remainder {
+  readonly startOffset: Offset
+  readonly endOffset: Offset
+  readonly checkpoint: Uint8Array | undefined
+  readonly mayHaveLostMore: boolean
+  /** With empty batches for the lost ones. */
+  readonly batches: AsyncIterable<Batch>
+}
+
+/** How the user of a log changes the batches whose meaning depended on lost ones. */
+export interface Amendment {
+  readonly ranges: readonly OffsetRange[]
+  /** Returns what replaces the batches of one segment. */
+  readonly amend: (batches: readonly Batch[]) => Promise<readonly Batch[]>
+  readonly checkpoint: Uint8Array | undefined
+}
+
 /** What the user of a log knows about its checkpoint. */
 export interface CheckpointFacts {
   /** The log has reached at least this offset. */
@@ -37,11 +55,13 @@ const pieceBytes = 1024 * 1024
  * Verifies every segment of a log, rewrites the damaged ones with what is readable anywhere in its directory, and clears the damage.
  *
  * @param repairer - without it, only the state in memory is changed
+ * @param review - called for a damaged log, before it is changed
  */
 export async function salvageLog(
   log: StoredLog,
   facts: CheckpointFacts,
   repairer: Repairer | undefined,
+  review: (remainder: Remainder) => Promise<Amendment | undefined>,
 ): Promise<Findings> {
   const { state, files } = log
   const mayHaveLostMore = state.isDamaged
@@ -68,31 +88,42 @@ export async function salvageLog(
   for (const segment of state.segments)
     if (unlisted.has(segment) || !(await contents.isWhole(segment, wasMarked))) damaged.push(segment)
   const isDamaged = state.isDamaged || damaged.length > 0
-  if (isDamaged && repairer !== undefined) {
+  if (!isDamaged) return { isDamaged, lost: [], mayHaveLostMore }
+  const isRewound = epochs.some(
+    ({ epoch, startOffset }) =>
+      startOffset < knownEnd &&
+      epoch !== epochAt(knownEpochs, startOffset) &&
+      !holes.some(({ from, to }) => from <= startOffset && startOffset < to),
+  )
+  if (wasMarked) state.checkpoint = isRewound ? undefined : facts.uncompacted
+  const amendment = await review({ ...state, mayHaveLostMore, batches: contents.all(strays, wasMarked) })
+  const rewritten = state.segments.filter(
+    (segment) =>
+      damaged.includes(segment) ||
+      amendment?.ranges.some(({ from, to }) => from < segment.endOffset && to > segment.baseOffset),
+  )
+  if (repairer !== undefined) {
     // The mark keeps the strays, also for a salvage that continues after a crash.
     state.isDamaged = true
-    const isRewound = epochs.some(
-      ({ epoch, startOffset }) =>
-        startOffset < knownEnd &&
-        epoch !== epochAt(knownEpochs, startOffset) &&
-        !holes.some(({ from, to }) => from <= startOffset && startOffset < to),
-    )
-    if (wasMarked) state.checkpoint = isRewound ? undefined : facts.uncompacted
     await repairer.begin()
     await log.settle()
     await repairer.commit()
   }
   const lost: OffsetRange[] = []
   // From the end, because a rewrite removes its segment's files, whose strays later segments may need.
-  for (const segment of damaged.toReversed()) {
-    const batches = await contents.salvaged(segment, strays, wasMarked, lost)
-    if (repairer !== undefined) await log.settle(() => ({ segments: [segment], batches: inPieces(batches) }))
+  for (const segment of rewritten.toReversed()) {
+    const found = await contents.salvaged(segment, strays, wasMarked, lost)
+    if (repairer === undefined) continue
+    const batches = (await amendment?.amend(found)) ?? found
+    await log.settle(() => ({ segments: [segment], batches: inPieces(batches) }))
   }
-  if (isDamaged && repairer !== undefined) {
+  if (repairer !== undefined) {
     for (const { segment, isListed } of strays) {
       if (!state.segments.includes(segment)) await files.remove([segment])
       else if (isListed) await files.cutBack(segment).then(() => files.sync(segment))
     }
+    // Only now: a salvage that continues after a crash must find the same evidence.
+    if (amendment !== undefined) state.checkpoint = amendment.checkpoint
     state.isDamaged = false
     await log.settle()
   }
@@ -120,6 +151,11 @@ class Contents {
     for (const segment of this.#log.state.segments)
       if (!(await this.isWhole(segment, true))) await this.salvaged(segment, [], true, holes)
     return joinRanges(holes)
+  }
+
+  async *all(strays: readonly Stray[], hasFillers: boolean): AsyncGenerator<Batch> {
+    for (const segment of this.#log.state.segments)
+      yield* await this.salvaged(segment, strays, hasFillers, [])
   }
 
   /** With `hasFillers`, the empty batches that a replay has put in place of lost ones count as damage. */

@@ -31,7 +31,13 @@ export async function salvageCommand(
   const damaged = logs.filter(({ isDamaged }) => isDamaged)
   if (command.json) terminal.print(JSON.stringify({ dryRun, logs }))
   else {
-    for (const log of damaged) terminal.print(describe(log, dryRun))
+    for (const log of damaged) {
+      terminal.print(describe(log, dryRun))
+      for (const { producerId, from, to } of log.undecidedTransactions ?? [])
+        terminal.print(
+          `${escapeControls(log.name)}: the outcome of the transaction of producer ${producerId} from offset ${from} is unknown; its records before offset ${to} ${dryRun ? 'would be' : 'are'} moved to a kept log`,
+        )
+    }
     terminal.print(
       `logs verified: ${logs.length}; ${dryRun ? 'damaged' : 'salvaged'}: ${damaged.length}`,
       'bold',
