@@ -343,3 +343,70 @@ t.test('files that an earlier process removed do not come back after a checkpoin
   cpSync(restarted, cut, { recursive: true })
   t.match(await salvagePartitionStorage({ path: cut }), [{ endOffset: 7, isDamaged: false }])
 })
+
+t.test('without the side file, a wrong offset or epoch costs only its own batch', async (t) => {
+  const source = await killed(t)
+  await batchesIn(source)
+  const [offsetByte, epochByte] = [7, 15]
+  for (const [offset, position, bit] of [
+    [3, offsetByte - 1, 16],
+    [0, offsetByte, 1],
+    [1, offsetByte, 1],
+    [2, offsetByte, 1],
+    [33, offsetByte, 32],
+    [38, offsetByte, 1],
+    [3, epochByte, 1],
+    [38, epochByte, 1],
+  ] as const) {
+    const path = `${source}-${offset}-${position}`
+    cpSync(source, path, { recursive: true })
+    rmSync(join(path, 't-0', `${first}.side`))
+    const bytes = readFileSync(join(path, 't-0', `${first}.log`))
+    bytes[bytes.indexOf(batchAt(offset).payload) + position]! ^= bit
+    writeFileSync(join(path, 't-0', `${first}.log`), bytes)
+    t.same((await salvagePartitionStorage({ path }))[0]!.lost, [{ from: offset, to: offset + 1 }])
+    t.same((await batchesIn(path)).toSpliced(offset, 1), all(40).toSpliced(offset, 1))
+  }
+})
+
+for (const [what, flushedAt, startsFirst] of [
+  ['follow the segment', 5, false],
+  ['overlap the segment', 7, false],
+  ['a start has found', 5, true],
+] as const)
+  t.test(
+    `without the catalogs, journaled batches that ${what} are kept, and their offsets are not reused`,
+    async (t) => {
+      const [source, path] = [join(t.testdir({ source: {} }), 'source'), join(t.testdirName, 'copy')]
+      {
+        await using storage = await FileStorage.open(storageOptions(source))
+        await append(await storage.open('t-0'), 5)
+        await append(await storage.open('idle-0'), 4, 30)
+      }
+      await using storage = await FileStorage.open(storageOptions(source))
+      const log = await storage.open('t-0')
+      if (flushedAt > 5) await append(log, flushedAt - 5)
+      await storage.stored('t-0').flush()
+      await append(log, 10 - flushedAt)
+      await append(await storage.open('new-0'), 3)
+      cpSync(source, path, { recursive: true })
+      for (const name of ['catalog-0', 'catalog-1']) rmSync(join(path, name))
+      if (startsFirst) await t.rejects(batchesIn(path), { code: 'LOG_DAMAGED' })
+      const dryRun = await salvagePartitionStorage({ path, dryRun: true })
+      const reports = await salvagePartitionStorage({ path })
+      t.strictSame(reports, dryRun)
+      t.same(
+        reports.map(({ name, endOffset, lost }) => [name.replace(/\.\d+$/, ''), endOffset, lost]),
+        [
+          ['t-0', 10, [{ from: flushedAt, to: 10 }]],
+          ['new-0', 3, []],
+          ['idle-0', 4, []],
+          ['unnamed', 10, []],
+        ],
+      )
+      t.same(
+        [await batchesIn(path, 'new-0'), await batchesIn(path, reports[3]!.name)],
+        [all(3), all(10).slice(5)],
+      )
+    },
+  )

@@ -42,6 +42,8 @@ export interface Group {
   readonly changes: readonly FoundChange[]
 }
 
+export const markerBytes = 8
+
 /** An upper bound for the marker and the header of a group, without its rows. */
 export const groupOverheadBytes = 48
 

@@ -1,9 +1,11 @@
 import type { Clock, Logger, Random } from '@quorate/base'
 import { Catalog, type CatalogPlace } from './catalog.ts'
+import { markerBytes } from './journal-format.ts'
 import { Entry, logNameOf } from './layout.ts'
 import { holdsSegments, removeDirectory } from './log-directory.ts'
 import { foundLog, isForeign, type LogState } from './log-state.ts'
 import { emptyReplay, type Replay, replayJournal } from './replay.ts'
+import { readUnlistedJournal } from './unlisted-journal.ts'
 import { readWitness, type Testimony } from './witness.ts'
 
 /** What recovery works with. */
@@ -33,7 +35,7 @@ export async function recover(context: RecoveryContext): Promise<Recovered> {
   )
   if (loaded === undefined && entries.some(({ name }) => Entry.catalogs.some((catalog) => catalog === name)))
     logger.error({ path }, 'both copies of the catalog are damaged; every log needs a repair')
-  const marker = Uint8Array.from({ length: 8 }, () => 1 + Math.floor(random() * 255))
+  const marker = Uint8Array.from({ length: markerBytes }, () => 1 + Math.floor(random() * 255))
   const catalog = loaded?.catalog ?? new Catalog(context, { marker, firstSequence: 1, nextLogId: 1 })
   const { summary } = catalog
   const logs = new Map(loaded?.logs.map((log) => [log.id, log]))
@@ -70,6 +72,13 @@ export async function recover(context: RecoveryContext): Promise<Recovered> {
     const name = entry.isDirectory ? logNameOf(entry.name) : undefined
     if (name === undefined || names.has(name) || !(await holdsSegments(context, name))) continue
     const log = foundLog(nextLogId++, name)
+    logs.set(log.id, log)
+    changed.add(log)
+    hasDamage = true
+  }
+  const journaled =
+    loaded === undefined ? await readUnlistedJournal(context, [...logs.values()], () => nextLogId++) : []
+  for (const log of journaled) {
     logs.set(log.id, log)
     changed.add(log)
     hasDamage = true

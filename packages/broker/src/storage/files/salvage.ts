@@ -75,7 +75,7 @@ export async function salvageLog(
     state.startOffset = state.endOffset = strays[0]?.from ?? 0
   const endOffset = strays.reduce(
     (max, { to }) => Math.max(max, to),
-    Math.max(state.endOffset, facts.usedOffset),
+    Math.max(state.endOffset, knownEnd, facts.usedOffset),
   )
   const epochs = fromOffset(mergedEpochs(state, strays, holes), state.startOffset, endOffset)
   state.isDamaged ||= endOffset > knownEnd

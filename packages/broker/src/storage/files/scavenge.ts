@@ -1,4 +1,4 @@
-import { type Batch, nextOffset } from '@quorate/base'
+import { type Batch, nextOffset, type Offset } from '@quorate/base'
 import { type BatchHeader, readBatchHeader, stampBatch, verifyBatch } from '@quorate/kafka-protocol'
 import { type BatchEntry, withPayloads } from './frames.ts'
 import type { Segment } from './log-state.ts'
@@ -16,7 +16,7 @@ const magicPosition = 16
 const batchMagic = 2
 
 /** Reads a segment's files whole, whatever lengths are recorded. Where the side file is damaged, Kafka's own checksum decides. */
-export async function scavenge(files: SegmentFiles, segment: Segment): Promise<Remains> {
+export async function scavenge(files: Pick<SegmentFiles, 'readAll'>, segment: Segment): Promise<Remains> {
   const bytes = await files.readAll(segment, 'log')
   const side = new SideFile()
   side.extend(0, await files.readAll(segment, 'side'))
@@ -33,14 +33,14 @@ export async function scavenge(files: SegmentFiles, segment: Segment): Promise<R
       entries.push(batch)
     }
   }
+  const last = entries.at(-1)
+  const endOffset = last === undefined ? 0 : last.baseOffset + last.count
+  const found: Batch[] = []
   for (
     let at = side.describedBytes;
     (at = bytes.indexOf(batchMagic, at + magicPosition) - magicPosition) >= 0;
   ) {
     const header = verified(bytes.subarray(at), true)
-    const last = entries.at(-1)
-    const endOffset = last === undefined ? 0 : last.baseOffset + last.count
-    // The checksum omits the offset and the epoch.
     if (header === undefined || header.baseOffset < endOffset || header.leaderEpoch < (last?.epoch ?? 0)) at++
     else {
       const { baseOffset, lastOffsetDelta, leaderEpoch: epoch, maxTimestamp } = header
@@ -49,11 +49,33 @@ export async function scavenge(files: SegmentFiles, segment: Segment): Promise<R
         maxTimestamp < 0 ? segment.maxTimestampMs : maxTimestamp,
         Number.MAX_SAFE_INTEGER,
       )
-      batches.push({ baseOffset, count: lastOffsetDelta + 1, epoch, timestampMs, attributes: 0, payload })
-      entries.push(batches.at(-1)!)
+      found.push({ baseOffset, count: lastOffsetDelta + 1, epoch, timestampMs, attributes: 0, payload })
     }
   }
-  return { batches, entries }
+  const ordered = inOrder(found, Math.max(endOffset, segment.baseOffset))
+  return { batches: batches.concat(ordered), entries: entries.concat(ordered) }
+}
+
+/** The checksum omits the offset and the epoch, so of the batches that contradict each other, the fewer are taken for damaged. */
+function inOrder(found: readonly Batch[], startOffset: Offset): Batch[] {
+  const kept: Batch[] = []
+  for (const [index, batch] of found.entries()) {
+    const agreeing = kept.findLastIndex((one) => precedes(one, batch)) + 1
+    const [last, against] = [kept.at(-1)!, kept.length - agreeing]
+    if (against > 0) {
+      const inFavor = found.slice(index, index + against + 1).filter((one) => !precedes(last, one)).length
+      // In a tie, an offset that continues the batch before it is right.
+      const expected = kept.length > 1 ? nextOffset(kept.at(-2)!) : startOffset
+      const isLastRight = last.baseOffset === expected && batch.baseOffset < nextOffset(last)
+      if (inFavor < against || (inFavor === against && isLastRight)) continue
+    }
+    kept.splice(agreeing, Infinity, batch)
+  }
+  return kept
+}
+
+function precedes(one: Batch, other: Batch): boolean {
+  return nextOffset(one) <= other.baseOffset && one.epoch <= other.epoch
 }
 
 function verified(bytes: Uint8Array, isPrefix = false): BatchHeader | undefined {
