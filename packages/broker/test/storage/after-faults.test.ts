@@ -410,3 +410,26 @@ for (const [what, flushedAt, startsFirst] of [
       )
     },
   )
+
+for (const [where, isListed] of [
+  ['inside a segment', false],
+  ['across the end of a listed segment', true],
+] as const)
+  t.test(`a salvage keeps the batches after a lost truncation ${where}`, async (t) => {
+    const [source, path] = [join(t.testdir({ source: {} }), 'source'), join(t.testdirName, 'copy')]
+    const options = storageOptions(source, isListed ? { maxSideBytes: 1 } : {})
+    await using storage = await FileStorage.open(options)
+    const log = await storage.open('t-0')
+    for (const count of [3, 1, 3]) {
+      await append(log, count)
+      if (isListed) await storage.repair(() => storage.stored('t-0').settle())
+    }
+    const journal = readFileSync(join(source, 'journal-0'))
+    const added = [batchAt(3, { count: 2, epoch: 1 }), batchAt(5, { count: 2, epoch: 1 })]
+    await log.write({ truncateTo: 3, batches: added })
+    await storage.stored('t-0').flush()
+    cpSync(source, path, { recursive: true })
+    writeFileSync(join(path, 'journal-0'), journal)
+    t.same((await salvagePartitionStorage({ path }))[0]!.lost, [])
+    t.same(await batchesIn(path), [...all(3), ...added])
+  })

@@ -6,7 +6,7 @@ import { isForeign, type Segment } from './log-state.ts'
 import { scavenge } from './scavenge.ts'
 import { newSegment, type SegmentFiles } from './segment-files.ts'
 import type { StoredLog } from './stored-log.ts'
-import { extend, findStrays, mergedEpochs, type Stray } from './strays.ts'
+import { extend, findStrays, joinSplit, mergedEpochs, type Stray } from './strays.ts'
 
 /** What a salvage found in one log. */
 export interface Findings {
@@ -81,6 +81,7 @@ export async function salvageLog(
   state.isDamaged ||= endOffset > knownEnd
   state.epochs = epochs
   extend(state, strays, endOffset)
+  strays.push(...joinSplit(state, strays, knownEpochs))
 
   const damaged: Segment[] = []
   // A stray was never synced, and may end with a part of a write, so it is always copied.

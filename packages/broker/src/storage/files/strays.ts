@@ -11,6 +11,8 @@ export interface Stray extends OffsetRange {
   readonly segment: Segment
   readonly isListed: boolean
   readonly epochs: readonly EpochStart[]
+  /** The offsets of each batch. */
+  readonly spans: readonly OffsetRange[]
 }
 
 /** The strays in a log's directory, ascending. An interrupted rewrite leaves two versions, of which the older is certain to be whole. */
@@ -34,16 +36,18 @@ export async function findStrays(
     if (isListed && !isReplaced && !hasGrown) continue
     const from = isReplaced ? baseOffset : segment.endOffset
     const epochs: EpochStart[] = []
+    const spans: OffsetRange[] = []
     let [to, maxTimestampMs] = [from, -1]
     for (const { baseOffset: startOffset, count, epoch, timestampMs } of (await scavenge(files, segment))
       .entries) {
       if (startOffset < to) continue
       if (epoch !== epochs.at(-1)?.epoch) epochs.push({ epoch, startOffset })
       to = startOffset + count
+      spans.push({ from: startOffset, to })
       maxTimestampMs = Math.max(maxTimestampMs, timestampMs)
     }
     if (!isListed) Object.assign(segment, { endOffset: to, logBytes, sideBytes, maxTimestampMs })
-    strays.push({ segment, isListed, from, to, epochs })
+    strays.push({ segment, isListed, from, to, epochs, spans })
   }
   return strays.toSorted((one, other) => one.from - other.from || one.segment.version - other.segment.version)
 }
@@ -67,7 +71,7 @@ export function mergedEpochs(
       const isFree =
         startOffset >= endOffset ||
         (hole !== undefined && (hole.to >= endOffset || epoch <= epochAt(known, hole.to)!))
-      const isNewest = startOffset === stray.segment.baseOffset && epoch > (known.at(-1)?.epoch ?? -1)
+      const isNewest = epoch > (known.at(-1)?.epoch ?? -1)
       const isCredible = isFree || isNewest || epochs.some((other) => other.epoch === epoch)
       if (!isCredible || epoch <= (epochAt(epochs, startOffset) ?? -1)) continue
       const earlier = epochs.filter((other) => other.startOffset < startOffset)
@@ -92,4 +96,29 @@ export function extend(state: LogState, strays: readonly Stray[], endOffset: Off
     state.endOffset = to
   }
   coverUpTo(endOffset)
+}
+
+/**
+ * After a truncation that was lost, a stray's batch can span the start of a segment. That segment joins the one before it.
+ *
+ * @returns the segments that are no longer listed
+ */
+export function joinSplit(
+  state: LogState,
+  strays: readonly Stray[],
+  knownEpochs: readonly EpochStart[],
+): Stray[] {
+  const joined: Stray[] = []
+  for (const segment of state.segments.slice(1)) {
+    const { baseOffset: from, endOffset: to } = segment
+    const epoch = epochAt(state.epochs, from)
+    const splits = ({ epochs, spans }: Stray): boolean =>
+      epochAt(epochs, from) === epoch && spans.some((span) => span.from < from && from < span.to)
+    if (epoch === epochAt(knownEpochs, from) || !strays.some(splits)) continue
+    const index = state.segments.indexOf(segment)
+    state.segments.splice(index, 1)
+    state.segments[index - 1]!.endOffset = to
+    joined.push({ segment, isListed: true, from, to, epochs: [], spans: [] })
+  }
+  return joined
 }
