@@ -15,7 +15,7 @@ export async function copyBatches(
         await log.reset(piece[0]!.baseOffset, encodeCheckpoint(decodeCheckpoint(undefined)))
       const batches = piece.map((batch, index) => {
         const baseOffset = index === 0 ? log.endOffset : nextOffset(piece[index - 1]!)
-        return { ...batch, baseOffset, count: nextOffset(batch) - baseOffset }
+        return Object.assign({}, batch, { baseOffset, count: nextOffset(batch) - baseOffset })
       })
       await log.write({ batches })
     }

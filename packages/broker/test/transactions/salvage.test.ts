@@ -56,7 +56,7 @@ async function salvaged(t: Test, cluster: RecordCluster, { offsets = [], isUncov
   await cluster.untilLeader(11)
   return {
     undecided: reports.find(({ name }) => name === key)!.undecidedTransactions,
-    async read(): Promise<string[]> {
+    read: async (): Promise<string[]> => {
       const delivered = await readCommitted(cluster)
       await cluster.startBroker(12)
       const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [12] }] }]
