@@ -46,6 +46,8 @@ export class Reading {
   /** Bytes that were read and not used. A request with many tiny limits must not cause unbounded reads. */
   #discardedBytes = 0
   #memoryLeft = 0
+  /** The response is nearly full. Each further partition would read a batch, probably in vain. */
+  #isFull = false
   readonly #context: RequestContext
   readonly #cursors: readonly Cursor[]
   readonly #maxBytes: number
@@ -85,13 +87,19 @@ export class Reading {
   /** Reads until the request's limits or `memoryBytes` are reached. */
   async advance(memoryBytes: number): Promise<void> {
     this.#memoryLeft = memoryBytes
+    const readable = memoryBytes > 0 ? this.#cursors.filter((cursor) => this.#hasRecords(cursor)) : []
+    // The storage guesses the next read of a single log itself.
+    const upcoming = readable.length > 1 ? readable : []
+    let [announced, begun] = [0, 0]
     for (const cursor of this.#cursors) {
       const { state } = cursor
       if (state.error === undefined) {
         const { log } = state.replica
         if (this.#memoryLeft > 0 && cursor.offset < log[this.#limit]) {
           const { abortStartOffset } = log
-          await this.#read(cursor, state)
+          if (cursor === upcoming[begun] && !this.#isFull)
+            announced = this.#announce(upcoming, Math.max(announced, ++begun))
+          await this.#read(cursor, state, upcoming.length > 0)
           const hasMarkers = log.producers.transactions.markerEndOffset > cursor.partition.fetchOffset
           if (hasMarkers && this.#limit === 'lastStableOffset' && cursor.batches.length > 0)
             await this.#listAborts(cursor, state, abortStartOffset)
@@ -100,6 +108,8 @@ export class Reading {
       }
       this.isFinal ||= cursor.state.error !== undefined
     }
+    // Clients begin their next request with the partitions that this response leaves out.
+    if (this.#announce(upcoming, announced) === upcoming.length) this.#announce(upcoming.slice(0, begun), 0)
   }
 
   dropBatches(): void {
@@ -116,6 +126,7 @@ export class Reading {
     for (const cursor of this.#cursors)
       if (cursor.bytes > 0) Object.assign(cursor, { offset: cursor.partition.fetchOffset, bytes: 0 })
     this.bytes = this.#discardedBytes = 0
+    this.#isFull = false
   }
 
   results(): PartitionResult<Fetched>[] {
@@ -145,16 +156,33 @@ export class Reading {
     })
   }
 
-  async #read(cursor: Cursor, led: LedReplica): Promise<void> {
+  #hasRecords({ state, offset }: Cursor): boolean {
+    return state.error === undefined && offset < state.replica.log[this.#limit]
+  }
+
+  /** Lets the storage begin the reads of `cursors` from `index` on. @returns the index of the first for which it has no room */
+  #announce(cursors: readonly Cursor[], index: number): number {
+    for (; index < cursors.length; index++) {
+      const { state, offset, partition } = cursors[index]!
+      const stored = state.error === undefined ? state.replica.log.stored : undefined
+      if (stored?.expectRead?.(offset, Math.min(partition.maxBytes, this.#maxBytes)) === false) break
+    }
+    return index
+  }
+
+  async #read(cursor: Cursor, led: LedReplica, isAnnounced: boolean): Promise<void> {
     const { log } = led.replica
     const limit = log[this.#limit]
     try {
       for (;;) {
         const room = Math.max(this.#room(cursor), cursor.emptyBatch === undefined ? 0 : skipBytes)
         const affordable = Math.ceil(this.#memoryLeft / log.memoryPerByte)
-        const isFull = (this.bytes > 0 && room <= 0) || this.#discardedBytes > largestResponseBytes
+        const isFull =
+          this.#isFull || (this.bytes > 0 && room <= 0) || this.#discardedBytes > largestResponseBytes
         const isReadable = !isFull && cursor.offset >= log.startOffset
-        const batches = isReadable ? await log.read(cursor.offset, Math.min(room, affordable)) : []
+        const batches = isReadable
+          ? await log.read(cursor.offset, Math.min(room, affordable), isAnnounced)
+          : []
         if (cursor.offset < log.startOffset) return void (cursor.state = outOfRange(led, cursor.offset))
         const isTaken =
           batches.length > 0 &&
@@ -203,6 +231,7 @@ export class Reading {
     // The first batch of a response is exempt from the limits, so that a consumer always makes progress (KIP-74).
     if (length > this.#room(cursor) && this.bytes > 0) {
       this.#discardedBytes += length
+      this.#checkFull(length)
       return false
     }
     const cost = length + batchOverheadBytes
@@ -216,7 +245,13 @@ export class Reading {
     cursor.bytes += length
     this.bytes += length
     this.heldBytes += cost
+    this.#checkFull(length)
     return true
+  }
+
+  #checkFull(batchBytes: number): void {
+    this.#isFull =
+      this.bytes + batchBytes > this.#maxBytes && this.bytes >= Math.max(skipBytes, this.#maxBytes / 2)
   }
 }
 

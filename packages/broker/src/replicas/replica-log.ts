@@ -98,7 +98,7 @@ export class ReplicaLog {
   }
 
   /** For lookups; `undefined` until the first change. */
-  get stored(): Pick<PartitionLog, 'offsetForSize' | 'sizeBytes'> | undefined {
+  get stored(): Pick<PartitionLog, 'expectRead' | 'offsetForSize' | 'sizeBytes'> | undefined {
     return this.#stored
   }
 
@@ -177,10 +177,10 @@ export class ReplicaLog {
     if (this.#pending.length === 1) void this.#change((log) => this.#flush(log))
   }
 
-  async read(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
+  async read(from: Offset, maxBytes: number, isAnnounced = false): Promise<readonly Batch[]> {
     if (this.#stored === undefined || from >= this.endOffset) return []
     try {
-      const batches = await this.#stored.read(from, maxBytes)
+      const batches = await this.#stored.read(from, maxBytes, isAnnounced)
       if (batches.length > 0)
         this.memoryPerByte = 1 + (batches.length * batchOverheadBytes) / payloadBytes(batches)
       return batches

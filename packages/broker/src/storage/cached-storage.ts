@@ -88,8 +88,12 @@ class CachedLog implements PartitionLog {
     return this.#invalidate(this.#log.replace(batches))
   }
 
-  async read(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
-    return this.#cache.read(this.#tail, from, maxBytes) ?? this.#readStored(from, maxBytes)
+  async read(from: Offset, maxBytes: number, isAnnounced = false): Promise<readonly Batch[]> {
+    return this.#cache.read(this.#tail, from, maxBytes) ?? this.#readStored(from, maxBytes, isAnnounced)
+  }
+
+  expectRead(from: Offset, maxBytes: number): boolean {
+    return this.#readAhead(from, maxBytes, 0, false)
   }
 
   offsetForTimestamp(timestampMs: number): Promise<Offset | undefined> {
@@ -105,17 +109,21 @@ class CachedLog implements PartitionLog {
     return this.#log.close()
   }
 
-  async #readStored(from: Offset, maxBytes: number): Promise<readonly Batch[]> {
-    const early = await this.#ahead.take(this, from)
+  async #readStored(from: Offset, maxBytes: number, isAnnounced: boolean): Promise<readonly Batch[]> {
+    const early = await this.#ahead.find(this, from)
     const batches = early ? sliceBatches(early, from, maxBytes) : await this.#log.read(from, maxBytes)
-    const next = batches.length > 0 ? nextOffset(batches.at(-1)!) : from
-    if (maxBytes >= minReadAheadBytes && next < (this.#tail[0]?.baseOffset ?? this.endOffset)) {
-      const bytes = Math.min(maxBytes, maxReadAheadBytes)
-      // A read returns at least one batch, and the next is probably as large as this one.
-      const expected = Math.max(bytes, batches[0]?.payload.length ?? 0)
-      this.#ahead.start(this, next, expected, () => this.#log.read(next, bytes))
-    }
+    if (batches.length === 0 || (early && batches.at(-1) !== early.at(-1))) return batches
+    if (early) this.#ahead.drop(this)
+    // A read returns at least one batch, and the next is probably as large as this one.
+    if (!isAnnounced) this.#readAhead(nextOffset(batches.at(-1)!), maxBytes, batches[0]!.payload.length, true)
     return batches
+  }
+
+  #readAhead(from: Offset, maxBytes: number, batchBytes: number, replaces: boolean): boolean {
+    if (maxBytes < minReadAheadBytes || from >= (this.#tail[0]?.baseOffset ?? this.endOffset)) return true
+    const bytes = Math.min(maxBytes, maxReadAheadBytes)
+    const read = (): Promise<readonly Batch[]> => this.#log.read(from, bytes)
+    return this.#ahead.start(this, from, Math.max(bytes, batchBytes), read, replaces)
   }
 
   /** Forgets the cached batches, which `change` removes or replaces. */

@@ -39,8 +39,14 @@ export interface PartitionLog {
   /** Replaces a range of whole batches with others that cover the same offsets and epochs. */
   replace(batches: readonly Batch[]): Promise<void>
 
-  /** Reads verified batches, from the one that holds `from`, up to `maxBytes` of payload but at least one if there is any. */
-  read(from: Offset, maxBytes: number): Promise<readonly Batch[]>
+  /**
+   * Reads verified batches, from the one that holds `from`, up to `maxBytes` of payload but at least one if there is any.
+   *
+   * @param isAnnounced - the caller announces its reads with `expectRead`, so the log need not guess the next one
+   */
+  read(from: Offset, maxBytes: number, isAnnounced?: boolean): Promise<readonly Batch[]>
+  /** Announces a likely read, which the log may begin now. It never throws. @returns false if the storage has no room for more */
+  expectRead?(from: Offset, maxBytes: number): boolean
   /** The offset of the first batch whose time is at or after `timestampMs`. */
   offsetForTimestamp(timestampMs: number): Promise<Offset | undefined>
   /** A start offset that leaves at least `bytes` in the log, and not much more. */
