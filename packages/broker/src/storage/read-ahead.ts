@@ -1,4 +1,4 @@
-import { type Batch, nextOffset, type Offset } from '@quorate/base'
+import { afterOthers, type Batch, nextOffset, type Offset } from '@quorate/base'
 import { batchOverheadBytes, payloadBytes } from './batch-list.ts'
 
 interface Entry {
@@ -49,8 +49,8 @@ export class ReadAhead {
     const entry = { log, from, to: from + 1, bytes, startedAt, read }
     this.#bytes += bytes
     this.#entries.set(log, entry)
-    this.#queued.add(entry)
-    this.#pump()
+    // The response that is being built goes out first, so that the read overlaps the client's work instead of delaying it.
+    if (this.#queued.add(entry).size === 1) void afterOthers().then(() => this.#pump())
     return true
   }
 

@@ -36,7 +36,7 @@ t.test('a read returns the current batches after a change to what was read ahead
   for (const [name, change] of Object.entries(changes)) {
     const log = await storage.open(name)
     await log.write({ batches: batchesOf(0, 10, 1) })
-    for (const offset of [0, 1]) await log.read(offset, batchBytes)
+    for (const offset of [0, 1]) await log.read(offset, batchBytes).then(() => setImmediate())
     await change(log)
     const batches = await log.read(2, batchBytes)
     t.strictSame(
@@ -53,6 +53,7 @@ t.test('reads ahead stay within their limit, and an abandoned one gives up its r
   const batches = batchesOf(7, 8, 1)
   ahead.start(idle, 0, 60, () => new Promise(() => undefined))
   ahead.start(busy, 7, 60, async () => batches)
+  await setImmediate()
   t.equal(ahead.find(busy, 7), undefined)
   for (let read = 0; read < 1_000; read++) ahead.start(busy, 7, 60, async () => batches)
   await setImmediate()
@@ -64,6 +65,7 @@ t.test('reads ahead stay within their limit, and an abandoned one gives up its r
 t.test('a read ahead that fails is left to the reader', async (t) => {
   const ahead = new ReadAhead(100)
   ahead.start(t, 0, 1, () => Promise.reject(new Error('corrupt')))
+  await setImmediate()
   t.equal(await ahead.find(t, 0), undefined)
 })
 
@@ -90,6 +92,7 @@ t.test('the rest of a read ahead is not served after a change', async (t) => {
   inner.read = async (from, maxBytes) => (await Promise.all([read(from, maxBytes), gate.promise]))[0]
   const log = await cachedStorage({ ...stored, open: async () => inner }, 1e6, stored).open('t')
   log.expectRead!(0, 4 * batchBytes)
+  await setImmediate()
   const first = log.read(0, batchBytes, true)
   await log.replace(batchesOf(1, 2, 2))
   gate.resolve()
