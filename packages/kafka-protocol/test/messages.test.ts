@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import t from 'tap'
-import { array, int32, int64, string, struct } from '../src/codec/index.ts'
+import { array, int32, int64, records, string, struct } from '../src/codec/index.ts'
 import { messageCodecs, recordedFrames } from './oracle/message-codecs.ts'
 
 const lines = readFileSync(recordedFrames, 'utf8').trim().split('\n')
@@ -47,4 +47,16 @@ t.test('whatever is decoded can be encoded again', async (t) => {
     t.equal(int64.encode(int64.decode(Buffer.from(hex, 'hex'), flexible), flexible).toString('hex'), hex)
   const invalidUtf8 = string.encode('x'.repeat(20_000), flexible).fill(0xff, 3)
   t.throws(() => string.decode(invalidUtf8, flexible), { code: 'INVALID_REQUEST' })
+})
+
+t.test('batches are one piece only if they lie back to back in one buffer', async (t) => {
+  const [one, other] = [1, 2].map((fill) => Buffer.allocUnsafeSlow(10_000).fill(fill).fill(9, 4_000, 6_000))
+  const batch = (buffer: Buffer, index: number) => buffer.subarray(2_000 * index, 2_000 * (index + 1))
+  const batches = [batch(one!, 0), batch(one!, 1), batch(one!, 3), batch(other!, 4)]
+  const [, ...pieces] = records.encodePieces(batches, flexible)
+  t.same(
+    pieces.map(({ length }) => length),
+    [4_000, 2_000, 2_000],
+  )
+  t.ok(Buffer.concat(pieces).equals(Buffer.concat(batches)))
 })

@@ -105,9 +105,23 @@ export const records = new Field<Uint8Array, Uint8Array | readonly Uint8Array[]>
       parts.reduce((sum, part) => sum + part.length, 0),
       4,
     )
-    for (const part of parts) writer.bytes(part)
+    for (const part of joinAdjacent(parts)) writer.bytes(part)
   },
   writeNull: (writer) => writer.length(-1, 4),
 })
+
+/** Batches from one read lie back to back, and a socket takes one large piece faster than many small ones. */
+function joinAdjacent(parts: readonly Uint8Array[]): readonly Uint8Array[] {
+  if (parts.length < 2) return parts
+  const joined: Uint8Array[] = []
+  for (let from = 0, to = 1; from < parts.length; from = to++) {
+    const first = parts[from]!
+    let end = first.byteOffset + first.length
+    while (parts[to]?.byteOffset === end && parts[to]!.buffer === first.buffer) end += parts[to++]!.length
+    const length = end - first.byteOffset
+    joined.push(length === first.length ? first : new Uint8Array(first.buffer, first.byteOffset, length))
+  }
+  return joined
+}
 
 export const bytes = records as Field<Uint8Array>

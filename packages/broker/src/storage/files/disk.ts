@@ -103,6 +103,7 @@ const sync = promisify(fs.fdatasync)
 
 function fileOf(fd: number, path: string, mode: OpenMode): DiskFile {
   const syncsWrites = mode === 'synced' && !hasSyncedWrites
+  let inode: bigint | undefined
   return {
     size: async () => (await stat(fd)).size,
     async read(position, length) {
@@ -125,7 +126,8 @@ function fileOf(fd: number, path: string, mode: OpenMode): DiskFile {
     sync: () => sync(fd),
     async hasName() {
       const named = await statPath(path, { bigint: true }).catch(ifLost)
-      return named?.ino === (await stat(fd, { bigint: true })).ino
+      inode ??= (await stat(fd, { bigint: true })).ino
+      return named?.ino === inode
     },
     tryLock: () => tryLock(fd, { shared: mode === 'read' }),
     [Symbol.asyncDispose]: () => close(fd),
