@@ -22,6 +22,7 @@ const { positionals, values } = parseArgs({
     sustained: { type: 'boolean', default: false },
     counts: { type: 'boolean', default: false },
     transactions: { type: 'boolean', default: false },
+    growth: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '100' },
     log: { type: 'string' },
     release: { type: 'string' },
@@ -46,8 +47,9 @@ const [runs, seconds, gigabytes, rounds] = [values.runs, values.seconds, size, v
 
 if (name === undefined || !names.includes(name)) fail(`which benchmark? There is: ${names.join(', ')}`)
 if (values.log !== undefined && name !== 'orderings') fail('--log takes "all", of the benchmark "store"')
-if (values.transactions && (name !== 'kafka' || values.plot))
-  fail('--transactions selects rows of the benchmark "kafka", and cannot be used with --plot')
+const [part, secondPart] = (['transactions', 'growth'] as const).filter((option) => values[option])
+if (part !== undefined && (name !== 'kafka' || values.plot || secondPart !== undefined))
+  fail(`--${part} selects rows of the benchmark "kafka", and cannot be used with --plot or another selection`)
 if (values.release !== undefined && name !== 'event-store') fail('--release is an option of "event-store"')
 if (!Number.isInteger(runs) || runs < 1) fail('--runs must be a whole number from 1')
 if (!Number.isInteger(rounds) || rounds < 1) fail('--rounds must be a whole number from 1')
@@ -61,7 +63,7 @@ if (!(tableRows > 0) || tableRows % 10 !== 0) fail('--rows must be a multiple of
 const { benchmark } = (await import(`./${name}.ts`)) as { benchmark: Benchmark }
 const rows: Verdict[] = []
 const options = { runs, seconds, gigabytes, rounds, partitions, rows: tableRows, release: values.release }
-for await (const row of benchmark({ ...options, onlyTransactions: values.transactions })) {
+for await (const row of benchmark({ ...options, part })) {
   const line = verdict(row)
   rows.push(line)
   if (values.json) process.stdout.write(`${JSON.stringify(line)}\n`)

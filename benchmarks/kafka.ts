@@ -3,8 +3,8 @@
  * the same `server.properties`, and get the same records in turn. Each figure is the median of three measurements after a warm-up;
  * the start is the median of `--runs`, at most 3.
  *
- * `--gigabytes G` scales all sizes and warm-ups, and the last rows need 10 G of disk. Below the default of 1, Kafka's JVMs are
- * still cold and the ratios favour Quorate. `--transactions` runs only the rows of transactions.
+ * `--gigabytes G` scales all sizes and warm-ups. Below the default of 1, Kafka's JVMs are still cold and the ratios favour Quorate.
+ * `--transactions` measures transactions instead, and `--growth` one broker with G and with 10 G on its disk.
  */
 import { apacheKafka, quorate, type Server } from '../torture/kafka/cluster.ts'
 import { prepareKafkaJars } from '../torture/kafka/java.ts'
@@ -29,21 +29,22 @@ const measurements = 3
 /** Three JVMs on two cores need minutes to compile Kafka's hot code. Kafka runs first, so it also warms the client. */
 const warmUpSeconds = { kafka: 150, onDisk: 45, inMemory: 20 }
 
-export const benchmark: Benchmark = async function* ({ runs, gigabytes, onlyTransactions }) {
+export const benchmark: Benchmark = async function* ({ runs, gigabytes, part }) {
   const hasKafka = prepareKafkaJars()
   const program = buildPackage()
-  if (onlyTransactions) return hasKafka ? yield* transactionRows(program, gigabytes) : undefined
+  if (part !== undefined && !hasKafka) return
+  if (part !== undefined) return yield* (part === 'growth' ? growthRows : transactionRows)(program, gigabytes)
   const starts = Math.min(runs, 3)
   const ours = await medianStartup(quorate(program), starts)
   const theirs = await medianStartup(apacheKafka, hasKafka ? starts : 0)
   const small = { peer, target: 0.4, promise: 'at most' } as const
   yield { row: 'start to first acknowledgement', unit: 'ms', value: ours.ms, peerValue: theirs.ms, ...small }
   yield { row: 'idle memory', unit: 'MB', value: ours.megabytes, peerValue: theirs.megabytes, ...small }
-  if (!hasKafka) return
+  if (hasKafka) yield* compare(program, gigabytes)
+}
 
-  yield* transactionRows(program, gigabytes)
+async function* growthRows(program: string, gigabytes: number): AsyncGenerator<Row> {
   await using tools = new PerformanceTools()
-  yield* compare(tools, program, gigabytes)
   const [before, after] = await growth(tools, quorate(program), gigabytes)
   const [size, smaller] = [`${10 * gigabytes} GB on disk`, `Quorate with ${gigabytes} GB`]
   for (const [row, unit, figure] of [
@@ -78,7 +79,8 @@ function medianSpeeds(all: readonly Speeds[]): Speeds {
   }
 }
 
-async function* compare(tools: PerformanceTools, program: string, scale: number): AsyncGenerator<Row> {
+async function* compare(program: string, scale: number): AsyncGenerator<Row> {
+  await using tools = new PerformanceTools()
   const measure = async (name: string, system: System, shape: Shape): Promise<Speeds> => {
     const speeds = await throughput(tools, system, shape)
     process.stderr.write(`${name}; ${nameOf(shape)}: ${describe(speeds)}\n`)

@@ -40,8 +40,8 @@ export interface BenchmarkOptions {
   readonly rows: number
   /** An installed checkout of an earlier release, to compare with. */
   readonly release?: string | undefined
-  /** Limits the Kafka benchmark to its rows of transactions. */
-  readonly onlyTransactions?: boolean
+  /** Selects other rows of the Kafka benchmark. */
+  readonly part?: 'growth' | 'transactions' | undefined
 }
 
 /** Compares the value of `row` with its peer's. */

@@ -28,6 +28,8 @@ export interface Speeds {
 }
 
 const timeout = 60_000
+/** Quorate writes its segments up to a second after the acknowledgement. That work belongs to the producer's CPU time. */
+const settleMs = 1_200
 let topicCount = 0
 
 /** Runs `use` on a new topic, and deletes the topic. */
@@ -62,6 +64,7 @@ export function throughput(tools: PerformanceTools, system: System, shape: Shape
     await tools.produce({ ...load, records: primer }, { properties: 'batch.size=1' })
     const start = cpuSeconds(system)
     const { recordsPerSecond } = await tools.produce(load)
+    if (!shape.flushes) await sleep(settleMs)
     const produced = cpuSeconds(system)
     const fetchedPerSecond = shape.flushes
       ? NaN
