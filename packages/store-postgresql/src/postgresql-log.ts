@@ -157,6 +157,16 @@ export class PostgresqlLog implements PagedSharedLog {
     }
   }
 
+  async deleteHeartbeats(from: number, before: number, maxBytes: number): Promise<void> {
+    for (let next = from; next < before;) {
+      const deletion = this.#bind('deleteHeartbeats', next, before, maxBytes)
+      const { rows } = await this.#connections.transaction(slowFactor * this.#timeoutMs, (query) =>
+        query(deletion),
+      )
+      next = Number(rows[0]?.['last'] ?? before) + 1
+    }
+  }
+
   async close(): Promise<void> {
     // The application owns the pool.
   }

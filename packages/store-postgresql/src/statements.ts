@@ -45,7 +45,7 @@ const timelineRow = `store = $1::text || '/timeline' and number = 0`
  */
 function page(log: string, store: string, number: string, more = ''): string {
   return `
-    select number, id, case when number > ${number} then bytes end as bytes, last, pg_is_in_recovery() as standby,${more}
+    select number, abs(id) as id, case when number > ${number} then bytes end as bytes, last, pg_is_in_recovery() as standby,${more}
       current_setting('transaction_isolation') in ('read committed', 'read uncommitted') as current
     from (select max(number) as last from ${log} where store = ${store}) as tail left join (
       select number, id, bytes, count(*) filter (where number > ${number}) over earlier as place,
@@ -84,6 +84,7 @@ export type Statements = Readonly<
     | 'settle'
     | 'read'
     | 'deleteEntries'
+    | 'deleteHeartbeats'
     | 'newest'
     | 'pieces'
     | 'addPiece'
@@ -138,6 +139,19 @@ export function statementsFor({ log, snapshots, oid }: Tables, hasTimeline: bool
           and number < least($2::bigint, (select min(number) + ${deleteRows} from ${log} where store = $1))
           returning number
         ) select max(number) as last from deleted`,
+    },
+    // The entry before a gap gets a negative id, so that a writer which has seen nothing later cannot append into the gap.
+    deleteHeartbeats: {
+      text: `
+        with page as (
+          select number, octet_length(bytes) <= $4::integer as is_heartbeat from ${log}
+          where store = $1 and number >= $2::bigint and number < $3::bigint order by number limit ${deleteRows}
+        ), heartbeats as (select number from page where is_heartbeat), sealed as (
+          update ${log} set id = -abs(id) where store = $1
+          and number = any(array(select number - 1 from heartbeats except select number from heartbeats))
+        ), deleted as (
+          delete from ${log} where store = $1 and number = any(array(select number from heartbeats))
+        ) select max(number) as last from page`,
     },
     newest: { text: `select number, id from ${snapshots} where store = $1 order by number desc limit 1` },
     pieces: {

@@ -31,6 +31,7 @@ export function followerOf(parts: FollowingParts): Follower {
       mover.applied(batches)
     },
     retainFrom: () => history.retainFrom(),
+    excludesOlderReleases: () => replica.history?.generations !== undefined,
     shouldLead: () => history.indexer?.failure === undefined,
     snapshot: () => {
       observer.snapshotBegan(replica.folded)

@@ -56,6 +56,8 @@ export interface Follower {
    * backend that honours this sets {@link Ordering.retainsHistory}.
    */
   retainFrom?(): Position | undefined
+  /** Whether the log has records that stop every release up to bfdfcf1, so that no such process follows it. @default false */
+  excludesOlderReleases?(): boolean
   /**
    * False while this node is impaired. A backend then leaves the leadership to another node, if there is one that can take it.
    *

@@ -31,6 +31,9 @@ const version = 1
 /** By the value of the field `leads`, from 1. */
 const roles = [undefined, 'stand-in', 'advancing'] as const
 
+/** A heartbeat has at most this many bytes, and an entry with a batch has more. */
+export const maxHeartbeatBytes = 10
+
 /** Maximum framing bytes per batch. */
 export const batchOverhead = 8
 

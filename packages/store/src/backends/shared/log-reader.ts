@@ -1,7 +1,7 @@
 import { afterOthers } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { Follower, OrderedBatch } from '../../protocol/ordering.ts'
-import { encodeEntry, type EntryContent, type Leader } from './entry-codec.ts'
+import { encodeEntry, type EntryContent, type Leader, maxHeartbeatBytes } from './entry-codec.ts'
 import { contentOf, entryOf, positionOf, readPage } from './log-pages.ts'
 import { Rounds } from './rounds.ts'
 import type { EntryName, LogEntry, PagedSharedLog, SharedLog, StoredSnapshot } from './shared-log.ts'
@@ -37,6 +37,8 @@ export class LogReader {
   /** Why the last attempt to catch up failed, until one succeeds. */
   failure: Error | undefined
   #isLoading = false
+  /** This node has deleted the heartbeats before this entry. */
+  #heartbeatsFrom = 1
 
   constructor(options: LogReaderOptions) {
     this.#options = options
@@ -87,6 +89,11 @@ export class LogReader {
     // A page starts at the entry before the first that is wanted.
     const retained = entryOf(follower.retainFrom?.() ?? Infinity) - 1
     await log.deleteBefore(Math.max(0, Math.min(older, retained)))
+    // Earlier releases take a gap for a replaced history.
+    if (retained < older && follower.excludesOlderReleases?.() === true) {
+      await log.deleteHeartbeats?.(this.#heartbeatsFrom, older, maxHeartbeatBytes)
+      this.#heartbeatsFrom = Math.max(1, older)
+    }
     follower.snapshotMade()
   }
 
@@ -127,9 +134,11 @@ export class LogReader {
       if (known === undefined || (known.number === last.number && known.id !== last.id))
         throw this.#failed(replaced(last))
       if (known.number === last.number) {
-        this.take(entries)
-        if (!page.hasMore) return
-        await afterOthers()
+        const gap = entries.findIndex(({ number }, index) => number !== last.number + 1 + index)
+        this.take(gap < 0 ? entries : entries.slice(0, gap))
+        if (gap < 0 && !page.hasMore) return
+        // Heartbeats are deleted only before a snapshot.
+        await (gap >= 0 && this.last.number === last.number + gap ? this.#loadNewest() : afterOthers())
         // The last applied entry was compacted, unless this node has advanced in the meantime.
       } else if (this.last === last) await this.#loadNewest()
     }

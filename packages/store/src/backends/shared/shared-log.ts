@@ -106,6 +106,13 @@ export interface SharedLog {
   saveSnapshot(at: EntryName, pieces: AsyncIterable<Uint8Array>): Promise<void>
   /** Deletes the entries before `number`, which is at most the number of the last entry. */
   deleteBefore(number: number): Promise<void>
+  /**
+   * Deletes the entries from `from` up to, but not including, `before` that have at most `maxBytes`: the heartbeats among the
+   * entries that a permanent history retains. `append` must keep failing after an entry whose successor was deleted.
+   *
+   * @default absent: a permanent history keeps its heartbeats
+   */
+  deleteHeartbeats?(from: number, before: number, maxBytes: number): Promise<void>
   /** Releases resources. Called once, last. */
   close(): Promise<void>
 }

@@ -140,3 +140,24 @@ for (const [name, shared] of [
     await healthy.close()
     await deposit(impaired, 4)
   })
+
+t.test('a process that lags behind deleted heartbeats continues from the snapshot', async (t) => {
+  const { table, open } = setUp(t)
+  await using leader = await open('a')
+  await deposit(leader, 1)
+  const [log, gate] = [table.log({ hears: false }), { opened: Promise.resolve() }]
+  const read: typeof log.read = (...range) => gate.opened.then(() => log.read(...range))
+  await using lagging = await openStore(ledger, { log: sharedOrdering({ ...log, read }) })
+  await centsOf(lagging.events())
+  const { promise, resolve } = Promise.withResolvers<void>()
+  gate.opened = promise
+  await deposit(leader, 2)
+  const { length } = table.entries
+  await until(() => table.entries.length > length)
+  await deposit(leader, 3)
+  await leader.snapshot()
+  table.entries.splice(length, 1)
+  resolve()
+  await lagging.barrier()
+  t.same(await centsOf(lagging.events()), [1, 2, 3])
+})

@@ -1,0 +1,59 @@
+import { command, event, openStore } from '@quorate/store'
+import { until } from '@quorate/testkit'
+import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
+import { Pool } from 'pg'
+import t from 'tap'
+import { z } from 'zod'
+import { postgresql } from '../src/index.ts'
+import { PostgresqlLog } from '../src/postgresql-log.ts'
+
+const skip = findPostgresql() === undefined && notInstalled
+const server = skip ? undefined : await startPostgresql()
+const pool = new Pool({ ...server?.connection })
+t.teardown(async () => {
+  await pool.end()
+  await server?.[Symbol.asyncDispose]()
+})
+
+const Noted = event(1, { user: z.string(), text: z.string() }, { tags: ({ user }) => [`user:${user}`] })
+const notes = { Noted, note: command({ Noted }, Noted.fields, (tx, input) => tx.Noted(input)) }
+
+async function numbersOf(store: string, condition = 'true'): Promise<number[]> {
+  const text = `select number from quorate_log where store = $1 and number > 0 and ${condition} order by number`
+  return (await pool.query(text, [store])).rows.map(({ number }) => Number(number))
+}
+
+t.test('a permanent history does not keep heartbeats', { skip }, async (t) => {
+  const open = () =>
+    openStore(notes, {
+      log: postgresql({ pool, name: 'idle', pollIntervalMs: 50 }),
+      history: 'permanent',
+    })
+  const heartbeats = () => numbersOf('idle', 'octet_length(bytes) <= 10')
+  await using store = await open()
+  await store.execute.note({ user: 'ann', text: 'first' })
+  await until(async () => (await heartbeats()).length >= 2)
+  for (const text of ['second', 'third']) {
+    await store.execute.note({ user: 'ann', text })
+    await store.snapshot()
+  }
+  t.same(await heartbeats(), [])
+  await using later = await open()
+  t.same(
+    (await Array.fromAsync(later.events())).map(({ data }) => data.text),
+    ['first', 'second', 'third'],
+  )
+})
+
+t.test('a writer that has seen nothing after a gap cannot append into it', { skip }, async (t) => {
+  const log = new PostgresqlLog(pool, 'gap', 5_000)
+  await log.open()
+  await log.readPage(0)
+  const entry = (number: number, length: number) => ({ number, id: number, bytes: new Uint8Array(length) })
+  for (const [index, length] of [20, 3, 3, 20, 3].entries())
+    await log.append(entry(index, 0), entry(index + 1, length))
+  await log.deleteHeartbeats(1, 5, 10)
+  t.same(await numbersOf('gap'), [1, 4, 5])
+  for (const number of [1, 2, 3]) t.equal(await log.append(entry(number, 0), entry(number + 1, 20)), false)
+  t.match((await log.readPage(1)).entries, [{ id: 1 }, { id: 4 }, { id: 5 }])
+})
