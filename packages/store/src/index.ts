@@ -12,6 +12,7 @@ export { event, fold, memory, scope, table, value } from './schema/definition/de
 export { upcast } from './schema/definition/events.ts'
 export type {
   CallOptions,
+  ErasureNotice,
   EventFilter,
   EventOf,
   EventQuery,

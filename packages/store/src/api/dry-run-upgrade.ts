@@ -5,6 +5,7 @@ import { writeReplicated } from '../node/replica/snapshot.ts'
 import type { Store } from '../node/store.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'
 import type { ArchivedEvent } from '../protocol/history/archive.ts'
+import { isErasure } from '../protocol/history/erasure.ts'
 import type { Complete, Definition } from '../schema/definition/parts.ts'
 import { engineOf } from '../state-machine/engine.ts'
 import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
@@ -85,8 +86,9 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
   const events = { checked: 0, rejected: 0, listed: [] as RejectedEvent[] }
   const { eventHistory } = node
   for await (const page of (await eventHistory.export(signal)).events(node.historyStart, state.offset)) {
-    events.checked += page.length
     for (const event of page) {
+      if (isErasure(event.record)) continue
+      events.checked += 1
       const rejected = rejectionOf(event, catalog, eventHistory.recordedNames)
       if (rejected !== undefined && ++events.rejected <= maxListed) events.listed.push(rejected)
     }

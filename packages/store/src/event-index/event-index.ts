@@ -1,9 +1,11 @@
 import { assertInvariant } from '@quorate/base'
 import type { ArchivedEvent, ArchivedReceipt } from '../protocol/history/archive.ts'
+import { decodeErasure, erasuresFilter, erasureTypeId } from '../protocol/history/erasure.ts'
 import { everything, type Query } from '../protocol/history/query.ts'
 import { TypeRegistry } from '../protocol/history/type-registry.ts'
 import { type TypeId, unknownTag } from '../state-machine/events/taggers.ts'
 import type { CheckpointStore, Found, IndexContents, SearchRange } from './contents.ts'
+import { ErasedEvents } from './erased-events.ts'
 import { IndexDamagedError } from './storage.ts'
 
 const sampledEvents = 16
@@ -19,12 +21,16 @@ export class EventIndex {
   storesTags = false
   /** See `Page.generation`. */
   generation = 0
+  readonly erased: ErasedEvents
   readonly #contents: IndexContents
+  #hasErasures: boolean
   #lastOffset: number
 
   constructor(contents: IndexContents) {
     const range = { after: 0, until: Number.MAX_SAFE_INTEGER, limit: 1, backwards: true }
     this.#contents = contents
+    this.erased = new ErasedEvents((query, within) => contents.search(query, within, this.storesTags))
+    this.#hasErasures = contents.lastOf(erasureTypeId) > 0
     this.#lastOffset = contents.search(everything, range, true).events[0]?.offset ?? 0
   }
 
@@ -54,21 +60,37 @@ export class EventIndex {
   addEvent(event: ArchivedEvent, typeId: TypeId, tags: readonly string[]): void {
     assertInvariant(event.offset > this.#lastOffset, 'events are indexed in the order of their offsets')
     this.#lastOffset = event.offset
+    this.#hasErasures ||= typeId === erasureTypeId
     this.#contents.addEvent(event, typeId, tags, this.storesTags)
+  }
+
+  /** Reads the erasures from offset `first` on into {@link erased}, after the index was opened. */
+  loadErasures(first: number, typeIdOf: (record: Uint8Array) => TypeId): void {
+    for (let after = first - 1; after < this.#lastOffset;) {
+      const range = { after, until: this.#lastOffset, limit: Infinity }
+      const { events, reached } = this.#contents.search([erasuresFilter], range, true)
+      for (const { offset, record } of events) this.erased.add(offset, decodeErasure(record), typeIdOf)
+      after = reached
+    }
   }
 
   addReceipt(receipt: ArchivedReceipt): void {
     this.#contents.addReceipt(receipt)
   }
 
-  /** Searches part of a range. It may return before it has found anything. An event whose tags are unknown has every tag. */
+  /**
+   * Searches part of a range. It may return before it has found anything. An event whose tags are unknown has every tag. Erased
+   * events are left out or masked.
+   */
   search(given: Query, range: SearchRange): Found {
     const byTag = this.hasUnknownTags ? given.filter(({ tags }) => tags.length > 0) : []
     const query =
       byTag.length === 0
         ? given
         : [...given, ...byTag.map(({ typeIds }) => ({ tags: [unknownTag], typeIds }))]
-    return this.#contents.search(query, range, this.storesTags)
+    return this.#hasErasures
+      ? this.erased.search(query, range)
+      : this.#contents.search(query, range, this.storesTags)
   }
 
   /** The offset of the last event with this record id; 0 if there is none. */
@@ -112,11 +134,11 @@ export class EventIndex {
     return [...earlier.flat(), ...newest.events.toReversed()]
   }
 
-  /** Copies the checkpoints of projections, except those of which `to` has its own. */
-  async copyCheckpoints(to: EventIndex, flush: () => Promise<void>): Promise<void> {
+  /** Copies the checkpoints of projections, except those of which `to` has its own, and those before offset `from`. */
+  async copyCheckpoints(to: EventIndex, from: number, flush: () => Promise<void>): Promise<void> {
     const { checkpoints } = this
     for (const name of await checkpoints.names())
-      if (to.checkpoints.header(name) === undefined)
+      if (to.checkpoints.header(name) === undefined && checkpoints.header(name)!.offset >= from)
         await to.checkpoints.write(name, checkpoints.header(name)!, checkpoints.read(name), flush)
   }
 

@@ -211,7 +211,9 @@ export class Indexer {
   async #replace(older: IndexFollower, newer: IndexFollower): Promise<void> {
     const [from, to] = [older.index, newer.index]
     try {
-      if (from && to) await from.copyCheckpoints(to, () => newer.flush(to))
+      // A checkpoint from before an erasure may hold what it has erased.
+      const lastErasure = this.#options.applied().history?.erasure?.offset ?? 0
+      if (from && to) await from.copyCheckpoints(to, lastErasure, () => newer.flush(to))
     } catch (err) {
       this.#options.logger.warn(
         { err },

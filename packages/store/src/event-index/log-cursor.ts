@@ -1,6 +1,7 @@
 import { StoreError } from '../errors.ts'
 import { type Batch, readBatch } from '../protocol/batch-codec.ts'
 import { type ArchivedEvent, type ArchiveEntry, decodeEntries } from '../protocol/history/archive.ts'
+import { decodeErasure, erasureTypeId, isErasure } from '../protocol/history/erasure.ts'
 import type { Generation } from '../protocol/history/history-state.ts'
 import { readStoredTags, type WrittenType } from '../protocol/history/stored-tags.ts'
 import { decodeReport, TypeRegistry } from '../protocol/history/type-registry.ts'
@@ -159,7 +160,9 @@ export class LogCursor {
       while ((ranges[range]?.until ?? Infinity) < offset) range += 1
       const metadata = (ranges[range]?.after ?? Infinity) < offset ? ranges[range]!.bytes : noBytes
       const { tags, commandEnd, type } = (isListed(index) ? stored[next++] : undefined) ?? {}
-      this.#addEvent({ offset, timeMs, record, metadata, tags, commandEnd }, type)
+      if (isErasure(record))
+        this.#erase({ offset, timeMs, record, metadata: noBytes, tags: [], commandEnd: offset })
+      else this.#addEvent({ offset, timeMs, record, metadata, tags, commandEnd }, type)
     }
     const count = this.#catalog.scan(joined(this.#parts), add, isListed)
     if (next < stored.length)
@@ -181,6 +184,17 @@ export class LogCursor {
     index.registry.written(typeId, tagger ?? noTagger, event.offset)
     if (type !== undefined && type.links.length > 0) index.registry.link([typeId, ...type.links])
     this.#onEvent?.(index, typeId, tags)
+  }
+
+  /** An imported erasure needs none of this: the copy was read after it. */
+  #erase(event: ArchivedEvent): void {
+    const [index, erasure] = [this.#index, decodeErasure(event.record)]
+    const typeIdOf = (record: Uint8Array): TypeId => this.#catalog.typeIdOf(record)
+    index.addEvent(event, erasureTypeId, [])
+    index.erased.add(event.offset, erasure, typeIdOf)
+    for (const [place, { record, tagger }] of erasure.masks.entries())
+      index.registry.masked(typeIdOf(record), tagger, erasure.masked[place]!)
+    this.#onEvent?.(index, erasureTypeId, [])
   }
 
   #reach(offset: number, isImporting: boolean): void {

@@ -13,6 +13,8 @@ interface Saved {
   readonly historyId?: number
   readonly storesTags?: boolean
   readonly registry?: SavedRegistry
+  /** See `ErasedEvents.first`. */
+  readonly firstErasure?: number | undefined
   /** Release bfdfcf1 stored this in place of the three before: `EventCatalog.fingerprints` of its definition. */
   readonly fingerprints?: EventCatalog['fingerprints']
 }
@@ -49,6 +51,8 @@ export class OpenIndex {
     const registry = saved.registry ? new TypeRegistry(saved.registry) : adopted(index, saved, context)
     if (registry === undefined) return undefined
     index.registry = registry
+    if (saved.firstErasure !== undefined)
+      index.loadErasures(saved.firstErasure, (record) => context.catalog.typeIdOf(record))
     return new OpenIndex(contents, index, context, { ...saved, historyId: history.id })
   }
 
@@ -106,6 +110,7 @@ export class OpenIndex {
         historyId,
         storesTags: index.storesTags,
         registry,
+        firstErasure: index.erased.first || undefined,
       } satisfies Saved)
     }))
   }

@@ -68,6 +68,8 @@ export class Mover {
     }
     const replicated = source.replicated()
     const { offset } = replicated.state
+    if ((replicated.history?.erasure?.offset ?? 0) > copied)
+      throw copy.error('events were erased after they had been copied. Try again')
     this.#copy = copy
     if (history !== undefined)
       for (const rest of [history.encodedEvents(copied, offset), history.encodedRest(offset)])

@@ -26,6 +26,11 @@ export interface StoreAuthorization extends Pick<Authorization, 'audit' | 'isAll
     readonly principal: Principal
     readonly filters: readonly { readonly tags: readonly string[]; readonly types: readonly string[] }[]
   }) => readonly Need[] | undefined
+  /**
+   * Like `eventNeeds`, for the option `erase`. It applies in addition to `commandNeeds`.
+   * @default no client may erase
+   */
+  readonly eraseNeeds?: StoreAuthorization['eventNeeds']
   /** The required permissions of each API in `handlers`, by key. Every one must be listed. @default none */
   readonly needs?: ReadonlyMap<number, NeedsOf>
 }

@@ -168,9 +168,15 @@ export function connectStore<D extends Definition>(
   }
   const comparison = new TagComparison({
     ...ports,
-    caller: { call: (...call) => found(caller.call(...call)) },
+    caller: { call: (...request) => found(caller.call(...request)) },
   })
-  const events = new EventReader({ ...ports, comparison, isClosed })
+  let erasures = 0
+  const events = new EventReader({ ...ports, comparison, isClosed, lastErasure: () => erasures })
+  const comparing = comparingCaller(caller, comparison, clock, ports.waitMs)
+  const call: Caller['call'] = (command, input, take, callOptions) => {
+    const result = comparing.call(command, input, take, callOptions)
+    return callOptions?.erase === undefined ? result : result.finally(() => (erasures += 1))
+  }
 
   let closing: Promise<void> | undefined
   const close = async (): Promise<void> => {
@@ -182,7 +188,7 @@ export function connectStore<D extends Definition>(
   }
   const closeOnce = (): Promise<void> => (closing ??= close())
   return {
-    ...commandsOf(engine, comparingCaller(caller, comparison, clock, ports.waitMs), { watch: found }),
+    ...commandsOf(engine, { call }, { watch: found }),
     events: (query?: EventsOptions) => events.events(query) as AsyncIterable<any>,
     subscribe: (query?: SubscribeOptions) => events.subscribe(query) as AsyncIterable<any>,
     read: commandsOf(engine, reader).execute,

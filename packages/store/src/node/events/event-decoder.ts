@@ -1,9 +1,10 @@
 import { StoreError } from '../../errors.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { decodeMetadata } from '../../protocol/history/call-options.ts'
+import { decodeErasure, isErasure } from '../../protocol/history/erasure.ts'
 import type { Page } from '../../protocol/history/pages.ts'
 import { invalidQuery, matches, type Query } from '../../protocol/history/query.ts'
-import type { StoredEvent } from '../../schema/definition/events.ts'
+import type { ErasureNotice, StoredEvent } from '../../schema/definition/events.ts'
 import type { DecodedEvent, EventCatalog } from '../../state-machine/events/event-catalog.ts'
 
 /** What one reader wants. */
@@ -47,6 +48,13 @@ export class EventDecoder {
     this.#at = 0
   }
 
+  /** Forgets the events that were not yielded yet. @returns the offset of the first */
+  drop(): number | undefined {
+    const offset = this.heldOffset ?? this.#page?.entries[this.#at]?.offset
+    this.#page = this.#held = undefined
+    return offset
+  }
+
   /** The next event that can be delivered; undefined if that needs another page. @throws STORE_EVENT_UNREADABLE */
   next(): StoredEvent | undefined {
     const page = this.#page
@@ -84,6 +92,7 @@ export class EventDecoder {
     const { query, skipsUnknown } = this.#selection
     const decoded = decodeStored(this.#catalog, entry)
     if (decoded === undefined) {
+      if (isErasure(entry.record)) return noticeOf(entry)
       if (skipsUnknown) return undefined
       throw unknownEvent(this.#catalog, entry, names)
     }
@@ -99,6 +108,11 @@ export class EventDecoder {
       metadata: decodeMetadata(metadata),
     }
   }
+}
+
+function noticeOf({ offset, timeMs, record }: ArchivedEvent): ErasureNotice {
+  const { removed, masked } = decodeErasure(record)
+  return { offset, timeMs, type: '.erased', data: { removed, masked }, tags: [], metadata: {} }
 }
 
 /** Undefined for an event of an unknown record id. @throws STORE_EVENT_UNREADABLE */

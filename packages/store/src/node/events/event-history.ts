@@ -2,7 +2,6 @@ import { errorCode, limitRepeats, type Logger, raceSignal, sleep } from '@quorat
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import { Indexer } from '../../event-index/indexer.ts'
-import { recordedSchemaId } from '../../protocol/announcements.ts'
 import {
   assertRetainsHistory,
   currentGeneration,
@@ -20,7 +19,6 @@ import { decodeReport } from '../../protocol/history/type-registry.ts'
 import type { OrderedBatch, Position } from '../../protocol/ordering.ts'
 import { type CommandRequest, failure, notLeader, type Reply } from '../../protocol/reply.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
-import { decodeRecordedSchema } from '../../state-machine/migrations/recorded-schema.ts'
 import { CallChecks } from '../leader/call-checks.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
@@ -33,6 +31,7 @@ import { EventReader } from './event-reader.ts'
 import { HistoryExport } from './history-export.ts'
 import { NodePages } from './node-pages.ts'
 import type { ReadPace } from './read-pace.ts'
+import { RecordedEvents } from './recorded-events.ts'
 import { HistoryKeeper } from './rewrite/history-keeper.ts'
 import { HistorySwitch } from './rewrite/history-switch.ts'
 import { MarkWriter, TermEnded } from './rewrite/mark-writer.ts'
@@ -72,7 +71,7 @@ export class EventHistory {
   #checks: CallChecks | undefined
   /** While this node leads, and has an index. */
   #term: { readonly marks: MarkWriter; readonly switch: HistorySwitch; isKept: boolean } | undefined
-  #recorded: { readonly text: string | undefined; readonly names: ReadonlyMap<TypeId, string> } | undefined
+  readonly #recorded: RecordedEvents
   #hasVerifiedTags = false
   #asking: Promise<void> | undefined
 
@@ -81,6 +80,7 @@ export class EventHistory {
     const logger = (this.#logger = limitRepeats(options.logger, clock))
     const catalog = engine.events
     this.#options = options
+    this.#recorded = new RecordedEvents(() => replica.folded.memberSchemas)
     this.#isWanted = options.wantsHistory === true
     const source: PageSource = (request, signal) => this.#pages.page(request, signal)
     const isRemote = place === undefined
@@ -137,6 +137,7 @@ export class EventHistory {
       isRemote,
       waitMs: commandTimeoutMs / 2,
       source,
+      lastErasure: () => replica.history?.erasure?.offset ?? 0,
       isClosed: () => ended()?.code === 'STORE_CLOSED',
     })
   }
@@ -147,12 +148,7 @@ export class EventHistory {
 
   /** By record id, the names of the events that any definition has recorded. */
   get recordedNames(): ReadonlyMap<TypeId, string> {
-    const text = this.#options.replica.folded.memberSchemas.get(recordedSchemaId)
-    if (this.#recorded !== undefined && this.#recorded.text === text) return this.#recorded.names
-    const events = Object.entries(decodeRecordedSchema(text ?? '{}').outline).filter(
-      ([, { kind }]) => kind === 'event',
-    )
-    return (this.#recorded = { text, names: new Map(events.map(([id, { name }]) => [id, name])) }).names
+    return this.#recorded.names
   }
 
   /** Starts reading the whole history, which must be on. */
@@ -191,7 +187,8 @@ export class EventHistory {
     const [history, committed] = [() => replica.history, () => replica.folded.state.offset]
     const [waitMs, hasAuthorization] = [commandTimeoutMs / 2, authorization !== undefined]
     const parts = { catalog: engine.events, comparison, history, committed, clock, waitMs, hasAuthorization }
-    return (this.#checks = indexer && new CallChecks({ ...parts, indexer }))
+    const recorded = { recordedNames: () => this.recordedNames, recordedMasks: () => this.#recorded.masked }
+    return (this.#checks = indexer && new CallChecks({ ...parts, ...recorded, engine, indexer }))
   }
 
   /** `executor` is given if this node leads. */
@@ -237,7 +234,7 @@ export class EventHistory {
     resume: () => Promise<Reply>,
   ): Promise<Reply> | undefined {
     if (command !== historyCommand && (options === undefined || (this.isOn && this.indexer)))
-      return this.#checks?.turns.wait(options?.condition)?.then(resume)
+      return this.#checks?.wait(options)?.then(resume)
     if (command === historyCommand && input[0] === historyRequests.report)
       return this.#record(input.subarray(1))
     if (command === historyCommand && input[0] === historyRequests.switchOn) this.#isWanted = true

@@ -8,6 +8,8 @@ type Result = IteratorResult<StoredEvent, undefined>
 export interface Pages {
   /** Undefined after the last. */
   next(): Promise<Page | undefined> | undefined
+  /** Makes the next page start again at the event with this offset. */
+  rewind(offset: number): void
   /** Makes the `next` that waits resolve with undefined. Only a subscription has it: a read ends by itself. */
   stop?(): void
 }
@@ -22,11 +24,24 @@ export class EventIterator implements AsyncIterableIterator<StoredEvent, unknown
   /** Undefined after the end. */
   #decoder: EventDecoder | undefined
   #left: number
+  readonly #lastErasure: () => number
+  #knownErasure: number
   /** The last call that has not settled. Later calls wait for it. */
   #busy: Promise<Result> | undefined
 
-  /** @param signal - ends a subscription, and fails a read */
-  constructor(pages: Pages, decoder: EventDecoder, limit: number, signal: AbortSignal | undefined) {
+  /**
+   * @param signal - ends a subscription, and fails a read
+   * @param lastErasure - see `EventReaderOptions`
+   */
+  constructor(
+    pages: Pages,
+    decoder: EventDecoder,
+    limit: number,
+    signal: AbortSignal | undefined,
+    lastErasure: () => number,
+  ) {
+    this.#lastErasure = lastErasure
+    this.#knownErasure = lastErasure()
     this.#pages = pages
     this.#decoder = limit > 0 ? decoder : undefined
     this.#left = limit
@@ -67,6 +82,12 @@ export class EventIterator implements AsyncIterableIterator<StoredEvent, unknown
   #take(): Result | undefined {
     if (this.#decoder === undefined) return { done: true, value: undefined }
     try {
+      if (this.#lastErasure() !== this.#knownErasure) {
+        // The rest of the page may have been erased since it was read.
+        this.#knownErasure = this.#lastErasure()
+        const offset = this.#decoder.drop()
+        if (offset !== undefined) this.#pages.rewind(offset)
+      }
       const value = this.#decoder.next()
       if (value === undefined) return undefined
       if (this.#signal?.aborted === true) {

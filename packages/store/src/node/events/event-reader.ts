@@ -1,5 +1,6 @@
 import { backoffMs, type Clock, type Logger, type Random, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
+import { erasuresFilter } from '../../protocol/history/erasure.ts'
 import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
 import { invalidQuery, offsetOf, parseQuery, type Query } from '../../protocol/history/query.ts'
 import { selectsByTag } from '../../protocol/history/type-registry.ts'
@@ -23,6 +24,8 @@ export interface EventReaderOptions {
   readonly waitMs: number
   /** Pages may come from different nodes, so each one is confirmed with the leader. */
   readonly isRemote: boolean
+  /** A number that changes when this process learns of an erasure. @default it learns of none */
+  readonly lastErasure?: () => number
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
@@ -30,16 +33,18 @@ export interface EventReaderOptions {
 
 /** Turns pages into streams of events. A reader holds one page at a time, and has no other state than its offset. */
 export class EventReader {
+  readonly lastErasure: () => number
   readonly #options: EventReaderOptions
 
   constructor(options: EventReaderOptions) {
     this.#options = options
+    this.lastErasure = options.lastErasure ?? (() => 0)
   }
 
   /** See `EventStreams.events`. */
   events(options: EventsOptions = {}): AsyncIterable<StoredEvent> {
     return failingLater(() => {
-      const others = ['until', 'backwards', 'limit', 'unknown', 'signal']
+      const others = ['until', 'backwards', 'limit', 'unknown', 'erasures', 'signal']
       const { query, after } = parseQuery(options, this.#options.catalog, 'events', others)
       const { backwards = false, signal } = options
       if (typeof backwards !== 'boolean') throw invalidQuery('events.backwards: expected a boolean')
@@ -48,7 +53,7 @@ export class EventReader {
       ) as [number, number]
       const selection = { query, skipsUnknown: skipsUnknownOf(options, 'events') }
       const first = {
-        query,
+        query: withErasures(query, options, 'events'),
         after,
         until,
         limit,
@@ -58,7 +63,7 @@ export class EventReader {
         omitsTags: true,
       }
       const decoder = new EventDecoder(this.#options.catalog, selection)
-      return new EventIterator(this.#pagesOf(first, signal), decoder, limit, signal)
+      return new EventIterator(this.#pagesOf(first, signal), decoder, limit, signal, this.lastErasure)
     })
   }
 
@@ -68,6 +73,7 @@ export class EventReader {
       const { query, after } = parseQuery(options, this.#options.catalog, 'subscribe', [
         'commandEnds',
         'unknown',
+        'erasures',
         'signal',
       ])
       const { commandEnds: marksCommandEnds = false, signal } = options
@@ -75,8 +81,13 @@ export class EventReader {
         throw invalidQuery('subscribe.commandEnds: expected a boolean')
       const selection = { query, skipsUnknown: skipsUnknownOf(options, 'subscribe'), marksCommandEnds }
       const decoder = new EventDecoder(this.#options.catalog, selection)
-      const pages = this.follow(query, after, signal, () => decoder.heldOffset !== undefined)
-      return new EventIterator(pages, decoder, Infinity, signal)
+      const pages = this.follow(
+        withErasures(query, options, 'subscribe'),
+        after,
+        signal,
+        () => decoder.heldOffset !== undefined,
+      )
+      return new EventIterator(pages, decoder, Infinity, signal, this.lastErasure)
     })
   }
 
@@ -128,15 +139,26 @@ export class EventReader {
   /** The pages of a read, which ends at the offset of its first page. */
   #pagesOf(first: PageRequest, signal: AbortSignal | undefined): Pages {
     let request: PageRequest | undefined = first
+    let last = first.until
     const advance = (page: Page): Page => {
       const { reached, end } = page
-      const [after, until] =
-        first.backwards === true ? [first.after, reached] : [reached, Math.min(request!.until, end)]
+      last = Math.min(last, end)
+      const [after, until] = first.backwards === true ? [first.after, reached] : [reached, last]
       request = after < until ? { ...first, after, until } : undefined
       return page
     }
-    return { next: () => request && this.page(request, signal).then(advance) }
+    const rewind = (offset: number): void => {
+      request =
+        first.backwards === true ? { ...first, until: offset } : { ...first, after: offset - 1, until: last }
+    }
+    return { next: () => request && this.page(request, signal).then(advance), rewind }
   }
+}
+
+/** Applies the option `erasures`. @throws STORE_QUERY_INVALID */
+function withErasures(query: Query, { erasures = false }: SubscribeOptions, name: string): Query {
+  if (typeof erasures !== 'boolean') throw invalidQuery(`${name}.erasures: expected a boolean`)
+  return erasures ? [...query, erasuresFilter] : query
 }
 
 /** The options are copied at the call. An invalid one fails the iteration, as every other error does. */

@@ -1,4 +1,4 @@
-import type { EventOf, EventQuery, EventType } from '../../schema/definition/events.ts'
+import type { ErasureNotice, EventOf, EventQuery, EventType } from '../../schema/definition/events.ts'
 
 /** Options of `subscribe`. */
 export interface SubscribeOptions<Type extends string = string> extends EventQuery<Type> {
@@ -6,6 +6,8 @@ export interface SubscribeOptions<Type extends string = string> extends EventQue
   readonly unknown?: 'fail' | 'skip' | undefined
   /** For `subscribe` only: sets `endsCommand` on each event, so that a subscriber can commit whole commands. @default false */
   readonly commandEnds?: boolean | undefined
+  /** Also yields an {@link ErasureNotice} at the offset of each erasure, whether or not its events matched. @default false */
+  readonly erasures?: boolean | undefined
   /** Ends a subscription. `events` rejects with its reason, so that a partial read does not look complete. */
   readonly signal?: AbortSignal | undefined
 }
@@ -31,6 +33,9 @@ export interface EventStreams<D> {
    *   restore or recovery lost; STORE_EVENT_UNREADABLE: this definition cannot decode the matching event at `details.offset`;
    *   STORE_UPGRADE_PENDING: stored events lack a tag of the query; STORE_INDEX_FAILED, STORE_NOT_AUTHORIZED, STORE_NO_LEADER, STORE_UNREACHABLE, STORE_CLOSED
    */
+  events<Type extends EventType<D> = EventType<D>>(
+    options: EventsOptions<Type> & { readonly erasures: true },
+  ): AsyncIterable<Extract<EventOf<D>, { readonly type: Type }> | ErasureNotice>
   events<Type extends EventType<D>>(
     options: EventsOptions<Type> & { readonly types: readonly Type[] },
   ): AsyncIterable<Extract<EventOf<D>, { readonly type: Type }>>
@@ -42,6 +47,9 @@ export interface EventStreams<D> {
    *
    * @throws STORE_MOVED after the last event; STORE_FAILED; the errors of `events`, except the last three
    */
+  subscribe<Type extends EventType<D> = EventType<D>>(
+    options: SubscribeOptions<Type> & { readonly erasures: true },
+  ): AsyncIterable<Extract<EventOf<D>, { readonly type: Type }> | ErasureNotice>
   subscribe<Type extends EventType<D>>(
     options: SubscribeOptions<Type> & { readonly types: readonly Type[] },
   ): AsyncIterable<Extract<EventOf<D>, { readonly type: Type }>>

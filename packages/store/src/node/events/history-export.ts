@@ -4,13 +4,14 @@ import {
   encodeEntries,
   withoutTags,
 } from '../../protocol/history/archive.ts'
+import { erasuresFilter } from '../../protocol/history/erasure.ts'
 import type { HistoryState } from '../../protocol/history/history-state.ts'
 import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
 import { everything } from '../../protocol/history/query.ts'
 import { TypeRegistry } from '../../protocol/history/type-registry.ts'
 
 const whole = {
-  query: everything,
+  query: [...everything, erasuresFilter],
   after: 0,
   until: Infinity,
   limit: Infinity,
@@ -50,7 +51,7 @@ export class HistoryExport {
     return { ...history, generations: this.#storesTags ? generations : undefined }
   }
 
-  /** Every event in a range of offsets, a page at a time. */
+  /** Every event and erasure in a range of offsets, a page at a time. */
   async *events(from: number, until: number): AsyncGenerator<readonly ArchivedEvent[], void, undefined> {
     let after = from
     do {

@@ -115,6 +115,8 @@ function eventsIn(source: LocalPagesSource, request: PageRequest): Page | undefi
     return { entries: [], reached: backwards ? end : after, end, generation: indexer.index?.generation }
   const indexed = Math.min(end, indexer.offset)
   if (backwards ? indexed < end : indexed <= after) return undefined
+  // An index that lags still has events that were erased later.
+  if (indexer.offset < (history.erasure?.offset ?? 0)) return undefined
   if (!source.hasVerifiedTags() && (isComparison || request.query.some(({ tags }) => tags.length > 0)))
     return undefined
   const index = indexer.index as EventIndex

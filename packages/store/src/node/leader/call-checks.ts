@@ -4,15 +4,15 @@ import type { Call } from '../../protocol/history/call-options.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
 import { TagWriter } from '../../protocol/history/stored-tags.ts'
 import type { Decision } from '../../state-machine/commands/run.ts'
-import { ConditionCheck, type ConditionCheckOptions } from './condition-check.ts'
+import { ConditionCheck } from './condition-check.ts'
+import { Eraser, type EraserOptions } from './eraser.ts'
 import type { ExecutedBatch } from './executed-batch.ts'
 import type { CheckedOptions, PendingCommand } from './pending-command.ts'
 import { firstResult, hashBytes, hashesOf, receiptsOf } from './receipts.ts'
-import type { Turns } from './turns.ts'
 import { UncommittedEvents } from './uncommitted-events.ts'
 
 /** Dependencies of {@link CallChecks}. */
-export interface CallChecksOptions extends ConditionCheckOptions {
+export interface CallChecksOptions extends EraserOptions {
   /** Milliseconds for which a call waits for the index. */
   readonly waitMs: number
   /** Without one, every caller may name any principal, so a node's own calls count as anonymous. */
@@ -21,24 +21,27 @@ export interface CallChecksOptions extends ConditionCheckOptions {
 
 const maxReceiptBytes = 65_536
 
-/** Enforces the options of calls on the leader, for one term: retries first, then conditions. */
+/** Enforces the options of calls on the leader, for one term: retries first, then conditions, then erasures. */
 export class CallChecks {
   readonly #options: CallChecksOptions
   readonly #uncommitted = new UncommittedEvents()
   /** The calls in flight, by their idempotency keys. */
   readonly #running = new Map<string, PendingCommand>()
   readonly #conditions: ConditionCheck
+  readonly eraser: Eraser
   readonly #tags: TagWriter
   #storesTags = false
 
   constructor(options: CallChecksOptions) {
     this.#options = options
     this.#conditions = new ConditionCheck(options, this.#uncommitted)
+    this.eraser = new Eraser(options, this.#conditions, this.#uncommitted)
     this.#tags = new TagWriter(options.catalog, options.comparison.taggers)
   }
 
-  get turns(): Turns {
-    return this.#conditions.turns
+  /** @returns undefined if a new command may run now, which it must do in this tick; otherwise a promise after which to ask again */
+  wait(options: Call | undefined): Promise<unknown> | undefined {
+    return this.eraser.wait() ?? this.#conditions.turns.wait(options?.condition ?? options?.erase)
   }
 
   /** The tags of the events in the open batch; undefined if the log stores none. */
@@ -59,9 +62,9 @@ export class CallChecks {
    */
   admit(pending: PendingCommand, newest: number, now: number): Uint8Array | Promise<unknown> | undefined {
     const { indexer, clock, committed } = this.#options
-    const { condition, idempotencyKey } = pending.request.options as Call
+    const { condition, idempotencyKey, erase } = pending.request.options as Call
     const checked = (pending.checked ??= this.#begin(pending))
-    if (checked.isAdmitted || (condition === undefined && idempotencyKey === undefined)) return undefined
+    if (checked.isAdmitted || (condition ?? idempotencyKey ?? erase) === undefined) return undefined
     const key = checked.hashes?.key.toString('latin1')
     const first = key === undefined ? undefined : this.#running.get(key)
     if (first?.isOver === false) return first.reply
@@ -74,7 +77,9 @@ export class CallChecks {
       this.#uncommitted.retain(committed(), newest)
       const verdict =
         firstResult(index, checked.hashes, now) ??
-        (condition && this.#conditions.check(index, condition, checked, newest))
+        (condition && this.eraser.checkAfter(index, condition.after, checked)) ??
+        (condition && this.#conditions.check(index, condition, checked, newest)) ??
+        (erase && this.eraser.resolve(index, pending, newest, now))
       if (verdict !== undefined) return verdict
     } catch (error) {
       if (error instanceof StoreError) return encodeRejection(error)
@@ -118,6 +123,7 @@ export class CallChecks {
     this.#uncommitted.retain(committed(), after)
     for (const event of events) this.#uncommitted.add(event)
     this.tags?.add(events, state.offset)
+    if (options?.erase !== undefined && count > 0) this.eraser.written(batch, state.offset)
     const bytes = events.length > 0 && options?.metadata.length ? options.metadata : undefined
     if (bytes === undefined && hashes === undefined) return false
     batch.history ??= { metadata: [], receipts: [] }

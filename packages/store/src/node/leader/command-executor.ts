@@ -207,7 +207,9 @@ export class CommandExecutor {
     try {
       const { now } = batch
       const leading = { now, up, random, memories: this.#memories, others: this.#others, call: request }
-      const decision = engine.decide(this.#newest, request, leading, this.#records)
+      let decision = engine.decide(this.#newest, request, leading, this.#records)
+      if (request.options?.erase && calls)
+        decision = calls.eraser.write(waiting, decision, batch, this.#records)
       const { state, count, answer, again } = decision
       // The log keeps it beside the records, in case the command is repeated.
       if (count > 0 && answer.length > limits.maxBatchBytes)

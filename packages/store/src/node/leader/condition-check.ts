@@ -3,7 +3,12 @@ import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
-import { type Condition, decodeSampleTags, encodeSampleTags } from '../../protocol/history/call-options.ts'
+import {
+  type Claimed,
+  type Condition,
+  decodeSampleTags,
+  encodeSampleTags,
+} from '../../protocol/history/call-options.ts'
 import { type HistoryState, offsetFault } from '../../protocol/history/history-state.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
 import { areSameTaggers, comparedIn, type TagClaim } from '../../protocol/history/tag-claim.ts'
@@ -48,18 +53,13 @@ export class ConditionCheck {
     checked: CheckedOptions,
     newest: number,
   ): Promise<unknown> | undefined {
-    const { history, committed, comparison, clock } = this.#options
+    const { history, committed, clock } = this.#options
     const { after, claim } = condition
     const fault = checked.failure ?? offsetFault(history() as HistoryState, after, newest)
     if (fault !== undefined) throw fault
     // Without stored tags, or without a claim, the caller counts as this node if their samples agree.
     if (!index.storesTags || claim === undefined) this.#assertSameSamples(index, condition)
-    const foreign =
-      index.storesTags && claim && !areSameTaggers(claim.taggers, comparison.taggers) ? claim : undefined
-    const query = this.#ownLinks.withLinks(
-      index.registry.withLinks(condition.query, claim?.taggers),
-      claim?.taggers,
-    )
+    const query = this.withLinks(index, condition)
     // A new generation has more tags, so what was searched in the old one proves nothing.
     if (checked.generation !== index.generation)
       [checked.generation, checked.after] = [index.generation, after]
@@ -69,31 +69,60 @@ export class ConditionCheck {
       reached,
     } = index.search(query, { after: checked.after, until, limit: 1 })
     checked.after = Math.max(checked.after, reached)
-    if (found === undefined ? reached < until : this.#hasLostTag(found, query, foreign))
+    if (found === undefined ? reached < until : this.hasLostTag(index, found, query, claim))
       return sleep(clock, 0)
     const offset = (found ?? this.#uncommitted.find(query, after))?.offset
     if (offset !== undefined) {
       const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
       throw new StoreError('STORE_CONDITION_FAILED', message, { offset })
     }
-    if (foreign === undefined) return this.#awaitOwnTags(index, condition, checked)
-    this.#assertCompared(index, condition, foreign, newest)
+    return this.awaitTags(index, condition, checked, newest)
+  }
+
+  /** The query with the record ids that are linked with its own. */
+  withLinks({ registry }: EventIndex, { query, claim }: Claimed): Query {
+    return this.#ownLinks.withLinks(registry.withLinks(query, claim?.taggers), claim?.taggers)
+  }
+
+  /** @returns a promise unless the stored events are known to have the caller's tags @throws the reason why the call fails */
+  awaitTags(
+    index: EventIndex,
+    claimed: Claimed,
+    checked: CheckedOptions,
+    newest: number,
+  ): Promise<unknown> | undefined {
+    if (checked.failure !== undefined) throw checked.failure
+    const foreign = this.#foreign(index, claimed.claim)
+    if (foreign === undefined) return this.#awaitOwnTags(index, claimed, checked)
+    this.#assertCompared(index, claimed, foreign, newest)
     return undefined
   }
 
   /** Whether the caller's reads leave the event out, because its `tags` no longer gives the stored tag. */
-  #hasLostTag({ record }: ArchivedEvent, query: Query, foreign: TagClaim | undefined): boolean {
+  hasLostTag(
+    index: EventIndex,
+    { record }: ArchivedEvent,
+    query: Query,
+    claim: TagClaim | undefined,
+  ): boolean {
     const { catalog, comparison } = this.#options
-    const typeId = catalog.typeIdOf(record)
+    const [typeId, foreign] = [catalog.typeIdOf(record), this.#foreign(index, claim)]
     if (foreign !== undefined && foreign.taggers.get(typeId) !== comparison.taggers.get(typeId)) return false
     const tags = catalog.tagsOf(record)
     return tags !== undefined && !query.some((filter) => matches(filter, { typeId, tags }))
   }
 
+  /** The claim, if it is of other taggers than this node's. */
+  #foreign({ storesTags }: EventIndex, claim: TagClaim | undefined): TagClaim | undefined {
+    return storesTags && claim && !areSameTaggers(claim.taggers, this.#options.comparison.taggers)
+      ? claim
+      : undefined
+  }
+
   /** @throws STORE_UPGRADE_PENDING */
   #awaitOwnTags(
     index: EventIndex,
-    { query, after }: Condition,
+    { query, after }: Claimed,
     checked: CheckedOptions,
   ): Promise<unknown> | undefined {
     const { catalog, comparison, indexer, committed, clock } = this.#options
@@ -111,7 +140,7 @@ export class ConditionCheck {
   /** @throws STORE_UPGRADE_PENDING, with what the caller must compare */
   #assertCompared(
     index: EventIndex,
-    { query, after, wantsTurn }: Condition,
+    { query, after, wantsTurn }: Claimed,
     claim: TagClaim,
     newest: number,
   ): void {

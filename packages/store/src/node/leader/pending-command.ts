@@ -15,6 +15,8 @@ export interface CheckedOptions {
   after: number
   /** Of the index that `after` refers to. */
   generation?: number
+  /** No erasure up to this offset has removed the event at the `after` of its condition. */
+  erasuresAfter?: number
   /** Why the comparison of tags that it waited for has failed. */
   failure?: Error
   /** The hashes for its receipt, if it has an idempotency key. */

@@ -1,5 +1,5 @@
 import type { Cancel, Clock } from '@quorate/base'
-import type { Condition } from '../../protocol/history/call-options.ts'
+import type { Claimed } from '../../protocol/history/call-options.ts'
 
 /** Milliseconds for which commands are held back at most, and for which no turn follows one that was not used. */
 const maxTurnMs = 250
@@ -31,7 +31,7 @@ export class Turns {
   }
 
   /** @returns undefined if a command may run now, which it must do in this tick; otherwise a promise after which to ask again */
-  wait(condition: Condition | undefined): Promise<void> | undefined {
+  wait(condition: Claimed | undefined): Promise<void> | undefined {
     if (this.#turn === undefined) return undefined
     if ((condition?.claim?.compared ?? -1) < this.#turn.offset) return this.#turn.ended.promise
     this.#end()

@@ -1,6 +1,7 @@
 import { type Clock, errorCode, type Logger, NewestValue, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
+import { erasuresFilter } from '../../protocol/history/erasure.ts'
 import { parseQuery } from '../../protocol/history/query.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import type { Image, Uses } from '../../schema/definition/parts.ts'
@@ -11,6 +12,7 @@ import { EventDecoder, type Selection, skipsUnknownOf } from '../events/event-de
 import type { EventReader } from '../events/event-reader.ts'
 import { checkpointNameOf, warnOfHiddenHandlers } from './checkpoint-name.ts'
 import { type Checkpoint, Checkpoints } from './checkpoints.ts'
+import { ErasureCheck } from './erasure-check.ts'
 import { ProjectionMachine } from './projection-machine.ts'
 import type { Projection, RunningProjection } from './projection.ts'
 
@@ -31,6 +33,8 @@ export interface ProjectionRunnerOptions {
 const minEventsBetween = 1_000
 const bytesPerEvent = 64
 const retryMs = 1_000
+/** The indexer reports its failure, and keeps trying. A node without an index asks the leader for erasures. */
+const passing: ReadonlySet<string | undefined> = new Set(['STORE_INDEX_FAILED', 'STORE_NO_LEADER'])
 
 /** Builds one projection from the history, and then follows it. */
 export class ProjectionRunner<Tables extends Uses> implements RunningProjection<Tables> {
@@ -41,7 +45,9 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   readonly #machine: ProjectionMachine
   readonly #makeCheckpoints: () => Checkpoints | undefined
   #checkpoints: Checkpoints | undefined
+  readonly #empty: Checkpoint
   readonly #current: NewestValue<Checkpoint>
+  readonly #erasures: ErasureCheck
   readonly #stop = new AbortController()
   readonly #resolveFailed: (error: Error) => void
   #failure: StoreError | undefined
@@ -77,7 +83,9 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     const code = { projection, outline: engine.outline, query, after, catalog, taggers: options.taggers }
     this.#makeCheckpoints = () =>
       indexer && new Checkpoints(indexer, engine, clock, name, checkpointNameOf(code))
-    this.#current = new NewestValue({ state: engine.migrated(engine.empty), offset: after })
+    this.#empty = { state: engine.migrated(engine.empty), offset: after }
+    this.#current = new NewestValue(this.#empty)
+    this.#erasures = new ErasureCheck(options.reader, query, after)
     this.#savedOffset = after
     ;({ promise: this.failed, resolve: this.#resolveFailed } = Promise.withResolvers<Error>())
   }
@@ -136,9 +144,13 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
         async () => indexer.index && this.#checkpoints?.load(indexer.index),
       )
       if (loaded === undefined) return
+      const latest = this.#erasures.latest()
+      if (await this.#erasures.affects(loaded.offset, latest, loaded.offset, this.#stop.signal)) return
+      this.#erasures.checked = Math.max(this.#erasures.checked, latest)
       this.#current.set(loaded)
       this.#savedOffset = loaded.offset
     } catch (err) {
+      if (this.#stop.signal.aborted) return
       logger.warn(
         { err, projection: this.#name },
         'cannot load the checkpoint of a projection; building it again',
@@ -151,22 +163,38 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     const { signal } = this.#stop
     for (;;) {
       try {
-        return await this.#follow()
+        if ((await this.#follow()) !== 'erased') return
       } catch (cause) {
-        // The indexer has reported it, and keeps trying.
-        if (errorCode(cause) !== 'STORE_INDEX_FAILED') return this.#fail(this.offset + 1, cause)
+        if (signal.aborted) return
+        if (!passing.has(errorCode(cause))) return this.#fail(this.offset + 1, cause)
         await sleep(clock, retryMs, signal).catch(() => undefined)
       }
     }
   }
 
-  async #follow(): Promise<void> {
+  /** @returns 'erased' if it has gone back to the beginning, because it had handled events that were erased */
+  async #follow(): Promise<'erased' | void> {
     const { reader, catalog } = this.#options
     const decoder = new EventDecoder(catalog, this.#selection)
     /** The events of a command that continues in the next page. */
     const open: StoredEvent[] = []
-    const pages = reader.follow(this.#selection.query, this.offset, this.#stop.signal, () => true)
+    const pages = reader.follow(
+      [...this.#selection.query, erasuresFilter],
+      this.offset,
+      this.#stop.signal,
+      () => true,
+    )
     for (let page = await pages.next(); page !== undefined; page = await pages.next()) {
+      const erasures = this.#erasures
+      while (erasures.checked < erasures.latest(page)) {
+        const latest = erasures.latest(page)
+        const isAffected = await erasures.affects(erasures.checked, latest, page.reached, this.#stop.signal)
+        if (isAffected) this.#current.set(this.#empty)
+        erasures.checked = latest
+        if (!isAffected) continue
+        this.#savedOffset = this.#empty.offset
+        return 'erased'
+      }
       let unreadable: StoreError | undefined
       decoder.begin(page)
       try {
@@ -200,14 +228,16 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
 
   async #save(): Promise<void> {
     const { indexer, logger } = this.#options
-    const checkpoint = this.#current.current
     if (indexer?.index === undefined) return
     this.#unsavedEvents = 0
     try {
-      await indexer.withCheckpoints(
-        async () => indexer.index && this.#checkpoints?.save(indexer.index, checkpoint),
-      )
-      this.#savedOffset = checkpoint.offset
+      await indexer.withCheckpoints(async () => {
+        const checkpoint = this.#current.current
+        // Otherwise it could bring erased data into an index that a purge has cleaned.
+        if (indexer.index === undefined || this.#erasures.checked < this.#erasures.latest()) return
+        await this.#checkpoints?.save(indexer.index, checkpoint)
+        this.#savedOffset = checkpoint.offset
+      })
     } catch (err) {
       logger.warn({ err, projection: this.#name }, 'cannot save the checkpoint of a projection')
     }

@@ -36,7 +36,7 @@ export interface Projection<Tables extends Uses> {
 export interface RunningProjection<Tables extends Uses> extends AsyncDisposable {
   /** The tables after every event up to `offset`. It is immutable, and never has a part of a command. */
   readonly image: Image<Tables>
-  /** It lags behind the store's offset, and far behind while the projection is being built. */
+  /** It lags behind the store's offset, and far behind while the projection is being built, as it is again after an erasure. */
   readonly offset: number
   /**
    * Resolves with the image once it has every event up to `offset`.

@@ -2,7 +2,9 @@ import { type Clock, isInstance, sleep } from '@quorate/base'
 import { storedSchemaIn } from '../../protocol/announcements.ts'
 import {
   type HistoryState,
+  readErasureState,
   readHistoryState,
+  writeErasureState,
   writeHistoryState,
 } from '../../protocol/history/history-state.ts'
 import { VarintReader, writeBytes, writeVarint } from '../../protocol/varint.ts'
@@ -24,7 +26,10 @@ export interface Replicated extends Folded {
 }
 
 /** A release refuses the versions of later ones, and so cannot compact a permanent history, or write to it without tags. */
-const versions = { plain: 1, withHistory: 2, withGenerations: 3 } as const
+const versions = { plain: 1, withParts: 4 } as const
+/** The parts that end the head. Version 4 has the sum of those that it holds, and each earlier version stands for one sum. */
+const part = { history: 1, generations: 2, erasure: 4 } as const
+const partsOfVersions: readonly number[] = [0, part.history, part.history + part.generations]
 const lengthBytes = 4
 /** What is loaded in one go: a millisecond or two of work. */
 const sliceBytes = 32_768
@@ -142,8 +147,11 @@ async function* slices(
 }
 
 function encodeHead({ last, memberSchemas, unfinished, sessions, history }: Replicated): Uint8Array {
-  const withHistory = history?.generations === undefined ? versions.withHistory : versions.withGenerations
-  const version = history === undefined ? versions.plain : withHistory
+  const parts =
+    (history ? part.history : 0) +
+    (history?.generations ? part.generations : 0) +
+    (history?.erasure ? part.erasure : 0)
+  const version = partsOfVersions.indexOf(parts) + 1 || versions.withParts
   const out = new ByteWriter()
   out.length = lengthBytes
   for (const number of [version, last.id, last.now, unfinished.length]) writeVarint(out, number)
@@ -162,7 +170,9 @@ function encodeHead({ last, memberSchemas, unfinished, sessions, history }: Repl
       writeBytes(out, answer)
     }
   }
+  if (version === versions.withParts) writeVarint(out, parts)
   if (history !== undefined) writeHistoryState(out, history)
+  if (history?.erasure !== undefined) writeErasureState(out, history.erasure)
   out.bytes.writeUInt32BE(out.length - lengthBytes)
   return out.written()
 }
@@ -171,8 +181,8 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
   try {
     const reader = new VarintReader(bytes)
     const written = reader.varint()
-    if (written < versions.plain || written > versions.withGenerations)
-      throw invalid(`it has version ${written}; this release reads up to version ${versions.withGenerations}`)
+    if (written < versions.plain || written > versions.withParts)
+      throw invalid(`it has version ${written}; this release reads up to version ${versions.withParts}`)
     const last = { id: reader.varint(), now: reader.varint() }
     const unfinished = reader.list(() => copied(reader))
     const memberSchemas = new Map(reader.list(() => [reader.varint(), copied(reader).toString()] as const))
@@ -181,8 +191,10 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
       reader.list(() => decodeSession(reader)),
       forgottenBefore,
     )
-    const history =
-      written === versions.plain ? undefined : readHistoryState(reader, written === versions.withGenerations)
+    const parts = partsOfVersions[written - 1] ?? reader.varint()
+    const has = (bit: number): boolean => (parts & bit) !== 0
+    const base = has(part.history) ? readHistoryState(reader, has(part.generations)) : undefined
+    const history = base && has(part.erasure) ? { ...base, erasure: readErasureState(reader) } : base
     return { last, memberSchemas, unfinished, sessions, history }
   } catch (error) {
     throw isInstance(error, RangeError) ? invalid(error.message) : error

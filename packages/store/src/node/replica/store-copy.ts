@@ -140,7 +140,8 @@ export class StoreCopy {
             'the source is switching on permanent history, or advancing its offsets. Try again afterwards',
           )
         // The target has its own members, and rewrites its own history.
-        if (batch.id !== finalBatch && kind === undefined) await this.#write({ ...batch, announced: [] })
+        if (batch.id !== finalBatch && (kind === undefined || kind === 'erase'))
+          await this.#write({ ...batch, announced: [] })
       }
       this.#waitingBytes -= bytes
     })

@@ -1,6 +1,7 @@
 import { clusterAction } from '@quorate/raft-rpc'
 import { type Access, missingNeed, type Need, RpcError } from '@quorate/transport'
 import { announceCommand, endCommand } from '../../protocol/announcements.ts'
+import { isErasuresFilter } from '../../protocol/history/erasure.ts'
 import { decodePageRequest, eventsCommand, historyCommand } from '../../protocol/history/pages.ts'
 import { everything, type Query } from '../../protocol/history/query.ts'
 import { type CommandRequest, notLeader, failure, type Reply } from '../../protocol/reply.ts'
@@ -66,30 +67,41 @@ export class CommandGuard {
     if (ofNodes.has(command)) return [clusterAction]
     if (command === eventsCommand) {
       const { isFromNode, isOfReceipts, isComparison, query } = decodePageRequest(request.input)
+      // A notice has only offsets, and comes with any read.
+      const wanted = query.filter((filter) => !isErasuresFilter(filter))
       // A comparison returns events whatever its query says.
       return isFromNode === true || isOfReceipts === true
         ? [clusterAction]
-        : this.#eventNeeds(isComparison === true ? everything : query, who)
+        : this.#eventNeeds(isComparison === true || wanted.length === 0 ? everything : wanted, who)
     }
     const input = this.#engine.decodeInput(request)
     // Nothing is done for what is not understood.
     const needs = input === undefined ? [] : this.#authorization.commandNeeds({ principal, command, input })
     if (options?.isFromNode === true) return [...needs, clusterAction]
-    // A failed condition shows that a matching event exists.
-    return options?.condition ? [...needs, ...this.#eventNeeds(options.condition.query, who)] : needs
+    if (options === undefined) return needs
+    return [
+      ...needs,
+      // A failed condition shows that a matching event exists.
+      ...(options.condition ? this.#eventNeeds(options.condition.query, who) : []),
+      ...(options.erase ? this.#eventNeeds(options.erase.query, who, 'eraseNeeds') : []),
+    ]
   }
 
   /** @throws STORE_NOT_AUTHORIZED */
-  #eventNeeds(query: Query, who: Pick<Access, 'api' | 'principal' | 'remoteAddress'>): readonly Need[] {
+  #eventNeeds(
+    query: Query,
+    who: Pick<Access, 'api' | 'principal' | 'remoteAddress'>,
+    rule: 'eventNeeds' | 'eraseNeeds' = 'eventNeeds',
+  ): readonly Need[] {
     const { principal } = who
     const filters = query.map(({ tags, typeIds }) => ({
       tags,
       types: [...new Set(typeIds.map((id) => this.#engine.events.nameOf(id)))],
     }))
-    const needs = this.#authorization.eventNeeds?.({ principal, filters })
+    const needs = this.#authorization[rule]?.({ principal, filters })
     if (needs !== undefined) return needs
     this.#authorization.audit?.info({ ...who, filters }, 'refused')
-    const message = `${principal} may not read these events: the store's authorization does not allow it in eventNeeds`
+    const message = `${principal} may not ${rule === 'eventNeeds' ? 'read' : 'erase'} these events: the store's authorization does not allow it in ${rule}`
     throw new StoreError('STORE_NOT_AUTHORIZED', message)
   }
 }

@@ -59,7 +59,7 @@ export class TransactionCaller {
     options?: object,
   ): Promise<Answer> {
     if (options !== undefined) {
-      const message = `${command}: within() does not support unchanged, idempotencyKey or metadata; the command was not executed`
+      const message = `${command}: within() does not support unchanged, idempotencyKey, metadata or erase; the command was not executed`
       throw new StoreError('STORE_TRANSACTION_UNSUPPORTED', message, { command })
     }
     const { clock, timeoutMs } = this.#options

@@ -13,6 +13,8 @@ export interface ChangeFeedOptions<D extends Definition> extends EarlierStateSou
   readonly steps: Steps
   readonly newest: NewestValue<State>
   readonly restoredAt: () => number
+  /** The offset of the newest erased event. The records up to it count as compacted. */
+  readonly newestErased: () => number
   /** Why the store has ended, if it has. */
   readonly ended: () => Error | undefined
 }
@@ -68,6 +70,7 @@ export class ChangeFeed<D extends Definition> {
   next(last: Progress, newest: State, options: ChangesOptions): NextChange<D> | Promise<NextChange<D>> {
     if (last === undefined) return this.#change(undefined, newest, undefined)
     const [before, after] = typeof last === 'number' ? [undefined, last] : [last, last.offset]
+    if (after < this.#options.newestErased()) return this.#change(before, newest, undefined)
     const recent = before && this.#options.steps.recordsBetween(after, newest.offset)
     const isInLog = Number.isInteger(after) && after >= this.#options.restoredAt() && after < newest.offset
     if (recent !== undefined || !isInLog || options.readLog === false)
@@ -105,6 +108,7 @@ export class ChangeFeed<D extends Definition> {
       if (errorCode(cause) !== 'STORE_HISTORY_GONE') throw cause
       return this.#change(before, newest, undefined)
     }
+    if (after < this.#options.newestErased()) return this.#change(before, newest, undefined)
     return this.#change(
       before,
       newest,
@@ -121,6 +125,7 @@ export class ChangeFeed<D extends Definition> {
       bytes = 0
       await afterOthers()
     }
+    if (before.offset < this.#options.newestErased()) return this.#change(before, state, undefined)
     return this.#change(
       before,
       state,

@@ -14,7 +14,7 @@ import { Steps } from './steps.ts'
 
 /** Dependencies of a {@link PublishedState}. */
 export interface PublishedStateOptions<D extends Definition> extends StoreNodeOptions<D> {
-  readonly replica: Pick<Replica, 'folded' | 'sessions'>
+  readonly replica: Pick<Replica, 'folded' | 'sessions' | 'history'>
   readonly onFailure: ReaderChainOptions<D>['onFailure']
   /** Why the store has ended, if it has. */
   readonly ended: () => Error | undefined
@@ -27,6 +27,7 @@ export class PublishedState<D extends Definition> {
   readonly feed: ChangeFeed<D>
   readonly #options: PublishedStateOptions<D>
   readonly #steps: Steps
+  readonly #newestErased = (): number => this.#options.replica.history?.erasure?.newest ?? 0
 
   constructor(options: PublishedStateOptions<D>) {
     const { engine, ordering, limits, replica } = options
@@ -45,6 +46,7 @@ export class PublishedState<D extends Definition> {
       newest,
       milestones,
       restoredAt: () => replica.sessions.restoredAt,
+      newestErased: this.#newestErased,
     })
   }
 
@@ -79,7 +81,11 @@ export class PublishedState<D extends Definition> {
     const { after = 0, until = offset, signal } = options
     try {
       if (ended() !== undefined) throw ended()
-      yield* readHistory({ ...this.#options, milestones: this.milestones }, offset, { after, until, signal })
+      yield* readHistory(
+        { ...this.#options, milestones: this.milestones, newestErased: this.#newestErased },
+        offset,
+        { after, until, signal },
+      )
     } catch (error) {
       throw ended() ?? error
     }

@@ -54,7 +54,8 @@ export async function* readRecords(
   }
 }
 
-function gone(offset: number): StoreError {
+/** STORE_HISTORY_GONE */
+export function gone(offset: number): StoreError {
   const message = `the requested records have been compacted; history is available after offset ${offset}`
   return new StoreError('STORE_HISTORY_GONE', message, { offset })
 }

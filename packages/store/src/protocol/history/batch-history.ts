@@ -14,6 +14,7 @@ const markKinds = [
   'continue',
   'switch',
   'report',
+  'erase',
 ] as const
 
 /**
@@ -32,6 +33,7 @@ export interface HistoryMark {
    * - `continue`: another attempt resumes the rewrite. Earlier parts that lack their `import` are void.
    * - `switch`: the imports of the rewrite are complete.
    * - `report`: `bytes` are a `TagReport`.
+   * - `erase`: the record at `offset`, in this transaction, is an erasure. `bytes` are the offset of its last event, as a varint.
    */
   readonly kind: (typeof markKinds)[number]
   readonly offset: number

@@ -11,6 +11,7 @@ import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
 import { isForeignArgument } from '../foreign-argument.ts'
+import { type Erase, parseErase } from './erase-option.ts'
 import { parseQuery, type Query, readQuery, writeQuery } from './query.ts'
 import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
 
@@ -26,6 +27,9 @@ export interface Condition {
   readonly wantsTurn?: boolean
 }
 
+/** What a condition and an erasure have in common. */
+export type Claimed = Omit<Condition, 'sampleTags'>
+
 /** Validated options of a call. */
 export interface Call {
   /** A node's own process made the call. Such calls share their idempotency keys, whichever node leads. */
@@ -34,10 +38,12 @@ export interface Call {
   readonly idempotencyKey: string | undefined
   /** Empty if there is none. */
   readonly metadata: Uint8Array
+  /** `writeCall` leaves it out: a call with it is another command on the wire. */
+  readonly erase?: Erase | undefined
 }
 
 const maxMetadataBytes = 4_096
-const optionKeys = ['unchanged', 'idempotencyKey', 'metadata']
+const optionKeys = ['unchanged', 'idempotencyKey', 'metadata', 'erase']
 const noBytes = new Uint8Array()
 const noMetadata: EventMetadata = Object.freeze({})
 const scratch = new ByteWriter()
@@ -58,8 +64,14 @@ export function parseCall(given: unknown, catalog: EventCatalog, isFromNode: boo
     : undefined
   if (unknown !== undefined)
     throw invalid(`a command has no option ${inspect(unknown)}; its options are ${optionKeys.join(', ')}`)
-  const { unchanged, idempotencyKey, metadata } = given as CallOptions
-  if (unchanged === undefined && idempotencyKey === undefined && metadata === undefined) return undefined
+  const { unchanged, idempotencyKey, metadata, erase } = given as CallOptions
+  if (
+    unchanged === undefined &&
+    idempotencyKey === undefined &&
+    metadata === undefined &&
+    erase === undefined
+  )
+    return undefined
   const condition =
     unchanged === undefined
       ? undefined
@@ -69,6 +81,7 @@ export function parseCall(given: unknown, catalog: EventCatalog, isFromNode: boo
     condition,
     idempotencyKey: checkedKey(idempotencyKey),
     metadata: encodeMetadata(metadata),
+    erase: erase === undefined ? undefined : parseErase(erase, catalog),
   }
 }
 

@@ -1,8 +1,8 @@
 import { StoreError } from '../../errors.ts'
-import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Ordering } from '../ordering.ts'
-import { type VarintReader, writeText, writeVarint } from '../varint.ts'
-import type { BatchHistory } from './batch-history.ts'
+import { VarintReader, writeText, writeVarint } from '../varint.ts'
+import type { BatchHistory, HistoryMark } from './batch-history.ts'
 
 /** The place of a phase is its number in a snapshot. */
 const phases = ['importing', 'copying', 'complete'] as const
@@ -36,6 +36,16 @@ interface Generations {
 /** A rewrite that begins this many milliseconds after the previous one does not count as recent. */
 export const recentRewriteMs = 3_600_000
 
+/** What the erasures of a history have in common. */
+export interface ErasureState {
+  /** The offset of the record of the last one. */
+  readonly offset: number
+  /** The offset of the newest event that any of them has erased. */
+  readonly newest: number
+  /** No erasure that waits for a purge is older than this time; 0 if none waits. */
+  readonly unpurgedSinceMs: number
+}
+
 /** The stored property of a store with permanent history. It is equal on all nodes. */
 export interface HistoryState {
   /** The id of the batch that began it, and its position. The log is retained from there. */
@@ -49,6 +59,15 @@ export interface HistoryState {
   readonly gaps: readonly (readonly [from: number, to: number])[]
   /** Once it is present, every event is written with its tags, and earlier releases cannot open the store. */
   readonly generations?: Generations | undefined
+  /** Absent until the first erasure. */
+  readonly erasure?: ErasureState | undefined
+}
+
+/** The mark of the erasure at `offset`, whose last event is at `newest`. */
+export function erasureMark(offset: number, newest: number): HistoryMark {
+  const out = new ByteWriter(16)
+  writeVarint(out, newest)
+  return { kind: 'erase', offset, bytes: out.written() }
 }
 
 /** The generation that is read. */
@@ -90,6 +109,11 @@ export function withMark(
   }
   if (history === undefined) return undefined
   if (kind === 'end') return { ...history, phase: 'complete', start: offset }
+  if (kind === 'erase') {
+    const newest = Math.max(history.erasure?.newest ?? 0, new VarintReader(mark.bytes).varint())
+    const unpurgedSinceMs = history.erasure?.unpurgedSinceMs || Math.max(1, now)
+    return { ...history, erasure: { offset, newest, unpurgedSinceMs } }
+  }
   const before = history.generations ?? first
   const changed = (change: Partial<Generations>): HistoryState => ({
     ...history,
@@ -166,6 +190,16 @@ export function readHistoryState(from: VarintReader, hasGenerations: boolean): H
   if (phase === undefined) throw new RangeError('unknown phase of the history')
   const gaps = from.list(() => [from.varint(), from.varint()] as const)
   return { id, position, phase, start, gaps, generations: hasGenerations ? readGenerations(from) : undefined }
+}
+
+/** docs/formats/erasure.md describes the bytes. */
+export function writeErasureState(out: ByteWriter, { offset, newest, unpurgedSinceMs }: ErasureState): void {
+  for (const number of [offset, newest, unpurgedSinceMs]) writeVarint(out, number)
+}
+
+/** @throws RangeError */
+export function readErasureState(from: VarintReader): ErasureState {
+  return { offset: from.varint(), newest: from.varint(), unpurgedSinceMs: from.varint() }
 }
 
 function readGenerations(from: VarintReader): Generations {

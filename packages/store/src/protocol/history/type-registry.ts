@@ -96,6 +96,13 @@ export class TypeRegistry {
     state.last = offset
   }
 
+  /** The event at `offset` was replaced by one with the tags of `tagger`. What other taggers give it is unknown. */
+  masked(typeId: TypeId, tagger: Tagger, offset: number): void {
+    this.written(typeId, tagger, Math.max(offset, this.#types.get(typeId)?.last ?? 0))
+    for (const entry of this.#types.get(typeId)!.compared)
+      if (entry[0] !== tagger) entry[1] = Math.min(entry[1], offset - 1)
+  }
+
   /** Records that these ids are one type. */
   link(typeIds: readonly TypeId[]): void {
     if (this.areLinked(typeIds)) return

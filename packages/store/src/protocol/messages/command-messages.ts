@@ -1,5 +1,6 @@
 import type { Asker } from '../asker.ts'
 import { readCall, writeCall } from '../history/call-options.ts'
+import { decodeErase, encodeErase } from '../history/erase-option.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
 import type { CommandRequest, Reply } from '../reply.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -11,6 +12,8 @@ export type BundledReply = Reply | { readonly kind: 'pending' }
 const version = 1
 /** Wraps a command that has options. A leader of an earlier release refuses it, instead of ignoring them. */
 const withOptions = '.call'
+/** The same for a command that erases. Release bfdfcf1 knows only the first. */
+const withErase = '.erase'
 const scratch = new ByteWriter()
 /** The place of a kind is its number on the wire. */
 const kinds = ['answered', 'failed', 'not-leader', 'outcome-unknown', 'session-expired', 'pending'] as const
@@ -61,7 +64,7 @@ export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
     const command = reader.text()
     const input = reader.take(reader.varint())
     const request = { term, session, acknowledged, sequence, command, input, onBehalfOf }
-    requests.push(command === withOptions ? unwrapped(request) : request)
+    requests.push(command === withOptions || command === withErase ? unwrapped(request) : request)
   }
   return requests
 }
@@ -113,13 +116,21 @@ function wrapped(request: CommandRequest): Pick<CommandRequest, 'sequence' | 'co
   scratch.length = 0
   writeText(scratch, command)
   writeBytes(scratch, input)
+  if (options.erase !== undefined) writeBytes(scratch, encodeErase(options.erase))
   writeCall(scratch, options)
-  return { sequence, command: withOptions, input: scratch.written() }
+  return {
+    sequence,
+    command: options.erase === undefined ? withOptions : withErase,
+    input: scratch.written(),
+  }
 }
 
 function unwrapped(request: CommandRequest): CommandRequest {
   const from = new VarintReader(request.input)
-  return { ...request, command: from.text(), input: from.bytes(), options: readCall(from) }
+  const [command, input] = [from.text(), from.bytes()]
+  if (request.command === withOptions) return { ...request, command, input, options: readCall(from) }
+  const erase = decodeErase(from.bytes())
+  return { ...request, command, input, options: { ...readCall(from), erase } }
 }
 
 function writeAsker(out: ByteWriter, { principal, remoteAddress }: Asker): void {

@@ -103,9 +103,16 @@ export function event<
 >(
   id: Id,
   fields: FieldsOrObject<F>,
-  { tags, tagsVersion, upcasts, writes, ...unknown }: EventOptions<NoInfer<F>> & WritesOption<Writes> = {},
+  {
+    tags,
+    tagsVersion,
+    erased,
+    upcasts,
+    writes,
+    ...unknown
+  }: EventOptions<NoInfer<F>> & WritesOption<Writes> = {},
 ): [Writes] extends ['output'] ? OutputEvent<F, Id> : PlainEvent<F, Id> {
-  const indexed: Indexed = { tags, tagsVersion, upcasts, unknownOptions: Object.keys(unknown) }
+  const indexed: Indexed = { tags, tagsVersion, erased, upcasts, unknownOptions: Object.keys(unknown) }
   const plain = { kind: 'event', id, ...declared(fields), uses: {}, ...indexed, writes } as const
   const declaredEvent: PlainEvent<F, Id> = {
     ...plain,

@@ -23,6 +23,13 @@ export interface EventOptions<F extends Fields> {
    * @default the text of `tags` and of the upcasts is the version
    */
   readonly tagsVersion?: number
+  /**
+   * Makes `erase` replace the event with the result, instead of removing it. The replacement gets its own tags, and has no
+   * metadata. It takes and returns stored values, on which no transform runs. The store records that the event has a mask, and
+   * refuses to erase it under a definition that lacks one.
+   * @default the event is removed
+   */
+  readonly erased?: (data: Row<F>) => Row<F>
   /** The earlier versions of the event. @default none */
   readonly upcasts?: readonly Upcast<Row<F>>[]
 }
@@ -31,6 +38,7 @@ export interface EventOptions<F extends Fields> {
 export interface Indexed {
   readonly tags?: ((data: never) => readonly string[]) | undefined
   readonly tagsVersion?: number | undefined
+  readonly erased?: ((data: never) => unknown) | undefined
   readonly upcasts?: readonly Upcast[] | undefined
   readonly unknownOptions?: readonly string[]
   /** Set on an earlier version: the event that it is read as. */
@@ -74,6 +82,12 @@ export interface StoredEvent<Type extends string = string, Data = unknown> {
   readonly endsCommand?: boolean
 }
 
+/** The offsets of the events that an erasure has removed, and of those that it has masked. See the option `erasures`. */
+export type ErasureNotice = StoredEvent<
+  '.erased',
+  { readonly removed: readonly number[]; readonly masked: readonly number[] }
+>
+
 /** The events of a definition, as a union. */
 export type EventOf<D, Prefix extends string = ''> = {
   [Name in keyof D & string]: D[Name] extends Event<infer F, Any, Any>
@@ -108,6 +122,14 @@ export interface EventQuery<Type extends string = string> extends EventFilter<Ty
   readonly after?: number | undefined
 }
 
+/** The events to erase. Each filter needs tags or types, unless there is an age limit. */
+export interface EraseQuery<Type extends string = string> extends EventQuery<Type> {
+  /** Only events up to this offset match. @default all before the command */
+  readonly until?: number
+  /** Only events whose `timeMs` is more than this many milliseconds before the leader's time match. @default any age */
+  readonly olderThanMs?: number
+}
+
 /** The second argument of a command. Each option needs permanent history. */
 export interface CallOptions<Type extends string = string> {
   /** The command fails with STORE_CONDITION_FAILED, and writes nothing, if an event matches this query. */
@@ -119,4 +141,9 @@ export interface CallOptions<Type extends string = string> {
   readonly idempotencyKey?: string | undefined
   /** Stored with every event that the command writes. */
   readonly metadata?: EventMetadata | undefined
+  /**
+   * Erases the earlier events that match, atomically with the command's writes, unless it refuses or fails. Those with `erased`
+   * are masked, and the others removed. Their bytes stay on disk until a purge.
+   */
+  readonly erase?: EraseQuery<Type> | undefined
 }

@@ -95,10 +95,12 @@ function earlierVersionsOf(event: Event<Any> & Indexed, name: string): (Event<An
   const { tags, tagsVersion = 1, upcasts = [], unknownOptions: [unknown] = [] } = event
   if (unknown !== undefined)
     throw invalid(
-      `${name}: an event has no option '${unknown}'; its options are tags, tagsVersion, upcasts and writes`,
+      `${name}: an event has no option '${unknown}'; its options are tags, tagsVersion, erased, upcasts and writes`,
     )
   if (tags !== undefined && typeof tags !== 'function')
     throw invalid(`${name}: tags must be a function that returns the tags of an event`)
+  if (event.erased !== undefined && typeof event.erased !== 'function')
+    throw invalid(`${name}: erased must be a function that returns the masked event`)
   if (!Number.isSafeInteger(tagsVersion) || tagsVersion < 1)
     throw invalid(`${name}: tagsVersion must be an integer from 1`)
   if (

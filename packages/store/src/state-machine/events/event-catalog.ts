@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { StoreError } from '../../errors.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { TextWindow } from '../../schema/bytes/text-window.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import { action } from '../../schema/record.ts'
@@ -142,6 +143,33 @@ export class EventCatalog {
     if (handler === undefined) return undefined
     const data = this.#dataOf(handler, record, this.#eventReader)
     return { type: handler.slot.name, data, tags: tagsOf(handler, data), typeId: handler.typeId }
+  }
+
+  /** The record ids of the events that have `erased`. */
+  get maskedTypeIds(): TypeId[] {
+    return [...this.#handlers.values()].filter(({ erased }) => erased).map(({ typeId }) => typeId)
+  }
+
+  /**
+   * What replaces an erased event, in the event's current version; undefined if it has no `erased`.
+   *
+   * @throws STORE_ERASURE_FAILED
+   */
+  mask(
+    { type, data }: DecodedEvent,
+    offset: number,
+  ): { readonly record: Uint8Array; readonly tags: readonly string[] } | undefined {
+    const handler = this.#handlers.get(this.typeIdsOf(type)?.[0] ?? '')
+    if (handler?.erased === undefined) return undefined
+    try {
+      const out = new ByteWriter(64)
+      handler.write(out, { data: handler.erased(data as never) }, 'stored')
+      const record = out.written()
+      return { record, tags: this.written(record, 0)[0]!.tags }
+    } catch (cause) {
+      const message = `cannot mask the event at offset ${offset} (${type}): ${String(cause)}; nothing was written`
+      throw new StoreError('STORE_ERASURE_FAILED', message, { offset, type }, { cause })
+    }
   }
 
   /** Which rule of this definition a decoded event breaks, if any. Readers get such an event as it is stored. */

@@ -13,6 +13,8 @@ export interface RecordedSchema {
   readonly writers: readonly string[]
   /** The checksum of a definition that has written although the stored rows have not passed its new rules. `rules` lacks those. */
   readonly unverified?: string | undefined
+  /** The record ids of the events that any definition has given a mask. Absent if there are none. */
+  readonly masked?: readonly string[] | undefined
 }
 
 /** Fingerprints by record id, then by field. */
@@ -22,8 +24,14 @@ export type Rules = Readonly<Record<string, Readonly<Record<string, string>>>>
  * The text for the log. It is an outline with one more key, since releases that do not know it take it for the announcement
  * of a member.
  */
-export function encodeRecordedSchema({ outline, rules, writers, unverified }: RecordedSchema): string {
-  return JSON.stringify({ ...outline, recorded: { version: 1, rules, writers, unverified } })
+export function encodeRecordedSchema({
+  outline,
+  rules,
+  writers,
+  unverified,
+  masked,
+}: RecordedSchema): string {
+  return JSON.stringify({ ...outline, recorded: { version: 1, rules, writers, unverified, masked } })
 }
 
 /** Also reads the plain outline of an announcement, which has no rules. */
@@ -34,6 +42,7 @@ export function decodeRecordedSchema(text: string): RecordedSchema {
     rules: recorded?.rules ?? {},
     writers: recorded?.writers ?? [],
     unverified: recorded?.unverified,
+    masked: recorded?.masked,
   }
 }
 

@@ -163,11 +163,14 @@ export class SchemaCheck {
     const writers = [...stored.writers.filter((writer) => writer !== own.checksum), own.checksum].slice(
       -maxWriters,
     )
+    const masks = this.#compiled.handlers.filter((handler) => 'erased' in handler && handler.erased)
+    const masked = [...new Set([...(stored.masked ?? []), ...masks.map(({ slot }) => slot.ids.join('.'))])]
     const text = encodeRecordedSchema({
       outline: reconcile(stored.outline, outline, () => false).merged,
       rules,
       writers,
       unverified,
+      masked: masked.length === 0 ? undefined : masked,
     })
     // The text that the log holds, if it is equal: comparing it again is then a comparison of pointers.
     this.#current = { recorded: text === recorded ? recorded : text, stage }

@@ -23,6 +23,7 @@ export class EventHandler extends DataHandler implements PartHandler {
   readonly typeId: string
   readonly tags: Indexed['tags']
   readonly tagsVersion: Indexed['tagsVersion']
+  readonly erased: Indexed['erased']
   /** The upcast, if this is an earlier version. */
   readonly up: Upcast['up'] | undefined
   /** A member that does not know this event would leave it out of streams and conditions. */
@@ -36,6 +37,7 @@ export class EventHandler extends DataHandler implements PartHandler {
     this.typeId = slot.ids.join('.')
     this.tags = event.tags
     this.tagsVersion = event.tagsVersion
+    this.erased = event.erased
     this.up = event.readAs?.up
     this.mustBeKnown = event.tags !== undefined || event.upcasts !== undefined
     this.#follow = event.follow

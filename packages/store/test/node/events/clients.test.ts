@@ -156,3 +156,20 @@ t.test('only true allows, and a refusal by eventNeeds is audited', async (t) => 
   t.match(audited, [{ principal: 'User:ann', api: '.events', filters: [ann] }])
   await t.rejects(client.execute.audit({}), refused)
 })
+
+t.test('erasing needs eraseNeeds, whatever the client may read', async (t) => {
+  const eventNeeds: StoreAuthorization['eventNeeds'] = ({ filters }) =>
+    filters.map(({ tags }) => ({ operation: 'read', resourceType: 'stream', resourceName: tags[0] ?? '*' }))
+  await t.test('without it', async (t) => {
+    await using client = (await secured(t, { eventNeeds }))('ann')
+    await t.rejects(client.execute.audit({}, { erase: ann }), refused)
+  })
+  await t.test('with it', async (t) => {
+    const connect = await secured(t, { eventNeeds, eraseNeeds: eventNeeds })
+    await using owner = connect('ann')
+    await using other = connect('bob')
+    await t.rejects(other.execute.audit({}, { erase: ann }), refused)
+    await owner.execute.audit({}, { erase: ann })
+    t.match(await Array.fromAsync(owner.events({ ...ann, erasures: true })), [{ data: { removed: [1] } }])
+  })
+})

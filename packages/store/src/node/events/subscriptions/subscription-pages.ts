@@ -57,6 +57,10 @@ export class SubscriptionPages implements Pages {
     })
   }
 
+  rewind(offset: number): void {
+    this.#after = offset - 1
+  }
+
   stop(): void {
     this.#interrupt?.(undefined)
     this.#stop.abort(ended)

@@ -1,0 +1,216 @@
+import { sleep } from '@quorate/base'
+import { StoreError } from '../../errors.ts'
+import type { EventIndex } from '../../event-index/event-index.ts'
+import type { Erase } from '../../protocol/history/erase-option.ts'
+import { decodeErasure, encodeErasure, erasuresFilter } from '../../protocol/history/erasure.ts'
+import { erasureMark, type HistoryState } from '../../protocol/history/history-state.ts'
+import { everything, type Query } from '../../protocol/history/query.ts'
+import { selectsByTag } from '../../protocol/history/type-registry.ts'
+import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import type { Decision } from '../../state-machine/commands/run.ts'
+import { type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+import { changesTags } from '../events/rewrite/rewrite-plan.ts'
+import { tagsPending } from '../events/tags/tag-comparison.ts'
+import type { ConditionCheck, ConditionCheckOptions } from './condition-check.ts'
+import { ErasureDraft, tooLarge } from './erasure-draft.ts'
+import type { ExecutedBatch } from './executed-batch.ts'
+import type { CheckedOptions, PendingCommand } from './pending-command.ts'
+import type { UncommittedEvents } from './uncommitted-events.ts'
+
+/** Dependencies of an {@link Eraser}. */
+export interface EraserOptions extends ConditionCheckOptions {
+  readonly engine: Pick<Machine, 'fold'>
+  readonly recordedNames: () => ReadonlyMap<TypeId, string>
+  /** The record ids that the recorded schema says are masked. */
+  readonly recordedMasks: () => readonly TypeId[]
+}
+
+/** The call that erases, from its first search until its reply. */
+interface Running {
+  readonly pending: PendingCommand
+  readonly generation: number
+  readonly draft: ErasureDraft
+  /** The draft has every match up to this offset. */
+  reached: number
+  searches: number
+  /** It has come to an event that is not old enough. */
+  isAtAgeLimit: boolean
+  /** Its record is among the leader's uncommitted ones. */
+  isWritten: boolean
+}
+
+/** What an index may hold in memory for erased events that no purge has removed: a million of them without masks. */
+export const maxErasedBytes = 33_554_432
+const eventsPerSearch = 256
+
+/** Resolves the option `erase` on the leader, one call at a time, and writes the record of each erasure. */
+export class Eraser {
+  readonly #options: EraserOptions
+  readonly #conditions: ConditionCheck
+  readonly #uncommitted: UncommittedEvents
+  #running: Running | undefined
+  #gate: PendingCommand | undefined
+
+  constructor(options: EraserOptions, conditions: ConditionCheck, uncommitted: UncommittedEvents) {
+    this.#options = options
+    this.#conditions = conditions
+    this.#uncommitted = uncommitted
+  }
+
+  /** Holds back new commands while an erasure waits for matching events to commit. More of them would keep it waiting. */
+  wait(): Promise<unknown> | undefined {
+    return this.#gate?.isOver === false ? this.#gate.reply : undefined
+  }
+
+  /**
+   * Decides whether the event at the `after` of a condition, on which the caller has relied, still exists.
+   *
+   * @returns a promise if that is not decided yet
+   * @throws STORE_CONDITION_FAILED
+   */
+  checkAfter(index: EventIndex, after: number, checked: CheckedOptions): Promise<unknown> | undefined {
+    const { history, clock } = this.#options
+    // The index does not show an erasure before it is committed.
+    if (this.#running?.isWritten === true && !this.#running.pending.isOver) return this.#running.pending.reply
+    const { offset: until = 0, newest = 0 } = history()?.erasure ?? {}
+    if (after === 0 || after > newest) return undefined
+    if (index.search(everything, { after: after - 1, until: after, limit: 1 }).events.length > 0)
+      return undefined
+    const range = { after: checked.erasuresAfter ?? after, until, limit: eventsPerSearch }
+    const { events, reached } = index.search([erasuresFilter], range)
+    if (events.some(({ record }) => decodeErasure(record).removed.includes(after))) {
+      const message = `the event at offset ${after}, the \`after\` of \`unchanged\`, was erased; nothing was written`
+      throw new StoreError('STORE_CONDITION_FAILED', message, { offset: after })
+    }
+    checked.erasuresAfter = reached
+    return reached < until ? sleep(clock, 0) : undefined
+  }
+
+  /**
+   * Finds the events that a call erases.
+   *
+   * @returns undefined once it has all, up to the leader's newest record; otherwise a promise after which to ask again
+   * @throws the reason why the call fails
+   */
+  resolve(
+    index: EventIndex,
+    pending: PendingCommand,
+    newest: number,
+    now: number,
+  ): Promise<unknown> | undefined {
+    const { history, committed, indexer, clock } = this.#options
+    const [erase, checked] = [pending.request.options?.erase as Erase, pending.checked as CheckedOptions]
+    const isLate = clock.now() >= checked.dueMs
+    const other = this.#running?.pending
+    if (other !== undefined && other !== pending && !other.isOver) {
+      if (isLate) throw busy('other erasures were')
+      return other.reply
+    }
+    assertErasable(index, history() as HistoryState)
+    const comparing = this.#conditions.awaitTags(index, erase, checked, newest)
+    if (comparing !== undefined) return comparing
+    const running = this.#runningFor(pending, erase, index)
+    const query = this.#conditions.withLinks(index, erase)
+    const until = Math.min(erase.until, committed())
+    this.#search(running, index, query, erase, { until, now })
+    if (index.erased.bytes + running.draft.bytes > maxErasedBytes) {
+      const message = 'too many erased events wait for a purge; nothing was written. Call purge, and retry'
+      throw new StoreError('STORE_OVERLOADED', message)
+    }
+    if (running.isAtAgeLimit) return undefined
+    if (running.reached < until) {
+      if (!isLate) return sleep(clock, 0)
+      // It has spent its time waiting, so a smaller erasure would not help.
+      if (running.searches === 1) throw busy('other work was')
+      throw tooLarge('the search took more than half of commandTimeoutMs', running.reached)
+    }
+    if (until === erase.until || this.#uncommitted.find(query, erase.after) === undefined) return undefined
+    if (isLate) throw busy('matching events were')
+    this.#gate = pending
+    return indexer.changed(checked.dueMs - clock.now())
+  }
+
+  /** Appends the record of the resolved erasure after those of its command. @throws STORE_COMMAND_MISPLACED */
+  write({ request }: PendingCommand, decision: Decision, batch: ExecutedBatch, out: ByteWriter): Decision {
+    const { draft } = this.#running as Running
+    if (decision.again) {
+      const message = `${request.command} returned again, so it is not atomic and cannot be called with \`erase\`; nothing was written`
+      throw new StoreError('STORE_COMMAND_MISPLACED', message)
+    }
+    // An erasure without events still schedules the purge of the rows that its command has deleted.
+    if (decision.refused || decision.count + draft.last === 0) return decision
+    const record = encodeErasure(draft)
+    out.raw(record)
+    return {
+      ...decision,
+      state: this.#options.engine.fold(decision.state, record, batch),
+      count: decision.count + 1,
+    }
+  }
+
+  /** The command has succeeded, and its last record is at `offset`. */
+  written(batch: ExecutedBatch, offset: number): void {
+    const running = this.#running as Running
+    running.isWritten = true
+    batch.history ??= { metadata: [], receipts: [] }
+    batch.history.mark = erasureMark(offset, running.draft.last)
+  }
+
+  #runningFor(pending: PendingCommand, { after, maskedTypeIds }: Erase, index: EventIndex): Running {
+    const { generation, registry } = index
+    if (this.#running?.pending === pending && this.#running.generation === generation) return this.#running
+    const { comparison, recordedMasks } = this.#options
+    const masked = new Set([...maskedTypeIds, ...recordedMasks()])
+    const isMasked = (typeId: TypeId): boolean => registry.linkedWith(typeId).some((id) => masked.has(id))
+    const draft = new ErasureDraft({ ...this.#options, taggers: comparison.taggers, isMasked })
+    return (this.#running = {
+      pending,
+      generation,
+      draft,
+      reached: after,
+      searches: 0,
+      isAtAgeLimit: false,
+      isWritten: false,
+    })
+  }
+
+  #search(
+    running: Running,
+    index: EventIndex,
+    query: Query,
+    { olderThanMs, claim }: Erase,
+    { until, now }: { readonly until: number; readonly now: number },
+  ): void {
+    if (running.isAtAgeLimit || running.reached >= until) return
+    const { events, reached } = index.search(query, { after: running.reached, until, limit: eventsPerSearch })
+    for (const event of events) {
+      if (olderThanMs > 0 && now - event.timeMs <= olderThanMs) {
+        // A clock that was far ahead must not keep the events after its own from expiring.
+        if (event.timeMs > now) continue
+        running.isAtAgeLimit = true
+        return
+      }
+      const typeId = this.#options.catalog.typeIdOf(event.record)
+      if (event.tags?.[0] === unknownTag && selectsByTag(query, typeId))
+        throw tagsPending({ offset: event.offset })
+      if (!this.#conditions.hasLostTag(index, event, query, claim)) running.draft.add(event)
+    }
+    running.reached = reached
+    running.searches += 1
+  }
+}
+
+/** @throws STORE_UPGRADE_PENDING */
+function assertErasable({ storesTags }: EventIndex, { generations }: HistoryState): void {
+  const plan = generations?.next?.plan
+  if (storesTags && (plan === undefined || !changesTags(plan))) return
+  const why = storesTags
+    ? 'the tags of stored events are being changed'
+    : 'the history stores no tags until every process runs a release that can erase'
+  throw new StoreError('STORE_UPGRADE_PENDING', `${why}; nothing was written. Retry the erasure later`)
+}
+
+function busy(what: string): StoreError {
+  return new StoreError('STORE_OVERLOADED', `${what} still in flight; nothing was written. Retry the erasure`)
+}

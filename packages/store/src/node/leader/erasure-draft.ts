@@ -1,0 +1,72 @@
+import { StoreError } from '../../errors.ts'
+import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import { bytesOfMask, bytesPerErased, type Erasure, type Mask } from '../../protocol/history/erasure.ts'
+import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import { noTagger, type Taggers, type TypeId } from '../../state-machine/events/taggers.ts'
+import { decodeStored, unknownEvent } from '../events/event-decoder.ts'
+
+/** What decides the fate of a matching event. */
+export interface ErasureRules {
+  readonly catalog: EventCatalog
+  readonly taggers: Taggers
+  /** Whether any definition masks the events of a record id. */
+  readonly isMasked: (typeId: TypeId) => boolean
+  readonly recordedNames: () => ReadonlyMap<TypeId, string>
+}
+
+/** As much as the records of a command may have: 131,072 events without masks. */
+const maxErasureBytes = 4_194_304
+
+/** An erasure whose events the leader is still looking for. */
+export class ErasureDraft implements Erasure {
+  readonly typeIds: TypeId[] = []
+  readonly removed: number[] = []
+  readonly masked: number[] = []
+  readonly masks: Mask[] = []
+  /** What it adds to `ErasedEvents.bytes`. */
+  bytes = 0
+  readonly #rules: ErasureRules
+
+  constructor(rules: ErasureRules) {
+    this.#rules = rules
+  }
+
+  /** The offset of its last event; 0 if it has none. */
+  get last(): number {
+    return Math.max(this.removed.at(-1) ?? 0, this.masked.at(-1) ?? 0)
+  }
+
+  /** Adds the next matching event. @throws STORE_EVENT_UNREADABLE, STORE_UPGRADE_PENDING, STORE_ERASURE_FAILED, STORE_ERASURE_TOO_LARGE */
+  add(event: ArchivedEvent): void {
+    const { catalog, taggers, isMasked, recordedNames } = this.#rules
+    const { offset } = event
+    const decoded = decodeStored(catalog, event)
+    if (decoded === undefined) throw unknownEvent(catalog, event, recordedNames())
+    const { type, typeId } = decoded
+    const mask = catalog.mask(decoded, offset)
+    if (mask === undefined && isMasked(typeId)) {
+      const message = `events of ${type} are masked, and the leader's definition lacks \`erased\` for them; nothing was written`
+      throw new StoreError('STORE_UPGRADE_PENDING', message, { type, offset })
+    }
+    if (mask !== undefined && isUnchanged(event, mask)) return
+    this.bytes += mask === undefined ? bytesPerErased : bytesOfMask(mask)
+    if (this.bytes > maxErasureBytes && this.last > 0)
+      throw tooLarge('more events match than one erasure can hold', offset - 1)
+    if (!this.typeIds.includes(typeId)) this.typeIds.push(typeId)
+    if (mask === undefined) return void this.removed.push(offset)
+    this.masked.push(offset)
+    this.masks.push({ ...mask, tagger: taggers.get(catalog.typeIdOf(mask.record)) ?? noTagger })
+  }
+}
+
+/** STORE_ERASURE_TOO_LARGE. An erasure that ends at `offset` would have worked. */
+export function tooLarge(why: string, offset: number): StoreError {
+  const message = `${why}; nothing was written. Erase with until: ${offset}, and then with after: ${offset}`
+  return new StoreError('STORE_ERASURE_TOO_LARGE', message, { offset })
+}
+
+/** An event that was masked before matches a query by age again and again. */
+function isUnchanged({ record, metadata, tags = [] }: ArchivedEvent, mask: Omit<Mask, 'tagger'>): boolean {
+  const hasSameTags = tags.length === mask.tags.length && tags.every((tag) => mask.tags.includes(tag))
+  return hasSameTags && metadata.length === 0 && Buffer.compare(record, mask.record) === 0
+}

@@ -1,0 +1,94 @@
+import { ByteReader } from '../../schema/bytes/byte-reader.ts'
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import { action } from '../../schema/record.ts'
+import type { Tagger, TypeId } from '../../state-machine/events/taggers.ts'
+import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
+import type { Filter } from './query.ts'
+import { readTexts, writeTexts } from './stored-tags.ts'
+
+/** What takes the place of a masked event. */
+export interface Mask {
+  readonly record: Uint8Array
+  readonly tags: readonly string[]
+  readonly tagger: Tagger
+}
+
+/** The record of an erasure. It names offsets and never the query, whose tags can be personal data. */
+export interface Erasure {
+  /** The record ids of the affected events. */
+  readonly typeIds: readonly TypeId[]
+  /** Both are ascending. */
+  readonly removed: readonly number[]
+  readonly masked: readonly number[]
+  /** One for each of `masked`. Empty in a copy of the history, whose events have been replaced. */
+  readonly masks: readonly Mask[]
+}
+
+/** No definition can have this record id. */
+const recordId = 2 ** 32
+const version = 1
+
+export const erasureTypeId: TypeId = String(recordId)
+
+/** Only a query with this filter finds the records of erasures. */
+export const erasuresFilter: Filter = { tags: [], typeIds: [erasureTypeId] }
+
+/** What an index holds in memory for an erased event until a purge, apart from its mask. */
+export const bytesPerErased = 32
+
+const head = new ByteWriter(16)
+head.array(3)
+head.number(recordId)
+head.number(action.tell)
+const prefix = head.written()
+
+export function isErasure(record: Uint8Array): boolean {
+  return record[1] === prefix[1] && Buffer.compare(record.subarray(0, prefix.length), prefix) === 0
+}
+
+export function isErasuresFilter({ typeIds }: Filter): boolean {
+  return typeIds.length === 1 && typeIds[0] === erasureTypeId
+}
+
+/** Roughly the bytes of a mask. */
+export function bytesOfMask({ record, tags }: Pick<Mask, 'record' | 'tags'>): number {
+  return tags.reduce((sum, tag) => sum + tag.length + bytesPerErased, record.length + 4 * bytesPerErased)
+}
+
+/** docs/formats/erasure.md describes the bytes. */
+export function encodeErasure({ typeIds, removed, masked, masks }: Erasure): Uint8Array {
+  const [body, out] = [new ByteWriter(), new ByteWriter()]
+  writeVarint(body, version)
+  writeTexts(body, typeIds)
+  for (const offsets of [removed, masked]) {
+    writeVarint(body, offsets.length)
+    for (const [index, offset] of offsets.entries()) writeVarint(body, offset - (offsets[index - 1] ?? 0))
+  }
+  writeVarint(body, masks.length)
+  for (const { record, tags, tagger } of masks) {
+    writeBytes(body, record)
+    writeTexts(body, tags)
+    writeText(body, tagger)
+  }
+  out.raw(prefix)
+  out.binary(body.written())
+  return out.written()
+}
+
+/** @throws RangeError, UnreadableBytesError */
+export function decodeErasure(record: Uint8Array): Erasure {
+  const from = new VarintReader(new ByteReader().reset(record, prefix.length).binary())
+  const written = from.varint()
+  if (written !== version)
+    throw new RangeError(`an erasure of version ${written}; this release reads ${version}`)
+  const offsets = (): number[] => {
+    let offset = 0
+    return from.list(() => (offset += from.varint()))
+  }
+  return {
+    typeIds: readTexts(from),
+    removed: offsets(),
+    masked: offsets(),
+    masks: from.list(() => ({ record: from.bytes(), tags: readTexts(from), tagger: from.text() })),
+  }
+}

@@ -1,0 +1,30 @@
+import { cpSync } from 'node:fs'
+import { join } from 'node:path'
+import t from 'tap'
+import { openStore, restoreStore } from '../../../src/index.ts'
+import { linesOf, people } from '../../support/people.ts'
+
+// The events of ann were erased before a snapshot, and those of cy after it.
+const fixture = join(import.meta.dirname, '../../fixtures/erasure-1')
+
+const openers = {
+  'a directory': (path: string) => {
+    cpSync(`${fixture}/store`, path, { recursive: true })
+    return openStore(people, { path })
+  },
+  'a backup': (path: string) => restoreStore(people, `${fixture}/sample.backup`, { path }),
+}
+
+for (const [name, open] of Object.entries(openers))
+  t.test(`${name} of version 1 keeps its erasures`, async (t) => {
+    await using store = await open(t.testdir())
+    t.same(await linesOf(store.events({ erasures: true })), [
+      '2 bob b',
+      '3 nobody 5',
+      '4',
+      '5 1 3',
+      '7 nobody 6',
+      '8',
+      '9 6 7',
+    ])
+  })
