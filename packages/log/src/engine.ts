@@ -99,8 +99,8 @@ export class Engine {
   }
 
   /** Frees the space of dropped data now. @throws LOG_DISK_FULL, LOG_CORRUPT, LOG_FAILED, LOG_IO */
-  compact(): Promise<void> {
-    return this.#reclaim(policies.requested)
+  compact(everything: boolean = false): Promise<void> {
+    return this.#reclaim(everything ? policies.everything : policies.requested)
   }
 
   /** Passes an error of background work to `onError`. Callers already know that a log has failed or is closed. */

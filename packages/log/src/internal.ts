@@ -4,3 +4,4 @@
  * @packageDocumentation
  */
 export { type Guard, guardDirectory } from './disk/guard.ts'
+export { snapshotIdOf } from './snapshots/snapshot-name.ts'

@@ -173,9 +173,11 @@ export class LevelLog implements api.Log, WriteTarget, LogObserver {
     return scrub({ log: this, tables: verifyTables, verify }, options, metrics)
   }
 
-  async compact(): Promise<void> {
+  async compact(options?: { readonly everything?: boolean }): Promise<void> {
     if (this.#closing !== undefined) throw closedError()
-    await this.#parts.engine?.compact()
+    await this.#parts.engine?.compact(options?.everything === true)
+    // Closing ends a pass early.
+    if (options?.everything === true && this.#closing !== undefined) throw closedError()
   }
 
   close(): Promise<void> {

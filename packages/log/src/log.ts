@@ -185,9 +185,12 @@ export interface Log extends RaftLog, AsyncDisposable {
    * Frees the space of dropped, truncated and replaced batches now, in every storage segment that is at least a tenth
    * dead. In a set this covers all logs. The log also frees space in the background.
    *
+   * With `everything`, it copies all live batches and frees every segment, so that no file holds a batch that was removed before
+   * the call. It needs room for a copy of 256 MiB at most.
+   *
    * @throws LOG_DISK_FULL (no room to copy live batches), LOG_CORRUPT, LOG_IO, LOG_FAILED, LOG_CLOSED
    */
-  compact(): Promise<void>
+  compact(options?: { readonly everything?: boolean }): Promise<void>
 
   /**
    * Yields every batch from `from` on, in order and without gaps: first the stored ones, then each new one when it is

@@ -1,4 +1,5 @@
 import {
+  type Batch,
   callable,
   type Check,
   type Checked,
@@ -141,6 +142,17 @@ export interface RaftOptions extends RaftTuning {
    */
   readonly retainFrom?: () => Offset | undefined
   /**
+   * For a state machine that will call `RaftNode.compactThrough` while `retainFrom` keeps the log after some batch. That needs a
+   * snapshot between the two.
+   * @default snapshots are taken only by size, by time and on request
+   */
+  readonly boundaries?: {
+    /** Whether to take a snapshot directly after this committed proposal, and after those that were written in one batch with it. */
+    isBoundary(batch: Batch): boolean
+    /** The offset of a boundary whose snapshot must be kept although `retainFrom` is still before it. */
+    pending(): Offset | undefined
+  }
+  /**
    * A node that joins, or starts behind the leader's latest snapshot, still stores the whole retained log, but loads that
    * snapshot instead of applying the log before it. It cannot be added as a voter until it has both. A node that is elected
    * first, or whose leader does not name such a snapshot, applies the log.
@@ -211,6 +223,7 @@ const nodeOptions = {
   log: withMethods<RaftLog>('write', 'read', 'deleteBefore', 'reset'),
   snapshots: optional(withMethods<Snapshots>('create', 'read', 'contents', 'delete')),
   retainFrom: optional(callable<() => Offset | undefined>()),
+  boundaries: optional(withMethods<NonNullable<RaftOptions['boundaries']>>('isBoundary', 'pending')),
   shouldLead: optional(callable<() => boolean>()),
   transport: withMethods<RaftTransport>('request', 'serve'),
   stateMachine: withMethods<StateMachine>('apply', 'leadership'),

@@ -97,6 +97,14 @@ export interface RaftNode extends AsyncDisposable {
    */
   snapshot(): Promise<SnapshotInfo | undefined>
   /**
+   * Takes a snapshot, and deletes every snapshot that does not cover the applied batch at `offset`, even if it is being fetched. The
+   * log is compacted up to the first one that does. It affects only this node.
+   *
+   * @returns the end offset of that snapshot; `undefined` if it is after `retainFrom`, and nothing was deleted: see `boundaries`
+   * @throws what `snapshot` throws
+   */
+  compactThrough(offset: Offset): Promise<Offset | undefined>
+  /**
    * Promotes an observer to voter (Raft §6, KIP-853). Leader only. The node must be running: the leader waits for it to
    * catch up, because the new voter counts as soon as the record is appended. Resolves when the record is committed. For
    * an existing voter only the endpoints are replaced, which fails with RAFT_DUPLICATE_VOTER until its first fetch has

@@ -1,9 +1,13 @@
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
 import { command, event, openStore } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'
 import { z } from 'zod'
+import { forgetting, linesOf, people } from '../../store/test/support/people.ts'
+import { kindsIn, plant, planted, plantedIn } from '../../store/test/support/planted-text.ts'
 import { postgresql } from '../src/index.ts'
 import { PostgresqlLog } from '../src/postgresql-log.ts'
 
@@ -56,4 +60,33 @@ t.test('a writer that has seen nothing after a gap cannot append into it', { ski
   t.same(await numbersOf('gap'), [1, 4, 5])
   for (const number of [1, 2, 3]) t.equal(await log.append(entry(number, 0), entry(number + 1, 20)), false)
   t.match((await log.readPage(1)).entries, [{ id: 1 }, { id: 4 }, { id: 5 }])
+})
+
+t.test('after a purge, neither a dump nor an index has what was erased', { skip }, async (t) => {
+  const path = t.testdir()
+  const open = (index: string) =>
+    openStore(people, {
+      log: postgresql({ pool, name: 'people', listen: '127.0.0.1:0' }),
+      history: 'permanent',
+      indexPath: `${path}/${index}`,
+    })
+  const inDump = (): string[] => {
+    const { host, user, database } = server!.connection
+    const dump = execFileSync(join(findPostgresql()!, 'pg_dump'), ['-h', host, '-U', user, database], {
+      encoding: 'utf8',
+    })
+    return kindsIn(
+      Buffer.concat([...dump.matchAll(/\\x([0-9a-f]+)/g)].map(([, hex]) => Buffer.from(hex!, 'hex'))),
+    )
+  }
+  await using leader = await open('leader')
+  await using other = await open('other')
+  await plant(other)
+  await other.execute.forget(...forgetting(planted.tag))
+  t.same(inDump(), ['tag', 'data', 'metadata', 'result', 'row'])
+  await other.purge()
+  t.same([inDump(), plantedIn(path)], [[], {}])
+  await using later = await open('later')
+  for (const store of [leader, other, later])
+    t.same(await linesOf(store.events()), ['1 bob before', '3 nobody 5', '7 bob after', '9'])
 })

@@ -19,6 +19,8 @@ export const policies = {
   underLoad: { maxLiveShare: 0.1, minBytes: 96 * mebibyte, includesActive: false },
   periodic: { maxLiveShare: 0.6, minBytes: 0, includesActive: true },
   requested: { maxLiveShare: 0.9, minBytes: 0, includesActive: true },
+  // The sizes are estimates, so they cannot show that a segment has no dead batch.
+  everything: { maxLiveShare: 1, minBytes: 0, includesActive: true },
 } as const satisfies Record<string, ReclaimPolicy>
 
 /** Under every policy, the dead bytes stay below this share of the live ones plus this slack. */

@@ -54,7 +54,8 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
     storage,
     sessions,
     outcomes,
-    onApplied: (bytes) => snapshots.applied(bytes),
+    boundaries: options.boundaries,
+    onApplied: (bytes, isAtBoundary) => snapshots.applied(bytes, isAtBoundary),
   })
   const snapshots = new NodeSnapshots({
     options,

@@ -97,6 +97,11 @@ export class RaftDriver implements RaftNode {
     return this.#parts.snapshots.make()
   }
 
+  async compactThrough(offset: Offset): Promise<Offset | undefined> {
+    this.#parts.loop.assertRuns()
+    return this.#parts.snapshots.compactThrough(offset)
+  }
+
   resign(): void {
     this.#parts.loop.step({ type: 'resign' })
   }

@@ -92,7 +92,15 @@ async function setUp(t: Test, retainFrom: 'start' | 'first snapshot', shared: Pa
   for (const { raft } of nodes) await clock.settle(raft.snapshot())
   for (const word of 'bc') await write(word, nodes)
   await write('d')
-  return { clock, nodes, leader, others: nodes.filter((node) => node !== leader), open, write }
+  return {
+    clock,
+    nodes,
+    leader,
+    others: nodes.filter((node) => node !== leader),
+    open,
+    write,
+    retain: (offset: number) => (from = offset),
+  }
 }
 
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
@@ -226,3 +234,25 @@ t.test(
     t.ok(status().epoch - epoch < 25, `${status().epoch - epoch} elections`)
   },
 )
+
+for (const isMarked of [true, false])
+  t.test(
+    `compactThrough ${isMarked ? 'starts the log at a boundary' : 'deletes nothing without a boundary'}`,
+    async (t) => {
+      let pending: number | undefined
+      const boundaries = {
+        isBoundary: ({ payload }: { payload: Uint8Array }) => isMarked && textOf(payload) === 'e',
+        pending: () => pending,
+      }
+      const { clock, open, leader, write, retain } = await setUp(t, 'start', { boundaries })
+      const offset = (pending = leader.raft.nextOffset)
+      await write('e')
+      for (const word of 'fgh') await write(word, [leader])
+      retain(offset + 1)
+      t.equal(await clock.settle(leader.raft.compactThrough(offset)), isMarked ? offset + 1 : undefined)
+      const joiner = await open(4, { skipsRetainedLog: false })
+      await clock.advance(500)
+      t.equal(joiner.seen.given.join(''), isMarked ? '[abcde]fgh' : 'abcdefgh')
+      t.equal(leader.snapshots.all[0]!.endOffset > offset, isMarked)
+    },
+  )

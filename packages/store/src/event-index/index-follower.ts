@@ -1,9 +1,11 @@
 import { backoffMs, type Clock, EarliestTimer, errorCode, type Logger, sleep } from '@quorate/base'
 import { StoreError } from '../errors.ts'
-import { currentGeneration, type Generation, type HistoryState } from '../protocol/history/history-state.ts'
+import type { Generation, HistoryState } from '../protocol/history/history-state.ts'
+import type { PurgeState } from '../protocol/history/purge-state.ts'
 import type { OrderedBatch, Ordering } from '../protocol/ordering.ts'
 import type { IndexContents } from './contents.ts'
 import type { EventIndex } from './event-index.ts'
+import { explained, isPurged } from './missing-generation.ts'
 import { openContents } from './open-contents.ts'
 import { type IndexContext, OpenIndex } from './open-index.ts'
 import { IndexDamagedError, type IndexPlace, type IndexSlot } from './storage.ts'
@@ -22,6 +24,7 @@ export interface IndexFollowerOptions extends IndexContext {
   /** What this node has applied. */
   readonly applied: () => {
     readonly history: HistoryState | undefined
+    readonly purge?: PurgeState | undefined
     readonly id: number
     readonly offset: number
   }
@@ -110,6 +113,11 @@ export class IndexFollower {
     return this.#isAttached && this.offset >= 0
   }
 
+  /** Whether the slot may have files of a generation that began before `position`. */
+  mayHoldBefore(position: number): boolean {
+    return this.#held === undefined ? this.#contents !== 'none' : this.#held.position < position
+  }
+
   /** Call it once the log can be read. */
   start(): void {
     this.#running ??= this.#run()
@@ -188,15 +196,14 @@ export class IndexFollower {
         if (this.#open !== undefined) await this.#follow(this.#open)
         else if (!this.#isWoken && !signal.aborted) await this.#work.wait(Infinity)
       } catch (thrown) {
-        const error = this.#explained(thrown)
-        if (error instanceof IndexDamagedError) {
-          this.discard()
-          onRebuild()
-        }
+        const error = explained(thrown, this.#held, applied().history)
+        const isGone = isPurged(error, this.#held, applied().purge)
+        if (error instanceof IndexDamagedError) this.discard()
+        if (error instanceof IndexDamagedError && !isGone) onRebuild()
         failures = clock.now() - beganMs > retry.maxMs ? 1 : failures + 1
         // A node can start from a snapshot of an import that was later abandoned, and whose log is gone.
         const isAbandoned = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && history?.phase !== 'complete'
-        if (!signal.aborted && !isAbandoned) this.#failed(error, failures)
+        if (!signal.aborted && !isAbandoned && !isGone) this.#failed(error, failures)
         this.#probed()
       }
       await this.#closeIndex()
@@ -264,16 +271,6 @@ export class IndexFollower {
   #probed(): void {
     this.isProbed = true
     this.#options.onChange(true)
-  }
-
-  /** A log that lacks the start of a generation is incomplete only if its history has that generation. */
-  #explained(error: unknown): unknown {
-    const { history } = this.#options.applied()
-    const ids = history && [currentGeneration(history).id, history.generations?.next?.id]
-    const isOfOther = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && !ids?.includes(this.#held?.id)
-    return isOfOther && history?.phase === 'complete'
-      ? new IndexDamagedError('the log does not continue it')
-      : error
   }
 
   /** Returns when the store closes, or no longer wants this index. */

@@ -84,6 +84,11 @@ export class Indexer {
     return this.isNewest ? 0 : (this.#other?.position ?? 0)
   }
 
+  /** Whether this node may have files of a generation that began before `position`. */
+  mayHoldBefore(position: number): boolean {
+    return this.#followers.some((follower) => follower.mayHoldBefore(position))
+  }
+
   /** Call it once the log can be read. */
   start(): void {
     for (const follower of this.#followers) follower.start()

@@ -29,3 +29,16 @@ export function restoreIncomplete(): StoreError {
     'a restore or move to this store is in progress or was interrupted. Wait for it, or run it again'
   return new StoreError('STORE_RESTORE_INCOMPLETE', message)
 }
+
+/** STORE_HISTORY_DISABLED */
+export function historyDisabled(): StoreError {
+  const message = "the store has no permanent history; open it with history: 'permanent'"
+  return new StoreError('STORE_HISTORY_DISABLED', message)
+}
+
+/** STORE_INDEX_PENDING, while the history is being switched on. */
+export function stillImporting(): StoreError {
+  const message =
+    'the leader is still switching on permanent history; the command was not executed. Retry later'
+  return new StoreError('STORE_INDEX_PENDING', message)
+}

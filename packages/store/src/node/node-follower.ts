@@ -31,6 +31,7 @@ export function followerOf(parts: FollowingParts): Follower {
       mover.applied(batches)
     },
     retainFrom: () => history.retainFrom(),
+    pendingPurge: () => replica.purge?.next?.position,
     excludesOlderReleases: () => replica.history?.generations !== undefined,
     shouldLead: () => history.indexer?.failure === undefined,
     snapshot: () => {
@@ -38,7 +39,7 @@ export function followerOf(parts: FollowingParts): Follower {
       return replica.snapshot()
     },
     snapshotMade: () => observer.snapshotMade(),
-    load: (contents) => replica.load(contents).then(() => history.indexer?.loaded()),
+    load: (contents) => replica.load(contents).then(() => history.loaded()),
     leadership,
   }
 }

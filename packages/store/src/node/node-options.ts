@@ -25,6 +25,8 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly indexPlace?: IndexPlace | undefined
   /** Switches permanent history on. @default false */
   readonly wantsHistory?: boolean
+  /** Milliseconds after an erasure at which this node, as the leader, begins a purge. @default a day */
+  readonly purgeAfterMs?: number
   /** @default nothing is measured */
   readonly metrics?: StoreMetrics
 }

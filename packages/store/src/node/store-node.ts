@@ -322,6 +322,10 @@ export class StoreNode<D extends Definition> implements Store<D> {
     await this.#options.ordering.snapshot()
   }
 
+  purge({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    return this.eventHistory.purges.purge(signal)
+  }
+
   close(): Promise<void> {
     return this.#lifetime.close()
   }

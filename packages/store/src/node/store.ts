@@ -119,6 +119,17 @@ export interface Store<D extends Definition> extends EventStreams<D>, AsyncDispo
   /** Takes a snapshot and compacts the log, as the store also does automatically. @returns when it is durable */
   snapshot(): Promise<void>
 
+  /**
+   * Removes what was erased or deleted before the call from the files of every member, by copying the rest. It also drops the
+   * results of all earlier commands: a retry is still not executed again, and fails with STORE_RESULT_PURGED. `history()` starts
+   * over. Commands go on meanwhile, and so does the purge if the call ends early.
+   *
+   * @returns when no member's files hold that data. On a log backend, other processes delete their old indexes on their own
+   * @throws STORE_PURGE_INCOMPLETE: the nodes in `details.members` are away and all others are done, or the leader cannot copy the
+   *   history; STORE_UPGRADE_PENDING, STORE_PURGE_UNSUPPORTED, STORE_NO_LEADER, STORE_MOVED, STORE_CLOSED, STORE_FAILED, or the signal's reason
+   */
+  purge(options?: { readonly signal?: AbortSignal }): Promise<void>
+
   /** Resolves with the cause if the store stops on a failure, such as a disk error. It never resolves after `close`. */
   readonly failed: Promise<Error>
 

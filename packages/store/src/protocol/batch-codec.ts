@@ -64,7 +64,7 @@ export interface Batch extends BatchHeader {
 }
 
 const versions = { plain: 1, withHistory: 2, withTags: 3 } as const
-const flag = { continues: 1, isContinued: 2, replaces: 4 } as const
+const flag = { continues: 1, isContinued: 2, replaces: 4, beginsPurge: 8 } as const
 
 /** Writes a batch to the end of `out`. docs/formats/store.md describes its bytes. */
 export function writeBatch(
@@ -82,10 +82,14 @@ export function writeBatch(
     history,
   }: Batch,
 ): void {
+  const kind = history?.mark?.kind
   out.reserve(2)
   out.bytes[out.length++] = versionOf(history)
   out.bytes[out.length++] =
-    (continues ? flag.continues : 0) | (isContinued ? flag.isContinued : 0) | (replaces ? flag.replaces : 0)
+    (continues ? flag.continues : 0) |
+    (isContinued ? flag.isContinued : 0) |
+    (replaces ? flag.replaces : 0) |
+    (kind === 'purge' || kind === 'shed' ? flag.beginsPurge : 0)
   writeVarint(out, id)
   writeVarint(out, previous)
   writeVarint(out, now)
@@ -103,6 +107,11 @@ export function writeBatch(
     writeVarint(out, nodeId)
     writeBytes(out, Buffer.from(outline))
   }
+}
+
+/** Whether an encoded batch has the mark `purge` or `shed`. It decodes nothing, because Raft asks before each batch is applied. */
+export function beginsPurge(bytes: Uint8Array): boolean {
+  return ((bytes[1] ?? 0) & flag.beginsPurge) !== 0
 }
 
 function versionOf(history: BatchHistory | undefined): number {

@@ -56,6 +56,8 @@ export interface Follower {
    * backend that honours this sets {@link Ordering.retainsHistory}.
    */
   retainFrom?(): Position | undefined
+  /** The position of a batch that `Ordering.purge` will be called for, once {@link retainFrom} has passed it. */
+  pendingPurge?(): Position | undefined
   /** Whether the log has records that stop every release up to bfdfcf1, so that no such process follows it. @default false */
   excludesOlderReleases?(): boolean
   /**
@@ -211,6 +213,14 @@ export interface Ordering extends AsyncDisposable {
   readonly members?: Members
   /** Takes a snapshot of the follower and compacts the log. @returns when it is durable */
   snapshot(): Promise<void>
+  /**
+   * Removes the applied batch at `position`, everything before it, and the snapshots that do not cover it from the storage of this
+   * node. On a backend without `members`, only the leader calls it.
+   *
+   * @returns false if that cannot be done without removing what `Follower.retainFrom` needs. The store then begins another purge
+   * @default absent: `store.purge` fails with STORE_PURGE_UNSUPPORTED
+   */
+  readonly purge?: ((position: Position) => Promise<boolean>) | undefined
   /** Resolves with the cause if the backend stops on a failure. It never resolves after `close`. */
   readonly failed: Promise<Error>
   /** Stops delivering batches and releases resources. Idempotent. */

@@ -1,4 +1,4 @@
-import { raceSignal, type SnapshotId, type SnapshotInfo } from '@quorate/base'
+import { type Offset, raceSignal, type SnapshotId, type SnapshotInfo } from '@quorate/base'
 import type { Effect } from '../../core/effects.ts'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
@@ -73,7 +73,8 @@ export class NodeSnapshots {
   }
 
   /** The state machine applied this many bytes of the log. */
-  applied(bytes: number): void {
+  applied(bytes: number, isAtBoundary: boolean): void {
+    if (isAtBoundary) this.#parts?.keeper.makeAtOnce()
     this.#parts?.keeper.applied(bytes)
   }
 
@@ -122,6 +123,13 @@ export class NodeSnapshots {
     const { keeper } = this.#enabled()
     await this.#options.delivery.replaced
     return keeper.make()
+  }
+
+  /** See `RaftNode.compactThrough`. */
+  async compactThrough(offset: Offset): Promise<Offset | undefined> {
+    await this.make()
+    this.#options.loop.assertRuns()
+    return this.#enabled().keeper.compactThrough(offset)
   }
 
   /** Cancels the work in progress. The promise resolves when the ports can be closed. */

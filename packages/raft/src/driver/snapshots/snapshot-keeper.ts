@@ -82,6 +82,33 @@ export class SnapshotKeeper {
     return this.#existing(position) ?? this.#begin(position)
   }
 
+  /** Takes a snapshot of exactly the applied state. It is written after the one in progress. */
+  makeAtOnce(): void {
+    const position = this.#options.delivery.position
+    if (this.#isStopped || this.#existing(position) !== undefined) return
+    this.#begin(position).catch((error: unknown) => {
+      const { logger } = this.#options.options
+      if (!this.#isStopped) logger.error({ err: error, ...position }, 'no snapshot was made')
+    })
+  }
+
+  /** See `RaftNode.compactThrough`. */
+  async compactThrough(offset: Offset): Promise<Offset | undefined> {
+    while (this.#making !== undefined) await this.#making.catch(() => undefined)
+    const { snapshots, loop, delivery, options } = this.#options
+    const applied = snapshots.all.filter(({ endOffset }) => endOffset <= delivery.appliedOffset)
+    const base = applied.find(({ endOffset }) => endOffset > offset && endOffset >= loop.core.startOffset)
+    const retainFrom = options.retainFrom?.()
+    this.#stopped.signal.throwIfAborted()
+    if (base === undefined || base.endOffset > (retainFrom ?? Infinity)) return undefined
+    const [snapshotId, retainsLog] = [nameOf(applied.at(-1)!), retainFrom !== undefined]
+    loop.step({ type: 'snapshot-made', snapshotId, oldest: nameOf(base), retainsLog })
+    for (const snapshot of applied.slice(0, applied.indexOf(base)))
+      if (findSnapshot(snapshots, snapshot) !== undefined) await snapshots.delete(snapshot)
+    await options.log.deleteBefore(base.endOffset)
+    return base.endOffset
+  }
+
   /** Abandons the snapshot in progress, and starts no other. */
   async stop(): Promise<void> {
     this.#stopped.abort(new RaftError('RAFT_CLOSED', 'the node has stopped; the snapshot was abandoned'))
@@ -94,13 +121,7 @@ export class SnapshotKeeper {
   }
 
   #makeUnasked(): void {
-    const position = this.#options.delivery.position
-    if (this.#isStopped || this.#making !== undefined || position.offset === 0) return
-    if (this.#existing(position) !== undefined) return
-    this.#begin(position).catch((error: unknown) => {
-      const { logger } = this.#options.options
-      if (!this.#isStopped) logger.error({ err: error, ...position }, 'no snapshot was made')
-    })
+    if (this.#making === undefined && this.#options.delivery.appliedOffset > 0) this.makeAtOnce()
   }
 
   #existing({ offset, epoch }: Position): SnapshotInfo | undefined {
@@ -109,18 +130,22 @@ export class SnapshotKeeper {
 
   #begin(position: Position): Promise<SnapshotInfo> {
     this.#bytesSince = 0
-    const making = this.#write(position)
+    const making = this.#write(position, this.#making)
     this.#making = making
     return making.finally(() => {
-      this.#making = undefined
+      if (this.#making === making) this.#making = undefined
     })
   }
 
-  async #write({ offset, epoch, timestampMs }: Position): Promise<SnapshotInfo> {
+  async #write(
+    { offset, epoch, timestampMs }: Position,
+    earlier: Promise<unknown> | undefined,
+  ): Promise<SnapshotInfo> {
     const { snapshots, options } = this.#options
     // Captured before the first await, so that the state matches the position.
     const header = encodePreamble(this.#preamble(offset))
     const pieces = piecesOf(options.stateMachine)
+    if (earlier !== undefined) await earlier.catch(() => undefined)
     const writer = await createSnapshot(snapshots, { endOffset: offset, epoch, timestampMs })
     try {
       await writer.write(header)
@@ -154,7 +179,9 @@ export class SnapshotKeeper {
     // A follower needs a snapshot at or before the retained log. The next one takes that role when `from` passes it.
     const base = useful.findLast(({ endOffset }) => endOffset <= from)
     const next = useful.find(({ endOffset }) => endOffset > from)
-    const needed = new Set([base, next, ...useful.slice(-options.snapshotRetainCount)])
+    const boundary = options.boundaries?.pending() ?? Infinity
+    const pinned = useful.find(({ endOffset }) => endOffset > boundary)
+    const needed = new Set([base, next, pinned, ...useful.slice(-options.snapshotRetainCount)])
     const kept = useful.filter((snapshot) => needed.has(snapshot) || answers.isInUse(snapshot))
     const [oldest] = kept
     const latest = kept.at(-1)
@@ -162,7 +189,9 @@ export class SnapshotKeeper {
     assertInvariant(latest.endOffset >= made.endOffset, 'a snapshot that was just made is kept')
     const start = base === undefined ? undefined : nameOf(oldest)
     loop.step({ type: 'snapshot-made', snapshotId: nameOf(latest), oldest: start, retainsLog })
-    for (const snapshot of applied) if (!kept.includes(snapshot)) await snapshots.delete(snapshot)
+    for (const snapshot of applied)
+      if (!kept.includes(snapshot) && findSnapshot(snapshots, snapshot) !== undefined)
+        await snapshots.delete(snapshot)
     if (start === undefined) return
     await options.log.deleteBefore(start.endOffset).catch((error: unknown) => loop.fail(error as Error))
   }

@@ -9,12 +9,13 @@ import {
   nextOffset,
   type Offset,
 } from '@quorate/base'
+import { isControlBatch } from '../../core/control-records.ts'
 import { RaftError } from '../../errors.ts'
 import type { Leadership, StateMachine } from '../../ports.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import { unbundleAll } from '../proposals/bundle.ts'
 import type { Outcomes } from '../proposals/outcomes.ts'
-import { withoutHeaders } from '../proposals/proposals-in.ts'
+import { proposalsIn, withoutHeaders } from '../proposals/proposals-in.ts'
 import type { Sessions } from '../sessions/sessions.ts'
 import type { LogStorage } from '../storage/log-storage.ts'
 import { OffsetWaits } from './offset-waits.ts'
@@ -44,8 +45,9 @@ export interface DeliveryOptions {
   readonly storage: LogStorage
   readonly sessions: Sessions
   readonly outcomes: Outcomes
+  readonly boundaries?: { isBoundary(batch: Batch): boolean } | undefined
   /** The state machine applied this many bytes of the log. */
-  readonly onApplied: (bytes: number) => void
+  readonly onApplied: (bytes: number, isAtBoundary: boolean) => void
 }
 
 /**
@@ -189,11 +191,13 @@ export class Delivery {
   #applyPiece(): void {
     let count = 0
     let bytes = 0
+    let isAtBoundary = false
     for (const batch of this.#read) {
       const withIt = bytes + batchHeaderBytes + batch.payload.byteLength
       if (count > 0 && withIt > pieceBytes) break
       count += 1
       bytes = withIt
+      if ((isAtBoundary = this.#hasBoundary(batch))) break
     }
     const batches = this.#read.slice(0, count)
     this.#read = this.#read.slice(count)
@@ -202,7 +206,14 @@ export class Delivery {
     this.#position = { offset: nextOffset(last), epoch, timestampMs }
     assertDone('apply', this.#options.stateMachine.apply(this.#unpack(batches)))
     this.#reached(this.appliedOffset)
-    this.#options.onApplied(bytes)
+    this.#options.onApplied(bytes, isAtBoundary)
+  }
+
+  #hasBoundary(batch: Batch): boolean {
+    const { boundaries } = this.#options
+    if (boundaries === undefined) return false
+    if (batch.attributes === 0) return boundaries.isBoundary(batch)
+    return !isControlBatch(batch) && proposalsIn(batch).some((each) => boundaries.isBoundary(each))
   }
 
   /** The proposals in `batches`, as they were made. */

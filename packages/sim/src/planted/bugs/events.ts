@@ -11,8 +11,8 @@ export const eventBugs: readonly PlantedBug[] = [
   bug(
     'compacts the log of a permanent history',
     'node/events/event-history.ts',
-    "history.phase === 'importing' ? 0 : history.position",
-    "history.phase === 'importing' ? 0 : undefined",
+    'Math.max(history.position, purge?.ready?.keptFrom ?? 0)',
+    'undefined',
   ),
   bug(
     'indexes the start of a transaction whose leader was lost',

@@ -44,7 +44,7 @@ export async function backupStore<D extends Definition>(
     if (node.replicated().history !== undefined) await node.eventHistory.untilOn(signal)
     const source = node.historyStart === undefined ? undefined : await node.eventHistory.export(signal)
     const { history: kept, ...rest } = node.replicated()
-    const replicated = { ...rest, unfinished: [], history: kept && source?.describe(kept) }
+    const replicated = { ...rest, unfinished: [], purge: undefined, history: kept && source?.describe(kept) }
     const { offset } = replicated.state
     const cluster = ordering.members && { clusterId: ordering.members.view().clusterId }
     // During an upgrade, this node's definition is ahead of the stored data.

@@ -7,6 +7,7 @@ import { EventReader } from '../../node/events/event-reader.ts'
 import type { EventsOptions, EventStreams, SubscribeOptions } from '../../node/events/event-streams.ts'
 import { comparingCaller } from '../../node/events/tags/comparing-caller.ts'
 import { TagComparison } from '../../node/events/tags/tag-comparison.ts'
+import { awaitPurge } from '../../node/purge/await-purge.ts'
 import { Forwarder } from '../../node/rpc/forwarder.ts'
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import type { Execute } from '../../state-machine/commands/execute.ts'
@@ -47,6 +48,8 @@ export interface StoreClient<D extends Definition> extends Commands<D>, EventStr
    * @throws STORE_UNREACHABLE
    */
   view(address?: Address): Promise<NodeView>
+  /** See `Store.purge`. With an `authorization`, it needs `alter` on the `cluster`. */
+  purge(options?: { readonly signal?: AbortSignal }): Promise<void>
   /** Lists and changes the members. @throws STORE_CLOSED, and what `Members` throws */
   readonly members: ClientMembers
   /** Closes the connections. Pending calls reject with STORE_CLOSED or STORE_OUTCOME_UNKNOWN. Idempotent. */
@@ -166,10 +169,8 @@ export function connectStore<D extends Definition>(
     random,
     logger: limitRepeats(logger, clock),
   }
-  const comparison = new TagComparison({
-    ...ports,
-    caller: { call: (...request) => found(caller.call(...request)) },
-  })
+  const finding: Pick<Caller, 'call'> = { call: (...request) => found(caller.call(...request)) }
+  const comparison = new TagComparison({ ...ports, caller: finding })
   let erasures = 0
   const events = new EventReader({ ...ports, comparison, isClosed, lastErasure: () => erasures })
   const comparing = comparingCaller(caller, comparison, clock, ports.waitMs)
@@ -192,6 +193,7 @@ export function connectStore<D extends Definition>(
     events: (query?: EventsOptions) => events.events(query) as AsyncIterable<any>,
     subscribe: (query?: SubscribeOptions) => events.subscribe(query) as AsyncIterable<any>,
     read: commandsOf(engine, reader).execute,
+    purge: ({ signal } = {}) => awaitPurge(finding, clock, signal),
     view,
     members,
     close: closeOnce,

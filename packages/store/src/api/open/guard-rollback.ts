@@ -26,9 +26,10 @@ export function guardRollback(
   const hasEvidence = (): boolean => lostOffset >= node.restoredAt
 
   async function inspect(): Promise<void> {
-    const { history, last } = node.replicated()
+    const { history, purge, last } = node.replicated()
     const point = history && (await indexed())
     if (point === undefined || history?.phase !== 'complete' || point.historyId !== history.id) return
+    if (point.position < (purge?.ready?.keptFrom ?? 0)) return
     if (last.id !== finalBatch && !(await hasBatch(ordering, point))) lostOffset = point.offset
   }
 

@@ -58,8 +58,8 @@ export async function openMember(
     }
     return new RaftOrdering({
       raft: node,
-      open: (stateMachine, retainFrom, shouldLead) =>
-        (opened = openRaft({ ...node, stateMachine, retainFrom, shouldLead })),
+      open: (stateMachine, retainFrom, shouldLead, boundaries) =>
+        (opened = openRaft({ ...node, stateMachine, retainFrom, shouldLead, boundaries })),
       scrubber,
       link: commands,
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },

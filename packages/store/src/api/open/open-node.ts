@@ -50,6 +50,7 @@ export async function openNode<D extends Definition>(
     limits,
     indexPlace,
     wantsHistory: options.history !== undefined,
+    purgeAfterMs: options.purgeAfterMs,
     ...(authorization && { authorization }),
   })
   try {

@@ -31,7 +31,8 @@ export async function openSingleNode(
     const raft = { ...disk, voters: [nodeId], transport: noTransport, clock, random, logger }
     return new RaftOrdering({
       raft,
-      open: (stateMachine, retainFrom) => openRaft({ ...raft, stateMachine, retainFrom }),
+      open: (stateMachine, retainFrom, _, boundaries) =>
+        openRaft({ ...raft, stateMachine, retainFrom, boundaries }),
       scrubber,
       timeoutMs: options.commandTimeoutMs,
       release: () => parts.closeAll(),

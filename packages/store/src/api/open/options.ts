@@ -20,6 +20,7 @@ import { z } from 'zod'
 import type { StoreErrorCode, StoreWarningCode } from '../../errors.ts'
 import { defaultAuditIntervalMs } from '../../node/audit/auditor.ts'
 import type { StoreMetrics } from '../../node/metrics/metrics.ts'
+import { defaultPurgeAfterMs } from '../../node/purge/purges.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { ClientListener } from '../../backends/raft/client-listener.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
@@ -35,11 +36,17 @@ export interface CommonOptions {
   /** Commands that may be in flight on the leader; more fail with STORE_OVERLOADED. @default 10_000 */
   readonly maxPendingCommands?: number
   /**
-   * `'permanent'` keeps every event, and enables `events`, `subscribe`, `project` and the options of commands. It is stored, and
+   * `'permanent'` keeps every event until it is erased, and enables `events`, `subscribe`, `project` and the options of commands. It is stored, and
    * cannot be undone. It takes effect once every process runs a release that has it. etcd refuses it.
    * @default what the store has; a new store compacts its log
    */
   readonly history?: 'permanent'
+  /**
+   * Milliseconds after an erasure at which the leader begins a purge, give or take a second. Each purge copies the whole history.
+   * The leader's value applies.
+   * @default 86_400_000, a day
+   */
+  readonly purgeAfterMs?: number
   /**
    * The estimated heap bytes up to which the image may grow. The lowest value among the voters applies. The leader warns at 80%,
    * and refuses writes that exceed it, or its real heap, with STORE_MEMORY_FULL. `Infinity` disables both checks.
@@ -221,6 +228,7 @@ const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarn
   'STORE_REWRITE_BLOCKED',
   'STORE_VERSION_UNDECLARED',
   'STORE_PROJECTION_FAILED',
+  'STORE_PURGE_INCOMPLETE',
   'STORE_RULE_VIOLATED',
   'STORE_STATE_DIVERGED',
   'STORE_STATE_MISMATCH',
@@ -232,6 +240,7 @@ const common = {
   commandTimeoutMs: z.number().positive().default(4_000),
   maxPendingCommands: positive.default(10_000),
   history: z.literal('permanent').exactOptional(),
+  purgeAfterMs: z.int().min(0).or(z.literal(Infinity)).default(defaultPurgeAfterMs),
   maxImageBytes: z.union([z.number().positive(), z.literal(Infinity)]).default(defaultMaxImageBytes),
   metrics: port<StoreMetrics>('set', 'add', 'record').exactOptional(),
   logger: port<Logger>('debug', 'info', 'warn', 'error')

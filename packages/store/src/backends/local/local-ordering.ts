@@ -9,6 +9,7 @@ import {
 } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { EarlierSnapshot, Follower, OrderedBatch, Ordering, Position } from '../../protocol/ordering.ts'
+import { purgeLog } from '../purge-log.ts'
 import { orderedBatch, readLog } from '../read-log.ts'
 
 /** Options of {@link localOrdering}. */
@@ -43,6 +44,7 @@ const maxBlockBytes = 1_048_576
 class LocalOrdering implements Ordering {
   readonly nodeId = nodeId
   readonly retainsHistory = true
+  readonly purge: Ordering['purge']
   readonly failed: Promise<Error>
   readonly #fail: (error: Error) => void
   readonly #log: RaftLog
@@ -64,6 +66,7 @@ class LocalOrdering implements Ordering {
   }: LocalOrderingOptions) {
     this.#log = log
     this.#snapshots = snapshots
+    this.purge = snapshots && ((position) => this.#purge(snapshots, position))
     this.#intervalBytes = snapshotIntervalBytes
     this.#clock = clock
     const { promise, resolve } = Promise.withResolvers<Error>()
@@ -134,6 +137,16 @@ class LocalOrdering implements Ordering {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  async #purge(snapshots: Snapshots, position: Position): Promise<boolean> {
+    await this.#snapshot?.catch(() => undefined)
+    await this.snapshot()
+    await this.confirm()
+    if ((this.#follower?.retainFrom?.() ?? Infinity) <= position) return false
+    for (const old of snapshots.all) if (old.endOffset <= position) await snapshots.delete(old)
+    await purgeLog(this.#log, position + 1, snapshots)
+    return true
   }
 
   /** Loads the newest intact snapshot that the log continues, or starts empty if the log is complete. */

@@ -16,6 +16,8 @@ import {
   type KnownLeader,
 } from '../../protocol/messages/leader-message.ts'
 import { StoreError } from '../../errors.ts'
+import { beginsPurge } from '../../protocol/batch-codec.ts'
+import { purgeLog } from '../purge-log.ts'
 import { autoJoin } from '../members/auto-join.ts'
 import { checkPeers, watchPeers } from '../members/check-peers.ts'
 import { answerOnLeader } from '../members/leader-members.ts'
@@ -58,6 +60,7 @@ export interface RaftOrderingOptions {
     stateMachine: Required<StateMachine>,
     retainFrom: () => Position | undefined,
     shouldLead: () => boolean,
+    boundaries: NonNullable<RaftOptions['boundaries']>,
   ) => RaftNode
   /** Started with the node. @default none */
   readonly scrubber?: { readonly isDamaged: boolean; start(isRetained: () => boolean): void } | undefined
@@ -86,6 +89,8 @@ export class RaftOrdering implements Ordering {
   readonly #fail: (error: Error) => void
   readonly #closing = new AbortController()
   #raft: RaftNode | undefined
+  /** A purge overrides the option `keepHistoryBytes`. */
+  #isPurging = false
   #answer: Parameters<CommandLink['serve']>[0] | undefined
 
   constructor(options: RaftOrderingOptions) {
@@ -131,10 +136,14 @@ export class RaftOrdering implements Ordering {
     const { open, scrubber } = this.#options
     const retainFrom = (): Position | undefined => {
       const [required, configured] = [follower.retainFrom?.(), this.#options.raft.retainFrom?.()]
+      if (this.#isPurging) return required
       return required === undefined ? configured : Math.min(required, configured ?? required)
     }
     const shouldLead = (): boolean => scrubber?.isDamaged !== true && follower.shouldLead?.() !== false
-    const raft = open(stateMachine, retainFrom, shouldLead)
+    const raft = open(stateMachine, retainFrom, shouldLead, {
+      isBoundary: ({ payload }) => beginsPurge(payload),
+      pending: () => follower.pendingPurge?.(),
+    })
     this.#raft = raft
     scrubber?.start(() => retainFrom() !== undefined)
     // A principal that may fetch may read everything. Each command is authorized separately, and membership requests do not use
@@ -225,6 +234,15 @@ export class RaftOrdering implements Ordering {
 
   async snapshot(): Promise<void> {
     await this.raft.snapshot()
+  }
+
+  async purge(position: Position): Promise<boolean> {
+    const { log, snapshots } = this.#options.raft
+    this.#isPurging = true
+    const start = await this.raft.compactThrough(position).finally(() => (this.#isPurging = false))
+    if (start === undefined) return false
+    await purgeLog(log, start, snapshots)
+    return true
   }
 
   async close(): Promise<void> {

@@ -97,6 +97,14 @@ export class LogReader {
     follower.snapshotMade()
   }
 
+  /** Deletes the entries up to `number`, which a snapshot must cover. @returns false if the follower retains one of them */
+  async deleteThrough(number: number): Promise<boolean> {
+    const { log, follower } = this.#options
+    if (entryOf(follower.retainFrom?.() ?? Infinity) <= number) return false
+    await log.deleteBefore(number + 1)
+    return true
+  }
+
   #take(entries: readonly LogEntry[]): void {
     const before = this.last
     const batches: OrderedBatch[] = []

@@ -108,9 +108,7 @@ class SharedOrdering implements Ordering {
     this.#turns = new Turns(clock)
     this.#snapshots = new SnapshotTaker(settings.snapshotIntervalBytes)
     this.#probe = new ReleaseProbe(clock, () => this.#claim())
-    const { promise, resolve } = Promise.withResolvers<Error>()
-    this.failed = promise
-    this.#fail = resolve
+    ;({ promise: this.failed, resolve: this.#fail } = Promise.withResolvers<Error>())
   }
 
   /** A batch holds up to this many bytes of records and of results, and one record and one result may exceed that. */
@@ -235,9 +233,12 @@ class SharedOrdering implements Ordering {
     return this.#snapshots.take(this.#opened)
   }
 
+  purge(position: Position): Promise<boolean> {
+    return this.#snapshots.purge(() => this.#opened, position, this.#settings.clock)
+  }
+
   close(): Promise<void> {
-    this.#closing ??= this.#close()
-    return this.#closing
+    return (this.#closing ??= this.#close())
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -387,8 +388,7 @@ class SharedOrdering implements Ordering {
     this.#claims = false
     // A resignation lets another node take over without waiting for the timeout.
     const resigning = this.#told?.nodeId === this.nodeId ? this.#writer?.work() : undefined
-    const { clock } = this.#settings
-    const { signal } = this.#closed
+    const [{ clock }, { signal }] = [this.#settings, this.#closed]
     if (resigning !== undefined)
       await Promise.race([resigning, sleep(clock, resignMs, signal).catch(() => undefined)])
     this.#closed.abort(new StoreError('STORE_CLOSED', 'the store was closed'))

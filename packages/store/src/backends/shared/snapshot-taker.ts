@@ -1,5 +1,9 @@
-import type { Logger } from '@quorate/base'
+import { type Clock, type Logger, sleep } from '@quorate/base'
+import type { Position } from '../../protocol/ordering.ts'
+import { entryOf } from './log-pages.ts'
 import type { LogReader } from './log-reader.ts'
+
+const pollMs = 20
 
 /** Saves the snapshots of a shared log, one at a time. */
 export class SnapshotTaker {
@@ -23,6 +27,15 @@ export class SnapshotTaker {
     this.take(reader).catch((err: unknown) =>
       logger.warn({ err }, 'cannot save a snapshot; retrying after the next snapshot interval'),
     )
+  }
+
+  /** See `Ordering.purge`. @param reader - throws once the store is closed */
+  async purge(reader: () => LogReader, position: Position, clock: Clock): Promise<boolean> {
+    // The last entry is never deleted, and that of the mark may hold earlier batches. A heartbeat follows it at the latest.
+    while (reader().last.number <= entryOf(position)) await sleep(clock, pollMs)
+    await this.idle()
+    await this.take(reader())
+    return reader().deleteThrough(entryOf(position))
   }
 
   /** Resolves when none is in progress. */

@@ -14,6 +14,7 @@ import {
   historyRequests,
   type PageSource,
 } from '../../protocol/history/pages.ts'
+import { purgeCommand } from '../../protocol/history/purge-messages.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
 import { decodeReport } from '../../protocol/history/type-registry.ts'
 import type { OrderedBatch, Position } from '../../protocol/ordering.ts'
@@ -22,11 +23,12 @@ import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { CallChecks } from '../leader/call-checks.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
-import { noLeaderError } from '../node-errors.ts'
+import { historyDisabled, noLeaderError, stillImporting } from '../node-errors.ts'
 import type { StoreNodeOptions } from '../node-options.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Caller } from '../rpc/caller.ts'
 import type { Milestones } from '../watch/milestones.ts'
+import { Purges } from '../purge/purges.ts'
 import { EventReader } from './event-reader.ts'
 import { HistoryExport } from './history-export.ts'
 import { NodePages } from './node-pages.ts'
@@ -60,6 +62,7 @@ export class EventHistory {
   /** Absent on a node without a disk, which reads from the leader. */
   readonly indexer: Indexer | undefined
   readonly sessions: SubscriptionSessions
+  readonly purges: Purges
   readonly #options: EventHistoryOptions
   readonly #pages: NodePages
   readonly #logger: Logger
@@ -101,6 +104,7 @@ export class EventHistory {
         onComplete: (index) => this.#verifyTags(index),
         applied: () => ({
           history: replica.history,
+          purge: replica.purge,
           id: replica.folded.last.id,
           offset: replica.folded.state.offset,
         }),
@@ -108,11 +112,12 @@ export class EventHistory {
         onRebuild: () => meter?.add('store_index_rebuilds', 1),
       })
     const { indexer } = this
-    const exportHistory = this.export.bind(this)
+    this.purges = new Purges(options, indexer, this.#closed.signal)
+    const keeping = { exportHistory: this.export.bind(this), beforeRound: () => this.purges.beginIfDue() }
     this.#keeper =
       indexer &&
       place &&
-      new HistoryKeeper({ ...options, ...context, comparison, indexer, place, exportHistory })
+      new HistoryKeeper({ ...options, ...context, ...keeping, comparison, indexer, place })
     this.sessions = new SubscriptionSessions({ clock, random })
     this.#pages = new NodePages({
       ...options,
@@ -164,20 +169,29 @@ export class EventHistory {
         `the tags of ${type} are a bound function, whose changes the store cannot see; declare tagsVersion`,
       )
     this.indexer?.start()
+    this.purges.local?.start()
     if (this.#isWanted && !this.isOn) void this.#keepAsking()
   }
 
   applied(batches: readonly OrderedBatch[]): void {
     this.indexer?.applied(batches)
+    this.purges.local?.changed()
     this.#keep()
     if (this.indexer === undefined) this.#measure(undefined)
   }
 
+  loaded(): void {
+    this.indexer?.loaded()
+    this.purges.local?.changed()
+  }
+
   /** See `Follower.retainFrom`. Until the history is on, everything is retained, so that it can start as early as possible. */
   retainFrom(): Position | undefined {
-    const { history } = this.#options.replica
+    const { history, purge } = this.#options.replica
     if (this.indexer === undefined || (history === undefined && !this.#isWanted)) return undefined
-    return history === undefined || history.phase === 'importing' ? 0 : history.position
+    return history === undefined || history.phase === 'importing'
+      ? 0
+      : Math.max(history.position, purge?.ready?.keptFrom ?? 0)
   }
 
   /** The checks for a new term of this node. */
@@ -198,8 +212,9 @@ export class EventHistory {
     this.#term?.marks.end()
     this.#term = undefined
     if (executor === undefined) this.#checks = undefined
-    if (executor === undefined || this.#checks === undefined) return
+    if (executor === undefined || this.#checks === undefined) return this.purges.leadership(undefined)
     const marks = new MarkWriter({ ...options, executor, checks: this.#checks })
+    this.purges.leadership(this.#keeper && { marks, keeper: this.#keeper })
     const context = {
       catalog: options.engine.events,
       taggers: this.comparison.taggers,
@@ -233,6 +248,7 @@ export class EventHistory {
     { command, input, options }: CommandRequest,
     resume: () => Promise<Reply>,
   ): Promise<Reply> | undefined {
+    if (command === purgeCommand) return this.purges.answer(input)
     if (command !== historyCommand && (options === undefined || (this.isOn && this.indexer)))
       return this.#checks?.wait(options)?.then(resume)
     if (command === historyCommand && input[0] === historyRequests.report)
@@ -353,7 +369,7 @@ export class EventHistory {
   async #switchOn(): Promise<Reply | undefined> {
     const { replica, clock, commandTimeoutMs } = this.#options
     try {
-      if (replica.history === undefined && !this.#isWanted) throw disabled()
+      if (replica.history === undefined && !this.#isWanted) throw historyDisabled()
       if (this.#term === undefined)
         assertRetainsHistory({ retainsHistory: 'its leader has no place for an index' })
     } catch (error) {
@@ -361,7 +377,7 @@ export class EventHistory {
     }
     const late = Promise.withResolvers<Reply>()
     const cancel = clock.setTimer(commandTimeoutMs / 2, () =>
-      late.resolve(failure(historyCommand, importing())),
+      late.resolve(failure(historyCommand, stillImporting())),
     )
     return Promise.race([this.#term!.switch.run(), late.promise]).finally(cancel)
   }
@@ -370,15 +386,4 @@ export class EventHistory {
     const ended = this.#options.ended()
     if (ended !== undefined) throw ended
   }
-}
-
-function disabled(): StoreError {
-  const message = "the store has no permanent history; open it with history: 'permanent'"
-  return new StoreError('STORE_HISTORY_DISABLED', message)
-}
-
-function importing(): StoreError {
-  const message =
-    'the leader is still switching on permanent history; the command was not executed. Retry later'
-  return new StoreError('STORE_INDEX_PENDING', message)
 }

@@ -255,7 +255,7 @@ export class CommandExecutor {
     this.#sendIfUsed()
     const batch = (this.#open = this.#begin())
     const { offset } = batch.state
-    const isAtImage = mark.kind === 'begin' || mark.kind === 'rewrite'
+    const isAtImage = ['begin', 'rewrite', 'purge', 'shed'].includes(mark.kind)
     batch.history = { mark: isAtImage ? { ...mark, offset } : mark, metadata: [], receipts: [] }
     batch.commands.push(waiting)
     waiting.unsettled += 1

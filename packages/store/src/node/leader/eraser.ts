@@ -10,7 +10,6 @@ import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Decision } from '../../state-machine/commands/run.ts'
 import { type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import { changesTags } from '../events/rewrite/rewrite-plan.ts'
 import { tagsPending } from '../events/tags/tag-comparison.ts'
 import type { ConditionCheck, ConditionCheckOptions } from './condition-check.ts'
 import { ErasureDraft, tooLarge } from './erasure-draft.ts'
@@ -203,8 +202,7 @@ export class Eraser {
 
 /** @throws STORE_UPGRADE_PENDING */
 function assertErasable({ storesTags }: EventIndex, { generations }: HistoryState): void {
-  const plan = generations?.next?.plan
-  if (storesTags && (plan === undefined || !changesTags(plan))) return
+  if (storesTags && (generations?.next?.plan ?? '') === '') return
   const why = storesTags
     ? 'the tags of stored events are being changed'
     : 'the history stores no tags until every process runs a release that can erase'

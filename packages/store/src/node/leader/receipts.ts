@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import { type ArchivedReceipt, receiptLifetimeMs } from '../../protocol/history/archive.ts'
+import { resultPurged } from '../../protocol/history/rejection.ts'
 import { inCanonicalOrder } from '../../schema/codecs/canonical-order.ts'
 
 /** The hashes of a call with an idempotency key. */
@@ -36,7 +37,7 @@ export function receiptsOf({ key, input, sorted }: CallHashes, answer: Uint8Arra
     : [receipt, { key: hashOf(key), input: sorted, answer: new Uint8Array() }]
 }
 
-/** The result of an earlier call with the same idempotency key. @throws STORE_IDEMPOTENCY_MISMATCH */
+/** The result of an earlier call with the same idempotency key. @throws STORE_IDEMPOTENCY_MISMATCH, STORE_RESULT_PURGED */
 export function firstResult(
   index: Pick<EventIndex, 'receipt'>,
   hashes: CallHashes | undefined,
@@ -45,6 +46,7 @@ export function firstResult(
   const receipt = hashes && index.receipt(hashes.key, now - receiptLifetimeMs)
   if (hashes === undefined || receipt === undefined || now - receipt.timeMs > receiptLifetimeMs)
     return undefined
+  if (receipt.input.length === 0) throw resultPurged()
   if (hashes.input.equals(receipt.input)) return receipt.answer
   // One with another time is left from an expired use of the key.
   const second = index.receipt(hashOf(hashes.key))

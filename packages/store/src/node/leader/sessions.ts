@@ -51,6 +51,12 @@ export class Sessions<Answer> {
     this.#sessions.get(id)?.delete(sequence)
   }
 
+  /** Puts `answer` in the place of every result. No command is executed again because of it. */
+  replaceAnswers(answer: Answer): void {
+    for (const session of this.#sessions.values())
+      for (const [sequence] of session) session.set(sequence, answer)
+  }
+
   /** Everything there is, in the order that `restore` needs. */
   *entries(): Generator<SessionEntry<Answer>, void, undefined> {
     for (const [id, session] of this.#sessions) {

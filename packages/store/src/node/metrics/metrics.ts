@@ -82,6 +82,16 @@ export const storeMetrics = [
     help: 'Offsets that a rewrite of the history has yet to copy; 0 once the new index serves',
   },
   {
+    name: 'store_unpurged_since_ms',
+    kind: 'gauge',
+    help: 'Time of the oldest erasure for which the history has not been copied, since 1970; 0 if there is none',
+  },
+  {
+    name: 'store_purge_steps_remaining',
+    kind: 'gauge',
+    help: '2 while a purge copies the history, 1 while this node deletes its old files, and then 0',
+  },
+  {
     name: 'store_projection_failures',
     kind: 'counter',
     help: 'Projections that stopped on an error. Alert on any increase',

@@ -9,6 +9,8 @@ import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { StoreError } from '../../errors.ts'
 import { type HistoryState, withMark, withReplacement } from '../../protocol/history/history-state.ts'
+import { type PurgeState, withPurgeMark } from '../../protocol/history/purge-state.ts'
+import { encodeRejection, resultPurged } from '../../protocol/history/rejection.ts'
 import type { OrderedBatch } from '../../protocol/ordering.ts'
 import { readReplicated, type Replicated, ReplicatedReader, writeReplicated } from './snapshot.ts'
 
@@ -44,6 +46,7 @@ export class Replica {
   #replacement: ReplicatedReader | undefined
   #folded: Folded
   #history: HistoryState | undefined
+  #purge: PurgeState | undefined
   #executor: CommandExecutor | undefined
   #isReplaying = false
 
@@ -61,6 +64,11 @@ export class Replica {
     return this.#history
   }
 
+  /** Undefined until the first purge. */
+  get purge(): PurgeState | undefined {
+    return this.#purge
+  }
+
   /** No multi-batch transaction is in progress. */
   get isBetweenChanges(): boolean {
     return this.#unfinished.length === 0
@@ -75,7 +83,13 @@ export class Replica {
 
   /** Everything that a snapshot holds. Its `sessions` keep changing. */
   get replicated(): Replicated {
-    return { ...this.#folded, sessions: this.#sessions, unfinished: this.#unfinished, history: this.#history }
+    return {
+      ...this.#folded,
+      sessions: this.#sessions,
+      unfinished: this.#unfinished,
+      history: this.#history,
+      purge: this.#purge,
+    }
   }
 
   get sessions(): Sessions<Uint8Array> {
@@ -112,8 +126,7 @@ export class Replica {
     for (const { position, bytes } of batches) {
       const batch = read(bytes)
       const own = this.#fold(batch, records)
-      if (batch.history?.mark !== undefined)
-        this.#history = withMark(this.#history, batch.history, { id: batch.id, position, now: batch.now })
+      this.#takeMark(batch, position)
       if (own !== undefined) settle.push(own)
     }
     if (records.length > 0) this.#options.onStep({ state: this.#folded.state, records })
@@ -171,6 +184,13 @@ export class Replica {
     return own?.settle
   }
 
+  #takeMark({ id, now, history: given }: Batch, position: number): void {
+    if (given?.mark === undefined) return
+    const before = { history: withMark(this.#history, given, { id, position, now }), purge: this.#purge }
+    ;({ history: this.#history, purge: this.#purge } = withPurgeMark(before, given.mark, position, now))
+    if (given.mark.kind === 'purge') this.#sessions.replaceAnswers(encodeRejection(resultPurged()))
+  }
+
   /** Takes a part of another store's snapshot; with the last one, that is what there is. */
   #replace(batch: Batch, steps: Uint8Array[]): void {
     const { engine, onLoaded } = this.#options
@@ -193,7 +213,13 @@ export class Replica {
       outline: replacement.memberSchemas.get(recordedSchemaId) ?? '',
     }
     const history = withReplacement(this.#history, replacement.history)
-    this.#take({ ...replacement, history, last, memberSchemas: withAnnouncements(memberSchemas, [schema]) })
+    this.#take({
+      ...replacement,
+      history,
+      purge: this.#purge,
+      last,
+      memberSchemas: withAnnouncements(memberSchemas, [schema]),
+    })
     steps.length = 0
     onLoaded(this.#folded.state)
   }
@@ -208,7 +234,8 @@ export class Replica {
     }
   }
 
-  #take({ state, last, memberSchemas, sessions, unfinished, history }: Replicated): void {
+  #take({ state, last, memberSchemas, sessions, unfinished, history, purge }: Replicated): void {
+    this.#purge = purge
     this.#history = history
     this.#folded = { state, last, memberSchemas }
     this.#sessions = sessions

@@ -7,6 +7,7 @@ import {
   writeErasureState,
   writeHistoryState,
 } from '../../protocol/history/history-state.ts'
+import { type PurgeState, readPurgeState, writePurgeState } from '../../protocol/history/purge-state.ts'
 import { VarintReader, writeBytes, writeVarint } from '../../protocol/varint.ts'
 import type { Folded } from '../leader/executor-options.ts'
 import { type SessionEntry, Sessions } from '../leader/sessions.ts'
@@ -23,12 +24,13 @@ export interface Replicated extends Folded {
   /** The records of a transaction that continues in the next batch. */
   readonly unfinished: readonly Uint8Array[]
   readonly history?: HistoryState | undefined
+  readonly purge?: PurgeState | undefined
 }
 
 /** A release refuses the versions of later ones, and so cannot compact a permanent history, or write to it without tags. */
 const versions = { plain: 1, withParts: 4 } as const
 /** The parts that end the head. Version 4 has the sum of those that it holds, and each earlier version stands for one sum. */
-const part = { history: 1, generations: 2, erasure: 4 } as const
+const part = { history: 1, generations: 2, erasure: 4, purge: 8 } as const
 const partsOfVersions: readonly number[] = [0, part.history, part.history + part.generations]
 const lengthBytes = 4
 /** What is loaded in one go: a millisecond or two of work. */
@@ -146,11 +148,12 @@ async function* slices(
   }
 }
 
-function encodeHead({ last, memberSchemas, unfinished, sessions, history }: Replicated): Uint8Array {
+function encodeHead({ last, memberSchemas, unfinished, sessions, history, purge }: Replicated): Uint8Array {
   const parts =
     (history ? part.history : 0) +
     (history?.generations ? part.generations : 0) +
-    (history?.erasure ? part.erasure : 0)
+    (history?.erasure ? part.erasure : 0) +
+    (purge ? part.purge : 0)
   const version = partsOfVersions.indexOf(parts) + 1 || versions.withParts
   const out = new ByteWriter()
   out.length = lengthBytes
@@ -173,6 +176,7 @@ function encodeHead({ last, memberSchemas, unfinished, sessions, history }: Repl
   if (version === versions.withParts) writeVarint(out, parts)
   if (history !== undefined) writeHistoryState(out, history)
   if (history?.erasure !== undefined) writeErasureState(out, history.erasure)
+  if (purge !== undefined) writePurgeState(out, purge)
   out.bytes.writeUInt32BE(out.length - lengthBytes)
   return out.written()
 }
@@ -195,7 +199,8 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
     const has = (bit: number): boolean => (parts & bit) !== 0
     const base = has(part.history) ? readHistoryState(reader, has(part.generations)) : undefined
     const history = base && has(part.erasure) ? { ...base, erasure: readErasureState(reader) } : base
-    return { last, memberSchemas, unfinished, sessions, history }
+    const purge = has(part.purge) ? readPurgeState(reader) : undefined
+    return { last, memberSchemas, unfinished, sessions, history, purge }
   } catch (error) {
     throw isInstance(error, RangeError) ? invalid(error.message) : error
   }

@@ -122,7 +122,7 @@ export class StoreCopy {
 
   /** Queues a snapshot of `replicated`, which may change after the call. `now` is the timestamp of its batches. */
   addState(engine: Machine, replicated: Replicated, now: number): void {
-    const contents = writeReplicated(engine, replicated)
+    const contents = writeReplicated(engine, { ...replicated, purge: undefined })
     const mark = replicated.history && markOf('resume', replicated.state.offset)
     this.#enqueue(() => this.#writeState(contents, Math.max(now, this.#now), mark))
   }

@@ -3,6 +3,7 @@ import { type Access, missingNeed, type Need, RpcError } from '@quorate/transpor
 import { announceCommand, endCommand } from '../../protocol/announcements.ts'
 import { isErasuresFilter } from '../../protocol/history/erasure.ts'
 import { decodePageRequest, eventsCommand, historyCommand } from '../../protocol/history/pages.ts'
+import { decodePurgeRequest, purgeCommand } from '../../protocol/history/purge-messages.ts'
 import { everything, type Query } from '../../protocol/history/query.ts'
 import { type CommandRequest, notLeader, failure, type Reply } from '../../protocol/reply.ts'
 import type { Request } from '../../state-machine/engine.ts'
@@ -65,6 +66,12 @@ export class CommandGuard {
     const { command, options } = request
     const who = { principal, remoteAddress, api: command }
     if (ofNodes.has(command)) return [clusterAction]
+    if (command === purgeCommand)
+      return [
+        decodePurgeRequest(request.input).do === 'purge'
+          ? { ...clusterAction, operation: 'alter' }
+          : clusterAction,
+      ]
     if (command === eventsCommand) {
       const { isFromNode, isOfReceipts, isComparison, query } = decodePageRequest(request.input)
       // A notice has only offsets, and comes with any read.

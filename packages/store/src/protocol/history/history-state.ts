@@ -19,7 +19,7 @@ export interface Rewrite extends Generation {
   /** It copies the events up to this offset, and has got to `copied`. */
   readonly offset: number
   readonly copied: number
-  /** A leader that would write the same plan can resume it. */
+  /** A leader that would write the same plan can resume it. Empty if it changes no tags. */
   readonly plan: string
 }
 
@@ -28,7 +28,7 @@ interface Generations {
   /** The newest that is complete. Absent while the history of an earlier release is converted. */
   readonly current: Generation | undefined
   readonly next: Rewrite | undefined
-  /** The rewrites that have begun in close succession, and the time of the last. */
+  /** The rewrites of tags that have begun in close succession, and the time of the last. */
   readonly recent: number
   readonly rewrittenAtMs: number
 }
@@ -120,9 +120,9 @@ export function withMark(
     generations: { ...before, ...change },
   })
   if (kind === 'rewrite') {
+    const next = { id, position, offset, copied: 0, plan: Buffer.from(mark.bytes).toString() }
     const recent = now - before.rewrittenAtMs < recentRewriteMs ? before.recent + 1 : 1
-    const plan = Buffer.from(mark.bytes).toString()
-    return changed({ next: { id, position, offset, copied: 0, plan }, recent, rewrittenAtMs: now })
+    return changed(next.plan === '' ? { next } : { next, recent, rewrittenAtMs: now })
   }
   const { next } = before
   if (next === undefined) return history

@@ -22,6 +22,14 @@ export function encodeRejection({ code, message, details }: StoreError): Uint8Ar
   return Buffer.concat([Uint8Array.of(marker), Buffer.from(JSON.stringify({ code, message, details }))])
 }
 
+/** The error for the retry of a command whose result a purge has dropped. */
+export function resultPurged(): StoreError {
+  return new StoreError(
+    'STORE_RESULT_PURGED',
+    'the command was executed before, and a purge has dropped its result',
+  )
+}
+
 /** @throws the error in `answer`, if {@link encodeRejection} wrote it */
 export function assertNotRejected(answer: Uint8Array): void {
   if (answer[0] !== marker) return

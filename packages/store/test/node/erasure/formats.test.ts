@@ -4,7 +4,7 @@ import t from 'tap'
 import { openStore, restoreStore } from '../../../src/index.ts'
 import { linesOf, people } from '../../support/people.ts'
 
-// The events of ann were erased before a snapshot, and those of cy after it.
+// The events of ann were erased and purged before a snapshot, and those of cy after it.
 const fixture = join(import.meta.dirname, '../../fixtures/erasure-1')
 
 const openers = {
@@ -16,7 +16,7 @@ const openers = {
 }
 
 for (const [name, open] of Object.entries(openers))
-  t.test(`${name} of version 1 keeps its erasures`, async (t) => {
+  t.test(`${name} of version 1 keeps its erasures and its keys`, async (t) => {
     await using store = await open(t.testdir())
     t.same(await linesOf(store.events({ erasures: true })), [
       '2 bob b',
@@ -27,4 +27,7 @@ for (const [name, open] of Object.entries(openers))
       '8',
       '9 6 7',
     ])
+    await t.rejects(store.execute.note({ user: 'bob', text: 'b' }, { idempotencyKey: 'k' }), {
+      code: 'STORE_RESULT_PURGED',
+    })
   })

@@ -163,6 +163,7 @@ t.test('erasing needs eraseNeeds, whatever the client may read', async (t) => {
   await t.test('without it', async (t) => {
     await using client = (await secured(t, { eventNeeds }))('ann')
     await t.rejects(client.execute.audit({}, { erase: ann }), refused)
+    await t.rejects(client.purge(), { ...refused, message: /alter on a cluster/ })
   })
   await t.test('with it', async (t) => {
     const connect = await secured(t, { eventNeeds, eraseNeeds: eventNeeds })

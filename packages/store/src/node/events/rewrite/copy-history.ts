@@ -2,6 +2,7 @@ import { type Clock, sleep } from '@quorate/base'
 import type { ArchivedEvent, ArchiveEntry } from '../../../protocol/history/archive.ts'
 import { markOf } from '../../../protocol/history/batch-history.ts'
 import type { Rewrite } from '../../../protocol/history/history-state.ts'
+import { isBeforePurge, type PurgeStart } from '../../../protocol/history/purge-state.ts'
 import type { TypeRegistry } from '../../../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../../../state-machine/events/event-catalog.ts'
 import type { HistoryExport } from '../history-export.ts'
@@ -15,6 +16,8 @@ export interface CopyOptions {
   readonly from: HistoryExport
   /** The registry of that generation. */
   readonly registry: TypeRegistry
+  /** The last purge, if any. The receipts before it keep only their keys. */
+  readonly purge: PurgeStart | undefined
   readonly marks: MarkWriter
   /** Called before each import. @throws to stop the rewrite */
   readonly onStep: () => Promise<void>
@@ -24,8 +27,9 @@ export interface CopyOptions {
 /** Every node indexes an import in one turn of its event loop. */
 const maxEntries = 256
 const maxBytes = 131_072
-/** After each import, commands alone get this share of the time that it took. */
-const pauseShare = 0.5
+/** After each import, commands alone get this share of the time that it took. Queries wait for new tags, and none for a purge. */
+const pauseShares = { tags: 0.5, purge: 2 }
+const noBytes = new Uint8Array()
 
 /** Copies the rest of a rewrite that has begun, and switches to it. One import is in flight at a time. */
 export async function copyHistory(
@@ -34,8 +38,9 @@ export async function copyHistory(
   plan: RewritePlan,
   options: CopyOptions,
 ): Promise<void> {
-  const { catalog, from, registry, marks, onStep, clock } = options
+  const { catalog, from, registry, purge, marks, onStep, clock } = options
   const { offset } = rewrite
+  const pauseShare = rewrite.plan === '' ? pauseShares.purge : pauseShares.tags
   const paced = async (entries: readonly ArchiveEntry[], copied: number): Promise<void> => {
     await onStep()
     const beganMs = clock.now()
@@ -47,12 +52,19 @@ export async function copyHistory(
       await paced(events, events.at(-1)!.offset)
   for await (const receipts of from.receipts(offset))
     for (let first = 0; first < receipts.length; first += maxEntries)
-      await paced(receipts.slice(first, first + maxEntries), offset)
+      await paced(
+        receipts.slice(first, first + maxEntries).map((receipt) => purged(receipt, purge)),
+        offset,
+      )
   await marks.import(
     [{ offset, timeMs: 0, registry: registryAfter(registry, plan, offset).encode() }],
     offset,
   )
   await marks.append(markOf('switch'))
+}
+
+function purged(receipt: ArchiveEntry, purge: PurgeStart | undefined): ArchiveEntry {
+  return purge && isBeforePurge(receipt, purge) ? { ...receipt, input: noBytes, answer: noBytes } : receipt
 }
 
 function* piecesOf(events: readonly ArchivedEvent[]): Generator<ArchivedEvent[], void, undefined> {

@@ -3,6 +3,7 @@ import type { StoreError } from '../../../errors.ts'
 import type { EventIndex } from '../../../event-index/event-index.ts'
 import type { Indexer } from '../../../event-index/indexer.ts'
 import type { IndexPlace } from '../../../event-index/storage.ts'
+import { Waiters } from '../../../event-index/waiters.ts'
 import type { ArchivedEvent } from '../../../protocol/history/archive.ts'
 import { markOf } from '../../../protocol/history/batch-history.ts'
 import { type HistoryState, recentRewriteMs, type Rewrite } from '../../../protocol/history/history-state.ts'
@@ -24,7 +25,9 @@ export interface HistoryKeeperOptions {
   readonly comparison: TagComparison
   readonly indexer: Indexer
   readonly place: IndexPlace
-  readonly replica: Pick<Replica, 'history' | 'folded'>
+  readonly replica: Pick<Replica, 'history' | 'folded' | 'purge'>
+  /** Begins a purge if one is due. */
+  readonly beforeRound: () => Promise<void>
   readonly recordedNames: () => ReadonlyMap<TypeId, string>
   readonly exportHistory: (signal: AbortSignal) => Promise<HistoryExport>
   readonly clock: Clock
@@ -41,12 +44,16 @@ const maxQuietMs = 60_000
 
 /**
  * On the leader, brings the stored tags up to this node's definition. It compares first, and rewrites the history only if an
- * event lacks a tag, if a higher `tagsVersion` removes one, or if the history stores no tags yet.
+ * event lacks a tag, if a higher `tagsVersion` removes one, if the history stores no tags yet, or if a purge waits for that.
  */
 export class HistoryKeeper {
   /** Changes while this node works towards a rewrite. */
   steps = 0
+  /** Why the last attempt to rewrite has failed. */
+  obstacle: string | undefined
   readonly #options: HistoryKeeperOptions
+  readonly #pause: Waiters
+  #isWoken = false
   /** The last survey, which holds until the generation changes or another event lacks a tag. */
   #surveyed:
     | { readonly key: string; readonly survey: Survey; readonly offset: number; isReported: boolean }
@@ -54,15 +61,26 @@ export class HistoryKeeper {
 
   constructor(options: HistoryKeeperOptions) {
     this.#options = options
+    this.#pause = new Waiters(options.clock)
+  }
+
+  /** Starts the next round without a pause. */
+  wake(): void {
+    this.obstacle = undefined
+    this.#isWoken = true
+    this.#pause.wake()
   }
 
   /** Runs until the term of `marks` ends. The history must be on. */
   async run(marks: MarkWriter): Promise<void> {
-    const { indexer, clock, logger } = this.#options
+    const { indexer, beforeRound, logger } = this.#options
     const { signal } = marks
+    this.obstacle = undefined
     for (let round = 0; !signal.aborted; round++) {
       let pauseMs = pollMs
+      this.#isWoken = false
       try {
+        await beforeRound()
         await indexer.until(() => indexer.isNewest, signal)
         signal.throwIfAborted()
         if (indexer.isNewest) pauseMs = await this.#keep(indexer.index as EventIndex, marks, round === 0)
@@ -71,13 +89,11 @@ export class HistoryKeeper {
         // On a shared log, a term can outlast a lost append.
         if (!(err instanceof TermEnded)) {
           pauseMs = blockedMs
-          logger.warn(
-            { code: 'STORE_REWRITE_BLOCKED', err },
-            `cannot update the tags of stored events: ${(err as Error).message}`,
-          )
+          this.obstacle = `cannot rewrite the history: ${(err as Error).message}`
+          logger.warn({ code: 'STORE_REWRITE_BLOCKED', err }, this.obstacle)
         }
       }
-      await sleep(clock, pauseMs, signal).catch(() => undefined)
+      if (!this.#isWoken) await this.#pause.wait(pauseMs, signal)
     }
   }
 
@@ -104,6 +120,7 @@ export class HistoryKeeper {
       return next === undefined && (await marks.olderProcess('stored-tags')) !== undefined
         ? pollMs
         : this.#rewrite(index, marks)
+    if (replica.purge?.next !== undefined) return this.#purge(index, marks)
     const links = catalog.links.filter((group) => !registry.areLinked(group))
     if (links.length > 0) await this.#report(index, marks, [], links)
     if (registry.doubts(taggers).length > 0) {
@@ -128,13 +145,19 @@ export class HistoryKeeper {
     const key = this.#keyOf(index)
     if (this.#surveyed?.key !== key) {
       if (!(await this.#isQuiet(index, marks.signal))) return 0
-      this.#surveyed = { key, ...(await this.#survey(index, marks.signal)), isReported: false }
+      this.#surveyed = {
+        key,
+        ...(await this.#survey(marks.signal, (typeId) => this.#isCandidate(index, typeId))),
+        isReported: false,
+      }
     }
     const surveyed = this.#surveyed
     const { plan, exact, unreadable } = this.#planOf(index, surveyed.survey, surveyed.offset)
     if (!surveyed.isReported) for (const event of unreadable) this.#reportUnreadable(event)
     surveyed.isReported = true
     await this.#report(index, marks, exact, [])
+    if (!index.storesTags && unreadable.length > 0)
+      this.obstacle = `the leader cannot decode the event at offset ${unreadable[0]!.offset}`
     if (index.storesTags ? plan.size === 0 : unreadable.length > 0)
       return unreadable.length > 0 ? blockedMs : pollMs
     await this.#assertSpace(spaceFactor * surveyed.survey.bytes)
@@ -144,6 +167,14 @@ export class HistoryKeeper {
     const purpose = index.storesTags ? 'give old events their new tags' : 'store the tags of its events'
     logger.info({ offset: next.offset }, `rewriting the history up to offset ${next.offset}, to ${purpose}`)
     return this.#copy(index, marks, next, plan)
+  }
+
+  /** Copies the events as they are read, which is without the erased ones. */
+  async #purge(index: EventIndex, marks: MarkWriter): Promise<number> {
+    const { survey } = await this.#survey(marks.signal, () => false)
+    await this.#assertSpace(spaceFactor * survey.bytes)
+    await marks.append(markOf('rewrite'))
+    return this.#copy(index, marks, this.#history.generations?.next as Rewrite, new Map())
   }
 
   /**
@@ -165,12 +196,12 @@ export class HistoryKeeper {
   }
 
   async #survey(
-    index: EventIndex,
     signal: AbortSignal,
+    isCandidate: (typeId: TypeId) => boolean,
   ): Promise<{ readonly survey: Survey; readonly offset: number }> {
     const { catalog, replica, exportHistory, clock } = this.#options
     const { offset } = replica.folded.state
-    const survey = new Survey(catalog, (typeId) => this.#isCandidate(index, typeId))
+    const survey = new Survey(catalog, isCandidate)
     for await (const events of (await exportHistory(signal)).events(this.#history.start, offset)) {
       for (const event of events) survey.add(event)
       this.steps += 1
@@ -213,14 +244,22 @@ export class HistoryKeeper {
     rewrite: Rewrite,
     plan: RewritePlan,
   ): Promise<number> {
-    const { exportHistory, logger } = this.#options
+    const { exportHistory, replica, logger } = this.#options
+    this.obstacle = undefined
     const onStep = async (): Promise<void> => {
       // On a shared log, another process can write between two appends of one term.
       if (this.#history.generations?.next?.id !== rewrite.id) throw new TermEnded()
       if (++this.steps % 64 === 0) await this.#assertSpace(0)
     }
     const from = await exportHistory(marks.signal)
-    await copyHistory(rewrite, this.#history.start, plan, { ...this.#options, from, registry, marks, onStep })
+    await copyHistory(rewrite, this.#history.start, plan, {
+      ...this.#options,
+      from,
+      registry,
+      purge: replica.purge?.last,
+      marks,
+      onStep,
+    })
     logger.info({ offset: rewrite.offset }, 'the rewrite of the history is complete')
     return 0
   }

@@ -19,13 +19,9 @@ export function encodePlan(plan: RewritePlan): string {
   return JSON.stringify({ version: 1, types: [...plan] })
 }
 
-/** Whether the plan with this text gives any event other tags. */
-export function changesTags(text: string): boolean {
-  return text !== encodePlan(new Map())
-}
-
 /** The plan of a rewrite that has begun, if a leader with `taggers` can resume it. */
 export function resumablePlan(text: string, taggers: Taggers): RewritePlan | undefined {
+  if (text === '') return new Map()
   const { version, types } = JSON.parse(text) as { version: number; types: [TypeId, [Retagging, Tagger]][] }
   const isOwn = version === 1 && types.every(([typeId, [, tagger]]) => taggers.get(typeId) === tagger)
   return isOwn ? new Map(types) : undefined

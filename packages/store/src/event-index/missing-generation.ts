@@ -1,0 +1,27 @@
+import { errorCode } from '@quorate/base'
+import { currentGeneration, type Generation, type HistoryState } from '../protocol/history/history-state.ts'
+import type { PurgeState } from '../protocol/history/purge-state.ts'
+import { IndexDamagedError } from './storage.ts'
+
+/** A log that lacks the start of the generation `held` is incomplete only if its history has that generation. */
+export function explained(
+  error: unknown,
+  held: Generation | undefined,
+  history: HistoryState | undefined,
+): unknown {
+  const ids = history && [currentGeneration(history).id, history.generations?.next?.id]
+  const isOfOther = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && !ids?.includes(held?.id)
+  return isOfOther && history?.phase === 'complete'
+    ? new IndexDamagedError('the log does not continue it')
+    : error
+}
+
+/** Whether the log no longer has the generation `held`, because of a purge that this node was away for, or has joined after. */
+export function isPurged(
+  error: unknown,
+  held: Generation | undefined,
+  purge: PurgeState | undefined,
+): boolean {
+  const isMissing = error instanceof IndexDamagedError || errorCode(error) === 'STORE_HISTORY_INCOMPLETE'
+  return isMissing && (held?.position ?? Infinity) < (purge?.next?.position ?? purge?.ready?.keptFrom ?? 0)
+}
