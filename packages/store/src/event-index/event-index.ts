@@ -1,5 +1,5 @@
 import { assertInvariant } from '@quorate/base'
-import type { ArchivedEvent, ArchivedReceipt } from '../protocol/history/archive.ts'
+import { type ArchivedEvent, type ArchivedReceipt, sizeOf } from '../protocol/history/archive.ts'
 import { decodeErasure, erasuresFilter, erasureTypeId } from '../protocol/history/erasure.ts'
 import { everything, type Query } from '../protocol/history/query.ts'
 import { TypeRegistry } from '../protocol/history/type-registry.ts'
@@ -9,6 +9,8 @@ import { ErasedEvents } from './erased-events.ts'
 import { IndexDamagedError } from './storage.ts'
 
 const sampledEvents = 16
+/** Two hashes, an offset and a time. */
+const receiptOverheadBytes = 48
 
 /**
  * A copy of the events and receipts of a history, with lists of their offsets by tag and by type. It is derived from the log.
@@ -21,6 +23,8 @@ export class EventIndex {
   storesTags = false
   /** See `Page.generation`. */
   generation = 0
+  /** Roughly the bytes of the log since its generation began, and those of its events and receipts. */
+  sizes = { logBytes: 0, keptBytes: 0 }
   readonly erased: ErasedEvents
   readonly #contents: IndexContents
   #hasErasures: boolean
@@ -61,6 +65,7 @@ export class EventIndex {
     assertInvariant(event.offset > this.#lastOffset, 'events are indexed in the order of their offsets')
     this.#lastOffset = event.offset
     this.#hasErasures ||= typeId === erasureTypeId
+    this.sizes.keptBytes += sizeOf(event)
     this.#contents.addEvent(event, typeId, tags, this.storesTags)
   }
 
@@ -75,6 +80,7 @@ export class EventIndex {
   }
 
   addReceipt(receipt: ArchivedReceipt): void {
+    this.sizes.keptBytes += receipt.answer.length + receiptOverheadBytes
     this.#contents.addReceipt(receipt)
   }
 

@@ -1,3 +1,4 @@
+import { batchHeaderBytes } from '@quorate/base'
 import { StoreError } from '../errors.ts'
 import { type Batch, readBatch } from '../protocol/batch-codec.ts'
 import { type ArchivedEvent, type ArchiveEntry, decodeEntries } from '../protocol/history/archive.ts'
@@ -110,6 +111,8 @@ export class LogCursor {
       this.#parts = []
       return false
     }
+    // The batches with the imports are read twice.
+    if (!isImporting) this.#index.sizes.logBytes += bytes.length + batchHeaderBytes
     this.isBroken = true
     if (mark?.kind === 'resume' && !(isImporting && this.#isOfRewrite)) this.#reach(mark.offset, false)
     else if (isImporting) this.#import(batch)

@@ -13,6 +13,7 @@ interface Saved {
   readonly historyId?: number
   readonly storesTags?: boolean
   readonly registry?: SavedRegistry
+  readonly sizes?: EventIndex['sizes']
   /** See `ErasedEvents.first`. */
   readonly firstErasure?: number | undefined
   /** Release bfdfcf1 stored this in place of the three before: `EventCatalog.fingerprints` of its definition. */
@@ -51,6 +52,7 @@ export class OpenIndex {
     const registry = saved.registry ? new TypeRegistry(saved.registry) : adopted(index, saved, context)
     if (registry === undefined) return undefined
     index.registry = registry
+    index.sizes = { ...index.sizes, ...saved.sizes }
     if (saved.firstErasure !== undefined)
       index.loadErasures(saved.firstErasure, (record) => context.catalog.typeIdOf(record))
     return new OpenIndex(contents, index, context, { ...saved, historyId: history.id })
@@ -110,6 +112,7 @@ export class OpenIndex {
         historyId,
         storesTags: index.storesTags,
         registry,
+        sizes: { ...index.sizes },
         firstErasure: index.erased.first || undefined,
       } satisfies Saved)
     }))

@@ -36,7 +36,7 @@ export function followerOf(parts: FollowingParts): Follower {
     shouldLead: () => history.indexer?.failure === undefined,
     snapshot: () => {
       observer.snapshotBegan(replica.folded)
-      return replica.snapshot()
+      return history.purges.measured(replica.snapshot())
     },
     snapshotMade: () => observer.snapshotMade(),
     load: (contents) => replica.load(contents).then(() => history.loaded()),

@@ -27,6 +27,8 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly wantsHistory?: boolean
   /** Milliseconds after an erasure at which this node, as the leader, begins a purge. @default a day */
   readonly purgeAfterMs?: number
+  /** Bytes of log other than events above which this node, as the leader, may shed them. @default it never does */
+  readonly shedAboveBytes?: number
   /** @default nothing is measured */
   readonly metrics?: StoreMetrics
 }

@@ -51,6 +51,7 @@ export async function openNode<D extends Definition>(
     indexPlace,
     wantsHistory: options.history !== undefined,
     purgeAfterMs: options.purgeAfterMs,
+    shedAboveBytes: options.shed,
     ...(authorization && { authorization }),
   })
   try {

@@ -42,6 +42,12 @@ export interface CommonOptions {
    */
   readonly history?: 'permanent'
   /**
+   * Lets a permanent history drop its old table writes and lock traffic when they outweigh its events, the image and 16 MiB.
+   * `history()` loses those records. A number replaces the 16 MiB. The leader's value applies.
+   * @default false: the log retains every record
+   */
+  readonly shed?: boolean | number
+  /**
    * Milliseconds after an erasure at which the leader begins a purge, give or take a second. Each purge copies the whole history.
    * The leader's value applies.
    * @default 86_400_000, a day
@@ -240,6 +246,9 @@ const common = {
   commandTimeoutMs: z.number().positive().default(4_000),
   maxPendingCommands: positive.default(10_000),
   history: z.literal('permanent').exactOptional(),
+  shed: z
+    .union([z.boolean().transform((sheds) => (sheds ? 16_777_216 : Infinity)), positive])
+    .default(Infinity),
   purgeAfterMs: z.int().min(0).or(z.literal(Infinity)).default(defaultPurgeAfterMs),
   maxImageBytes: z.union([z.number().positive(), z.literal(Infinity)]).default(defaultMaxImageBytes),
   metrics: port<StoreMetrics>('set', 'add', 'record').exactOptional(),

@@ -37,6 +37,13 @@ export class PurgeLeader {
     this.#beganMs = options.clock.now()
   }
 
+  /** Whether every member that is not away has finished the last purge. */
+  get isIdle(): boolean {
+    const { next, ready } = this.#options.replica.purge ?? {}
+    const progress = ready && this.#progressOf(ready)
+    return next === undefined && (progress === undefined || progress.isDone || progress.away.length > 0)
+  }
+
   /** Handles the input of {@link purgeCommand}. */
   async answer(input: Uint8Array): Promise<Reply> {
     const { replica, marks } = this.#options

@@ -1,4 +1,5 @@
 import { limitRepeats } from '@quorate/base'
+import { currentGeneration } from '../../protocol/history/history-state.ts'
 import { purgeCommand } from '../../protocol/history/purge-messages.ts'
 import { failure, type Reply } from '../../protocol/reply.ts'
 import { StoreError } from '../../errors.ts'
@@ -29,6 +30,8 @@ export class Purges {
   readonly #indexer: Indexer | undefined
   readonly #closed: AbortSignal
   #leader: PurgeLeader | undefined
+  /** The size of this node's last snapshot. */
+  #snapshotBytes = 0
 
   constructor(options: PurgesOptions, indexer: Indexer | undefined, closed: AbortSignal) {
     const [logger, isLeader] = [limitRepeats(options.logger, options.clock), () => this.#leader !== undefined]
@@ -65,14 +68,43 @@ export class Purges {
     )
   }
 
-  /** On the leader, begins a purge if an erasure has waited long enough, or the erasures take too much memory. */
+  /** On the leader, begins a purge or sheds the log, if either is due. */
   async beginIfDue(): Promise<void> {
+    if (this.#isPurgeDue) await this.#leader?.begin('purge')
+    else if (this.#isSheddingDue) await this.#leader?.begin('shed')
+  }
+
+  /** Passes on the pieces of a snapshot, and notes their size. */
+  async *measured(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+    let bytes = 0
+    for await (const piece of pieces) {
+      bytes += piece.length
+      yield piece
+    }
+    this.#snapshotBytes = bytes
+  }
+
+  /** An erasure has waited long enough, or the erasures take too much memory. */
+  get #isPurgeDue(): boolean {
     const { replica, clock, purgeAfterMs = defaultPurgeAfterMs } = this.#options
     const sinceMs = replica.history?.erasure?.unpurgedSinceMs ?? 0
-    if (sinceMs === 0) return
+    if (sinceMs === 0) return false
     // A time far ahead comes from a wrong clock.
     const isLate = Math.abs(clock.wallTime() - sinceMs) >= purgeAfterMs
-    if (isLate || (this.#indexer?.index?.erased.bytes ?? 0) > maxErasedBytes / 2)
-      await this.#leader?.begin('purge')
+    return isLate || (this.#indexer?.index?.erased.bytes ?? 0) > maxErasedBytes / 2
+  }
+
+  /** Shedding copies the events and takes snapshots, so it waits until it frees at least as much as that writes. */
+  get #isSheddingDue(): boolean {
+    const { replica, shedAboveBytes = Infinity } = this.#options
+    const [{ history, purge }, index] = [replica, this.#indexer?.index]
+    if (shedAboveBytes === Infinity || history === undefined || index?.storesTags !== true) return false
+    if (this.#indexer?.isNewest !== true || history.generations?.next || this.#leader?.isIdle !== true)
+      return false
+    // A rewrite of the tags has left a whole copy behind.
+    if (currentGeneration(history).position > Math.max(history.position, purge?.ready?.keptFrom ?? 0))
+      return true
+    const { logBytes, keptBytes } = index.sizes
+    return logBytes - keptBytes > Math.max(shedAboveBytes, keptBytes, this.#snapshotBytes)
   }
 }

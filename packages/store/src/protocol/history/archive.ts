@@ -65,6 +65,11 @@ export function withoutTags(entry: ArchiveEntry): ArchiveEntry {
   return 'record' in entry && entry.tags !== undefined ? { ...entry, tags: undefined } : entry
 }
 
+/** Roughly the bytes of an event in an import. */
+export function sizeOf({ record, metadata, tags = [] }: ArchivedEvent): number {
+  return tags.reduce((sum, tag) => sum + tag.length + 1, record.length + metadata.length + 16)
+}
+
 function kindOf(entry: ArchiveEntry): number {
   if ('record' in entry) return entry.tags === undefined ? kinds.event : kinds.taggedEvent
   return 'registry' in entry ? kinds.registry : kinds.receipt

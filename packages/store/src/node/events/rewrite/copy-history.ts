@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '@quorate/base'
-import type { ArchivedEvent, ArchiveEntry } from '../../../protocol/history/archive.ts'
+import { type ArchivedEvent, type ArchiveEntry, sizeOf } from '../../../protocol/history/archive.ts'
 import { markOf } from '../../../protocol/history/batch-history.ts'
 import type { Rewrite } from '../../../protocol/history/history-state.ts'
 import { isBeforePurge, type PurgeStart } from '../../../protocol/history/purge-state.ts'
@@ -8,7 +8,6 @@ import type { EventCatalog } from '../../../state-machine/events/event-catalog.t
 import type { HistoryExport } from '../history-export.ts'
 import type { MarkWriter } from './mark-writer.ts'
 import { registryAfter, retagged, type RewritePlan } from './rewrite-plan.ts'
-import { sizeOf } from './survey.ts'
 
 /** Dependencies of {@link copyHistory}. */
 export interface CopyOptions {

@@ -1,4 +1,4 @@
-import type { ArchivedEvent } from '../../../protocol/history/archive.ts'
+import { type ArchivedEvent, sizeOf } from '../../../protocol/history/archive.ts'
 import type { EventCatalog } from '../../../state-machine/events/event-catalog.ts'
 import { type TypeId, unknownTag } from '../../../state-machine/events/taggers.ts'
 
@@ -44,9 +44,4 @@ export class Survey {
       this.bytes += tag.length + 1
     }
   }
-}
-
-/** Roughly the bytes of an event in an import. */
-export function sizeOf({ record, metadata, tags = [] }: ArchivedEvent): number {
-  return tags.reduce((sum, tag) => sum + tag.length + 1, record.length + metadata.length + 16)
 }
