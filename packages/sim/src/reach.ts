@@ -109,6 +109,12 @@ const storeReachNames = [
   'readsByNewTag',
   'tagsPending',
   'joinsAfterNarrowing',
+  'eventsRemoved',
+  'eventsMasked',
+  'purgesCompleted',
+  'purgesIncomplete',
+  'readsAfterPurge',
+  'resultsPurged',
 ] as const
 
 /** What happens only where instances of a service run on the nodes. */

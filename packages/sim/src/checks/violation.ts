@@ -47,6 +47,7 @@ export type Rule =
   | 'older definitions preserve unknown fields'
   | 'history is readable'
   | 'every node has every event'
+  | 'an erasure is exact'
   | 'only an unknown event is unreadable'
   | 'a subscription delivers each event once'
   | 'a condition holds at its write'

@@ -78,7 +78,7 @@ export interface Host {
   openRaft(
     stateMachine: Required<StateMachine>,
     stateHash: () => number,
-    more?: Pick<RaftOptions, 'retainFrom' | 'skipsRetainedLog'>,
+    more?: Pick<RaftOptions, 'retainFrom' | 'boundaries' | 'skipsRetainedLog'>,
   ): RaftNode
   /** Requests of the application's own between its processes, on the same network as those of Raft. */
   openChannel<Request, Response>(name: string): Channel<Request, Response>

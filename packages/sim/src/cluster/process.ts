@@ -100,7 +100,7 @@ export class SimulatedProcess implements Host {
   openRaft(
     stateMachine: Required<StateMachine>,
     stateHash: () => number,
-    more: Pick<RaftOptions, 'retainFrom' | 'skipsRetainedLog'> = {},
+    more: Pick<RaftOptions, 'retainFrom' | 'boundaries' | 'skipsRetainedLog'> = {},
   ): RaftNode {
     try {
       this.#raft = openRaft({

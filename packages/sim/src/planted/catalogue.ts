@@ -1,6 +1,7 @@
 import { brokerBugs } from './bugs/brokers.ts'
 import { coordinationBugs } from './bugs/coordination.ts'
 import { electionBugs } from './bugs/elections.ts'
+import { erasureBugs } from './bugs/erasure.ts'
 import { eventBugs } from './bugs/events.ts'
 import { liarBugs } from './bugs/liars.ts'
 import { proposalBugs } from './bugs/proposals.ts'
@@ -28,6 +29,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...sessionBugs,
   ...storeBugs,
   ...eventBugs,
+  ...erasureBugs,
   ...coordinationBugs,
   ...brokerBugs,
   ...recordBugs,

@@ -1,7 +1,6 @@
 import type { Offset } from '@quorate/base'
-import type { RecordOf } from '@quorate/store'
 import { check } from '../checks/violation.ts'
-import type { everyRecord } from './ledger.ts'
+import type { CommittedChange } from './committed-changes.ts'
 
 /** A command as its caller knows it. */
 export interface IssuedCommand {
@@ -32,7 +31,7 @@ export class CommandHistory {
   }
 
   /** The log has these `records` from `offset` on. */
-  onRecords(records: readonly RecordOf<typeof everyRecord>[], offset: Offset): void {
+  onRecords(records: CommittedChange['records'], offset: Offset): void {
     for (const [index, record] of records.entries())
       if (record.type === 'done' || record.type === 'counted') this.carriedOut(record.data.id, offset + index)
   }

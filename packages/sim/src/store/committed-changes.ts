@@ -7,9 +7,12 @@ import { everyRecord } from './ledger.ts'
 
 const engine = engineOf(everyRecord)
 
+/** No definition knows the record of an erasure. */
+const erasure = { type: '.erased' } as const
+
 /** A change as the log has it. */
 export interface CommittedChange {
-  readonly records: readonly RecordOf<typeof everyRecord>[]
+  readonly records: readonly (RecordOf<typeof everyRecord> | typeof erasure)[]
   /** Of the first record. */
   readonly offset: Offset
   /** The offset in the Raft log after its last batch. */
@@ -46,7 +49,7 @@ export class CommittedChanges {
     if (continues && !isContinued) this.#reach.largeChanges += 1
     this.#unfinished.push(records)
     if (isContinued) return
-    const all = engine.recordsOf(Buffer.concat(this.#unfinished))
+    const all = engine.everyRecord(Buffer.concat(this.#unfinished)).map((record) => record ?? erasure)
     this.#unfinished = []
     const offset = this.#count
     this.#count += all.length

@@ -2,6 +2,7 @@ import type { Offset } from '@quorate/base'
 import { again, command, event, type Image, refuse, table, value } from '@quorate/store'
 import { z } from 'zod'
 import { check } from '../checks/violation.ts'
+import { peopleParts } from './people.ts'
 import { newerStreams, newestStreams, olderStreams } from './streams.ts'
 
 /** Commands of clients, each by a number that no other has. */
@@ -70,6 +71,7 @@ const label = command({ labels, done }, request, (tx, { id, key }) => {
 
 /** Every kind of part and command whose bugs are observable. */
 const parts = {
+  ...peopleParts,
   labels,
   label,
   registers,

@@ -1,5 +1,5 @@
 import { silentLogger } from '@quorate/base'
-import type { RaftNode, StateMachine } from '@quorate/raft'
+import type { RaftNode, RaftOptions, StateMachine } from '@quorate/raft'
 import { type Definition, StoreError } from '@quorate/store'
 import { RaftOrdering, StoreNode, type StoreNodeOptions } from '@quorate/store/testing'
 import { Violation } from '../checks/violation.ts'
@@ -12,7 +12,10 @@ export interface HostedStoreOptions<D extends Definition> extends ApplicationOpt
   readonly engine: StoreNodeOptions<D>['engine']
   readonly limits: StoreNodeOptions<D>['limits']
   /** @default it has no permanent history */
-  readonly events?: Pick<StoreNodeOptions<D>, 'indexPlace' | 'wantsHistory'>
+  readonly events?: Pick<
+    StoreNodeOptions<D>,
+    'indexPlace' | 'wantsHistory' | 'purgeAfterMs' | 'shedAboveBytes'
+  >
   /** The addresses that it tells its clients. */
   readonly peers?: Readonly<Record<number, string>>
   /** See `CommandLinkOptions`. */
@@ -32,7 +35,7 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
   const link = commandLink(host, { reach: monitor.reach, answered, timeoutMs: fetchTimeoutMs })
   const ordering = new RaftOrdering({
     raft: host.raftOptions,
-    open: (stateMachine, retainFrom) => openRaft(stateMachine, retainFrom),
+    open: (stateMachine, retainFrom, _, boundaries) => openRaft(stateMachine, { retainFrom, boundaries }),
     link,
     ...(options.peers && { peers: options.peers }),
     timeoutMs: commandTimeoutMs,
@@ -60,7 +63,10 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
   void store.failed.then(onStop)
   return store
 
-  function openRaft(stateMachine: Required<StateMachine>, retainFrom: () => number | undefined): RaftNode {
+  function openRaft(
+    stateMachine: Required<StateMachine>,
+    retention: Pick<RaftOptions, 'retainFrom' | 'boundaries'>,
+  ): RaftNode {
     const apply: StateMachine['apply'] = (batches) => {
       for (const batch of batches) options.onCommitted?.(batch)
       stateMachine.apply(batches)
@@ -71,7 +77,7 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
     }
     const hashOf = (): number => mix(mix(store.stateHash, store.stateHash / 2 ** 32), store.offset)
     const raft = host.openRaft({ ...stateMachine, apply, load }, hashOf, {
-      retainFrom,
+      ...retention,
       skipsRetainedLog: true,
     })
     const propose = raft.propose.bind(raft)

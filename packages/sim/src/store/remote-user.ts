@@ -5,6 +5,7 @@ import { type CommandLink, openLink } from '@quorate/store/testing'
 import { type Connection, type OutgoingFrame, type RequestHandler, type Transport } from '@quorate/transport'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import { commandLink } from './command-link.ts'
+import type { ErasureModel } from './erasure-model.ts'
 import { canRead, type EventModel } from './event-model.ts'
 import { ledgers, type Release, releases } from './ledger.ts'
 import { type Streaming, StreamUser } from './stream-user.ts'
@@ -12,6 +13,7 @@ import { type Streaming, StreamUser } from './stream-user.ts'
 /** What the clients of a cluster share. */
 export interface RemoteUserOptions extends ApplicationOptions {
   readonly model: EventModel
+  readonly erasures: ErasureModel
   readonly nodes: () => readonly NodeId[]
   /** See `CommandLinkOptions`. */
   readonly answered: Set<string>

@@ -6,6 +6,8 @@ import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
 import type { CommandHistory, IssuedCommand } from './command-history.ts'
 import type { CommittedChanges } from './committed-changes.ts'
+import { ErasingUser } from './erasing-user.ts'
+import type { ErasureModel } from './erasure-model.ts'
 import type { EventModel } from './event-model.ts'
 import { indexPlaceOf } from './index-disk.ts'
 import { checkNotes, type everyRecord, ledgers, type Release } from './ledger.ts'
@@ -21,6 +23,9 @@ export interface StoreServiceOptions extends ApplicationOptions {
   readonly committed: CommittedChanges
   readonly rollout: Rollout
   readonly model: EventModel
+  readonly erasures: ErasureModel
+  /** Whether this run has erasures, purges and shedding. */
+  readonly erases: boolean
   /** The nodes that have been started. */
   readonly nodes: () => readonly NodeId[]
   /** A process that starts after this offset has the option `history`. */
@@ -53,6 +58,9 @@ export class StoreService implements Service {
   readonly #streams: StreamUser
   /** A client on the same machine, with a version of its own. */
   readonly #remote: RemoteUser | undefined
+  readonly #erasing: ErasingUser | undefined
+  /** The offset of the last change that its subscriber has had. */
+  #changedUntil = 0
   readonly #kinds: readonly Kind[]
   readonly #host: Host
   readonly #options: StoreServiceOptions
@@ -76,6 +84,10 @@ export class StoreService implements Service {
       events: {
         indexPlace: indexPlaceOf(host, random, monitor.reach),
         wantsHistory: history.knownEnd >= historyFrom,
+        ...(options.erases && {
+          purgeAfterMs: random.pick([30_000, Infinity]),
+          shedAboveBytes: random.pick([20_000, Infinity]),
+        }),
       },
       onCommitted: (batch: Batch) => monitor.check(() => committed.onCommitted(batch)),
       onLoaded: () => this.#onLoaded(),
@@ -89,6 +101,7 @@ export class StoreService implements Service {
       range: () => (store.historyStart === undefined ? undefined : [store.historyStart, store.offset]),
     })
     this.#remote = host.node.id <= clientCount ? new RemoteUser(host, options) : undefined
+    this.#erasing = options.erases ? new ErasingUser(host, options, store as never) : undefined
     void this.#follow()
   }
 
@@ -102,7 +115,10 @@ export class StoreService implements Service {
     const { disk, status } = this.#host.node
     const leader = this.#options.rollout.releaseOf(status?.leaderId)
     // A node cannot index the damaged part of its log.
-    return (disk.hasDamage ? undefined : this.#streams.missing(leader)) ?? this.#remote?.missing(leader)
+    return (
+      (disk.hasDamage ? undefined : (this.#streams.missing(leader) ?? this.#erasing?.missing)) ??
+      this.#remote?.missing(leader)
+    )
   }
 
   write(key: number, count: number): void {
@@ -118,6 +134,7 @@ export class StoreService implements Service {
     this.#host.enter(() => {
       this.#streams.step()
       this.#remote?.step()
+      this.#erasing?.step()
       // A failed snapshot is the node's to report.
       if (this.#options.rollout.needsSnapshot(this.#host.node)) this.#store.snapshot().catch(() => undefined)
       const command = this.#options.history.issue()
@@ -200,6 +217,7 @@ export class StoreService implements Service {
     if (code === 'STORE_UPGRADE_PENDING')
       // Only the leader's own program can be too old for a note, and only that of a member for what `clear` writes.
       reach[kind === 'note' ? 'commandsAheadOfLeader' : 'commandsAheadOfMember'] += 1
+    if (code === 'STORE_RESULT_PURGED') return history.acknowledged(command)
     if (notDone.has(code)) return history.notDone(command)
     if (code !== 'STORE_OUTCOME_UNKNOWN' && code !== 'STORE_FAILED')
       throw new Violation('every proposal has an outcome', `command ${command.id}: ${String(error)}`)
@@ -218,6 +236,8 @@ export class StoreService implements Service {
 
   #onChange(change: StoreChange): void {
     const { offset, image } = change
+    const hasErasure = this.#options.erasures.hasErasure(this.#changedUntil, offset)
+    this.#changedUntil = offset
     const torn = [...image.cells].find(({ id }) => id !== image.last)
     check(
       torn === undefined,
@@ -226,8 +246,8 @@ export class StoreService implements Service {
     )
     if (!isNewer(change)) return
     checkNotes(offset, change.image)
-    // Older programs leave out records that they do not know.
-    if (!this.#options.model.isReadableBy(this.#release)) return
+    // Programs leave out the records that they do not know, and those of erasures.
+    if (hasErasure || !this.#options.model.isReadableBy(this.#release)) return
     const records = recordsOf(change)
     this.#options.history.onRecords(records, offset - records.length)
   }

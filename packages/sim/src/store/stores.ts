@@ -4,6 +4,7 @@ import type { ApplicationFactory, Client } from '../cluster/application.ts'
 import { swarm, type SwarmConfiguration } from '../scenario/swarm.ts'
 import { CommandHistory } from './command-history.ts'
 import { CommittedChanges } from './committed-changes.ts'
+import { ErasureModel } from './erasure-model.ts'
 import { EventModel } from './event-model.ts'
 import { Rollout } from './rollout.ts'
 import { StoreService } from './store-service.ts'
@@ -15,10 +16,12 @@ export const stores: ApplicationFactory = (options) => {
   const services = new Map<NodeId, StoreService>()
   const history = new CommandHistory()
   const model = new EventModel(monitor.reach)
+  const erasures = new ErasureModel(monitor.reach)
   const committed = new CommittedChanges(monitor.reach, (change) => {
     history.onRecords(change.records, change.offset)
     rollout.onCommitted(change)
     model.onCommitted(change)
+    erasures.onCommitted(change)
   })
   const shared = {
     ...options,
@@ -26,6 +29,8 @@ export const stores: ApplicationFactory = (options) => {
     rollout,
     committed,
     model,
+    erasures,
+    erases: random.chance(0.6),
     nodes: () => [...services.keys()],
     historyFrom: random.pick([0, 0, 0, 0, 0, 20, 50, 100, 400, Infinity]),
     answered: new Set<string>(),

@@ -2,6 +2,7 @@ import { errorCode, type Offset, sleep } from '@quorate/base'
 import type { EventFilter, Store, StoredEvent, StoreError } from '@quorate/store'
 import { check, type Rule, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
+import type { ErasureModel } from './erasure-model.ts'
 import { canRead, type EventModel, type Post, type Posted, type StreamQuery } from './event-model.ts'
 import type { Release } from './ledger.ts'
 import { type EventType, eventTypes, type newerStreams, prefixes, streamsOf } from './streams.ts'
@@ -19,13 +20,13 @@ export interface StreamProcess {
   readonly isClient?: boolean
 }
 
-type Options = ApplicationOptions & { readonly model: EventModel }
+type Options = ApplicationOptions & { readonly model: EventModel; readonly erasures: ErasureModel }
 
 const streamCount = 6
 const retryMs = 200
 const commands = { posted: 'post', replied: 'reply', pinned: 'pin' } as const
 /** What a call or a read may fail with while nodes and disks fail. */
-const expected: ReadonlySet<string | undefined> = new Set([
+export const expectedErrors: ReadonlySet<string | undefined> = new Set([
   'STORE_CLOSED',
   'STORE_FAILED',
   'STORE_INDEX_FAILED',
@@ -123,8 +124,17 @@ export class StreamUser {
       monitor.check(() => model.acknowledged(post, offset))
       monitor.reach[wasCommitted ? 'keysRepeated' : 'eventsAppended'] += 1
     } catch (error) {
+      if (errorCode(error) === 'STORE_RESULT_PURGED') {
+        monitor.reach.resultsPurged += 1
+        return monitor.check(() =>
+          check(model.has(post), 'what is acknowledged is committed', () => `post ${id} is in no log`),
+        )
+      }
       if (errorCode(error) !== 'STORE_CONDITION_FAILED') throw error
-      monitor.check(() => model.conflicted(post, (error as StoreError).details['offset'], wasCommitted))
+      const { offset } = (error as StoreError).details
+      const isAfterErased =
+        !wasCommitted && offset === unchanged?.after && this.#options.erasures.hasRemoved(offset as Offset)
+      if (!isAfterErased) monitor.check(() => model.conflicted(post, offset, wasCommitted))
       monitor.reach.conditionsFailed += 1
     }
   }
@@ -205,7 +215,7 @@ export class StreamUser {
   #onError(error: unknown): void {
     const { monitor } = this.#options
     if (errorCode(error) === 'STORE_UPGRADE_PENDING') monitor.reach.tagsPending += 1
-    if (!this.#host.isCurrent || expected.has(errorCode(error))) return
+    if (!this.#host.isCurrent || expectedErrors.has(errorCode(error))) return
     const what = `${this.#process.name} (${this.#process.release}): ${errorCode(error)}: ${String(error)}`
     monitor.report(new Violation('every node has every event', what, { cause: error }))
   }

@@ -15,6 +15,7 @@ t.test('stores lose and repeat nothing under node faults and upgrades', async (t
   ] as const
   const programs = ['upgrades', 'downgrades', 'newerEvents', 'newerFieldsCarried'] as const
   const events = ['eventsAppended', 'conditionsFailed', 'keysRepeated', 'eventsDelivered'] as const
+  const erasure = ['eventsRemoved', 'eventsMasked', 'purgesCompleted', 'readsAfterPurge'] as const
   const versions = [
     'clientUpgrades',
     'clientReads',
@@ -23,7 +24,14 @@ t.test('stores lose and repeat nothing under node faults and upgrades', async (t
     'eventsUnreadable',
     'readsByNewTag',
   ] as const
-  for (const name of [...nodes, ...programs, ...events, ...versions, 'commandsAheadOfMember'] as const)
+  for (const name of [
+    ...nodes,
+    ...programs,
+    ...events,
+    ...erasure,
+    ...versions,
+    'commandsAheadOfMember',
+  ] as const)
     t.ok(
       runs.some(({ reach }) => reach[name] > 0),
       name,

@@ -1,6 +1,7 @@
 import { limitRepeats } from '@quorate/base'
 import { currentGeneration } from '../../protocol/history/history-state.ts'
 import { purgeCommand } from '../../protocol/history/purge-messages.ts'
+import type { PurgeState } from '../../protocol/history/purge-state.ts'
 import { failure, type Reply } from '../../protocol/reply.ts'
 import { StoreError } from '../../errors.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
@@ -39,6 +40,10 @@ export class Purges {
     this.#indexer = indexer
     this.#closed = closed
     this.local = indexer && new LocalPurge({ ...options, indexer, isLeader, logger, signal: closed })
+  }
+
+  get state(): PurgeState | undefined {
+    return this.#options.replica.purge
   }
 
   /** See `Store.purge`. */
