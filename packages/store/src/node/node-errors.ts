@@ -42,3 +42,11 @@ export function stillImporting(): StoreError {
     'the leader is still switching on permanent history; the command was not executed. Retry later'
   return new StoreError('STORE_INDEX_PENDING', message)
 }
+
+/** STORE_MEMBERS_FIXED */
+export function membersFixed(): StoreError {
+  return new StoreError(
+    'STORE_MEMBERS_FIXED',
+    'the log backend of this store has no members to list or change',
+  )
+}

@@ -33,7 +33,7 @@ export function followerOf(parts: FollowingParts): Follower {
     retainFrom: () => history.retainFrom(),
     pendingPurge: () => replica.purge?.next?.position,
     excludesOlderReleases: () => replica.history?.generations !== undefined,
-    shouldLead: () => history.indexer?.failure === undefined,
+    shouldLead: () => history.indexer?.failure === undefined && history.disk?.isFull !== true,
     snapshot: () => {
       observer.snapshotBegan(replica.folded)
       return history.purges.measured(replica.snapshot())

@@ -29,6 +29,8 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly purgeAfterMs?: number
   /** Bytes of log other than events above which this node, as the leader, may shed them. @default it never does */
   readonly shedAboveBytes?: number
+  /** The free space of `indexPlace` below which the leader refuses writes. @default the log is on another disk */
+  readonly minFreeBytes?: number | undefined
   /** @default nothing is measured */
   readonly metrics?: StoreMetrics
 }

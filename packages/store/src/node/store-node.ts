@@ -29,8 +29,8 @@ import type { EventsOptions, SubscribeOptions } from './events/event-streams.ts'
 import type { Projection, RunningProjection } from './projections/projection.ts'
 import { Projections } from './projections/projections.ts'
 import type { State } from '../state-machine/image/state.ts'
-import { StoreError } from '../errors.ts'
-import { restoreIncomplete } from './node-errors.ts'
+import type { StoreError } from '../errors.ts'
+import { membersFixed, restoreIncomplete } from './node-errors.ts'
 import { followerOf } from './node-follower.ts'
 import { NodeLifetime } from './node-lifetime.ts'
 import type { ChangeReader, Following } from './watch/following.ts'
@@ -172,6 +172,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   /** Starts following the log. @returns when the locally committed batches are applied */
   async open(follow?: Ordering['follow'], wrap = (own: Follower): Follower => own): Promise<void> {
     const { ordering } = this.#options
+    if (this.eventHistory.disk !== undefined) await this.eventHistory.disk.measure()
     ordering.serve((message, asker) =>
       dispatchMessage(message, {
         command: (request) => this.#requests.answer(request, asker),
@@ -234,10 +235,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   get members(): Members {
     const { members } = this.#options.ordering
     if (members !== undefined) return members
-    throw new StoreError(
-      'STORE_MEMBERS_FIXED',
-      'the log backend of this store has no members to list or change',
-    )
+    throw membersFixed()
   }
 
   onBehalfOf(asker: Asker): Commands<D> {
@@ -344,7 +342,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#term?.end()
     const { limits } = this.#options
     const heap = limits.heap && withCaches(limits.heap, () => this.#published.releaseEarlierStates())
-    const options = { ...this.#options, limits: { ...limits, heap }, meter: this.#meter, time: this.#time }
+    const parts = { meter: this.#meter, time: this.#time, disk: this.eventHistory.disk }
+    const options = { ...this.#options, ...parts, limits: { ...limits, heap } }
     this.#term = leadership.isOwn
       ? new LeaderTerm(options, leadership.term, this.#replica.folded, this.eventHistory.newChecks())
       : undefined

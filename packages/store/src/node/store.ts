@@ -30,7 +30,7 @@ export interface Store<D extends Definition> extends EventStreams<D>, AsyncDispo
    * The promise always settles within `commandTimeoutMs`.
    *
    * @throws the command's `Refusal`; STORE_INPUT_INVALID, STORE_COMMAND_UNKNOWN, STORE_COMMAND_FAILED, STORE_OVERLOADED,
-   *   STORE_UPGRADE_PENDING, STORE_NO_LEADER, STORE_MOVED, STORE_CLOSED, STORE_FAILED: nothing was written;
+   *   STORE_DISK_FULL, STORE_UPGRADE_PENDING, STORE_NO_LEADER, STORE_MOVED, STORE_CLOSED, STORE_FAILED: nothing was written;
    *   STORE_OUTCOME_UNKNOWN: it may have been executed. With `CallOptions` also STORE_CONDITION_FAILED,
    *   STORE_IDEMPOTENCY_MISMATCH, STORE_INDEX_PENDING and the errors of `events`: nothing was written
    */

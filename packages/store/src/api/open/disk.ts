@@ -3,6 +3,7 @@ import { openLog, openSnapshots } from '@quorate/log'
 import { openMemoryLog, openMemorySnapshots } from '@quorate/log/memory'
 import { anonymousObserver } from '@quorate/raft'
 import { LogScrubber, type LogScrubberOptions } from '../../backends/raft/log-scrubber.ts'
+import { logReserveShare } from '../../node/leader/disk-guard.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { checkOutline } from './check-outline.ts'
 import { warnOfForeignData } from './foreign-data.ts'
@@ -50,7 +51,9 @@ export async function openDisk(options: DiskOptions, parts: Closers): Promise<Di
   await warnOfForeignData(path, logger)
   const layout = layoutOf(path)
   await checkOutline(layout.outline, outline)
-  const log = parts.add(await openLog({ path: layout.log, minFreeBytes }))
+  const log = parts.add(
+    await openLog({ path: layout.log, minFreeBytes: Math.ceil(logReserveShare * minFreeBytes) }),
+  )
   const snapshots = parts.add(await openSnapshots({ directory: layout.snapshots }))
   const { directoryId } = identity
   return {

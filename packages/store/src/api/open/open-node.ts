@@ -51,6 +51,7 @@ export async function openNode<D extends Definition>(
     indexPlace,
     wantsHistory: options.history !== undefined,
     purgeAfterMs: options.purgeAfterMs,
+    minFreeBytes: options.kind === 'ordered' ? undefined : options.minFreeBytes,
     shedAboveBytes: options.shed,
     ...(authorization && { authorization }),
   })

@@ -89,7 +89,11 @@ export interface DirectoryOptions extends CommonOptions {
    * @default 0
    */
   readonly keepHistoryBytes?: number
-  /** The node stops with LOG_DISK_FULL rather than leave less than this many bytes free on its disk. @default 64 MiB */
+  /**
+   * With less free disk space, the node hands the leadership over if it can, and otherwise refuses writes with STORE_DISK_FULL.
+   * Reads, erasures and purges go on. It stops with LOG_DISK_FULL rather than leave less than a quarter of it. 0 disables both.
+   * @default 64 MiB
+   */
   readonly minFreeBytes?: number
   /**
    * The rate at which a node that retains old log, for `history` or `keepHistoryBytes`, verifies it: after each start, and then
@@ -222,6 +226,7 @@ const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarn
   'STORE_CLOCK_SKEW',
   'STORE_CLUSTER_SPLIT',
   'STORE_CONVERSION_INFERRED',
+  'STORE_DISK_FULL',
   'STORE_FOREIGN_DATA',
   'STORE_HISTORY_INCOMPLETE',
   'STORE_INDEX_DAMAGED',

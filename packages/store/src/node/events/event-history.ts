@@ -22,6 +22,7 @@ import { type CommandRequest, failure, notLeader, type Reply } from '../../proto
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { CallChecks } from '../leader/call-checks.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
+import { type DiskGuard, diskGuardOf } from '../leader/disk-guard.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import { historyDisabled, noLeaderError, stillImporting } from '../node-errors.ts'
 import type { StoreNodeOptions } from '../node-options.ts'
@@ -63,6 +64,8 @@ export class EventHistory {
   readonly indexer: Indexer | undefined
   readonly sessions: SubscriptionSessions
   readonly purges: Purges
+  /** Watches the disk of the index, if the log is on it too. */
+  readonly disk: DiskGuard | undefined
   readonly #options: EventHistoryOptions
   readonly #pages: NodePages
   readonly #logger: Logger
@@ -83,6 +86,7 @@ export class EventHistory {
     const logger = (this.#logger = limitRepeats(options.logger, clock))
     const catalog = engine.events
     this.#options = options
+    this.disk = diskGuardOf(options, meter)
     this.#recorded = new RecordedEvents(() => replica.folded.memberSchemas)
     this.#isWanted = options.wantsHistory === true
     const source: PageSource = (request, signal) => this.#pages.page(request, signal)
@@ -289,6 +293,7 @@ export class EventHistory {
 
   async close(): Promise<void> {
     this.#closed.abort()
+    this.disk?.close()
     this.sessions.close()
     this.#term?.marks.end()
     await this.indexer?.close()

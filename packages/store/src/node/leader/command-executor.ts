@@ -192,7 +192,7 @@ export class CommandExecutor {
 
   #execute(waiting: PendingCommand): void {
     const { request } = waiting
-    const { engine, up, random, limits, calls } = this.#options
+    const { engine, up, random, limits, calls, disk } = this.#options
     if (this.#last.id === finalBatch) return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
     if (request.mark !== undefined) return this.#mark(waiting, request.mark)
@@ -214,6 +214,9 @@ export class CommandExecutor {
       // The log keeps it beside the records, in case the command is repeated.
       if (count > 0 && answer.length > limits.maxBatchBytes)
         throw tooLarge(request.command, answer.length, limits.maxBatchBytes)
+      // An erasure is the way to make room.
+      if ((count > 0 || request.options?.idempotencyKey) && !request.options?.erase)
+        disk?.admit(this.#records.length - start + answer.length)
       if (count > 0) this.#admit(request, state, start)
       const hasReceipt = calls?.executed(waiting, decision, batch, () => this.#records.written(start))
       waiting.unsettled += 1

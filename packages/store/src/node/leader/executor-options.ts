@@ -5,6 +5,7 @@ import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { CallChecks } from './call-checks.ts'
+import type { DiskGuard } from './disk-guard.ts'
 import type { Heap } from './heap-check.ts'
 import type { LogTime } from './log-time.ts'
 
@@ -46,5 +47,7 @@ export interface CommandExecutorOptions {
   readonly time?: LogTime
   /** Enforces the options of calls. Without it, no call may have any. */
   readonly calls?: CallChecks | undefined
+  /** @default the disk is never full */
+  readonly disk?: DiskGuard | undefined
   readonly meter?: StoreMeter | undefined
 }

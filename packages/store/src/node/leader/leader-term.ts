@@ -4,6 +4,7 @@ import type { Ordering } from '../../protocol/ordering.ts'
 import type { CallChecks } from './call-checks.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import { CommandExecutor } from './command-executor.ts'
+import type { DiskGuard } from './disk-guard.ts'
 import type { ExecutorLimits, Folded } from './executor-options.ts'
 import { LeaderUptime } from './leader-uptime.ts'
 import type { LogTime } from './log-time.ts'
@@ -18,6 +19,7 @@ export interface LeaderTermOptions {
   readonly logger: Logger
   readonly limits: ExecutorLimits
   readonly time: LogTime
+  readonly disk?: DiskGuard | undefined
   readonly meter?: StoreMeter | undefined
 }
 
@@ -29,7 +31,7 @@ export class LeaderTerm {
   #time: LeaderUptime | undefined
 
   constructor(options: LeaderTermOptions, number: number, folded: Folded, calls?: CallChecks) {
-    const { engine, ordering, clock, random, logger, limits, time, meter } = options
+    const { engine, ordering, clock, random, logger, limits, time, disk, meter } = options
     this.number = number
     const couldAnswer = (): Promise<unknown> => Promise.all([ordering.confirm(), this.executor.drained()])
     // Most stores never use it, and confirming costs messages. Periodic commands run by this time.
@@ -46,6 +48,7 @@ export class LeaderTerm {
         time,
         up,
         calls,
+        disk,
         meter,
       },
       folded,

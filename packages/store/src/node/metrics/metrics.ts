@@ -92,6 +92,11 @@ export const storeMetrics = [
     help: '2 while a purge copies the history, 1 while this node deletes its old files, and then 0',
   },
   {
+    name: 'store_disk_full',
+    kind: 'gauge',
+    help: '1 while the disk has less than `minFreeBytes` free. Alert on it',
+  },
+  {
     name: 'store_projection_failures',
     kind: 'counter',
     help: 'Projections that stopped on an error. Alert on any increase',

@@ -25,6 +25,8 @@ export interface HistoryKeeperOptions {
   readonly comparison: TagComparison
   readonly indexer: Indexer
   readonly place: IndexPlace
+  /** See `DiskGuard`. */
+  readonly minFreeBytes?: number | undefined
   readonly replica: Pick<Replica, 'history' | 'folded' | 'purge'>
   /** Begins a purge if one is due. */
   readonly beforeRound: () => Promise<void>
@@ -299,7 +301,10 @@ export class HistoryKeeper {
 
   /** @throws Error */
   async #assertSpace(bytes: number): Promise<void> {
-    const [free = Infinity, needed] = [await this.#options.place.freeBytes?.(), bytes + reserveBytes]
+    const { place, replica, minFreeBytes = reserveBytes } = this.#options
+    // A purge frees space, so it may use half of what commands must leave.
+    const reserve = replica.purge?.next ? minFreeBytes / 2 : Math.max(reserveBytes, minFreeBytes)
+    const [free = Infinity, needed] = [await place.freeBytes?.(), bytes + reserve]
     const [has, needs] = [free, needed].map((each) => Math.ceil(each / 2 ** 20))
     if (free < needed)
       throw new Error(`the rewrite needs ${needs} MiB of free disk space, and this node has ${has} MiB`)

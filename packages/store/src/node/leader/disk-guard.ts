@@ -1,0 +1,96 @@
+import type { Cancel, Clock, Logger } from '@quorate/base'
+import { StoreError } from '../../errors.ts'
+import type { IndexPlace } from '../../event-index/storage.ts'
+import type { StoreMeter } from '../metrics/store-meter.ts'
+
+/** Dependencies of a {@link DiskGuard}. */
+export interface DiskGuardOptions {
+  readonly freeBytes: () => Promise<number>
+  readonly minFreeBytes: number
+  readonly meter: StoreMeter | undefined
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+const intervalMs = 1_000
+/** A record is in the log's write-ahead log and in a table, and an event in the index too, with its postings. */
+const storedTimes = 4
+
+/** The share of `minFreeBytes` at which the log itself refuses to write, which stops the node. */
+export const logReserveShare = 1 / 4
+
+/** The guard of a node; undefined if it has no directory of its own, or the check is disabled. */
+export function diskGuardOf(
+  options: Pick<DiskGuardOptions, 'clock' | 'logger'> & {
+    readonly indexPlace?: IndexPlace | undefined
+    readonly minFreeBytes?: number | undefined
+  },
+  meter: StoreMeter | undefined,
+): DiskGuard | undefined {
+  const { indexPlace, minFreeBytes = 0 } = options
+  const freeBytes = minFreeBytes === 0 ? undefined : indexPlace?.freeBytes?.bind(indexPlace)
+  return freeBytes && new DiskGuard({ ...options, freeBytes, minFreeBytes, meter })
+}
+
+/**
+ * Watches the free space of a node's disk, so that its leader refuses writes while the log still has room for elections, erasures
+ * and a small purge. Between two measurements, it counts what the leader writes.
+ */
+export class DiskGuard {
+  readonly #options: DiskGuardOptions
+  #freeBytes = Infinity
+  #writtenBytes = 0
+  #measuring: Promise<void> | undefined
+  #cancel: Cancel | undefined
+  #isClosed = false
+
+  constructor(options: DiskGuardOptions) {
+    this.#options = options
+  }
+
+  get isFull(): boolean {
+    return this.#freeBytes < this.#options.minFreeBytes
+  }
+
+  /** Measures now, and then at intervals. */
+  measure(): Promise<void> {
+    return (this.#measuring ??= this.#measure().finally(() => (this.#measuring = undefined)))
+  }
+
+  /** Takes note of a command that writes `bytes`. @throws STORE_DISK_FULL */
+  admit(bytes: number): void {
+    const { minFreeBytes } = this.#options
+    const room = this.#freeBytes - minFreeBytes
+    // The estimate may overdraw the room a little, so that only a measurement makes the disk full.
+    if (room < 0 || this.#writtenBytes > room + minFreeBytes / 4) throw this.#full()
+    this.#writtenBytes += storedTimes * bytes
+    if (this.#writtenBytes > room / 2) void this.measure()
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#cancel?.()
+  }
+
+  async #measure(): Promise<void> {
+    const { freeBytes, meter, clock, logger } = this.#options
+    const [wasFull, counted] = [this.isFull, this.#writtenBytes]
+    this.#cancel?.()
+    // Unknown is not full. The log has a check of its own.
+    this.#freeBytes = await freeBytes().catch(() => Infinity)
+    this.#writtenBytes -= counted
+    if (this.#isClosed) return
+    this.#cancel = clock.setTimer(intervalMs, () => void this.measure())
+    meter?.set('store_disk_full', Number(this.isFull))
+    if (this.isFull && !wasFull) logger.warn({ code: 'STORE_DISK_FULL' }, this.#full().message)
+    if (wasFull && !this.isFull) logger.info({}, 'the disk has room again')
+  }
+
+  #full(): StoreError {
+    const [freeBytes, { minFreeBytes }] = [this.#freeBytes, this.#options]
+    const message =
+      `the disk has ${freeBytes} bytes free, and minFreeBytes is ${minFreeBytes}, so this node refuses writes while it leads. ` +
+      'Reads go on. Enlarge the disk, delete other files, or erase events and purge'
+    return new StoreError('STORE_DISK_FULL', message, { freeBytes, minFreeBytes })
+  }
+}
