@@ -91,6 +91,8 @@ export class RaftOrdering implements Ordering {
   #raft: RaftNode | undefined
   /** A purge overrides the option `keepHistoryBytes`. */
   #isPurging = false
+  #loading: Promise<void> | undefined
+  #loadedEnd = 0
   #answer: Parameters<CommandLink['serve']>[0] | undefined
 
   constructor(options: RaftOrderingOptions) {
@@ -131,7 +133,9 @@ export class RaftOrdering implements Ordering {
       },
       snapshot: () => follower.snapshot(),
       snapshotMade: () => follower.snapshotMade(),
-      load: (contents) => follower.load(contents),
+      load: async (contents, { endOffset }) => {
+        await (this.#loading = follower.load(contents).then(() => void (this.#loadedEnd = endOffset)))
+      },
     }
     const { open, scrubber } = this.#options
     const retainFrom = (): Position | undefined => {
@@ -215,11 +219,11 @@ export class RaftOrdering implements Ordering {
   }
 
   /** @param end - the end of the log at the time of the call */
-  read(
-    position: Position,
-    end = this.raft.status().appliedOffset,
-  ): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
-    return readRaftLog(this.#options.raft.log, position, end)
+  async *read(position: Position, end?: Position): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
+    // The follower learns of a snapshot before Raft moves its applied offset there. Raft reports a failed load.
+    if (end === undefined) await this.#loading?.catch(() => undefined)
+    end ??= Math.max(this.raft.status().appliedOffset, this.#loadedEnd)
+    yield* readRaftLog(this.#options.raft.log, position, end)
   }
 
   async *readSnapshots(): AsyncGenerator<EarlierSnapshot, void, undefined> {
