@@ -4,4 +4,5 @@
  * @packageDocumentation
  */
 export { type Guard, guardDirectory } from './disk/guard.ts'
+export { makeTemporaryDirectory, removeTemporaryDirectory } from './disk/temporary-directory.ts'
 export { snapshotIdOf } from './snapshots/snapshot-name.ts'

@@ -1,8 +1,8 @@
-import { copyFile, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { copyFile, readdir, symlink, writeFile } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { openLevel } from '../disk/level.ts'
 import type { LevelDatabase } from '../disk/level.ts'
+import { makeTemporaryDirectory, removeTemporaryDirectory } from '../disk/temporary-directory.ts'
 import { encodeManifest } from '../leveldb/manifest-writer.ts'
 import type { Manifest, TableFile } from '../leveldb/manifest.ts'
 import { tableFileName } from './audit-tables.ts'
@@ -23,8 +23,8 @@ interface Readable {
  * `release` removes the directory.
  */
 export async function openShadow(directory: string, { manifest, tables }: Readable): Promise<LevelDatabase> {
-  const shadow = await mkdtemp(join(tmpdir(), 'quorate-log-'))
-  const remove = (): Promise<void> => rm(shadow, { recursive: true, force: true })
+  const shadow = await makeTemporaryDirectory('quorate-log-')
+  const remove = (): Promise<void> => removeTemporaryDirectory(shadow)
   try {
     const files = new Set(await readdir(directory))
     for (const table of tables) {

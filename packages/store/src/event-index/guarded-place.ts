@@ -1,8 +1,13 @@
-import { mkdir, mkdtemp, readdir, rm, stat } from 'node:fs/promises'
+import { mkdir, readdir, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
-import { type Guard, guardDirectory } from '@quorate/log/internal'
+import {
+  type Guard,
+  guardDirectory,
+  makeTemporaryDirectory,
+  removeTemporaryDirectory,
+} from '@quorate/log/internal'
 import { directoryPlace } from './directory-place.ts'
 import { openLevelStorage } from './key-value/level-storage.ts'
 import { IndexDamagedError, type IndexPlace } from './storage.ts'
@@ -18,7 +23,7 @@ export function guardedPlace(parent: string): IndexPlace {
 /** Keeps an index in a temporary directory, which is deleted with the store or else by a later process. */
 export function temporaryPlace(): IndexPlace {
   return lockedPlace(
-    () => removeAbandoned().then(() => mkdtemp(join(tmpdir(), `${temporaryPrefix}${process.pid}-`))),
+    () => removeAbandoned().then(() => makeTemporaryDirectory(`${temporaryPrefix}${process.pid}-`)),
     true,
   )
 }
@@ -43,7 +48,7 @@ function lockedPlace(makeDirectory: () => Promise<string>, isTemporary: boolean)
     freeBytes: async () => (await place()).freeBytes(),
     async release() {
       await guard?.release()
-      if (isTemporary && path !== undefined) await rm(path, { recursive: true, force: true })
+      if (isTemporary && path !== undefined) await removeTemporaryDirectory(path)
     },
   }
 }

@@ -1,6 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { makeTemporaryDirectory, removeTemporaryDirectory } from '@quorate/log/internal'
 import { hasHistory, prefixBytes } from './backup-format.ts'
 import { type BackupSource, readSource, writeDestination } from './backup-io.ts'
 
@@ -37,8 +36,8 @@ export async function spool(from: BackupSource, signal: AbortSignal | undefined)
   }
   if (!first.every((piece) => piece instanceof Uint8Array) || !hasHistory(Buffer.concat(first)))
     return { source: whole(), [Symbol.asyncDispose]: keep }
-  const directory = await mkdtemp(join(tmpdir(), 'quorate-restore-'))
-  const remove = (): Promise<void> => rm(directory, { recursive: true, force: true })
+  const directory = await makeTemporaryDirectory('quorate-restore-')
+  const remove = (): Promise<void> => removeTemporaryDirectory(directory)
   const source = join(directory, 'backup')
   await writeDestination(source, whole(), signal).catch((error: unknown) =>
     remove().then(() => Promise.reject(error)),
