@@ -71,7 +71,7 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
   'kafka-protocol': ['@node-rs/crc32', 'lz4-napi', 'snappy'],
   kafka: ['re2js', 'zod'],
   console: ['zod'],
-  sim: ['commander', 'zod'],
+  sim: ['commander', 'msgpackr', 'zod'],
 }
 
 /** The one exception to the layers: the deprecated `@quorate/raft/rpc` re-exports an optional peer dependency. */
@@ -275,6 +275,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'conformance',
     'rows.ts',
     'core.ts',
+    'internal.ts',
     'index.ts',
   ],
 }

@@ -18,3 +18,8 @@ export interface PlantedBug {
   readonly application?: ApplicationName
   readonly edits: readonly Edit[]
 }
+
+/** A bug of one edit in the store. */
+export function storeBug(name: string, file: string, find: string, replace: string): PlantedBug {
+  return { name, package: 'store', edits: [{ file, find, replace }] }
+}

@@ -36,13 +36,22 @@ export class Mover {
     this.#copy?.add(batches)
   }
 
-  /** @param after - the last batch in the target's log @param isReady - resolves when the target can take over */
-  async move(copy: StoreCopy, after: LastBatch, isReady: () => Promise<void>): Promise<void> {
+  /**
+   * @param after - the last batch in the target's log
+   * @param isReady - resolves when the target can take over
+   * @param hasRemains - the target's log has events of a failed move, which may have been erased since
+   */
+  async move(
+    copy: StoreCopy,
+    after: LastBatch,
+    isReady: () => Promise<void>,
+    hasRemains: boolean,
+  ): Promise<void> {
     if (this.#isMoving) throw copy.error('another move of this store is in progress')
     this.#isMoving = true
     try {
       copy.begin(after)
-      await this.#copyAll(copy)
+      await this.#copyAll(copy, hasRemains)
       await isReady()
       await copy.caughtUp()
       await this.#endStore()
@@ -53,7 +62,7 @@ export class Mover {
     }
   }
 
-  async #copyAll(copy: StoreCopy): Promise<void> {
+  async #copyAll(copy: StoreCopy, hasRemains: boolean): Promise<void> {
     const source = this.#source
     // A node that lags may not know of the history yet.
     await source.barrier()
@@ -75,11 +84,8 @@ export class Mover {
       for (const rest of [history.encodedEvents(copied, offset), history.encodedRest(offset)])
         copy.addHistory(rest)
     // The target does not know that a clock was ahead, and would let every idempotency key expire.
-    copy.addState(
-      source.engine,
-      replicated,
-      correctedTime(replicated.last.now, source.parts.clock.wallTime()),
-    )
+    const now = correctedTime(replicated.last.now, source.parts.clock.wallTime())
+    copy.addState(source.engine, hasRemains ? dueForPurge(replicated, now) : replicated, now)
     await copy.written()
   }
 
@@ -93,4 +99,11 @@ export class Mover {
       await this.#source.barrier()
     }
   }
+}
+
+function dueForPurge(replicated: Replicated, now: number): Replicated {
+  const { history } = replicated
+  if (history?.erasure === undefined) return replicated
+  const erasure = { ...history.erasure, unpurgedSinceMs: history.erasure.unpurgedSinceMs || now }
+  return { ...replicated, history: { ...history, erasure } }
 }

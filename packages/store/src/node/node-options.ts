@@ -31,6 +31,8 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly shedAboveBytes?: number
   /** The free space of `indexPlace` below which the leader refuses writes. @default the log is on another disk */
   readonly minFreeBytes?: number | undefined
+  /** @default 16 MiB */
+  readonly entityCacheBytes?: number
   /** @default nothing is measured */
   readonly metrics?: StoreMetrics
 }

@@ -1,8 +1,10 @@
 import { type Clock, limitRepeats, type Logger, type Random } from '@quorate/base'
+import { recordedSchemaId } from '../protocol/announcements.ts'
 import { askedBy, type Asker } from '../protocol/asker.ts'
-import { eventsCommand } from '../protocol/history/pages.ts'
+import { eventsCommand, schemaCommand } from '../protocol/history/pages.ts'
 import { subscriptionsCommand } from '../protocol/history/subscription-messages.ts'
 import type { CommandRequest, Reply } from '../protocol/reply.ts'
+import { unwrapped } from '../protocol/system-requests.ts'
 import type { State } from '../state-machine/image/state.ts'
 import type { EventHistory } from './events/event-history.ts'
 import type { ReadPace } from './events/read-pace.ts'
@@ -44,6 +46,8 @@ export class RequestHandler {
   read(request: CommandRequest, state: State, asker: Asker | undefined): Reply | Promise<Reply> {
     const { engine, history } = this.#options
     if (request.command === eventsCommand) return this.#page(request, asker)
+    if (request.command === schemaCommand)
+      return this.#guard?.refusal({ ...request, command: eventsCommand }, asker) ?? this.#schema()
     // Each page request of a session is authorized as if it had come alone.
     if (request.command === subscriptionsCommand)
       return history.sessions.handle(request.input, asker, (input, signal, pace) =>
@@ -56,8 +60,9 @@ export class RequestHandler {
   }
 
   /** Handles a command that was addressed to this node as the leader. */
-  answer(request: CommandRequest, asker?: Asker): Promise<Reply> {
-    const { replica, history, migrations, meter } = this.#options
+  answer(given: CommandRequest, asker?: Asker): Promise<Reply> {
+    const { engine, replica, history, migrations, meter } = this.#options
+    const request = unwrapped(given, engine)
     const refusal = this.#guard?.refusal(request, asker)
     if (refusal !== undefined) return Promise.resolve(refusal)
     const term = this.#options.term()
@@ -67,7 +72,7 @@ export class RequestHandler {
     if (known.kind === 'answered' || known.kind === 'session-expired')
       return Promise.resolve({ ...known, offset })
     if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'not-leader' })
-    const resume = (): Promise<Reply> => this.answer(request, asker)
+    const resume = (): Promise<Reply> => this.answer(given, asker)
     const held =
       history.hold(request, resume) ??
       this.#defaults.hold(request.command, resume) ??
@@ -75,6 +80,11 @@ export class RequestHandler {
     if (held !== undefined) return held
     const reply = term.executor.answer(askedBy(request, asker))
     return meter?.executes(reply) ?? reply
+  }
+
+  #schema(): Reply {
+    const text = this.#options.replica.folded.memberSchemas.get(recordedSchemaId) ?? '{}'
+    return { kind: 'answered', answer: Buffer.from(text), offset: 0 }
   }
 
   #page(

@@ -5,6 +5,7 @@ import { dispatchMessage } from './rpc/dispatch-message.ts'
 import { Caller } from './rpc/caller.ts'
 import { type Commands, commandsOf } from './rpc/commands-of.ts'
 import { forwardThrough } from './rpc/forward-through.ts'
+import { TransactionHistory } from './rpc/transaction-history.ts'
 import { TransactionCallers } from './rpc/transaction-callers.ts'
 import type { Change, ChangesOptions } from './watch/change.ts'
 import type { Replicated } from './replica/snapshot.ts'
@@ -22,7 +23,9 @@ import { warnOfAddedChanges } from './schema/added-changes.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'
 import { announceSchema } from './rpc/announce-schema.ts'
 import type { Reply } from '../protocol/reply.ts'
-import type { Definition, Image, Uses } from '../schema/definition/parts.ts'
+import type { Definition, Entity, Image, Uses } from '../schema/definition/parts.ts'
+import { Consumers } from './consumers/consumers.ts'
+import { loadEntity } from './entities/load-entity.ts'
 import { EventHistory } from './events/event-history.ts'
 import { comparingCaller } from './events/tags/comparing-caller.ts'
 import type { EventsOptions, SubscribeOptions } from './events/event-streams.ts'
@@ -61,12 +64,14 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly execute: Execute<D>
   readonly attempt: Attempt<D>
   readonly failed: Promise<Error>
+  readonly consume: Consumers['start']
   readonly eventHistory: EventHistory
+  readonly commands: Pick<Caller, 'call'>
+  readonly #consumers: Consumers
   readonly #projections: Projections
   readonly #options: StoreNodeOptions<D>
   readonly #replica: Replica
   readonly #caller: Caller
-  readonly #commands: Pick<Caller, 'call'>
   readonly #requests: RequestHandler
   readonly #mover: Mover
   readonly #auditor: Auditor
@@ -156,13 +161,21 @@ export class StoreNode<D extends Definition> implements Store<D> {
       onFailure,
     })
     const { comparison } = this.eventHistory
-    const view = { folded: () => this.replicated(), taggers: comparison.taggers }
+    const history = new TransactionHistory({
+      catalog: engine.events,
+      history: this.eventHistory,
+      state: () => this.#replica.history,
+    })
+    const view = { folded: () => this.replicated(), taggers: comparison.taggers, history }
     this.#transactions = new TransactionCallers({ ...options, ...view, time, timeoutMs: commandTimeoutMs })
-    this.#commands = comparingCaller(this.#caller, comparison, clock, commandTimeoutMs / 2)
-    const commands = commandsOf(engine, this.#commands, {
+    this.commands = comparingCaller(this.#caller, comparison, clock, commandTimeoutMs / 2)
+    const commands = commandsOf(engine, this.commands, {
       watch: meter && ((call) => meter.called(call)),
       isFromNode: true,
     })
+    const { reader } = this.eventHistory
+    this.#consumers = new Consumers({ ...options, reader, caller: this.commands, isFromNode: true, meter })
+    this.consume = this.#consumers.start
     this.execute = commands.execute
     this.attempt = commands.attempt
     this.failed = this.#lifetime.failed
@@ -241,7 +254,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   onBehalfOf(asker: Asker): Commands<D> {
     const { engine } = this.#options
     return commandsOf(engine, {
-      call: (command, input, take, options) => this.#commands.call(command, input, take, options, asker),
+      call: (command, input, take, options) => this.commands.call(command, input, take, options, asker),
     })
   }
 
@@ -267,6 +280,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
 
   subscribe(options?: SubscribeOptions): AsyncIterable<any> {
     return this.eventHistory.reader.subscribe(options)
+  }
+
+  load(entity: Entity<unknown, never>, key?: unknown): ReturnType<typeof loadEntity> {
+    const { reader, indexer, entities: cache } = this.eventHistory
+    const local = indexer && { cache, offset: () => this.replicated().state.offset }
+    return loadEntity({ plans: this.#options.engine.entities, reader, local }, entity, key)
   }
 
   project<Tables extends Uses>(projection: Projection<Tables>): Promise<RunningProjection<Tables>> {
@@ -307,8 +326,9 @@ export class StoreNode<D extends Definition> implements Store<D> {
     copy: StoreCopy,
     after: LastBatch = { id: noBatch, now: 0 },
     isReady = (): Promise<void> => Promise.resolve(),
+    hasRemains = false,
   ): Promise<void> {
-    return this.#mover.move(copy, after, isReady)
+    return this.#mover.move(copy, after, isReady, hasRemains)
   }
 
   async hasQuorum(): Promise<boolean> {
@@ -325,7 +345,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   close(): Promise<void> {
-    return this.#lifetime.close()
+    return this.#consumers.closeBefore(() => this.#lifetime.close())
   }
 
   [Symbol.asyncDispose](): Promise<void> {

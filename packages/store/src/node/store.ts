@@ -2,6 +2,7 @@ import type { Asker } from '../protocol/asker.ts'
 import type { Change, ChangesOptions } from './watch/change.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
 import type { Definition, Image, Uses } from '../schema/definition/parts.ts'
+import type { Consuming } from './consumers/consumer.ts'
 import type { EventStreams } from './events/event-streams.ts'
 import type { Projection, RunningProjection } from './projections/projection.ts'
 import type { ChangeReader, Following } from './watch/following.ts'
@@ -9,7 +10,7 @@ import type { HistoryOptions, PastRecord } from './watch/history.ts'
 import type { Members } from '../protocol/members.ts'
 
 /** One open node of a store. */
-export interface Store<D extends Definition> extends EventStreams<D>, AsyncDisposable {
+export interface Store<D extends Definition> extends EventStreams<D>, Consuming<D>, AsyncDisposable {
   /** The latest committed image on this node. It is immutable and consistent, and may be stale: see `barrier`. */
   readonly image: Image<D>
   /** The position of `image` in the log. It rises by one for each record, and equal images have equal offsets. */

@@ -2,6 +2,7 @@ import { inspect } from 'node:util'
 import { isInstance } from '@quorate/base'
 import type { Asker } from './asker.ts'
 import { StoreError } from '../errors.ts'
+import type { Advance } from '../state-machine/system/consumer-rows.ts'
 import type { SessionName } from './batch-codec.ts'
 import type { Call } from './history/call-options.ts'
 
@@ -19,6 +20,9 @@ export interface CommandRequest {
   /** The client for which the sending node forwards it; absent for that node's own commands. */
   readonly onBehalfOf?: Asker | undefined
   readonly options?: Call | undefined
+  /** These two are not sent: the leader takes them from the input. See `unwrapped`. */
+  readonly advance?: Advance | undefined
+  readonly timeMs?: number | undefined
 }
 
 /** The command threw or was not admitted. Nothing was written. */

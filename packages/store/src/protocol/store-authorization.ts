@@ -31,6 +31,15 @@ export interface StoreAuthorization extends Pick<Authorization, 'audit' | 'isAll
    * @default no client may erase
    */
   readonly eraseNeeds?: StoreAuthorization['eventNeeds']
+  /**
+   * The permissions that a client needs, all of them, to run or manage the consumer `name`, beside those for its events and
+   * commands. Return `undefined` to leave it to the nodes.
+   * @default only nodes may
+   */
+  readonly consumerNeeds?: (use: {
+    readonly principal: Principal
+    readonly name: string
+  }) => readonly Need[] | undefined
   /** The required permissions of each API in `handlers`, by key. Every one must be listed. @default none */
   readonly needs?: ReadonlyMap<number, NeedsOf>
 }

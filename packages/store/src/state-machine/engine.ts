@@ -1,6 +1,7 @@
 import type { Any } from '../schema/definition/any.ts'
 import { decodeResult } from './commands/result.ts'
 import { bodyOf } from './commands/command.ts'
+import { EntityPlans } from './entities/entity-plans.ts'
 import { EventCatalog } from './events/event-catalog.ts'
 import { migrateCommand, Migrations } from './migrations/migrations.ts'
 import { SchemaCheck } from './migrations/schema-check.ts'
@@ -13,7 +14,7 @@ import type {
   RecordOf,
   RowChanges,
 } from '../schema/definition/parts.ts'
-import type { Slot } from '../schema/definition/plan.ts'
+import type { CommandPlan, Slot } from '../schema/definition/plan.ts'
 import { StoreError } from '../errors.ts'
 import { type Compiled, compile, explained } from './apply/compiled.ts'
 import { RecordApplier } from './apply/record-applier.ts'
@@ -27,6 +28,8 @@ import { ByteReader, UnreadableBytesError } from '../schema/bytes/byte-reader.ts
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import type { Outline } from '../schema/codecs/shape.ts'
 import { Loader, type LoaderOptions } from './snapshots/loader.ts'
+import { consumer, consumerCommand } from './system/consumer-command.ts'
+import { importCommand, importEventsCommand } from './system/import-command.ts'
 import { emptyState, snapshotOf } from './snapshots/snapshot.ts'
 
 /** The hidden property of an image that holds its {@link State}. */
@@ -50,10 +53,13 @@ export class Engine<D extends Definition = Definition> {
   readonly outline: Outline
   readonly migrations: Migrations
   readonly events: EventCatalog
+  readonly entities: EntityPlans
   /** Compares the definition with the one that wrote the stored data. */
   readonly schema: SchemaCheck
   readonly indexes: PostponedIndexes
   readonly #compiled: Compiled
+  /** The commands of the definition, and the store's own. */
+  readonly #runnable: ReadonlyMap<string, CommandPlan>
   readonly #reader = new ByteReader()
   #shown: { readonly state: State; readonly image: Image<D> } | undefined
   #isBusy = false
@@ -62,13 +68,17 @@ export class Engine<D extends Definition = Definition> {
   constructor(definition: D) {
     this.#compiled = compile(definition)
     this.empty = emptyState(this.#compiled)
-    const { commands } = this.#compiled.plan
+    const { commands, root: scope } = this.#compiled.plan
+    this.#runnable = new Map(commands)
+      .set(consumerCommand, { command: consumer, scope })
+      .set(importCommand, { command: importEventsCommand, scope })
     for (const [name, { command }] of commands) explained(name, () => bodyOf(command).input)
     const { handlers } = this.#compiled
     this.outline = Object.fromEntries(
       handlers.map(({ slot, shape }) => [slot.ids.join('.'), { name: slot.name, ...shape }]),
     )
     this.events = new EventCatalog(this.#compiled)
+    this.entities = new EntityPlans(this.#compiled.plan, this.events)
     this.migrations = new Migrations(this.#compiled)
     this.schema = new SchemaCheck(this.#compiled, this.outline)
     this.indexes = new PostponedIndexes(this.#compiled)
@@ -81,14 +91,20 @@ export class Engine<D extends Definition = Definition> {
    * @throws STORE_COMMAND_UNKNOWN, STORE_INPUT_INVALID
    */
   encodeInput(command: string, input: unknown): Uint8Array {
-    const found = this.#compiled.plan.commands.get(command)
+    const found = this.#runnable.get(command)
     if (found === undefined) throw new StoreError('STORE_COMMAND_UNKNOWN', `there is no command '${command}'`)
     return bodyOf(found.command).input.pack(input, command)
   }
 
+  /** Whether a command declares an entity, and so needs permanent history. */
+  usesEntities(command: string): boolean {
+    const found = this.#runnable.get(command)
+    return found !== undefined && this.entities.usedBy(found) !== undefined
+  }
+
   /** The validated input of a command, with defaults; `undefined` if this definition cannot decode it. */
   decodeInput({ command, input }: Request): unknown {
-    const found = this.#compiled.plan.commands.get(command)
+    const found = this.#runnable.get(command)
     return found && bodyOf(found.command).input.unpack(input, command)
   }
 
@@ -104,14 +120,14 @@ export class Engine<D extends Definition = Definition> {
     if (command === migrateCommand && leading.call?.session === undefined && leading.others !== undefined)
       return this.migrations.step(state, input, leading, out, (records) => this.fold(state, records, leading))
     return this.#alone(() => {
-      const found = this.#compiled.plan.commands.get(command)
+      const found = this.#runnable.get(command)
       const given = found && bodyOf(found.command).input.unpack(input, command)
       if (found === undefined || given === undefined) {
         const message = `the leader runs a definition that does not accept this call of '${command}'; retry when all members are upgraded`
         throw new StoreError('STORE_UPGRADE_PENDING', message, { command })
       }
       const start = out.length
-      const decision = run(this.#compiled, found, given, state, leading, out)
+      const decision = run(this.#compiled, this.entities, found, given, state, leading, out)
       if (decision.count === 0 || !this.events.hasTags) return decision
       try {
         return { ...decision, events: this.events.written(out.written(start), state.offset) }

@@ -3,8 +3,19 @@ import { seededRandom } from '@quorate/base/testing'
 import type { Any } from '../schema/definition/any.ts'
 import { again } from '../state-machine/commands/command.ts'
 import { callsOf, type Input, type Runnable } from '../state-machine/commands/execute.ts'
-import type { Command, Complete, Definition, Image, RecordOf, Scope } from '../schema/definition/parts.ts'
+import type {
+  Command,
+  Complete,
+  Definition,
+  Entity,
+  Image,
+  RecordOf,
+  Scope,
+  Uses,
+} from '../schema/definition/parts.ts'
 import { warnOfInference } from '../state-machine/deprecated-inference/inferred-parts.ts'
+import type { Projection } from '../node/projections/projection.ts'
+import { GivenEvents } from './given-events.ts'
 import { engineOf } from '../state-machine/engine.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 
@@ -52,11 +63,23 @@ export function given<D extends Definition>(
   definition: D & Complete<D>,
   records: readonly RecordOf<D>[],
   { now = 0, up = 0, principal, random = seededRandom(1) }: TestWorld = {},
-): { readonly image: Image<D>; readonly when: When<D> } {
+): {
+  readonly image: Image<D>
+  readonly when: When<D>
+  /** The state of an entity after the records. */
+  load<State, Key>(
+    entity: Entity<State, Key>,
+    ...key: undefined extends Key ? [key?: NoInfer<Key>] : [key: NoInfer<Key>]
+  ): State
+  /** The tables of a projection after the records. @throws what its handlers throw */
+  project<Tables extends Uses>(projection: Projection<Tables>): Image<Tables>
+} {
   const engine = engineOf<D>(definition)
   if (engine.slots.some(({ part }) => !seen.has(part))) warnOfInference(engine.slots, processWarnings)
   for (const { part } of engine.slots) seen.add(part)
-  const state = engine.fold(engine.migrated(engine.empty), engine.encodeRecords(records), { now })
+  const [empty, encoded] = [engine.migrated(engine.empty), engine.encodeRecords(records)]
+  const state = engine.fold(empty, encoded, { now })
+  const entities = new GivenEvents(engine.events, encoded, empty.offset, now)
   const call = principal === undefined ? {} : { onBehalfOf: { principal } }
   const when = callsOf(engine.commands.keys(), (command, input) => {
     const out = new ByteWriter()
@@ -64,11 +87,19 @@ export function given<D extends Definition>(
     const decision = engine.decide(
       state,
       request,
-      { now, up: () => up, random, memories: new Map(), call },
+      { now, up: () => up, random, memories: new Map(), call, entities },
       out,
     )
     const answer: unknown = decision.again ? again : engine.decodeAnswer(decision.answer)
     return { answer, records: engine.recordsOf(out.written()), image: engine.imageOf(decision.state) }
   })
-  return { image: engine.imageOf(state), when: when as When<D> }
+  return {
+    image: engine.imageOf(state),
+    when: when as When<D>,
+    load(entity, ...[key]) {
+      const plan = engine.entities.find(entity)
+      return entities.before(plan, plan.tagsOf(key)) as never
+    },
+    project: (projection) => entities.project(projection),
+  }
 }

@@ -1,104 +1,98 @@
-import type { PlantedBug } from '../planted-bug.ts'
-
-const bug = (name: string, file: string, find: string, replace: string): PlantedBug => ({
-  name,
-  package: 'store',
-  edits: [{ file, find, replace }],
-})
+import { type PlantedBug, storeBug } from '../planted-bug.ts'
 
 /** Bugs in the permanent history, in subscriptions, and in conditions and idempotency keys. */
 export const eventBugs: readonly PlantedBug[] = [
-  bug(
+  storeBug(
     'compacts the log of a permanent history',
     'node/events/event-history.ts',
     'Math.max(history.position, purge?.ready?.keptFrom ?? 0)',
     'undefined',
   ),
-  bug(
+  storeBug(
     'indexes the start of a transaction whose leader was lost',
     'event-index/log-cursor.ts',
     'if (!continues) [this.#parts, this.#tagParts] = [[], []]',
     '',
   ),
-  bug(
+  storeBug(
     'reads events from an index that is behind',
     'node/events/local-pages.ts',
     'const indexed = Math.min(end, indexer.offset)',
     'const indexed = indexer.offset < 0 ? -1 : end',
   ),
-  bug(
+  storeBug(
     'lets a subscription skip the events that commit while it reads',
     'node/events/local-pages.ts',
     'return { entries, reached, end, generation, names',
     'return { entries, reached: request.waitMs > 0 ? end : reached, end, generation, names',
   ),
-  bug(
+  storeBug(
     'lets a subscription repeat an event',
     'node/events/subscriptions/subscription-pages.ts',
     '[page.reached, page.entries.length === 0]',
     '[page.reached - Number(page.entries.length > 1), page.entries.length === 0]',
   ),
-  bug(
+  storeBug(
     'checks a condition against committed events only',
     'node/leader/condition-check.ts',
     'found ?? this.#uncommitted.find(query, after)',
     'found',
   ),
-  bug(
+  storeBug(
     'fails a condition on an uncommitted event of another stream',
     'node/leader/condition-check.ts',
     'this.#uncommitted.find(query, after)',
     'this.#uncommitted.find([{ tags: [], typeIds: [] }], after)',
   ),
-  bug(
+  storeBug(
     'forgets an idempotency key',
     'node/leader/call-checks.ts',
     'firstResult(index, checked.hashes, now) ??',
     '',
   ),
-  bug(
+  storeBug(
     'serves events that may lack a tag of the query',
     'node/events/local-pages.ts',
     'Math.min(indexed, firstDoubt)',
     'indexed',
   ),
-  bug(
+  storeBug(
     'lets a condition hold on a tag that the leader does not give',
     'node/leader/condition-check.ts',
     'if (typeId === undefined) return',
     'return',
   ),
-  bug(
+  storeBug(
     'leaves the new tags out of a rewrite',
     'node/events/rewrite/copy-history.ts',
     'retagged(event, plan, catalog)',
     'event',
   ),
-  bug(
+  storeBug(
     'keeps trusting the taggers whose tags a rewrite removed',
     'node/events/rewrite/rewrite-plan.ts',
     "if (how === 'add')\n",
     "if (how !== 'complete')\n",
   ),
-  bug(
+  storeBug(
     'lets a caller vouch for tags that it found missing',
     'node/events/tags/tag-comparison.ts',
     'compared: this.isIncomplete(query, after) ? 0 : reached',
     'compared: reached',
   ),
-  bug(
+  storeBug(
     'skips an event of an unknown type',
     'node/events/event-decoder.ts',
     "return unknown === 'skip'",
     'return true',
   ),
-  bug(
+  storeBug(
     'lets a condition pass an event of a type that the leader does not know',
     'node/leader/condition-check.ts',
     'return tags !== undefined && !query',
     'return tags === undefined || !query',
   ),
-  bug(
+  storeBug(
     'forgets the record ids that an upcast links',
     'protocol/history/type-registry.ts',
     'if (this.#links.size === 0) return query',
@@ -115,10 +109,10 @@ export const eventBugs: readonly PlantedBug[] = [
       },
     ],
   },
-  bug(
+  storeBug(
     'executes an idempotency key again while it is in flight',
     'node/leader/call-checks.ts',
-    'if (first?.isOver === false) return first.reply',
+    'if (first !== pending && first?.isOver === false) return first.reply',
     '',
   ),
 ]

@@ -3,6 +3,9 @@ import { type Address, rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { Caller } from '../../node/rpc/caller.ts'
 import { type Commands, commandsOf } from '../../node/rpc/commands-of.ts'
+import type { Consuming } from '../../node/consumers/consumer.ts'
+import { Consumers } from '../../node/consumers/consumers.ts'
+import { loadEntity } from '../../node/entities/load-entity.ts'
 import { EventReader } from '../../node/events/event-reader.ts'
 import type { EventsOptions, EventStreams, SubscribeOptions } from '../../node/events/event-streams.ts'
 import { comparingCaller } from '../../node/events/tags/comparing-caller.ts'
@@ -12,7 +15,7 @@ import { Forwarder } from '../../node/rpc/forwarder.ts'
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import type { Execute } from '../../state-machine/commands/execute.ts'
 import { type CommandRequest, errorOf, type Reply } from '../../protocol/reply.ts'
-import type { Complete, Definition } from '../../schema/definition/parts.ts'
+import type { Complete, Definition, Entity } from '../../schema/definition/parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import { type ClientOptions, parseClientOptions } from '../open/options.ts'
@@ -32,7 +35,8 @@ import { decodeView, encodeViewQuestion, type NodeView } from '../../protocol/me
 const lateAnswerMs = 500
 
 /** The commands and events of a store, for a process that keeps no replica. */
-export interface StoreClient<D extends Definition> extends Commands<D>, EventStreams<D>, AsyncDisposable {
+export interface StoreClient<D extends Definition>
+  extends Commands<D>, EventStreams<D>, Consuming<D>, AsyncDisposable {
   /**
    * Runs read-only commands on one node's image. It needs no leader, and may be stale. It stays with the first of
    * `peers` that responds.
@@ -175,9 +179,18 @@ export function connectStore<D extends Definition>(
   const events = new EventReader({ ...ports, comparison, isClosed, lastErasure: () => erasures })
   const comparing = comparingCaller(caller, comparison, clock, ports.waitMs)
   const call: Caller['call'] = (command, input, take, callOptions) => {
-    const result = comparing.call(command, input, take, callOptions)
+    const result = found(comparing.call(command, input, take, callOptions))
     return callOptions?.erase === undefined ? result : result.finally(() => (erasures += 1))
   }
+
+  const consumers = new Consumers({
+    ...ports,
+    engine,
+    reader: events,
+    caller: { call },
+    isFromNode: false,
+    logger,
+  })
 
   let closing: Promise<void> | undefined
   const close = async (): Promise<void> => {
@@ -187,11 +200,14 @@ export function connectStore<D extends Definition>(
     caller.close(why)
     await connections.close()
   }
-  const closeOnce = (): Promise<void> => (closing ??= close())
+  const closeOnce = (): Promise<void> => (closing ??= consumers.closeBefore(close))
   return {
-    ...commandsOf(engine, { call }, { watch: found }),
+    ...commandsOf(engine, { call }),
+    consume: consumers.start,
     events: (query?: EventsOptions) => events.events(query) as AsyncIterable<any>,
     subscribe: (query?: SubscribeOptions) => events.subscribe(query) as AsyncIterable<any>,
+    load: (entity: Entity<unknown, never>, key?: unknown) =>
+      loadEntity({ plans: engine.entities, reader: events }, entity, key),
     read: commandsOf(engine, reader).execute,
     purge: ({ signal } = {}) => awaitPurge(finding, clock, signal),
     view,

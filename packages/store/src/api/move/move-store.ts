@@ -28,8 +28,9 @@ export async function moveStore<D extends Definition>(from: Store<D>, to: StoreO
   // The target builds its image during the copy. Opening it afterwards would make clients wait for a replay.
   return openGated(source.parts.engine, options, 'STORE_COPY_FAILED', async (copy, target) => {
     await takeOverEmpty(copy, target)
+    const { last, history } = target.replicated()
     // Conditions need the target's index as soon as the source has ended.
-    await source.moveTo(copy, target.replicated().last, () => target.eventHistory.untilIndexed())
+    await source.moveTo(copy, last, () => target.eventHistory.untilIndexed(), history?.phase === 'copying')
     if (target.stateHash !== source.stateHash || target.offset !== source.offset)
       throw copy.error('it differs from the source, which has ended. Move the store again, to another place')
   })

@@ -3,7 +3,7 @@ import { basename } from 'node:path'
 import { closers, errorCode } from '@quorate/base'
 import { openLog, openSnapshots } from '@quorate/log'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
-import { engineOf } from '../../state-machine/engine.ts'
+import { type Engine, engineOf } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import { layoutOf } from '../open/identity.ts'
 import { StoppedFiles, type StoppedStore } from './stopped-store.ts'
@@ -20,7 +20,14 @@ export async function openStopped<D extends Definition>(
   definition: D & Complete<D>,
   { path }: { readonly path: string },
 ): Promise<StoppedStore<D>> {
-  const engine = engineOf<D>(definition)
+  return await openStoppedFiles(engineOf<D>(definition), path)
+}
+
+/** See {@link openStopped}. */
+export async function openStoppedFiles<D extends Definition>(
+  engine: Engine<D>,
+  path: string,
+): Promise<StoppedFiles<D>> {
   const places = await placesIn(path)
   const parts = closers()
   try {

@@ -69,9 +69,15 @@ export class StoppedFiles<D extends Definition> implements StoppedStore<D> {
   }
 
   async *records(): AsyncGenerator<StoredRecord<D>, void, undefined> {
-    const { engine, log } = this.#options
-    for await (const { position, now, records } of pastChanges(this.#batchesFrom(0)))
+    const { engine } = this.#options
+    for await (const { position, now, records } of pastChanges(this.batchesFrom(0)))
       for (const record of engine.recordsOf(records)) yield { position, timeMs: now, record }
+    this.assertIntact()
+  }
+
+  /** @throws LOG_DAMAGED */
+  assertIntact(): void {
+    const { log } = this.#options
     if (log?.recovery.state !== 'damaged') return
     const what = log.recovery.findings.map(({ detail }) => detail).join('; ')
     throw new LogError('LOG_DAMAGED', `the log is damaged: ${what}`)
@@ -85,13 +91,18 @@ export class StoppedFiles<D extends Definition> implements StoppedStore<D> {
   }
 
   async image(): Promise<{ readonly image: Image<D>; readonly offset: number }> {
+    const { state } = (await this.replayed()).folded
+    return { image: this.#options.engine.imageOf(state), offset: state.offset }
+  }
+
+  /** The latest intact snapshot, and the log after it. */
+  async replayed(): Promise<Replica> {
     const { engine } = this.#options
     const ignore = (): void => undefined
     const replica = new Replica({ engine, clock: systemClock, onStep: ignore, onLoaded: ignore })
     const start = await this.#load(replica)
-    for await (const batches of this.#batchesFrom(start)) replica.apply(batches)
-    const { state } = replica.folded
-    return { image: engine.imageOf(state), offset: state.offset }
+    for await (const batches of this.batchesFrom(start)) replica.apply(batches)
+    return replica
   }
 
   close(): Promise<void> {
@@ -121,7 +132,7 @@ export class StoppedFiles<D extends Definition> implements StoppedStore<D> {
     throw new StoreError('STORE_SNAPSHOT_MISSING', message, {}, { cause })
   }
 
-  async *#batchesFrom(start: Offset): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
+  async *batchesFrom(start: Offset): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
     const { log } = this.#options
     if (log !== undefined) yield* readRaftLog(untilDamage(log), start, log.endOffset)
   }

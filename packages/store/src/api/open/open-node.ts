@@ -47,6 +47,7 @@ export async function openNode<D extends Definition>(
     ...ports,
     commandTimeoutMs,
     auditIntervalMs: options.auditIntervalMs,
+    entityCacheBytes: options.entityCacheBytes,
     limits,
     indexPlace,
     wantsHistory: options.history !== undefined,

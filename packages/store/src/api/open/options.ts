@@ -19,6 +19,7 @@ import type {
 import { z } from 'zod'
 import type { StoreErrorCode, StoreWarningCode } from '../../errors.ts'
 import { defaultAuditIntervalMs } from '../../node/audit/auditor.ts'
+import { defaultEntityCacheBytes } from '../../node/entities/entity-cache.ts'
 import type { StoreMetrics } from '../../node/metrics/metrics.ts'
 import { defaultPurgeAfterMs } from '../../node/purge/purges.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
@@ -59,6 +60,8 @@ export interface CommonOptions {
    * @default half of the heap's old space (`--max-old-space-size`) beyond 32 MiB; three quarters for a node without peers
    */
   readonly maxImageBytes?: number
+  /** The estimated heap bytes of the entities that this node caches. 0 disables the cache. @default 16 MiB */
+  readonly entityCacheBytes?: number
   /** Receives the metrics of this node, which `storeMetrics` lists. @default nothing is measured */
   readonly metrics?: StoreMetrics
   /**
@@ -225,8 +228,11 @@ const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarn
   'STORE_CHANGES_ADDED',
   'STORE_CLOCK_SKEW',
   'STORE_CLUSTER_SPLIT',
+  'STORE_CONSUMER_FAILED',
+  'STORE_CONSUMER_STALLED',
   'STORE_CONVERSION_INFERRED',
   'STORE_DISK_FULL',
+  'STORE_EVENT_PARKED',
   'STORE_FOREIGN_DATA',
   'STORE_HISTORY_INCOMPLETE',
   'STORE_INDEX_DAMAGED',
@@ -256,6 +262,7 @@ const common = {
     .default(Infinity),
   purgeAfterMs: z.int().min(0).or(z.literal(Infinity)).default(defaultPurgeAfterMs),
   maxImageBytes: z.union([z.number().positive(), z.literal(Infinity)]).default(defaultMaxImageBytes),
+  entityCacheBytes: z.int().min(0).default(defaultEntityCacheBytes),
   metrics: port<StoreMetrics>('set', 'add', 'record').exactOptional(),
   logger: port<Logger>('debug', 'info', 'warn', 'error')
     .default(() => warningLogger(alwaysReported))

@@ -20,6 +20,8 @@ import { decodeReport } from '../../protocol/history/type-registry.ts'
 import type { OrderedBatch, Position } from '../../protocol/ordering.ts'
 import { type CommandRequest, failure, notLeader, type Reply } from '../../protocol/reply.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
+import { defaultEntityCacheBytes, EntityCache } from '../entities/entity-cache.ts'
+import { editionOf } from '../entities/edition.ts'
 import { CallChecks } from '../leader/call-checks.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import { type DiskGuard, diskGuardOf } from '../leader/disk-guard.ts'
@@ -62,6 +64,7 @@ export class EventHistory {
   readonly comparison: TagComparison
   /** Absent on a node without a disk, which reads from the leader. */
   readonly indexer: Indexer | undefined
+  readonly entities: EntityCache
   readonly sessions: SubscriptionSessions
   readonly purges: Purges
   /** Watches the disk of the index, if the log is on it too. */
@@ -149,6 +152,17 @@ export class EventHistory {
       lastErasure: () => replica.history?.erasure?.offset ?? 0,
       isClosed: () => ended()?.code === 'STORE_CLOSED',
     })
+    this.entities = new EntityCache({
+      catalog,
+      meter,
+      reader: this.reader,
+      pageNow: (request) =>
+        this.#pages.pageNow({ ...request, claim: comparison.claimFor(request.query, request.after) }),
+      edition: editionOf(indexer, () => replica.history),
+      indexChanged: async () =>
+        indexer?.failure ? Promise.reject(indexer.failure) : indexer?.changed(pollMs),
+      maxBytes: options.entityCacheBytes ?? defaultEntityCacheBytes,
+    })
   }
 
   get isOn(): boolean {
@@ -206,7 +220,8 @@ export class EventHistory {
     const [waitMs, hasAuthorization] = [commandTimeoutMs / 2, authorization !== undefined]
     const parts = { catalog: engine.events, comparison, history, committed, clock, waitMs, hasAuthorization }
     const recorded = { recordedNames: () => this.recordedNames, recordedMasks: () => this.#recorded.masked }
-    return (this.#checks = indexer && new CallChecks({ ...parts, ...recorded, engine, indexer }))
+    return (this.#checks =
+      indexer && new CallChecks({ ...parts, ...recorded, engine, indexer, cache: this.entities }))
   }
 
   /** `executor` is given if this node leads. */
@@ -235,8 +250,13 @@ export class EventHistory {
   }
 
   /** Lets the leader know that this node wants the history, before it gets a call that needs it. */
-  beforeSending({ options }: CommandRequest): Promise<unknown> | undefined {
-    if (options === undefined || this.isOn || !this.#isWanted) return undefined
+  beforeSending({ command, options }: CommandRequest): Promise<unknown> | undefined {
+    if (
+      this.isOn ||
+      !this.#isWanted ||
+      (options === undefined && !this.#options.engine.usesEntities(command))
+    )
+      return undefined
     // The calls share one request, so that they stay in order. The leader gives each of them the request's error.
     return (this.#asking ??= this.#ask()
       .catch(() => undefined)

@@ -72,11 +72,14 @@ export class EventReader {
     return failingLater(() => {
       const { query, after } = parseQuery(options, this.#options.catalog, 'subscribe', [
         'commandEnds',
+        'onCaughtUp',
         'unknown',
         'erasures',
         'signal',
       ])
-      const { commandEnds: marksCommandEnds = false, signal } = options
+      const { commandEnds: marksCommandEnds = false, onCaughtUp, signal } = options
+      if (onCaughtUp !== undefined && typeof onCaughtUp !== 'function')
+        throw invalidQuery('subscribe.onCaughtUp: expected a function')
       if (typeof marksCommandEnds !== 'boolean')
         throw invalidQuery('subscribe.commandEnds: expected a boolean')
       const selection = { query, skipsUnknown: skipsUnknownOf(options, 'subscribe'), marksCommandEnds }
@@ -86,6 +89,7 @@ export class EventReader {
         after,
         signal,
         () => decoder.heldOffset !== undefined,
+        onCaughtUp,
       )
       return new EventIterator(pages, decoder, Infinity, signal, this.lastErasure)
     })
@@ -97,9 +101,10 @@ export class EventReader {
     after: number,
     signal: AbortSignal | undefined,
     reportsProgress: () => boolean,
+    onCaughtUp?: () => void,
   ): Pages {
     const page = this.page.bind(this)
-    return new SubscriptionPages(this.#options, { query, after, signal, reportsProgress, page })
+    return new SubscriptionPages(this.#options, { query, after, signal, reportsProgress, onCaughtUp, page })
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { ErasureNotice, EventOf, EventQuery, EventType } from '../../schema/definition/events.ts'
+import type { Entity } from '../../schema/definition/parts.ts'
 
 /** Options of `subscribe`. */
 export interface SubscribeOptions<Type extends string = string> extends EventQuery<Type> {
@@ -8,6 +9,8 @@ export interface SubscribeOptions<Type extends string = string> extends EventQue
   readonly commandEnds?: boolean | undefined
   /** Also yields an {@link ErasureNotice} at the offset of each erasure, whether or not its events matched. @default false */
   readonly erasures?: boolean | undefined
+  /** For `subscribe` only: called once, when the subscriber has handled every event that the store had, and asks for the next. */
+  readonly onCaughtUp?: (() => void) | undefined
   /** Ends a subscription. `events` rejects with its reason, so that a partial read does not look complete. */
   readonly signal?: AbortSignal | undefined
 }
@@ -54,4 +57,15 @@ export interface EventStreams<D> {
     options: SubscribeOptions<Type> & { readonly types: readonly Type[] },
   ): AsyncIterable<Extract<EventOf<D>, { readonly type: Type }>>
   subscribe(options?: SubscribeOptions<EventType<D>>): AsyncIterable<EventOf<D>>
+
+  /**
+   * The frozen state of an entity at the present, as for `events`, and the offset of its last event: 0 if it has none. A node
+   * with an index uses its cache; any other process reads all the events.
+   *
+   * @throws STORE_DEFINITION_INVALID; the errors of `events`; what `tags` and `evolve` throw
+   */
+  load<State, Key>(
+    entity: Entity<State, Key>,
+    ...key: undefined extends Key ? [key?: NoInfer<Key>] : [key: NoInfer<Key>]
+  ): Promise<{ readonly state: State; readonly offset: number }>
 }

@@ -92,6 +92,18 @@ export async function localPage(
   }
 }
 
+/** A complete page of events, if the index can give one at once. @throws STORE_HISTORY_GONE, STORE_HISTORY_LOST */
+export function localPageNow(source: LocalPagesSource, request: PageRequest): Page | undefined {
+  try {
+    const page = eventsIn(source, request)
+    return page?.doubt === undefined ? page : undefined
+  } catch (error) {
+    if (error instanceof StoreError) throw error
+    source.indexer.report(error)
+    return undefined
+  }
+}
+
 /** The page of a node that cannot read yet. */
 export function noProgress({ after, until, backwards }: PageRequest, offset: number): Page {
   const end = Math.min(until, offset, Number.MAX_SAFE_INTEGER)

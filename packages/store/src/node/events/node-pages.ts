@@ -2,7 +2,7 @@ import type { Indexer } from '../../event-index/indexer.ts'
 import type { Page, PageRequest } from '../../protocol/history/pages.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { noLeaderError } from '../node-errors.ts'
-import { localPage, type LocalPagesSource, noProgress } from './local-pages.ts'
+import { localPage, localPageNow, type LocalPagesSource, noProgress } from './local-pages.ts'
 import { ReadPace, Renewals } from './read-pace.ts'
 import { type Ask, remotePage } from './remote-pages.ts'
 import { SubscriptionChannel } from './subscriptions/subscription-channel.ts'
@@ -40,6 +40,11 @@ export class NodePages {
     if (this.#local === undefined || !this.#options.isOn()) return this.#pageLater(request, signal, pace)
     const own = request.isOfSubscription === true ? this.#subscriptions : this.#reads
     return localPage(this.#local, request, signal, pace ?? own)
+  }
+
+  /** See {@link localPageNow}. The history must be on. */
+  pageNow(request: PageRequest): Page | undefined {
+    return this.#local && localPageNow(this.#local, request)
   }
 
   async #pageLater(

@@ -7,22 +7,24 @@ import type { Decision } from '../../state-machine/commands/run.ts'
 import { ConditionCheck } from './condition-check.ts'
 import { Eraser, type EraserOptions } from './eraser.ts'
 import type { ExecutedBatch } from './executed-batch.ts'
+import { LeaderEntities, type LeaderEntitiesOptions } from './leader-entities.ts'
 import type { CheckedOptions, PendingCommand } from './pending-command.ts'
-import { firstResult, hashBytes, hashesOf, receiptsOf } from './receipts.ts'
+import { assertKeepable, firstResult, hashBytes, hashesOf, receiptsOf } from './receipts.ts'
 import { UncommittedEvents } from './uncommitted-events.ts'
 
 /** Dependencies of {@link CallChecks}. */
-export interface CallChecksOptions extends EraserOptions {
+export interface CallChecksOptions extends EraserOptions, LeaderEntitiesOptions {
   /** Milliseconds for which a call waits for the index. */
   readonly waitMs: number
   /** Without one, every caller may name any principal, so a node's own calls count as anonymous. */
   readonly hasAuthorization: boolean
 }
 
-const maxReceiptBytes = 65_536
+const noBytes = new Uint8Array()
 
 /** Enforces the options of calls on the leader, for one term: retries first, then conditions, then erasures. */
 export class CallChecks {
+  readonly entities: LeaderEntities
   readonly #options: CallChecksOptions
   readonly #uncommitted = new UncommittedEvents()
   /** The calls in flight, by their idempotency keys. */
@@ -36,6 +38,7 @@ export class CallChecks {
     this.#options = options
     this.#conditions = new ConditionCheck(options, this.#uncommitted)
     this.eraser = new Eraser(options, this.#conditions, this.#uncommitted)
+    this.entities = new LeaderEntities(options, this.#uncommitted, this.eraser)
     this.#tags = new TagWriter(options.catalog, options.comparison.taggers)
   }
 
@@ -67,7 +70,7 @@ export class CallChecks {
     if (checked.isAdmitted || (condition ?? idempotencyKey ?? erase) === undefined) return undefined
     const key = checked.hashes?.key.toString('latin1')
     const first = key === undefined ? undefined : this.#running.get(key)
-    if (first?.isOver === false) return first.reply
+    if (first !== pending && first?.isOver === false) return first.reply
     const index = indexer.isCurrent ? indexer.index : undefined
     if (index === undefined) {
       const failure = indexer.failure ?? (clock.now() >= checked.dueMs ? indexPending() : undefined)
@@ -110,18 +113,14 @@ export class CallChecks {
     const { options, command } = pending.request
     const { state, count, answer, again } = decision
     const hashes = again ? undefined : pending.checked?.hashes
-    if (again && options?.condition !== undefined) {
-      const message = `${command} returned again, so it is not atomic and cannot be called with \`unchanged\`; nothing was written`
-      throw new StoreError('STORE_COMMAND_MISPLACED', message)
-    }
-    if (hashes !== undefined && answer.length > maxReceiptBytes) {
-      const message = `the result of ${command} is ${answer.length} bytes; the limit with an idempotencyKey is ${maxReceiptBytes}`
-      throw new StoreError('STORE_ANSWER_INVALID', message, { bytes: answer.length })
-    }
+    assertKeepable(command, options, decision)
     const after = state.offset - count
     const events = count === 0 ? [] : (decision.events ?? catalog.written(records(), after))
     this.#uncommitted.retain(committed(), after)
-    for (const event of events) this.#uncommitted.add(event)
+    const [timeMs, metadata] = [batch.now, options?.metadata ?? noBytes]
+    for (const { offset, typeId, tags, record } of events)
+      this.#uncommitted.add({ offset, timeMs, typeId, tags, record: Buffer.from(record), metadata })
+    if (again) this.entities.ran(pending)
     this.tags?.add(events, state.offset)
     if (options?.erase !== undefined && count > 0) this.eraser.written(batch, state.offset)
     const bytes = events.length > 0 && options?.metadata.length ? options.metadata : undefined
@@ -135,11 +134,11 @@ export class CallChecks {
 
   #begin({ request: { command, input, onBehalfOf, options } }: PendingCommand): CheckedOptions {
     const { clock, waitMs, hasAuthorization } = this.#options
-    const { isFromNode, idempotencyKey, condition } = options as Call
+    const { isFromNode, idempotencyKey, condition, erase } = options as Call
     const ofNodes = hasAuthorization ? null : anonymous
     const principal = isFromNode ? ofNodes : (onBehalfOf?.principal ?? anonymous)
     const hashes =
-      idempotencyKey === undefined ? undefined : hashesOf([principal, command, idempotencyKey], input)
+      idempotencyKey === undefined ? undefined : hashesOf([principal, command, idempotencyKey], input, erase)
     return { dueMs: clock.now() + waitMs, after: condition?.after ?? 0, hashes, isAdmitted: false }
   }
 }

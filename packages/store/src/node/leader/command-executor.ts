@@ -2,6 +2,7 @@ import { isInstance, silentLogger, Turn } from '@quorate/base'
 import { type BatchId, finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Request } from '../../state-machine/engine.ts'
+import { EntityPending } from '../../state-machine/entities/entity-reads.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Memories } from '../../state-machine/commands/transaction.ts'
 import { StoreError } from '../../errors.ts'
@@ -17,14 +18,7 @@ import {
   schemaUpdate,
   withAnnouncements,
 } from '../../protocol/announcements.ts'
-import {
-  type CommandRequest,
-  notLeader,
-  failure,
-  outcomeUnknown,
-  moved,
-  type Reply,
-} from '../../protocol/reply.ts'
+import { type CommandRequest, notLeader, outcomeUnknown, moved, type Reply } from '../../protocol/reply.ts'
 import { logCommandError } from '../node-errors.ts'
 import { Confirmations } from './confirmations.ts'
 import type { CommandExecutorOptions, Folded } from './executor-options.ts'
@@ -59,6 +53,7 @@ export class CommandExecutor {
   #sentState: State
   #sentSchemas: Folded['memberSchemas']
   #open: ExecutedBatch | undefined
+  #openTimeMs: number | undefined
   readonly #records = new ByteWriter(65_536)
   readonly #bytes = new ByteWriter(65_536)
   #newest: State
@@ -145,6 +140,7 @@ export class CommandExecutor {
     this.#open = undefined
     this.#records.length = 0
     this.#options.calls?.tags?.take()
+    this.#options.calls?.entities.rolledBack()
     this.#unwritten = []
     this.#confirmations.clear()
     this.#newest = state
@@ -196,17 +192,25 @@ export class CommandExecutor {
     if (this.#last.id === finalBatch) return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
     if (request.mark !== undefined) return this.#mark(waiting, request.mark)
-    const batch = (this.#open ??= this.#begin())
+    const batch = this.#batchAt(request.timeMs)
     this.#turn.touch()
     if (request.command === announceCommand) return this.#announce(waiting, batch)
     const verdict = request.options && calls?.admit(waiting, this.#newest.offset, batch.now)
-    if (isInstance(verdict, Promise)) return void verdict.then(() => waiting.isOver || this.#execute(waiting))
+    if (isInstance(verdict, Promise)) return this.#executeAfter(verdict, waiting)
     if (verdict !== undefined)
       return this.#holdUnwritten(waiting, { kind: 'answered', answer: verdict, offset: this.#newest.offset })
     const start = this.#records.length
     try {
-      const { now } = batch
-      const leading = { now, up, random, memories: this.#memories, others: this.#others, call: request }
+      const [{ now }, entities] = [batch, calls?.entities.sourceFor(waiting, this.#newest.offset)]
+      const leading = {
+        now,
+        up,
+        random,
+        memories: this.#memories,
+        others: this.#others,
+        call: request,
+        entities,
+      }
       let decision = engine.decide(this.#newest, request, leading, this.#records)
       if (request.options?.erase && calls)
         decision = calls.eraser.write(waiting, decision, batch, this.#records)
@@ -237,13 +241,24 @@ export class CommandExecutor {
       }
     } catch (error) {
       this.#records.length = start
+      if (error instanceof EntityPending) return this.#executeAfter(error.loaded, waiting)
       logCommandError(this.#options.logger ?? silentLogger, request.command, error)
-      return this.#holdUnwritten(waiting, failure(request.command, error))
+      return this.#holdUnwritten(waiting, waiting.failedWith(error, this.#newest.offset))
     }
     if (
       Math.max(this.#records.length + (calls?.tags?.length ?? 0), batch.answerBytes) >= limits.maxBatchBytes
     )
       this.#send()
+  }
+
+  #executeAfter(wait: Promise<unknown>, waiting: PendingCommand): void {
+    waiting.isDue = true
+    void wait.then(() => this.#resume(waiting))
+  }
+
+  #resume(waiting: PendingCommand): void {
+    waiting.isDue = false
+    if (!waiting.isOver) this.#execute(waiting)
   }
 
   /** The outcome depends on the newest state, so it is sent when that state is committed. */
@@ -318,10 +333,17 @@ export class CommandExecutor {
   #scheduleStep(waiting: PendingCommand): void {
     if (waiting.isDue || waiting.unsettled >= maxStepsInFlight) return
     waiting.isDue = true
-    this.#options.clock.setTimer(0, () => {
-      waiting.isDue = false
-      if (!waiting.isOver) this.#execute(waiting)
-    })
+    this.#options.clock.setTimer(0, () => this.#resume(waiting))
+  }
+
+  /** The open batch. @param timeMs - that of imported events, which share a batch with nothing else */
+  #batchAt(timeMs: number | undefined): ExecutedBatch {
+    if (timeMs !== this.#openTimeMs) {
+      this.#sendIfUsed()
+      this.#open = undefined
+      this.#openTimeMs = timeMs
+    }
+    return (this.#open ??= timeMs === undefined ? this.#begin() : emptyBatch(this.#newest, timeMs))
   }
 
   #begin(): ExecutedBatch {
@@ -379,6 +401,7 @@ export class CommandExecutor {
   #rollBack({ commands }: ExecutedBatch): void {
     this.#newest = this.#sentState
     this.#know(this.#sentSchemas)
+    this.#options.calls?.entities.rolledBack()
     const taken = [...commands, ...this.#unwritten]
     this.#unwritten = []
     this.#requestRetry(taken)

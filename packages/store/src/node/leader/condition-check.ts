@@ -72,10 +72,7 @@ export class ConditionCheck {
     if (found === undefined ? reached < until : this.hasLostTag(index, found, query, claim))
       return sleep(clock, 0)
     const offset = (found ?? this.#uncommitted.find(query, after))?.offset
-    if (offset !== undefined) {
-      const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
-      throw new StoreError('STORE_CONDITION_FAILED', message, { offset })
-    }
+    if (offset !== undefined) throw conditionFailed(offset, after)
     return this.awaitTags(index, condition, checked, newest)
   }
 
@@ -178,4 +175,10 @@ export class ConditionCheck {
   #hasUncommitted(typeId: TypeId, after: number): boolean {
     return this.#uncommitted.find([{ tags: [], typeIds: [typeId] }], after) !== undefined
   }
+}
+
+/** STORE_CONDITION_FAILED for the event at `offset`. */
+export function conditionFailed(offset: number, after: number): StoreError {
+  const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
+  return new StoreError('STORE_CONDITION_FAILED', message, { offset })
 }

@@ -2,6 +2,7 @@ import { sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Erase } from '../../protocol/history/erase-option.ts'
+import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { decodeErasure, encodeErasure, erasuresFilter } from '../../protocol/history/erasure.ts'
 import { erasureMark, type HistoryState } from '../../protocol/history/history-state.ts'
 import { everything, type Query } from '../../protocol/history/query.ts'
@@ -57,6 +58,13 @@ export class Eraser {
     this.#uncommitted = uncommitted
   }
 
+  /** Settles when the erasure in flight is committed or void, if there is one. The index does not show it until then. */
+  get uncommitted(): Promise<unknown> | undefined {
+    return this.#running?.isWritten === true && !this.#running.pending.isOver
+      ? this.#running.pending.reply
+      : undefined
+  }
+
   /** Holds back new commands while an erasure waits for matching events to commit. More of them would keep it waiting. */
   wait(): Promise<unknown> | undefined {
     return this.#gate?.isOver === false ? this.#gate.reply : undefined
@@ -70,18 +78,14 @@ export class Eraser {
    */
   checkAfter(index: EventIndex, after: number, checked: CheckedOptions): Promise<unknown> | undefined {
     const { history, clock } = this.#options
-    // The index does not show an erasure before it is committed.
-    if (this.#running?.isWritten === true && !this.#running.pending.isOver) return this.#running.pending.reply
+    if (this.uncommitted !== undefined) return this.uncommitted
     const { offset: until = 0, newest = 0 } = history()?.erasure ?? {}
     if (after === 0 || after > newest) return undefined
     if (index.search(everything, { after: after - 1, until: after, limit: 1 }).events.length > 0)
       return undefined
     const range = { after: checked.erasuresAfter ?? after, until, limit: eventsPerSearch }
     const { events, reached } = index.search([erasuresFilter], range)
-    if (events.some(({ record }) => decodeErasure(record).removed.includes(after))) {
-      const message = `the event at offset ${after}, the \`after\` of \`unchanged\`, was erased; nothing was written`
-      throw new StoreError('STORE_CONDITION_FAILED', message, { offset: after })
-    }
+    assertNotErased(events, after)
     checked.erasuresAfter = reached
     return reached < until ? sleep(clock, 0) : undefined
   }
@@ -193,7 +197,8 @@ export class Eraser {
       const typeId = this.#options.catalog.typeIdOf(event.record)
       if (event.tags?.[0] === unknownTag && selectsByTag(query, typeId))
         throw tagsPending({ offset: event.offset })
-      if (!this.#conditions.hasLostTag(index, event, query, claim)) running.draft.add(event)
+      if (this.#conditions.hasLostTag(index, event, query, claim)) throw lostTag(event.offset)
+      running.draft.add(event, query)
     }
     running.reached = reached
     running.searches += 1
@@ -209,6 +214,21 @@ function assertErasable({ storesTags }: EventIndex, { generations }: HistoryStat
   throw new StoreError('STORE_UPGRADE_PENDING', `${why}; nothing was written. Retry the erasure later`)
 }
 
+/** Either version may be right about the event, and neither keeping nor erasing it can be undone. */
+function lostTag(offset: number): StoreError {
+  const message =
+    `the event at offset ${offset} is stored with a tag of the query, which this definition does not give it; nothing was written. ` +
+    'Erase with the version that gave the tag, or raise tagsVersion to remove it'
+  return new StoreError('STORE_UPGRADE_PENDING', message, { offset })
+}
+
 function busy(what: string): StoreError {
   return new StoreError('STORE_OVERLOADED', `${what} still in flight; nothing was written. Retry the erasure`)
+}
+
+/** @param erasures - their records @throws STORE_CONDITION_FAILED if one has removed the event at the `after` of a condition */
+export function assertNotErased(erasures: readonly Pick<ArchivedEvent, 'record'>[], after: number): void {
+  if (!erasures.some(({ record }) => decodeErasure(record).removed.includes(after))) return
+  const message = `the event at offset ${after}, the \`after\` of \`unchanged\`, was erased; nothing was written`
+  throw new StoreError('STORE_CONDITION_FAILED', message, { offset: after })
 }

@@ -1,6 +1,8 @@
 import { StoreError } from '../../errors.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { bytesOfMask, bytesPerErased, type Erasure, type Mask } from '../../protocol/history/erasure.ts'
+import { matches, type Query } from '../../protocol/history/query.ts'
+import { hasCarried } from '../../schema/codecs/fields.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import { noTagger, type Taggers, type TypeId } from '../../state-machine/events/taggers.ts'
 import { decodeStored, unknownEvent } from '../events/event-decoder.ts'
@@ -37,7 +39,7 @@ export class ErasureDraft implements Erasure {
   }
 
   /** Adds the next matching event. @throws STORE_EVENT_UNREADABLE, STORE_UPGRADE_PENDING, STORE_ERASURE_FAILED, STORE_ERASURE_TOO_LARGE */
-  add(event: ArchivedEvent): void {
+  add(event: ArchivedEvent, query: Query): void {
     const { catalog, taggers, isMasked, recordedNames } = this.#rules
     const { offset } = event
     const decoded = decodeStored(catalog, event)
@@ -48,7 +50,12 @@ export class ErasureDraft implements Erasure {
       const message = `events of ${type} are masked, and the leader's definition lacks \`erased\` for them; nothing was written`
       throw new StoreError('STORE_UPGRADE_PENDING', message, { type, offset })
     }
+    if (mask !== undefined && hasCarried(decoded.data)) {
+      const message = `the event at offset ${offset} has fields that the leader's definition lacks, so it cannot mask them; nothing was written`
+      throw new StoreError('STORE_UPGRADE_PENDING', message, { type, offset })
+    }
     if (mask !== undefined && isUnchanged(event, mask)) return
+    if (mask !== undefined) this.#assertSettles(mask.record, offset, query)
     this.bytes += mask === undefined ? bytesPerErased : bytesOfMask(mask)
     if (this.bytes > maxErasureBytes && this.last > 0)
       throw tooLarge('more events match than one erasure can hold', offset - 1)
@@ -56,6 +63,16 @@ export class ErasureDraft implements Erasure {
     if (mask === undefined) return void this.removed.push(offset)
     this.masked.push(offset)
     this.masks.push({ ...mask, tagger: taggers.get(catalog.typeIdOf(mask.record)) ?? noTagger })
+  }
+
+  /** A query by type or age finds a masked event again at each repetition. @throws STORE_ERASURE_FAILED */
+  #assertSettles(record: Uint8Array, offset: number, query: Query): void {
+    const { catalog } = this.#rules
+    const masked = catalog.decode(record)!
+    if (!query.some((filter) => matches(filter, masked))) return
+    if (Buffer.compare(catalog.mask(masked, offset)!.record, record) === 0) return
+    const message = `the query still matches the masked event at offset ${offset}, so \`erased\` must leave its own result unchanged; nothing was written`
+    throw new StoreError('STORE_ERASURE_FAILED', message, { offset, type: masked.type })
   }
 }
 

@@ -1,11 +1,15 @@
 import type { Request } from '../../state-machine/engine.ts'
-import type { CommandRequest, Reply } from '../../protocol/reply.ts'
+import { StoreError } from '../../errors.ts'
+import { encodeRejection } from '../../protocol/history/rejection.ts'
+import { type CommandRequest, failure, type Reply } from '../../protocol/reply.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Ending } from './in-flight.ts'
 import type { CallHashes } from './receipts.ts'
 
 /** Steps of one command that may be uncommitted: enough to avoid waiting for the disk, but bounded. */
 export const maxStepsInFlight = 4
+
+const ofHistory: ReadonlySet<string> = new Set(['STORE_EVENT_UNREADABLE', 'STORE_HISTORY_GONE'])
 
 /** The progress of the checks before a call with options is executed. */
 export interface CheckedOptions {
@@ -33,7 +37,7 @@ export class PendingCommand implements Ending {
   outcome: Reply | undefined
   /** Steps that were executed and may still be lost. */
   unsettled = 0
-  /** Its next step is scheduled. */
+  /** Its next step is scheduled, or waits. */
   isDue = false
   isOver = false
   /** How far its options are checked. */
@@ -43,6 +47,15 @@ export class PendingCommand implements Ending {
   constructor(request: PendingCommand['request']) {
     this.request = request
     this.reply = new Promise((resolve) => (this.#resolve = resolve))
+  }
+
+  /** The reply for an error of the command at `offset`. Only a rejection takes the offset of an event to another process. */
+  failedWith(error: unknown, offset: number): Reply {
+    const isOfEvent =
+      error instanceof StoreError && ofHistory.has(error.code) && this.request.session !== undefined
+    return isOfEvent
+      ? { kind: 'answered', answer: encodeRejection(error), offset }
+      : failure(this.request.command, error)
   }
 
   resolve(reply: Reply): void {

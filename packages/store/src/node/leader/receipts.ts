@@ -2,7 +2,10 @@ import { hash } from 'node:crypto'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import { type ArchivedReceipt, receiptLifetimeMs } from '../../protocol/history/archive.ts'
+import type { Erase } from '../../protocol/history/erase-option.ts'
 import { resultPurged } from '../../protocol/history/rejection.ts'
+import type { Call } from '../../protocol/history/call-options.ts'
+import type { Decision } from '../../state-machine/commands/run.ts'
 import { inCanonicalOrder } from '../../schema/codecs/canonical-order.ts'
 
 /** The hashes of a call with an idempotency key. */
@@ -17,15 +20,39 @@ export interface CallHashes {
 type Receipt = Pick<ArchivedReceipt, 'key' | 'input' | 'answer'>
 
 export const hashBytes = 16
+const maxReceiptBytes = 65_536
 
-/** @param name - the principal, the command and the idempotency key */
-export function hashesOf(name: readonly (string | null)[], input: Uint8Array): CallHashes {
+/** Checks that the outcome of a command fits the options of its call. @throws STORE_COMMAND_MISPLACED, STORE_ANSWER_INVALID */
+export function assertKeepable(command: string, call: Call | undefined, { again, answer }: Decision): void {
+  if (again && call?.condition !== undefined) {
+    const message = `${command} returned again, so it is not atomic and cannot be called with \`unchanged\`; nothing was written`
+    throw new StoreError('STORE_COMMAND_MISPLACED', message)
+  }
+  if (!again && call?.idempotencyKey !== undefined && answer.length > maxReceiptBytes) {
+    const message = `the result of ${command} is ${answer.length} bytes; the limit with an idempotencyKey is ${maxReceiptBytes}`
+    throw new StoreError('STORE_ANSWER_INVALID', message, { bytes: answer.length })
+  }
+}
+
+/** @param name - the principal, the command and the idempotency key @param erase - counts as a part of the input */
+export function hashesOf(name: readonly (string | null)[], input: Uint8Array, erase?: Erase): CallHashes {
   const sorted = inCanonicalOrder(input)
+  const erased =
+    erase &&
+    Buffer.from(
+      JSON.stringify([
+        erase.query.map(({ tags, typeIds }) => [tags, typeIds]),
+        erase.after,
+        erase.until,
+        erase.olderThanMs,
+      ]),
+    )
+  const inputHashOf = (bytes: Uint8Array): Buffer => hashOf(erased ? Buffer.concat([bytes, erased]) : bytes)
   const isSorted = Buffer.compare(sorted, input) === 0
   return {
     key: hashOf(JSON.stringify(name)),
-    input: hashOf(input),
-    sorted: isSorted ? undefined : hashOf(sorted),
+    input: inputHashOf(input),
+    sorted: isSorted ? undefined : inputHashOf(sorted),
   }
 }
 

@@ -1,5 +1,8 @@
-import { matches, type Query } from '../../protocol/history/query.ts'
-import type { WrittenEvent } from '../../state-machine/events/event-catalog.ts'
+import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import { type Filter, matches, type Query } from '../../protocol/history/query.ts'
+import type { EventTerms } from '../../state-machine/events/event-catalog.ts'
+
+type WrittenEvent = ArchivedEvent & EventTerms
 
 /** The events that the leader has written and that are not committed, and so not in its index. */
 export class UncommittedEvents {
@@ -34,6 +37,15 @@ export class UncommittedEvents {
       if (found !== undefined && found.offset > after) return found
     }
     return undefined
+  }
+
+  /** The events after offset `after` that match, in order. */
+  matching(filter: Filter, after: number): WrittenEvent[] {
+    const [tag] = filter.tags
+    const candidates = (tag === undefined ? this.#all : this.#byTag.get(tag)) ?? []
+    const later = candidates.slice(candidates.findLastIndex(({ offset }) => offset <= after) + 1)
+    // An event that has a tag twice is listed twice.
+    return later.filter((event, index) => event !== later[index - 1] && matches(filter, event))
   }
 
   #unlist({ tags }: WrittenEvent, end: 'pop' | 'shift'): void {

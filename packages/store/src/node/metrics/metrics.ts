@@ -81,6 +81,22 @@ export const storeMetrics = [
     kind: 'gauge',
     help: 'Offsets that a rewrite of the history has yet to copy; 0 once the new index serves',
   },
+  { name: 'store_entity_cache_bytes', kind: 'gauge', help: 'Estimated heap bytes of the cached entities' },
+  {
+    name: 'store_entity_read_events',
+    kind: 'counter',
+    help: 'Events read from the index for entities. If it far exceeds the commands, raise `entityCacheBytes`',
+  },
+  {
+    name: 'store_consumer_lag_ms',
+    kind: 'gauge',
+    help: 'Age of the oldest event that a consumer on this node is handling; 0 while all wait',
+  },
+  {
+    name: 'store_consumer_failures',
+    kind: 'counter',
+    help: 'Consumers that stopped on an error, and events that were parked. Alert on any increase',
+  },
   {
     name: 'store_unpurged_since_ms',
     kind: 'gauge',

@@ -9,13 +9,15 @@ import { type CommandRequest, notLeader, failure, type Reply } from '../../proto
 import type { Request } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import type { Machine } from '../../state-machine/machine.ts'
+import { consumerCommand } from '../../state-machine/system/consumer-command.ts'
+import { importCommand } from '../../state-machine/system/import-command.ts'
 import type { Asker } from '../../protocol/asker.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 
 /** Commands of the nodes themselves. */
-const ofNodes: ReadonlySet<string> = new Set([announceCommand, endCommand, historyCommand])
+const ofNodes: ReadonlySet<string> = new Set([announceCommand, endCommand, historyCommand, importCommand])
 
-type GuardedRequest = Pick<CommandRequest, 'onBehalfOf' | 'options' | keyof Request>
+type GuardedRequest = Pick<CommandRequest, 'advance' | 'onBehalfOf' | 'options' | keyof Request>
 
 /** Authorizes commands. */
 export class CommandGuard {
@@ -83,8 +85,14 @@ export class CommandGuard {
     }
     const input = this.#engine.decodeInput(request)
     // Nothing is done for what is not understood.
-    const needs = input === undefined ? [] : this.#authorization.commandNeeds({ principal, command, input })
+    const isOwn = input === undefined || command === consumerCommand
+    const needs = isOwn ? [] : [...this.#authorization.commandNeeds({ principal, command, input })]
     if (options?.isFromNode === true) return [...needs, clusterAction]
+    const name =
+      request.advance?.name ??
+      (command === consumerCommand ? (input as { name: string } | undefined)?.name : undefined)
+    if (name !== undefined)
+      needs.push(...(this.#authorization.consumerNeeds?.({ principal, name }) ?? [clusterAction]))
     if (options === undefined) return needs
     return [
       ...needs,

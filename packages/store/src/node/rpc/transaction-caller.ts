@@ -1,14 +1,21 @@
 import { backoffMs, type Clock, raceSignal, type Random, sleep } from '@quorate/base'
 import { schemaUpdate, withAnnouncements } from '../../protocol/announcements.ts'
 import { finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
+import type { BatchHistory } from '../../protocol/history/batch-history.ts'
+import type { Call } from '../../protocol/history/call-options.ts'
 import { TagWriter } from '../../protocol/history/stored-tags.ts'
+import type { Decision } from '../../state-machine/commands/run.ts'
+import type { Request } from '../../state-machine/engine.ts'
+import { EntityPending } from '../../state-machine/entities/entity-reads.ts'
 import type { Taggers } from '../../state-machine/events/taggers.ts'
 import type { LogTime } from '../leader/log-time.ts'
+import { assertKeepable, type CallHashes, receiptsOf } from '../leader/receipts.ts'
 import { StoreError } from '../../errors.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering, OrderingTransaction } from '../../protocol/ordering.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { type Committed, TransactionView, type Viewed, viewOf } from './transaction-view.ts'
+import type { TransactionHistory } from './transaction-history.ts'
+import { type Committed, TransactionView, viewAfter, type Viewed, viewOf } from './transaction-view.ts'
 
 /** Dependencies of a {@link TransactionCaller}. */
 export interface TransactionCallerOptions {
@@ -19,6 +26,7 @@ export interface TransactionCallerOptions {
   /** This node's committed state. */
   readonly folded: () => Committed
   readonly taggers: Taggers
+  readonly history: TransactionHistory
   readonly clock: Clock
   readonly random: Random
   readonly time: LogTime
@@ -56,10 +64,10 @@ export class TransactionCaller {
     command: string,
     input: Uint8Array,
     take: (answer: Uint8Array) => Answer,
-    options?: object,
+    options?: Call,
   ): Promise<Answer> {
-    if (options !== undefined) {
-      const message = `${command}: within() does not support unchanged, idempotencyKey, metadata or erase; the command was not executed`
+    if (options?.erase !== undefined) {
+      const message = `${command}: within() does not support erase; the command was not executed`
       throw new StoreError('STORE_TRANSACTION_UNSUPPORTED', message, { command })
     }
     const { clock, timeoutMs } = this.#options
@@ -68,26 +76,33 @@ export class TransactionCaller {
     const lastAttemptMs = clock.now() + timeoutMs * (1 - reserve)
     const call = this.#last
       .catch(() => undefined)
-      .then(async () => take(await this.#call(command, input, lastAttemptMs, deadline.signal)))
+      .then(async () => take(await this.#call({ command, input }, options, lastAttemptMs, deadline.signal)))
       .finally(cancel)
     this.#last = call
     return call
   }
 
   async #call(
-    command: string,
-    input: Uint8Array,
+    request: Request,
+    call: Call | undefined,
     lastAttemptMs: number,
     signal: AbortSignal,
   ): Promise<Uint8Array> {
-    const { clock, random } = this.#options
+    const [{ engine, history, time, clock, random }, { command, input }] = [this.#options, request]
+    const hashes = call && history.hashesOf(command, input, call)
+    if (call !== undefined || engine.usesEntities(command)) await history.untilOn(signal)
     const remainingMs = (): number => lastAttemptMs - clock.now()
     let [attempt, triedAfter] = [0, NaN]
     while (remainingMs() > 0) {
       const before = await this.#current(remainingMs, signal)
       if (before.last.id === finalBatch)
         throw new StoreError('STORE_MOVED', 'the store has moved to another backend; open it there')
-      const { after, answer } = this.#execute(before, command, input)
+      const now = time.next(before.last.now)
+      const first = hashes && (await history.firstResult(before, hashes, now, signal))
+      if (first !== undefined) return first
+      if (call?.condition !== undefined) await history.check(before, call.condition, signal)
+      const decision = await this.#decide(before, request, call, now, signal)
+      const [after, { answer }] = [this.#write(before, decision, call, hashes, now), decision]
       if (after === before) return answer
       const isAppended = await this.#append(command, signal)
       this.#remembered = isAppended && !this.isReusable ? after : undefined
@@ -129,35 +144,81 @@ export class TransactionCaller {
     }
   }
 
-  /** Leaves the batch in `#bytes`, if the command writes. @throws what the command throws */
-  #execute(
+  /** Runs every step of the command, and leaves its records in `#records`. @throws what the command throws */
+  async #decide(
     before: Viewed,
-    command: string,
-    input: Uint8Array,
-  ): { readonly after: Viewed; readonly answer: Uint8Array } {
-    const { engine, time, random } = this.#options
-    const now = time.next(before.last.now)
+    request: Request,
+    call: Call | undefined,
+    now: number,
+    signal: AbortSignal,
+  ): Promise<Decision> {
+    const { engine, history, random } = this.#options
     const leading = { now, up: () => 0, random, memories: new Map(), others: [] }
-    this.#records.length = 0
-    let decision = engine.decide(before.state, { command, input }, leading, this.#records)
-    while (decision.again)
-      decision = engine.decide(decision.state, { command, input }, leading, this.#records)
-    const { state, answer } = decision
-    if (this.#records.length === 0) return { after: before, answer }
-    const last = { id: 1 + Math.floor(random() * 2 ** 52), now }
+    let [view, entities] = [before, history.entitiesOf(before, call, signal)]
+    for (this.#records.length = 0; ;) {
+      const start = this.#records.length
+      try {
+        const decision = engine.decide(view.state, request, { ...leading, entities }, this.#records)
+        assertKeepable(request.command, call, decision)
+        if (!decision.again) return decision
+        const step = { ...before.last, now, history: metadataOf(view, decision, call) }
+        view = viewAfter(view, [step], Buffer.from(this.#records.written(start)), decision.state)
+        entities = history.entitiesOf(view, call, signal)
+      } catch (error) {
+        if (!(error instanceof EntityPending)) throw error
+        await error.loaded
+      }
+    }
+  }
+
+  /** Leaves the batch in `#bytes`. @returns `before` if there is nothing to write */
+  #write(
+    before: Viewed,
+    decision: Decision,
+    call: Call | undefined,
+    hashes: CallHashes | undefined,
+    now: number,
+  ): Viewed {
+    const [{ engine, random, taggers }, { state, answer }] = [this.#options, decision]
+    const records = Buffer.from(this.#records.written())
+    if (records.length === 0 && hashes === undefined) return before
     const update = schemaUpdate(engine, before.memberSchemas, state)
     const announced = update === undefined ? [] : [update]
+    const tags = new TagWriter(engine.events, taggers)
+    if (before.storesTags) tags.add(engine.events.written(records, before.state.offset), state.offset)
+    const [{ metadata }, receipts] = [
+      metadataOf(before, decision, call),
+      hashes ? receiptsOf(hashes, answer) : [],
+    ]
+    const hasHistory = tags.length + metadata.length + receipts.length > 0
+    const history = hasHistory
+      ? { metadata, receipts, ...(tags.length > 0 && { tags: tags.take() }) }
+      : undefined
+    const batch = { id: 1 + Math.floor(random() * 2 ** 52), previous: before.last.id, now, history }
     this.#bytes.length = 0
-    const header = { ...last, previous: before.last.id, continues: false, isContinued: false }
-    const [records, { storesTags }] = [this.#records.written(), before]
-    const tags = new TagWriter(engine.events, this.#options.taggers)
-    if (storesTags) tags.add(engine.events.written(records, before.state.offset), state.offset)
-    const history = tags.length === 0 ? undefined : { metadata: [], receipts: [], tags: tags.take() }
-    writeBatch(this.#bytes, { ...header, records, answered: [], announced, history })
+    writeBatch(this.#bytes, {
+      ...batch,
+      continues: false,
+      isContinued: false,
+      records,
+      answered: [],
+      announced,
+    })
     return {
-      after: { state, last, storesTags, memberSchemas: withAnnouncements(before.memberSchemas, announced) },
-      answer,
+      ...viewAfter(before, [batch], records, state),
+      memberSchemas: withAnnouncements(before.memberSchemas, announced),
     }
+  }
+}
+
+function metadataOf(
+  { state: { offset: after } }: Viewed,
+  { state: { offset: until } }: Decision,
+  call: Call | undefined,
+): BatchHistory {
+  return {
+    metadata: call?.metadata.length && until > after ? [{ after, until, bytes: call.metadata }] : [],
+    receipts: [],
   }
 }
 

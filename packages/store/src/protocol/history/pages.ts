@@ -9,6 +9,9 @@ import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
 /** The read-only command that requests a page. No definition can have a command of this name. */
 export const eventsCommand = '.events'
 
+/** The read-only command that returns the recorded schema. Its input is a page request, whose rights it needs. */
+export const schemaCommand = '.schema'
+
 /** The command about the history as a whole. Its input starts with one of {@link historyRequests}. */
 export const historyCommand = '.history'
 

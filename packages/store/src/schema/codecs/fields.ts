@@ -16,6 +16,13 @@ import { expected, inside, ValueError } from './value-error.ts'
  */
 export const carried = Symbol('fields of newer definitions')
 
+/** Whether a decoded value has {@link carried} fields, at any depth. */
+export function hasCarried(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
+  const inner = Symbol.iterator in value ? [...(value as Iterable<unknown>)] : Object.values(value)
+  return carried in value || inner.some(hasCarried)
+}
+
 /** Whether a field of a row that is being written holds its stored value. */
 export type IsStored = (name: string) => boolean
 

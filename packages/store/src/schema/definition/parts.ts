@@ -139,6 +139,29 @@ export interface Memory<T, U extends Uses = Uses> {
   readonly make: (image: Tx<U>, at: CommandAt) => T
 }
 
+/** The events of an entity, by their names in its `evolve`. */
+export type EntityEvents = Readonly<Record<string, Event<Any, Any, Any>>>
+
+declare const types: unique symbol
+
+/** A state that is derived from the events with some tags. See `entity`. */
+export interface Entity<State, Key = unknown, Events extends EntityEvents = EntityEvents> {
+  readonly kind: 'entity'
+  readonly uses: Events
+  /** For the compiler only. */
+  readonly [types]?: (key: Key) => State
+}
+
+/** An entity as a command sees it. */
+export interface EntityReader<State, Key, Input> {
+  /**
+   * The frozen state after every earlier event, including the command's own. A failure fails the command, even if it is caught.
+   *
+   * @param key - with one, the leader may have to load the entity and start the command again @default the input of the command
+   */
+  get(...key: [Input] extends [Key] ? [key?: Key] : [key: Key]): State
+}
+
 /** A nested definition, with its own record ids and names. */
 export interface Scope<D extends Definition> {
   readonly kind: 'scope'
@@ -169,6 +192,7 @@ export type Data =
   | Fold<Any, Any>
   | Scope<Any>
   | Memory<Any, Any>
+  | Entity<Any, Any, Any>
 export type AnyCommand = Command<Any, Any, Any>
 export type Part = Data | AnyCommand
 /** The parts that a command or an event uses, by their names in its `tx`. */
@@ -176,8 +200,13 @@ export type Uses = Readonly<Record<string, Data>>
 /** The parts of a store, by name: a plain object, or a module. */
 export type Definition = Readonly<Record<string, Part>>
 
-type Missing<D, U> = { [Alias in keyof U & string]: U[Alias] extends D[keyof D] ? never : Alias }[keyof U &
-  string]
+type Missing<D, U> = {
+  [Alias in keyof U & string]: U[Alias] extends { readonly kind: 'entity'; readonly uses: infer Events }
+    ? Missing<D, Events>
+    : U[Alias] extends D[keyof D]
+      ? never
+      : Alias
+}[keyof U & string]
 /** Checks at compile time that a definition has every part that its commands use. */
 export type Complete<D> = {
   readonly [Name in keyof D]: D[Name] extends { readonly uses: infer U }
@@ -201,7 +230,7 @@ export interface FoldWriter<F extends Fields, Own, Given = NewRow<F> | ParsedRow
 }
 
 /** A transaction. Reads see the latest state and the transaction's own writes; writes become records. */
-export type Tx<U> = {
+export type Tx<U, Input = unknown> = {
   readonly [Name in keyof U as U[Name] extends AnyCommand ? never : Name]: U[Name] extends Table<
     infer F,
     infer K,
@@ -226,13 +255,21 @@ export type Tx<U> = {
               : FoldWriter<F, Own>
             : U[Name] extends Scope<infer D>
               ? Tx<D>
-              : never
+              : U[Name] extends Entity<infer State, infer Key, Any>
+                ? EntityReader<State, Key, Input>
+                : never
 }
 
 /** Everything a store holds at one offset. */
 export type Image<D> = {
   readonly [
-    Name in keyof D as D[Name] extends AnyCommand | Event<Any, Any, Any> | Memory<Any, Any> ? never : Name
+    Name in keyof D as D[Name] extends
+      | AnyCommand
+      | Event<Any, Any, Any>
+      | Memory<Any, Any>
+      | Entity<Any, Any, Any>
+      ? never
+      : Name
   ]: D[Name] extends Table<infer F, infer K, Any, infer Own, infer Index>
     ? TableImage<F, K, Own, Index>
     : D[Name] extends Value<infer T>

@@ -5,7 +5,7 @@ import type { AnyCommand, Data, Definition, Event, Scope, Uses } from './parts.t
 import { optionsFault } from './writes.ts'
 
 /** A part that has records of its own. */
-type Recorded = Exclude<Data, Scope<Any> | { readonly kind: 'memory' }>
+type Recorded = Exclude<Data, Scope<Any> | { readonly kind: 'memory' | 'entity' }>
 
 /** One occurrence of a part in a definition. A part that several scopes include has a slot in each. */
 export interface Slot {
@@ -67,7 +67,7 @@ export function planOf(definition: Definition): Plan {
       if (part?.kind === undefined)
         throw invalid(`${path} is not a part of a store; use table(), command() and the like`)
       if (part.kind === 'command') commands.set(path, { command: part, scope })
-      if (part.kind === 'command' || part.kind === 'memory') continue
+      if (part.kind === 'command' || part.kind === 'memory' || part.kind === 'entity') continue
       const fault = optionsFault(part)
       if (fault !== undefined) throw invalid(`${path}: ${fault}`)
       const { id } = part
@@ -119,7 +119,8 @@ export function slotsUsed(scope: ScopePlan, uses: Definition, found = new Set<Sl
     const [slot, inner] = [scope.slots.get(part), scope.scopes.get(part)]
     if (slot !== undefined) found.add(slot)
     if (inner !== undefined) slotsUsed(inner, inner.definition, found)
-    else if (part.kind !== 'command' && 'uses' in part) slotsUsed(scope, part.uses as Definition, found)
+    else if (part.kind !== 'command' && part.kind !== 'entity' && 'uses' in part)
+      slotsUsed(scope, part.uses as Definition, found)
   }
   return found
 }
@@ -130,10 +131,11 @@ function checkUses(
   { kind, uses }: { readonly kind: string; readonly uses: Uses },
 ): void {
   for (const [alias, used] of Object.entries(uses)) {
-    if (kind !== 'command' && used.kind === 'memory') {
-      throw invalid(`${name} uses ${alias}: only commands can use memory()`)
+    if (kind !== 'command' && (used.kind === 'memory' || used.kind === 'entity')) {
+      throw invalid(`${name} uses ${alias}: only commands can use ${used.kind}()`)
     }
-    if (!Object.values(scope.definition).includes(used)) {
+    if (used.kind === 'entity') checkUses(scope, name, used)
+    else if (!Object.values(scope.definition).includes(used)) {
       throw invalid(`${name} uses ${alias}, which is not part of the store: add it beside ${name}`)
     }
   }

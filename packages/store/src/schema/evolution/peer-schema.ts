@@ -124,6 +124,7 @@ function knownValuesCodec(values: readonly unknown[]): Codec {
   }
 }
 
-function fieldsOf(fields: FieldShapes): FieldsCodec {
+/** A codec that reads these fields. It leaves out those that have their default. */
+export function fieldsOf(fields: FieldShapes): FieldsCodec {
   return new FieldsCodec(fields.map(([name, shape]) => ({ name, codec: codecOf(shape) })))
 }

@@ -36,7 +36,7 @@ export const again = new Again()
 export function command<U extends Uses, I extends Fields, Answer extends Synchronous | void>(
   uses: U,
   input: FieldsOrObject<I>,
-  run: (tx: Tx<U>, input: Row<I>, at: CommandAt) => Answer,
+  run: (tx: Tx<U, Row<I>>, input: Row<I>, at: CommandAt) => Answer,
   options: {
     /** Milliseconds between periodic runs on the leader. */
     readonly every?: {} extends NewRow<I> ? number : never
@@ -64,7 +64,11 @@ export function command<U extends Uses, I extends Fields, Answer extends Synchro
       try {
         const tracked = converting && transaction.provenance?.tracker.track(given, [converting], true).value
         return undoing(transaction, () =>
-          run(transaction.view(scope, uses) as Tx<U>, (tracked ?? given) as Row<I>, transaction.at),
+          run(
+            transaction.view(scope, uses, given) as Tx<U, Row<I>>,
+            (tracked ?? given) as Row<I>,
+            transaction.at,
+          ),
         )
       } finally {
         transaction.leave(outer)

@@ -1,7 +1,10 @@
+import { StoreError } from '../../errors.ts'
 import type { CommandPlan } from '../../schema/definition/plan.ts'
 import type { Compiled } from '../apply/compiled.ts'
+import type { EntityPlans } from '../entities/entity-plans.ts'
 import type { WrittenEvent } from '../events/event-catalog.ts'
 import type { State } from '../image/state.ts'
+import { ConsumerRows } from '../system/consumer-rows.ts'
 import { type Leading, Transaction } from './transaction.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { Again, bodyOf } from './command.ts'
@@ -24,20 +27,34 @@ export interface Decision {
   readonly events?: readonly WrittenEvent[]
 }
 
+const none: readonly never[] = []
+
 /** Runs a command whose input is checked, and appends what it writes to `out`. See `Engine.decide`. */
 export function run(
   compiled: Compiled,
-  { command, scope }: CommandPlan,
+  entities: EntityPlans,
+  found: CommandPlan,
   input: object,
   state: State,
   leading: Leading,
   out: ByteWriter,
 ): Decision {
   const start = out.length
-  const transaction = new Transaction(compiled, state, leading, out)
+  const transaction = new Transaction(compiled, entities, state, leading, out)
   try {
-    const answer = bodyOf(command).run(transaction, scope, input)
+    const { advance } = leading.call ?? {}
+    const consumer = advance && new ConsumerRows(transaction.systemRows, advance.name)
+    consumer?.assertAllows(advance!)
+    for (const plan of entities.usedBy(found) ?? none) transaction.entities.prepare(plan, input)
+    const answer = bodyOf(found.command).run(transaction, found.scope, input)
+    transaction.assertEntitiesRead()
     const isAgain = answer instanceof Again
+    if (consumer !== undefined && isAgain)
+      throw new StoreError(
+        'STORE_COMMAND_MISPLACED',
+        "a command that returns again is not atomic, and cannot commit a consumer's position",
+      )
+    if (!(answer instanceof Refusal)) consumer?.advance(advance!, false)
     const packed = encodeResult(isAgain ? undefined : answer)
     const { count } = transaction
     return {
@@ -50,6 +67,7 @@ export function run(
   } catch (error) {
     out.length = start
     compiled.effects.length = 0
+    transaction.assertEntitiesRead()
     throw error
   } finally {
     transaction.end()

@@ -1,6 +1,7 @@
-import type { CommandAt, Definition, Memory } from '../../schema/definition/parts.ts'
+import type { CommandAt, Definition, Entity, Memory } from '../../schema/definition/parts.ts'
 import type { ScopePlan } from '../../schema/definition/plan.ts'
 import { StoreError } from '../../errors.ts'
+import type { Check } from '../../schema/codecs/codec.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
 import { writesOutput } from '../../schema/definition/writes.ts'
@@ -10,8 +11,12 @@ import { RecordApplier } from '../apply/record-applier.ts'
 import { appendRecord, type PartHandler, type Shown } from '../parts/part-handler.ts'
 import { type Call, Provenance } from '../deprecated-inference/provenance.ts'
 import { type Read, reportReadsTo } from '../deprecated-inference/tracked.ts'
+import type { EntityPlans } from '../entities/entity-plans.ts'
+import { EntityReads, type EntitySource } from '../entities/entity-reads.ts'
 import type { State } from '../image/state.ts'
-import { type View, type Viewing, viewOf } from '../apply/view.ts'
+import type { Advance } from '../system/consumer-rows.ts'
+import { type SystemRows, systemRow, writeSystemRow } from '../system/system-rows.ts'
+import { source, type View, type Viewing, viewOf } from '../apply/view.ts'
 
 /** The leader's context for executing a command. */
 export interface Leading {
@@ -24,10 +29,14 @@ export interface Leading {
     readonly session?: { readonly id: number }
     readonly sequence?: number
     readonly onBehalfOf?: { readonly principal: string } | undefined
+    /** The command commits together with this position of a consumer. */
+    readonly advance?: Advance | undefined
   }
   random(): number
   /** What `memory` parts made since this node began to lead: a new, empty one then, the same one until it ends. */
   readonly memories: Memories
+  /** @default a command that uses an entity fails */
+  readonly entities?: EntitySource | undefined
   /** Members that run another definition. A record that one of them could not fold is not written. */
   readonly others?: readonly PeerSchema[]
   /** @default 100_000 */
@@ -60,6 +69,7 @@ export class Transaction extends RecordApplier {
   readonly #out: ByteWriter
   readonly #start: number
   readonly #viewing: Viewing<Transaction>
+  readonly #plans: EntityPlans
   readonly #maxRecords: number
   readonly #maxBytes: number
   /** Something failed while it followed from a record: what is here is half done. */
@@ -72,9 +82,11 @@ export class Transaction extends RecordApplier {
   #provenance: Provenance | undefined
   #hasConvertedInput = false
   #inference: Inference = 'none'
+  #entities: EntityReads | undefined
 
-  constructor(compiled: Compiled, state: State, leading: Leading, out: ByteWriter) {
+  constructor(compiled: Compiled, plans: EntityPlans, state: State, leading: Leading, out: ByteWriter) {
     super(compiled, state, leading.now)
+    this.#plans = plans
     this.#before = state
     this.#leading = leading
     this.#out = out
@@ -86,6 +98,7 @@ export class Transaction extends RecordApplier {
       handlers: compiled.handlers,
       access: this.accessWith(true, (handler, record) => this.#write(handler, record)),
       memory: (part, scope) => this.#memory(part, scope),
+      entity: (part, scope, key) => this.#entity(part, scope, key),
     }
     this.at = new Moment(this, leading)
   }
@@ -93,6 +106,46 @@ export class Transaction extends RecordApplier {
   /** Records that were written. */
   get count(): number {
     return this.offset - this.#before.offset
+  }
+
+  get entities(): EntityReads {
+    return (this.#entities ??= new EntityReads(this.#plans.catalog, this.#leading.entities))
+  }
+
+  get systemRows(): SystemRows {
+    return {
+      get: (key) => systemRow(this.carried, key),
+      set: (key, value) => {
+        const start = this.#out.length
+        writeSystemRow(this.#out, key, value)
+        this.foldBack(this.#out, start)
+        this.offset += 1
+      },
+    }
+  }
+
+  /** Writes the events that a caller has encoded, as stored values. @returns how many @throws STORE_UPGRADE_PENDING */
+  writeEvents(records: Uint8Array): number {
+    const { catalog } = this.#plans
+    const write = (record: Uint8Array): void => {
+      const event = catalog.decode(record)
+      if (event === undefined)
+        throw new StoreError(
+          'STORE_UPGRADE_PENDING',
+          'the leader lacks one of these events; retry when all members are upgraded',
+        )
+      this.#write(
+        this.compiled.handlers.find(({ slot }) => slot.name === event.type)!,
+        { data: event.data },
+        'stored',
+      )
+    }
+    return catalog.scan(records, write, () => true)
+  }
+
+  /** @throws why an entity could not be read */
+  assertEntitiesRead(): void {
+    if (this.#entities?.failure !== undefined) throw this.#entities.failure.cause
   }
 
   /** Created on first use: most definitions have no conversions. */
@@ -129,8 +182,8 @@ export class Transaction extends RecordApplier {
   }
 
   /** The parts that a command uses. */
-  view(scope: ScopePlan, uses: Definition): View {
-    return viewOf(this.#viewing, scope, uses)
+  view(scope: ScopePlan, uses: Definition, input: object): View {
+    return viewOf(this.#viewing, scope, uses, input)
   }
 
   save(): Savepoint {
@@ -155,6 +208,7 @@ export class Transaction extends RecordApplier {
     this.carried = carried
     this.effectsHash = effectsHash
     this.#out.length = length
+    this.#entities?.rollBack(length - this.#start)
   }
 
   /** Ends the transaction, so that later use of a retained part throws. */
@@ -174,14 +228,15 @@ export class Transaction extends RecordApplier {
     super.settle()
   }
 
-  #write(handler: PartHandler, record: Shown): void {
+  #write(handler: PartHandler, record: Shown, check?: Check): void {
     if (this.following > 0) {
       const message = `${handler.slot.name} is written by a command from inside an event's changes: use their own tx`
       throw new StoreError('STORE_WRITE_MISPLACED', message)
     }
     this.settle()
     const start = this.#out.length
-    this.#append(handler, record)
+    if (check === undefined) this.#append(handler, record)
+    else appendRecord(this.#out, handler, record, check)
     handler.adapt?.(this.#out, start, this.images[handler.slot.index])
     if (this.count >= this.#maxRecords || this.#out.length - this.#start > this.#maxBytes) {
       this.#out.length = start
@@ -224,6 +279,12 @@ export class Transaction extends RecordApplier {
     }
   }
 
+  #entity(part: Entity<unknown>, scope: ScopePlan, key: unknown): unknown {
+    this.settle()
+    const own = { records: this.#out.written(this.#start), after: this.#before.offset, now: this.now }
+    return this.entities.get(this.#plans.of(part, scope), key, own)
+  }
+
   #memory(part: Memory<object>, scope: ScopePlan): object {
     const { memories } = this.#leading
     const ofScope = memories.get(scope) ?? new Map<object, object>()
@@ -239,6 +300,11 @@ export class Transaction extends RecordApplier {
     ofScope.set(part, made)
     return made
   }
+}
+
+/** The transaction behind the `tx` of a command. */
+export function transactionOf(tx: object): Transaction {
+  return (tx as View<Transaction>)[source].viewing.transaction
 }
 
 /** One hidden class for all: an object literal with a getter has one of its own each time, which costs microseconds. */

@@ -20,6 +20,8 @@ export interface EventTerms {
 /** An event that a command has written. */
 export interface WrittenEvent extends EventTerms {
   readonly offset: number
+  /** A view of the command's records. */
+  readonly record: Uint8Array
 }
 
 /** An event as this definition reads it. */
@@ -111,7 +113,7 @@ export class EventCatalog {
       const { typeId, tags } = this.termsOf(record)
       const fault = tagsFault(tags)
       if (fault !== undefined) throw invalidTags(this.nameOf(typeId), fault)
-      events.push({ typeId, tags, offset: after + index + 1 })
+      events.push({ typeId, tags, offset: after + index + 1, record })
     })
     return events
   }
@@ -252,7 +254,7 @@ export function isNative(run: (...args: never[]) => unknown): boolean {
   return /\{\s*\[native code\]\s*\}$/.test(String(run))
 }
 
-function typeIdOf(record: Uint8Array): TypeId {
+export function typeIdOf(record: Uint8Array): TypeId {
   const from = new ByteReader().reset(record)
   from.array()
   return (from.next & 0xf0) === 0x90 ? from.numbers().join('.') : String(from.number())

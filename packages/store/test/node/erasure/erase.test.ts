@@ -133,6 +133,37 @@ t.test('a definition that lacks a mask or an event, or whose mask fails, cannot 
   }
 })
 
+t.test('after a rollback, an event with a newer field or tag is neither masked nor left out', async (t) => {
+  const [payment, erased] = [people.Paid.fields, (data: Any) => ({ ...data, user: 'nobody' })]
+  const newer = [
+    event(3, { ...payment, email: z.string().optional() }, { tags: () => ann.tags, tagsVersion: 1, erased }),
+    event(3, payment, { tags: ({ user }) => [`user:${user}`, ...ann.tags], tagsVersion: 2, erased }),
+  ]
+  const inputs = [{ user: 'ann', email: 'ann@example.com' }, { user: 'bob' }]
+  const root = t.testdir()
+  for (const [index, Paid] of newer.entries()) {
+    const pay = command({ Paid }, {}, (tx: Any) => tx.Paid({ cents: 5, ...inputs[index] }))
+    await using before: Any = await openStore({ ...people, Paid, pay } as Any, {
+      path: `${root}/${index}`,
+      history,
+    })
+    await before.execute.pay()
+    await before.close()
+    await using store = await openStore(people, { path: `${root}/${index}` })
+    const refusal = { code: 'STORE_UPGRADE_PENDING', details: { offset: 1 } }
+    await t.rejects(store.execute.forget(...forgetting('ann')), refusal)
+  }
+})
+
+t.test('a mask that changes its own result is refused only where it would run again', async (t) => {
+  const hashing = peopleWith((data) => ({ ...data, user: `#${data.user}` }))
+  await using store = await openStore(hashing, { path: t.testdir(), history })
+  await store.execute.pay({ user: 'ann', cents: 5 })
+  await t.rejects(store.execute.expire({}, { erase: { types: ['Paid'] } }), { code: 'STORE_ERASURE_FAILED' })
+  await store.execute.expire({}, { erase: ann })
+  t.same(await linesOf(store.events()), ['1 #ann 5'])
+})
+
 t.test('an earlier version of an event is masked as the current one', async (t) => {
   await (await filled(t)).close()
   const Paid = event(
@@ -206,6 +237,14 @@ t.test('a move carries the erasures before it', async (t) => {
   await store.execute.forget(...forgetting('ann'))
   await using moved = await moveStore(store, { path: `${t.testdirName}/moved` })
   t.same(await linesOf(moved.events()), afterErasure)
+})
+
+t.test('a key cannot be used again for another erasure', async (t) => {
+  await using store = await filled(t)
+  const expire = (until: number) =>
+    store.execute.expire({}, { erase: { ...ann, until }, idempotencyKey: 'k' })
+  for (const _ of [1, 2]) await expire(2)
+  await t.rejects(expire(9), { code: 'STORE_IDEMPOTENCY_MISMATCH' })
 })
 
 t.test('a client erases on every node', async (t) => {

@@ -4,7 +4,7 @@ import { until } from '@quorate/testkit'
 import t from 'tap'
 import { nodeOf } from '../../../src/api/node-of.ts'
 import { localOrdering } from '../../../src/backends/local/local-ordering.ts'
-import { connectStore, openStore, sharedOrdering } from '../../../src/index.ts'
+import { connectStore, moveStore, openStore, sharedOrdering } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { quick } from '../../support/memory-quorum.ts'
 import { forgetting, lastNotes, linesOf, people } from '../../support/people.ts'
@@ -51,6 +51,26 @@ t.test('a purge begins by itself after purgeAfterMs', async (t) => {
   await store.execute.forget(...forgetting(planted.tag))
   await until(() => nodeOf(store, 'test').replicated().purge?.ready?.done.length === 1)
   t.same(plantedIn(path), {})
+})
+
+t.test('the target of a move purges what a failed attempt has left of erased events', async (t) => {
+  const root = t.testdir()
+  await using store = await openStore(people, { path: `${root}/source`, history })
+  await plant(store)
+  const node: Any = nodeOf(store, 'test')
+  const moveTo = node.moveTo.bind(node)
+  node.moveTo = (copy: Any, ...rest: Any[]) => {
+    const written = copy.written.bind(copy)
+    copy.written = () => written().then(() => store.execute.forget(...forgetting(planted.tag)))
+    return moveTo(copy, ...rest)
+  }
+  await t.rejects(moveStore(store, { path: `${root}/target` }), { code: 'STORE_COPY_FAILED' })
+  node.moveTo = moveTo
+  await store.purge()
+  t.notSame(plantedIn(`${root}/target`), {})
+  await using moved = await moveStore(store, { path: `${root}/target`, purgeAfterMs: 0 })
+  await until(() => nodeOf(moved, 'test').replicated().purge?.ready?.done.length === 1)
+  t.same(plantedIn(root), {})
 })
 
 t.test('a store without a history loses its deleted rows, on a plain log too', async (t) => {

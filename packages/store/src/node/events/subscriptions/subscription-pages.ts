@@ -21,6 +21,7 @@ interface Subscription {
   readonly after: number
   readonly signal: AbortSignal | undefined
   readonly reportsProgress: () => boolean
+  readonly onCaughtUp: (() => void) | undefined
   readonly page: PageSource
 }
 
@@ -42,12 +43,15 @@ export class SubscriptionPages implements Pages {
   readonly #stop = new AbortController()
   #after: number
   #isIdle = false
+  /** Until a subscriber is told that it has caught up, no request waits for new events. */
+  #backlog: 'unread' | 'read' | 'reported'
   #interrupt: ((page: undefined) => void) | undefined
 
   constructor(ports: Ports, subscription: Subscription) {
     this.#ports = ports
     this.#subscription = subscription
     this.#after = subscription.after
+    this.#backlog = subscription.onCaughtUp === undefined ? 'reported' : 'unread'
   }
 
   next(): Promise<Page | undefined> {
@@ -73,12 +77,17 @@ export class SubscriptionPages implements Pages {
   async #read(): Promise<Page | undefined> {
     const { clock, random } = this.#ports
     const { signal, page: source } = this.#subscription
+    if (this.#backlog === 'read' && !this.#isOver) {
+      this.#backlog = 'reported'
+      this.#subscription.onCaughtUp?.()
+    }
     const waiting = signal && subscriptionsOf(signal).add(this)
     try {
       for (let failures = 0; !this.#isOver; failures++) {
         try {
           const page = await source(this.#request(), this.#stop.signal)
           ;[this.#after, this.#isIdle] = [page.reached, page.entries.length === 0]
+          if (this.#backlog === 'unread' && page.reached >= page.end) this.#backlog = 'read'
           return page
         } catch (error) {
           if (this.#isOver) break
@@ -101,9 +110,9 @@ export class SubscriptionPages implements Pages {
       after: this.#after,
       until: Infinity,
       limit: Infinity,
-      waitMs,
+      waitMs: this.#backlog === 'unread' ? 0 : waitMs,
       // An idle remote node may be cut off from the leader. A confirmation finds that out.
-      isLinearizable: isRemote && this.#isIdle,
+      isLinearizable: isRemote && (this.#isIdle || this.#backlog === 'unread'),
       reportsProgress: reportsProgress(),
       isOfSubscription: true,
     }

@@ -1,0 +1,8 @@
+/**
+ * What only Quorate's own packages need. These names are outside the compatibility promise: any release may change or remove them.
+ *
+ * @packageDocumentation
+ */
+export { inspectEvents } from './api/inspect/inspect-events.ts'
+export { jsonOfEvent } from './api/transfer/event-json.ts'
+export { parseTime } from './api/transfer/parse-time.ts'

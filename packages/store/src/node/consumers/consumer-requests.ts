@@ -1,0 +1,96 @@
+import { StoreError } from '../../errors.ts'
+import type { Call } from '../../protocol/history/call-options.ts'
+import { withAdvance } from '../../protocol/system-requests.ts'
+import { Refusal } from '../../state-machine/commands/refusal.ts'
+import {
+  consumerCommand,
+  type ConsumerRequest,
+  type ConsumerStatus,
+} from '../../state-machine/system/consumer-command.ts'
+import type { Advance } from '../../state-machine/system/consumer-rows.ts'
+import type { Caller } from '../rpc/caller.ts'
+import { type Commands, commandsOf } from '../rpc/commands-of.ts'
+import { type ConsumerPorts, isOutage } from './consumer-spec.ts'
+
+/** Sends a request about the consumer `name` to the leader. */
+export async function askConsumer(
+  { engine, caller, isFromNode }: ConsumerPorts,
+  name: string,
+  request: ConsumerRequest,
+): Promise<ConsumerStatus> {
+  // A call with options waits for the permanent history, or fails without one.
+  const options: Call = {
+    isFromNode,
+    condition: undefined,
+    idempotencyKey: undefined,
+    metadata: new Uint8Array(),
+  }
+  const input = engine.encodeInput(consumerCommand, { name, request })
+  return caller.call(
+    consumerCommand,
+    input,
+    (answer) => engine.decodeAnswer(answer) as ConsumerStatus,
+    options,
+  )
+}
+
+/** The commands of one call of a handler, and what came of them. */
+export class HandlerCommands {
+  /** One of them has committed the position. */
+  hasCommitted = false
+  /** Why the stored position may not be what the holder expects. It counts even if the handler has caught it. */
+  outage: unknown
+  /** The error of a command that the handler did not wait for. */
+  lateFailure: { readonly cause: unknown } | undefined
+  readonly #ports: ConsumerPorts
+  readonly #advance: Advance
+  readonly #calls: Promise<unknown>[] = []
+  #commands: Commands<any> | undefined
+  #isOver = false
+
+  constructor(ports: ConsumerPorts, advance: Advance) {
+    this.#ports = ports
+    this.#advance = advance
+  }
+
+  get commands(): Commands<any> {
+    const { engine, isFromNode } = this.#ports
+    return (this.#commands ??= commandsOf(engine, { call: this.#call }, { isFromNode }))
+  }
+
+  /** The handler has returned. @returns when the calls that it did not await have settled */
+  async end(): Promise<void> {
+    this.#isOver = true
+    await Promise.all(this.#calls)
+  }
+
+  readonly #call: Caller['call'] = (command, input, take, options) => {
+    const { engine, caller } = this.#ports
+    if (options?.idempotencyKey !== undefined)
+      throw new StoreError(
+        'STORE_INPUT_INVALID',
+        `${command}: a consumer's command runs once, and takes no idempotencyKey`,
+      )
+    const send = (): Promise<ReturnType<typeof take>> => {
+      if (this.hasCommitted) throw misplaced(command, 'another command has committed this event')
+      const committing = (answer: Uint8Array): ReturnType<typeof take> => {
+        this.hasCommitted ||= !(engine.decodeAnswer(answer) instanceof Refusal)
+        return take(answer)
+      }
+      return caller.call(...withAdvance(command, input, this.#advance), committing, options)
+    }
+    if (this.#isOver) throw misplaced(command, 'the handler has returned')
+    const call = this.#calls.at(-1)?.then(send) ?? send()
+    const note = (cause: unknown): void => {
+      if (isOutage(cause)) this.outage ??= cause
+      else if (this.#isOver) this.lateFailure ??= { cause }
+    }
+    this.#calls.push(call.catch(note))
+    return call
+  }
+}
+
+function misplaced(command: string, why: string): StoreError {
+  const message = `${command}: ${why}, so it was not executed. A handler has one command; let that call the others`
+  return new StoreError('STORE_COMMAND_MISPLACED', message, { command })
+}

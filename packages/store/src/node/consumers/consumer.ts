@@ -1,0 +1,98 @@
+import type { ErasureNotice, EventOf, EventQuery, EventType } from '../../schema/definition/events.ts'
+import type { Attempt, Execute } from '../../state-machine/commands/execute.ts'
+
+/** Options of `consume`. */
+export interface ConsumerOptions {
+  /** How often a failing event is tried again. Failures for which the store is unavailable do not count. @default 10 */
+  readonly retries?: number
+  /** Milliseconds before the first retry. Each later one waits about twice as long, up to a minute. @default 100 */
+  readonly backoffMs?: number
+  /** After the last retry, `'stop'` ends the consumer before the event, and `'park'` stores its offset and continues. @default 'stop' */
+  readonly onFailure?: 'stop' | 'park'
+  /** Milliseconds of silence after which another process takes over. @default 10_000 */
+  readonly leaseMs?: number
+  /** The lease is not renewed while one call of the handler takes longer than this many milliseconds. @default 60_000 */
+  readonly stallMs?: number
+  /** What to do at an event whose type the definition lacks. An unknown version of a known type always fails. @default 'fail', which stops the consumer */
+  readonly unknown?: 'fail' | 'skip'
+  /** The handler also gets an {@link ErasureNotice} at the offset of each erasure. @default false */
+  readonly erasures?: boolean
+  /** Closes the consumer. */
+  readonly signal?: AbortSignal
+}
+
+/** The second argument of a consumer's handler. */
+export interface Delivery<D> {
+  /**
+   * The commands. The first that succeeds commits together with the position, so it takes effect exactly once, and the event is
+   * then handled whatever the handler does next. They take no `idempotencyKey`.
+   *
+   * @throws STORE_CONSUMER_FENCED: another process holds the consumer, or a command has committed the event already
+   */
+  readonly execute: Execute<D>
+  /** Like `execute`, but returns a refusal. A refusal commits nothing. */
+  readonly attempt: Attempt<D>
+  /** Aborts when this process closes or loses the consumer. */
+  readonly signal: AbortSignal
+}
+
+/** A process that holds a consumer, or waits to take it over. */
+export interface Consumer extends AsyncDisposable {
+  /** Whether this process holds it, as far as it knows. */
+  readonly isActive: boolean
+  /** The age in milliseconds of the event that this process is handling; 0 while it waits. */
+  readonly lagMs: number
+  /** The stored position, and the offsets of the parked events in order. @throws what `execute` throws */
+  status(): Promise<{ readonly position: number; readonly parked: readonly number[] }>
+  /**
+   * Has the holder, in whichever process, handle parked events again. Each stays parked until that succeeds.
+   *
+   * @param offsets - @default all
+   * @returns when the request is stored
+   */
+  replay(offsets?: readonly number[]): Promise<void>
+  /** Forgets parked events without handling them. @param offsets - @default all */
+  discard(offsets?: readonly number[]): Promise<void>
+  /** Closes it, and deletes its position and parked events. Another process that runs it then starts from its `after`. */
+  remove(): Promise<void>
+  /**
+   * Resolves if this process stops on an error: STORE_CONSUMER_FAILED, with `details.offset` and the handler's error as its
+   * `cause`, or an error of `subscribe`. It has released the consumer by then.
+   */
+  readonly failed: Promise<Error>
+  /** Waits for the handler, for at most `leaseMs`, and then stores the position and releases the consumer. Idempotent. */
+  close(): Promise<void>
+}
+
+/** Runs durable consumers. */
+export interface Consuming<D> {
+  /**
+   * Calls `handler` with each matching event, in order and at least once. Of all processes that call this with one name, one runs
+   * the handler, and another takes over when it dies or stalls. The position is in the store; `query.after` only starts a new name.
+   *
+   * @param name - 1 to 255 bytes
+   * @returns after the first attempt to take the name. It keeps trying while the store is unavailable
+   * @throws STORE_QUERY_INVALID, STORE_HISTORY_DISABLED, STORE_NOT_AUTHORIZED, STORE_CLOSED; TypeError for invalid options
+   */
+  consume<Type extends EventType<D> = EventType<D>>(
+    name: string,
+    query: EventQuery<Type>,
+    handler: (
+      event: Extract<EventOf<D>, { readonly type: Type }> | ErasureNotice,
+      delivery: Delivery<D>,
+    ) => unknown,
+    options: ConsumerOptions & { readonly erasures: true },
+  ): Promise<Consumer>
+  consume<Type extends EventType<D>>(
+    name: string,
+    query: EventQuery<Type> & { readonly types: readonly Type[] },
+    handler: (event: Extract<EventOf<D>, { readonly type: Type }>, delivery: Delivery<D>) => unknown,
+    options?: ConsumerOptions,
+  ): Promise<Consumer>
+  consume(
+    name: string,
+    query: EventQuery<EventType<D>>,
+    handler: (event: EventOf<D>, delivery: Delivery<D>) => unknown,
+    options?: ConsumerOptions,
+  ): Promise<Consumer>
+}

@@ -1,0 +1,159 @@
+import type { Page, PageRequest } from '../../protocol/history/pages.ts'
+import type { EntityPlan } from '../../state-machine/entities/entity-plans.ts'
+import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import { sizeOf } from '../../state-machine/image/image-size.ts'
+import type { EventReader } from '../events/event-reader.ts'
+import type { StoreMeter } from '../metrics/store-meter.ts'
+import { EntityFold, type EntityState } from './entity-fold.ts'
+
+/** Dependencies of an {@link EntityCache}. */
+export interface EntityCacheOptions {
+  readonly catalog: EventCatalog
+  readonly reader: Pick<EventReader, 'page'>
+  /** A complete page from this node's index, if that needs no wait. */
+  readonly pageNow: (request: PageRequest) => Page | undefined
+  /** Changes whenever the events up to some offset may no longer be what they were; undefined while they cannot be read. */
+  readonly edition: () => object | undefined
+  /** Waits briefly for the index. @throws STORE_INDEX_FAILED */
+  readonly indexChanged: () => Promise<void>
+  readonly maxBytes: number
+  readonly meter: StoreMeter | undefined
+}
+
+/** One entity with one key. It stays valid after its eviction, so a waiting command can hold on to it. */
+export interface CachedEntity {
+  readonly name: string
+  readonly fold: EntityFold
+  edition: object | undefined
+  committed: EntityState
+  /** With the uncommitted events of one leader. It is void once that has another `epoch`. */
+  ahead: (EntityState & { readonly epoch: object }) | undefined
+  loading: Promise<void> | undefined
+  bytes: number
+}
+
+export const defaultEntityCacheBytes = 16_777_216
+/** An entry without its name and its states. */
+const entryBytes = 640
+/** A command reads this many events at once, in a fraction of a millisecond. More are read in the background. */
+const eventsAtOnce = 32
+
+/** The recently used entities of a node, within a limit of estimated bytes. */
+export class EntityCache {
+  readonly #options: EntityCacheOptions
+  readonly #planIds = new WeakMap<EntityPlan, number>()
+  /** Least recently used first. */
+  readonly #entries = new Map<string, CachedEntity>()
+  #edition: object | undefined
+  #plans = 0
+  #bytes = 0
+
+  constructor(options: EntityCacheOptions) {
+    this.#options = options
+  }
+
+  /** @param held - entries that the caller has kept, which may have been evicted */
+  entryOf(plan: EntityPlan, tags: readonly string[], held?: ReadonlyMap<string, CachedEntity>): CachedEntity {
+    if (!this.#planIds.has(plan)) this.#planIds.set(plan, ++this.#plans)
+    const name = this.#planIds.get(plan) + JSON.stringify(tags)
+    const edition = this.refresh()
+    let entry = held?.get(name) ?? this.#entries.get(name)
+    if (entry === undefined) {
+      const fold = new EntityFold(plan, tags, this.#options.catalog)
+      entry = { name, fold, edition, committed: fold.initial, ahead: undefined, loading: undefined, bytes: 0 }
+    }
+    this.#validate(entry)
+    return entry
+  }
+
+  /** Forgets every entity if the history has changed. @returns the current edition */
+  refresh(): object | undefined {
+    const edition = this.#options.edition()
+    if (edition !== this.#edition) {
+      this.#entries.clear()
+      this.#resize(-this.#bytes)
+    }
+    return (this.#edition = edition)
+  }
+
+  /** Brings the committed state up to `until`, if that takes little work. @throws what a read throws */
+  catchUp(entry: CachedEntity, until: number): boolean {
+    if (entry.edition === undefined) return false
+    if (entry.committed.reached >= until) return true
+    if (entry.loading !== undefined) return false
+    const page = this.#options.pageNow(entry.fold.requestAfter(entry.committed, until, eventsAtOnce))
+    if (page !== undefined) this.#advance(entry, page)
+    return entry.committed.reached >= until
+  }
+
+  /** Brings the committed state up to this node's offset, a page at a time. All who wait share one read. */
+  load(entry: CachedEntity): Promise<void> {
+    entry.loading ??= this.#load(entry)
+    this.keep(entry)
+    return entry.loading
+  }
+
+  /** The committed state at this node's offset. @throws what `events` and `evolve` throw */
+  async read(plan: EntityPlan, tags: readonly string[], offset: number): Promise<EntityState> {
+    const entry = this.entryOf(plan, tags)
+    for (; !this.catchUp(entry, offset); this.#validate(entry)) await this.load(entry)
+    this.keep(entry)
+    return entry.committed
+  }
+
+  /** Records that `entry` was used and may have grown, and evicts what no longer fits. */
+  keep(entry: CachedEntity): void {
+    const { name, committed, ahead } = entry
+    if (entry.edition !== this.#edition) return
+    this.#evict(name)
+    const aheadBytes = ahead === undefined || ahead.state === committed.state ? 0 : sizeOf(ahead.state)
+    entry.bytes = entryBytes + 4 * name.length + sizeOf(committed.state) + aheadBytes
+    if (entry.bytes > this.#options.maxBytes) return
+    this.#entries.set(name, entry)
+    this.#resize(entry.bytes)
+    if (this.#bytes <= this.#options.maxBytes) return
+    // An iteration first steps over the places of deleted entries, so it frees room for many.
+    for (const [oldest, { loading }] of this.#entries) {
+      if (this.#bytes <= 0.9 * this.#options.maxBytes) break
+      if (loading === undefined && oldest !== name) this.#evict(oldest)
+    }
+  }
+
+  async #load(entry: CachedEntity): Promise<void> {
+    try {
+      for (;;) {
+        const { committed: from, edition } = entry
+        const page = await this.#options.reader.page(entry.fold.requestAfter(from, Infinity), undefined)
+        this.#validate(entry)
+        if (entry.edition === undefined) return await this.#options.indexChanged()
+        if (entry.committed !== from || entry.edition !== edition) continue
+        this.#advance(entry, page)
+        if (page.reached >= page.end) return
+      }
+    } finally {
+      entry.loading = undefined
+      this.keep(entry)
+    }
+  }
+
+  #advance(entry: CachedEntity, page: Page): void {
+    this.#options.meter?.add('store_entity_read_events', page.entries.length)
+    entry.committed = entry.fold.advance(entry.committed, page)
+  }
+
+  #validate(entry: CachedEntity): void {
+    const edition = this.refresh()
+    if (entry.edition !== edition)
+      Object.assign(entry, { edition, committed: entry.fold.initial, ahead: undefined })
+  }
+
+  #evict(name: string): void {
+    const bytes = this.#entries.get(name)?.bytes
+    if (this.#entries.delete(name)) this.#resize(-bytes!)
+  }
+
+  #resize(by: number): void {
+    this.#bytes += by
+    if (by !== 0) this.#options.meter?.set('store_entity_cache_bytes', this.#bytes)
+  }
+}

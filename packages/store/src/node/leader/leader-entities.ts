@@ -1,0 +1,118 @@
+import type { Clock } from '@quorate/base'
+import { StoreError } from '../../errors.ts'
+import { decodeMetadata } from '../../protocol/history/call-options.ts'
+import type { EntityPlan } from '../../state-machine/entities/entity-plans.ts'
+import { EntityPending, type EntitySource } from '../../state-machine/entities/entity-reads.ts'
+import type { CachedEntity, EntityCache } from '../entities/entity-cache.ts'
+import type { Eraser } from './eraser.ts'
+import type { PendingCommand } from './pending-command.ts'
+import type { UncommittedEvents } from './uncommitted-events.ts'
+
+/** Dependencies of {@link LeaderEntities}. */
+export interface LeaderEntitiesOptions {
+  readonly cache: EntityCache
+  /** The offset of the committed image. */
+  readonly committed: () => number
+  /** Milliseconds for which a call waits for its entities. */
+  readonly waitMs: number
+  readonly clock: Clock
+}
+
+/** A command that has waited for an entity. */
+interface Wait {
+  readonly dueMs: number
+  /** Other commands may evict what this one has loaded before it has all that it needs. */
+  readonly held: Map<string, CachedEntity>
+  failure?: { readonly cause: unknown }
+}
+
+const noBytes = new Uint8Array()
+
+/** Gives the commands of one term their entities, with the events that are not committed yet. */
+export class LeaderEntities {
+  readonly #options: LeaderEntitiesOptions
+  readonly #uncommitted: UncommittedEvents
+  readonly #eraser: Pick<Eraser, 'uncommitted'>
+  readonly #waits = new WeakMap<PendingCommand, Wait>()
+  #epoch: object = {}
+
+  constructor(
+    options: LeaderEntitiesOptions,
+    uncommitted: UncommittedEvents,
+    eraser: Pick<Eraser, 'uncommitted'>,
+  ) {
+    this.#eraser = eraser
+    this.#options = options
+    this.#uncommitted = uncommitted
+  }
+
+  /** Uncommitted events are void, and others will take their offsets. */
+  rolledBack(): void {
+    this.#epoch = {}
+  }
+
+  /** @param newest - the offset of the state on which `pending` runs */
+  sourceFor(pending: PendingCommand, newest: number): EntitySource {
+    return {
+      before: (plan, tags) => this.#before(pending, newest, plan, tags),
+      metadata: () => decodeMetadata(pending.request.options?.metadata ?? noBytes),
+    }
+  }
+
+  /** A step of `pending` has run, and the next may wait as long again. */
+  ran(pending: PendingCommand): void {
+    this.#waits.delete(pending)
+  }
+
+  #before(pending: PendingCommand, newest: number, plan: EntityPlan, tags: readonly string[]): unknown {
+    const { cache } = this.#options
+    const wait = this.#waits.get(pending)
+    if (wait?.failure !== undefined) throw wait.failure.cause
+    if (this.#eraser.uncommitted !== undefined) throw this.#pending(pending, this.#eraser.uncommitted)
+    const [entry, committed] = [cache.entryOf(plan, tags, wait?.held), this.#options.committed()]
+    const { fold, ahead } = entry
+    const isAhead = ahead?.epoch === this.#epoch && ahead.reached > entry.committed.reached
+    if (isAhead && ahead.reached <= committed) entry.committed = ahead
+    const from =
+      isAhead && ahead.reached > committed ? ahead : cache.catchUp(entry, committed) && entry.committed
+    if (from === false) throw this.#pending(pending, this.#await(pending, entry))
+    this.#uncommitted.retain(committed, newest)
+    const entries = this.#uncommitted.matching(fold.query[0]!, from.reached)
+    entry.ahead = { ...fold.advance(from, { entries, reached: newest }), epoch: this.#epoch }
+    cache.keep(entry)
+    wait?.held.set(entry.name, entry)
+    return entry.ahead.state
+  }
+
+  /** Other commands run during the wait, so the options of the call are checked again. */
+  #pending({ checked }: PendingCommand, wait: Promise<unknown>): EntityPending {
+    if (checked !== undefined) checked.isAdmitted = false
+    return new EntityPending(wait)
+  }
+
+  #await(pending: PendingCommand, entry: CachedEntity): Promise<void> {
+    const { cache, clock, waitMs } = this.#options
+    const wait: Wait = this.#waits.get(pending) ?? { dueMs: clock.now() + waitMs, held: new Map() }
+    this.#waits.set(pending, wait)
+    wait.held.set(entry.name, entry)
+    return new Promise((resolve) => {
+      const end = (failure?: Wait['failure']): void => {
+        if (failure !== undefined) wait.failure ??= failure
+        cancel()
+        resolve()
+      }
+      const cancel = clock.setTimer(Math.max(0, wait.dueMs - clock.now()), () =>
+        end({ cause: stillLoading() }),
+      )
+      cache.load(entry).then(
+        () => end(),
+        (cause: unknown) => end({ cause }),
+      )
+    })
+  }
+}
+
+function stillLoading(): StoreError {
+  const message = 'the leader is still loading an entity; the command was not executed. Retry later'
+  return new StoreError('STORE_INDEX_PENDING', message)
+}

@@ -1,0 +1,38 @@
+import { ByteReader } from '../schema/bytes/byte-reader.ts'
+import { ByteWriter } from '../schema/bytes/byte-writer.ts'
+import { readPlain, writePlain } from '../schema/codecs/plain-value.ts'
+import type { Machine } from '../state-machine/machine.ts'
+import { consumerCommand } from '../state-machine/system/consumer-command.ts'
+import { type Advance, advanceSchema } from '../state-machine/system/consumer-rows.ts'
+import { importCommand } from '../state-machine/system/import-command.ts'
+import type { CommandRequest } from './reply.ts'
+
+/** The name has a prefix, so that a leader without consumers refuses the command instead of running it without the position. */
+const prefix = `${consumerCommand}.`
+
+/** The name and the input under which a command commits together with the position of a consumer. */
+export function withAdvance(
+  command: string,
+  input: Uint8Array,
+  advance: Advance,
+): readonly [string, Uint8Array] {
+  const out = new ByteWriter(128 + input.length)
+  writePlain(out, advance)
+  out.raw(input)
+  return [prefix + command, out.written()]
+}
+
+/** The request as the leader executes it. @throws Error for a malformed one */
+export function unwrapped(request: CommandRequest, engine: Pick<Machine, 'decodeInput'>): CommandRequest {
+  const { command, input } = request
+  if (command[0] !== '.') return request
+  if (command === importCommand)
+    return {
+      ...request,
+      timeMs: (engine.decodeInput(request) as Pick<CommandRequest, 'timeMs'> | undefined)?.timeMs,
+    }
+  if (!command.startsWith(prefix) || command[prefix.length] === '.') return request
+  const from = new ByteReader().reset(input)
+  const advance = advanceSchema.parse(readPlain(from))
+  return { ...request, command: command.slice(prefix.length), input: input.subarray(from.at), advance }
+}

@@ -1,0 +1,128 @@
+import { StoreError } from '../../errors.ts'
+import type { Any } from '../../schema/definition/any.ts'
+import type { EntityBody } from '../../schema/definition/entity.ts'
+import type { StoredEvent } from '../../schema/definition/events.ts'
+import type { Entity, Uses } from '../../schema/definition/parts.ts'
+import type { CommandPlan, Plan, ScopePlan } from '../../schema/definition/plan.ts'
+import { tagsFault } from '../../schema/tags.ts'
+import { isPromise } from '../apply/is-promise.ts'
+import type { EventCatalog } from '../events/event-catalog.ts'
+import type { TypeId } from '../events/taggers.ts'
+import { sealed } from './sealed.ts'
+
+type AnyEntity = Entity<unknown, never, Any>
+type Evolve = (state: unknown, event: StoredEvent) => unknown
+
+const optionNames: ReadonlySet<string> = new Set(['tags', 'initial', 'evolve', 'unknown', 'after'])
+
+/** An entity whose events are resolved in one scope. */
+export class EntityPlan {
+  /** Of its events, with their earlier versions. */
+  readonly typeIds: readonly TypeId[]
+  readonly initial: unknown
+  readonly after: number
+  readonly skipsUnknown: boolean
+  readonly #tags: (key: never) => readonly string[]
+  /** By the name of the event in the store: its name in the entity, and its function. */
+  readonly #steps = new Map<string, readonly [string, Evolve]>()
+
+  /** @throws STORE_DEFINITION_INVALID */
+  constructor(entity: AnyEntity, scope: ScopePlan, catalog: EventCatalog, name: string) {
+    const { options } = entity as AnyEntity & EntityBody
+    const { tags, initial, evolve, unknown = 'fail', after = 0 } = options
+    const invalid = (fault: string): StoreError =>
+      new StoreError('STORE_DEFINITION_INVALID', `${name}: ${fault}`)
+    const events = Object.entries(entity.uses as Uses)
+    const stray = Object.keys(options).find((option) => !optionNames.has(option))
+    if (stray !== undefined)
+      throw invalid(`an entity has no option '${stray}'; its options are ${[...optionNames].join(', ')}`)
+    if (typeof tags !== 'function') throw invalid('tags must be a function that returns the tags of a key')
+    if (unknown !== 'fail' && unknown !== 'skip') throw invalid("unknown must be 'fail' or 'skip'")
+    if (!Number.isSafeInteger(after) || after < 0) throw invalid('after must be an integer from 0')
+    if (events.length === 0) throw invalid('an entity needs at least one event')
+    for (const [alias, event] of events) {
+      const [slot, step] = [scope.slots.get(event), Reflect.get(evolve ?? {}, alias) as unknown]
+      if (slot?.part.kind !== 'event') throw invalid(`${alias} is not an event of the store`)
+      if (typeof step !== 'function') throw invalid(`evolve has no function for ${alias}`)
+      if (this.#steps.has(slot.name)) throw invalid(`it has the event ${slot.name} twice`)
+      this.#steps.set(slot.name, [alias, step as Evolve])
+    }
+    const unused = Object.keys(evolve).find((alias) => !Object.hasOwn(entity.uses as Uses, alias))
+    if (unused !== undefined) throw invalid(`evolve has ${unused}, which is not among its events`)
+    this.typeIds = [...this.#steps.keys()].flatMap((type) => catalog.typeIdsOf(type) ?? [])
+    this.initial = sealed(initial)
+    this.after = after
+    this.skipsUnknown = unknown === 'skip'
+    this.#tags = tags
+  }
+
+  /** @throws STORE_QUERY_INVALID, and what `tags` throws */
+  tagsOf(key: unknown): readonly string[] {
+    const tags = this.#tags(key as never)
+    const fault = tagsFault(tags)
+    if (fault !== undefined) throw new StoreError('STORE_QUERY_INVALID', `an entity's ${fault}`)
+    return [...tags]
+  }
+
+  /** Whether `event` belongs to the entity with `tags`. */
+  has(event: Pick<StoredEvent, 'type' | 'tags'>, tags: readonly string[]): boolean {
+    return this.#steps.has(event.type) && tags.every((tag) => event.tags.includes(tag))
+  }
+
+  /** The state after one of its events. @throws STORE_COMMAND_ASYNC, and what `evolve` throws */
+  evolve(state: unknown, event: StoredEvent): unknown {
+    const [type, step] = this.#steps.get(event.type)!
+    const next = step(state, type === event.type ? event : { ...event, type })
+    if (isPromise(next))
+      throw new StoreError('STORE_COMMAND_ASYNC', `evolve.${type} returned a Promise; it must be synchronous`)
+    return sealed(next)
+  }
+}
+
+/** The entities of a definition. They are resolved on first use, because a definition need not list them. */
+export class EntityPlans {
+  readonly catalog: EventCatalog
+  readonly #root: ScopePlan
+  readonly #plans = new Map<ScopePlan, WeakMap<object, EntityPlan>>()
+  readonly #ofCommands = new Map<CommandPlan, readonly EntityPlan[]>()
+
+  /** @throws STORE_DEFINITION_INVALID */
+  constructor({ root, commands }: Plan, catalog: EventCatalog) {
+    this.catalog = catalog
+    this.#root = root
+    for (const [name, found] of commands) {
+      const plans = Object.entries(found.command.uses as Uses).flatMap(([alias, part]) =>
+        part.kind === 'entity' ? this.of(part, found.scope, `${name}'s ${alias}`) : [],
+      )
+      if (plans.length > 0) this.#ofCommands.set(found, plans)
+    }
+  }
+
+  /** The entities that a command declares; undefined if there are none. */
+  usedBy(command: CommandPlan): readonly EntityPlan[] | undefined {
+    return this.#ofCommands.get(command)
+  }
+
+  /** @throws STORE_DEFINITION_INVALID */
+  of(entity: AnyEntity, scope: ScopePlan, name: string = 'an entity'): EntityPlan {
+    let plans = this.#plans.get(scope)
+    if (plans === undefined) this.#plans.set(scope, (plans = new WeakMap()))
+    let plan = plans.get(entity)
+    if (plan === undefined) plans.set(entity, (plan = new EntityPlan(entity, scope, this.catalog, name)))
+    return plan
+  }
+
+  /** Resolves an entity outside a command: in the root, or else in the one scope that has its events. @throws STORE_DEFINITION_INVALID */
+  find(entity: AnyEntity): EntityPlan {
+    if (entity?.kind !== 'entity')
+      throw new StoreError('STORE_DEFINITION_INVALID', 'load: expected an entity, as entity() returns it')
+    const events = Object.values(entity.uses as Uses)
+    const holders = (scope: ScopePlan): ScopePlan[] =>
+      events.every((event) => scope.slots.has(event)) ? [scope] : [...scope.scopes.values()].flatMap(holders)
+    const [scope = this.#root, other] = holders(this.#root)
+    if (other === undefined) return this.of(entity, scope, 'load')
+    const message =
+      'load: several scopes have the events of this entity; return its state from a command of one of them'
+    throw new StoreError('STORE_DEFINITION_INVALID', message)
+  }
+}
