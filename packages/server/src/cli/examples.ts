@@ -48,6 +48,7 @@ export const examples: Readonly<Record<string, string>> = {
   'reassign verify': 'quorate reassign verify moves.json --bootstrap localhost:9093',
   'reassign wait': 'quorate reassign wait --bootstrap localhost:9093',
   dump: 'quorate dump data',
+  events: 'quorate events --tag account:ann --since 2026-01-01 --follow --bootstrap localhost:7000',
   shell: 'quorate shell --path data ls /topics',
   backup: 'quorate backup metadata.backup --bootstrap localhost:9093',
   restore: 'quorate restore metadata.backup --config node.yaml',

@@ -6,6 +6,7 @@ import { addAccessCommands } from './commands/access.ts'
 import { addBackupCommands } from './commands/backup.ts'
 import { addClusterCommands } from './commands/cluster.ts'
 import { addDevCommand } from './commands/dev.ts'
+import { addEventsCommand } from './commands/events.ts'
 import { addGroupCommands } from './commands/groups.ts'
 import { addInspectCommands } from './commands/inspect.ts'
 import { addKeptLogCommands } from './commands/kept-logs.ts'
@@ -75,6 +76,7 @@ export function buildProgram(terminal: Terminal): Command {
   addClusterCommands(program, terminal)
   addReassignCommands(program, terminal)
   addStoredCommands(program, terminal)
+  addEventsCommand(program, terminal)
   addBackupCommands(program, terminal)
   addKeptLogCommands(program, terminal)
   program

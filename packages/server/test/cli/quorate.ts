@@ -43,6 +43,7 @@ export async function run(args: readonly string[]): Promise<Outcome> {
 
 /** How a process of the program differs from others. */
 interface ProcessOptions {
+  readonly env?: Readonly<Record<string, string>>
   /** The user it runs as, if this process may choose. @default this one */
   readonly uid?: number
   /** An open file for standard output. @default a pipe to this process */
@@ -54,7 +55,7 @@ export function start(args: readonly string[], options: ProcessOptions = {}): Ru
   // tap puts its own modules into the node processes that a test starts; the program is to run as users run it.
   const child = spawn('env', ['-u', 'NODE_OPTIONS', process.execPath, program, ...args], {
     stdio: ['ignore', options.stdout ?? 'pipe', 'pipe', 'ipc'],
-    env: { ...process.env, NODE_COMPILE_CACHE: compileCache },
+    env: { ...process.env, NODE_COMPILE_CACHE: compileCache, ...options.env },
     ...(options.uid !== undefined && { uid: options.uid }),
   })
   const output = { stdout: '', stderr: '' }

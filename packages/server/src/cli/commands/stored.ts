@@ -58,7 +58,8 @@ function addLogCommands(program: Command, terminal: Terminal): void {
     .action((options: DumpLogCommand) => dumpLogCommand(options, terminal))
 }
 
-function offset(text: string): number {
+/** Parses an option that is an offset or a count. */
+export function offset(text: string): number {
   const value = Number(text)
   if (!Number.isSafeInteger(value) || value < 0 || text.trim() === '')
     throw new InvalidArgumentError('Expected an integer of at least 0.')
