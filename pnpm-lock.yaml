@@ -450,6 +450,28 @@ importers:
         specifier: workspace:^
         version: link:../../packages/transport-tcp
 
+  examples/shop:
+    dependencies:
+      '@quorate/store':
+        specifier: workspace:^
+        version: link:../../packages/store
+      kafkajs:
+        specifier: 'catalog:'
+        version: 2.2.4
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@quorate/base':
+        specifier: workspace:^
+        version: link:../../packages/base
+      '@quorate/server':
+        specifier: workspace:^
+        version: link:../../packages/server
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
+
   examples/transport-websocket:
     dependencies:
       '@quorate/store':
@@ -867,6 +889,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      msgpackr:
+        specifier: 'catalog:'
+        version: 2.1.3
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -115,6 +115,11 @@ const storeReachNames = [
   'purgesIncomplete',
   'readsAfterPurge',
   'resultsPurged',
+  'entitiesDecided',
+  'entitiesLoaded',
+  'eventsConsumed',
+  'consumersTakenOver',
+  'handlersFenced',
 ] as const
 
 /** What happens only where instances of a service run on the nodes. */

@@ -1,6 +1,7 @@
 import { brokerBugs } from './bugs/brokers.ts'
 import { coordinationBugs } from './bugs/coordination.ts'
 import { electionBugs } from './bugs/elections.ts'
+import { entityBugs } from './bugs/entities.ts'
 import { erasureBugs } from './bugs/erasure.ts'
 import { eventBugs } from './bugs/events.ts'
 import { liarBugs } from './bugs/liars.ts'
@@ -30,6 +31,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...storeBugs,
   ...eventBugs,
   ...erasureBugs,
+  ...entityBugs,
   ...coordinationBugs,
   ...brokerBugs,
   ...recordBugs,

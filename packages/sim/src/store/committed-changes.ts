@@ -2,17 +2,28 @@ import type { Batch, Offset } from '@quorate/base'
 import { isControlBatch } from '@quorate/raft'
 import type { RecordOf } from '@quorate/store'
 import { engineOf, readBatch } from '@quorate/store/testing'
+import { unpackMultiple } from 'msgpackr'
 import type { Reach } from '../reach.ts'
 import { everyRecord } from './ledger.ts'
 
 const engine = engineOf(everyRecord)
 
-/** No definition knows the record of an erasure. */
-const erasure = { type: '.erased' } as const
+/** The records that no definition knows: an erasure, or a write to one of the store's own rows. */
+type OwnRecord =
+  | { readonly type: '.erased' }
+  | { readonly type: '.system'; readonly key: string; readonly value: unknown }
+
+/** See docs/formats/events.md and docs/formats/erasure.md. */
+function ownRecordsOf(bytes: Uint8Array): OwnRecord[] {
+  return (unpackMultiple(bytes) as [number, number, string, unknown][]).flatMap(
+    ([id, , key, value]): OwnRecord[] =>
+      id === -1 ? [{ type: '.system', key, value }] : id === 2 ** 32 ? [{ type: '.erased' }] : [],
+  )
+}
 
 /** A change as the log has it. */
 export interface CommittedChange {
-  readonly records: readonly (RecordOf<typeof everyRecord> | typeof erasure)[]
+  readonly records: readonly (RecordOf<typeof everyRecord> | OwnRecord)[]
   /** Of the first record. */
   readonly offset: Offset
   /** The offset in the Raft log after its last batch. */
@@ -29,11 +40,18 @@ export class CommittedChanges {
   /** Records that were committed. */
   #count = 0
   #unfinished: Uint8Array[] = []
+  /** The offsets of the store's own records. */
+  readonly #own: Offset[] = []
 
   /** @param onChange - receives each change once, in order */
   constructor(reach: Reach, onChange: (change: CommittedChange) => void) {
     this.#reach = reach
     this.#onChange = onChange
+  }
+
+  /** Whether one of the store's own records has an offset after `after`, up to `until`. */
+  hasOwnRecord(after: Offset, until: Offset): boolean {
+    return (this.#own.findLast((offset) => offset <= until) ?? 0) > after
   }
 
   /** A node is given `batch`, which is committed. */
@@ -49,9 +67,13 @@ export class CommittedChanges {
     if (continues && !isContinued) this.#reach.largeChanges += 1
     this.#unfinished.push(records)
     if (isContinued) return
-    const all = engine.everyRecord(Buffer.concat(this.#unfinished)).map((record) => record ?? erasure)
+    const [bytes, offset] = [Buffer.concat(this.#unfinished), this.#count]
+    let own: OwnRecord[] | undefined
+    const all = engine.everyRecord(bytes).map((record, index) => {
+      if (record === undefined) this.#own.push(offset + index + 1)
+      return record ?? (own ??= ownRecordsOf(bytes)).shift()!
+    })
     this.#unfinished = []
-    const offset = this.#count
     this.#count += all.length
     this.#onChange({ records: all, offset, logEnd: this.#seenEnd, announced })
   }

@@ -3,12 +3,11 @@ import type { StoreNode } from '@quorate/store/testing'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import { type ErasureModel, lineOf, noticeOf } from './erasure-model.ts'
-import { nobody, type peopleParts, personTag } from './people.ts'
+import { nobody, type peopleParts, personCount, personTag } from './people.ts'
 import { expectedErrors } from './stream-user.ts'
 
 type Options = ApplicationOptions & { readonly erasures: ErasureModel }
 
-const personCount = 4
 /** A process that is paused during its search runs out of time. */
 const expected = new Set([...expectedErrors, 'STORE_RESULT_PURGED', 'STORE_ERASURE_TOO_LARGE'])
 

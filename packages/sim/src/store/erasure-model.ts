@@ -2,7 +2,7 @@ import type { Offset } from '@quorate/base'
 import { check } from '../checks/violation.ts'
 import type { Reach } from '../reach.ts'
 import type { CommittedChange } from './committed-changes.ts'
-import { nobody } from './people.ts'
+import { digestOf, nobody } from './people.ts'
 
 /** An event about some people. */
 interface Personal {
@@ -59,9 +59,13 @@ export class ErasureModel {
     )
   }
 
-  /** Whether an erasure took one of the offsets after `after`, up to `until`. */
-  hasErasure(after: Offset, until: Offset): boolean {
-    return [...this.#notices.keys()].some((offset) => offset > after && offset <= until)
+  /** The state of the entity `dossier` at an offset. */
+  dossierOf(person: number, until: Offset): number {
+    return this.#events
+      .filter(
+        ({ offset, people, erasedAt }) => offset <= until && erasedAt > until && people.includes(person),
+      )
+      .reduce((digest, { id }) => digestOf(digest, id), 0)
   }
 
   /**

@@ -14,7 +14,7 @@ export interface HostedStoreOptions<D extends Definition> extends ApplicationOpt
   /** @default it has no permanent history */
   readonly events?: Pick<
     StoreNodeOptions<D>,
-    'indexPlace' | 'wantsHistory' | 'purgeAfterMs' | 'shedAboveBytes'
+    'indexPlace' | 'wantsHistory' | 'purgeAfterMs' | 'shedAboveBytes' | 'entityCacheBytes'
   >
   /** The addresses that it tells its clients. */
   readonly peers?: Readonly<Record<number, string>>

@@ -1,5 +1,5 @@
 /** Events about people, who can be forgotten. Every version of the application has the same ones. */
-import { command, event } from '@quorate/store'
+import { command, entity, event } from '@quorate/store'
 import { z } from 'zod'
 
 const fields = { id: z.int(), people: z.array(z.int()) }
@@ -7,6 +7,8 @@ const options = {
   tags: ({ people }: { readonly people: readonly number[] }) => people.map(personTag),
   tagsVersion: 1,
 }
+
+export const personCount = 4
 
 /** Takes the place of the people in a masked event. */
 export const nobody = -1
@@ -21,7 +23,43 @@ const owed = event(21, fields, { ...options, erased: ({ id }) => ({ id, people: 
 /** The command that erases writes it, so the model needs nothing of the store's own record. */
 const forgot = event(22, { person: z.int() })
 
+/** Depends on every id, and on their order. */
+export function digestOf(digest: number, id: number): number {
+  return (31 * digest + id + 1) % 1_000_000_007
+}
+
+const evolve = (digest: number, { data }: { readonly data: { readonly id: number } }): number =>
+  digestOf(digest, data.id)
+
+/** The digest of the events about one person. */
+export const dossier = entity(
+  { confided, owed },
+  {
+    tags: ({ person }: { readonly person: number }) => [personTag(person)],
+    initial: 0,
+    evolve: { confided: evolve, owed: evolve },
+    unknown: 'skip',
+  },
+)
+
+/** What a command has read of a dossier. */
+const tallied = event(23, { person: z.int(), digest: z.int() })
+/** The consumer in the process `by` has handled the `tallied` at offset `of`. */
+const echoed = event(24, { of: z.int(), by: z.int() })
+
+/** Reads the dossier of each person, writes an event about all of them, and reads them again. */
+const tally = command({ dossier, confided, tallied }, fields, (tx, input) => {
+  const read = (person: number): void => tx.tallied({ person, digest: tx.dossier.get({ person }) })
+  input.people.forEach(read)
+  tx.confided(input)
+  input.people.forEach(read)
+})
+
 export const peopleParts = {
+  tallied,
+  echoed,
+  tally,
+  echo: command({ echoed }, echoed.fields, (tx, input) => tx.echoed(input)),
   confided,
   owed,
   forgot,

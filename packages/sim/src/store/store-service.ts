@@ -6,6 +6,8 @@ import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
 import type { CommandHistory, IssuedCommand } from './command-history.ts'
 import type { CommittedChanges } from './committed-changes.ts'
+import type { EntityModel } from './entity-model.ts'
+import { EntityUser } from './entity-user.ts'
 import { ErasingUser } from './erasing-user.ts'
 import type { ErasureModel } from './erasure-model.ts'
 import type { EventModel } from './event-model.ts'
@@ -24,6 +26,7 @@ export interface StoreServiceOptions extends ApplicationOptions {
   readonly rollout: Rollout
   readonly model: EventModel
   readonly erasures: ErasureModel
+  readonly entities: EntityModel
   /** Whether this run has erasures, purges and shedding. */
   readonly erases: boolean
   /** The nodes that have been started. */
@@ -59,6 +62,7 @@ export class StoreService implements Service {
   /** A client on the same machine, with a version of its own. */
   readonly #remote: RemoteUser | undefined
   readonly #erasing: ErasingUser | undefined
+  readonly #entities: EntityUser
   /** The offset of the last change that its subscriber has had. */
   #changedUntil = 0
   readonly #kinds: readonly Kind[]
@@ -84,6 +88,8 @@ export class StoreService implements Service {
       events: {
         indexPlace: indexPlaceOf(host, random, monitor.reach),
         wantsHistory: history.knownEnd >= historyFrom,
+        // No entry, two, or all.
+        entityCacheBytes: random.pick([0, 1_700, 1_700, 10_000]),
         ...(options.erases && {
           purgeAfterMs: random.pick([30_000, Infinity]),
           shedAboveBytes: random.pick([20_000, Infinity]),
@@ -102,6 +108,7 @@ export class StoreService implements Service {
     })
     this.#remote = host.node.id <= clientCount ? new RemoteUser(host, options) : undefined
     this.#erasing = options.erases ? new ErasingUser(host, options, store as never) : undefined
+    this.#entities = new EntityUser(host, options, store as never)
     void this.#follow()
   }
 
@@ -135,6 +142,7 @@ export class StoreService implements Service {
       this.#streams.step()
       this.#remote?.step()
       this.#erasing?.step()
+      this.#entities.step()
       // A failed snapshot is the node's to report.
       if (this.#options.rollout.needsSnapshot(this.#host.node)) this.#store.snapshot().catch(() => undefined)
       const command = this.#options.history.issue()
@@ -236,7 +244,7 @@ export class StoreService implements Service {
 
   #onChange(change: StoreChange): void {
     const { offset, image } = change
-    const hasErasure = this.#options.erasures.hasErasure(this.#changedUntil, offset)
+    const hasOwnRecord = this.#options.committed.hasOwnRecord(this.#changedUntil, offset)
     this.#changedUntil = offset
     const torn = [...image.cells].find(({ id }) => id !== image.last)
     check(
@@ -246,8 +254,8 @@ export class StoreService implements Service {
     )
     if (!isNewer(change)) return
     checkNotes(offset, change.image)
-    // Programs leave out the records that they do not know, and those of erasures.
-    if (hasErasure || !this.#options.model.isReadableBy(this.#release)) return
+    // Programs leave out the records that they do not know, and the store's own.
+    if (hasOwnRecord || !this.#options.model.isReadableBy(this.#release)) return
     const records = recordsOf(change)
     this.#options.history.onRecords(records, offset - records.length)
   }

@@ -4,6 +4,7 @@ import type { ApplicationFactory, Client } from '../cluster/application.ts'
 import { swarm, type SwarmConfiguration } from '../scenario/swarm.ts'
 import { CommandHistory } from './command-history.ts'
 import { CommittedChanges } from './committed-changes.ts'
+import { EntityModel } from './entity-model.ts'
 import { ErasureModel } from './erasure-model.ts'
 import { EventModel } from './event-model.ts'
 import { Rollout } from './rollout.ts'
@@ -17,11 +18,13 @@ export const stores: ApplicationFactory = (options) => {
   const history = new CommandHistory()
   const model = new EventModel(monitor.reach)
   const erasures = new ErasureModel(monitor.reach)
+  const entities = new EntityModel(monitor.reach, erasures)
   const committed = new CommittedChanges(monitor.reach, (change) => {
     history.onRecords(change.records, change.offset)
     rollout.onCommitted(change)
     model.onCommitted(change)
     erasures.onCommitted(change)
+    entities.onCommitted(change)
   })
   const shared = {
     ...options,
@@ -30,6 +33,7 @@ export const stores: ApplicationFactory = (options) => {
     committed,
     model,
     erasures,
+    entities,
     erases: random.chance(0.6),
     nodes: () => [...services.keys()],
     historyFrom: random.pick([0, 0, 0, 0, 0, 20, 50, 100, 400, Infinity]),
@@ -44,14 +48,14 @@ export const stores: ApplicationFactory = (options) => {
     missing: () =>
       [...services.values()]
         .map((service) => (service.isCurrent ? service.missing : undefined))
-        .find(Boolean),
+        .find(Boolean) ?? entities.missing,
     openClient: (random) => new StoreClient(random, rollout, () => [...services.values()]),
   }
 }
 
 /** Most runs replace disks, and have few enough faults that rollouts complete. */
 export function swarmOfStores(seed: number): SwarmConfiguration {
-  const configuration = swarm(seed)
+  const configuration = withLargerTransfers(swarm(seed))
   if (seed % 5 === 0) return configuration
   const { profile, faults, faultRate, crashes, cluster } = configuration
   const { snapshotIntervalBytes, maxUncommittedBytes } = cluster.tuning
@@ -73,6 +77,18 @@ export function swarmOfStores(seed: number): SwarmConfiguration {
     steps: Math.ceil(0.7 * configuration.steps),
     losesMajority: false,
   }
+}
+
+/** A store's snapshot has tens of kilobytes, which would otherwise take longer than a run may. */
+function withLargerTransfers(configuration: SwarmConfiguration): SwarmConfiguration {
+  const { cluster } = configuration
+  const { snapshotFetchMaxBytes: chunk, snapshotFetchBytesPerSecond: rate } = cluster.tuning
+  const tuning = {
+    ...cluster.tuning,
+    ...(chunk && { snapshotFetchMaxBytes: 10 * chunk }),
+    ...(rate && { snapshotFetchBytesPerSecond: 10 * rate }),
+  }
+  return { ...configuration, cluster: { ...cluster, tuning } }
 }
 
 /** Calls one command at a time, each on a random node, and advances the rollout. */

@@ -16,6 +16,7 @@ t.test('stores lose and repeat nothing under node faults and upgrades', async (t
   const programs = ['upgrades', 'downgrades', 'newerEvents', 'newerFieldsCarried'] as const
   const events = ['eventsAppended', 'conditionsFailed', 'keysRepeated', 'eventsDelivered'] as const
   const erasure = ['eventsRemoved', 'eventsMasked', 'purgesCompleted', 'readsAfterPurge'] as const
+  const entities = ['entitiesDecided', 'entitiesLoaded', 'eventsConsumed', 'consumersTakenOver'] as const
   const versions = [
     'clientUpgrades',
     'clientReads',
@@ -29,6 +30,7 @@ t.test('stores lose and repeat nothing under node faults and upgrades', async (t
     ...programs,
     ...events,
     ...erasure,
+    ...entities,
     ...versions,
     'commandsAheadOfMember',
   ] as const)

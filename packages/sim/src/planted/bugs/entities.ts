@@ -1,0 +1,35 @@
+import { type PlantedBug, storeBug } from '../planted-bug.ts'
+
+/** Bugs in the cache of entities, and in the commits of consumers. */
+export const entityBugs: readonly PlantedBug[] = [
+  storeBug(
+    'entities: stay cached after an erasure',
+    'node/entities/edition.ts',
+    ' && last.erasure === erasure',
+    '',
+  ),
+  storeBug(
+    'entities: are served from the cache without the events since',
+    'node/entities/entity-cache.ts',
+    'if (entry.committed.reached >= until) return true',
+    'if (entry.committed.reached > 0) return true',
+  ),
+  storeBug(
+    'entities: miss the events that are not committed yet',
+    'node/leader/leader-entities.ts',
+    'this.#uncommitted.matching(fold.query[0]!, from.reached)',
+    '[]',
+  ),
+  storeBug(
+    'consumers: accept the position of a replaced holder',
+    'state-machine/system/consumer-rows.ts',
+    'row?.holder === holder && row.position === from && isNext',
+    'row?.position === from && isNext',
+  ),
+  storeBug(
+    'consumers: accept any position',
+    'state-machine/system/consumer-rows.ts',
+    'row?.holder === holder && row.position === from && isNext',
+    'isNext',
+  ),
+]
