@@ -2,7 +2,7 @@
  * Runs one benchmark: `pnpm bench <name> [--json] [--plot] [--runs N] [--seconds S] [--gigabytes G] [--rounds N] [--partitions N] [--rows N]`.
  *
  * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
- * keep its log. `log --sustained` is `log-sustained`, and `quorum --counts` is `quorum-counts`.
+ * keep its log. `log --sustained` is `log-sustained`; `quorum --counts` and `event-store --entities` are named likewise.
  * `event-store --release PATH` also runs three nodes of another installed checkout.
  * `--plot` writes the result to docs/performance/NAME.md and docs/plots.
  */
@@ -21,6 +21,7 @@ const { positionals, values } = parseArgs({
     gigabytes: { type: 'string' },
     sustained: { type: 'boolean', default: false },
     counts: { type: 'boolean', default: false },
+    entities: { type: 'boolean', default: false },
     transactions: { type: 'boolean', default: false },
     growth: { type: 'boolean', default: false },
     rounds: { type: 'string', default: '100' },
@@ -34,7 +35,7 @@ const { positionals, values } = parseArgs({
 const names = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith('.ts') && file !== 'index.ts' && file !== 'table.ts')
   .map((file) => file.slice(0, -'.ts'.length))
-const variant = (['sustained', 'counts'] as const).find((option) => values[option])
+const variant = (['sustained', 'counts', 'entities'] as const).find((option) => values[option])
 const asked = variant === undefined ? positionals[0] : `${positionals[0]}-${variant}`
 const name = asked === 'store' && values.log === 'all' ? 'orderings' : asked
 const size = values.gigabytes ?? (name === 'log-sustained' ? '4' : '1')

@@ -1,6 +1,10 @@
-/** One of the other two nodes. Its argument is the options of `openStore`, as JSON. */
-import { streams } from '@quorate/example-event-store'
-import { openStore, type StoreOptions } from '@quorate/store'
+/** One of the other two nodes. Its arguments are the name of a definition, and the options of `openStore` as JSON. */
+import { type Definition, openStore, type StoreOptions } from '@quorate/store'
+import { definitions } from './stores.ts'
 
-await openStore(streams, JSON.parse(process.argv[2] ?? '') as StoreOptions)
+const [name, options = ''] = process.argv.slice(2)
+await openStore(
+  definitions[name as keyof typeof definitions] as Definition,
+  JSON.parse(options) as StoreOptions,
+)
 process.send?.('open')

@@ -4,9 +4,14 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
 import { eventStoreOn, type ReplicatedEventStore, streams } from '@quorate/example-event-store'
-import { openStore } from '@quorate/store'
+import { type Definition, openStore, type Store as Node } from '@quorate/store'
 import { nextMessage, startChild, terminate } from '@quorate/testkit'
 import { startPostgresql } from '@quorate/testkit/postgresql'
+
+import { accounts } from './accounts.ts'
+
+/** What the nodes can run. */
+export const definitions = { streams, accounts }
 
 type Store = Pick<ReplicatedEventStore, 'appendToStream' | 'readStream'>
 
@@ -30,18 +35,28 @@ export async function onOneNode(path: string, load: Load, seconds: number): Prom
 }
 
 /** Each node has a process of its own. The callers are on a follower, so every call also crosses the network to the leader. */
-export async function onThreeNodes(path: string, load: Load, seconds: number): Promise<number> {
+export function onThreeNodes(path: string, load: Load, seconds: number): Promise<number> {
+  return onFollower(path, 'streams', (store) => load(eventStoreOn(store), seconds))
+}
+
+/** Runs `use` on a follower of three nodes with one of the {@link definitions}. */
+export async function onFollower<Name extends keyof typeof definitions>(
+  path: string,
+  name: Name,
+  use: (store: Node<(typeof definitions)[Name]>) => Promise<number>,
+): Promise<number> {
   const peers = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() }
   const optionsOf = (id: number) => ({ id, peers, path: join(path, `${id}`), history: 'permanent' }) as const
   const others = [2, 3].map((id) =>
-    startChild(join(import.meta.dirname, 'node.ts'), [JSON.stringify(optionsOf(id))]),
+    startChild(join(import.meta.dirname, 'node.ts'), [name, JSON.stringify(optionsOf(id))]),
   )
   try {
-    await using store = await openStore(streams, optionsOf(1))
+    await using store = await openStore(definitions[name] as Definition, optionsOf(1))
     await Promise.all(others.map((child) => nextMessage(child)))
-    await eventStoreOn(store).streamExists('any')
+    await store.barrier()
+    await Array.fromAsync(store.events())
     if (store.members.view().leaderId === 1) await store.members.transferLeadership(2)
-    return await load(eventStoreOn(store), seconds)
+    return await use(store as never)
   } finally {
     await Promise.all(others.map((child) => terminate(child)))
   }
@@ -86,8 +101,9 @@ export async function onPostgresql(path: string, load: Load, seconds: number): P
   }
 }
 
-function loadPeer(name: string): unknown {
-  const home = join(import.meta.dirname, '..', 'peers', name)
+/** @param directory - the directory in `peers` that has it */
+export function loadPeer(name: string, directory: string = name): unknown {
+  const home = join(import.meta.dirname, '..', 'peers', directory)
   try {
     return createRequire(join(home, 'package.json'))(`@event-driven-io/${name}`)
   } catch (cause) {
