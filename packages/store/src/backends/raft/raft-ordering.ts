@@ -133,9 +133,11 @@ export class RaftOrdering implements Ordering {
       },
       snapshot: () => follower.snapshot(),
       snapshotMade: () => follower.snapshotMade(),
-      load: async (contents, { endOffset }) => {
-        await (this.#loading = follower.load(contents).then(() => void (this.#loadedEnd = endOffset)))
-      },
+      load: (contents, { endOffset }) =>
+        (this.#loading = follower
+          .load(contents)
+          .then(() => void (this.#loadedEnd = endOffset))
+          .finally(() => (this.#loading = undefined))),
     }
     const { open, scrubber } = this.#options
     const retainFrom = (): Position | undefined => {
@@ -219,11 +221,17 @@ export class RaftOrdering implements Ordering {
   }
 
   /** @param end - the end of the log at the time of the call */
-  async *read(position: Position, end?: Position): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
-    // The follower learns of a snapshot before Raft moves its applied offset there. Raft reports a failed load.
-    if (end === undefined) await this.#loading?.catch(() => undefined)
+  read(position: Position, end?: Position): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
+    if (end === undefined && this.#loading !== undefined) return this.#readAfterLoad(position)
     end ??= Math.max(this.raft.status().appliedOffset, this.#loadedEnd)
-    yield* readRaftLog(this.#options.raft.log, position, end)
+    return readRaftLog(this.#options.raft.log, position, end)
+  }
+
+  /** The follower learns of a snapshot before Raft moves its applied offset there. */
+  async *#readAfterLoad(position: Position): AsyncGenerator<readonly OrderedBatch[], void, undefined> {
+    // Raft reports a failed load.
+    await this.#loading?.catch(() => undefined)
+    yield* this.read(position)
   }
 
   async *readSnapshots(): AsyncGenerator<EarlierSnapshot, void, undefined> {
