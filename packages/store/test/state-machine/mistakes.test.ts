@@ -44,7 +44,7 @@ export async function neverCalled(): Promise<void> {
 
   // @ts-expect-error Property 'Togled' does not exist on type 'Tx<...>'. Did you mean 'Toggled'?
   command({ flags, Toggled }, {}, (tx) => tx.Togled({ name: 'dark' }))
-  // @ts-expect-error Property 'flags' does not exist on type 'Tx<{ Toggled: PlainEvent<{ name: ZodString; }, 2>; }>'.
+  // @ts-expect-error Property 'flags' does not exist on type 'Tx<{ Toggled: PlainEvent<{ name: ZodString; }, 2>; }, ...>'.
   command({ Toggled }, {}, (tx) => tx.flags.get('dark'))
   // @ts-expect-error Type '"nmae"' is not assignable to type '"name" | readonly "name"[]'.
   table(3, { name: z.string() }, { key: 'nmae' })
