@@ -52,6 +52,8 @@ export class Rollout {
   /** The end of the log when that row was corrected. */
   #correctedAt: Offset | undefined
   #hasSnapshots = false
+  /** The offset after the change that has written that row. */
+  #wideRowEnd: Offset = 0
 
   constructor(random: SeededRandom, reach: Reach) {
     this.#random = random
@@ -102,8 +104,13 @@ export class Rollout {
     )
   }
 
+  /** Whether `release` can read the rows among the records after `offset`. */
+  fitsRowsAfter(release: Release, offset: Offset): boolean {
+    return release !== 'newest' || offset >= this.#wideRowEnd
+  }
+
   /** A change is committed. @throws Violation if a member does not know one of its events */
-  onCommitted({ records, announced, logEnd }: CommittedChange): void {
+  onCommitted({ records, offset, announced, logEnd }: CommittedChange): void {
     const before = new Map(this.#announced)
     for (const { nodeId, outline } of announced) {
       if (nodeId === recordedSchemaId) continue
@@ -117,6 +124,8 @@ export class Rollout {
     for (const record of records) {
       if (record.type === 'labels' && 'set' in record && record.set.id !== undefined)
         this.#correctedAt ??= logEnd
+      if (record.type === 'labels' && 'set' in record && record.set.id === undefined)
+        this.#wideRowEnd = offset + records.length
       if (record.type === 'cleared') this.#reach.newerEvents += 1
       const since = sinceOf(record)
       if (since === 'older') continue

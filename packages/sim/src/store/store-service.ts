@@ -245,6 +245,7 @@ export class StoreService implements Service {
   #onChange(change: StoreChange): void {
     const { offset, image } = change
     const hasOwnRecord = this.#options.committed.hasOwnRecord(this.#changedUntil, offset)
+    const fits = this.#options.rollout.fitsRowsAfter(this.#release, this.#changedUntil)
     this.#changedUntil = offset
     const torn = [...image.cells].find(({ id }) => id !== image.last)
     check(
@@ -255,7 +256,7 @@ export class StoreService implements Service {
     if (!isNewer(change)) return
     checkNotes(offset, change.image)
     // Programs leave out the records that they do not know, and the store's own.
-    if (hasOwnRecord || !this.#options.model.isReadableBy(this.#release)) return
+    if (hasOwnRecord || !fits || !this.#options.model.isReadableBy(this.#release)) return
     const records = recordsOf(change)
     this.#options.history.onRecords(records, offset - records.length)
   }
