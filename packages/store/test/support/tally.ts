@@ -28,6 +28,7 @@ export function tallyEngine(): Engine {
   const { schema, migrations, events } = engineOf({})
   const engine = {
     outline: {},
+    usesEntities: () => false,
     schema,
     migrations,
     events,
