@@ -1,5 +1,6 @@
 import { inspect } from 'node:util'
 import { crc32 } from 'node:zlib'
+import { isInstance } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { parseCall } from '../../protocol/history/call-options.ts'
 import { isPlainObject } from '../../schema/codecs/plain-value.ts'
@@ -99,7 +100,7 @@ export function eventOf({ number, text }: Line, engine: Engine<any>, nowMs: numb
     const metadata = isEmpty ? new Uint8Array() : parseCall({ metadata: given }, events, true)!.metadata
     return { timeMs: timeOf(json, nowMs), record, metadata }
   } catch (cause) {
-    const hint = cause instanceof SyntaxError ? '; expected one JSON object on each line' : ''
+    const hint = isInstance(cause, SyntaxError) ? '; expected one JSON object on each line' : ''
     throw invalidLine(number, (cause as Error).message + hint, cause)
   }
 }
