@@ -119,7 +119,7 @@ t.test('following outlasts a restart with a newer definition', async (t) => {
     { ...app, Left, leave: command({ Left }, {}, (tx) => tx.Left({ user: 'ann' })) },
     options,
   )
-  await eventually('the node has announced its definition', () => newer.execute.leave())
+  await eventually('the node has announced its definition', () => newer.execute.leave().then(() => true))
   await following.printed('Left')
   following.child.kill('SIGINT')
   t.match(await following.outcome, { code: 0, stdout: /^1 .*\n2 .*\n$/, stderr: /^$/ })
