@@ -5,7 +5,7 @@ import { runScenario, type ScenarioReport } from '../../src/scenario/scenario.ts
 
 t.test('stores lose and repeat nothing under node faults and upgrades', async (t) => {
   const runs: ScenarioReport[] = []
-  for (const seed of [2, 4, 5, 6, 8, 9]) runs.push(await runScenario(seed, applications.stores))
+  for (const seed of [2, 4, 5, 6, 8, 9, 19]) runs.push(await runScenario(seed, applications.stores))
   const nodes = [
     'commandsAnswered',
     'commandsForwarded',
