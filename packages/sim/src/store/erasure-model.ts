@@ -69,7 +69,7 @@ export class ErasureModel {
   }
 
   /**
-   * Checks a read of the events of `person`, or of everybody, and of the notices. It must honour the erasures up to `until`,
+   * Checks a read of the events of `person`, or of all people, and of the notices. It must honour the erasures up to `until`,
    * its last offset, and may honour the later ones.
    *
    * @throws Violation
