@@ -97,7 +97,7 @@ export interface RaftTuning {
   readonly tailCacheBytes?: number
   /** Bytes of the log, with headers, that are applied between two snapshots; Kafka's metadata.log.max.record.bytes.between.snapshots. It grows in proportion once a snapshot exceeds 80 MiB. @default 20_971_520 */
   readonly snapshotIntervalBytes?: number
-  /** Milliseconds between two snapshots, if anything was applied; Kafka's metadata.log.max.snapshot.interval.ms. @default 3_600_000 */
+  /** Milliseconds between two snapshots, if anything was applied; Kafka's metadata.log.max.snapshot.interval.ms. It does not apply above 80 MiB if the state machine has `resume`. @default 3_600_000 */
   readonly snapshotIntervalMs?: number
   /** Number of snapshots to retain. The log is retained from the end of the oldest. @default 2 */
   readonly snapshotRetainCount?: number

@@ -81,4 +81,22 @@ export interface StateMachine {
    * No other method is called before the promise settles. If it rejects and no older snapshot can be used, the node stops.
    */
   load?(contents: AsyncIterable<Uint8Array>, snapshot: SnapshotId): Promise<void>
+  /**
+   * For a state machine that keeps its state on disk, so that a start loads no snapshot. It stores `RaftNode.resumePoint()`
+   * atomically with each checkpoint. Raft calls this method at most once, before any other.
+   *
+   * If `isUsable` resolves true for the point of its last checkpoint, it restores that checkpoint and returns the point; `apply`
+   * continues from there. Otherwise it discards the checkpoint, starts empty and returns `undefined`. A point is unusable if it is
+   * older than the node's newest snapshot, so take a checkpoint in `snapshot`. If the method rejects, the node stops.
+   */
+  resume?(isUsable: (point: string) => Promise<boolean>): Promise<string | undefined>
+  /**
+   * Backpressure. Raft asks before each `apply`, and while a returned promise is pending it applies nothing. The node still
+   * stores, acknowledges and commits batches, so a leader should also hold back its proposals. A rejection stops the node.
+   *
+   * @returns `undefined` if the state machine can take more
+   */
+  ready?(): Promise<void> | undefined
+  /** While it returns false, Raft postpones the snapshots that are due by size or by time. @default true */
+  canSnapshot?(): boolean
 }

@@ -97,6 +97,13 @@ export interface RaftNode extends AsyncDisposable {
    */
   snapshot(): Promise<SnapshotInfo | undefined>
   /**
+   * Describes the applied position, with the voters and the sessions there, for `StateMachine.resume`. Call it in the same
+   * synchronous step that captures the state. Inside `apply`, it includes all batches of that call.
+   *
+   * @returns opaque text; `undefined` before the first batch, and while a snapshot is loaded
+   */
+  resumePoint(): string | undefined
+  /**
    * Takes a snapshot, and deletes every snapshot that does not cover the applied batch at `offset`, even if it is being fetched. The
    * log is compacted up to the first one that does. It affects only this node.
    *

@@ -170,6 +170,7 @@ export class Core {
     switch (event.type) {
       case 'begin':
         this.#hasBegun = true
+        if (event.resumedAt !== undefined) this.#replica.resumeAt(event.resumedAt)
         return this.#machine.begin(event.voters)
       case 'tick':
         return

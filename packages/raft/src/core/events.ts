@@ -1,4 +1,4 @@
-import type { SnapshotId } from '@quorate/base'
+import type { Offset, SnapshotId } from '@quorate/base'
 import type { NamedVoter, NodeId, RaftRequest, RaftResponse } from '../messages.ts'
 import type { DeliveryFailure } from '../ports.ts'
 import type { WriteId } from './effects.ts'
@@ -14,8 +14,8 @@ export interface NewPayload {
 
 /** An input of the core. */
 export type Event =
-  /** The voters found in the log. This is the first event, and is sent once. */
-  | { readonly type: 'begin'; readonly voters: VoterHistoryStart }
+  /** The voters found in the log, and the offset of a checkpoint that the state machine has resumed. This is the first event, and is sent once. */
+  | { readonly type: 'begin'; readonly voters: VoterHistoryStart; readonly resumedAt?: Offset | undefined }
   /** Time passed; sent at the latest at `nextDeadlineMs`. */
   | { readonly type: 'tick' }
   /** A request from another node; the response is a `reply` effect with the same id. */

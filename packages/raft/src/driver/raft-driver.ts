@@ -97,6 +97,10 @@ export class RaftDriver implements RaftNode {
     return this.#parts.snapshots.make()
   }
 
+  resumePoint(): string | undefined {
+    return this.#parts.snapshots.resumePoint()
+  }
+
   async compactThrough(offset: Offset): Promise<Offset | undefined> {
     this.#parts.loop.assertRuns()
     return this.#parts.snapshots.compactThrough(offset)
@@ -123,8 +127,9 @@ export class RaftDriver implements RaftNode {
 
   /** Loads the state from disk and starts the node; synchronously if the disk is empty. */
   async #start(start: StartPoint): Promise<void> {
-    const { log, bootstrapVoters } = this.#options
-    const loaded = start.snapshots.length === 0 ? undefined : await this.#parts.snapshots.load(start)
+    const { log, bootstrapVoters, stateMachine } = this.#options
+    const isEmpty = start.snapshots.length === 0 && stateMachine.resume === undefined
+    const loaded = isEmpty ? undefined : await this.#parts.snapshots.load(start)
     const { quorumId, voters } = loaded?.preamble ?? {}
     const base = { base: voters ?? bootstrapVoters, isRecorded: voters !== undefined, quorumId, records: [] }
     await loadVoters(log, loaded?.position.offset ?? 0, base, (history) => this.#begin(history))
@@ -135,7 +140,7 @@ export class RaftDriver implements RaftNode {
     const { core, loop, requests, peers, delivery, snapshots } = this.#parts
     if (loop.hasStopped) return
     loop.start(performersOf(this.#parts, this.#options), this.#parts)
-    loop.step({ type: 'begin', voters })
+    loop.step({ type: 'begin', voters, resumedAt: snapshots.resumedAt })
     delivery.commit(core.highWatermark)
     peers.serve((request) => requests.serve(request))
     snapshots.begin()

@@ -201,6 +201,13 @@ export class Replica {
     this.#findQuorum()
   }
 
+  /** The state machine has everything before `offset`, so that is committed. The log after it costs less than any snapshot. */
+  resumeAt(offset: Offset): void {
+    assertInvariant(offset <= this.log.endOffset, 'a log holds what its state machine has applied')
+    this.#highWatermark = Math.max(this.#highWatermark, offset)
+    this.maySkip = false
+  }
+
   #findQuorum(): void {
     if (this.#quorumId !== undefined) return
     const { quorumId } = this.#voterHistory.at(this.#highWatermark)

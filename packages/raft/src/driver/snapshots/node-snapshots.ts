@@ -7,10 +7,11 @@ import type { CoreLoop } from '../core-loop.ts'
 import type { IncomingRequests } from '../peers/incoming-requests.ts'
 import type { SessionTable } from '../sessions/session-table.ts'
 import { beginning, type Delivery, type Position } from '../state-machine/delivery.ts'
+import { encodeResumePoint, type ResumePoint, usableResumePoint } from '../state-machine/resume-point.ts'
 import type { StartPoint } from '../storage/start-point.ts'
 import { type Loaded, loadNewest, type LoadOptions, loadSnapshot } from './load-snapshot.ts'
 import { SnapshotAnswers } from './snapshot-answers.ts'
-import { SnapshotKeeper } from './snapshot-keeper.ts'
+import { preambleAt, SnapshotKeeper } from './snapshot-keeper.ts'
 import { SnapshotReceiver } from './snapshot-receiver.ts'
 import { findSnapshot, votersOf } from './stored-snapshots.ts'
 
@@ -39,6 +40,8 @@ export class NodeSnapshots {
   readonly #stopped = new AbortController()
   /** Set while the state machine waits to be told which snapshot to load. */
   #choose: ((snapshot: SnapshotInfo) => void) | undefined
+  #resumed: ResumePoint | undefined
+  #hasBegun = false
 
   constructor(all: NodeSnapshotsOptions) {
     this.#options = all
@@ -54,21 +57,38 @@ export class NodeSnapshots {
     }
   }
 
-  /** Loads the initial state, and completes an interrupted install by resetting the log. */
+  /** Resumes the state machine or loads its initial state, and completes an interrupted install by resetting the log. */
   async load(start: StartPoint): Promise<Loaded> {
-    const { loading } = this.#enabled()
     const [newest] = start.snapshots
     const loaded = await (newest !== undefined && this.#options.loop.core.isSkipping
       ? this.#deferAtStart(newest)
-      : this.#replaceState(() => loadNewest(loading, start)))
+      : this.#replaceState(() => this.#loadFirst(start)))
     if (newest !== undefined && start.isLogBehind) await emptyLog(this.#options.options, newest)
     return loaded
   }
 
+  /** The offset of the checkpoint that the state machine has resumed, if it has. */
+  get resumedAt(): Offset | undefined {
+    return this.#resumed?.position.offset
+  }
+
+  /** See `RaftNode.resumePoint`. */
+  resumePoint(): string | undefined {
+    const { delivery, options } = this.#options
+    const { position } = delivery
+    if (!this.#hasBegun || delivery.isReplacing || position.offset === 0) return undefined
+    const preamble = preambleAt(this.#options, position.offset)
+    const bytesSinceSnapshot = this.#parts?.keeper.bytesSince ?? 0
+    return encodeResumePoint({ directoryId: options.directoryId, position, preamble, bytesSinceSnapshot })
+  }
+
   /** The node has started. */
   begin(): void {
+    const { delivery, loop } = this.#options
+    const { endOffset: offset, epoch } = loop.core.latestSnapshot ?? { endOffset: 0, epoch: 0 }
+    this.#hasBegun = true
     // The core assumed that the newest snapshot was intact, but an older one may have been loaded.
-    this.#noteLoaded(this.#options.delivery.position)
+    this.#noteLoaded(this.#resumed === undefined ? delivery.position : { offset, epoch })
     this.#parts?.keeper.begin()
   }
 
@@ -140,12 +160,34 @@ export class NodeSnapshots {
   }
 
   /** Tells the core which snapshot the state comes from, and what that state retains. */
-  #noteLoaded({ offset: endOffset, epoch }: Position): void {
+  #noteLoaded({ offset: endOffset, epoch }: Pick<Position, 'offset' | 'epoch'>): void {
     const { loop, options } = this.#options
     const retainsLog = options.retainFrom?.() !== undefined
     // Another snapshot may have been installed during the load.
     if (endOffset > 0 && endOffset >= loop.core.startOffset)
       loop.step({ type: 'snapshot-made', snapshotId: { endOffset, epoch }, retainsLog })
+  }
+
+  async #loadFirst(start: StartPoint): Promise<Loaded> {
+    const { options } = this.#options
+    const usable = new Map<string, ResumePoint | undefined>()
+    const resuming = options.stateMachine.resume?.(async (text) => {
+      usable.set(text, await usableResumePoint(text, options, start))
+      return usable.get(text) !== undefined
+    })
+    const text = resuming && (await raceSignal(resuming, this.#stopped.signal))
+    if (text === undefined)
+      return start.snapshots.length === 0
+        ? { position: beginning, preamble: {} }
+        : loadNewest(this.#enabled().loading, start)
+    const point = (this.#resumed = usable.get(text))
+    if (point === undefined)
+      throw new RaftError(
+        'RAFT_STATE_MACHINE_INVALID',
+        '`resume` returned a point that `isUsable` has not accepted',
+      )
+    this.#parts?.keeper.replaced(point.bytesSinceSnapshot)
+    return point
   }
 
   /** Reads only the voters of `snapshot`. */

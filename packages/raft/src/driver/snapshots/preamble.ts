@@ -31,12 +31,14 @@ const lengthBytes = 4
 /** The size limit of a preamble, for writing and reading. */
 export const maxPreambleBytes = 64 * 1024 * 1024
 
-const schema = fields({
-  version: literal(version),
+/** The checks of a {@link SnapshotPreamble}. */
+export const preambleFields = {
   quorumId: optional(nameSchema),
   voters: optional(votersSchema),
   sessions: optional(sessionsSchema),
-})
+}
+
+const schema = fields({ version: literal(version), ...preambleFields })
 
 /**
  * The first bytes of a snapshot: a length and JSON. See docs/formats/raft.md.

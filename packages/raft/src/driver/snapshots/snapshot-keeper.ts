@@ -47,9 +47,11 @@ export class SnapshotKeeper {
 
   /** Starts the interval timer. */
   begin(): void {
-    const { clock, snapshotIntervalMs } = this.#options.options
+    const { clock, snapshotIntervalMs, stateMachine } = this.#options.options
     this.#cancelTimer = clock.setTimer(snapshotIntervalMs, () => {
-      this.#makeUnasked()
+      // A start replays nothing that a checkpoint covers, so a large snapshot would gain nothing.
+      const isLarge = (this.#options.snapshots.latest?.bytes ?? 0) > largeSnapshotBytes
+      if (!isLarge || stateMachine.resume === undefined) this.#makeUnasked()
       this.begin()
     })
   }
@@ -63,9 +65,14 @@ export class SnapshotKeeper {
     if (this.#bytesSince >= scale * options.snapshotIntervalBytes) this.#makeUnasked()
   }
 
-  /** A snapshot replaced the state, and nothing was applied since. */
-  replaced(): void {
-    this.#bytesSince = 0
+  /** Bytes of the log that were applied since the last snapshot. */
+  get bytesSince(): number {
+    return this.#bytesSince
+  }
+
+  /** The state was replaced by one that is this many bytes of the log after the last snapshot. */
+  replaced(bytesSince = 0): void {
+    this.#bytesSince = bytesSince
   }
 
   /**
@@ -121,7 +128,9 @@ export class SnapshotKeeper {
   }
 
   #makeUnasked(): void {
-    if (this.#making === undefined && this.#options.delivery.appliedOffset > 0) this.makeAtOnce()
+    const { delivery, options } = this.#options
+    if (this.#making !== undefined || delivery.appliedOffset === 0) return
+    if (options.stateMachine.canSnapshot?.() !== false) this.makeAtOnce()
   }
 
   #existing({ offset, epoch }: Position): SnapshotInfo | undefined {
@@ -143,7 +152,7 @@ export class SnapshotKeeper {
   ): Promise<SnapshotInfo> {
     const { snapshots, options } = this.#options
     // Captured before the first await, so that the state matches the position.
-    const header = encodePreamble(this.#preamble(offset))
+    const header = encodePreamble(preambleAt(this.#options, offset))
     const pieces = piecesOf(options.stateMachine)
     if (earlier !== undefined) await earlier.catch(() => undefined)
     const writer = await createSnapshot(snapshots, { endOffset: offset, epoch, timestampMs })
@@ -195,15 +204,17 @@ export class SnapshotKeeper {
     if (start === undefined) return
     await options.log.deleteBefore(start.endOffset).catch((error: unknown) => loop.fail(error as Error))
   }
+}
 
-  /** Raft's own data for a snapshot that ends at `offset`. */
-  #preamble(offset: Offset): SnapshotPreamble {
-    const { loop, sessions } = this.#options
-    const { base, isRecorded, quorumId } = loop.core.voterHistory.at(offset)
-    return {
-      ...(quorumId === undefined ? {} : { quorumId }),
-      ...(isRecorded ? { voters: base } : {}),
-      ...(sessions.size > 0 ? { sessions: sessions.toData() } : {}),
-    }
+/** Raft's own data for a snapshot or a checkpoint of the applied state, which ends at `offset`. */
+export function preambleAt(
+  { loop, sessions }: Pick<SnapshotKeeperOptions, 'loop' | 'sessions'>,
+  offset: Offset,
+): SnapshotPreamble {
+  const { base, isRecorded, quorumId } = loop.core.voterHistory.at(offset)
+  return {
+    ...(quorumId === undefined ? {} : { quorumId }),
+    ...(isRecorded ? { voters: base } : {}),
+    ...(sessions.size > 0 ? { sessions: sessions.toData() } : {}),
   }
 }

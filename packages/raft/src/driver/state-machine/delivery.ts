@@ -65,6 +65,8 @@ export class Delivery {
   #leadership: { readonly leadership: Leadership; readonly epochStart: Offset | undefined } | undefined
   readonly #waits = new OffsetWaits()
   #isBusy = false
+  /** The state machine applies backpressure. */
+  #isPaused = false
   /** The number of pending state replacements; the last of them settles this promise. */
   #replacements = 0
   #replaced: Promise<void> = Promise.resolve()
@@ -97,8 +99,8 @@ export class Delivery {
   commit(highWatermark: Offset): void {
     this.#committedOffset = highWatermark
     this.#run()
-    // Unless the state machine is loading a snapshot, it is about to read the pending batches.
-    this.#options.storage.evict(this.isReplacing ? Infinity : this.appliedOffset)
+    // Unless the state machine is loading a snapshot or has paused, it is about to read the pending batches.
+    this.#options.storage.evict(this.isReplacing || this.#isPaused ? Infinity : this.appliedOffset)
   }
 
   /** Leadership changed; `epochStart` is set if this node leads. */
@@ -143,12 +145,15 @@ export class Delivery {
   #run(): void {
     if (this.#isBusy) return
     this.#isBusy = true
-    const { clock, storage } = this.#options
+    const { clock, storage, stateMachine } = this.#options
     const startMs = clock.now()
     while (!this.#isStopped && !this.isReplacing) {
       this.#tellLeadership()
       if (this.appliedOffset >= this.#committedOffset) break
       if (clock.now() - startMs >= sliceMs) return this.#resumeAfter(afterOthers())
+      const pause = stateMachine.ready?.()
+      this.#isPaused = pause !== undefined
+      if (pause !== undefined) return this.#resumeAfter(pause)
       if (this.#read[0]?.baseOffset !== this.appliedOffset) {
         const batches = storage.read(this.appliedOffset, this.#committedOffset)
         if (isInstance(batches, Promise)) return this.#resumeAfter(this.#takeLater(batches))

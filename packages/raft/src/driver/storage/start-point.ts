@@ -61,7 +61,10 @@ export function wasSkipping(
 }
 
 /** Whether the log holds the end of the snapshot, or begins there, so that it can be applied on top of it. */
-function leadsUpTo(log: RaftLog, snapshot: { readonly endOffset: Offset; readonly epoch: Epoch }): boolean {
+export function leadsUpTo(
+  log: RaftLog,
+  snapshot: { readonly endOffset: Offset; readonly epoch: Epoch },
+): boolean {
   const { endOffset, epoch } = snapshot
   if (endOffset === log.startOffset) return true
   if (endOffset > log.endOffset) return false
