@@ -2,12 +2,20 @@ import { rename, rm, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import { makeDirectory } from '@quorate/base/durable-file'
+import type { TablePlace } from '../disk-tables/table-directory.ts'
 import { DiskFiles } from '../sorted-files/disk-files.ts'
 import { openLevelStorage } from './key-value/level-storage.ts'
 import type { IndexPlace, IndexSlot } from './storage.ts'
 
-/** Keeps an index in the subdirectory `event-index` or `event-index-2` of `parent`. The caller locks `parent`. */
-export function directoryPlace(parent: string): Required<Omit<IndexPlace, 'release'>> {
+/** Where a node keeps what it derives from the log. The index's `release` applies to both. */
+export interface NodePlace extends IndexPlace {
+  readonly tables: TablePlace
+}
+
+/** Keeps an index in the subdirectory `event-index` or `event-index-2` of `parent`, and disk tables in `table-files`. The caller locks `parent`. */
+export function directoryPlace(parent: string): Required<Omit<NodePlace, 'release'>> {
+  const freeBytes = (): Promise<number> => statfs(parent).then(({ bavail, bsize }) => bavail * bsize)
+  const tablesPath = join(parent, 'table-files')
   const pathOf = (slot: IndexSlot = 0): string => join(parent, slot === 0 ? 'event-index' : 'event-index-2')
   return {
     async open(isFresh, slot) {
@@ -23,7 +31,12 @@ export function directoryPlace(parent: string): Required<Omit<IndexPlace, 'relea
       return exists(pathOf(slot))
     },
     remove: (slot) => remove(pathOf(slot)),
-    freeBytes: () => statfs(parent).then(({ bavail, bsize }) => bavail * bsize),
+    freeBytes,
+    tables: {
+      has: () => exists(tablesPath),
+      open: () => makeDirectory(tablesPath).then(() => new DiskFiles(tablesPath)),
+      freeBytes,
+    },
   }
 }
 

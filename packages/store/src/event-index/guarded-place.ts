@@ -8,27 +8,31 @@ import {
   makeTemporaryDirectory,
   removeTemporaryDirectory,
 } from '@quorate/log/internal'
-import { directoryPlace } from './directory-place.ts'
+import { directoryPlace, type NodePlace } from './directory-place.ts'
 import { openLevelStorage } from './key-value/level-storage.ts'
-import { IndexDamagedError, type IndexPlace } from './storage.ts'
+import { IndexDamagedError } from './storage.ts'
 
 const temporaryPrefix = 'quorate-events-'
 const guardName = 'event-index.guard'
 
 /** Keeps an index in `parent`, which it locks from the first use until `release`. */
-export function guardedPlace(parent: string): IndexPlace {
-  return lockedPlace(() => mkdir(parent, { recursive: true }).then(() => parent), false)
+export function guardedPlace(parent: string): Required<NodePlace> {
+  return lockedPlace(() => mkdir(parent, { recursive: true }).then(() => parent), parent)
 }
 
 /** Keeps an index in a temporary directory, which is deleted with the store or else by a later process. */
-export function temporaryPlace(): IndexPlace {
+export function temporaryPlace(): Required<NodePlace> {
   return lockedPlace(
     () => removeAbandoned().then(() => makeTemporaryDirectory(`${temporaryPrefix}${process.pid}-`)),
-    true,
+    undefined,
   )
 }
 
-function lockedPlace(makeDirectory: () => Promise<string>, isTemporary: boolean): IndexPlace {
+/** @param permanent - its path, unless it is temporary */
+function lockedPlace(
+  makeDirectory: () => Promise<string>,
+  permanent: string | undefined,
+): Required<NodePlace> {
   let [path, guard]: [string | undefined, Pick<Guard, 'release'> | undefined] = [undefined, undefined]
   let locking: Promise<ReturnType<typeof directoryPlace>> | undefined
   const lock = async (): Promise<ReturnType<typeof directoryPlace>> => {
@@ -46,9 +50,13 @@ function lockedPlace(makeDirectory: () => Promise<string>, isTemporary: boolean)
     has: async (slot) => (await place()).has(slot),
     remove: async (slot) => (await place()).remove(slot),
     freeBytes: async () => (await place()).freeBytes(),
+    tables: {
+      has: async () => permanent !== undefined && directoryPlace(permanent).tables.has(),
+      open: async () => (await place()).tables.open(),
+    },
     async release() {
       await guard?.release()
-      if (isTemporary && path !== undefined) await removeTemporaryDirectory(path)
+      if (permanent === undefined && path !== undefined) await removeTemporaryDirectory(path)
     },
   }
 }
@@ -83,7 +91,7 @@ async function removeIfAbandoned(path: string, pid: number): Promise<void> {
   } catch (error) {
     if (!(error instanceof IndexDamagedError)) throw error
   } finally {
-    await place.release?.()
+    await place.release()
   }
   await rm(path, { recursive: true, force: true })
 }

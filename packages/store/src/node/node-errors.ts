@@ -1,10 +1,20 @@
-import type { Logger } from '@quorate/base'
+import { errorCode, type Logger } from '@quorate/base'
 import { StoreError } from '../errors.ts'
 
 /** Logs the stack of a bug in a command on the node that ran it: a remote caller receives only the message. */
 export function logCommandError(logger: Logger, command: string, error: unknown): void {
   if (!(error instanceof StoreError))
     logger.error({ err: error, command }, `command ${command} threw an error`)
+}
+
+/** For background work that reads disk tables. @returns undefined if they are damaged, which stops the node by itself */
+export function unlessDamaged<Result>(read: () => Result): Result | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (errorCode(error) === 'STORE_TABLE_DAMAGED') return undefined
+    throw error
+  }
 }
 
 /** STORE_CLOSED */

@@ -1,15 +1,17 @@
 import type { Logger } from '@quorate/base'
-import type { Follower } from '../protocol/ordering.ts'
+import type { Follower, OrderedBatch } from '../protocol/ordering.ts'
 import type { EventHistory } from './events/event-history.ts'
 import type { Observer } from './metrics/observer.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
 import type { Mover } from './mover.ts'
 import type { Replica } from './replica/replica.ts'
+import type { NodeTables } from './tables/node-tables.ts'
 import type { Milestones } from './watch/milestones.ts'
 
 /** The parts of a node that follow its log. */
 export interface FollowingParts extends Pick<Follower, 'leadership'> {
   readonly replica: Replica
+  readonly tables: NodeTables
   readonly milestones: Milestones
   readonly history: EventHistory
   readonly mover: Mover
@@ -20,26 +22,51 @@ export interface FollowingParts extends Pick<Follower, 'leadership'> {
 
 /** Passes the batches and snapshots of the log backend to the parts of a node. */
 export function followerOf(parts: FollowingParts): Follower {
-  const { replica, milestones, history, mover, observer, meter, logger, leadership } = parts
+  const { replica, tables, milestones, history, mover, observer, meter, logger, leadership } = parts
+  const { store } = tables
+  const fold = (batches: readonly OrderedBatch[]): void =>
+    meter === undefined ? replica.apply(batches) : meter.timeFold(() => replica.apply(batches))
+  const loaded = (): void => {
+    tables.changed()
+    history.loaded()
+  }
   return {
     logger,
+    ...(store && {
+      resume: async (isUsable) => {
+        const point = await store.resume(isUsable)
+        if (point !== undefined) loaded()
+        return point
+      },
+      ready: () => store.ready(),
+    }),
     apply: (batches) => {
       milestones.pass(batches, replica)
-      if (meter === undefined) replica.apply(batches)
-      else meter.timeFold(() => replica.apply(batches))
+      if (store === undefined) fold(batches)
+      else store.applying(() => fold(batches))
+      tables.changed()
       history.applied(batches)
       mover.applied(batches)
     },
     retainFrom: () => history.retainFrom(),
     pendingPurge: () => replica.purge?.next?.position,
     excludesOlderReleases: () => replica.history?.generations !== undefined,
-    shouldLead: () => history.indexer?.failure === undefined && history.disk?.isFull !== true,
+    shouldLead: () =>
+      history.indexer?.failure === undefined &&
+      history.disk?.isFull !== true &&
+      store?.writeFailure === undefined,
+    canSnapshot: () => replica.canSnapshot,
     snapshot: () => {
+      const pieces = history.purges.measured(replica.snapshot())
       observer.snapshotBegan(replica.folded)
-      return history.purges.measured(replica.snapshot())
+      return store === undefined ? pieces : store.checkpointedBefore(pieces)
     },
     snapshotMade: () => observer.snapshotMade(),
-    load: (contents) => replica.load(contents).then(() => history.loaded()),
+    load: async (contents) => {
+      await replica.load(contents)
+      store?.loaded()
+      loaded()
+    },
     leadership,
   }
 }

@@ -1,4 +1,5 @@
 import type { Clock, Logger, Random } from '@quorate/base'
+import type { TablePlace } from '../disk-tables/table-directory.ts'
 import type { IndexPlace } from '../event-index/storage.ts'
 import type { Ordering } from '../protocol/ordering.ts'
 import type { StoreAuthorization } from '../protocol/store-authorization.ts'
@@ -23,6 +24,10 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly authorization?: StoreAuthorization
   /** Where the index of a permanent history is kept. @default the node reads events from the leader, and cannot lead such a store */
   readonly indexPlace?: IndexPlace | undefined
+  /** Where the files of disk tables are kept. @default all tables are on the heap, with a warning */
+  readonly tablePlace?: TablePlace | undefined
+  /** @default 64 MiB */
+  readonly tableCacheBytes?: number
   /** Switches permanent history on. @default false */
   readonly wantsHistory?: boolean
   /** Milliseconds after an erasure at which this node, as the leader, begins a purge. @default a day */

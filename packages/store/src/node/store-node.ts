@@ -47,6 +47,7 @@ import { StoreMeter } from './metrics/store-meter.ts'
 import { Replica, type Step } from './replica/replica.ts'
 import { MigrationRunner } from './schema/migration-runner.ts'
 import { SchemaGuard } from './schema/schema-guard.ts'
+import { NodeTables } from './tables/node-tables.ts'
 import type { Store } from './store.ts'
 
 /**
@@ -71,6 +72,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #projections: Projections
   readonly #options: StoreNodeOptions<D>
   readonly #replica: Replica
+  readonly #tables: NodeTables
   readonly #caller: Caller
   readonly #requests: RequestHandler
   readonly #mover: Mover
@@ -91,7 +93,10 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#lifetime = new NodeLifetime({
       logger,
       onEnd: (why) => this.#end(why),
-      onFailure: (reason) => this.#observer.stopped(reason),
+      onFailure: (reason) => {
+        this.#tables.store?.failed(reason)
+        this.#observer.stopped(reason)
+      },
       release: () => this.#release(),
     })
     const meter = metrics && new StoreMeter(metrics, clock, logger)
@@ -115,8 +120,16 @@ export class StoreNode<D extends Definition> implements Store<D> {
       },
       onLoaded: (state) => this.#onLoaded(state),
     })
+    const { directory } = (this.#tables = new NodeTables({
+      ...options,
+      meter,
+      replica: this.#replica,
+      purgeProjections: () => this.#projections.purge(),
+      onFailure: (error) => this.#lifetime.fail(error),
+    }))
     this.#published = new PublishedState({
       ...options,
+      newScratch: this.#tables.store && (() => directory!.scratch(engine)),
       replica: this.#replica,
       onFailure: this.#observer.readerFailed.bind(this.#observer),
       ended: () => this.#lifetime.ended,
@@ -145,6 +158,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       ...options,
       meter,
       replica: this.#replica,
+      tables: this.#tables,
       milestones: this.#published.milestones,
       caller: this.#caller,
       barrier: (signal) => this.barrier(signal && { signal }),
@@ -156,7 +170,9 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const onFailure = (): void => meter?.add('store_projection_failures', 1)
     this.#projections = new Projections(this.eventHistory, {
       catalog: engine.events,
+      directory,
       clock,
+      random,
       logger,
       onFailure,
     })
@@ -186,6 +202,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   async open(follow?: Ordering['follow'], wrap = (own: Follower): Follower => own): Promise<void> {
     const { ordering } = this.#options
     if (this.eventHistory.disk !== undefined) await this.eventHistory.disk.measure()
+    if (this.#tables.directory !== undefined) await this.#tables.open()
     ordering.serve((message, asker) =>
       dispatchMessage(message, {
         command: (request) => this.#requests.answer(request, asker),
@@ -200,6 +217,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const follower = wrap(
       followerOf({
         replica: this.#replica,
+        tables: this.#tables,
         milestones: this.#published.milestones,
         history: this.eventHistory,
         mover: this.#mover,
@@ -210,6 +228,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       }),
     )
     await (follow?.(follower) ?? followLog(ordering, follower, this.#replica))
+    this.#tables.store?.opened()
     this.eventHistory.start()
     if (follow !== undefined) return
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.
@@ -362,7 +381,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#term?.end()
     const { limits } = this.#options
     const heap = limits.heap && withCaches(limits.heap, () => this.#published.releaseEarlierStates())
-    const parts = { meter: this.#meter, time: this.#time, disk: this.eventHistory.disk }
+    const parts = {
+      meter: this.#meter,
+      time: this.#time,
+      disk: this.eventHistory.disk,
+      tables: this.#tables.store,
+    }
     const options = { ...this.#options, ...parts, limits: { ...limits, heap } }
     this.#term = leadership.isOwn
       ? new LeaderTerm(options, leadership.term, this.#replica.folded, this.eventHistory.newChecks())
@@ -401,7 +425,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   async #release(): Promise<void> {
     try {
       await this.#projections.close()
-      await this.eventHistory.close()
+      await this.#tables.close().finally(() => this.eventHistory.close())
     } finally {
       await this.#options.ordering.close()
     }

@@ -68,6 +68,16 @@ export interface Follower {
   shouldLead?(): boolean
   /** For a backend whose log can be rolled back from outside. @default the follower cannot react to that */
   readonly rollbackGuard?: RollbackGuard
+  /** See `StateMachine.resume` of Raft. The point comes from {@link Ordering.resumePoint}. @default it has no checkpoints */
+  resume?(isUsable: (point: string) => Promise<boolean>): Promise<string | undefined>
+  /**
+   * Backpressure: while it returns a pending promise, the backend should apply no more than it has read already.
+   *
+   * @returns `undefined` if the follower can take more
+   */
+  ready?(): Promise<void> | undefined
+  /** While it returns false, `snapshot` would throw. @default true */
+  canSnapshot?(): boolean
   /** The most recent `snapshot` is durable. */
   snapshotMade(): void
   /** Replaces the whole state. The old state stays until `contents` has ended; `contents` throws if it is damaged. */
@@ -211,6 +221,13 @@ export interface Ordering extends AsyncDisposable {
    * not track which schema each node runs.
    */
   readonly members?: Members
+  /**
+   * Describes what the follower has received so far, for {@link Follower.resume}. The store does not call it during `apply`.
+   *
+   * @returns `undefined` before the first batch, and during `load`
+   * @default absent: every start builds the disk tables from a snapshot
+   */
+  resumePoint?(): string | undefined
   /** Takes a snapshot of the follower and compacts the log. @returns when it is durable */
   snapshot(): Promise<void>
   /**

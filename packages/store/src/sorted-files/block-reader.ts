@@ -1,17 +1,20 @@
-import { type Files, verify } from './files.ts'
+import { type ReadAt, verify } from './files.ts'
 import { blockMayHave, filterBlockBytes } from './filter.ts'
 
-/** What identifies the blocks of a file. */
-interface Source {
+/** A file whose blocks a {@link BlockReader} reads. */
+export interface Source {
   readonly name: string
   readonly id: number
+  /** Identifies it in the cache. Files of different directories may have the same id. */
+  readonly key: number
+  readonly read: ReadAt
 }
 
 /** Reads and verifies the blocks of sorted files. It caches filters and index pages; the operating system caches the rest. */
 export class BlockReader {
   /** Counts the reads from files. */
   reads = 0
-  readonly #files: Files
+  #lastKey = 0
   readonly #cacheBytes: number
   /** Each block of a filter has one possible slot, so that a miss allocates nothing. */
   #filters: { readonly bytes: Buffer; readonly places: Float64Array } | undefined
@@ -20,16 +23,19 @@ export class BlockReader {
   #pageBytes = 0
 
   /** @param cacheBytes - for filters, and as much again for index pages */
-  constructor(files: Files, cacheBytes: number) {
-    this.#files = files
+  constructor(cacheBytes: number) {
     this.#cacheBytes = cacheBytes
   }
 
+  sourceOf({ name, id }: Pick<Source, 'name' | 'id'>, read: ReadAt): Source {
+    return { name, id, key: ++this.#lastKey, read }
+  }
+
   /** @throws DamagedError */
-  page({ name, id }: Source, position: number, length: number): Buffer {
+  page({ name, id, read }: Source, position: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length)
     this.reads += 1
-    this.#files.read(name, position, bytes)
+    read(position, bytes)
     verify(bytes, 0, length, id + position, name)
     return bytes
   }
@@ -50,7 +56,7 @@ export class BlockReader {
   }
 
   /** False if the filter with a block at `position` was built without `hash`. @throws DamagedError */
-  mayHave({ name, id }: Source, position: number, hash: number): boolean {
+  mayHave({ name, id, key, read }: Source, position: number, hash: number): boolean {
     const slots = Math.ceil(this.#cacheBytes / filterBlockBytes)
     const { bytes, places } = (this.#filters ??= {
       bytes: Buffer.alloc(slots * filterBlockBytes),
@@ -58,13 +64,13 @@ export class BlockReader {
     })
     const slot = (id + Math.floor(position / filterBlockBytes)) % slots
     const [start, end] = [slot * filterBlockBytes, (slot + 1) * filterBlockBytes]
-    if (places[2 * slot] !== id || places[2 * slot + 1] !== position) {
+    if (places[2 * slot] !== key || places[2 * slot + 1] !== position) {
       // No filter is at this position.
       places[2 * slot + 1] = 0
       this.reads += 1
-      this.#files.read(name, position, bytes.subarray(start, end))
+      read(position, bytes.subarray(start, end))
       verify(bytes, start, end, id + position, name)
-      places[2 * slot] = id
+      places[2 * slot] = key
       places[2 * slot + 1] = position
     }
     return blockMayHave(bytes, start, hash)

@@ -1,10 +1,10 @@
-import { closeSync, constants, fdatasync, openSync, readSync, write } from 'node:fs'
+import { close, closeSync, constants, fdatasync, openSync, readSync, write } from 'node:fs'
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { errorCode } from '@quorate/base'
 import { replaceFile, syncDirectory } from '@quorate/base/durable-file'
-import { DamagedError, type Files } from './files.ts'
+import { DamagedError, type HoldingFiles } from './files.ts'
 
 /** An open file. One that is written stays open until it is synced, because a new descriptor may not see a failed write-back. */
 interface Descriptor {
@@ -15,7 +15,7 @@ interface Descriptor {
 const maxDescriptors = 64
 
 /** The files of the existing directory `path`. Calls that change one file must not overlap. */
-export class DiskFiles implements Files {
+export class DiskFiles implements HoldingFiles {
   readonly #path: string
   readonly #open = new Map<string, Descriptor>()
   readonly #running = new Set<Promise<unknown>>()
@@ -36,17 +36,19 @@ export class DiskFiles implements Files {
 
   read(name: string, position: number, target: Uint8Array): void {
     this.#assertOpen()
-    try {
-      const { fd } = this.#descriptor(name, constants.O_RDWR)
-      for (let done = 0; done < target.length;) {
-        const count = readSync(fd, target, done, target.length - done, position + done)
-        if (count === 0) throw new DamagedError(`${name} is too short`)
-        done += count
-      }
-    } catch (error) {
-      // A new copy avoids a bad sector, as it does wrong bytes.
-      throw errorCode(error) === 'EIO' ? damaged(error) : classified(error)
-    }
+    readFully(
+      classifying(() => this.#descriptor(name, constants.O_RDWR).fd),
+      name,
+      position,
+      target,
+    )
+  }
+
+  hold(name: string): ReturnType<HoldingFiles['hold']> {
+    this.#assertOpen()
+    const fd = classifying(() => openSync(join(this.#path, name), constants.O_RDONLY))
+    // A failed close of a file that was only read loses nothing.
+    return { read: readFully.bind(undefined, fd, name), release: () => close(fd, () => undefined) }
   }
 
   write(name: string, position: number, bytes: Uint8Array): Promise<void> {
@@ -124,6 +126,31 @@ export class DiskFiles implements Files {
   #assertOpen(): void {
     if (this.#isClosed) throw new Error(`the files in ${this.#path} are closed`)
   }
+}
+
+function readFully(fd: number, name: string, position: number, target: Uint8Array): void {
+  try {
+    for (let done = 0; done < target.length;) {
+      const count = readSync(fd, target, done, target.length - done, position + done)
+      if (count === 0) throw new DamagedError(`${name} is too short`)
+      done += count
+    }
+  } catch (error) {
+    throw unreadable(error)
+  }
+}
+
+function classifying(open: () => number): number {
+  try {
+    return open()
+  } catch (error) {
+    throw unreadable(error)
+  }
+}
+
+/** A new copy avoids a bad sector, as it does wrong bytes. */
+function unreadable(error: unknown): unknown {
+  return errorCode(error) === 'EIO' ? damaged(error) : classified(error)
 }
 
 function classified(error: unknown): unknown {

@@ -19,6 +19,15 @@ export interface Files {
   close(): Promise<void>
 }
 
+/** Fills `target` from one file, like {@link Files.read}. */
+export type ReadAt = (position: number, target: Uint8Array) => void
+
+/** Files that can be read after they were removed. */
+export interface HoldingFiles extends Files {
+  /** Opens a complete file. It stays readable until `release`, also after `remove` and `close`. @throws DamagedError */
+  hold(name: string): { readonly read: ReadAt; readonly release: () => void }
+}
+
 /** Derived data cannot be trusted, and must be built again from its source. */
 export class DamagedError extends Error {
   override readonly name = 'DamagedError'

@@ -21,8 +21,11 @@ export class MergedEntries implements Entries {
   #sources: readonly Entries[]
   /** The sources whose entries have been used. */
   readonly #used: Entries[]
+  readonly #direction: number
 
-  constructor(sources: readonly Entries[]) {
+  /** @param isReverse - the keys of the sources descend */
+  constructor(sources: readonly Entries[], isReverse = false) {
+    this.#direction = isReverse ? -1 : 1
     this.#sources = sources
     this.#used = [...sources]
   }
@@ -34,7 +37,9 @@ export class MergedEntries implements Entries {
     let least: Entries | undefined
     for (const source of this.#sources) {
       const order =
-        least === undefined ? -1 : compareKey(source, least.bytes, least.keyStart, least.valueStart)
+        least === undefined
+          ? -1
+          : this.#direction * compareKey(source, least.bytes, least.keyStart, least.valueStart)
       if (order > 0) continue
       if (order < 0) while (used.length > 0) used.pop()
       used.push((least = source))

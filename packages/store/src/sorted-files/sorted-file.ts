@@ -1,5 +1,6 @@
 import { VarintReader } from '../protocol/varint.ts'
-import type { BlockReader } from './block-reader.ts'
+import type { BlockReader, Source } from './block-reader.ts'
+import type { ReadAt } from './files.ts'
 import { filterBlockBytes, filterBlockOf, filterHash } from './filter.ts'
 import { compareKey, type Entries, PageCursor } from './page.ts'
 
@@ -8,7 +9,7 @@ export interface FileLayout {
   readonly name: string
   /** A random number that is part of every checksum. */
   readonly id: number
-  /** The filters know keys by this many of their first bytes. */
+  /** The filters know keys by this many of their first bytes; 0 if the owner of the file decides for each key. */
   readonly prefixBytes: number
   readonly bytes: number
   readonly directoryBytes: number
@@ -24,14 +25,16 @@ export interface Span {
 export class SortedFile {
   readonly layout: FileLayout & Span
   readonly blocks: BlockReader
+  readonly source: Source
   readonly #directory: PageCursor
   /** For each partition, the position and the length of its index page, and the number of its filter's blocks. */
   readonly #partitions: Float64Array
   readonly #indexPages: (Buffer | undefined)[] = []
 
-  constructor(blocks: BlockReader, layout: FileLayout & Span) {
+  constructor(blocks: BlockReader, layout: FileLayout & Span, read: ReadAt) {
     const { bytes, directoryBytes } = layout
-    const directory = new PageCursor().open(blocks.page(layout, bytes - directoryBytes, directoryBytes))
+    const source = (this.source = blocks.sourceOf(layout, read))
+    const directory = new PageCursor().open(blocks.page(source, bytes - directoryBytes, directoryBytes))
     this.layout = layout
     this.blocks = blocks
     this.#directory = directory
@@ -46,15 +49,14 @@ export class SortedFile {
     return this.#directory.count
   }
 
-  /** False if no key starts with `prefix`, which has `prefixBytes` or is a whole shorter key. */
-  mayHave(prefix: Uint8Array): boolean {
+  /** False if no key starts with `prefix`, which is the part by which the filters know such keys. */
+  mayHave(prefix: Uint8Array, hash = filterHash(prefix, 0, prefix.length)): boolean {
     // The first key with that prefix is in this partition.
     const at = 3 * this.partitionOf(prefix)
     const numbers = this.#partitions
     if (at === numbers.length) return false
-    const hash = filterHash(prefix, 0, prefix.length)
     const block = filterBlockOf(hash, numbers[at + 2]!)
-    return this.blocks.mayHave(this.layout, numbers[at]! + numbers[at + 1]! + block * filterBlockBytes, hash)
+    return this.blocks.mayHave(this.source, numbers[at]! + numbers[at + 1]! + block * filterBlockBytes, hash)
   }
 
   /** The first partition with a key that is not below `key`; {@link partitions} if there is none. */
@@ -67,7 +69,7 @@ export class SortedFile {
     const cached = this.#indexPages[partition]
     if (cached !== undefined) return cached
     const numbers = this.#partitions
-    const page = this.blocks.page(this.layout, numbers[3 * partition]!, numbers[3 * partition + 1]!)
+    const page = this.blocks.page(this.source, numbers[3 * partition]!, numbers[3 * partition + 1]!)
     return isKept ? this.blocks.keep(this.#indexPages, partition, page) : page
   }
 }
@@ -77,12 +79,16 @@ export class FileCursor extends PageCursor implements Entries {
   readonly file: SortedFile
   readonly #index = new PageCursor()
   #partition = -1
-  /** The position of the current page in the file. */
   #position = -1
 
   constructor(file: SortedFile) {
     super()
     this.file = file
+  }
+
+  /** The position of the current page in the file. */
+  get position(): number {
+    return this.#position
   }
 
   /** Moves to the first entry whose key is not below `key`. @returns false if there is none */
@@ -98,11 +104,12 @@ export class FileCursor extends PageCursor implements Entries {
   /** Moves to the last entry whose key is below `key`. @returns false if there is none */
   seekBefore(key: Uint8Array): boolean {
     const isFound = this.seek(key)
-    if (isFound && this.moveTo(this.index - 1)) return true
-    if (!(isFound && this.#index.moveTo(this.#index.index - 1))) {
-      if (!this.#openPartition((isFound ? this.#partition : this.file.partitions) - 1, true)) return false
-      this.#index.moveTo(this.#index.count - 1)
-    }
+    return isFound ? this.previous() : this.#openLastOf(this.file.partitions - 1)
+  }
+
+  previous(): boolean {
+    if (this.moveTo(this.index - 1)) return true
+    if (!this.#index.moveTo(this.#index.index - 1)) return this.#openLastOf(this.#partition - 1)
     this.#openPage()
     return this.moveTo(this.count - 1)
   }
@@ -117,6 +124,13 @@ export class FileCursor extends PageCursor implements Entries {
     return this.moveTo(0)
   }
 
+  #openLastOf(partition: number): boolean {
+    if (!this.#openPartition(partition, true)) return false
+    this.#index.moveTo(this.#index.count - 1)
+    this.#openPage()
+    return this.moveTo(this.count - 1)
+  }
+
   #openPartition(partition: number, isKept: boolean): boolean {
     if (partition < 0 || partition >= this.file.partitions) return false
     this.#partition = partition
@@ -128,7 +142,7 @@ export class FileCursor extends PageCursor implements Entries {
     const from = new VarintReader(this.#index.bytes, this.#index.valueStart)
     const position = from.varint()
     if (position !== this.#position)
-      this.open(this.file.blocks.page(this.file.layout, position, from.varint()))
+      this.open(this.file.blocks.page(this.file.source, position, from.varint()))
     this.#position = position
   }
 }

@@ -1,10 +1,10 @@
 import type { Random } from '@quorate/base'
 import { BlockReader } from './block-reader.ts'
-import { type Files, fileIds } from './files.ts'
+import { type Files, fileIds, type ReadAt } from './files.ts'
 import { type Manifest, writeManifest } from './manifest.ts'
 import { firstToMerge, MergedEntries } from './merge.ts'
 import type { Entries, Entry } from './page.ts'
-import { FileCursor, SortedFile, type Span } from './sorted-file.ts'
+import { FileCursor, type FileLayout, SortedFile, type Span } from './sorted-file.ts'
 import { writeSortedFile } from './write-sorted-file.ts'
 
 /** Dependencies of {@link SortedFiles}. */
@@ -13,10 +13,16 @@ export interface SortedFilesOptions<State> {
   readonly random: Random
   /** Filters know keys by this many of their first bytes. */
   readonly prefixBytes: number
-  /** Bytes of cached filters. As many again are used for index pages. */
-  readonly cacheBytes: number
-  /** Which entries a merge keeps, given a state that is durable. */
-  readonly keeps: (state: State) => (entry: Entry) => boolean
+  /** Where that part ends, if its length varies. */
+  readonly filteredEnd?: (entry: Entry) => number
+  /** Bytes of cached filters, with as many again for index pages; or a cache to share. */
+  readonly cache: number | BlockReader
+  /** Which entries a merge keeps, given a state that is durable, and whether its sources include the oldest file. */
+  readonly keeps: (state: State, hasOldest: boolean) => (entry: Entry) => boolean
+  /** Opens a file so that it outlasts its deletion. @default it is read by name */
+  readonly hold?: (layout: FileLayout) => ReadAt
+  /** Called in the step that changes `current`: for a commit, or otherwise for a merge. */
+  readonly onChange?: (isCommit: boolean) => void
   /** A merge has failed, and has changed nothing. It is tried again after the next new file. */
   readonly onError: (error: unknown) => void
 }
@@ -27,7 +33,7 @@ const namePrefix = 'sorted-'
 
 /** A stack of immutable sorted files, which are merged in the background. One manifest commits them together with a state. */
 export class SortedFiles<State> {
-  /** Oldest first. A merge replaces this array and deletes files, so a reader must not keep either across an `await`. */
+  /** Oldest first. A merge replaces this array and deletes files, so without `hold` a reader must not keep either across an `await`. */
   current: readonly SortedFile[]
   readonly blocks: BlockReader
   readonly #options: SortedFilesOptions<State>
@@ -36,7 +42,10 @@ export class SortedFiles<State> {
   readonly #merges = new Map<SortedFile, Promise<void>>()
   readonly #newId: () => number
   #state: State
-  #publishing: Promise<void> = Promise.resolve()
+  #publishing: Promise<unknown> = Promise.resolve()
+  /** Files that the manifest on disk may list, because its write has failed. */
+  readonly #unlisted: string[] = []
+  #isMergingAll = false
 
   /** Deletes the files that `manifest` does not list, and resumes merging. @param sizes - of all files @throws DamagedError */
   static async open<State>(
@@ -52,30 +61,39 @@ export class SortedFiles<State> {
     return sorted
   }
 
-  private constructor(options: SortedFilesOptions<State>, { files, state }: Manifest<State>) {
+  /** Touches no file unless the manifest lists one. */
+  constructor(options: SortedFilesOptions<State>, { files, state }: Manifest<State>) {
     this.#options = options
     this.#newId = fileIds(options.random, files)
-    this.blocks = new BlockReader(options.files, options.cacheBytes)
-    this.current = files.map((layout) => new SortedFile(this.blocks, layout))
+    this.blocks = typeof options.cache === 'number' ? new BlockReader(options.cache) : options.cache
+    this.current = files.map((layout) => this.#open(layout))
     this.#state = state
   }
 
   /**
    * Atomically stores the JSON value `state`, and `added` as the newest file. One call at a time.
    *
-   * @returns when both are durable. After a failure, open the files again
+   * @returns when both are durable. After a failure, the directory has either commit until the next one succeeds
    */
   async commit(state: State, added?: Span & { readonly entries: Entries }): Promise<void> {
     if (added === undefined) return this.#publish((files) => files, state)
     while (this.current.length >= maxFiles && this.#merges.size > 0) await Promise.race(this.#merges.values())
     const file = await this.#write(added.entries, added, () => true)
-    await this.#publish((files) => [...files, file], state)
+    await this.#publish((files) => [...files, file], state, file)
     this.#startMerge()
   }
 
+  /** Merges the current files into one, so that no file has a replaced entry of theirs. One call at a time. */
+  async mergeAll(): Promise<void> {
+    this.#isMergingAll = true
+    await Promise.all(this.#merges.values())
+    this.#isMergingAll = false
+    if (this.current.length > 0) await this.#track(this.current)
+  }
+
   /** Abandons the merges in progress, and starts no more. Commits still work. */
-  async stopMerging(): Promise<void> {
-    this.#closed.abort()
+  async stopMerging(reason?: Error): Promise<void> {
+    this.#closed.abort(reason)
     await Promise.all(this.#merges.values())
   }
 
@@ -83,28 +101,41 @@ export class SortedFiles<State> {
     const idle = this.current.slice(this.current.findLastIndex((file) => this.#merges.has(file)) + 1)
     const first = firstToMerge(idle.map(({ layout }) => layout.bytes))
     const { signal } = this.#closed
-    if (first === undefined || signal.aborted) return
-    const newest = idle.at(-1)!
-    const merging = this.#merge(idle.slice(first)).then(
-      () => {
-        this.#merges.delete(newest)
-        this.#startMerge()
-      },
-      (error: unknown) => {
-        this.#merges.delete(newest)
-        if (error !== signal.reason) this.#options.onError(error)
-      },
+    if (first === undefined || signal.aborted || this.#isMergingAll) return
+    this.#track(idle.slice(first)).catch((error: unknown) => {
+      if (error !== signal.reason) this.#options.onError(error)
+    })
+  }
+
+  #track(sources: readonly SortedFile[]): Promise<void> {
+    const newest = sources.at(-1)!
+    const merging = this.#merge(sources).finally(() => this.#merges.delete(newest))
+    // The caller gets the failure.
+    const ended = merging.then(
+      () => this.#startMerge(),
+      () => undefined,
     )
-    this.#merges.set(newest, merging)
+    this.#merges.set(newest, ended)
+    return merging
   }
 
   async #merge(sources: readonly SortedFile[]): Promise<void> {
     const { files, keeps } = this.#options
     const entries = new MergedEntries(sources.map((file) => new FileCursor(file)))
     const span = { first: sources[0]!.layout.first, last: sources.at(-1)!.layout.last }
-    const merged = await this.#write(entries, span, keeps(this.#state), this.#closed.signal)
-    await this.#publish((all) => all.toSpliced(all.indexOf(sources[0]!), sources.length, merged))
+    const isKept = keeps(this.#state, sources[0] === this.current[0])
+    const merged = await this.#write(entries, span, isKept, this.#closed.signal)
+    await this.#publish(
+      (all) => all.toSpliced(all.indexOf(sources[0]!), sources.length, merged),
+      undefined,
+      merged,
+    )
     for (const { layout } of sources) await files.remove(layout.name)
+  }
+
+  #open(layout: FileLayout & Span): SortedFile {
+    const { files, hold } = this.#options
+    return new SortedFile(this.blocks, layout, hold?.(layout) ?? files.read.bind(files, layout.name))
   }
 
   async #write(
@@ -113,25 +144,47 @@ export class SortedFiles<State> {
     keeps: (entry: Entry) => boolean,
     signal?: AbortSignal,
   ): Promise<SortedFile> {
-    const { files, prefixBytes } = this.#options
+    const { files, prefixBytes, filteredEnd } = this.#options
     const id = this.#newId()
     const name = namePrefix + id.toString(36)
     try {
-      const layout = await writeSortedFile(files, entries, { name, id, prefixBytes, keeps, signal })
-      return new SortedFile(this.blocks, { ...layout, first, last })
+      const layout = await writeSortedFile(files, entries, {
+        name,
+        id,
+        prefixBytes,
+        filteredEnd,
+        keeps,
+        signal,
+      })
+      return this.#open({ ...layout, first, last })
     } catch (error) {
       await files.remove(name)
       throw error
     }
   }
 
-  /** After one failure, every later call fails, because the manifest on disk may be either one. */
-  #publish(change: (files: readonly SortedFile[]) => readonly SortedFile[], state?: State): Promise<void> {
-    return (this.#publishing = this.#publishing.then(async () => {
+  #publish(
+    change: (files: readonly SortedFile[]) => readonly SortedFile[],
+    state?: State,
+    added?: SortedFile,
+  ): Promise<void> {
+    const { files, onChange } = this.#options
+    const published = this.#publishing.then(async () => {
       const next = change(this.current)
       const manifest = { files: next.map(({ layout }) => layout), state: state ?? this.#state }
-      await writeManifest(this.#options.files, manifest)
+      try {
+        await writeManifest(files, manifest)
+      } catch (error) {
+        if (added !== undefined) this.#unlisted.push(added.layout.name)
+        throw error
+      }
       ;[this.current, this.#state] = [next, manifest.state]
-    }))
+      onChange?.(state !== undefined)
+      // The next opening deletes one that remains.
+      for (const name of this.#unlisted.splice(0)) await files.remove(name).catch(this.#options.onError)
+    })
+    // The caller gets the failure.
+    this.#publishing = published.catch(() => undefined)
+    return published
   }
 }

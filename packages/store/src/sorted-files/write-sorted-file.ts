@@ -9,6 +9,8 @@ import type { FileLayout } from './sorted-file.ts'
 export interface WriteOptions extends Pick<FileLayout, 'name' | 'id' | 'prefixBytes'> {
   /** Entries for which it returns false are left out. */
   readonly keeps: (entry: Entry) => boolean
+  /** Where the part of a key ends by which the filters know it. @default after `prefixBytes` */
+  readonly filteredEnd?: ((entry: Entry) => number) | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -24,9 +26,10 @@ const syncBytes = 16_777_216
 export async function writeSortedFile(
   files: Files,
   entries: Entries,
-  { name, id, prefixBytes, keeps, signal }: WriteOptions,
+  { name, id, prefixBytes, keeps, filteredEnd, signal }: WriteOptions,
 ): Promise<FileLayout> {
-  const builder = new FileBuilder(id, prefixBytes)
+  const prefixEnd = ({ keyStart, valueStart }: Entry): number => Math.min(valueStart, keyStart + prefixBytes)
+  const builder = new FileBuilder(id, filteredEnd ?? prefixEnd)
   const step = (): boolean => {
     for (let bytes = 0; bytes < stepBytes; bytes += entries.end - entries.keyStart + 1) {
       if (!entries.next()) return false
@@ -49,7 +52,7 @@ export async function writeSortedFile(
 /** Lays out partitions, each of data pages, an index page and a filter, and then the directory of the partitions. */
 class FileBuilder {
   readonly #id: number
-  readonly #prefixBytes: number
+  readonly #filteredEnd: (entry: Entry) => number
   readonly #out = new ByteWriter(16_384)
   readonly #page = new PageBuilder()
   readonly #index = new PageBuilder()
@@ -58,9 +61,9 @@ class FileBuilder {
   #drained = 0
   #isEmpty = true
 
-  constructor(id: number, prefixBytes: number) {
+  constructor(id: number, filteredEnd: (entry: Entry) => number) {
     this.#id = id
-    this.#prefixBytes = prefixBytes
+    this.#filteredEnd = filteredEnd
   }
 
   get position(): number {
@@ -68,10 +71,9 @@ class FileBuilder {
   }
 
   add(entry: Entry): void {
-    const { bytes, keyStart, valueStart } = entry
     assertInvariant(this.#isEmpty || this.#page.compareToLast(entry) > 0, 'the keys of a sorted file ascend')
     this.#isEmpty = false
-    const hash = filterHash(bytes, keyStart, Math.min(valueStart, keyStart + this.#prefixBytes))
+    const hash = filterHash(entry.bytes, entry.keyStart, this.#filteredEnd(entry))
     if (hash !== this.#hashes[this.#hashes.length - 1]) this.#hashes.push(hash)
     this.#page.add(entry)
     if (this.#page.length < pageBytes) return

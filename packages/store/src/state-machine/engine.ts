@@ -19,6 +19,9 @@ import { StoreError } from '../errors.ts'
 import { type Compiled, compile, explained } from './apply/compiled.ts'
 import { RecordApplier } from './apply/record-applier.ts'
 import { appendRecord, type PartHandler, type Shown } from './parts/part-handler.ts'
+import { TableHandler } from './parts/table-handler.ts'
+import { PendingRows } from './migrations/pending-rows.ts'
+import type { TableRows } from './image/table-rows.ts'
 import type { State } from './image/state.ts'
 import type { Leading } from './commands/transaction.ts'
 import { imageGrowth } from './image-growth.ts'
@@ -57,6 +60,8 @@ export class Engine<D extends Definition = Definition> {
   /** Compares the definition with the one that wrote the stored data. */
   readonly schema: SchemaCheck
   readonly indexes: PostponedIndexes
+  /** The tables with `storage: 'disk'`. */
+  readonly diskTables: readonly TableHandler[]
   readonly #compiled: Compiled
   /** The commands of the definition, and the store's own. */
   readonly #runnable: ReadonlyMap<string, CommandPlan>
@@ -77,6 +82,9 @@ export class Engine<D extends Definition = Definition> {
     this.outline = Object.fromEntries(
       handlers.map(({ slot, shape }) => [slot.ids.join('.'), { name: slot.name, ...shape }]),
     )
+    this.diskTables = handlers
+      .filter((handler) => handler instanceof TableHandler)
+      .filter(({ isOnDisk }) => isOnDisk)
     this.events = new EventCatalog(this.#compiled)
     this.entities = new EntityPlans(this.#compiled.plan, this.events)
     this.migrations = new Migrations(this.#compiled)
@@ -119,7 +127,7 @@ export class Engine<D extends Definition = Definition> {
     // Only the leader itself may migrate: a caller's request has a session.
     if (command === migrateCommand && leading.call?.session === undefined && leading.others !== undefined)
       return this.migrations.step(state, input, leading, out, (records) => this.fold(state, records, leading))
-    return this.#alone(() => {
+    return this.#alone(state, () => {
       const found = this.#runnable.get(command)
       const given = found && bodyOf(found.command).input.unpack(input, command)
       if (found === undefined || given === undefined) {
@@ -146,10 +154,10 @@ export class Engine<D extends Definition = Definition> {
   /**
    * Folds committed records, all or none. `now` is what the leader had when it wrote them.
    *
-   * @throws STORE_RECORD_UNREADABLE, STORE_FOLD_FAILED: both stop a node
+   * @throws STORE_RECORD_UNREADABLE, STORE_FOLD_FAILED, STORE_TABLE_DAMAGED: each stops a node
    */
   fold(state: State, records: Uint8Array, { now }: { readonly now: number }): State {
-    return this.#alone(() => {
+    return this.#alone(state, () => {
       const applier = new RecordApplier(this.#compiled, state, now)
       const from = this.#reader.reset(records)
       try {
@@ -250,7 +258,7 @@ export class Engine<D extends Definition = Definition> {
   }
 
   /** Commands and folds are done at once, one after the other. */
-  #alone<T>(run: () => T): T {
+  #alone<T>(state: State, run: () => T): T {
     if (this.#isBusy) {
       throw new StoreError(
         'STORE_COMMAND_MISPLACED',
@@ -262,7 +270,17 @@ export class Engine<D extends Definition = Definition> {
       return run()
     } finally {
       this.#isBusy = false
+      this.#assertIntact(state)
     }
+  }
+
+  /** A command or an event can catch the error of a read, and would then write something else than on other nodes. */
+  #assertIntact({ images }: State): void {
+    if (this.diskTables.length === 0) return
+    // The tables of a state share their files.
+    const image = images[this.diskTables[0]!.slot.index] as TableRows | PendingRows
+    const rows = image instanceof PendingRows ? image.contents.migrated : image
+    rows.assertIntact?.()
   }
 }
 

@@ -1,10 +1,10 @@
 import { differences } from './image/differences.ts'
 import { entrySize, sizeOf } from './image/image-size.ts'
-import { orderedMap } from './image/ordered-map.ts'
+import { type OrderedMap, orderedMap } from './image/ordered-map.ts'
 import { RowMap } from './image/row-map.ts'
 import type { State } from './image/state.ts'
 import { PendingRows } from './migrations/pending-rows.ts'
-import type { OldRow, StoredRows } from './migrations/row-converter.ts'
+import type { OldRow, StoredRows } from './migrations/row-storage.ts'
 import type { PartHandler } from './parts/part-handler.ts'
 import { TableHandler } from './parts/table-handler.ts'
 
@@ -16,7 +16,8 @@ const noOldRows = orderedMap<OldRow>()
 
 /**
  * By how many heap bytes `newer` exceeds `older`, as an estimate in many small terms. It costs what has changed. Custom `rows`
- * have a representation of their own, and count one word each, so that a full heap refuses more of them.
+ * have a representation of their own, and count one word each, so that a full heap refuses more of them. Tables on
+ * disk have a buffer of a fixed size, and do not count.
  */
 export function* imageGrowth(
   handlers: readonly PartHandler[],
@@ -25,7 +26,7 @@ export function* imageGrowth(
 ): Generator<number, void, undefined> {
   for (const handler of handlers) {
     const [before, after] = [older.images[handler.slot.index], newer.images[handler.slot.index]]
-    if (before === after) continue
+    if (before === after || (handler instanceof TableHandler && handler.isOnDisk)) continue
     if (!(handler instanceof TableHandler)) {
       yield sizeOf(after) - sizeOf(before)
       continue
@@ -40,7 +41,7 @@ export function* imageGrowth(
     for (const change of now.migrated.since(was.migrated))
       yield rowSize(change.after) - rowSize(change.before)
     // Until a row is rewritten, each node holds it in both versions.
-    for (const change of differences(was.old, now.old, Object.is))
+    for (const change of differences(was.old as OrderedMap<OldRow>, now.old as OrderedMap<OldRow>, Object.is))
       yield 2 * (rowSize(change.after?.row) - rowSize(change.before?.row))
   }
   // A rolled-back definition holds the rows of tables that it does not know.

@@ -16,7 +16,7 @@ async function open(path: string, options: Partial<SortedFilesOptions<number>> =
   const errors: unknown[] = []
   const sizes = await files.list()
   const manifest = readManifest<number>(files, sizes) ?? { files: [], state: 0 }
-  const defaults = { files, random, prefixBytes: 4, cacheBytes: 2_048, keeps: () => () => true }
+  const defaults = { files, random, prefixBytes: 4, cache: 2_048, keeps: () => () => true }
   const onError = (error: unknown) => void errors.push(error)
   const sorted = await SortedFiles.open({ ...defaults, onError, ...options }, manifest, sizes)
   const close = () => sorted.stopMerging().then(() => files.close())

@@ -6,12 +6,13 @@ import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { differences, reconcile } from '../../schema/evolution/outline-changes.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import type { Machine } from '../../state-machine/machine.ts'
+import { temporaryTables } from '../open/temporary-tables.ts'
 import { type BackupInfo, type BackupPart, decodeBackup, invalid } from './backup-format.ts'
 import { type BackupSource, readSource } from './backup-io.ts'
 
 /** Options of {@link verifyBackup}. */
 export interface VerifyOptions<D extends Definition> {
-  /** Also loads every row with this definition, as a restore would. That takes the memory of the image. @default only checksums */
+  /** Also loads every row with this definition, as a restore would. That takes the memory of the image, and temporary files for its disk tables. @default only checksums */
   readonly definition?: D & Complete<D>
   /** Cancels the verification. */
   readonly signal?: AbortSignal
@@ -45,23 +46,26 @@ export async function* historyIn(
 
 async function verified(
   source: AsyncIterable<Uint8Array>,
-  onPart: (part: BackupPart) => void,
+  onPart: (part: BackupPart) => Promise<void> | void,
 ): Promise<BackupInfo> {
   let info: BackupInfo | undefined
   for await (const part of decodeBackup(source)) {
     if (part.kind === 'end') info = part.info
-    else onPart(part)
+    else await onPart(part)
   }
   return info as BackupInfo
 }
 
-/** Verifies a backup and loads its image into memory. @throws what {@link verifyBackup} throws */
+/** Verifies a backup and loads its image, with the disk tables in temporary files. @throws what {@link verifyBackup} throws */
 export async function readBackup(
   engine: Machine,
   from: BackupSource,
   signal: AbortSignal | undefined,
+  tableCacheBytes?: number,
 ): Promise<{ readonly info: BackupInfo; readonly replicated: Replicated }> {
-  const reader = new ReplicatedReader(engine)
+  await using tables = await temporaryTables(engine, tableCacheBytes)
+  const disk = tables.create?.()
+  const reader = new ReplicatedReader(engine, { empty: disk?.empty })
   let stored: Outline = {}
   try {
     const info = await verified(readSource(from, signal), (part) => {
@@ -69,7 +73,9 @@ export async function readBackup(
         stored = part.header.outline
         if (reconcile(stored, engine.outline, () => false).problems.length > 0) assertReadable(stored, engine)
       }
-      if (part.kind === 'snapshot') reader.add(part.piece)
+      if (part.kind !== 'snapshot') return undefined
+      reader.add(part.piece)
+      return disk?.spill(reader.images)
     })
     const replicated = reader.finish()
     const recorded = replicated.memberSchemas.get(recordedSchemaId)

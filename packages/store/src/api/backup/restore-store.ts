@@ -54,7 +54,7 @@ export async function restoreStore<D extends Definition>(
   const engine = engineOf<D>(definition)
   warnOfInference(engine.slots, options.logger)
   await using backup = await spool(from, signal)
-  const { info, replicated } = await readBackup(engine, backup.source, signal)
+  const { info, replicated } = await readBackup(engine, backup.source, signal, options.tableCacheBytes)
   const restored = await openGated(engine, options, 'STORE_RESTORE_FAILED', async (copy, node) => {
     await takeOverEmpty(copy, node)
     const events = replicated.history && historyIn(backup.source as string, info)

@@ -5,7 +5,7 @@ import { openLog, openSnapshots } from '@quorate/log'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { type Engine, engineOf } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
-import { layoutOf } from '../open/identity.ts'
+import { layoutOf, maxSnapshotBytes } from '../open/identity.ts'
 import { StoppedFiles, type StoppedStore } from './stopped-store.ts'
 
 /**
@@ -38,7 +38,7 @@ export async function openStoppedFiles<D extends Definition>(
     const snapshots =
       places.snapshots === undefined
         ? undefined
-        : parts.add(await openSnapshots({ directory: places.snapshots }))
+        : parts.add(await openSnapshots({ directory: places.snapshots, maxSnapshotBytes }))
     return new StoppedFiles({ engine, log, snapshots, release: () => parts.closeAll() })
   } catch (error) {
     await parts.closeAll()

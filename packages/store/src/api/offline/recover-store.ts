@@ -2,7 +2,7 @@ import { closers } from '@quorate/base'
 import { openLog, openSnapshots } from '@quorate/log'
 import { RaftError, recoverAsSingleVoter, type Recovery } from '@quorate/raft'
 import { StoreError } from '../../errors.ts'
-import { layoutOf, readIdentity } from '../open/identity.ts'
+import { layoutOf, maxSnapshotBytes, readIdentity } from '../open/identity.ts'
 import { hasRecoveryMarker, setRecoveryMarker } from '../open/recovery-marker.ts'
 
 /** Options of {@link recoverStore}. */
@@ -35,7 +35,7 @@ export async function recoverStore({ path, reason, acceptDataLoss }: RecoverOpti
   const parts = closers()
   try {
     const log = parts.add(await openLog({ path: layout.log }))
-    const snapshots = parts.add(await openSnapshots({ directory: layout.snapshots }))
+    const snapshots = parts.add(await openSnapshots({ directory: layout.snapshots, maxSnapshotBytes }))
     const voter = { id: identity.nodeId, directoryId: identity.directoryId }
     const wasMarked = await hasRecoveryMarker(path)
     // First, so that no crash leaves a recovered log without it.

@@ -8,6 +8,7 @@ import { pastChanges } from '../../node/watch/past-changes.ts'
 import type { OrderedBatch } from '../../protocol/ordering.ts'
 import { readRaftLog } from '../../backends/raft/read-raft-log.ts'
 import { Replica } from '../../node/replica/replica.ts'
+import { temporaryTables } from '../open/temporary-tables.ts'
 import { recordsInSnapshot } from './snapshot-records.ts'
 
 /** A record in a node's log. */
@@ -100,8 +101,13 @@ export class StoppedFiles<D extends Definition> implements StoppedStore<D> {
     const { engine } = this.#options
     const ignore = (): void => undefined
     const replica = new Replica({ engine, clock: systemClock, onStep: ignore, onLoaded: ignore })
+    await using tables = await temporaryTables(engine)
+    replica.keepOnDisk(tables.create)
     const start = await this.#load(replica)
-    for await (const batches of this.batchesFrom(start)) replica.apply(batches)
+    for await (const batches of this.batchesFrom(start)) {
+      replica.apply(batches)
+      await replica.spill()
+    }
     return replica
   }
 

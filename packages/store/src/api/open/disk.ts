@@ -8,7 +8,7 @@ import type { Outline } from '../../schema/codecs/shape.ts'
 import { checkOutline } from './check-outline.ts'
 import { warnOfForeignData } from './foreign-data.ts'
 import { startOfLast } from './keep-history.ts'
-import { layoutOf, openIdentity } from './identity.ts'
+import { layoutOf, maxSnapshotBytes, openIdentity } from './identity.ts'
 
 /** What a node has on its disk, under the names that Raft gives it. */
 export interface Disk {
@@ -54,7 +54,7 @@ export async function openDisk(options: DiskOptions, parts: Closers): Promise<Di
   const log = parts.add(
     await openLog({ path: layout.log, minFreeBytes: Math.ceil(logReserveShare * minFreeBytes) }),
   )
-  const snapshots = parts.add(await openSnapshots({ directory: layout.snapshots }))
+  const snapshots = parts.add(await openSnapshots({ directory: layout.snapshots, maxSnapshotBytes }))
   const { directoryId } = identity
   return {
     id: identity.nodeId,

@@ -79,3 +79,6 @@ export async function readIdentity(file: string): Promise<Identity | undefined> 
     throw new StoreError('STORE_DIRECTORY_INVALID', message, {}, { cause })
   }
 }
+
+/** A store's snapshot may be as large as its disk tables. */
+export const maxSnapshotBytes = Number.MAX_SAFE_INTEGER

@@ -3,7 +3,7 @@ import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import { type IndexedPoint, readLastPoint } from '../../event-index/last-point.ts'
-import { directoryPlace } from '../../event-index/directory-place.ts'
+import { directoryPlace, type NodePlace } from '../../event-index/directory-place.ts'
 import { guardedPlace, temporaryPlace } from '../../event-index/guarded-place.ts'
 import type { IndexPlace } from '../../event-index/storage.ts'
 import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
@@ -13,6 +13,7 @@ import { StoreNode } from '../../node/store-node.ts'
 import { guardRollback } from './guard-rollback.ts'
 import { processHeap } from './process-heap.ts'
 import { openSingleNode } from './open-single-node.ts'
+import { temporaryTablePlace } from './temporary-tables.ts'
 import { openMember } from './open-member.ts'
 import type { ValidOptions } from './options.ts'
 
@@ -50,6 +51,8 @@ export async function openNode<D extends Definition>(
     entityCacheBytes: options.entityCacheBytes,
     limits,
     indexPlace,
+    tablePlace: indexPlace?.tables ?? temporaryTablePlace(),
+    tableCacheBytes: options.tableCacheBytes,
     wantsHistory: options.history !== undefined,
     purgeAfterMs: options.purgeAfterMs,
     minFreeBytes: options.kind === 'ordered' ? undefined : options.minFreeBytes,
@@ -82,7 +85,7 @@ function lastPointIn(place: IndexPlace): Promise<IndexedPoint | undefined> {
   })
 }
 
-function indexPlaceOf(options: ValidOptions): IndexPlace | undefined {
+function indexPlaceOf(options: ValidOptions): NodePlace | undefined {
   if (options.kind !== 'ordered') return options.path === undefined ? undefined : directoryPlace(options.path)
   return options.indexPath === undefined ? temporaryPlace() : guardedPlace(options.indexPath)
 }

@@ -1,3 +1,4 @@
+import { errorCode } from '@quorate/base'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { warnOfInference } from '../../state-machine/deprecated-inference/inferred-parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'
@@ -15,7 +16,8 @@ import { hasRecoveryMarker, openRecovered } from './recovery-marker.ts'
  * @throws STORE_DEFINITION_INVALID, STORE_DEFINITION_CHANGED, STORE_MIGRATION_FAILED,
  *   STORE_DIRECTORY_INVALID (another node's directory, or data in
  *   another layout), STORE_RECORD_UNREADABLE or STORE_FOLD_FAILED (the log cannot be replayed), STORE_RESTORE_INCOMPLETE,
- *   STORE_HISTORY_UNSUPPORTED, STORE_INDEX_FAILED (`indexPath` cannot be created or locked), TRANSPORT_ADDRESS_IN_USE,
+ *   STORE_HISTORY_UNSUPPORTED, STORE_INDEX_FAILED (`indexPath` cannot be created or locked), STORE_DISK_FULL,
+ *   STORE_TABLE_DAMAGED (only with `log`: open it again), TRANSPORT_ADDRESS_IN_USE,
  *   TRANSPORT_ADDRESS_INVALID, what `openLog` throws, and TypeError for invalid options
  */
 export async function openStore<D extends Definition>(
@@ -26,9 +28,17 @@ export async function openStore<D extends Definition>(
   const engine = engineOf<D>(definition)
   warnOfInference(engine.slots, valid.logger)
   const path = valid.kind === 'ordered' ? undefined : valid.path
-  const node =
-    path !== undefined && (await hasRecoveryMarker(path))
-      ? await openRecovered(engine, valid, path)
-      : await openNode(engine, await openOrdering(valid, engine.outline), valid)
-  return migrated(node, valid.kind !== 'member')
+  const open = async (): Promise<Store<D>> => {
+    const node =
+      path !== undefined && (await hasRecoveryMarker(path))
+        ? await openRecovered(engine, valid, path)
+        : await openNode(engine, await openOrdering(valid, engine.outline), valid)
+    return migrated(node, valid.kind !== 'member')
+  }
+  return open().catch((err: unknown) => {
+    // The first attempt has deleted the files, and has closed a backend that the caller gave.
+    if (errorCode(err) !== 'STORE_TABLE_DAMAGED' || valid.kind === 'ordered') throw err
+    valid.logger.warn({ code: 'STORE_TABLE_DAMAGED', err }, (err as Error).message)
+    return open()
+  })
 }

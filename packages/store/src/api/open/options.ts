@@ -17,6 +17,7 @@ import type {
   Transport,
 } from '@quorate/transport'
 import { z } from 'zod'
+import { defaultTableCacheBytes } from '../../disk-tables/table-directory.ts'
 import type { StoreErrorCode, StoreWarningCode } from '../../errors.ts'
 import { defaultAuditIntervalMs } from '../../node/audit/auditor.ts'
 import { defaultEntityCacheBytes } from '../../node/entities/entity-cache.ts'
@@ -62,6 +63,13 @@ export interface CommonOptions {
   readonly maxImageBytes?: number
   /** The estimated heap bytes of the entities that this node caches. 0 disables the cache. @default 16 MiB */
   readonly entityCacheBytes?: number
+  /**
+   * The memory for tables with `storage: 'disk'`, in the store and its projections. Three quarters cache their filters and page
+   * indexes, outside the heap. A quarter is the size at which changes are written to a file; the store and each projection
+   * hold up to three times that on the heap. The operating system caches the rows.
+   * @default 64 MiB
+   */
+  readonly tableCacheBytes?: number
   /** Receives the metrics of this node, which `storeMetrics` lists. @default nothing is measured */
   readonly metrics?: StoreMetrics
   /**
@@ -178,9 +186,9 @@ export interface OrderedOptions extends CommonOptions {
   /** The backend. The store closes it. */
   readonly log: Ordering
   /**
-   * A directory of this process alone, for the index of a permanent history and the checkpoints of projections. It holds
+   * A directory of this process alone, for the index of a permanent history, disk tables and the checkpoints of projections. It holds
    * nothing that the backend lacks, unless the backend was rolled back: the store then notices that, and advances its offsets.
-   * @default a temporary directory, so that every start reads the whole history in the background
+   * @default a temporary directory, so that every start builds the disk tables, and reads the whole history in the background
    */
   readonly indexPath?: string
 }
@@ -249,6 +257,7 @@ const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarn
   'STORE_RULE_VIOLATED',
   'STORE_STATE_DIVERGED',
   'STORE_STATE_MISMATCH',
+  'STORE_TABLE_DAMAGED',
   'STORE_TAGS_INVALID',
 ]
 
@@ -263,6 +272,7 @@ const common = {
   purgeAfterMs: z.int().min(0).or(z.literal(Infinity)).default(defaultPurgeAfterMs),
   maxImageBytes: z.union([z.number().positive(), z.literal(Infinity)]).default(defaultMaxImageBytes),
   entityCacheBytes: z.int().min(0).default(defaultEntityCacheBytes),
+  tableCacheBytes: positive.default(defaultTableCacheBytes),
   metrics: port<StoreMetrics>('set', 'add', 'record').exactOptional(),
   logger: port<Logger>('debug', 'info', 'warn', 'error')
     .default(() => warningLogger(alwaysReported))

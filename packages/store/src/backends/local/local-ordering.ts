@@ -41,6 +41,9 @@ const pieceBytes = 131_072
 /** Limits the pause for one write of a snapshot that is behind the log. */
 const maxBlockBytes = 1_048_576
 
+type ResumePoint = readonly [offset: Offset, timestampMs: number, bytesSinceSnapshot: number]
+const pointPrefix = 'local 1 '
+
 class LocalOrdering implements Ordering {
   readonly nodeId = nodeId
   readonly retainsHistory = true
@@ -54,6 +57,8 @@ class LocalOrdering implements Ordering {
   #follower: Follower | undefined
   /** Everything before it was given to the follower. */
   #appliedOffset: Offset = 0
+  /** The timestamp of the last batch before it, or of the snapshot that ends there. */
+  #appliedAtMs = 0
   #nextOffset: Offset = 0
   #bytesSinceSnapshot = 0
   #snapshot: Promise<void> | undefined
@@ -75,8 +80,9 @@ class LocalOrdering implements Ordering {
   }
 
   async follow(follower: Follower): Promise<void> {
-    await this.#load(follower)
+    if (!(await this.#resume(follower))) await this.#load(follower)
     while (this.#appliedOffset < this.#log.endOffset) {
+      for (let pause = follower.ready?.(); pause !== undefined; pause = follower.ready?.()) await pause
       this.#apply(follower, await this.#log.read(this.#appliedOffset, { maxBytes: pieceBytes }))
       await afterOthers()
     }
@@ -125,6 +131,11 @@ class LocalOrdering implements Ordering {
       yield { next: snapshot.endOffset, contents: this.#snapshots!.contents(snapshot) }
   }
 
+  resumePoint(): string | undefined {
+    const point: ResumePoint = [this.#appliedOffset, this.#appliedAtMs, this.#bytesSinceSnapshot]
+    return this.#appliedOffset === 0 ? undefined : `${pointPrefix}${point.join()}`
+  }
+
   snapshot(): Promise<void> {
     this.#snapshot ??= this.#makeSnapshot().finally(() => (this.#snapshot = undefined))
     return this.#snapshot
@@ -149,6 +160,26 @@ class LocalOrdering implements Ordering {
     return true
   }
 
+  /** @returns whether the follower has resumed a checkpoint that the log continues */
+  async #resume(follower: Follower): Promise<boolean> {
+    const decode = (point: string): ResumePoint =>
+      point.slice(pointPrefix.length).split(',').map(Number) as never
+    const point = await follower.resume?.(async (text) => {
+      const [offset, timestampMs] = decode(text)
+      const { startOffset, endOffset } = this.#log
+      if (!text.startsWith(pointPrefix) || offset < startOffset || offset > endOffset) return false
+      const snapshot = this.#snapshots?.all.find((each) => each.endOffset === offset)
+      if (snapshot?.timestampMs === timestampMs) return true
+      return (
+        offset > startOffset &&
+        (await this.#log.read(offset - 1, { maxBytes: 0 }))[0]?.timestampMs === timestampMs
+      )
+    })
+    if (point !== undefined)
+      [this.#appliedOffset, this.#appliedAtMs, this.#bytesSinceSnapshot] = decode(point)
+    return point !== undefined
+  }
+
   /** Loads the newest intact snapshot that the log continues, or starts empty if the log is complete. */
   async #load(follower: Follower): Promise<void> {
     const { startOffset } = this.#log
@@ -157,7 +188,7 @@ class LocalOrdering implements Ordering {
       if (snapshot.endOffset < startOffset) break
       try {
         await follower.load(this.#snapshots!.contents(snapshot))
-        this.#appliedOffset = snapshot.endOffset
+        ;[this.#appliedOffset, this.#appliedAtMs] = [snapshot.endOffset, snapshot.timestampMs]
         return
       } catch (error) {
         cause ??= error
@@ -176,7 +207,7 @@ class LocalOrdering implements Ordering {
       return this.#stop(error)
     }
     if (this.#snapshots === undefined || this.#snapshot !== undefined) return
-    if (this.#bytesSinceSnapshot < this.#intervalBytes) return
+    if (this.#bytesSinceSnapshot < this.#intervalBytes || this.#follower?.canSnapshot?.() === false) return
     const scale = (this.#snapshots.latest?.bytes ?? 0) / largeSnapshotBytes
     if (this.#bytesSinceSnapshot < scale * this.#intervalBytes) return
     // The log has everything, so a snapshot that fails costs time at the next start. The next interval tries again.
@@ -186,7 +217,8 @@ class LocalOrdering implements Ordering {
 
   #apply(follower: Follower, batches: readonly Batch[]): void {
     follower.apply(batches.map(orderedBatch))
-    for (const { baseOffset, count, payload } of batches) {
+    for (const { baseOffset, count, timestampMs, payload } of batches) {
+      this.#appliedAtMs = timestampMs
       this.#appliedOffset = baseOffset + count
       this.#bytesSinceSnapshot += payload.byteLength
     }
@@ -197,8 +229,8 @@ class LocalOrdering implements Ordering {
     if (snapshots === undefined || follower === undefined) return
     if (endOffset === 0 || snapshots.latest?.endOffset === endOffset) return
     this.#bytesSinceSnapshot = 0
-    const pieces = follower.snapshot()
-    await using writer = await snapshots.create({ endOffset, epoch, timestampMs: this.#clock.wallTime() })
+    const [pieces, timestampMs] = [follower.snapshot(), this.#appliedAtMs]
+    await using writer = await snapshots.create({ endOffset, epoch, timestampMs })
     let block: Uint8Array[] = []
     let [takenBytes, writtenBytes] = [0, 0]
     for await (const piece of pieces) {

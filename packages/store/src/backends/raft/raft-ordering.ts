@@ -48,6 +48,8 @@ export interface CommandLink {
   serve(answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>): void
 }
 
+type StoreStateMachine = StateMachine & Required<Pick<StateMachine, 'snapshot' | 'snapshotMade' | 'load'>>
+
 /** Options of {@link RaftOrdering}. */
 export interface RaftOrderingOptions {
   /** This node's identity, ports and log. */
@@ -57,7 +59,7 @@ export interface RaftOrderingOptions {
   >
   /** Opens the node, which is closed with the ordering. Its ports stay the caller's. Pass the arguments on to Raft. */
   readonly open: (
-    stateMachine: Required<StateMachine>,
+    stateMachine: StoreStateMachine,
     retainFrom: () => Position | undefined,
     shouldLead: () => boolean,
     boundaries: NonNullable<RaftOptions['boundaries']>,
@@ -124,7 +126,11 @@ export class RaftOrdering implements Ordering {
 
   async follow(follower: Follower): Promise<void> {
     const { promise: leads, resolve } = Promise.withResolvers<void>()
-    const stateMachine: Required<StateMachine> = {
+    const { resume, ready, canSnapshot } = follower
+    const stateMachine: StoreStateMachine = {
+      ...(resume && { resume: resume.bind(follower) }),
+      ...(ready && { ready: ready.bind(follower) }),
+      ...(canSnapshot && { canSnapshot: canSnapshot.bind(follower) }),
       apply: (batches) => apply(follower, batches),
       leadership: (leadership) => {
         const told = this.#told(leadership)
@@ -242,6 +248,10 @@ export class RaftOrdering implements Ordering {
       }
       yield { next: snapshot.endOffset, contents: contents() }
     }
+  }
+
+  resumePoint(): string | undefined {
+    return this.#raft?.resumePoint()
   }
 
   async snapshot(): Promise<void> {

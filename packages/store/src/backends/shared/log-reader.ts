@@ -1,4 +1,4 @@
-import { afterOthers } from '@quorate/base'
+import { afterOthers, raceSignal } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { Follower, OrderedBatch } from '../../protocol/ordering.ts'
 import { encodeEntry, type EntryContent, type Leader, maxHeartbeatBytes } from './entry-codec.ts'
@@ -19,6 +19,11 @@ export interface LogReaderOptions {
   /** Stops the reader. */
   readonly signal: AbortSignal
 }
+
+type ResumePoint = { readonly sharedLog: 1 } & Pick<
+  LogReader,
+  'last' | 'leader' | 'snapshotBytes' | 'bytesSinceSnapshot'
+>
 
 /** Maximum size of a stored snapshot piece. It is fixed so that nodes that save the same snapshot write the same pieces. */
 const maxPieceBytes = 131_072
@@ -44,14 +49,27 @@ export class LogReader {
     this.#options = options
   }
 
+  get canSnapshot(): boolean {
+    return this.#options.follower.canSnapshot?.() !== false
+  }
+
   /** The entry that the follower's state corresponds to. Undefined while a snapshot is loading. */
   get applied(): EntryName | undefined {
     return this.#isLoading ? undefined : this.last
   }
 
-  /** Loads the newest snapshot and applies the entries after it. @throws what the log throws, and STORE_SNAPSHOT_INVALID */
+  /** See `Ordering.resumePoint`. */
+  get resumePoint(): string | undefined {
+    const { applied, leader, snapshotBytes, bytesSinceSnapshot } = this
+    if (applied === undefined || applied.number === 0) return undefined
+    const point: ResumePoint = { sharedLog: 1, last: applied, leader, snapshotBytes, bytesSinceSnapshot }
+    return JSON.stringify(point)
+  }
+
+  /** Resumes the follower's checkpoint or loads the newest snapshot, and applies the entries after it. @throws what the log throws, and STORE_SNAPSHOT_INVALID */
   async start(): Promise<void> {
-    if ((await this.#options.log.newestSnapshot()) !== undefined) await this.#loadNewest()
+    if (!(await this.#resume()) && (await this.#options.log.newestSnapshot()) !== undefined)
+      await this.#loadNewest()
     await this.catchUp()
   }
 
@@ -105,6 +123,21 @@ export class LogReader {
     return true
   }
 
+  /** @returns whether the follower has resumed a checkpoint whose last entry the log still has */
+  async #resume(): Promise<boolean> {
+    const { log, follower } = this.#options
+    const text = await follower.resume?.(async (point) => {
+      const { sharedLog, last } = (point.startsWith('{') ? JSON.parse(point) : {}) as Partial<ResumePoint>
+      if (sharedLog !== 1 || last === undefined) return false
+      const [known] = (await readPage(log, last.number)).entries
+      return known?.number === last.number && known.id === last.id
+    })
+    if (text === undefined) return false
+    const { sharedLog: _, ...point } = JSON.parse(text) as ResumePoint
+    Object.assign(this, point)
+    return true
+  }
+
   #take(entries: readonly LogEntry[]): void {
     const before = this.last
     const batches: OrderedBatch[] = []
@@ -135,7 +168,10 @@ export class LogReader {
   }
 
   async #readToEnd(): Promise<void> {
+    const { follower, signal } = this.#options
     for (;;) {
+      for (let pause = follower.ready?.(); pause !== undefined; pause = follower.ready?.())
+        await raceSignal(pause, signal)
       const { last } = this
       const page = await readPage(this.#options.log, last.number)
       const [known, ...entries] = page.entries

@@ -74,6 +74,8 @@ class SharedOrdering implements Ordering {
   #address: Address | undefined
   #follower: Follower | undefined
   #reader: LogReader | undefined
+  /** The same, also while it starts. */
+  #starting: LogReader | undefined
   #writer: LogWriter | undefined
   #repair: RollbackRepair | undefined
   /** The leader that was last reported to the follower. */
@@ -130,14 +132,14 @@ class SharedOrdering implements Ordering {
     this.#logger = logger
     const { signal } = this.#closed
     const log = this.#log
-    const reader = new LogReader({
+    const reader = (this.#starting = new LogReader({
       log,
       follower,
       onEntry: (name, content) => this.#onEntry(name, content),
       onMoved: () => this.#onMoved(),
       onFailure: (error) => this.#stop(error),
       signal,
-    })
+    }))
     if (listen !== undefined) this.#address = await this.#link.advertise(listen, address, logger)
     await log.open({ logger })
     await reader.start()
@@ -227,6 +229,10 @@ class SharedOrdering implements Ordering {
     const verdict = this.#probe.verdict(feature, this.#told?.term ?? 0)
     if (verdict === undefined) this.#work()
     return verdict
+  }
+
+  resumePoint(): string | undefined {
+    return this.#starting?.resumePoint
   }
 
   snapshot(): Promise<void> {

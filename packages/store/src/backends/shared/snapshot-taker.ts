@@ -22,7 +22,7 @@ export class SnapshotTaker {
   takeIfDue(reader: LogReader, logger: Logger): void {
     // A snapshot costs no more than what was written since the last one.
     const isDue = reader.bytesSinceSnapshot >= Math.max(this.#intervalBytes, reader.snapshotBytes)
-    if (!isDue || this.#current !== undefined) return
+    if (!isDue || this.#current !== undefined || !reader.canSnapshot) return
     // A failed snapshot loses no data, because the log is retained.
     this.take(reader).catch((err: unknown) =>
       logger.warn({ err }, 'cannot save a snapshot; retrying after the next snapshot interval'),

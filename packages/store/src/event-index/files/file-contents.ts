@@ -91,7 +91,7 @@ export class FileContents implements IndexContents {
       files: directory,
       random,
       onError,
-      cacheBytes: tuning.cacheBytes,
+      cache: tuning.cacheBytes,
       prefixBytes: termBytes,
       keeps,
     }

@@ -31,7 +31,7 @@ import type { StoreNodeOptions } from '../node-options.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Caller } from '../rpc/caller.ts'
 import type { Milestones } from '../watch/milestones.ts'
-import { Purges } from '../purge/purges.ts'
+import { Purges, type PurgesOptions } from '../purge/purges.ts'
 import { EventReader } from './event-reader.ts'
 import { HistoryExport } from './history-export.ts'
 import { NodePages } from './node-pages.ts'
@@ -46,6 +46,7 @@ import { TagComparison } from './tags/tag-comparison.ts'
 /** Dependencies of an {@link EventHistory}. */
 export interface EventHistoryOptions extends StoreNodeOptions<any> {
   readonly replica: Replica
+  readonly tables: PurgesOptions['tables']
   readonly milestones: Milestones
   readonly caller: Pick<Caller, 'call'>
   readonly meter: StoreMeter | undefined

@@ -188,10 +188,12 @@ export class CommandExecutor {
 
   #execute(waiting: PendingCommand): void {
     const { request } = waiting
-    const { engine, up, random, limits, calls, disk } = this.#options
+    const { engine, up, random, limits, calls, disk, tables } = this.#options
     if (this.#last.id === finalBatch) return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
     if (request.mark !== undefined) return this.#mark(waiting, request.mark)
+    const pause = tables?.writeFailure === undefined ? tables?.ready() : undefined
+    if (pause !== undefined) return this.#executeAfter(pause, waiting)
     const batch = this.#batchAt(request.timeMs)
     this.#turn.touch()
     if (request.command === announceCommand) return this.#announce(waiting, batch)
@@ -221,6 +223,7 @@ export class CommandExecutor {
       // An erasure is the way to make room.
       if ((count > 0 || request.options?.idempotencyKey) && !request.options?.erase)
         disk?.admit(this.#records.length - start + answer.length)
+      if (count > 0 && tables?.writeFailure !== undefined) throw tables.writeFailure
       if (count > 0) this.#admit(request, state, start)
       const hasReceipt = calls?.executed(waiting, decision, batch, () => this.#records.written(start))
       waiting.unsettled += 1

@@ -49,5 +49,9 @@ export interface CommandExecutorOptions {
   readonly calls?: CallChecks | undefined
   /** @default the disk is never full */
   readonly disk?: DiskGuard | undefined
+  /** The store's disk tables. @default it has none */
+  readonly tables?:
+    | { readonly writeFailure: Error | undefined; ready(): Promise<void> | undefined }
+    | undefined
   readonly meter?: StoreMeter | undefined
 }

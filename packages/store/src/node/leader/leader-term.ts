@@ -5,7 +5,7 @@ import type { CallChecks } from './call-checks.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import { CommandExecutor } from './command-executor.ts'
 import type { DiskGuard } from './disk-guard.ts'
-import type { ExecutorLimits, Folded } from './executor-options.ts'
+import type { CommandExecutorOptions, ExecutorLimits, Folded } from './executor-options.ts'
 import { LeaderUptime } from './leader-uptime.ts'
 import type { LogTime } from './log-time.ts'
 import { PeriodicCommands } from './periodic-commands.ts'
@@ -20,6 +20,7 @@ export interface LeaderTermOptions {
   readonly limits: ExecutorLimits
   readonly time: LogTime
   readonly disk?: DiskGuard | undefined
+  readonly tables?: CommandExecutorOptions['tables']
   readonly meter?: StoreMeter | undefined
 }
 
@@ -31,7 +32,7 @@ export class LeaderTerm {
   #time: LeaderUptime | undefined
 
   constructor(options: LeaderTermOptions, number: number, folded: Folded, calls?: CallChecks) {
-    const { engine, ordering, clock, random, logger, limits, time, disk, meter } = options
+    const { engine, ordering, clock, random, logger, limits, time, disk, tables, meter } = options
     this.number = number
     const couldAnswer = (): Promise<unknown> => Promise.all([ordering.confirm(), this.executor.drained()])
     // Most stores never use it, and confirming costs messages. Periodic commands run by this time.
@@ -49,6 +50,7 @@ export class LeaderTerm {
         up,
         calls,
         disk,
+        tables,
         meter,
       },
       folded,

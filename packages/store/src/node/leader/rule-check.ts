@@ -2,6 +2,7 @@ import type { Clock, Logger } from '@quorate/base'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Violation } from '../../state-machine/migrations/stored-values.ts'
+import { unlessDamaged } from '../node-errors.ts'
 
 /** Dependencies of a {@link RuleCheck}. */
 export interface RuleCheckOptions {
@@ -47,7 +48,8 @@ export class RuleCheck {
     // The timer holds `rows`, and so an old image.
     this.#cancel = undefined
     for (let count = 0; count < rowsPerTick; count++) {
-      const { done, value: violation } = rows.next()
+      const { done, value: violation } = unlessDamaged(() => rows.next()) ?? {}
+      if (done === undefined) return
       if (done === true) {
         this.hasPassed = true
         return
@@ -64,7 +66,7 @@ export class RuleCheck {
       warnOfViolation(logger, violation)
     }
     this.#cancel = clock.setTimer(recheckMs, () =>
-      violation.persists(latest().state) ? this.#awaitRepair(violation) : this.start(),
+      unlessDamaged(() => (violation.persists(latest().state) ? this.#awaitRepair(violation) : this.start())),
     )
   }
 }

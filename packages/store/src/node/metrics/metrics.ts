@@ -118,6 +118,11 @@ export const storeMetrics = [
     help: 'Projections that stopped on an error. Alert on any increase',
   },
   {
+    name: 'store_table_held_bytes',
+    kind: 'gauge',
+    help: 'Bytes of deleted table files that stay on disk until the images that use them are garbage-collected',
+  },
+  {
     name: 'store_scrubbed_bytes',
     kind: 'counter',
     help: 'Bytes of retained log and snapshots that were verified',

@@ -10,6 +10,12 @@ export interface Checkpoint {
   readonly offset: number
 }
 
+/** The latest state of a projection. */
+export interface Taken extends Checkpoint {
+  /** False while it may have erased events. A checkpoint could then bring them into an index that a purge has cleaned. */
+  readonly isChecked: boolean
+}
+
 /** Identifies the code that a checkpoint is valid for. */
 export interface CheckpointName {
   readonly fingerprint: string
@@ -17,51 +23,99 @@ export interface CheckpointName {
   readonly events: string
 }
 
-/** Stores the checkpoints of one projection in the node's index. They are discarded with it, and move with a rewrite. */
-export class Checkpoints {
-  /** The size of the latest checkpoint. */
-  bytes = 0
-  readonly #indexer: Indexer
-  readonly #engine: Machine
-  readonly #clock: Clock
-  readonly #name: string
-  readonly #code: CheckpointName
+/** Where one projection keeps its tables and its checkpoint. */
+export interface ProjectionStorage {
+  /** @returns undefined if there is none of this version of the projection @throws if it is damaged */
+  load(index: EventIndex | undefined): Promise<Checkpoint | undefined>
+  /** Starts over. @returns the state without events */
+  reset(): State
+  /** Whether to save the latest state now. */
+  isDue(state: State, unsavedEvents: number): boolean
+  /** Whether the projection must wait for the save in progress. @default false */
+  readonly isFull?: boolean
+  /** Whether a read has failed, so that the projection must start over. @default false */
+  readonly isDamaged?: boolean
+  /** Saves what `take` returns. @returns its offset, if that is now a durable checkpoint @throws if the index closes or fails */
+  save(take: () => Taken): Promise<number | undefined>
+  /** Lets a save that keeps failing end. */
+  stopRetrying?(): Promise<void>
+  close?(): Promise<void>
+  /** Deletes the files that the index does not hold. */
+  discard?(): Promise<void>
+}
 
-  constructor(indexer: Indexer, engine: Machine, clock: Clock, name: string, code: CheckpointName) {
-    this.#indexer = indexer
-    this.#engine = engine
-    this.#clock = clock
-    this.#name = name
-    this.#code = code
+/** Dependencies of a {@link ProjectionStorage}. */
+export interface CheckpointsOptions {
+  readonly indexer: Indexer
+  readonly engine: Machine
+  readonly clock: Clock
+  readonly name: string
+  readonly code: CheckpointName
+}
+
+/** A checkpoint is saved after this many events, or one for every 64 bytes of the last if that is more. */
+const minEventsBetween = 1_000
+const bytesPerEvent = 64
+
+/** Keeps a projection on the heap, and its checkpoints in the node's index. They are discarded with it, and move with a rewrite. */
+export class Checkpoints implements ProjectionStorage {
+  readonly #options: CheckpointsOptions
+  /** The size of the latest checkpoint. */
+  #bytes = 0
+
+  constructor(options: CheckpointsOptions) {
+    this.#options = options
   }
 
-  /** @returns undefined if there is none of this version of the projection @throws IndexDamagedError */
-  async load({ checkpoints }: EventIndex): Promise<Checkpoint | undefined> {
-    const header = checkpoints.header(this.#name)
-    const { fingerprint, events } = this.#code
-    if (header?.fingerprint !== fingerprint || (header.events ?? events) !== events) return undefined
-    const loader = this.#engine.loader()
-    for await (const piece of this.#paced(checkpoints.read(this.#name))) loader.add(piece)
+  async load(index: EventIndex | undefined): Promise<Checkpoint | undefined> {
+    const { engine, name, code } = this.#options
+    const header = index?.checkpoints.header(name)
+    if (header?.fingerprint !== code.fingerprint || (header.events ?? code.events) !== code.events)
+      return undefined
+    const loader = engine.loader()
+    for await (const piece of this.#paced(index!.checkpoints.read(name))) loader.add(piece)
     return { state: loader.finish(), offset: header.offset }
   }
 
-  /** @throws Error if the index is closed or fails meanwhile */
-  save(index: EventIndex, { state, offset }: Checkpoint): Promise<void> {
-    const pieces = this.#paced(this.#engine.snapshot(state))
-    return index.checkpoints.write(this.#name, { ...this.#code, offset }, pieces, () =>
-      this.#indexer.flush(index),
-    )
+  reset(): State {
+    const { engine } = this.#options
+    return engine.migrated(engine.empty)
+  }
+
+  isDue(_: State, unsavedEvents: number): boolean {
+    return unsavedEvents >= Math.max(minEventsBetween, this.#bytes / bytesPerEvent)
+  }
+
+  save(take: () => Taken): Promise<number | undefined> {
+    const { indexer, engine, name, code } = this.#options
+    return indexer.withCheckpoints(async () => {
+      const [{ index }, { state, offset, isChecked }] = [indexer, take()]
+      if (index === undefined || !isChecked) return undefined
+      const pieces = this.#paced(engine.snapshot(state))
+      await index.checkpoints.write(name, { ...code, offset }, pieces, () => indexer.flush(index))
+      return offset
+    })
   }
 
   /** Counts the bytes of `pieces`, and yields to the event loop after each. */
   async *#paced(
     pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   ): AsyncGenerator<Uint8Array, void, undefined> {
-    this.bytes = 0
+    this.#bytes = 0
     for await (const piece of pieces) {
-      this.bytes += piece.length
+      this.#bytes += piece.length
       yield piece
-      await sleep(this.#clock, 0)
+      await sleep(this.#options.clock, 0)
     }
+  }
+}
+
+/** Keeps a projection on a node that has no index, and so no checkpoints. */
+export function withoutCheckpoints(engine: Machine): ProjectionStorage {
+  return {
+    load: () => Promise.resolve(undefined),
+    reset: () => engine.migrated(engine.empty),
+    isDue: () => false,
+    save: () => Promise.resolve(undefined),
   }
 }

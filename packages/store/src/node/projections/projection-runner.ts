@@ -1,4 +1,5 @@
-import { type Clock, errorCode, type Logger, NewestValue, sleep } from '@quorate/base'
+import { type Clock, errorCode, type Logger, NewestValue, type Random, sleep } from '@quorate/base'
+import type { TableDirectory } from '../../disk-tables/table-directory.ts'
 import { StoreError } from '../../errors.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
 import { erasuresFilter } from '../../protocol/history/erasure.ts'
@@ -11,7 +12,15 @@ import type { Taggers } from '../../state-machine/events/taggers.ts'
 import { EventDecoder, type Selection, skipsUnknownOf } from '../events/event-decoder.ts'
 import type { EventReader } from '../events/event-reader.ts'
 import { checkpointNameOf, warnOfHiddenHandlers } from './checkpoint-name.ts'
-import { type Checkpoint, Checkpoints } from './checkpoints.ts'
+import {
+  type Checkpoint,
+  type CheckpointName,
+  Checkpoints,
+  type ProjectionStorage,
+  type Taken,
+  withoutCheckpoints,
+} from './checkpoints.ts'
+import { DiskCheckpoints, ownerOf } from './disk-checkpoints.ts'
 import { ErasureCheck } from './erasure-check.ts'
 import { ProjectionMachine } from './projection-machine.ts'
 import type { Projection, RunningProjection } from './projection.ts'
@@ -23,15 +32,15 @@ export interface ProjectionRunnerOptions {
   readonly taggers: Taggers
   /** Without one, the projection is built at every start. */
   readonly indexer: Indexer | undefined
+  /** Without one, its disk tables are on the heap. */
+  readonly directory: TableDirectory | undefined
   readonly clock: Clock
+  readonly random: Random
   readonly logger: Logger
   readonly onFailure: () => void
   readonly onClosed: () => void
 }
 
-/** A checkpoint is saved after this many events, or one for every 64 bytes of the last if that is more. */
-const minEventsBetween = 1_000
-const bytesPerEvent = 64
 const retryMs = 1_000
 /** The indexer reports its failure, and keeps trying. A node without an index asks the leader for erasures. */
 const passing: ReadonlySet<string | undefined> = new Set(['STORE_INDEX_FAILED', 'STORE_NO_LEADER'])
@@ -43,9 +52,12 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   readonly #name: string
   readonly #selection: Selection
   readonly #machine: ProjectionMachine
-  readonly #makeCheckpoints: () => Checkpoints | undefined
-  #checkpoints: Checkpoints | undefined
-  readonly #empty: Checkpoint
+  readonly #nameCode: () => CheckpointName
+  /** The offset of the state without events. */
+  readonly #after: number
+  #storage: ProjectionStorage
+  /** Aborts when the projection starts over, or stops. */
+  #build = new AbortController()
   readonly #current: NewestValue<Checkpoint>
   readonly #erasures: ErasureCheck
   readonly #stop = new AbortController()
@@ -55,6 +67,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   #saving: Promise<void> | undefined
   #savedOffset: number
   #unsavedEvents = 0
+  #isLoaded = false
   #closing: Promise<void> | undefined
 
   /** @throws STORE_DEFINITION_INVALID, STORE_QUERY_INVALID */
@@ -63,7 +76,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     const fault = nameFault(name)
     if (fault !== undefined)
       throw new StoreError('STORE_DEFINITION_INVALID', `the name of a projection: ${fault}`)
-    const { catalog, indexer, clock } = options
+    const { catalog } = options
     const types = Object.keys(handlers).filter((type) => handlers[type] !== undefined)
     const { query, after } = parseQuery({ ...given, types }, catalog, `projection ${name}`, [
       'version',
@@ -81,10 +94,10 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     this.#machine = new ProjectionMachine(projection)
     const { engine } = this.#machine
     const code = { projection, outline: engine.outline, query, after, catalog, taggers: options.taggers }
-    this.#makeCheckpoints = () =>
-      indexer && new Checkpoints(indexer, engine, clock, name, checkpointNameOf(code))
-    this.#empty = { state: engine.migrated(engine.empty), offset: after }
-    this.#current = new NewestValue(this.#empty)
+    this.#nameCode = () => checkpointNameOf(code)
+    this.#after = after
+    this.#storage = withoutCheckpoints(engine)
+    this.#current = new NewestValue({ state: this.#storage.reset(), offset: after })
     this.#erasures = new ErasureCheck(options.reader, query, after)
     this.#savedOffset = after
     ;({ promise: this.failed, resolve: this.#resolveFailed } = Promise.withResolvers<Error>())
@@ -101,7 +114,13 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   /** Resolves when the checkpoint is loaded, if there is one. The projection then catches up in the background. */
   start(): Promise<void> {
     const loaded = this.#load()
-    this.#running = loaded.then(() => this.#run()).finally(() => this.#current.close())
+    // The caller gets a failure to load.
+    this.#running = loaded
+      .then(
+        () => this.#run(),
+        () => undefined,
+      )
+      .finally(() => this.#current.close())
     return loaded
   }
 
@@ -118,6 +137,15 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     )
   }
 
+  /** Resolves when its files have nothing of the events that this node knows to be erased. */
+  async purge(): Promise<void> {
+    if (this.#machine.engine.diskTables.length === 0) return
+    const last = this.#erasures.latest()
+    const isClean = (): boolean => this.#isLoaded && this.#erasures.checked >= last
+    for await (const _ of this.#current.read()) if (isClean()) return
+    if (!isClean()) await this.#storage.discard?.()
+  }
+
   close(): Promise<void> {
     return (this.#closing ??= this.#close())
   }
@@ -128,71 +156,101 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
 
   async #close(): Promise<void> {
     this.#stop.abort()
+    this.#build.abort()
+    await this.#storage.stopRetrying?.()
     await this.#running
     await this.#saving
     if (this.offset > this.#savedOffset) await this.#save()
+    await this.#storage.close?.()
     this.#options.onClosed()
   }
 
   async #load(): Promise<void> {
-    const { indexer, logger } = this.#options
+    const { indexer } = this.#options
     await indexer?.until(() => indexer.index !== undefined, this.#stop.signal)
-    try {
-      // The node has checked its taggers by now.
-      this.#checkpoints = this.#makeCheckpoints()
-      const loaded = await indexer?.withCheckpoints(
-        async () => indexer.index && this.#checkpoints?.load(indexer.index),
-      )
-      if (loaded === undefined) return
-      const latest = this.#erasures.latest()
-      if (await this.#erasures.affects(loaded.offset, latest, loaded.offset, this.#stop.signal)) return
-      this.#erasures.checked = Math.max(this.#erasures.checked, latest)
-      this.#current.set(loaded)
-      this.#savedOffset = loaded.offset
-    } catch (err) {
-      if (this.#stop.signal.aborted) return
-      logger.warn(
-        { err, projection: this.#name },
-        'cannot load the checkpoint of a projection; building it again',
-      )
+    // The node has checked its taggers by now.
+    this.#storage = await this.#openStorage()
+    const loaded = await this.#lastCheckpoint()
+    this.#isLoaded = true
+    if (loaded === undefined) return this.#startOver()
+    this.#current.set(loaded)
+    this.#savedOffset = loaded.offset
+  }
+
+  async #openStorage(): Promise<ProjectionStorage> {
+    const { indexer, directory, clock, random, logger } = this.#options
+    const [{ engine }, name] = [this.#machine, this.#name]
+    const options = { engine, clock, name, code: this.#nameCode() }
+    if (directory !== undefined && engine.diskTables.length > 0) {
+      await directory.open()
+      const onDamage = (err: StoreError): void => {
+        logger.warn({ code: err.code, err, projection: name }, err.message)
+        if (this.#storage.isDamaged === true) this.#build.abort()
+      }
+      return new DiskCheckpoints({ ...options, indexer, directory, random, onDamage })
     }
+    if ((await directory?.owners())?.includes(ownerOf(name))) await directory?.remove(ownerOf(name))
+    return indexer === undefined ? withoutCheckpoints(engine) : new Checkpoints({ ...options, indexer })
+  }
+
+  async #lastCheckpoint(): Promise<Checkpoint | undefined> {
+    const { indexer, logger } = this.#options
+    try {
+      const loaded = await indexer?.withCheckpoints(() => this.#storage.load(indexer.index))
+      if (loaded === undefined) return undefined
+      const latest = this.#erasures.latest()
+      if (await this.#erasures.affects(loaded.offset, latest, loaded.offset, this.#stop.signal))
+        return undefined
+      this.#erasures.checked = Math.max(this.#erasures.checked, latest)
+      return loaded
+    } catch (err) {
+      if (!this.#stop.signal.aborted)
+        logger.warn(
+          { err, projection: this.#name },
+          'cannot load the checkpoint of a projection; building it again',
+        )
+      return undefined
+    }
+  }
+
+  #startOver(): void {
+    this.#current.set({ state: this.#storage.reset(), offset: this.#after })
+    this.#savedOffset = this.#after
   }
 
   async #run(): Promise<void> {
     const { clock } = this.#options
     const { signal } = this.#stop
-    for (;;) {
+    while (!signal.aborted) {
+      this.#build = new AbortController()
       try {
-        if ((await this.#follow()) !== 'erased') return
+        if (this.#storage.isDamaged === true) this.#startOver()
+        if ((await this.#follow(this.#build.signal)) === 'erased') continue
+        if (this.#storage.isDamaged !== true) return
       } catch (cause) {
         if (signal.aborted) return
-        if (!passing.has(errorCode(cause))) return this.#fail(this.offset + 1, cause)
-        await sleep(clock, retryMs, signal).catch(() => undefined)
+        if (this.#storage.isDamaged !== true && !passing.has(errorCode(cause)))
+          return this.#fail(this.offset + 1, cause)
       }
+      await sleep(clock, retryMs, signal).catch(() => undefined)
     }
   }
 
   /** @returns 'erased' if it has gone back to the beginning, because it had handled events that were erased */
-  async #follow(): Promise<'erased' | void> {
+  async #follow(signal: AbortSignal): Promise<'erased' | void> {
     const { reader, catalog } = this.#options
     const decoder = new EventDecoder(catalog, this.#selection)
     /** The events of a command that continues in the next page. */
     const open: StoredEvent[] = []
-    const pages = reader.follow(
-      [...this.#selection.query, erasuresFilter],
-      this.offset,
-      this.#stop.signal,
-      () => true,
-    )
+    const pages = reader.follow([...this.#selection.query, erasuresFilter], this.offset, signal, () => true)
     for (let page = await pages.next(); page !== undefined; page = await pages.next()) {
       const erasures = this.#erasures
       while (erasures.checked < erasures.latest(page)) {
         const latest = erasures.latest(page)
-        const isAffected = await erasures.affects(erasures.checked, latest, page.reached, this.#stop.signal)
-        if (isAffected) this.#current.set(this.#empty)
+        const isAffected = await erasures.affects(erasures.checked, latest, page.reached, signal)
         erasures.checked = latest
         if (!isAffected) continue
-        this.#savedOffset = this.#empty.offset
+        this.#startOver()
         return 'erased'
       }
       let unreadable: StoreError | undefined
@@ -206,6 +264,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       const events = open.splice(0, wholeCommandsIn(open))
       const before = this.#current.current.state
       const { state, failure } = this.#machine.apply(before, events)
+      if (this.#storage.isDamaged === true) return
       if (failure !== undefined) {
         const earlier = events.splice(0, wholeCommandsIn(events.slice(0, events.indexOf(failure.event))))
         this.#current.set({
@@ -221,23 +280,22 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       })
       if (stoppedAt !== undefined) return this.#fail(stoppedAt, unreadable, true)
       this.#unsavedEvents += events.length
-      if (this.#unsavedEvents >= Math.max(minEventsBetween, (this.#checkpoints?.bytes ?? 0) / bytesPerEvent))
+      if (this.#storage.isDue(state, this.#unsavedEvents)) {
+        if (this.#storage.isFull === true) await this.#saving
         this.#saving ??= this.#save().finally(() => (this.#saving = undefined))
+      }
     }
   }
 
   async #save(): Promise<void> {
-    const { indexer, logger } = this.#options
-    if (indexer?.index === undefined) return
+    const { logger } = this.#options
     this.#unsavedEvents = 0
     try {
-      await indexer.withCheckpoints(async () => {
-        const checkpoint = this.#current.current
-        // Otherwise it could bring erased data into an index that a purge has cleaned.
-        if (indexer.index === undefined || this.#erasures.checked < this.#erasures.latest()) return
-        await this.#checkpoints?.save(indexer.index, checkpoint)
-        this.#savedOffset = checkpoint.offset
+      const take = (): Taken => ({
+        ...this.#current.current,
+        isChecked: this.#erasures.checked >= this.#erasures.latest(),
       })
+      this.#savedOffset = (await this.#storage.save(take)) ?? this.#savedOffset
     } catch (err) {
       logger.warn({ err, projection: this.#name }, 'cannot save the checkpoint of a projection')
     }

@@ -2,20 +2,22 @@ import { StoreError } from '../../errors.ts'
 import type { Uses } from '../../schema/definition/parts.ts'
 import type { EventHistory } from '../events/event-history.ts'
 import { closed } from '../node-errors.ts'
+import { ownerOf, type ProjectionHeader, projectionOwnerPrefix } from './disk-checkpoints.ts'
 import { ProjectionRunner, type ProjectionRunnerOptions } from './projection-runner.ts'
 import type { Projection, RunningProjection } from './projection.ts'
+
+type ProjectionsOptions = Omit<ProjectionRunnerOptions, 'reader' | 'indexer' | 'taggers' | 'onClosed'>
 
 /** The projections that run on one node. */
 export class Projections {
   readonly #history: EventHistory
-  readonly #options: Pick<ProjectionRunnerOptions, 'catalog' | 'clock' | 'logger' | 'onFailure'>
-  readonly #running = new Map<string, { close(): Promise<void> }>()
+  readonly #options: ProjectionsOptions
+  readonly #running = new Map<string, Pick<ProjectionRunner<Uses>, 'close' | 'purge'>>()
+  /** Settles when no files of stopped projections are being deleted. */
+  #sweeping: Promise<unknown> = Promise.resolve()
   #isClosed = false
 
-  constructor(
-    history: EventHistory,
-    options: Pick<ProjectionRunnerOptions, 'catalog' | 'clock' | 'logger' | 'onFailure'>,
-  ) {
+  constructor(history: EventHistory, options: ProjectionsOptions) {
     this.#history = history
     this.#options = options
   }
@@ -42,8 +44,29 @@ export class Projections {
         `a projection called '${name}' is already running; close it first`,
       )
     this.#running.set(name, runner)
-    await runner.start()
+    await this.#sweeping
+    await runner.start().catch((error: unknown) => runner.close().then(() => Promise.reject(error)))
     return runner
+  }
+
+  /** Resolves when no file of a disk table has anything of the events that this node knows to be erased. */
+  async purge(): Promise<void> {
+    await Promise.all(Array.from(this.#running.values(), (running) => running.purge()))
+    const sweep = this.#sweeping.then(() => this.#sweep())
+    // The caller gets the failure.
+    this.#sweeping = sweep.catch(() => undefined)
+    await sweep
+  }
+
+  /** Deletes the files of the projections that do not run, unless they were saved after the last erasure. */
+  async #sweep(): Promise<void> {
+    const { directory } = this.#options
+    const running = new Set(Array.from(this.#running.keys(), ownerOf))
+    const lastErasure = this.#history.reader.lastErasure()
+    for (const owner of (await directory?.owners()) ?? []) {
+      if (!owner.startsWith(projectionOwnerPrefix) || running.has(owner)) continue
+      await directory?.retain<ProjectionHeader>(owner, ({ offset }) => offset >= lastErasure)
+    }
   }
 
   async close(): Promise<void> {

@@ -6,12 +6,14 @@ import type { Ordering } from '../../protocol/ordering.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Caller } from '../rpc/caller.ts'
+import type { NodeTables } from '../tables/node-tables.ts'
 
 /** Dependencies of a {@link LocalPurge}. */
 export interface LocalPurgeOptions {
   readonly ordering: Ordering
   readonly replica: Pick<Replica, 'folded' | 'history' | 'purge'>
   readonly indexer: Indexer
+  readonly tables: Pick<NodeTables, 'purged'>
   readonly caller: Pick<Caller, 'call'>
   readonly barrier: (signal: AbortSignal | undefined) => Promise<unknown>
   readonly isLeader: () => boolean
@@ -123,6 +125,7 @@ export class LocalPurge {
     if (this.#finished !== position) {
       if ((await ordering.purge?.(position)) !== true) return this.#send({ do: 'repeat', position })
       await this.untilIndexIsPurged(signal)
+      await this.#options.tables.purged()
       this.#finished = position
     }
     await this.#send({ do: 'report', position, directoryId: this.#directoryId })

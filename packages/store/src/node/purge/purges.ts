@@ -1,4 +1,4 @@
-import { limitRepeats } from '@quorate/base'
+import { limitRepeats, raceSignal } from '@quorate/base'
 import { currentGeneration } from '../../protocol/history/history-state.ts'
 import { purgeCommand } from '../../protocol/history/purge-messages.ts'
 import type { PurgeState } from '../../protocol/history/purge-state.ts'
@@ -15,7 +15,9 @@ import { PurgeLeader } from './purge-leader.ts'
 
 /** Dependencies of {@link Purges}. */
 export interface PurgesOptions
-  extends StoreNodeOptions<any>, Pick<LocalPurgeOptions, 'replica' | 'caller' | 'barrier' | 'meter'> {
+  extends
+    StoreNodeOptions<any>,
+    Pick<LocalPurgeOptions, 'replica' | 'tables' | 'caller' | 'barrier' | 'meter'> {
   /** Why the store has ended, if it has. */
   readonly ended: () => StoreError | undefined
 }
@@ -53,6 +55,9 @@ export class Purges {
     if (ordering.members !== undefined) return
     // A shared log has no members, so its leader does not wait for the index of this process.
     await barrier(signal)
+    await raceSignal(this.#options.tables.purged(), signal).catch((error: unknown) =>
+      Promise.reject(ended() ?? error),
+    )
     await this.local
       ?.untilIndexIsPurged(signal ? AbortSignal.any([signal, this.#closed]) : this.#closed)
       .catch((error: unknown) => Promise.reject(ended() ?? error))

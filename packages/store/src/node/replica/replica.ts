@@ -1,6 +1,8 @@
 import { type Clock, sleep } from '@quorate/base'
+import type { DiskState, SavedTable } from '../../disk-tables/disk-state.ts'
 import { type Answered, type Batch, noBatch, readBatch } from '../../protocol/batch-codec.ts'
 import { copyResult } from '../../state-machine/commands/result.ts'
+import { restoreIncomplete } from '../node-errors.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { Folded } from '../leader/executor-options.ts'
 import { recordedSchemaId, storedSchemaIn, withAnnouncements } from '../../protocol/announcements.ts'
@@ -33,6 +35,15 @@ export interface ReplicaOptions {
   readonly onLoaded: (state: State) => void
 }
 
+interface Replacement {
+  readonly reader: ReplicatedReader
+  readonly disk: DiskState | undefined
+  bytes: number
+}
+
+/** A snapshot holds the parts of an unfinished replacement. Above this many bytes they are dropped, and snapshots wait for its end. */
+const maxKeptReplacementBytes = 16_777_216
+
 /**
  * The committed state on one node: the fold of the committed batches.
  *
@@ -43,7 +54,9 @@ export class Replica {
   #sessions = new Sessions<Uint8Array>()
   #unfinished: Uint8Array[] = []
   /** Has read what is unfinished, if that takes the place of everything. */
-  #replacement: ReplicatedReader | undefined
+  #replacement: Replacement | undefined
+  #disk: DiskState | undefined
+  #newDisk: (() => DiskState) | undefined
   #folded: Folded
   #history: HistoryState | undefined
   #purge: PurgeState | undefined
@@ -71,7 +84,40 @@ export class Replica {
 
   /** No multi-batch transaction is in progress. */
   get isBetweenChanges(): boolean {
-    return this.#unfinished.length === 0
+    return this.#unfinished.length === 0 && this.#replacement === undefined
+  }
+
+  /** False in the middle of a large replacement. */
+  get canSnapshot(): boolean {
+    return (this.#replacement?.bytes ?? 0) <= maxKeptReplacementBytes
+  }
+
+  /** Has the disk tables of the state, if there are any. */
+  get disk(): DiskState | undefined {
+    return this.#disk
+  }
+
+  /** Why the disk tables cannot be written, if they cannot. */
+  get writeFailure(): StoreError | undefined {
+    return (this.#replacement?.disk ?? this.#disk)?.stack.writeFailure
+  }
+
+  /** See `Follower.ready`. */
+  ready(): Promise<void> | undefined {
+    return (this.#replacement?.disk ?? this.#disk)?.stack.ready()
+  }
+
+  /** Keeps the disk tables in what `create` returns for each new line of states. Call it before anything is applied. */
+  keepOnDisk(create: (() => DiskState) | undefined): void {
+    this.#newDisk = create
+    this.#disk = create?.()
+    this.#folded = { ...this.#folded, state: this.#disk?.empty ?? this.#folded.state }
+  }
+
+  /** For a replica without checkpoints, after `apply`. See `DiskState.spill`. */
+  async spill(): Promise<void> {
+    await this.#disk?.spill(this.#folded.state.images)
+    await this.#replacement?.disk?.spill(this.#replacement.reader.images)
   }
 
   /** Whether the log ends in the middle of a snapshot that was to fill an empty store. */
@@ -133,18 +179,35 @@ export class Replica {
     for (const answer of settle) answer()
   }
 
-  /** See `Follower.snapshot`. */
+  /** See `Follower.snapshot`. @throws STORE_RESTORE_INCOMPLETE unless {@link canSnapshot} */
   snapshot(): AsyncIterable<Uint8Array> {
+    if (!this.canSnapshot) throw restoreIncomplete()
     return writeReplicated(this.#options.engine, this.replicated)
   }
 
   /** See `Follower.load`. @throws STORE_SNAPSHOT_INVALID */
   async load(contents: AsyncIterable<Uint8Array>): Promise<void> {
     const { engine, clock } = this.#options
-    const replicated = await readReplicated(engine, contents, clock)
+    const disk = this.#newDisk?.()
+    await this.#install(readReplicated(engine, contents, clock, disk), disk)
+  }
+
+  /** Loads the checkpoint in the last commit of `disk`. @throws STORE_TABLE_DAMAGED */
+  async resume(disk: DiskState, tables: readonly SavedTable[]): Promise<void> {
+    const { engine, clock } = this.#options
+    const attach = (read: Replicated): Replicated => ({ ...read, state: disk.attach(read.state, tables) })
+    await this.#install(readReplicated(engine, disk.stack.pieces(), clock).then(attach), disk)
+  }
+
+  async #install(reading: Promise<Replicated>, disk: DiskState | undefined): Promise<void> {
+    const { engine } = this.#options
+    const replicated = await reading.catch(async (error: unknown) => {
+      await disk?.discard()
+      throw error
+    })
     await this.#perform(engine.indexes.buildForFolds(replicated.state))
     if (!this.#isReplaying) await this.#perform(engine.indexes.buildAll(replicated.state))
-    this.#take(replicated)
+    this.#take(replicated, disk)
     this.#options.onLoaded(this.#folded.state)
   }
 
@@ -160,7 +223,7 @@ export class Replica {
     const own = this.#executor?.ordered(batch.id)
     // A change whose end never came is as if it had not begun.
     if (!batch.continues) this.#unfinished = []
-    if (!batch.continues) this.#replacement = undefined
+    if (!batch.continues) this.#dropReplacement()
     if (batch.replaces === true) this.#replace(batch, steps)
     else if (batch.isContinued) {
       this.#unfinished = [...this.#unfinished, batch.records]
@@ -194,32 +257,42 @@ export class Replica {
   /** Takes a part of another store's snapshot; with the last one, that is what there is. */
   #replace(batch: Batch, steps: Uint8Array[]): void {
     const { engine, onLoaded } = this.#options
+    const parts = this.#replacement === undefined ? [...this.#unfinished, batch.records] : [batch.records]
     if (this.#replacement === undefined) {
-      this.#replacement = new ReplicatedReader(engine)
-      for (const part of this.#unfinished) this.#replacement.add(part)
+      const disk = this.#newDisk?.()
+      this.#replacement = { reader: new ReplicatedReader(engine, { empty: disk?.empty }), disk, bytes: 0 }
     }
-    this.#replacement.add(batch.records)
+    const { reader, disk } = this.#replacement
+    for (const part of parts) {
+      reader.add(part)
+      this.#replacement.bytes += part.length
+    }
     const last = { id: batch.id, now: batch.now }
     const { state, memberSchemas } = this.#folded
     if (batch.isContinued) {
-      this.#unfinished = [...this.#unfinished, batch.records]
+      disk?.offer(reader.images)
+      this.#unfinished = this.canSnapshot ? [...this.#unfinished, batch.records] : []
       this.#folded = { state, last, memberSchemas }
       return
     }
     // Which nodes there are is another matter there.
-    const replacement = this.#replacement.finish()
+    const replacement = reader.finish()
+    this.#replacement = undefined
     const schema = {
       nodeId: recordedSchemaId,
       outline: replacement.memberSchemas.get(recordedSchemaId) ?? '',
     }
     const history = withReplacement(this.#history, replacement.history)
-    this.#take({
-      ...replacement,
-      history,
-      purge: this.#purge,
-      last,
-      memberSchemas: withAnnouncements(memberSchemas, [schema]),
-    })
+    this.#take(
+      {
+        ...replacement,
+        history,
+        purge: this.#purge,
+        last,
+        memberSchemas: withAnnouncements(memberSchemas, [schema]),
+      },
+      disk,
+    )
     steps.length = 0
     onLoaded(this.#folded.state)
   }
@@ -234,12 +307,22 @@ export class Replica {
     }
   }
 
-  #take({ state, last, memberSchemas, sessions, unfinished, history, purge }: Replicated): void {
+  #take(
+    { state, last, memberSchemas, sessions, unfinished, history, purge }: Replicated,
+    disk: DiskState | undefined,
+  ): void {
+    void this.#disk?.discard()
+    this.#disk = disk
     this.#purge = purge
     this.#history = history
     this.#folded = { state, last, memberSchemas }
     this.#sessions = sessions
     this.#unfinished = [...unfinished]
+    this.#dropReplacement()
+  }
+
+  #dropReplacement(): void {
+    void this.#replacement?.disk?.discard()
     this.#replacement = undefined
   }
 

@@ -1,4 +1,5 @@
 import { type Clock, isInstance, sleep } from '@quorate/base'
+import type { DiskState } from '../../disk-tables/disk-state.ts'
 import { storedSchemaIn } from '../../protocol/announcements.ts'
 import {
   type HistoryState,
@@ -53,15 +54,20 @@ export function writeReplicated(engine: Machine, replicated: Replicated): AsyncI
  * Reads the output of {@link writeReplicated} in pieces of any size, and yields to the event loop between them. The state's
  * indexes are postponed.
  *
+ * @param disk - receives the disk tables
  * @throws STORE_SNAPSHOT_INVALID
  */
 export async function readReplicated(
   engine: Machine,
-  contents: AsyncIterable<Uint8Array>,
+  contents: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   clock: Clock,
+  disk?: DiskState,
 ): Promise<Replicated> {
-  const reader = new ReplicatedReader(engine, { postponesIndexes: true })
-  for await (const piece of slices(contents, clock)) reader.add(piece)
+  const reader = new ReplicatedReader(engine, { postponesIndexes: true, empty: disk?.empty })
+  for await (const piece of slices(contents, clock)) {
+    reader.add(piece)
+    if (disk !== undefined) await disk.spill(reader.images)
+  }
   return reader.finish()
 }
 
@@ -110,6 +116,11 @@ export class ReplicatedReader {
     this.#loader = engine.loader(options)
   }
 
+  /** See `Loader.images`. */
+  get images(): readonly unknown[] {
+    return this.#loader.images
+  }
+
   /** Takes the next bytes, and keeps nothing of them. @throws STORE_SNAPSHOT_INVALID */
   add(piece: Uint8Array): void {
     if (this.#head !== undefined) return this.#load(piece, this.#head)
@@ -137,7 +148,7 @@ export class ReplicatedReader {
 }
 
 async function* slices(
-  contents: AsyncIterable<Uint8Array>,
+  contents: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   clock: Clock,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   for await (const piece of contents) {
@@ -148,7 +159,15 @@ async function* slices(
   }
 }
 
-function encodeHead({ last, memberSchemas, unfinished, sessions, history, purge }: Replicated): Uint8Array {
+/** The first piece of a snapshot. */
+export function encodeHead({
+  last,
+  memberSchemas,
+  unfinished,
+  sessions,
+  history,
+  purge,
+}: Replicated): Uint8Array {
   const parts =
     (history ? part.history : 0) +
     (history?.generations ? part.generations : 0) +

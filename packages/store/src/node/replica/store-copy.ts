@@ -216,6 +216,9 @@ export class StoreCopy {
   /** Appends a batch after the last one, under a new id. */
   async #write(batch: Batch): Promise<void> {
     while (this.#sentBytes > maxSentBytes) await this.#next()
+    // A backend applies this node's own batches without asking.
+    for (let pause = this.#follower?.ready?.(); pause !== undefined; pause = this.#follower?.ready?.())
+      await pause
     this.#assertHealthy()
     const id = 1 + Math.floor(this.#options.random() * 2 ** 52)
     this.#bytes.length = 0

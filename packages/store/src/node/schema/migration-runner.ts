@@ -14,6 +14,7 @@ import { migrationPending } from '../../state-machine/migrations/migrating-table
 import { migrateCommand, migrateInput } from '../../state-machine/migrations/migrations.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { Folded } from '../leader/executor-options.ts'
+import { unlessDamaged } from '../node-errors.ts'
 
 /** Dependencies of a {@link MigrationRunner}. */
 export interface MigrationRunnerOptions {
@@ -160,7 +161,7 @@ export class MigrationRunner {
     let checkMs = clock.now() + departureMs
     while (this.#term === term && this.#isPending) {
       // A variable for the state would keep every old row in memory throughout the rewrite.
-      if (!engine.migrations.convertSome(this.#folded().state)) {
+      if (unlessDamaged(() => engine.migrations.convertSome(this.#folded().state)) !== true) {
         await sleep(clock, 0)
         continue
       }

@@ -1,4 +1,5 @@
 import { afterOthers, errorCode, isInstance, type NewestValue } from '@quorate/base'
+import { DiskState } from '../../disk-tables/disk-state.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import type { State } from '../../state-machine/image/state.ts'
@@ -32,6 +33,8 @@ export interface NextChange<D extends Definition> {
 const maxChangeBytes = 4_194_304
 /** Without an earlier image, a change cannot be split. This many bytes of records are the most that it carries. */
 const maxResetBytes = 134_217_728
+/** Heap bytes of changes to a disk table that a subscriber which reads the log may hold. */
+const maxStrayBytes = 33_554_432
 
 /** Builds the changes for subscribers: from memory while they keep up, and otherwise from the log. */
 export class ChangeFeed<D extends Definition> {
@@ -71,7 +74,8 @@ export class ChangeFeed<D extends Definition> {
     if (last === undefined) return this.#change(undefined, newest, undefined)
     const [before, after] = typeof last === 'number' ? [undefined, last] : [last, last.offset]
     if (after < this.#options.newestErased()) return this.#change(before, newest, undefined)
-    const recent = before && this.#options.steps.recordsBetween(after, newest.offset)
+    const isApart = options.readLog !== false && this.#isApart(before)
+    const recent = before && !isApart ? this.#options.steps.recordsBetween(after, newest.offset) : undefined
     const isInLog = Number.isInteger(after) && after >= this.#options.restoredAt() && after < newest.offset
     if (recent !== undefined || !isInLog || options.readLog === false)
       return this.#change(before, newest, recent)
@@ -108,42 +112,69 @@ export class ChangeFeed<D extends Definition> {
       if (errorCode(cause) !== 'STORE_HISTORY_GONE') throw cause
       return this.#change(before, newest, undefined)
     }
-    if (after < this.#options.newestErased()) return this.#change(before, newest, undefined)
-    return this.#change(
-      before,
-      newest,
-      past.map(({ records }) => records),
-    )
+    const compared = this.#isApart(before) ? await this.#folded(before!, past) : newest
+    return this.#change(before, newest, this.#recordsAfter(after, past), compared)
   }
 
-  async #partOfTheWay(before: State, past: readonly PastRecords[]): Promise<NextChange<D>> {
+  async #partOfTheWay(known: State, past: readonly PastRecords[]): Promise<NextChange<D>> {
+    const before = await this.#spillable(known)
+    const state = await this.#folded(before, past)
+    return this.#change(before, state, this.#recordsAfter(before.offset, past))
+  }
+
+  async #folded(before: State, past: readonly PastRecords[]): Promise<State> {
+    const { engine } = this.#options
+    const disk = DiskState.of(engine, before)
     let [state, bytes] = [before, 0]
     for (const some of past) {
-      state = this.#options.engine.fold(state, some.records, some)
+      state = engine.fold(state, some.records, some)
       bytes += some.records.length
       if (bytes < 65_536) continue
       bytes = 0
+      if (disk?.isScratch === true) await disk.spill(state.images)
       await afterOthers()
     }
-    if (before.offset < this.#options.newestErased()) return this.#change(before, state, undefined)
-    return this.#change(
-      before,
-      state,
-      past.map(({ records }) => records),
-    )
+    return state
   }
 
+  /** `state`, or a copy with files of its own if it has strayed too far from the node's, which it must not write to. */
+  async #spillable(state: State): Promise<State> {
+    const { engine, newScratch } = this.#options
+    const disk = DiskState.of(engine, state)
+    if (disk?.isScratch !== false || newScratch === undefined) return state
+    if (disk.mapsIn(state.images).every(({ unsavedBytes }) => unsavedBytes < maxStrayBytes)) return state
+    const copy = newScratch()
+    const loader = engine.loader({ empty: copy.empty })
+    for (const piece of engine.snapshot(state)) {
+      loader.add(piece)
+      await copy.spill(loader.images)
+      await afterOthers()
+    }
+    return loader.finish()
+  }
+
+  /** Whether its disk tables share no files with the node's, so that comparing the two would read both whole. */
+  #isApart(state: State | undefined): boolean {
+    return state !== undefined && DiskState.of(this.#options.engine, state)?.isScratch === true
+  }
+
+  #recordsAfter(offset: number, past: readonly PastRecords[]): readonly Uint8Array[] | undefined {
+    return offset < this.#options.newestErased() ? undefined : past.map(({ records }) => records)
+  }
+
+  /** @param compared - has the same rows as `state` */
   #change(
     before: State | undefined,
     state: State,
     written: readonly Uint8Array[] | undefined,
+    compared = state,
   ): NextChange<D> {
     const { engine } = this.#options
     const change = {
       offset: state.offset,
       image: engine.imageOf(state),
       get rows() {
-        return engine.changes(before ?? engine.empty, state)
+        return engine.changes(before ?? engine.empty, compared)
       },
       get records() {
         return written?.flatMap((bytes) => engine.recordsOf(bytes))

@@ -1,4 +1,5 @@
 import { afterOthers, type Clock, errorCode, type Logger } from '@quorate/base'
+import type { DiskState } from '../../disk-tables/disk-state.ts'
 import { readBatch } from '../../protocol/batch-codec.ts'
 import type { EarlierSnapshot, Ordering } from '../../protocol/ordering.ts'
 import { splitRecords } from '../../schema/record.ts'
@@ -14,6 +15,8 @@ export interface EarlierStateSource {
   readonly engine: Machine
   readonly ordering: Pick<Ordering, 'read' | 'readSnapshots'>
   readonly milestones: Milestones
+  /** Makes room for the disk tables of another state. Absent if there are none. */
+  readonly newScratch?: (() => DiskState) | undefined
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -46,7 +49,7 @@ export async function earlierState(
 }
 
 async function replay(
-  { engine, ordering, milestones, clock }: EarlierStateSource,
+  { engine, ordering, milestones, newScratch, clock }: EarlierStateSource,
   offset: number,
   signal: AbortSignal | undefined,
   snapshot?: EarlierSnapshot,
@@ -58,6 +61,7 @@ async function replay(
     onStep: (step) => ([records] = step.records),
     onLoaded: () => (records = undefined),
   })
+  replica.keepOnDisk(newScratch)
   if (snapshot !== undefined) await replica.load(snapshot.contents)
   for await (const batches of readFrom(ordering, snapshot?.next ?? 0)) {
     for (const batch of batches) {
@@ -71,6 +75,7 @@ async function replay(
       return engine.fold(state, splitRecords(records, offset - state.offset)[0], replica.folded.last)
     }
     if (signal?.aborted) return undefined
+    await replica.spill()
     await afterOthers()
   }
   return undefined

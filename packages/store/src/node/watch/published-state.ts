@@ -4,7 +4,7 @@ import type { State } from '../../state-machine/image/state.ts'
 import type { StoreNodeOptions } from '../node-options.ts'
 import type { Replica, Step } from '../replica/replica.ts'
 import type { ChangesOptions } from './change.ts'
-import { ChangeFeed } from './change-feed.ts'
+import { ChangeFeed, type ChangeFeedOptions } from './change-feed.ts'
 import type { ChangeReader, Following } from './following.ts'
 import type { HistoryOptions, PastRecord } from './history.ts'
 import { Milestones } from './milestones.ts'
@@ -15,6 +15,7 @@ import { Steps } from './steps.ts'
 /** Dependencies of a {@link PublishedState}. */
 export interface PublishedStateOptions<D extends Definition> extends StoreNodeOptions<D> {
   readonly replica: Pick<Replica, 'folded' | 'sessions' | 'history'>
+  readonly newScratch?: ChangeFeedOptions<D>['newScratch']
   readonly onFailure: ReaderChainOptions<D>['onFailure']
   /** Why the store has ended, if it has. */
   readonly ended: () => Error | undefined

@@ -91,6 +91,11 @@ export class ByteReader {
     return new Uint8Array(this.#bytes.subarray(start, end))
   }
 
+  /** Bytes that were read, as a Latin-1 string. */
+  latin1(start: number): string {
+    return this.#bytes.toString('latin1', start, this.at)
+  }
+
   /** Skips `bytes` if they come next. */
   passes(bytes: Uint8Array): boolean {
     const { length } = bytes

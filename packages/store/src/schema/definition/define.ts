@@ -27,7 +27,15 @@ import type { Migration } from './migration.ts'
 import type { Rows } from './rows.ts'
 import { givenWrites, type WritesOption, type Writing } from './writes.ts'
 
-const tableOptions: ReadonlySet<string> = new Set(['key', 'index', 'unique', 'migrations', 'rows', 'writes'])
+const tableOptions: ReadonlySet<string> = new Set([
+  'key',
+  'index',
+  'unique',
+  'migrations',
+  'rows',
+  'storage',
+  'writes',
+])
 
 /**
  * A table: rows by key. `id` identifies its records in the log, and must never be reused.
@@ -50,7 +58,7 @@ export function table<
   options: {
     /** A string or number field, or a list of them. */
     readonly key: K
-    /** Fields, or lists of fields, for `where` and `by`. Indexes are built in memory, and may be added or removed at any time. */
+    /** Fields, or lists of fields, for `where` and `by`. Indexes are derived, and may be added or removed at any time. */
     readonly index?: readonly Index[]
     /** Indexes in which no two rows may have the same values. Rows with an absent value are exempt. */
     readonly unique?: readonly Unique[]
@@ -58,11 +66,17 @@ export function table<
     readonly migrations?: readonly Migration[]
     /** A custom, empty container for the rows. */
     readonly rows?: Own
+    /**
+     * Where a node keeps the rows. With `'disk'` they are in checksummed files, which may exceed the heap, and a start does not load
+     * them. Reads stay synchronous, and can throw STORE_TABLE_DAMAGED. Nodes may differ, and a change needs no migration.
+     * @default 'memory'
+     */
+    readonly storage?: 'memory' | 'disk' | undefined
     /** With `'output'`, writes take zod's output types, and only `asInput` runs a transform. Set it if a field has one. */
     readonly writes?: Writes
   },
 ): Table<F, K, Id, Own, Index | Unique> & Writing<Writes> {
-  const { key, index = [], unique = [], migrations = [], rows, writes } = options
+  const { key, index = [], unique = [], migrations = [], rows, storage, writes } = options
   const unknownOptions = Object.keys(options).filter((name) => !tableOptions.has(name))
   const made: Table<F, K, Id, Own, Index | Unique> = {
     kind: 'table',
@@ -73,6 +87,7 @@ export function table<
     unique,
     migrations,
     rows: rows as Own,
+    ...(storage !== undefined && { storage }),
     unknownOptions,
   }
   return Object.assign(made, { writes }) as typeof made & Writing<Writes>

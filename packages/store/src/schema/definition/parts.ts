@@ -63,6 +63,7 @@ export interface Table<
   readonly unique?: readonly FieldNames[]
   readonly migrations?: readonly Migration[]
   readonly rows: Own
+  readonly storage?: 'memory' | 'disk' | undefined
   /** Options that `table` does not know. Opening a store warns about them. */
   readonly unknownOptions?: readonly string[]
 }

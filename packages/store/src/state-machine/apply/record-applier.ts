@@ -29,6 +29,7 @@ export class RecordApplier implements Folding {
   offset: number
   images: unknown[]
   owner: object = {}
+  recordStart = 0
   /** The part whose record was folded last; `undefined`: it is unknown here. */
   lastSlot: Slot | undefined
 
@@ -54,7 +55,7 @@ export class RecordApplier implements Folding {
 
   /** Folds the record that comes next. @throws UnreadableBytesError, and what `changes` and folds throw */
   fold(from: ByteReader): void {
-    const start = from.at
+    const start = (this.recordStart = from.at)
     from.beginRecord()
     from.isImage = true
     const count = from.array() - 2

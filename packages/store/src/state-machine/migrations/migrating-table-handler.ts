@@ -11,25 +11,25 @@ import { optionsFault } from '../../schema/definition/writes.ts'
 import { action } from '../../schema/record.ts'
 import { within } from '../../schema/zod/walk.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
-import { RowMap } from '../image/row-map.ts'
 import { isSame } from '../image/same.ts'
+import type { TableRows } from '../image/table-rows.ts'
 import type { Folding, Shown } from '../parts/part-handler.ts'
 import { RowRecords } from '../parts/row-records.ts'
 import { TableHandler } from '../parts/table-handler.ts'
 import { convertRow } from './convert-row.ts'
 import { PendingRows } from './pending-rows.ts'
-import type { OldRow } from './row-converter.ts'
+import { heapStorage, type OldRow } from './row-storage.ts'
 
 /** The action of the record from which commands write in the new version, while the other rows are still rewritten. */
 const onlineAction = action.setValue
 
 /**
- * A table with migrations. Its image is a {@link PendingRows} until the record that completes the last migration, and an
- * ordinary {@link RowMap} from then on.
+ * A table with migrations. Its image is a {@link PendingRows} until the record that completes the last migration, and
+ * ordinary {@link TableRows} from then on.
  */
 export class MigratingTableHandler extends TableHandler {
   /** By version. */
-  readonly #versions: readonly RowRecords[]
+  readonly versions: readonly RowRecords[]
   readonly #migrations: readonly Migration[]
 
   /** @throws ValueError */
@@ -47,11 +47,11 @@ export class MigratingTableHandler extends TableHandler {
         return new RowRecords(slot, migration, table.key, version)
       }),
     )
-    this.#versions = [...earlier, this.records]
-    const [fields, ...migrated] = this.#versions.map((records) => records.fields.shapes)
+    this.versions = [...earlier, this.records]
+    const [fields, ...migrated] = this.versions.map((records) => records.fields.shapes)
     this.shape = { ...this.shape, fields: fields ?? [], migrated }
     // Only this class writes to it, and never as `Rows`.
-    this.empty = PendingRows.empty(this) as unknown as Rows<Key, AnyRow>
+    this.empty = PendingRows.in(heapStorage(this.layout), this) as unknown as Rows<Key, AnyRow>
   }
 
   override fold(outerAction: number, outerCount: number, from: ByteReader, folding: Folding): void {
@@ -73,7 +73,10 @@ export class MigratingTableHandler extends TableHandler {
     } else if (itsAction === onlineAction)
       images[index] = rows.withStage({ hasBegun: true, isOnline: isLatest }, owner)
     else if (itsAction === records.setAction) {
-      const entry: OldRow = { version: records.version, row: records.fields.read(from, count) }
+      const [{ version }, row] = [records, records.fields.read(from, count)]
+      const entry: OldRow = this.isOnDisk
+        ? { version, row, record: from.latin1(folding.recordStart) }
+        : { version, row }
       const key = this.keyOf(entry.row)
       if (folding.isExecuting && this.hasConstraints) {
         entry.upgraded = this.upgrade(key, entry)
@@ -83,7 +86,7 @@ export class MigratingTableHandler extends TableHandler {
       // Each node derives the effects of an event from its own conversion of the row, so the leader rewrites those too.
       images[index] =
         isLatest && !isFollowing
-          ? rows.withMigrated(key, entry.row, owner)
+          ? rows.withMigrated(key, entry, owner)
           : rows.withOld(key, entry, owner, isFollowing)
     } else images[index] = rows.without(records.readKey(itsAction, count, from), owner, isFollowing)
   }
@@ -107,7 +110,7 @@ export class MigratingTableHandler extends TableHandler {
     const isRepair = 'delete' in record && !rows.contents.hasBegun && rows.failure !== undefined
     if (!isRepair && !this.acceptsWrites(rows)) throw this.#closed(rows)
     const stored = 'set' in record ? { set: this.#downgrade(record.set as AnyRow, rows) } : record
-    this.#versions[rows.contents.version]?.write(out, stored, false)
+    this.versions[rows.contents.version]?.write(out, stored, false)
   }
 
   /** Shows the rows of earlier versions as the migrations convert them. */
@@ -131,21 +134,21 @@ export class MigratingTableHandler extends TableHandler {
     if (isProvisional) throw migrationPending(this.slot.name)
     if (version > 0) yield this.writeCompletion(out, version)
     if (isOnline) yield this.writeOnlineMarker(out)
-    for (const entry of old.values())
-      yield this.#versions[entry.version]?.write(out, { set: entry.row }, false)
+    for (const [, entry] of old.entries())
+      yield this.versions[entry.version]?.write(out, { set: entry.row }, false)
     yield* super.snapshot(out, migrated)
   }
 
   override changes(older: unknown, newer: unknown): Iterable<RowChange<Key, AnyRow>> {
-    const rowsOf = (image: unknown): RowMap =>
-      image instanceof PendingRows ? image.converted : (image as RowMap)
+    const rowsOf = (image: unknown): TableRows =>
+      image instanceof PendingRows ? image.converted : (image as TableRows)
     if (older === newer) return []
     return { [Symbol.iterator]: () => rowsOf(newer).since(rowsOf(older))[Symbol.iterator]() }
   }
 
   /** Appends the record that says that every row has been rewritten in `version`. */
   writeCompletion(out: ByteWriter, version = this.records.version): void {
-    const records = this.#versions[version] as RowRecords
+    const records = this.versions[version] as RowRecords
     records.end(out, records.begin(out, action.tell), 0)
   }
 
@@ -159,7 +162,7 @@ export class MigratingTableHandler extends TableHandler {
     let row: AnyRow | null = old.row
     for (let { version } = old; row !== null && version < this.records.version; version++) {
       try {
-        const [from, to] = this.#versions.slice(version) as [RowRecords, RowRecords]
+        const [from, to] = this.versions.slice(version) as [RowRecords, RowRecords]
         row = convertRow(row, this.#migrations[version] as Migration, 'up', [from, to])
         if (row !== null && !isSame(this.keyOf(row), key))
           throw new ValueError(
@@ -190,7 +193,7 @@ export class MigratingTableHandler extends TableHandler {
     try {
       let old: AnyRow | null = row
       for (let i = this.#migrations.length - 1; i >= version; i--) {
-        const [to, from] = this.#versions.slice(i) as [RowRecords, RowRecords]
+        const [to, from] = this.versions.slice(i) as [RowRecords, RowRecords]
         old = convertRow(old, this.#migrations[i] as Migration, 'down', [from, to])
         if (old === null || !isSame(this.keyOf(old), key))
           throw new ValueError('`down` must return a row with the same key')
@@ -213,7 +216,7 @@ export class MigratingTableHandler extends TableHandler {
   #isBackfill(name: string, row: AnyRow, rows: PendingRows): boolean {
     const key = this.keyOf(row)
     const entry = rows.contents.old.get(key)
-    if (!entry?.upgraded || !isSame(entry.upgraded[name], row[name])) return false
+    if (entry === undefined || !isSame(rows.get(key)?.[name], row[name])) return false
     return !isSame(this.upgrade(key, entry)?.[name], row[name])
   }
 
@@ -222,9 +225,9 @@ export class MigratingTableHandler extends TableHandler {
     count: number,
     from: ByteReader,
   ): { readonly records: RowRecords; readonly itsAction: number; readonly count: number } {
-    if (itsAction !== action.fold) return { records: this.#versions[0] as RowRecords, itsAction, count }
+    if (itsAction !== action.fold) return { records: this.versions[0] as RowRecords, itsAction, count }
     const version = from.number()
-    const records = this.#versions[version]
+    const records = this.versions[version]
     if (records === undefined)
       throw new UnreadableBytesError(`it was written after migration ${version}, which this definition lacks`)
     return { records, itsAction: from.number(), count: count - 2 }

@@ -1,19 +1,13 @@
 import type { FieldNames, Key } from '../../schema/definition/parts.ts'
 import type { Ordered, Range } from '../../schema/definition/tables.ts'
 import type { StoreError } from '../../errors.ts'
-import { orderedMap } from '../image/ordered-map.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
-import { RowMap } from '../image/row-map.ts'
-import {
-  type Conversion,
-  latestRow,
-  type MigratingTable,
-  type OldRow,
-  RowConverter,
-  type StoredRows,
-} from './row-converter.ts'
+import type { TableRows } from '../image/table-rows.ts'
+import { type Conversion, type MigratingTable, RowConverter } from './row-converter.ts'
+import type { OldRow, RowStorage, StoredRows } from './row-storage.ts'
 
-interface Contents extends StoredRows {
+/** How far the migration of a table is. */
+export interface Stage {
   /** The last version whose migration is complete. */
   readonly version: number
   /** A later version has records, so rows can no longer be written in `version`. */
@@ -29,24 +23,31 @@ interface Contents extends StoredRows {
  * replaying old records runs no migration.
  */
 export class PendingRows implements Ordered<Key, AnyRow> {
-  readonly contents: Contents
+  readonly contents: Stage & StoredRows
   readonly #table: MigratingTable
+  readonly #storage: RowStorage
   /** Shared by the successive states of one table. The empty table belongs to the engine, and must not keep any rows alive. */
   readonly #converter: RowConverter | undefined
   #conversion: Conversion | undefined
 
-  private constructor(contents: Contents, table: MigratingTable, converter?: RowConverter) {
+  private constructor(
+    contents: Stage & StoredRows,
+    table: MigratingTable,
+    storage: RowStorage,
+    converter?: RowConverter,
+  ) {
     this.contents = contents
     this.#table = table
+    this.#storage = storage
     this.#converter = converter
   }
 
-  static empty(table: MigratingTable): PendingRows {
-    const rows = { old: orderedMap<OldRow>(), migrated: new RowMap(table.layout) }
-    return new PendingRows(
-      { ...rows, version: 0, hasBegun: false, isOnline: false, isProvisional: false },
-      table,
-    )
+  /** @param contents - of a checkpoint @default it is empty */
+  static in(storage: RowStorage, table: MigratingTable, contents?: Stage & StoredRows): PendingRows {
+    if (contents !== undefined)
+      return new PendingRows(contents, table, storage, new RowConverter(table, storage))
+    const stage = { version: 0, hasBegun: false, isOnline: false, isProvisional: false }
+    return new PendingRows({ ...storage.empty(), ...stage }, table, storage)
   }
 
   /** Sets a row of an earlier version, or a provisional one. */
@@ -59,11 +60,11 @@ export class PendingRows implements Ordered<Key, AnyRow> {
   }
 
   /** Sets a row that the leader wrote in the latest version. */
-  withMigrated(key: Key, row: AnyRow, given: object): PendingRows {
+  withMigrated(key: Key, { row, record }: OldRow, given: object): PendingRows {
     const { old, migrated } = this.contents
     return this.#with(given, (owner) => ({
       old: old.delete(key, owner),
-      migrated: migrated.set(key, row, owner),
+      migrated: migrated.set(key, row, owner, record),
       hasBegun: true,
     }))
   }
@@ -78,12 +79,13 @@ export class PendingRows implements Ordered<Key, AnyRow> {
   }
 
   /** A marker has changed the stage of the migration. */
-  withStage(stage: Partial<Omit<Contents, keyof StoredRows>>, given: object): PendingRows {
+  withStage(stage: Partial<Stage>, given: object): PendingRows {
     return this.#with(given, () => stage)
   }
 
   get(key: Key): AnyRow | undefined {
-    return latestRow(this.#table, this.contents, key)
+    // Only the empty table lacks a converter.
+    return this.#converter?.latestRow(this.contents, key)
   }
 
   /** Also true for a row that cannot be converted, so that a command can delete it. */
@@ -93,8 +95,9 @@ export class PendingRows implements Ordered<Key, AnyRow> {
 
   /** Converts up to `maxRows` of the rows that are not converted yet. @returns undefined if more are left */
   convertSome(maxRows: number): Conversion | undefined {
-    const converter = this.#converter ?? new RowConverter(this.#table, this.contents)
-    return (this.#conversion ??= converter.advance(this.contents, maxRows))
+    if (this.#conversion !== undefined) return this.#conversion
+    const converter = this.#converter ?? new RowConverter(this.#table, this.#storage)
+    return (this.#conversion = converter.advance(this.contents, maxRows))
   }
 
   /** Why the migration cannot run, as far as the rows have been converted. */
@@ -103,12 +106,12 @@ export class PendingRows implements Ordered<Key, AnyRow> {
   }
 
   /** The rows that can be converted, in the latest version and with their indexes. */
-  get convertible(): RowMap {
+  get convertible(): TableRows {
     return (this.convertSome(Infinity) as Conversion).rows
   }
 
   /** All rows in the latest version. @throws STORE_MIGRATION_FAILED */
-  get converted(): RowMap {
+  get converted(): TableRows {
     const { rows, failed, failure } = this.convertSome(Infinity) as Conversion
     if (failed.size > 0) throw failure as StoreError
     return rows
@@ -139,8 +142,13 @@ export class PendingRows implements Ordered<Key, AnyRow> {
     return this.converted[Symbol.iterator]()
   }
 
-  #with(given: object, change: (owner: object) => Partial<Contents>): PendingRows {
-    const converter = this.#converter ?? new RowConverter(this.#table, this.contents)
-    return new PendingRows({ ...this.contents, ...change(converter.ownerFor(given)) }, this.#table, converter)
+  #with(given: object, change: (owner: object) => Partial<Stage & StoredRows>): PendingRows {
+    const converter = this.#converter ?? new RowConverter(this.#table, this.#storage)
+    return new PendingRows(
+      { ...this.contents, ...change(converter.ownerFor(given)) },
+      this.#table,
+      this.#storage,
+      converter,
+    )
   }
 }

@@ -9,7 +9,7 @@ import { storedSchema } from '../../schema/zod/variants.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
 import { compareKeys } from '../image/key-order.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
-import { RowMap } from '../image/row-map.ts'
+import { TableRows } from '../image/table-rows.ts'
 import type { State } from '../image/state.ts'
 import { describeDuplicate } from '../image/unique-values.ts'
 import type { PartHandler } from '../parts/part-handler.ts'
@@ -69,7 +69,7 @@ export function* violationsOf(
   const unique = changedUnique(handler, change)
   if (checkFields === undefined && unique.length === 0) return
   const problemOf = (rows: unknown, key: Key, row: AnyRow): string | undefined => {
-    const other = rows instanceof RowMap ? rows.duplicateOf(key, row, unique) : undefined
+    const other = rows instanceof TableRows ? rows.duplicateOf(key, row, unique) : undefined
     const isLater = other !== undefined && compareKeys(other.key, key) < 0
     return checkFields?.(row) ?? (isLater ? `: ${describeDuplicate(other, row)}` : undefined)
   }

@@ -19,6 +19,8 @@ export interface Folding {
   readonly owner: object
   readonly offset: number
   readonly now: number
+  /** Where the record starts in its reader. */
+  readonly recordStart: number
   /** A command is running on the leader. Constraints are enforced only then: a committed record is never rejected. */
   readonly isExecuting: boolean
   /** The record is an effect of an event, and not in the log. */

@@ -14,6 +14,7 @@ import type { Schema } from '../../schema/zod/walk.ts'
 import { WatchedTableWriter } from '../deprecated-inference/watched-table-writer.ts'
 import { type AnyRow, keyOf, type Layout } from '../image/row-indexes.ts'
 import { RowMap } from '../image/row-map.ts'
+import { TableRows } from '../image/table-rows.ts'
 import { describeValues } from '../image/unique-values.ts'
 import type { Access, Folding, PartHandler, Shown } from './part-handler.ts'
 import { RowRecords } from './row-records.ts'
@@ -22,7 +23,7 @@ import { TableWriter } from './table-writer.ts'
 
 type AnyRows = Rows<Key, AnyRow>
 
-/** Keeps the rows of a table, in a {@link RowMap} or in the table's custom `rows`. */
+/** Keeps the rows of a table, in {@link TableRows} or in the table's custom `rows`. */
 export class TableHandler implements PartHandler {
   readonly slot: Slot
   empty: AnyRows
@@ -54,6 +55,11 @@ export class TableHandler implements PartHandler {
     this.shape = { kind: 'table', key: this.records.keyNames.length, fields: this.fields.shapes }
   }
 
+  /** Whether a node keeps its rows in files. `empty` is on the heap regardless. */
+  get isOnDisk(): boolean {
+    return (this.slot.part as AnyTable).storage === 'disk'
+  }
+
   fold(itsAction: number, count: number, from: ByteReader, folding: Folding): void {
     const { images, owner } = folding
     const { index } = this.slot
@@ -68,7 +74,9 @@ export class TableHandler implements PartHandler {
       const row = this.fields.read(from, count)
       const key = this.keyOf(row)
       if (this.hasConstraints && folding.isExecuting) this.assertConstraints(rows, key, row)
-      images[index] = rows.set(key, row, owner)
+      images[index] = this.isOnDisk
+        ? (rows as TableRows).set(key, row, owner, from.latin1(folding.recordStart))
+        : rows.set(key, row, owner)
     } else if (itsAction === action.fold && rows.readGroup !== undefined)
       images[index] = rows.readGroup(from, count, owner)
     else images[index] = rows.delete(this.records.readKey(itsAction, count, from), owner)
@@ -100,6 +108,7 @@ export class TableHandler implements PartHandler {
   }
 
   *snapshot(out: ByteWriter, image: unknown): Generator<void, void, undefined> {
+    if (image instanceof TableRows && image.writeRecords !== undefined) return yield* image.writeRecords(out)
     const rows = image as AnyRows
     const { records } = this
     if (rows.groups === undefined) {
@@ -147,7 +156,7 @@ export class TableHandler implements PartHandler {
       const message = `${part}.${name}: a key field must be a string or a number after it is parsed`
       throw new StoreError('STORE_RECORD_INVALID', message, { part, path: [name] })
     }
-    const conflict = rows instanceof RowMap ? rows.conflictWith(key, row) : undefined
+    const conflict = rows instanceof TableRows ? rows.conflictWith(key, row) : undefined
     if (conflict === undefined) return
     const message = `${part}: ${describeValues(conflict.fields, row)} must be unique, and row ${JSON.stringify(conflict.key)} already has it`
     throw new StoreError('STORE_UNIQUE_VIOLATION', message, { part, ...conflict })

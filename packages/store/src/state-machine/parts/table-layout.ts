@@ -27,9 +27,13 @@ export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): La
   }
   if (table.rows !== undefined && (unique.length > 0 || table.migrations?.length))
     throw new ValueError('a table with custom `rows` cannot have `unique` or `migrations`')
+  if (![undefined, 'memory', 'disk'].includes(table.storage))
+    throw new ValueError("`storage` must be 'memory' or 'disk'")
+  if (table.rows !== undefined && table.storage === 'disk')
+    throw new ValueError("a table with custom `rows` cannot have `storage: 'disk'`")
   for (const option of table.unknownOptions ?? [])
     warn(
-      `${name}: unknown table option '${option}' is ignored; the options are key, index, unique, migrations, rows and writes`,
+      `${name}: unknown table option '${option}' is ignored; the options are key, index, unique, migrations, rows, storage and writes`,
     )
   return { key: table.key, indexes, indexKeys: indexes.map((index) => indexKeyOf(key, index)), unique }
 }

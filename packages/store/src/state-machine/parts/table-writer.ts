@@ -13,7 +13,7 @@ import type { Access, PartHandler } from './part-handler.ts'
 import { editorOf } from './row-editor.ts'
 import type { RowRecords } from './row-records.ts'
 import type { AnyRow } from '../image/row-indexes.ts'
-import type { RowMap } from '../image/row-map.ts'
+import type { TableRows } from '../image/table-rows.ts'
 
 /** What a writer must know of its table. */
 export interface TableInfo extends PartHandler {
@@ -142,13 +142,13 @@ export class TableWriter implements Ordered<Key, AnyRow> {
     return this.table.keyOf(Object.fromEntries(key) as AnyRow)
   }
 
-  get #newest(): RowMap {
-    return this.#access.image(this.table) as RowMap
+  get #newest(): TableRows {
+    return this.#access.image(this.table) as TableRows
   }
 
   /** For what is read bit by bit, while the command may write. */
-  get #lasting(): RowMap {
-    return this.#access.lasting(this.table) as RowMap
+  get #lasting(): TableRows {
+    return this.#access.lasting(this.table) as TableRows
   }
 
   #existing(key: Key): AnyRow {

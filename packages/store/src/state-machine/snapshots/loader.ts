@@ -14,6 +14,8 @@ const maxPieceBytes = 256 * 2 ** 20
 export interface LoaderOptions {
   /** Leaves the indexes to be built in bulk, which is faster: see `PostponedIndexes`. @default false */
   readonly postponesIndexes?: boolean
+  /** The empty state to fill. @default all tables are on the heap */
+  readonly empty?: State | undefined
 }
 
 /** Builds a state from the bytes of a snapshot, as they come. */
@@ -26,9 +28,17 @@ export class Loader {
   #head: Pick<State, 'offset' | 'recordsHash' | 'effectsHash'> | undefined
   #isComplete = false
 
-  constructor(compiled: Compiled, { postponesIndexes = false }: LoaderOptions = {}) {
+  constructor(
+    compiled: Compiled,
+    { postponesIndexes = false, empty = emptyState(compiled) }: LoaderOptions = {},
+  ) {
     this.#postponesIndexes = postponesIndexes
-    this.#applier = new RecordApplier(compiled, emptyState(compiled), 0)
+    this.#applier = new RecordApplier(compiled, empty, 0)
+  }
+
+  /** What is loaded so far, by slot. The next bytes may change it in place. */
+  get images(): readonly unknown[] {
+    return this.#applier.images
   }
 
   /**

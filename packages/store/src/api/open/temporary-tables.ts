@@ -1,0 +1,30 @@
+import { silentLogger, systemClock, systemRandom } from '@quorate/base'
+import type { DiskState } from '../../disk-tables/disk-state.ts'
+import { defaultTableCacheBytes, TableDirectory, type TablePlace } from '../../disk-tables/table-directory.ts'
+import { temporaryPlace } from '../../event-index/guarded-place.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+
+/** Room for the disk tables of a state that belongs to no node. Its images stay readable after it is disposed. */
+export interface TemporaryTables extends AsyncDisposable {
+  /** Absent if the definition has no disk tables. */
+  readonly create: (() => DiskState) | undefined
+}
+
+/** A temporary directory, which is made on first use. */
+export function temporaryTablePlace(): TablePlace {
+  const place = temporaryPlace()
+  return { ...place.tables, release: () => place.release() }
+}
+
+/** Keeps the disk tables of `engine` in files without names, in the system's temporary directory. */
+export async function temporaryTables(
+  engine: Machine,
+  cacheBytes = defaultTableCacheBytes,
+): Promise<TemporaryTables> {
+  if (engine.diskTables.length === 0)
+    return { create: undefined, [Symbol.asyncDispose]: () => Promise.resolve() }
+  const ports = { clock: systemClock, random: systemRandom, logger: silentLogger }
+  const directory = new TableDirectory({ ...ports, place: temporaryTablePlace(), cacheBytes })
+  await directory.open().catch((error: unknown) => directory.close().then(() => Promise.reject(error)))
+  return { create: () => directory.scratch(engine), [Symbol.asyncDispose]: () => directory.close() }
+}

@@ -1,0 +1,135 @@
+import type { ByteWriter } from '../schema/bytes/byte-writer.ts'
+import type { Key, KeyPart } from '../schema/definition/parts.ts'
+import type { RowChange } from '../schema/definition/rows.ts'
+import type { Entry } from '../sorted-files/page.ts'
+import { listOf } from '../state-machine/image/key-order.ts'
+import { type AnyRow, keyOf, type Layout } from '../state-machine/image/row-indexes.ts'
+import { isSame } from '../state-machine/image/same.ts'
+import { byKey, type Order, type Selection, TableRows } from '../state-machine/image/table-rows.ts'
+import { tombstone } from './cursors.ts'
+import { type Bytes, endOfFields, keyIn, rangeOf } from './keys.ts'
+import type { LayeredMap } from './layered-map.ts'
+import type { RowCodec } from './row-codec.ts'
+
+/** How the rows of a table become entries. */
+export interface RowFormat {
+  readonly layout: Layout
+  readonly codec: RowCodec
+}
+
+/** The key of an index entry says everything. */
+const present: Bytes = '\x01'
+
+/** The rows of a table in a {@link LayeredMap}: one section by key, and then one for each index. Reads throw STORE_TABLE_DAMAGED. */
+export class DiskRows extends TableRows {
+  readonly size: number
+  readonly #format: RowFormat
+  readonly #map: LayeredMap
+
+  constructor(format: RowFormat, map: LayeredMap, size: number) {
+    super(format.layout)
+    this.#format = format
+    this.#map = map
+    this.size = size
+  }
+
+  /** It is not a property, because users hold these objects as images. */
+  static mapOf(rows: DiskRows): LayeredMap {
+    return rows.#map
+  }
+
+  get(key: Key): AnyRow | undefined {
+    return this.#decoded(this.#map.get(this.#keyOf(key)))
+  }
+
+  has(key: Key): boolean {
+    return this.#map.get(this.#keyOf(key)) !== tombstone
+  }
+
+  set(key: Key, row: AnyRow, owner: object, record = this.#format.codec.encode(row)): DiskRows {
+    return this.#with(this.#keyOf(key), row, record, owner)
+  }
+
+  delete(key: Key, owner: object): DiskRows {
+    return this.#with(this.#keyOf(key), undefined, tombstone, owner)
+  }
+
+  override since(older: TableRows): Iterable<RowChange<Key, AnyRow>> {
+    return older instanceof DiskRows ? { [Symbol.iterator]: () => this.#since(older) } : super.since(older)
+  }
+
+  override *writeRecords(out: ByteWriter): Generator<void, void, undefined> {
+    for (const { bytes, valueStart, end } of this.#map.scan(rangeOf(this.#sectionOf(byKey), {})))
+      yield out.raw(bytes.subarray(valueStart, end))
+  }
+
+  override assertIntact(): void {
+    const { failure } = this.#map.lineage.health
+    if (failure !== undefined) throw failure
+  }
+
+  protected *scan(order: Order, selection: Selection): Generator<AnyRow, void, undefined> {
+    for (const entry of this.#map.scan(rangeOf(this.#sectionOf(order), selection)))
+      yield order === byKey ? this.#format.codec.decodeEntry(entry).row : this.#indexedBy(entry, order)
+  }
+
+  protected count(order: Order, prefix: readonly KeyPart[], enough: number): number {
+    return this.#map.count(rangeOf(this.#sectionOf(order), { prefix }), enough)
+  }
+
+  protected mayHave(order: Order, prefix: readonly KeyPart[]): boolean {
+    return this.#map.mayHave(rangeOf(this.#sectionOf(order), { prefix }))
+  }
+
+  #with(key: Bytes, row: AnyRow | undefined, value: Bytes, owner: object): DiskRows {
+    const old = this.#map.get(key)
+    if (old === value) return this
+    const { indexes } = this.#format.layout
+    const before = indexes.length === 0 ? undefined : this.#decoded(old)
+    const pairs = [key, value]
+    for (let order = 0; order < indexes.length; order++) {
+      const from = before && this.#indexKey(order, before, key)
+      const to = row && this.#indexKey(order, row, key)
+      if (from === to) continue
+      if (from !== undefined) pairs.push(from, tombstone)
+      if (to !== undefined) pairs.push(to, present)
+    }
+    const size = this.size + Number(old === tombstone) - Number(value === tombstone)
+    return new DiskRows(this.#format, this.#map.with(pairs, owner), size)
+  }
+
+  *#since(older: DiskRows): Generator<RowChange<Key, AnyRow>, void, undefined> {
+    for (const [, old, value] of this.#map.since(older.#map, this.#sectionOf(byKey) + 1)) {
+      const [before, after] = [this.#decoded(old), this.#decoded(value)]
+      if (!isSame(before, after))
+        yield { key: Object.freeze(keyOf(this.#format.layout, (after ?? before)!)), before, after }
+    }
+  }
+
+  #indexedBy({ bytes, keyStart, valueStart }: Entry, order: Order): AnyRow {
+    const start = endOfFields(bytes, keyStart, valueStart, this.#format.layout.indexes[order]!.length)
+    // The last bytes of the index's fields stand in for a section, which `keyIn` skips.
+    const key = keyIn(this.#sectionOf(byKey), [], (bytes as Buffer).toString('latin1', start - 2, valueStart))
+    const row = this.#decoded(this.#map.get(key))
+    if (row === undefined)
+      throw this.#map.lineage.health.fail(new Error('an index names a row that does not exist'))
+    return row
+  }
+
+  #indexKey(order: Order, row: AnyRow, key: Bytes): Bytes {
+    const values = this.#format.layout.indexes[order]!.map((name) => row[name])
+    return keyIn(this.#sectionOf(order), values, key)
+  }
+
+  #keyOf(key: Key): Bytes {
+    return keyIn(this.#sectionOf(byKey), listOf(key))
+  }
+
+  #sectionOf(order: Order): number {
+    return this.#map.lineage.first + order - byKey
+  }
+
+  #decoded(value: Bytes): AnyRow | undefined {
+    return value === tombstone ? undefined : this.#format.codec.decode(value).row
+  }
+}

@@ -1,0 +1,116 @@
+import { backoffMs, limitRepeats, sleep } from '@quorate/base'
+import { defaultTableCacheBytes, TableDirectory } from '../../disk-tables/table-directory.ts'
+import type { StoreError } from '../../errors.ts'
+import type { StoreMeter } from '../metrics/store-meter.ts'
+import type { StoreNodeOptions } from '../node-options.ts'
+import type { Replica } from '../replica/replica.ts'
+import { storeOwner, StoreTables } from './store-tables.ts'
+
+/** Dependencies of {@link NodeTables}. */
+export interface NodeTablesOptions extends StoreNodeOptions<any> {
+  readonly replica: Replica
+  readonly meter: StoreMeter | undefined
+  /** Resolves when the files of the projections have nothing that was erased. */
+  readonly purgeProjections: () => Promise<void>
+  /** Stops the node. */
+  readonly onFailure: (error: StoreError) => void
+}
+
+const retry = { minMs: 100, maxMs: 30_000 }
+/** The share of `minFreeBytes` that the tables leave to the log, which stops the node at a quarter. */
+const reservedShare = 1 / 2
+
+/** The directory of a node's disk tables: those of the store, and those of its projections. */
+export class NodeTables {
+  /** Absent on a node that was given no place for it. */
+  readonly directory: TableDirectory | undefined
+  /** Absent if the store itself has no disk tables. */
+  readonly store: StoreTables | undefined
+  readonly #options: NodeTablesOptions
+  readonly #closed = new AbortController()
+  /** The number of purges that this process has applied to the files. */
+  #purged = 0
+  #purging: Promise<void> | undefined
+
+  constructor(options: NodeTablesOptions) {
+    const {
+      tablePlace: place,
+      tableCacheBytes: cacheBytes = defaultTableCacheBytes,
+      minFreeBytes = 0,
+    } = options
+    const { engine, clock, random, meter } = options
+    const logger = limitRepeats(options.logger, clock)
+    const onHeld = (bytes: number): void => meter?.set('store_table_held_bytes', bytes)
+    const reservedBytes = reservedShare * minFreeBytes
+    const directory =
+      place && new TableDirectory({ place, cacheBytes, reservedBytes, clock, random, logger, onHeld })
+    this.#options = options
+    this.directory = directory
+    this.store =
+      directory && engine.diskTables.length > 0 ? new StoreTables({ ...options, directory }) : undefined
+  }
+
+  /** Call it before the backend is followed. */
+  async open(): Promise<void> {
+    const { directory, store } = this
+    const { engine, logger } = this.#options
+    if (store !== undefined) return store.open()
+    if (engine.diskTables.length > 0)
+      logger.warn(
+        { code: 'STORE_DEFINITION_INVALID' },
+        "this node has no directory, so `storage: 'disk'` has no effect",
+      )
+    // The tables have moved to the heap, and no purge would reach their files.
+    else if ((await directory?.owners())?.includes(storeOwner)) await directory?.remove(storeOwner)
+  }
+
+  /** The replica has changed. On a shared log no leader waits for this process, so it purges its files by itself. */
+  changed(): void {
+    if (this.#purged < this.#dueCount)
+      this.#purging ??= this.#purge().finally(() => (this.#purging = undefined))
+  }
+
+  /** Resolves when the files have nothing of the purges that the replica has seen. @throws once the node has closed */
+  async purged(): Promise<void> {
+    const count = this.#dueCount
+    while (this.#purged < count) {
+      this.#closed.signal.throwIfAborted()
+      this.changed()
+      await this.#purging
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#closed.abort()
+    try {
+      await this.store?.close()
+    } finally {
+      await this.directory?.close()
+    }
+  }
+
+  get #dueCount(): number {
+    return this.#options.replica.purge?.ready?.count ?? 0
+  }
+
+  async #purge(): Promise<void> {
+    const { purgeProjections, clock, random, logger } = this.#options
+    const { signal } = this.#closed
+    // It starts inside `apply`.
+    await Promise.resolve()
+    for (let attempts = 0; this.#purged < this.#dueCount && !signal.aborted;) {
+      const count = this.#dueCount
+      try {
+        await this.store?.purge(count)
+        await purgeProjections()
+        await this.directory?.settled()
+        this.#purged = count
+      } catch (err) {
+        if (signal.aborted) return
+        const message = `cannot purge the files of this node's tables; retrying: ${(err as Error).message}`
+        logger.warn({ code: 'STORE_PURGE_INCOMPLETE', err }, message)
+        await sleep(clock, backoffMs(attempts++, random, retry), signal).catch(() => undefined)
+      }
+    }
+  }
+}

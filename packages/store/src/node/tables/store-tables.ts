@@ -1,0 +1,210 @@
+import { type Clock, errorCode, type Logger } from '@quorate/base'
+import type { DiskState } from '../../disk-tables/disk-state.ts'
+import type { Stored, TableDirectory } from '../../disk-tables/table-directory.ts'
+import type { Checkpoint } from '../../disk-tables/table-stack.ts'
+import type { StoreError } from '../../errors.ts'
+import type { Ordering } from '../../protocol/ordering.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+import { closed } from '../node-errors.ts'
+import type { Replica } from '../replica/replica.ts'
+import { encodeHead } from '../replica/snapshot.ts'
+
+/** Dependencies of {@link StoreTables}. */
+export interface StoreTablesOptions {
+  readonly engine: Machine
+  readonly ordering: Pick<Ordering, 'resumePoint'>
+  readonly directory: TableDirectory
+  readonly replica: Replica
+  readonly clock: Clock
+  readonly logger: Logger
+  /** Stops the node. */
+  readonly onFailure: (error: StoreError) => void
+}
+
+interface Header {
+  /** See `Ordering.resumePoint`. */
+  readonly point: string
+  /** The files have nothing that was deleted before this many purges. */
+  readonly purged: number
+}
+
+/** The owner of the store's own files. */
+export const storeOwner = 'store'
+
+/** After these, the checkpoint may be the cause. */
+const distrusted: ReadonlySet<string | undefined> = new Set([
+  'STORE_HISTORY_REPLACED',
+  'STORE_STATE_DIVERGED',
+  'STORE_TABLE_DAMAGED',
+])
+
+/** Takes the checkpoints of a replica that has disk tables, and resumes it from the last one. */
+export class StoreTables {
+  readonly #options: StoreTablesOptions
+  /** The last checkpoint, until the backend has decided on it. */
+  #stored: Stored<Header> | undefined
+  /** The point of the last commit. */
+  #point: string | undefined
+  #purged = 0
+  #isOffered = false
+  /** The backend's position is ahead of the replica: during `apply`, and after one has thrown. */
+  #isBehind = false
+  #isOpening = true
+  #isDistrusted = false
+
+  constructor(options: StoreTablesOptions) {
+    this.#options = options
+  }
+
+  /** Why writes are refused, if they are. */
+  get writeFailure(): StoreError | undefined {
+    return this.#disk.stack.writeFailure
+  }
+
+  /** Call it before the backend is followed. */
+  async open(): Promise<void> {
+    const { directory, engine, replica, onFailure } = this.#options
+    await directory.open()
+    const onDamage = (error: StoreError): void => void (this.#stored ?? onFailure(error))
+    this.#stored = await directory.stored<Header>(storeOwner, engine, onDamage)
+    replica.keepOnDisk(() => directory.create(storeOwner, engine, onFailure))
+  }
+
+  /** The backend has delivered what it had. */
+  opened(): void {
+    this.#isOpening = false
+    this.#discardStored()
+  }
+
+  /** See `Follower.resume`. */
+  async resume(isUsable: (point: string) => Promise<boolean>): Promise<string | undefined> {
+    const stored = this.#stored
+    if (stored === undefined || !(await isUsable(stored.header.point))) return void this.#discardStored()
+    const { disk, header } = stored
+    try {
+      await this.#options.replica.resume(disk, header.tables)
+    } catch (err) {
+      const { failure } = disk.health
+      if (failure === undefined) throw err
+      return void this.#options.logger.warn({ code: failure.code, err }, failure.message)
+    } finally {
+      this.#stored = undefined
+    }
+    ;[this.#point, this.#purged] = [header.point, header.purged]
+    return header.point
+  }
+
+  /** Runs the replica's `apply`, and afterwards begins a commit if one is due. */
+  applying(apply: () => void): void {
+    const before = this.#disk
+    this.#isBehind = true
+    apply()
+    this.#isBehind = false
+    if (this.#disk !== before) this.loaded()
+    if (this.#isOffered) return
+    this.#isOffered = true
+    // The backend's position is final only after its call has returned.
+    queueMicrotask(() => {
+      this.#isOffered = false
+      const disk = this.#disk
+      if (disk.stack.measure(disk.mapsIn(this.#options.replica.folded.state.images))) void this.#commit()
+    })
+  }
+
+  /** A snapshot has replaced the state. */
+  loaded(): void {
+    this.#discardStored()
+    this.#point = undefined
+    this.#purged = this.#options.replica.purge?.ready?.count ?? 0
+    this.#options.clock.setTimer(0, () => void this.checkpoint())
+  }
+
+  /** See `Follower.ready`. A node that is opening fails rather than wait for room on the disk. */
+  ready(): Promise<void> | undefined {
+    const pause = this.#options.replica.ready()
+    const failure = pause && this.#isOpening ? this.#options.replica.writeFailure : undefined
+    return failure === undefined ? pause : Promise.reject(failure)
+  }
+
+  /** Writes the current state, after the commit in progress. @returns false if that has failed or is not possible now */
+  async checkpoint(): Promise<boolean> {
+    while (this.#disk.stack.writing !== undefined) await this.#disk.stack.writing
+    const point = this.#isBehind ? undefined : this.#options.ordering.resumePoint?.()
+    if (point === undefined || !this.#options.replica.canSnapshot) return false
+    return point === this.#point || this.#commit()
+  }
+
+  /** Passes on the pieces of a snapshot once a checkpoint covers it. A start cannot resume an older one. */
+  async *checkpointedBefore(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+    if (this.writeFailure !== undefined) throw this.writeFailure
+    await this.checkpoint()
+    yield* pieces
+  }
+
+  /** Removes from the files what was deleted before purge number `count`. @throws STORE_DISK_FULL, STORE_TABLE_DAMAGED, STORE_CLOSED */
+  async purge(count: number): Promise<void> {
+    while (this.#purged < count) {
+      const disk = this.#disk
+      await this.#commitNow()
+      await disk.stack.compact()
+      if (this.#disk !== disk) continue
+      this.#purged = count
+      await this.#commitNow()
+    }
+  }
+
+  /** The node has stopped on `error`. */
+  failed(error: Error): void {
+    this.#isBehind = true
+    this.#isDistrusted ||= distrusted.has(errorCode(error))
+  }
+
+  /** Takes a last checkpoint, or deletes one that cannot be trusted. */
+  async close(): Promise<void> {
+    const disk = this.#options.replica.disk
+    if (disk === undefined) return
+    if (this.#isDistrusted || disk.health.failure !== undefined) return disk.discard()
+    await disk.stack.stopRetrying()
+    await this.checkpoint()
+  }
+
+  get #disk(): DiskState {
+    return this.#options.replica.disk!
+  }
+
+  #discardStored(): void {
+    void this.#stored?.disk.discard()
+    this.#stored = undefined
+  }
+
+  async #commitNow(): Promise<void> {
+    while (this.#disk.stack.writing !== undefined) await this.#disk.stack.writing
+    if (!(await this.#commit())) throw this.#disk.health.failure ?? closed()
+  }
+
+  async #commit(): Promise<boolean> {
+    const disk = this.#disk
+    const checkpoint = this.#checkpointOf(disk)
+    try {
+      const isDurable = await disk.stack.commit(
+        disk.mapsIn(this.#options.replica.folded.state.images),
+        checkpoint,
+      )
+      if (isDurable && disk === this.#disk) this.#point = (checkpoint?.header as Header | undefined)?.point
+      return isDurable
+    } catch (error) {
+      // That has stopped the node.
+      if (error === disk.health.failure) return false
+      throw error
+    }
+  }
+
+  #checkpointOf(disk: DiskState): Checkpoint | undefined {
+    const { ordering, replica } = this.#options
+    const point = this.#isBehind || !replica.canSnapshot ? undefined : ordering.resumePoint?.()
+    if (point === undefined) return undefined
+    const { replicated } = replica
+    const header: Header = { point, purged: this.#purged }
+    return disk.checkpointOf(replicated.state, header, [encodeHead(replicated)])
+  }
+}
