@@ -27,6 +27,7 @@ const { positionals, values } = parseArgs({
     rounds: { type: 'string', default: '100' },
     log: { type: 'string' },
     release: { type: 'string' },
+    storage: { type: 'string' },
     partitions: { type: 'string', default: '1000000' },
     rows: { type: 'string', default: '1000000' },
   },
@@ -52,6 +53,8 @@ const [part, secondPart] = (['transactions', 'growth'] as const).filter((option)
 if (part !== undefined && (name !== 'kafka' || values.plot || secondPart !== undefined))
   fail(`--${part} selects rows of the benchmark "kafka", and cannot be used with --plot or another selection`)
 if (values.release !== undefined && name !== 'event-store') fail('--release is an option of "event-store"')
+if (values.storage !== undefined && (name !== 'store-tables' || !['memory', 'disk'].includes(values.storage)))
+  fail('--storage takes "memory" or "disk", of the benchmark "store-tables"')
 if (!Number.isInteger(runs) || runs < 1) fail('--runs must be a whole number from 1')
 if (!Number.isInteger(rounds) || rounds < 1) fail('--rounds must be a whole number from 1')
 if (!(seconds > 0)) fail('--seconds must be above 0')
@@ -64,7 +67,7 @@ if (!(tableRows > 0) || tableRows % 10 !== 0) fail('--rows must be a multiple of
 const { benchmark } = (await import(`./${name}.ts`)) as { benchmark: Benchmark }
 const rows: Verdict[] = []
 const options = { runs, seconds, gigabytes, rounds, partitions, rows: tableRows, release: values.release }
-for await (const row of benchmark({ ...options, part })) {
+for await (const row of benchmark({ ...options, part, storage: values.storage })) {
   const line = verdict(row)
   rows.push(line)
   if (values.json) process.stdout.write(`${JSON.stringify(line)}\n`)

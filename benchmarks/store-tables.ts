@@ -1,8 +1,9 @@
-/** Ordinary tables beside SQLite: the last rows of the benchmark "store", which can be run alone. */
+/** Ordinary tables beside SQLite. The rows of those on the heap are also the last of the benchmark "store". */
 import { execFile } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { diskTableRows } from './store/disk-tables.ts'
 import type { Measured } from './store/table-process.ts'
 import { workloads } from './store/tables.ts'
 import { type Benchmark, median, type Row } from './table.ts'
@@ -10,8 +11,14 @@ import { type Benchmark, median, type Row } from './table.ts'
 const tasks = ['sqlite', 'load', 'reopen'] as const
 type Costs = Record<(typeof tasks)[number], Measured>
 
+/** Tables on the heap, and then the catalogue on disk with three times the rows. */
+export const benchmark: Benchmark = async function* (options) {
+  if (options.storage !== 'disk') yield* heapTableRows(options)
+  if (options.storage !== 'memory') yield* diskTableRows(options.runs, 3 * options.rows)
+}
+
 /** Each table at a tenth of `rows` and at `rows`. Every task has a process of its own, and the runs are interleaved. */
-export const benchmark: Benchmark = async function* ({ runs, rows }) {
+export const heapTableRows: Benchmark = async function* ({ runs, rows }) {
   for (const table of Object.keys(workloads)) {
     const sizes = [rows / 10, rows].map((count) => ({ count, runs: [] as Costs[] }))
     for (let run = 0; run < runs; run++)

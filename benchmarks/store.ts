@@ -2,7 +2,7 @@
 import { engineRows } from './store/engine.ts'
 import { quorumRows } from './store/quorum.ts'
 import { runningRows } from './store/running.ts'
-import { benchmark as tableRows } from './store-tables.ts'
+import { heapTableRows } from './store-tables.ts'
 import type { Benchmark } from './table.ts'
 
 /** Medians of `runs`; the three processes are loaded for `seconds` each time. */
@@ -11,5 +11,5 @@ export const benchmark: Benchmark = async function* (options) {
   yield* engineRows(runs)
   yield* runningRows(runs)
   yield* quorumRows(runs, seconds)
-  yield* tableRows(options)
+  yield* heapTableRows(options)
 }

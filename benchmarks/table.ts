@@ -38,6 +38,8 @@ export interface BenchmarkOptions {
   readonly partitions: number
   /** Size of the larger tables in the store benchmark. */
   readonly rows: number
+  /** Selects the rows of one kind of table. */
+  readonly storage?: string | undefined
   /** An installed checkout of an earlier release, to compare with. */
   readonly release?: string | undefined
   /** Selects other rows of the Kafka benchmark. */

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { DatabaseSync, type SQLInputValue } from 'node:sqlite'
+import { DatabaseSync } from 'node:sqlite'
 import { openStore } from '@quorate/store'
+import { fillSqlite, fillStore } from './fill-table.ts'
 import { costOf } from './processor.ts'
 import { workloads } from './tables.ts'
 
@@ -14,9 +15,6 @@ export interface Measured {
   readonly bytes: number
 }
 
-/** Commands in flight, and rows in each of SQLite's transactions. */
-const inFlight = 500
-
 const [task, name, count, path = ''] = process.argv.slice(2)
 const { definition, indexes, sql, rowOf } = workloads[name as keyof typeof workloads]
 const rows = Number(count)
@@ -26,35 +24,18 @@ async function loadSqlite(): Promise<Measured> {
   const file = join(path, 'rows.db')
   const { processorMs } = await costOf(async () => {
     using database = new DatabaseSync(file)
-    database.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; ${sql}`)
-    const places = Object.keys(rowOf(0)).map(() => '?')
-    const insert = database.prepare(`INSERT INTO rows VALUES (${places.join()})`)
-    for (let from = 0; from < rows; from += inFlight) {
-      database.exec('BEGIN')
-      for (let i = from; i < Math.min(rows, from + inFlight); i++)
-        insert.run(...Object.values(rowOf(i)).map(columnOf))
-      database.exec('COMMIT')
-    }
+    fillSqlite(database, sql, rowOf, rows)
   })
   return { processorMs, bytes: statSync(file).size }
 }
 
-function columnOf(value: unknown): SQLInputValue {
-  if (value instanceof Date) return value.getTime()
-  return typeof value === 'object' ? JSON.stringify(value) : ((value as SQLInputValue | undefined) ?? null)
-}
-
 /** Opens the store, writes `missing` rows, and reads through every index. */
-async function fillStore(missing: number): Promise<Measured> {
+async function loadStore(missing: number): Promise<Measured> {
   const before = heapBytes()
   const start = process.cpuUsage()
   // A busy disk must not end a long run.
   await using store = await openStore(definition, { path, commandTimeoutMs: 300_000 })
-  let next = 0
-  const caller = async (): Promise<void> => {
-    while (next < missing) await store.execute.put(rowOf(next++))
-  }
-  await Promise.all(Array.from({ length: inFlight }, caller))
+  await fillStore(store, rowOf, missing)
   for (const index of indexes) assert.ok(store.image.rows.by(index as never).last())
   const { user, system } = process.cpuUsage(start)
   const bytes = heapBytes() - before
@@ -68,4 +49,4 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed
 }
 
-console.log(JSON.stringify(await (task === 'sqlite' ? loadSqlite() : fillStore(task === 'load' ? rows : 0))))
+console.log(JSON.stringify(await (task === 'sqlite' ? loadSqlite() : loadStore(task === 'load' ? rows : 0))))

@@ -16,7 +16,7 @@ function definitionOf(fields: Record<string, z.ZodType>, options: object) {
 }
 
 /** A bijection of 32-bit integers that looks random, and costs next to nothing beside the work that is measured. */
-function mixed(i: number, salt: number): number {
+export function mixed(i: number, salt: number): number {
   let x = i + Math.imul(salt, 0x9e37_79b1)
   x = Math.imul(x ^ (x >>> 16), 0x85eb_ca6b)
   x = Math.imul(x ^ (x >>> 13), 0xc2b2_ae35)
@@ -36,9 +36,8 @@ const tiers = ['hot', 'warm', 'cold'] as const
 const contentTypes = ['image/jpeg', 'text/html', 'application/pdf'] as const
 const statuses = ['open', 'paid', 'shipped', 'returned'] as const
 
-/** The objects of a storage service: a compound text key, and every index in random order. */
-const catalogue: Workload = {
-  definition: definitionOf(
+function catalogueIn(storage: 'memory' | 'disk'): Workload['definition'] {
+  return definitionOf(
     {
       bucket: z.string(),
       key: z.string(),
@@ -48,8 +47,15 @@ const catalogue: Workload = {
       tier: z.enum(tiers),
       meta: z.record(z.string(), z.string()),
     },
-    { key: ['bucket', 'key'], index: [['bucket', 'mtime'], 'size'], unique: ['etag'] },
-  ),
+    { key: ['bucket', 'key'], index: [['bucket', 'mtime'], 'size'], unique: ['etag'], storage },
+  )
+}
+
+export const catalogueOnDisk = catalogueIn('disk')
+
+/** The objects of a storage service: a compound text key, and every index in random order. */
+const catalogue: Workload = {
+  definition: catalogueIn('memory'),
   indexes: [['bucket', 'mtime'], 'size', 'etag'],
   sql: `
     CREATE TABLE rows (bucket TEXT, key TEXT, size INTEGER, etag TEXT, mtime INTEGER, tier TEXT, meta TEXT, PRIMARY KEY (bucket, key));

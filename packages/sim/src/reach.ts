@@ -99,6 +99,8 @@ const storeReachNames = [
   'streamsRead',
   'eventsDelivered',
   'indexesDamaged',
+  'startsWithDiskTables',
+  'checkpointsResumed',
   'clientUpgrades',
   'clientDowngrades',
   'clientReads',

@@ -76,7 +76,7 @@ export interface Host {
    * @throws what `openRaft` throws
    */
   openRaft(
-    stateMachine: Required<StateMachine>,
+    stateMachine: HostedStateMachine,
     stateHash: () => number,
     more?: Pick<RaftOptions, 'retainFrom' | 'boundaries' | 'skipsRetainedLog'>,
   ): RaftNode
@@ -106,3 +106,7 @@ export interface Client {
   /** Starts the next operation, or retries the one that has no response. */
   step(): void
 }
+
+/** A state machine with snapshots. */
+export type HostedStateMachine = StateMachine &
+  Required<Pick<StateMachine, 'snapshot' | 'snapshotMade' | 'load'>>

@@ -15,7 +15,7 @@ import { Violation } from '../checks/violation.ts'
 import type { Channel, SimulatedNetwork } from '../machine/network.ts'
 import type { NodeClock } from '../machine/node-clock.ts'
 import type { VirtualTime } from '../machine/virtual-time.ts'
-import type { Application, Host, Service } from './application.ts'
+import type { Application, Host, HostedStateMachine, Service } from './application.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 import type { Monitor } from './monitor.ts'
 
@@ -98,7 +98,7 @@ export class SimulatedProcess implements Host {
   }
 
   openRaft(
-    stateMachine: Required<StateMachine>,
+    stateMachine: HostedStateMachine,
     stateHash: () => number,
     more: Pick<RaftOptions, 'retainFrom' | 'boundaries' | 'skipsRetainedLog'> = {},
   ): RaftNode {
@@ -138,10 +138,21 @@ export class SimulatedProcess implements Host {
   }
 
   /** Wraps `stateMachine` to check its inputs and its state. */
-  #watched(stateMachine: Required<StateMachine>, stateHash: () => number): StateMachine {
+  #watched(stateMachine: HostedStateMachine, stateHash: () => number): StateMachine {
     const { node } = this
     const { monitor } = this.#cluster
+    const resume: StateMachine['resume'] = async (isUsable) => {
+      const point = await stateMachine.resume?.(isUsable)
+      if (point === undefined || !this.isCurrent) return point
+      this.appliedOffset = (JSON.parse(point) as { position: { offset: Offset } }).position.offset
+      monitor.reach.checkpointsResumed += 1
+      monitor.onLoad(node, this.appliedOffset, stateHash())
+      return point
+    }
     return {
+      ...(stateMachine.resume && { resume }),
+      ready: () => stateMachine.ready?.(),
+      canSnapshot: () => stateMachine.canSnapshot?.() !== false,
       apply: (batches) => {
         if (!this.isCurrent) return
         for (const batch of batches) {

@@ -30,7 +30,7 @@ export interface RegisterMachineOptions {
 }
 
 /** Some registers, and a hash over all of them that is cheap to keep. */
-export class RegisterMachine implements Required<StateMachine> {
+export class RegisterMachine implements StateMachine {
   readonly #options: RegisterMachineOptions
   readonly #registers = new Map<number, number>()
   #appliedOffset: Offset = 0

@@ -4,10 +4,13 @@ import type { Host } from '../cluster/application.ts'
 import type { Reach } from '../reach.ts'
 
 type IndexPlace = NonNullable<StoreNodeOptions<never>['indexPlace']>
+type TablePlace = NonNullable<StoreNodeOptions<never>['tablePlace']>
 type Directory = Map<string, Uint8Array>
 
 /** The synced files in the two slots of the event index on each simulated disk. */
 const indexes = new WeakMap<object, readonly [Directory, Directory]>()
+/** The synced files of the disk tables. */
+const tables = new WeakMap<object, Directory>()
 
 /**
  * Keeps the event index of a process beside its log, in small files and with a hash that often collides. A write takes time, and
@@ -29,8 +32,7 @@ export function indexPlaceOf({ node, clock }: Host, random: SeededRandom, reach:
     cacheBytes: 4_096,
     hashBits: random.pick([2, 46]),
   }
-  const later = <Result>(action: () => Result): Promise<Result> =>
-    new Promise((resolve) => void clock.setTimer(random.between(0, 5), () => resolve(action())))
+  const later = delayOn(clock, random)
   return {
     has: (slot) => Promise.resolve(slots[slot].size > 0),
     remove: (slot) => later(() => slots[slot].clear()),
@@ -42,7 +44,22 @@ export function indexPlaceOf({ node, clock }: Host, random: SeededRandom, reach:
   }
 }
 
-function filesOn(synced: Directory, later: <Result>(action: () => Result) => Promise<Result>) {
+/** Keeps the disk tables of a process beside its log. A write takes time, and is lost in a crash unless it was synced. */
+export function tablePlaceOf({ node, clock }: Host, random: SeededRandom): TablePlace {
+  const synced = tables.get(node.disk) ?? new Map<string, Uint8Array>()
+  tables.set(node.disk, synced)
+  const later = delayOn(clock, random)
+  return { has: () => Promise.resolve(synced.size > 0), open: () => later(() => filesOn(synced, later)) }
+}
+
+type Delay = <Result>(action: () => Result) => Promise<Result>
+
+function delayOn(clock: Host['clock'], random: SeededRandom): Delay {
+  return (action) =>
+    new Promise((resolve) => void clock.setTimer(random.between(0, 5), () => resolve(action())))
+}
+
+function filesOn(synced: Directory, later: Delay) {
   const cached = new Map(synced)
   let isClosed = false
   const change = async (action: () => unknown): Promise<void> => {
@@ -52,6 +69,12 @@ function filesOn(synced: Directory, later: <Result>(action: () => Result) => Pro
     list: () => later(() => new Map(Array.from(cached, ([name, bytes]) => [name, bytes.length]))),
     read: (name: string, position: number, target: Uint8Array): void =>
       target.fill(0).set(cached.get(name)?.subarray(position, position + target.length) ?? []),
+    hold(name: string) {
+      const bytes = cached.get(name)!
+      const read = (position: number, target: Uint8Array): void =>
+        target.fill(0).set(bytes.subarray(position, position + target.length))
+      return { read, release: () => undefined }
+    },
     write: (name: string, position: number, bytes: Uint8Array) =>
       change(() => {
         const before = cached.get(name) ?? new Uint8Array()

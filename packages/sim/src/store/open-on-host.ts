@@ -3,7 +3,7 @@ import type { RaftNode, RaftOptions, StateMachine } from '@quorate/raft'
 import { type Definition, StoreError } from '@quorate/store'
 import { RaftOrdering, StoreNode, type StoreNodeOptions } from '@quorate/store/testing'
 import { Violation } from '../checks/violation.ts'
-import type { ApplicationOptions, Host } from '../cluster/application.ts'
+import type { ApplicationOptions, Host, HostedStateMachine } from '../cluster/application.ts'
 import { mix } from '../trace.ts'
 import { commandLink } from './command-link.ts'
 
@@ -14,7 +14,13 @@ export interface HostedStoreOptions<D extends Definition> extends ApplicationOpt
   /** @default it has no permanent history */
   readonly events?: Pick<
     StoreNodeOptions<D>,
-    'indexPlace' | 'wantsHistory' | 'purgeAfterMs' | 'shedAboveBytes' | 'entityCacheBytes'
+    | 'indexPlace'
+    | 'tablePlace'
+    | 'tableCacheBytes'
+    | 'wantsHistory'
+    | 'purgeAfterMs'
+    | 'shedAboveBytes'
+    | 'entityCacheBytes'
   >
   /** The addresses that it tells its clients. */
   readonly peers?: Readonly<Record<number, string>>
@@ -22,6 +28,8 @@ export interface HostedStoreOptions<D extends Definition> extends ApplicationOpt
   readonly answered: Set<string>
   /** Sees what is committed before the store does. */
   readonly onCommitted?: (batch: Parameters<StateMachine['apply']>[0][number]) => void
+  /** A hash of its rows that is equal on all nodes at one offset. @default only the state hash is compared */
+  readonly rowsHash?: () => number
   /** A snapshot replaced its image. */
   readonly onLoaded?: () => void
   /** It was certain that this node leads, at `askedMs` of true time. */
@@ -64,7 +72,7 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
   return store
 
   function openRaft(
-    stateMachine: Required<StateMachine>,
+    stateMachine: HostedStateMachine,
     retention: Pick<RaftOptions, 'retainFrom' | 'boundaries'>,
   ): RaftNode {
     const apply: StateMachine['apply'] = (batches) => {
@@ -75,7 +83,8 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
       await stateMachine.load(...snapshot)
       options.onLoaded?.()
     }
-    const hashOf = (): number => mix(mix(store.stateHash, store.stateHash / 2 ** 32), store.offset)
+    const hashOf = (): number =>
+      mix(mix(store.stateHash, store.stateHash / 2 ** 32), store.offset + (options.rowsHash?.() ?? 0))
     const raft = host.openRaft({ ...stateMachine, apply, load }, hashOf, {
       ...retention,
       skipsRetainedLog: true,

@@ -11,8 +11,8 @@ import { EntityUser } from './entity-user.ts'
 import { ErasingUser } from './erasing-user.ts'
 import type { ErasureModel } from './erasure-model.ts'
 import type { EventModel } from './event-model.ts'
-import { indexPlaceOf } from './index-disk.ts'
-import { checkNotes, type everyRecord, ledgers, type Release } from './ledger.ts'
+import { indexPlaceOf, tablePlaceOf } from './index-disk.ts'
+import { checkNotes, type everyRecord, ledgers, ledgersOnDisk, type Release, rowsHashOf } from './ledger.ts'
 import { openOnHost } from './open-on-host.ts'
 import { addresses, RemoteUser } from './remote-user.ts'
 import { readAgain } from './read-again.ts'
@@ -29,6 +29,8 @@ export interface StoreServiceOptions extends ApplicationOptions {
   readonly entities: EntityModel
   /** Whether this run has erasures, purges and shedding. */
   readonly erases: boolean
+  /** Whether the next process of a node keeps its tables on disk. */
+  readonly isOnDisk: (node: NodeId) => boolean
   /** The nodes that have been started. */
   readonly nodes: () => readonly NodeId[]
   /** A process that starts after this offset has the option `history`. */
@@ -87,6 +89,9 @@ export class StoreService implements Service {
       peers: addresses,
       events: {
         indexPlace: indexPlaceOf(host, random, monitor.reach),
+        tablePlace: tablePlaceOf(host, random),
+        // A file for every few rows, or only for checkpoints.
+        tableCacheBytes: random.pick([4_000, 40_000, 4_000_000]),
         wantsHistory: history.knownEnd >= historyFrom,
         // No entry, two, or all.
         entityCacheBytes: random.pick([0, 1_700, 1_700, 10_000]),
@@ -97,8 +102,11 @@ export class StoreService implements Service {
       },
       onCommitted: (batch: Batch) => monitor.check(() => committed.onCommitted(batch)),
       onLoaded: () => this.#onLoaded(),
+      rowsHash: () => rowsHashOf(this.#store),
     }
-    const engine = engineOf(ledgers[this.#release] as typeof ledgers.older)
+    const isOnDisk = options.isOnDisk(host.node.id)
+    monitor.reach.startsWithDiskTables += Number(isOnDisk)
+    const engine = engineOf((isOnDisk ? ledgersOnDisk : ledgers)[this.#release] as typeof ledgers.older)
     const store = (this.#store = openOnHost(host, { ...hosted, engine }))
     this.#streams = new StreamUser(host, options, {
       name: `node ${host.node.id}`,

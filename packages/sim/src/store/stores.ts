@@ -26,6 +26,7 @@ export const stores: ApplicationFactory = (options) => {
     erasures.onCommitted(change)
     entities.onCommitted(change)
   })
+  const storages = new Map<NodeId, boolean>()
   const shared = {
     ...options,
     history,
@@ -35,6 +36,10 @@ export const stores: ApplicationFactory = (options) => {
     erasures,
     entities,
     erases: random.chance(0.6),
+    isOnDisk(node: NodeId): boolean {
+      if (!storages.has(node) || random.chance(0.1)) storages.set(node, random.chance(0.5))
+      return storages.get(node)!
+    },
     nodes: () => [...services.keys()],
     historyFrom: random.pick([0, 0, 0, 0, 0, 20, 50, 100, 400, Infinity]),
     answered: new Set<string>(),

@@ -6,7 +6,7 @@ import { Cluster } from '../../src/cluster/cluster.ts'
 import { runScenario } from '../../src/scenario/scenario.ts'
 import { noFaults } from '../no-faults.ts'
 
-class Counter implements Required<StateMachine> {
+class Counter implements StateMachine {
   count = 0
 
   apply(batches: readonly Batch[]): void {

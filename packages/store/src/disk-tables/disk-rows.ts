@@ -78,14 +78,15 @@ export class DiskRows extends TableRows {
   }
 
   protected mayHave(order: Order, prefix: readonly KeyPart[]): boolean {
-    return this.#map.mayHave(rangeOf(this.#sectionOf(order), { prefix }))
+    return this.#map.mayHave(keyIn(this.#sectionOf(order), prefix))
   }
 
   #with(key: Bytes, row: AnyRow | undefined, value: Bytes, owner: object): DiskRows {
     const old = this.#map.get(key)
     if (old === value) return this
     const { indexes } = this.#format.layout
-    const before = indexes.length === 0 ? undefined : this.#decoded(old)
+    const before =
+      indexes.length === 0 || old === tombstone ? undefined : this.#format.codec.decodeUnfrozen(old)
     const pairs = [key, value]
     for (let order = 0; order < indexes.length; order++) {
       const from = before && this.#indexKey(order, before, key)

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import type { TableRows } from '../state-machine/image/table-rows.ts'
-import { State } from '../state-machine/image/state.ts'
+import type { State } from '../state-machine/image/state.ts'
 import type { Machine } from '../state-machine/machine.ts'
 import { MigratingTableHandler } from '../state-machine/migrations/migrating-table-handler.ts'
 import { PendingRows, type Stage } from '../state-machine/migrations/pending-rows.ts'
@@ -151,7 +151,7 @@ export class DiskState {
       const { old, migrated: _, ...stage } = image.contents
       return { ...saved, pending: { ...stage, oldSize: old.size } }
     })
-    const rest = this.#with(state, ({ handler }) => handler.empty)
+    const rest = engine.heapPart(state)
     return {
       header: { ...header, fingerprint: fingerprintOf(engine), tables },
       *pieces() {
@@ -182,8 +182,7 @@ export class DiskState {
   #with(state: State, imageOf: (table: PlacedTable, i: number) => unknown): State {
     const images = state.images.slice()
     for (const [i, table] of this.#tables.entries()) images[table.handler.slot.index] = imageOf(table, i)
-    const { offset, carried, recordsHash, effectsHash } = state
-    return new State({ images, offset, carried, recordsHash, effectsHash })
+    return state.withImages(images)
   }
 
   #storageOf(table: PlacedTable): RowStorage {

@@ -1,7 +1,7 @@
 import type { StoreError } from '../errors.ts'
 import { compareKey, type Entry } from '../sorted-files/page.ts'
 import { differences } from '../state-machine/image/differences.ts'
-import { orderedMap } from '../state-machine/image/ordered-map.ts'
+import { mayHavePrefix, orderedMap } from '../state-machine/image/ordered-map.ts'
 import { Base } from './base.ts'
 import { keyOfEntry, type Layer, RangeEntries, spanOf, tombstone, valueOfEntry } from './cursors.ts'
 import { afterWrite, narrowed, withGap } from './gaps.ts'
@@ -94,10 +94,10 @@ export class LayeredMap {
     for (; hasEntry; hasEntry = this.#next(entries)) if (entries.valueStart < entries.end) yield entries
   }
 
-  /** False if no key is in `range`, which starts with the part by which the filters know such keys. */
-  mayHave(range: KeyRange): boolean {
-    for (const layer of this.#layers) if (layer.count(spanOf(range)) > 0) return true
-    return this.#reading(() => this.#base.filesMayHave(range.from))
+  /** False if no key starts with `prefix`, which is the part by which the filters know such keys. */
+  mayHave(prefix: Bytes): boolean {
+    for (const layer of this.#layers) if (mayHavePrefix(layer, prefix)) return true
+    return this.#reading(() => this.#base.filesMayHave(prefix))
   }
 
   /** The number of entries in a range, up to `enough`. A large one is an estimate. */

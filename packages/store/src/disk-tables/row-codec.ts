@@ -27,19 +27,25 @@ export class RowCodec {
     return out.bytes.toString('latin1', 0, out.length)
   }
 
-  decode(value: Bytes): OldRow {
+  /** For a row that no user gets. To make a date read-only takes longer than to read a whole row. */
+  decodeUnfrozen(value: Bytes): AnyRow {
+    return this.decode(value, false).row
+  }
+
+  decode(value: Bytes, freezes = true): OldRow {
     out.length = 0
     out.reserve(value.length)
     copyTo(out.bytes, 0, value)
-    return this.#read(reader.reset(out.bytes, 0, value.length))
+    return this.#read(reader.reset(out.bytes, 0, value.length), freezes)
   }
 
   decodeEntry({ bytes, valueStart, end }: Entry): OldRow {
-    return this.#read(reader.reset(bytes, valueStart, end))
+    return this.#read(reader.reset(bytes, valueStart, end), true)
   }
 
-  #read(from: ByteReader): OldRow {
+  #read(from: ByteReader, freezes: boolean): OldRow {
     from.beginRecord()
+    from.freezes = freezes
     let count = from.array() - 2
     let version = 0
     from.skip()

@@ -63,6 +63,7 @@ export function followerOf(parts: FollowingParts): Follower {
     },
     snapshotMade: () => observer.snapshotMade(),
     load: async (contents) => {
+      if (store !== undefined) await store.open()
       await replica.load(contents)
       store?.loaded()
       loaded()

@@ -124,6 +124,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       ...options,
       meter,
       replica: this.#replica,
+      releaseStates: () => this.#published.releaseEarlierStates(),
       purgeProjections: () => this.#projections.purge(),
       onFailure: (error) => this.#lifetime.fail(error),
     }))
@@ -202,7 +203,9 @@ export class StoreNode<D extends Definition> implements Store<D> {
   async open(follow?: Ordering['follow'], wrap = (own: Follower): Follower => own): Promise<void> {
     const { ordering } = this.#options
     if (this.eventHistory.disk !== undefined) await this.eventHistory.disk.measure()
-    if (this.#tables.directory !== undefined) await this.#tables.open()
+    // Other backends begin with `resume` or `load`, which wait for that.
+    if (this.#tables.store !== undefined && ordering.resumePoint === undefined)
+      await this.#tables.store.open()
     ordering.serve((message, asker) =>
       dispatchMessage(message, {
         command: (request) => this.#requests.answer(request, asker),
@@ -228,8 +231,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
       }),
     )
     await (follow?.(follower) ?? followLog(ordering, follower, this.#replica))
-    this.#tables.store?.opened()
     this.eventHistory.start()
+    await this.#tables.opened()
     if (follow !== undefined) return
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.
     if (ordering.members === undefined) this.assertComplete()

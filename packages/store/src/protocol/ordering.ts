@@ -222,7 +222,8 @@ export interface Ordering extends AsyncDisposable {
    */
   readonly members?: Members
   /**
-   * Describes what the follower has received so far, for {@link Follower.resume}. The store does not call it during `apply`.
+   * Describes what the follower has received so far, for {@link Follower.resume}. The store does not call it during `apply`. A
+   * backend that has it calls `resume` or `load` before the first `apply`.
    *
    * @returns `undefined` before the first batch, and during `load`
    * @default absent: every start builds the disk tables from a snapshot

@@ -203,6 +203,14 @@ export class Engine<D extends Definition = Definition> {
     return this.#compiled.plan.slots
   }
 
+  /** `state` with empty disk tables. It holds no files. */
+  heapPart(state: State): State {
+    if (this.diskTables.length === 0) return state
+    const images = state.images.slice()
+    for (const { slot, empty } of this.diskTables) images[slot.index] = empty
+    return state.withImages(images)
+  }
+
   /** See {@link imageGrowth}. */
   growth(older: State, newer: State): Generator<number, void, undefined> {
     return imageGrowth(this.#compiled.handlers, older, newer)

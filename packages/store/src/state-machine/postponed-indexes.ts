@@ -1,7 +1,7 @@
 import { slotsUsed } from '../schema/definition/plan.ts'
 import type { Compiled } from './apply/compiled.ts'
 import { RowMap } from './image/row-map.ts'
-import { State } from './image/state.ts'
+import type { State } from './image/state.ts'
 
 /**
  * Lets a node fold many records without maintaining indexes, and build them in bulk afterwards. The methods that build work in
@@ -23,8 +23,7 @@ export class PostponedIndexes {
     const images = state.images.map((image, slot) =>
       image instanceof RowMap && !this.#usedByEvents.has(slot) ? image.withoutIndexes() : image,
     )
-    const { offset, carried, recordsHash, effectsHash } = state
-    return new State({ images, offset, carried, recordsHash, effectsHash })
+    return state.withImages(images)
   }
 
   areMissing({ images }: State): boolean {

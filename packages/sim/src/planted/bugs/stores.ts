@@ -37,6 +37,28 @@ export const storeBugs: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'loses the deletions of a disk table in a merge',
+    package: 'store',
+    edits: [
+      {
+        file: 'disk-tables/table-stack.ts',
+        find: '(valueStart < end || !hasOldest)',
+        replace: 'valueStart < end',
+      },
+    ],
+  },
+  {
+    name: 'takes a checkpoint without the changes of its disk tables',
+    package: 'store',
+    edits: [
+      {
+        file: 'disk-tables/table-stack.ts',
+        find: 'if (frozen !== undefined) yield* frozen.entries()',
+        replace: 'if (frozen?.size > 3) yield* frozen.entries()',
+      },
+    ],
+  },
+  {
     name: 'keeps half of a transaction after its leader is lost',
     package: 'store',
     edits: [

@@ -9,7 +9,7 @@ import { type Heap, HeapCheck } from './heap-check.ts'
 
 /** Dependencies of a {@link MemoryGuard}. */
 export interface MemoryGuardOptions {
-  readonly engine: Pick<Machine, 'empty' | 'growth'>
+  readonly engine: Pick<Machine, 'empty' | 'growth' | 'heapPart'>
   readonly clock: Clock
   readonly logger: Logger
   readonly meter?: StoreMeter | undefined
@@ -94,10 +94,11 @@ export class MemoryGuard {
     )
     this.#unweighedCommands = this.#unweighedBytes = 0
     this.#bytes += earlier
-    this.#weighed = before
+    const { engine } = this.#options
+    this.#weighed = engine.heapPart(before)
     this.#checkHeap()
     const isRefused = !isExempt && growth > 0 && (this.#bytes + growth > this.#limit || this.#heapShare >= 1)
-    if (!isRefused) [this.#weighed, this.#bytes] = [after, this.#bytes + growth]
+    if (!isRefused) [this.#weighed, this.#bytes] = [engine.heapPart(after), this.#bytes + growth]
     this.#report()
     if (!isRefused) return undefined
     const message = `${this.#usage}, and this command would add ${Math.ceil(growth)} bytes; ${remedy}`
@@ -116,8 +117,8 @@ export class MemoryGuard {
     const roomBytes =
       this.#limit === Infinity ? Infinity : Math.min(this.#limit, heap?.usableBytes ?? Infinity)
     if (meter === undefined && usedBytes < roomBytes / 2) return
-    this.#weighed = state
-    this.#weighSome(engine.growth(engine.empty, state))
+    this.#weighed = engine.heapPart(state)
+    this.#weighSome(engine.growth(engine.empty, this.#weighed))
   }
 
   #checkHeap(): void {

@@ -12,6 +12,8 @@ export interface NodeTablesOptions extends StoreNodeOptions<any> {
   readonly meter: StoreMeter | undefined
   /** Resolves when the files of the projections have nothing that was erased. */
   readonly purgeProjections: () => Promise<void>
+  /** Releases the earlier states that the node keeps, and so the files that they hold. */
+  readonly releaseStates: () => void
   /** Stops the node. */
   readonly onFailure: (error: StoreError) => void
 }
@@ -50,11 +52,11 @@ export class NodeTables {
       directory && engine.diskTables.length > 0 ? new StoreTables({ ...options, directory }) : undefined
   }
 
-  /** Call it before the backend is followed. */
-  async open(): Promise<void> {
+  /** The backend has delivered what it had. */
+  async opened(): Promise<void> {
     const { directory, store } = this
     const { engine, logger } = this.#options
-    if (store !== undefined) return store.open()
+    if (store !== undefined) return store.open().then(() => store.opened())
     if (engine.diskTables.length > 0)
       logger.warn(
         { code: 'STORE_DEFINITION_INVALID' },
@@ -102,6 +104,7 @@ export class NodeTables {
       const count = this.#dueCount
       try {
         await this.store?.purge(count)
+        if (this.store !== undefined) this.#options.releaseStates()
         await purgeProjections()
         await this.directory?.settled()
         this.#purged = count

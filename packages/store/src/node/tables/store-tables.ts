@@ -45,6 +45,7 @@ export class StoreTables {
   #stored: Stored<Header> | undefined
   /** The point of the last commit. */
   #point: string | undefined
+  #opening: Promise<void> | undefined
   #purged = 0
   #isOffered = false
   /** The backend's position is ahead of the replica: during `apply`, and after one has thrown. */
@@ -58,16 +59,12 @@ export class StoreTables {
 
   /** Why writes are refused, if they are. */
   get writeFailure(): StoreError | undefined {
-    return this.#disk.stack.writeFailure
+    return this.#options.replica.disk?.stack.writeFailure
   }
 
-  /** Call it before the backend is followed. */
-  async open(): Promise<void> {
-    const { directory, engine, replica, onFailure } = this.#options
-    await directory.open()
-    const onDamage = (error: StoreError): void => void (this.#stored ?? onFailure(error))
-    this.#stored = await directory.stored<Header>(storeOwner, engine, onDamage)
-    replica.keepOnDisk(() => directory.create(storeOwner, engine, onFailure))
+  /** Required before the replica applies or loads anything. Idempotent. */
+  open(): Promise<void> {
+    return (this.#opening ??= this.#open())
   }
 
   /** The backend has delivered what it had. */
@@ -78,6 +75,7 @@ export class StoreTables {
 
   /** See `Follower.resume`. */
   async resume(isUsable: (point: string) => Promise<boolean>): Promise<string | undefined> {
+    await this.open()
     const stored = this.#stored
     if (stored === undefined || !(await isUsable(stored.header.point))) return void this.#discardStored()
     const { disk, header } = stored
@@ -128,6 +126,7 @@ export class StoreTables {
 
   /** Writes the current state, after the commit in progress. @returns false if that has failed or is not possible now */
   async checkpoint(): Promise<boolean> {
+    await this.open()
     while (this.#disk.stack.writing !== undefined) await this.#disk.stack.writing
     const point = this.#isBehind ? undefined : this.#options.ordering.resumePoint?.()
     if (point === undefined || !this.#options.replica.canSnapshot) return false
@@ -161,7 +160,8 @@ export class StoreTables {
 
   /** Takes a last checkpoint, or deletes one that cannot be trusted. */
   async close(): Promise<void> {
-    const disk = this.#options.replica.disk
+    await this.#opening?.catch(() => undefined)
+    const { disk } = this.#options.replica
     if (disk === undefined) return
     if (this.#isDistrusted || disk.health.failure !== undefined) return disk.discard()
     await disk.stack.stopRetrying()
@@ -170,6 +170,14 @@ export class StoreTables {
 
   get #disk(): DiskState {
     return this.#options.replica.disk!
+  }
+
+  async #open(): Promise<void> {
+    const { directory, engine, replica, onFailure } = this.#options
+    await directory.open()
+    const onDamage = (error: StoreError): void => void (this.#stored ?? onFailure(error))
+    this.#stored = await directory.stored<Header>(storeOwner, engine, onDamage)
+    replica.keepOnDisk(() => directory.create(storeOwner, engine, onFailure))
   }
 
   #discardStored(): void {

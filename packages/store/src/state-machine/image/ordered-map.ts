@@ -1,4 +1,4 @@
-import type { Key, KeyPart } from '../../schema/definition/parts.ts'
+import type { Key } from '../../schema/definition/parts.ts'
 import { Sought } from './key-hints.ts'
 import { begins, type Edge, type Span } from './key-order.ts'
 import {
@@ -138,7 +138,7 @@ export class OrderedMap<V> {
 }
 
 /** Whether a key of `map` may begin with `fields`. It is seldom true in vain, and uses the hints, which an {@link Edge} cannot. */
-export function mayHavePrefix({ root, height }: OrderedMap<unknown>, fields: readonly KeyPart[]): boolean {
+export function mayHavePrefix({ root, height }: OrderedMap<unknown>, fields: Key): boolean {
   const sought = new Sought(fields)
   let node = root
   let bound: Key | undefined

@@ -21,6 +21,12 @@ export class State {
     this.effectsHash = fields.effectsHash
   }
 
+  /** The same state in another form. */
+  withImages(images: readonly unknown[]): State {
+    const { offset, carried, recordsHash, effectsHash } = this
+    return new State({ images, offset, carried, recordsHash, effectsHash })
+  }
+
   /**
    * Equal on all nodes at the same offset, or one of them folded something else: an event's `changes` was edited, or
    * memory is bad. It covers every record and every row that followed from one, 53 bits in all.

@@ -69,8 +69,8 @@ export class TableHandler implements PartHandler {
         images[index] = rows.read(from, count, owner)
         return
       }
-      // Custom rows copy what they need.
-      from.freezes = !this.#hasOwnRows
+      // Custom rows copy what they need, and files keep only the bytes.
+      from.freezes = !this.#hasOwnRows && !(rows as TableRows).writeRecords
       const row = this.fields.read(from, count)
       const key = this.keyOf(row)
       if (this.hasConstraints && folding.isExecuting) this.assertConstraints(rows, key, row)
