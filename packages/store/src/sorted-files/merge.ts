@@ -18,37 +18,51 @@ export class MergedEntries implements Entries {
   keyStart = 0
   valueStart = 0
   end = 0
-  #sources: readonly Entries[]
-  /** The sources whose entries have been used. */
-  readonly #used: Entries[]
+  readonly #sources: readonly Entries[]
   readonly #direction: number
+  /** The indexes of the sources that are at an entry, the next one last. Their keys differ. */
+  readonly #queue: number[] = []
+  /** Those whose entries have been used, or are hidden. */
+  readonly #used: number[]
 
   /** @param isReverse - the keys of the sources descend */
   constructor(sources: readonly Entries[], isReverse = false) {
     this.#direction = isReverse ? -1 : 1
     this.#sources = sources
-    this.#used = [...sources]
+    this.#used = [...sources.keys()]
   }
 
   next(): boolean {
     const used = this.#used
-    for (let source = used.pop(); source !== undefined; source = used.pop())
-      if (!source.next()) this.#sources = this.#sources.toSpliced(this.#sources.indexOf(source), 1)
-    let least: Entries | undefined
-    for (const source of this.#sources) {
-      const order =
-        least === undefined
-          ? -1
-          : this.#direction * compareKey(source, least.bytes, least.keyStart, least.valueStart)
-      if (order > 0) continue
-      if (order < 0) while (used.length > 0) used.pop()
-      used.push((least = source))
-    }
-    if (least === undefined) return false
+    for (let index = used.pop(); index !== undefined; index = used.pop())
+      if (this.#sources[index]!.next()) this.#enqueue(index)
+    const index = this.#queue.pop()
+    if (index === undefined) return false
+    const least = this.#sources[index]!
+    used.push(index)
     this.bytes = least.bytes
     this.keyStart = least.keyStart
     this.valueStart = least.valueStart
     this.end = least.end
     return true
+  }
+
+  #enqueue(index: number): void {
+    const queue = this.#queue
+    const { bytes, keyStart, valueStart } = this.#sources[index]!
+    let [low, high] = [0, queue.length]
+    // The largest source is mostly next again, so the search starts at the end.
+    for (let middle = high - 1; low < high; middle = (low + high) >>> 1) {
+      const other = queue[middle]!
+      const order = this.#direction * compareKey(this.#sources[other]!, bytes, keyStart, valueStart)
+      if (order > 0) low = middle + 1
+      else if (order < 0) high = middle
+      else {
+        queue[middle] = Math.max(index, other)
+        return void this.#used.push(Math.min(index, other))
+      }
+    }
+    for (let at = queue.length; at > low; at--) queue[at] = queue[at - 1]!
+    queue[low] = index
   }
 }
