@@ -26,6 +26,8 @@ export class HeldFiles {
   readonly #named = new Map<string, Held>()
   /** The bytes of open files that have no name. */
   #removedBytes = 0
+  /** What may be written before the disk is measured again. */
+  #roomBytes = 0
   #isClosed = false
 
   constructor(files: HoldingFiles, options: HeldFilesOptions) {
@@ -84,10 +86,14 @@ export class HeldFiles {
 
   async #write(name: string, position: number, bytes: Uint8Array): Promise<void> {
     const { freeBytes, reservedBytes } = this.#options
-    // Unknown is not full.
-    const free = (await freeBytes?.().catch(() => Infinity)) ?? Infinity
-    if (free - bytes.length < reservedBytes)
-      throw Object.assign(new Error(`the disk has only ${free} bytes free`), { code: 'ENOSPC' })
+    if (freeBytes !== undefined && (position === 0 || this.#roomBytes < bytes.length)) {
+      // Unknown is not full.
+      const free = await freeBytes().catch(() => Infinity)
+      this.#roomBytes = Math.min(free - reservedBytes, reservedBytes / 4)
+      if (free - bytes.length < reservedBytes)
+        throw Object.assign(new Error(`the disk has only ${free} bytes free`), { code: 'ENOSPC' })
+    }
+    this.#roomBytes -= bytes.length
     await this.#files.write(name, position, bytes)
   }
 

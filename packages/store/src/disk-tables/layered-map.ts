@@ -43,8 +43,7 @@ const maxCounted = 64
  */
 export class LayeredMap {
   readonly lineage: Lineage
-  /** The estimated heap bytes that were written since its base. */
-  unsavedBytes: number
+  #unsavedBytes: number
   #base: Base
   #top: Layer
   /** Ranges that are known to be empty. */
@@ -60,8 +59,14 @@ export class LayeredMap {
     this.lineage = lineage
     this.#base = base
     this.#top = top
-    this.unsavedBytes = unsavedBytes
+    this.#unsavedBytes = unsavedBytes
     this.#gaps = gaps
+  }
+
+  /** The estimated heap bytes that were written since the last commit that it has. */
+  get unsavedBytes(): number {
+    this.#catchUp()
+    return this.#unsavedBytes
   }
 
   /** @returns {@link tombstone} if there is none */
@@ -72,7 +77,7 @@ export class LayeredMap {
   /** Sets keys, each followed by its value or by {@link tombstone}. See `OrderedMap` for `owner`. */
   with(pairs: readonly Bytes[], owner: object): LayeredMap {
     this.#catchUp()
-    let [top, bytes, gaps] = [this.#top, this.unsavedBytes, this.#gaps]
+    let [top, bytes, gaps] = [this.#top, this.#unsavedBytes, this.#gaps]
     for (let i = 0; i < pairs.length; i += 2) {
       const [key, value] = [pairs[i]!, pairs[i + 1]!]
       top = top.set(key, value, owner)
@@ -133,7 +138,7 @@ export class LayeredMap {
     lineage.sealed = sealed
     lineage.base = this.#base = new Base(this.#base.version, this.#top.size > 0 ? this.#top : undefined)
     this.#top = noChanges
-    this.unsavedBytes = 0
+    this.#unsavedBytes = 0
     return this.#base
   }
 
@@ -152,7 +157,7 @@ export class LayeredMap {
       top = top.set(key, value, owner)
       bytes += entryBytes + key.length + value.length
     }
-    ;[this.#base, this.#top, this.unsavedBytes] = [this.lineage.base, top, bytes]
+    ;[this.#base, this.#top, this.#unsavedBytes] = [this.lineage.base, top, bytes]
   }
 
   *#sinceOnOneBase(older: LayeredMap, { to }: KeyRange): Generator<Difference, void, undefined> {

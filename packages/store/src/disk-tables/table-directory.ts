@@ -68,7 +68,7 @@ export class TableDirectory {
 
   constructor(options: TableDirectoryOptions) {
     this.#options = options
-    this.#cache = new BlockReader(Math.ceil((3 / 8) * options.cacheBytes))
+    this.#cache = new BlockReader(options.cacheBytes / 2, options.cacheBytes / 4)
   }
 
   /** Required before a stack is made. Idempotent. */

@@ -53,6 +53,8 @@ export interface TableStackOptions {
   readonly onError: (error: StoreError) => void
 }
 
+/** Every insertion looks at the filter of each file. */
+const targetFiles = 6
 const retryMs = 1_000
 /** While writes fail, a leader refuses commands. This much more room lets it apply those that it has accepted, and serve reads. */
 const roomWhileFailing = 4
@@ -87,6 +89,7 @@ export class TableStack {
       {
         ...options,
         prefixBytes: 0,
+        targetFiles,
         filteredEnd: ({ bytes, keyStart, valueStart }) => {
           const count = sections[sectionAt(bytes, keyStart)]!.filteredFields
           return count === undefined ? valueStart : endOfFields(bytes, keyStart, valueStart, count)

@@ -10,21 +10,25 @@ export interface Source {
   readonly read: ReadAt
 }
 
+const ways = 4
+
 /** Reads and verifies the blocks of sorted files. It caches filters and index pages; the operating system caches the rest. */
 export class BlockReader {
   /** Counts the reads from files. */
   reads = 0
   #lastKey = 0
-  readonly #cacheBytes: number
-  /** Each block of a filter has one possible slot, so that a miss allocates nothing. */
+  readonly #filterSets: number
+  readonly #maxPageBytes: number
+  /** Each block of a filter has a set of {@link ways} possible slots, so that a miss allocates nothing. */
   #filters: { readonly bytes: Buffer; readonly places: Float64Array } | undefined
   /** Oldest first. */
   readonly #pages: { readonly owner: (Buffer | undefined)[]; readonly index: number }[] = []
   #pageBytes = 0
 
-  /** @param cacheBytes - for filters, and as much again for index pages */
-  constructor(cacheBytes: number) {
-    this.#cacheBytes = cacheBytes
+  /** Takes the bytes to cache of filters, and of index pages. */
+  constructor(filterBytes: number, pageBytes = filterBytes) {
+    this.#filterSets = Math.ceil(filterBytes / filterBlockBytes / ways)
+    this.#maxPageBytes = pageBytes
   }
 
   sourceOf({ name, id }: Pick<Source, 'name' | 'id'>, read: ReadAt): Source {
@@ -42,7 +46,7 @@ export class BlockReader {
 
   /** Puts a copy of `page` into `owner`, and removes it again when the cache is full. */
   keep(owner: (Buffer | undefined)[], index: number, page: Buffer): Buffer {
-    while (this.#pageBytes > this.#cacheBytes) {
+    while (this.#pageBytes > this.#maxPageBytes) {
       const oldest = this.#pages.shift()!
       this.#pageBytes -= oldest.owner[oldest.index]!.length
       oldest.owner[oldest.index] = undefined
@@ -57,22 +61,26 @@ export class BlockReader {
 
   /** False if the filter with a block at `position` was built without `hash`. @throws DamagedError */
   mayHave({ name, id, key, read }: Source, position: number, hash: number): boolean {
-    const slots = Math.ceil(this.#cacheBytes / filterBlockBytes)
+    const slots = ways * this.#filterSets
     const { bytes, places } = (this.#filters ??= {
       bytes: Buffer.alloc(slots * filterBlockBytes),
       places: new Float64Array(2 * slots),
     })
-    const slot = (id + Math.floor(position / filterBlockBytes)) % slots
-    const [start, end] = [slot * filterBlockBytes, (slot + 1) * filterBlockBytes]
-    if (places[2 * slot] !== key || places[2 * slot + 1] !== position) {
-      // No filter is at this position.
-      places[2 * slot + 1] = 0
-      this.reads += 1
-      read(position, bytes.subarray(start, end))
-      verify(bytes, start, end, id + position, name)
-      places[2 * slot] = key
-      places[2 * slot + 1] = position
+    const first = ways * (((id + position / filterBlockBytes) >>> 0) % this.#filterSets)
+    // By chance, unless one is free.
+    let slot = first + (this.reads % ways)
+    for (let way = first; way < first + ways; way++) {
+      if (places[2 * way] === key && places[2 * way + 1] === position)
+        return blockMayHave(bytes, way * filterBlockBytes, hash)
+      if (places[2 * way] === 0) slot = way
     }
+    const [start, end] = [slot * filterBlockBytes, (slot + 1) * filterBlockBytes]
+    places[2 * slot] = 0
+    this.reads += 1
+    read(position, bytes.subarray(start, end))
+    verify(bytes, start, end, id + position, name)
+    places[2 * slot] = key
+    places[2 * slot + 1] = position
     return blockMayHave(bytes, start, hash)
   }
 }

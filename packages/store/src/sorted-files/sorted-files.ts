@@ -19,6 +19,8 @@ export interface SortedFilesOptions<State> {
   readonly cache: number | BlockReader
   /** Which entries a merge keeps, given a state that is durable, and whether its sources include the oldest file. */
   readonly keeps: (state: State, hasOldest: boolean) => (entry: Entry) => boolean
+  /** Above this many files, the steps of writes and merges grow, which takes time from a busy writer. @default they stay short */
+  readonly targetFiles?: number
   /** Opens a file so that it outlasts its deletion. @default it is read by name */
   readonly hold?: (layout: FileLayout) => ReadAt
   /** Called in the step that changes `current`: for a commit, or otherwise for a merge. */
@@ -29,6 +31,8 @@ export interface SortedFilesOptions<State> {
 
 /** With this many files, a new one waits for a merge, so that the writer slows down and reads do not. */
 const maxFiles = 24
+/** The longest step takes tens of milliseconds. */
+const maxHaste = 16
 const namePrefix = 'sorted-'
 
 /** A stack of immutable sorted files, which are merged in the background. One manifest commits them together with a state. */
@@ -144,7 +148,8 @@ export class SortedFiles<State> {
     keeps: (entry: Entry) => boolean,
     signal?: AbortSignal,
   ): Promise<SortedFile> {
-    const { files, prefixBytes, filteredEnd } = this.#options
+    const { files, prefixBytes, filteredEnd, targetFiles = Infinity } = this.#options
+    const haste = (): number => Math.min(maxHaste, 2 ** Math.max(0, this.current.length - targetFiles))
     const id = this.#newId()
     const name = namePrefix + id.toString(36)
     try {
@@ -154,6 +159,7 @@ export class SortedFiles<State> {
         prefixBytes,
         filteredEnd,
         keeps,
+        haste,
         signal,
       })
       return this.#open({ ...layout, first, last })

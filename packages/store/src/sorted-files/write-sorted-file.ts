@@ -11,6 +11,8 @@ export interface WriteOptions extends Pick<FileLayout, 'name' | 'id' | 'prefixBy
   readonly keeps: (entry: Entry) => boolean
   /** Where the part of a key ends by which the filters know it. @default after `prefixBytes` */
   readonly filteredEnd?: ((entry: Entry) => number) | undefined
+  /** By how much to lengthen the next step. @default 1 */
+  readonly haste?: (() => number) | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -26,12 +28,13 @@ const syncBytes = 16_777_216
 export async function writeSortedFile(
   files: Files,
   entries: Entries,
-  { name, id, prefixBytes, keeps, filteredEnd, signal }: WriteOptions,
+  { name, id, prefixBytes, keeps, filteredEnd, haste, signal }: WriteOptions,
 ): Promise<FileLayout> {
   const prefixEnd = ({ keyStart, valueStart }: Entry): number => Math.min(valueStart, keyStart + prefixBytes)
   const builder = new FileBuilder(id, filteredEnd ?? prefixEnd)
   const step = (): boolean => {
-    for (let bytes = 0; bytes < stepBytes; bytes += entries.end - entries.keyStart + 1) {
+    const limit = stepBytes * (haste?.() ?? 1)
+    for (let bytes = 0; bytes < limit; bytes += entries.end - entries.keyStart + 1) {
       if (!entries.next()) return false
       if (keeps(entries)) builder.add(entries)
     }

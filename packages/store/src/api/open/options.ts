@@ -107,7 +107,7 @@ export interface DirectoryOptions extends CommonOptions {
    */
   readonly minFreeBytes?: number
   /**
-   * The rate at which a node that retains old log, for `history` or `keepHistoryBytes`, verifies it: after each start, and then
+   * The rate at which a node that retains old log, for `history` or `keepHistoryBytes`, or that has disk tables, verifies it: after each start, and then
    * daily. Damage is reported as STORE_LOG_DAMAGED. 0 disables it.
    * @default 8 MiB
    */

@@ -157,7 +157,8 @@ export class RaftOrdering implements Ordering {
       pending: () => follower.pendingPurge?.(),
     })
     this.#raft = raft
-    scrubber?.start(() => retainFrom() !== undefined)
+    // A start that resumes a checkpoint reads neither the snapshot nor the log after it.
+    scrubber?.start(() => retainFrom() !== undefined || resume !== undefined)
     // A principal that may fetch may read everything. Each command is authorized separately, and membership requests do not use
     // this path.
     if (this.#answer !== undefined) raft.attachments.serve(inAttachments(this.#answer))

@@ -280,10 +280,9 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       })
       if (stoppedAt !== undefined) return this.#fail(stoppedAt, unreadable, true)
       this.#unsavedEvents += events.length
-      if (this.#storage.isDue(state, this.#unsavedEvents)) {
-        if (this.#storage.isFull === true) await this.#saving
-        this.#saving ??= this.#save().finally(() => (this.#saving = undefined))
-      }
+      if (!this.#storage.isDue(state, this.#unsavedEvents)) continue
+      if (this.#saving === undefined) this.#saving = this.#save().finally(() => (this.#saving = undefined))
+      else if (this.#storage.isFull === true) await this.#saving
     }
   }
 

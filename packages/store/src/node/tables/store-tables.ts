@@ -5,7 +5,7 @@ import type { Checkpoint } from '../../disk-tables/table-stack.ts'
 import type { StoreError } from '../../errors.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import { closed } from '../node-errors.ts'
+import { closed, unlessDamaged } from '../node-errors.ts'
 import type { Replica } from '../replica/replica.ts'
 import { encodeHead } from '../replica/snapshot.ts'
 
@@ -71,6 +71,8 @@ export class StoreTables {
   opened(): void {
     this.#isOpening = false
     this.#discardStored()
+    // Otherwise a crash would repeat the rebuild.
+    if (this.#point === undefined) void this.checkpoint()
   }
 
   /** See `Follower.resume`. */
@@ -105,7 +107,8 @@ export class StoreTables {
     queueMicrotask(() => {
       this.#isOffered = false
       const disk = this.#disk
-      if (disk.stack.measure(disk.mapsIn(this.#options.replica.folded.state.images))) void this.#commit()
+      const maps = disk.mapsIn(this.#options.replica.folded.state.images)
+      if (unlessDamaged(() => disk.stack.measure(maps)) === true) void this.#commit()
     })
   }
 
