@@ -19,18 +19,22 @@ export interface RowFormat {
 
 /** The key of an index entry says everything. */
 const present: Bytes = '\x01'
+const aboveAll: Bytes = '\uffff'
 
 /** The rows of a table in a {@link LayeredMap}: one section by key, and then one for each index. Reads throw STORE_TABLE_DAMAGED. */
 export class DiskRows extends TableRows {
   readonly size: number
   readonly #format: RowFormat
   readonly #map: LayeredMap
+  /** No key is above it. A snapshot's rows ascend, and so need no lookup. */
+  readonly #highest: Bytes
 
-  constructor(format: RowFormat, map: LayeredMap, size: number) {
+  constructor(format: RowFormat, map: LayeredMap, size: number, highest = size === 0 ? '' : aboveAll) {
     super(format.layout)
     this.#format = format
     this.#map = map
     this.size = size
+    this.#highest = highest
   }
 
   /** It is not a property, because users hold these objects as images. */
@@ -39,11 +43,11 @@ export class DiskRows extends TableRows {
   }
 
   get(key: Key): AnyRow | undefined {
-    return this.#decoded(this.#map.get(this.#keyOf(key)))
+    return this.#decoded(this.#stored(this.#keyOf(key)))
   }
 
   has(key: Key): boolean {
-    return this.#map.get(this.#keyOf(key)) !== tombstone
+    return this.#stored(this.#keyOf(key)) !== tombstone
   }
 
   set(key: Key, row: AnyRow, owner: object, record = this.#format.codec.encode(row)): DiskRows {
@@ -82,7 +86,7 @@ export class DiskRows extends TableRows {
   }
 
   #with(key: Bytes, row: AnyRow | undefined, value: Bytes, owner: object): DiskRows {
-    const old = this.#map.get(key)
+    const old = this.#stored(key)
     if (old === value) return this
     const { indexes } = this.#format.layout
     const before =
@@ -96,7 +100,16 @@ export class DiskRows extends TableRows {
       if (to !== undefined) pairs.push(to, present)
     }
     const size = this.size + Number(old === tombstone) - Number(value === tombstone)
-    return new DiskRows(this.#format, this.#map.with(pairs, owner), size)
+    return new DiskRows(
+      this.#format,
+      this.#map.with(pairs, owner),
+      size,
+      key > this.#highest ? key : this.#highest,
+    )
+  }
+
+  #stored(key: Bytes): Bytes {
+    return key > this.#highest ? tombstone : this.#map.get(key)
   }
 
   *#since(older: DiskRows): Generator<RowChange<Key, AnyRow>, void, undefined> {
