@@ -2,9 +2,9 @@ import type { Asker } from '../protocol/asker.ts'
 import type { StoreNodeOptions } from './node-options.ts'
 import { Auditor, defaultAuditIntervalMs } from './audit/auditor.ts'
 import { dispatchMessage } from './rpc/dispatch-message.ts'
-import { Caller } from './rpc/caller.ts'
+import type { Caller } from './rpc/caller.ts'
 import { type Commands, commandsOf } from './rpc/commands-of.ts'
-import { forwardThrough } from './rpc/forward-through.ts'
+import { nodeCaller } from './node-caller.ts'
 import { TransactionHistory } from './rpc/transaction-history.ts'
 import { TransactionCallers } from './rpc/transaction-callers.ts'
 import type { Change, ChangesOptions } from './watch/change.ts'
@@ -22,7 +22,6 @@ import { LogTime } from './leader/log-time.ts'
 import { warnOfAddedChanges } from './schema/added-changes.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'
 import { announceSchema } from './rpc/announce-schema.ts'
-import type { Reply } from '../protocol/reply.ts'
 import type { Definition, Entity, Image, Uses } from '../schema/definition/parts.ts'
 import { Consumers } from './consumers/consumers.ts'
 import { loadEntity } from './entities/load-entity.ts'
@@ -88,7 +87,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   #term: LeaderTerm | undefined
 
   constructor(options: StoreNodeOptions<D>) {
-    const { engine, ordering, clock, random, commandTimeoutMs, logger, metrics } = options
+    const { engine, ordering, clock, commandTimeoutMs, logger, metrics } = options
     this.#options = options
     this.#lifetime = new NodeLifetime({
       logger,
@@ -138,22 +137,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const committed = (): Folded => this.#replica.folded
     this.#schema = new SchemaGuard(options, committed)
     this.#migrations = new MigrationRunner(options, committed, () => this.barrier())
-    const forward = forwardThrough(ordering, engine, () => meter?.add('store_forwarded_commands', 1))
-    this.#caller = new Caller({
-      clock,
-      random,
-      timeoutMs: commandTimeoutMs,
+    this.#caller = nodeCaller(options, {
+      meter,
+      migrations: this.#migrations,
       offset: () => this.offset,
-      appendFailure: () => ordering.appendFailure,
-      send: (leaderId, request) => {
-        if (leaderId === ordering.nodeId) return this.#requests.answer(request)
-        const send = (): Promise<Reply> => forward(leaderId, request)
-        return (
-          this.eventHistory.beforeSending(request)?.then(send) ??
-          this.#migrations.hold(request.command, send) ??
-          send()
-        )
-      },
+      answer: (request) => this.#requests.answer(request),
+      beforeSending: (request) => this.eventHistory.beforeSending(request),
     })
     this.eventHistory = new EventHistory({
       ...options,
@@ -170,11 +159,9 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#mover = new Mover(this, this.#caller)
     const onFailure = (): void => meter?.add('store_projection_failures', 1)
     this.#projections = new Projections(this.eventHistory, {
+      ...options,
       catalog: engine.events,
       directory,
-      clock,
-      random,
-      logger,
       onFailure,
     })
     const { comparison } = this.eventHistory

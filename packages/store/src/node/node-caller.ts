@@ -1,0 +1,37 @@
+import type { CommandRequest, Reply } from '../protocol/reply.ts'
+import type { StoreMeter } from './metrics/store-meter.ts'
+import type { StoreNodeOptions } from './node-options.ts'
+import { Caller } from './rpc/caller.ts'
+import { forwardThrough } from './rpc/forward-through.ts'
+import type { MigrationRunner } from './schema/migration-runner.ts'
+
+/** The parts of a node that its own commands pass. */
+export interface CallingParts {
+  readonly meter: StoreMeter | undefined
+  readonly migrations: Pick<MigrationRunner, 'hold'>
+  readonly offset: () => number
+  /** Handles a request while this node leads. */
+  readonly answer: (request: CommandRequest) => Promise<Reply>
+  /** See `EventHistory.beforeSending`. */
+  readonly beforeSending: (request: CommandRequest) => Promise<unknown> | undefined
+}
+
+/** Sends the commands of a node to itself or to the leader. */
+export function nodeCaller(
+  { engine, ordering, clock, random, commandTimeoutMs }: StoreNodeOptions<any>,
+  { meter, migrations, offset, answer, beforeSending }: CallingParts,
+): Caller {
+  const forward = forwardThrough(ordering, engine, () => meter?.add('store_forwarded_commands', 1))
+  return new Caller({
+    clock,
+    random,
+    timeoutMs: commandTimeoutMs,
+    offset,
+    appendFailure: () => ordering.appendFailure,
+    send: (leaderId, request) => {
+      if (leaderId === ordering.nodeId) return answer(request)
+      const send = (): Promise<Reply> => forward(leaderId, request)
+      return beforeSending(request)?.then(send) ?? migrations.hold(request.command, send) ?? send()
+    },
+  })
+}
