@@ -259,6 +259,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'command-needs.ts',
     'records',
     'fold.ts',
+    'internal.ts',
     'index.ts',
   ],
   store: [

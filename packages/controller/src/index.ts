@@ -42,7 +42,6 @@ export { describeUserScramCredentials } from './operations/credentials/describe-
 export type { DescribedUser } from './operations/credentials/describe-user-scram-credentials.ts'
 export type { Partition } from './state/partition.ts'
 export { OfflineDirectory } from './state/offline-directory.ts'
-export { lacksCompleteReplica, logComparison } from './state/comparison.ts'
 export type { TopicCounts } from './state/packed/topic-tally.ts'
 export type { DescribedPartition } from './queries/describe-partitions.ts'
 export type { DescribedTopic } from './queries/describe-topics.ts'

@@ -1,5 +1,5 @@
 import { errorCode, type Logger } from '@quorate/base'
-import { lacksCompleteReplica } from '@quorate/controller'
+import { lacksCompleteReplica } from '@quorate/controller/internal'
 import type { ControllerChannel } from '../controller-channel.ts'
 import type { PartitionName } from '../delta-applier/local-partitions.ts'
 import type { Replica } from '../replicas/replica.ts'

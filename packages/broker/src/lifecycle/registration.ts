@@ -1,5 +1,6 @@
 import { errorCode } from '@quorate/base'
-import { type ControllerImage, logComparison, supportedFeatures } from '@quorate/controller'
+import { type ControllerImage, supportedFeatures } from '@quorate/controller'
+import { logComparison } from '@quorate/controller/internal'
 import { StoreError } from '@quorate/store'
 import type { ControllerChannel } from '../controller-channel.ts'
 import { BrokerError, errorMessage } from '../errors.ts'

@@ -1,0 +1,6 @@
+/**
+ * What only Quorate's own packages need. These names are outside the compatibility promise: any release may change or remove them.
+ *
+ * @packageDocumentation
+ */
+export { lacksCompleteReplica, logComparison } from './state/comparison.ts'
