@@ -550,9 +550,6 @@ importers:
       '@quorate/transport':
         specifier: workspace:^
         version: link:../transport
-      fs-native-extensions:
-        specifier: 'catalog:'
-        version: 1.5.1
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3
@@ -816,9 +813,6 @@ importers:
       fastest-levenshtein:
         specifier: 'catalog:'
         version: 1.0.16
-      fs-native-extensions:
-        specifier: 'catalog:'
-        version: 1.5.1
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3

@@ -67,7 +67,7 @@ const libraries: Readonly<Record<string, readonly string[]>> = {
   'store-etcd': ['@grpc/grpc-js', 'protobufjs'],
   'store-postgresql': [],
   controller: ['zod'],
-  broker: ['@node-rs/crc32', 'fs-native-extensions', 'msgpackr', 'zod'],
+  broker: ['@node-rs/crc32', 'msgpackr', 'zod'],
   'kafka-protocol': ['@node-rs/crc32', 'lz4-napi', 'snappy'],
   kafka: ['re2js', 'zod'],
   console: ['zod'],

@@ -12,6 +12,7 @@ export type LogErrorCode =
   | 'LOG_HARD_STATE_INVALID'
   | 'LOG_IO'
   | 'LOG_LOCKED'
+  | 'LOG_LOCK_UNSUPPORTED'
   | 'LOG_NOT_FOUND'
   | 'LOG_NOT_WRITABLE'
   | 'LOG_OFFSET_OUT_OF_RANGE'

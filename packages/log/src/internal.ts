@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+export { tryLockFile } from './disk/file-lock.ts'
 export { type Guard, guardDirectory } from './disk/guard.ts'
 export { makeTemporaryDirectory, removeTemporaryDirectory } from './disk/temporary-directory.ts'
 export { snapshotIdOf } from './snapshots/snapshot-name.ts'

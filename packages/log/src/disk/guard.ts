@@ -1,7 +1,7 @@
 import { open } from 'node:fs/promises'
 import type { FileHandle } from 'node:fs/promises'
-import { tryLock } from 'fs-native-extensions'
 import { LogError } from '../errors.ts'
+import { tryLockFile } from './file-lock.ts'
 
 /** Holds a directory until it is released. */
 export interface Guard {
@@ -18,12 +18,12 @@ export interface Guard {
  *
  * The process id in the file is used only in the error message.
  *
- * @throws LOG_LOCKED, or what `open` throws
+ * @throws LOG_LOCKED, LOG_LOCK_UNSUPPORTED, or what `open` throws
  */
 export async function guardDirectory(path: string): Promise<Guard> {
   const file = await open(path, 'a+')
   try {
-    if (!tryLock(file.fd)) throw await locked(path, file)
+    if (!tryLockFile(file.fd)) throw await locked(path, file)
     await file.truncate(0)
     await file.write(`${process.pid}\n`)
   } catch (error) {

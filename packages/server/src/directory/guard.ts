@@ -1,5 +1,5 @@
 import { open, type FileHandle } from 'node:fs/promises'
-import { tryLock } from 'fs-native-extensions'
+import { tryLockFile } from '@quorate/log/internal'
 import { ServerError } from '../errors.ts'
 import { layoutOf } from './layout.ts'
 import { notWritable } from './not-writable.ts'
@@ -30,7 +30,7 @@ export async function guardDirectory(
   const path = layoutOf(directory).guard
   const file = await openGuard(path, create ? 'a+' : readOnly ? 'r' : 'r+')
   try {
-    if (!tryLock(file.fd, { shared: readOnly })) throw await inUse(directory, file)
+    if (!tryLockFile(file.fd, { shared: readOnly })) throw await inUse(directory, file)
     if (!readOnly) await file.truncate(0).then(() => file.write(`${process.pid}\n`, 0))
   } catch (error) {
     await file.close()

@@ -54,8 +54,12 @@ function lockedPlace(makeDirectory: () => Promise<string>, isTemporary: boolean)
 }
 
 async function lockDirectory(path: string): Promise<Pick<Guard, 'release'>> {
-  if (!('Deno' in globalThis)) return guardDirectory(join(path, guardName))
-  // The addon for file locks ends a Deno process. An empty LevelDB database holds a lock too.
+  try {
+    return await guardDirectory(join(path, guardName))
+  } catch (error) {
+    if (errorCode(error) !== 'LOG_LOCK_UNSUPPORTED') throw error
+  }
+  // A store on PostgreSQL runs in such a runtime too. An empty LevelDB database holds a lock.
   const database = await openLevelStorage(join(path, 'event-index.lock'))
   return { release: () => database.close() }
 }

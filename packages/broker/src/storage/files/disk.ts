@@ -2,7 +2,7 @@ import fs from 'node:fs'
 import { lchown, readdir, rename, rm, stat as statPath, statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { makeDirectory, syncDirectory } from '@quorate/base/durable-file'
-import { tryLock } from 'fs-native-extensions'
+import { tryLockFile } from '@quorate/log/internal'
 import { ifLost, ifMissing, ioError, isExhaustion, notDurable } from './disk-errors.ts'
 
 /** An open file. Positions and sizes are in bytes. */
@@ -129,7 +129,7 @@ function fileOf(fd: number, path: string, mode: OpenMode): DiskFile {
       inode ??= (await stat(fd, { bigint: true })).ino
       return named?.ino === inode
     },
-    tryLock: () => tryLock(fd, { shared: mode === 'read' }),
+    tryLock: () => tryLockFile(fd, { shared: mode === 'read' }),
     [Symbol.asyncDispose]: () => close(fd),
   }
 }
