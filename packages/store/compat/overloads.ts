@@ -3,7 +3,19 @@ import type { RecordOf, RecordTypes, StoreDefinition } from './definition.ts'
 import { openStore as openOnRaft, type StoreOptions } from './open-store.ts'
 import type { Store } from './store.ts'
 
+// TypeScript 5 explains a wrong call against every overload if there are up to three, and otherwise against the last alone. The
+// repetitions make that the current form.
 interface LegacyOpenStore {
+  /** @deprecated Use `await openStore(definition, { path })` with tables, events and commands. */
+  <Types extends RecordTypes, Image>(
+    definition: StoreDefinition<Types, Image>,
+    options: StoreOptions,
+  ): Store<Image, RecordOf<Types>>
+  /** @deprecated Use `await openStore(definition, { path })` with tables, events and commands. */
+  <Types extends RecordTypes, Image>(
+    definition: StoreDefinition<Types, Image>,
+    options: StoreOptions,
+  ): Store<Image, RecordOf<Types>>
   /** @deprecated Use `await openStore(definition, { path })` with tables, events and commands. */
   <Types extends RecordTypes, Image>(
     definition: StoreDefinition<Types, Image>,
