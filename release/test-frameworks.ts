@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { outputOf } from '@quorate/testkit'
 import type { InstalledProject } from './installed-project.ts'
+import { oldestTypeScript } from './oldest-typescript.ts'
 import { run } from './run.ts'
 
 const jest = [
@@ -15,6 +16,7 @@ const jest = [
 export const frameworks: Readonly<Record<string, readonly string[]>> = {
   'Jest, ESM': [...jest, '--testMatch=**/jest.test.mjs'],
   'Jest, CommonJS': [...jest, '--testMatch=**/jest.test.cjs'],
+  'Jest, ts-jest': [...jest, '--rootDir=ts-jest', '--preset=ts-jest'],
   Vitest: [
     process.execPath,
     'node_modules/vitest/vitest.mjs',
@@ -26,7 +28,8 @@ export const frameworks: Readonly<Record<string, readonly string[]>> = {
 
 /** Adds the frameworks and the tests to a project that has the package `quorate`. */
 export function installFrameworks({ directory, root }: InstalledProject): void {
-  run('npm', ['install', '--prefer-offline', 'jest@30.5.2', 'vitest@5.1.2', 'kafkajs@2.2.4'], directory)
+  const tools = ['jest@30.5.2', 'vitest@5.1.2', 'ts-jest@29.4.15', `typescript@${oldestTypeScript}`]
+  run('npm', ['install', '--prefer-offline', ...tools, 'kafkajs@2.2.4'], directory)
   cpSync(join(import.meta.dirname, 'test', 'frameworks'), directory, { recursive: true })
   const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { exports: object }
   const names = Object.keys(exports)
@@ -34,6 +37,19 @@ export function installFrameworks({ directory, root }: InstalledProject): void {
     .map((subpath) => `quorate${subpath.slice(1)}`)
   writeFileSync(join(directory, 'entry-points.cjs'), `module.exports = ${JSON.stringify(names)}\n`)
   mkdirSync(join(directory, 'tmp'))
+  addTsJest(join(directory, 'ts-jest'), root)
+}
+
+/** A CommonJS project in TypeScript, with the tsconfig.json and the test that the guide prints. */
+function addTsJest(directory: string, root: string): void {
+  const guide = readFileSync(join(root, 'docs', 'test-frameworks.md'), 'utf8')
+  const [, tsconfig, test] =
+    /^### ts-jest$.*?^```json\n(.*?)^```$.*?^```ts jest\n(.*?)^```$/ms.exec(guide) ?? []
+  if (tsconfig === undefined || test === undefined) throw new Error('the guide has no set-up for ts-jest')
+  mkdirSync(directory)
+  writeFileSync(join(directory, 'package.json'), '{}')
+  writeFileSync(join(directory, 'tsconfig.json'), tsconfig)
+  writeFileSync(join(directory, 'kafka.test.ts'), test)
 }
 
 /** @throws Error with the framework's report, if a test fails or the process does not exit */

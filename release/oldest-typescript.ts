@@ -1,0 +1,42 @@
+import { spawnSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { emptyProject } from './empty-project.ts'
+import type { PackedPackage } from './pack.ts'
+
+/** The oldest TypeScript with which the declarations compile. */
+export const oldestTypeScript = '5.9.3'
+
+const mistake = `import { openStore } from '@quorate/store'
+await openStore({}, { path: './data', history: 'forever' })
+`
+
+/**
+ * Installs every package into a new project, and compiles their entry points for ES2022, with their declarations checked.
+ *
+ * @returns a line that says what passed
+ * @throws Error with the compiler's output
+ */
+export function checkOldestTypeScript(directory: string, packed: readonly PackedPackage[]): string {
+  const ours = Object.fromEntries(packed.map(({ name, filename }) => [name, `file:${filename}`]))
+  emptyProject(directory, { ...ours, '@types/node': '22', typescript: oldestTypeScript }, packed)
+  const entryPoints = packed.flatMap(({ name, manifest }) =>
+    Object.keys(manifest.exports)
+      .filter((subpath) => !/\/(bin|package\.json)$/.test(subpath))
+      .map((subpath) => name + subpath.slice(1)),
+  )
+  const compile = (source: string): string => {
+    writeFileSync(join(directory, 'program.ts'), source)
+    const options = '--strict --target es2022 --module nodenext --skipLibCheck false --noEmit program.ts'
+    const tsc = ['node_modules/typescript/bin/tsc', ...options.split(' ')]
+    const { status, stdout, stderr } = spawnSync(process.execPath, tsc, { cwd: directory, encoding: 'utf8' })
+    return status === 0 ? '' : `tsc ended with ${status}\n${stdout}${stderr}`
+  }
+
+  const errors = compile(entryPoints.map((one, index) => `export * as m${index} from '${one}'`).join('\n'))
+  if (errors !== '') throw new Error(errors)
+  const explained = compile(mistake)
+  if (!explained.includes('"permanent"') || explained.includes('fold'))
+    throw new Error(`a wrong option of openStore is not explained against its current form: ${explained}`)
+  return `TypeScript ${oldestTypeScript}: ${entryPoints.length} entry points compile for es2022, and a wrong option is explained`
+}
