@@ -18,7 +18,8 @@ export interface InstalledProject {
   readonly root: string
 }
 
-function readmeExample({ root, scope }: InstalledProject): string {
+/** The README's store example, with the project's spelling of imports. */
+export function readmeExample({ root, scope }: InstalledProject): string {
   const example = examplesOf(readFileSync(join(root, 'README.md'), 'utf8')).find((one) =>
     one.includes('openStore'),
   )
@@ -44,10 +45,14 @@ export function checkEntryPoints({ directory, root }: InstalledProject): void {
   compileAndRun(directory, { exports: imports.join('\n') }, root)
 }
 
-/** Bundles the README's example in both module formats with the externals that docs/install.md lists, and runs it. */
+/** The packages that docs/install.md keeps outside a bundle. */
+export function documentedExternals({ root }: InstalledProject): string[] {
+  return [...new Set(readFileSync(join(root, 'docs', 'install.md'), 'utf8').match(/(?<=--external:)\S+/g))]
+}
+
+/** Bundles the README's example in both module formats, and runs it. */
 export function checkBundles(project: InstalledProject): void {
-  const page = readFileSync(join(project.root, 'docs', 'install.md'), 'utf8')
-  const external = [...new Set(page.match(/(?<=--external:)\S+/g))]
+  const external = documentedExternals(project)
   // CommonJS has no top-level await.
   const contents = readmeExample(project).replace(
     /^const store = await[^]*/m,
