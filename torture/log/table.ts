@@ -2,7 +2,7 @@ import Table from 'cli-table3'
 import { violationsIn } from './campaign.ts'
 import type { Row } from './campaign.ts'
 
-/** All rows as a table for people. docs/testing.md says what the columns mean. */
+/** All rows as a table for people. docs/reference/campaigns.md says what the columns mean. */
 export function formatTable(rows: readonly Row[]): string {
   const numbers = ['rounds', 'acknowledged', 'whole', 'reported', 'torn end']
   const violations = ['lost', 'hole', 'torn', 'wrong', 'forgotten', 'refused'] as const

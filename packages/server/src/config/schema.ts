@@ -50,7 +50,7 @@ const kafkaListener = clientListener.extend({
   loginLifetimeMs: z.int().min(0).max(1e12).optional(),
 })
 
-/** docs/kafka.md describes these keys. */
+/** docs/reference/kafka-settings.md describes these keys. */
 const kafka = kafkaSettings.safeExtend({
   listeners: z.array(kafkaListener).min(1).max(8),
   replicaLagTimeMaxMs: milliseconds.default(30_000),

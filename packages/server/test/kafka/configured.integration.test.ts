@@ -10,7 +10,7 @@ import { kafkajs } from './support/requests.ts'
 
 t.test('the config file of the guide is valid, and a file without the section has no Kafka', async (t) => {
   const read = (page: string) => readFile(new URL(`../../../../docs/${page}.md`, import.meta.url), 'utf8')
-  const guide = (await Promise.all(['kafka', 'consumer-groups', 'transactions'].map(read))).join('\n')
+  const guide = (await Promise.all(['kafka', 'reference/kafka-settings'].map(read))).join('\n')
   const { kafka } = parseConfig(/```yaml\n(.*?)```/s.exec(guide)![1]!, 'kafka.md')
   t.has(kafka, { listeners: [{ port: 9092 }], autoCreateTopics: true, groupInitialRebalanceDelayMs: 3_000 })
   for (const key of Object.keys(kafka!)) t.ok(guide.includes(`\`${key}\``), key)

@@ -46,7 +46,7 @@ that makes each mistake: \`REWRITE=1 pnpm test --all packages/server/test/mistak
 | --- | --- | --- | --- |
 ${rows.join('\n')}
 
-[reference/errors.md](reference/errors.md) lists every error code and its remedy.
+[The error reference](errors.md) lists every error code and its remedy.
 `
 
 t.test('each mistake causes the message that the troubleshooting page shows', async (t) => {
@@ -55,5 +55,5 @@ t.test('each mistake causes the message that the troubleshooting page shows', as
   const groups = [mistakesWithNodeThree, mistakesWithOthers, mistakesAtStart]
   const rows = await Promise.all(groups.map((mistakes) => rowsOf(mistakes, cluster, directory)))
   // Which of several controllers is named first is up to chance.
-  assertPage(t, 'troubleshooting.md', pageOf(rows.flat()), (text) => text.replaceAll(/\d+/g, 'N'))
+  assertPage(t, 'reference/troubleshooting.md', pageOf(rows.flat()), (text) => text.replaceAll(/\d+/g, 'N'))
 })
