@@ -62,7 +62,7 @@ const kafka = kafkaSettings.safeExtend({
     .default(256 * 2 ** 20),
 })
 
-/** docs/monitoring.md describes these keys. */
+/** docs/reference/http.md describes these keys. */
 const http = z.strictObject({
   host: z.string().min(1).default('127.0.0.1'),
   port,
