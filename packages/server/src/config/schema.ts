@@ -50,7 +50,7 @@ const kafkaListener = clientListener.extend({
   loginLifetimeMs: z.int().min(0).max(1e12).optional(),
 })
 
-/** docs/kafka.md describes these keys. */
+/** docs/reference/kafka-settings.md describes these keys. */
 const kafka = kafkaSettings.safeExtend({
   listeners: z.array(kafkaListener).min(1).max(8),
   replicaLagTimeMaxMs: milliseconds.default(30_000),
@@ -62,7 +62,7 @@ const kafka = kafkaSettings.safeExtend({
     .default(256 * 2 ** 20),
 })
 
-/** docs/monitoring.md describes these keys. */
+/** docs/reference/http.md describes these keys. */
 const http = z.strictObject({
   host: z.string().min(1).default('127.0.0.1'),
   port,
