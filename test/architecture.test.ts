@@ -269,6 +269,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'protocol',
     'backends',
     'sorted-files',
+    'disk-tables',
     'event-index',
     'node',
     'api',
