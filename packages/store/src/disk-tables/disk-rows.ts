@@ -2,7 +2,7 @@ import type { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import type { Key, KeyPart } from '../schema/definition/parts.ts'
 import type { RowChange } from '../schema/definition/rows.ts'
 import type { Entry } from '../sorted-files/page.ts'
-import { listOf } from '../state-machine/image/key-order.ts'
+import { compareKeys, listOf } from '../state-machine/image/key-order.ts'
 import { type AnyRow, keyOf, type Layout } from '../state-machine/image/row-indexes.ts'
 import { isSame } from '../state-machine/image/same.ts'
 import { byKey, type Order, type Selection, TableRows } from '../state-machine/image/table-rows.ts'
@@ -43,11 +43,11 @@ export class DiskRows extends TableRows {
   }
 
   get(key: Key): AnyRow | undefined {
-    return this.#decoded(this.#stored(this.#keyOf(key)))
+    return this.#rowWith(key, true)
   }
 
   has(key: Key): boolean {
-    return this.#stored(this.#keyOf(key)) !== tombstone
+    return this.#rowWith(key, false) !== undefined
   }
 
   set(key: Key, row: AnyRow, owner: object, record = this.#format.codec.encode(row)): DiskRows {
@@ -90,7 +90,7 @@ export class DiskRows extends TableRows {
     if (old === value) return this
     const { indexes } = this.#format.layout
     const before =
-      indexes.length === 0 || old === tombstone ? undefined : this.#format.codec.decodeUnfrozen(old)
+      indexes.length === 0 || old === tombstone ? undefined : this.#format.codec.decode(old, false).row
     const pairs = [key, value]
     for (let order = 0; order < indexes.length; order++) {
       const from = before && this.#indexKey(order, before, key)
@@ -106,6 +106,14 @@ export class DiskRows extends TableRows {
       size,
       key > this.#highest ? key : this.#highest,
     )
+  }
+
+  #rowWith(key: Key, freezes: boolean): AnyRow | undefined {
+    const { layout, codec } = this.#format
+    const value = this.#stored(this.#keyOf(key))
+    const row = value === tombstone ? undefined : codec.decode(value, freezes).row
+    // 1, 1n and true have the same bytes.
+    return row && compareKeys(keyOf(layout, row), key) === 0 ? row : undefined
   }
 
   #stored(key: Bytes): Bytes {

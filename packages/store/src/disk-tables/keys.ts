@@ -120,7 +120,7 @@ function writeNumber(value: number): void {
   out.length = out.bytes.writeInt32BE(double.getInt32(4) ^ sign, out.length + 5)
 }
 
-/** The largest double that does not exceed it, and then the rest. */
+/** The largest double below it, and then the rest. */
 function writeBigint(value: bigint): void {
   const nearest = Math.max(-Number.MAX_VALUE, Math.min(Number(value), Number.MAX_VALUE))
   double.setFloat64(0, nearest)

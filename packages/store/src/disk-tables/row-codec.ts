@@ -27,11 +27,7 @@ export class RowCodec {
     return out.bytes.toString('latin1', 0, out.length)
   }
 
-  /** For a row that no user gets. To make a date read-only takes longer than to read a whole row. */
-  decodeUnfrozen(value: Bytes): AnyRow {
-    return this.decode(value, false).row
-  }
-
+  /** @param freezes - false for a row that no user gets. To make a date read-only takes longer than to read a whole row */
   decode(value: Bytes, freezes = true): OldRow {
     out.length = 0
     out.reserve(value.length)

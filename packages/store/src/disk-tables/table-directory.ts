@@ -75,7 +75,7 @@ export class TableDirectory {
   open(): Promise<void> {
     return (this.#opening ??= this.#open().catch((error: unknown) => {
       this.#opening = undefined
-      throw error
+      throw unusable(error)
     }))
   }
 
@@ -248,7 +248,9 @@ export class TableDirectory {
   }
 
   async #list(): Promise<readonly { name: string; bytes: number; owner: string; number: number }[]> {
-    return [...(await this.#files!.list())].flatMap(([name, bytes]) => {
+    return [
+      ...(await this.#files!.list().catch((error: unknown) => Promise.reject(unusable(error)))),
+    ].flatMap(([name, bytes]) => {
       const [, owner, number] = fileName.exec(name) ?? []
       return owner === undefined ? [] : [{ name, bytes, owner, number: Number(number) }]
     })
@@ -269,6 +271,12 @@ export class TableDirectory {
     const message = `the files of the tables are damaged: ${err.message}. They are built again`
     this.#options.logger.warn({ code: 'STORE_TABLE_DAMAGED', err }, message)
   }
+}
+
+function unusable(cause: unknown): StoreError {
+  if (cause instanceof StoreError) return cause
+  const message = `cannot use the directory of the tables: ${(cause as Error).message}`
+  return new StoreError('STORE_DIRECTORY_INVALID', message, {}, { cause })
 }
 
 function healthOf(onDamage: (error: StoreError) => unknown): Health {

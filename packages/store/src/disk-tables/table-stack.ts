@@ -194,7 +194,7 @@ export class TableStack {
   }
 
   async #write(state: Committed, given: Checkpoint | undefined): Promise<boolean> {
-    const { clock, onError } = this.#options
+    const { clock, health, onError } = this.#options
     const { signal } = this.#retries
     for (let checkpoint = given, isOver = false; ;) {
       const committed = { ...state, header: checkpoint?.header }
@@ -208,8 +208,10 @@ export class TableStack {
       } catch (error) {
         // The `snapshot` of a fold is the user's code. The rows must reach the disk regardless.
         if (isCheckpointBroken) checkpoint = undefined
+        // The directory is gone, for example.
+        else if (error instanceof DamagedError) [this.writeFailure, isOver] = [health.fail(error), true]
         else [this.writeFailure, isOver] = [unwritable(error), signal.aborted]
-        onError(unwritable(error))
+        if (!(error instanceof DamagedError)) onError(unwritable(error))
       }
       const attempt = this.#attempt
       this.#attempt = Promise.withResolvers()

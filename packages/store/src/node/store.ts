@@ -89,9 +89,10 @@ export interface Store<D extends Definition> extends EventStreams<D>, Consuming<
 
   /**
    * Runs a projection on this node until it or the store is closed. It resumes from its checkpoint; a new or changed one is built
-   * from the history in the background. Its tables are in memory.
+   * from the history in the background.
    *
-   * @throws STORE_DEFINITION_INVALID, STORE_QUERY_INVALID, STORE_HISTORY_DISABLED, STORE_UPGRADE_PENDING, STORE_NO_LEADER
+   * @throws STORE_DEFINITION_INVALID, STORE_QUERY_INVALID, STORE_HISTORY_DISABLED, STORE_UPGRADE_PENDING, STORE_NO_LEADER,
+   *   STORE_DIRECTORY_INVALID
    */
   project<Tables extends Uses>(projection: Projection<Tables>): Promise<RunningProjection<Tables>>
 

@@ -27,11 +27,13 @@ export class DiskFiles implements HoldingFiles {
   }
 
   list(): Promise<ReadonlyMap<string, number>> {
-    const sized = async (name: string): Promise<[string, number]> => [
-      name,
-      (await stat(join(this.#path, name))).size,
-    ]
-    return this.#run(async () => new Map(await Promise.all((await readdir(this.#path)).map(sized))))
+    // A file may be renamed or deleted meanwhile.
+    const sized = (name: string): Promise<(readonly [string, number])[]> =>
+      stat(join(this.#path, name)).then(
+        ({ size }) => [[name, size] as const],
+        (error: unknown) => (errorCode(error) === 'ENOENT' ? [] : Promise.reject(error)),
+      )
+    return this.#run(async () => new Map((await Promise.all((await readdir(this.#path)).map(sized))).flat()))
   }
 
   read(name: string, position: number, target: Uint8Array): void {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { z } from 'zod'
@@ -14,6 +14,9 @@ const definition = {
   notes,
   name: command({ Named, notes }, { rows: z.array(z.object(fields)) }, (tx, { rows }) => {
     for (const row of rows) tx.Named(row)
+    for (const row of rows) tx.notes.set(row)
+  }),
+  note: command({ notes }, { rows: z.array(z.object(fields)) }, (tx, { rows }) => {
     for (const row of rows) tx.notes.set(row)
   }),
   forget: command({ notes }, { id: z.int() }, (tx, { id }) => tx.notes.delete(id)),
@@ -124,4 +127,38 @@ t.test('a purge covers the files of the store, and of running and stopped projec
   const rest = rowsOf(0, 1_000).toSpliced(123, 1)
   t.strictSame([[...store.image.notes], [...(await running.reached(store.offset)).users]], [rest, rest])
   await assertBuilt(t, store, users('disk', 'stopped'), rest)
+})
+
+t.test('projections start and resume while the store writes and merges its own files', async (t) => {
+  const { seen, options } = observed()
+  await using store = await open(t.testdir(), options)
+  await write(store, 0, 100)
+  await assertBuilt(t, store, users('disk'), rowsOf(0, 100))
+  let isWriting = true
+  const writing = (async () => {
+    for (let round = 0; isWriting; round++)
+      await store.execute.note({ rows: rowsOf(0, 60).map((row) => ({ ...row, name: `${round}` })) })
+  })()
+  handled = 0
+  for (let round = 0; round < 30; round++) await (await store.project(users('disk'))).close()
+  isWriting = false
+  await writing
+  t.same([handled, seen.codes], [0, []])
+})
+
+t.test('a projection does not resume the files of a diverged copy of the store', async (t) => {
+  const dir = t.testdir()
+  const run = async (path: string, from: number, to: number, expected: object[]) => {
+    await using store = await open(`${dir}/${path}`)
+    await write(store, from, to)
+    await assertBuilt(t, store, users('disk'), expected)
+  }
+  await run('a', 0, 10, rowsOf(0, 10))
+  cpSync(`${dir}/a`, `${dir}/b`, { recursive: true })
+  await run('a', 10, 15, rowsOf(0, 15))
+  const kept = [...rowsOf(0, 10), ...rowsOf(20, 30)]
+  await run('b', 20, 30, kept)
+  rmSync(`${dir}/b/table-files`, { recursive: true })
+  cpSync(`${dir}/a/table-files`, `${dir}/b/table-files`, { recursive: true })
+  await run('b', 0, 0, kept)
 })

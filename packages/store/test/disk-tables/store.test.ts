@@ -1,5 +1,5 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs'
-import { setImmediate } from 'node:timers/promises'
+import { setImmediate, setTimeout } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { createLog, openLog, openSnapshots } from '@quorate/log'
@@ -190,7 +190,7 @@ t.test('writers wait for a slow disk', async (t) => {
     return gate.then(() => write.apply(this, args))
   })
   const filling = fill(store, 0, 1_000)
-  await new Promise((done) => setTimeout(done, 500))
+  await setTimeout(500)
   t.ok(store.image.files.size <= 200)
   resolve()
   await filling
@@ -316,4 +316,41 @@ t.test('storage must be a known kind, and excludes custom rows', async (t) => {
       code: 'STORE_DEFINITION_INVALID',
       message: /storage/,
     })
+})
+
+t.test('a node whose table files are deleted stops, and the next start rebuilds them', async (t) => {
+  const path = t.testdir()
+  const store = await open(onDisk, { path, ...observed().options })
+  await fill(store, 0, 100)
+  await store.snapshot()
+  rmSync(`${path}/table-files`, { recursive: true, maxRetries: 5 })
+  await t.rejects(fill(store, 100, 5_000))
+  t.match(await Promise.race([store.failed, setTimeout(2_000)]), { code: 'STORE_TABLE_DAMAGED' })
+  await store.close()
+  await using again = await open(onDisk, { path })
+  t.strictSame([...again.image.files.range({ to: 100 })], rowsOf(0, 100))
+})
+
+t.test('both kinds agree on keys of another type, and on numbers that equal a bigint', async (t) => {
+  const amounts = [2 ** 53, 2n ** 53n, 2n ** 53n + 1n, 2 ** 53, 2n ** 53n]
+  for (const storage of ['memory', 'disk']) {
+    const definition = catalogue(
+      { storage, index: ['amount'] },
+      { amount: z.union([z.number(), z.bigint()]) },
+    )
+    await using store = await open(definition, { path: `${root}/${storage}` })
+    await store.execute.put({ rows: rowsOf(0, 5).map((row, i) => ({ ...row, amount: amounts[i] })) })
+    const { files } = store.image
+    t.same([files.get(1n), files.get(true)], [undefined, undefined], storage)
+    t.same(
+      [...files.by('amount')].map(({ id }) => id),
+      [0, 1, 3, 4, 2],
+      storage,
+    )
+    t.same(
+      [...files.where({ amount: 2n ** 53n })].map(({ id }) => id),
+      [1, 4],
+      storage,
+    )
+  }
 })

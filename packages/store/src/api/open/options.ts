@@ -187,7 +187,7 @@ export interface OrderedOptions extends CommonOptions {
   readonly log: Ordering
   /**
    * A directory of this process alone, for the index of a permanent history, disk tables and the checkpoints of projections. It holds
-   * nothing that the backend lacks, unless the backend was rolled back: the store then notices that, and advances its offsets.
+   * nothing that the backend lacks, unless the backend was rolled back: a store with permanent history then notices that, and advances its offsets.
    * @default a temporary directory, so that every start builds the disk tables, and reads the whole history in the background
    */
   readonly indexPath?: string

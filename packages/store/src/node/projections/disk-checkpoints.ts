@@ -1,12 +1,19 @@
 import { hash } from 'node:crypto'
+import { text } from 'node:stream/consumers'
 import { type Random, randomId } from '@quorate/base'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
-import type { TableDirectory } from '../../disk-tables/table-directory.ts'
+import type { Stored, TableDirectory } from '../../disk-tables/table-directory.ts'
 import type { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
 import type { State } from '../../state-machine/image/state.ts'
-import type { Checkpoint, CheckpointsOptions, ProjectionStorage, Taken } from './checkpoints.ts'
+import type {
+  Checkpoint,
+  CheckpointName,
+  CheckpointsOptions,
+  ProjectionStorage,
+  Taken,
+} from './checkpoints.ts'
 
 /** Dependencies of {@link DiskCheckpoints}. */
 export interface DiskCheckpointsOptions extends Omit<CheckpointsOptions, 'indexer'> {
@@ -19,8 +26,8 @@ export interface DiskCheckpointsOptions extends Omit<CheckpointsOptions, 'indexe
 
 /** The header of a projection's commit. */
 export interface ProjectionHeader {
-  /** Identifies one build of the projection. */
-  readonly build: string
+  /** Random. */
+  readonly id: string
   readonly offset: number
 }
 
@@ -35,41 +42,53 @@ export function ownerOf(name: string): string {
 }
 
 /**
- * Keeps a projection that has disk tables. Its checkpoint is a commit of their files. The node's index stores only which build
- * belongs to it, and up to which offset, so the files are discarded whenever the index is.
+ * Keeps a projection that has disk tables. Its checkpoint is a commit of their files. The node's index stores only the ids of the
+ * commits that are valid with it, so the files are discarded whenever the index is.
  */
 export class DiskCheckpoints implements ProjectionStorage {
   readonly #options: DiskCheckpointsOptions
-  readonly #owner: string
   #disk: DiskState | undefined
-  #build = ''
+  /** The checkpoint that was found at the start. */
+  readonly #stored: Stored<ProjectionHeader>['header'] | undefined
+  /** The id of the last durable one. */
+  #savedId: string | undefined
 
-  constructor(options: DiskCheckpointsOptions) {
+  private constructor(options: DiskCheckpointsOptions, stored: Stored<ProjectionHeader> | undefined) {
     this.#options = options
-    this.#owner = ownerOf(options.name)
+    this.#disk = stored?.disk
+    this.#stored = stored?.header
+  }
+
+  /** Takes over the files of the projection. @throws STORE_DIRECTORY_INVALID */
+  static async open(options: DiskCheckpointsOptions): Promise<DiskCheckpoints> {
+    const { directory, engine, name, onDamage } = options
+    await directory.open()
+    return new DiskCheckpoints(options, await directory.stored(ownerOf(name), engine, onDamage))
   }
 
   async load(index: EventIndex | undefined): Promise<Checkpoint | undefined> {
-    const { directory, engine, name, code, onDamage } = this.#options
-    const stored = await directory.stored<ProjectionHeader>(this.#owner, engine, onDamage)
-    this.#disk = stored?.disk
-    const known = index?.checkpoints.header(name)
-    if (stored === undefined || known === undefined) return undefined
-    const { disk, header } = stored
-    if (known.fingerprint !== this.#fingerprintOf(header.build) || known.events !== code.events)
-      return undefined
-    if (known.offset < header.offset) return undefined
+    const { engine, name } = this.#options
+    const [disk, header, known, code] = [
+      this.#disk,
+      this.#stored,
+      index?.checkpoints.header(name),
+      this.#code,
+    ]
+    if (disk === undefined || header === undefined) return undefined
+    if (known?.fingerprint !== code.fingerprint || known.events !== code.events) return undefined
+    const ids = await text(index!.checkpoints.read(name))
+    if (!(JSON.parse(ids) as readonly unknown[]).includes(header.id)) return undefined
     const loader = engine.loader()
     for (const piece of disk.stack.pieces()) loader.add(piece)
-    this.#build = header.build
+    this.#savedId = header.id
     return { state: disk.attach(loader.finish(), header.tables), offset: header.offset }
   }
 
   reset(): State {
-    const { directory, engine, random, onDamage } = this.#options
+    const { directory, engine, name, onDamage } = this.#options
     void this.#disk?.discard()
-    this.#disk = directory.create(this.#owner, engine, onDamage)
-    this.#build = randomId(random)
+    this.#disk = directory.create(ownerOf(name), engine, onDamage)
+    this.#savedId = undefined
     return engine.migrated(this.#disk.empty)
   }
 
@@ -88,14 +107,16 @@ export class DiskCheckpoints implements ProjectionStorage {
   }
 
   async save(take: () => Taken): Promise<number | undefined> {
-    const [disk, build, { state, offset, isChecked }] = [this.#disk!, this.#build, take()]
-    const header: ProjectionHeader = { build, offset }
+    const [disk, { state, offset, isChecked }] = [this.#disk!, take()]
+    const header: ProjectionHeader = { id: randomId(this.#options.random), offset }
     // The index reports its own failure, and the rows must leave the heap regardless.
     const isNoted = isChecked && (await this.#note(header).catch(() => false))
     if (disk !== this.#disk || this.isDamaged || !(isNoted || disk.stack.isFull)) return undefined
     const checkpoint = isNoted ? disk.checkpointOf(state, header) : undefined
     const isDurable = await disk.stack.commit(disk.mapsIn(state.images), checkpoint)
-    return isDurable && isNoted && disk === this.#disk ? offset : undefined
+    if (!isDurable || !isNoted || disk !== this.#disk) return undefined
+    this.#savedId = header.id
+    return offset
   }
 
   async stopRetrying(): Promise<void> {
@@ -110,21 +131,23 @@ export class DiskCheckpoints implements ProjectionStorage {
     await this.#disk?.discard()
   }
 
-  /** Makes the index durable up to the offset, with the build that belongs to it. @returns false if there is none */
-  async #note({ build, offset }: ProjectionHeader): Promise<boolean> {
-    const { indexer, name, code } = this.#options
-    const header = { ...code, fingerprint: this.#fingerprintOf(build), offset }
+  /** Makes the index durable up to the offset, with the ids of the last commit and the next. @returns false if there is none */
+  async #note({ id, offset }: ProjectionHeader): Promise<boolean> {
+    const { indexer, name } = this.#options
+    const ids = Buffer.from(JSON.stringify([this.#savedId, id]))
+    async function* pieces(): AsyncGenerator<Uint8Array, void, undefined> {
+      yield ids
+    }
     const write = async (index: EventIndex | undefined): Promise<boolean> => {
-      await index?.checkpoints.write(name, header, noPieces(), () => indexer!.flush(index))
+      await index?.checkpoints.write(name, { ...this.#code, offset }, pieces(), () => indexer!.flush(index))
       return index !== undefined
     }
     return indexer !== undefined && indexer.withCheckpoints(() => write(indexer.index))
   }
 
-  /** No checkpoint on the heap has it. */
-  #fingerprintOf(build: string): string {
-    return hash('sha256', JSON.stringify([this.#options.code.fingerprint, build]))
+  /** No checkpoint on the heap has this name. */
+  get #code(): CheckpointName {
+    const { code } = this.#options
+    return { ...code, fingerprint: hash('sha256', `disk ${code.fingerprint}`) }
   }
 }
-
-async function* noPieces(): AsyncGenerator<Uint8Array, void, undefined> {}

@@ -182,12 +182,11 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     const [{ engine }, name] = [this.#machine, this.#name]
     const options = { engine, clock, name, code: this.#nameCode() }
     if (directory !== undefined && engine.diskTables.length > 0) {
-      await directory.open()
       const onDamage = (err: StoreError): void => {
         logger.warn({ code: err.code, err, projection: name }, err.message)
         if (this.#storage.isDamaged === true) this.#build.abort()
       }
-      return new DiskCheckpoints({ ...options, indexer, directory, random, onDamage })
+      return DiskCheckpoints.open({ ...options, indexer, directory, random, onDamage })
     }
     if ((await directory?.owners())?.includes(ownerOf(name))) await directory?.remove(ownerOf(name))
     return indexer === undefined ? withoutCheckpoints(engine) : new Checkpoints({ ...options, indexer })

@@ -22,8 +22,10 @@ export function indexPart(value: unknown): KeyPart {
   if (value === undefined || value === null) return absent
   if (typeof value === 'boolean') return value ? 1 : 0
   // `<` compares a bigint with a number, but `===` does not, so each integer gets one form.
-  if (typeof value === 'bigint')
-    return Number.isSafeInteger(Number(value)) ? Number(value) : (value as unknown as number)
+  if (typeof value === 'bigint') {
+    const number = Number(value)
+    return number <= value && number >= value ? number : (value as unknown as number)
+  }
   return isInstance(value, Date) ? indexPart(value.getTime()) : unordered
 }
 
