@@ -17,6 +17,8 @@ export interface Application {
   afterEvent?(): void
   /** What has not converged after the faults end; undefined if everything has. */
   missing?(): string | undefined
+  /** Whether it is copying data through the log, in pieces so small that this takes longer than a recovery. */
+  isCopying?(): boolean
   /** Replaces the whole run, including the seed's faults and the recovery. @throws Violation */
   play?(stage: Stage, random: SeededRandom): Promise<void>
 }

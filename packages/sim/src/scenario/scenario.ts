@@ -171,7 +171,7 @@ const limitParts = 200
 /** Milliseconds in which a node that may fetch one record at a time gets another one. */
 const catchUpMs = 10
 
-/** How much the time counts in which a snapshot is in transfer. A chunk may have as few as 20 bytes. */
+/** How much the time counts in which a snapshot is in transfer, or the application copies. A chunk may have as few as 20 bytes. */
 const transferWeight = 0.25
 
 async function makeProgress(
@@ -196,7 +196,8 @@ async function makeProgress(
       // A full disk or a misdirected read may show only now. A node that stopped for it is restarted once more.
       for (const node of survivors) if (!node.isUp) await node.start()
       isInTime = await cluster.run(limitMs / limitParts, isReached)
-      part += cluster.monitor.chunkRequests > chunkRequests ? transferWeight : 1
+      const isCopying = cluster.monitor.chunkRequests > chunkRequests || cluster.application.isCopying?.()
+      part += isCopying === true ? transferWeight : 1
     }
     check(isInTime, 'a healed majority makes progress', what)
   }

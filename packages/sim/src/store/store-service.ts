@@ -117,6 +117,11 @@ export class StoreService implements Service {
     return this.#host.isCurrent
   }
 
+  /** Whether a purge waits for the copy of the history, which takes a commit for every {@link maxBatchBytes}. */
+  get isPurging(): boolean {
+    return this.#store.eventHistory.purges.state?.next !== undefined
+  }
+
   /** What a subscriber on this machine has yet to receive. */
   get missing(): string | undefined {
     const { disk, status } = this.#host.node

@@ -49,6 +49,7 @@ export const stores: ApplicationFactory = (options) => {
       [...services.values()]
         .map((service) => (service.isCurrent ? service.missing : undefined))
         .find(Boolean) ?? entities.missing,
+    isCopying: () => [...services.values()].some((service) => service.isCurrent && service.isPurging),
     openClient: (random) => new StoreClient(random, rollout, () => [...services.values()]),
   }
 }
