@@ -86,7 +86,7 @@ export class Engine {
         failed: (failure) => this.#failed(failure),
       },
     }))
-    this.#reclaimer = new Reclaimer({ volume, writer, disk, admission })
+    this.#reclaimer = new Reclaimer({ volume, writer, disk, admission, clock })
     this.#housekeeping = new Housekeeping({
       clock,
       intervalMs: options.housekeepingIntervalMs,

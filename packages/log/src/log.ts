@@ -185,8 +185,8 @@ export interface Log extends RaftLog, AsyncDisposable {
    * Frees the space of dropped, truncated and replaced batches now, in every storage segment that is at least a tenth
    * dead. In a set this covers all logs. The log also frees space in the background.
    *
-   * With `everything`, it copies all live batches and frees every segment, so that no file holds a batch that was removed before
-   * the call. It needs room for a copy of 256 MiB at most.
+   * With `everything`, no file holds a batch afterwards that was removed before the call. It frees every segment that has one, and
+   * every segment from before the log was opened. It gives way to appends, and needs room for a copy of 256 MiB at most.
    *
    * @throws LOG_DISK_FULL (no room to copy live batches), LOG_CORRUPT, LOG_IO, LOG_FAILED, LOG_CLOSED
    */

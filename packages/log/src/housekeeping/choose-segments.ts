@@ -1,4 +1,4 @@
-import { liveShare } from '../storage/extent.ts'
+import { isWhole, liveShare } from '../storage/extent.ts'
 import { extentsOf } from '../storage/log-state.ts'
 import { recordOverheadBytes } from '../volume/volume.ts'
 import type { Volume } from '../volume/volume.ts'
@@ -12,6 +12,10 @@ export interface ReclaimPolicy {
   /** The pass does nothing unless it frees this much, or the volume exceeds its bound. */
   readonly minBytes: number
   readonly includesActive: boolean
+  /** Leaves the segments that are known to hold no removed batch. @default false */
+  readonly skipsWhole?: boolean
+  /** After each step that has delayed appends, they alone get this multiple of its time. @default 0 */
+  readonly pauseShare?: number
 }
 
 /** Under load, only nearly dead segments are worth it: retention will probably drop the rest of the others soon. */
@@ -19,8 +23,8 @@ export const policies = {
   underLoad: { maxLiveShare: 0.1, minBytes: 96 * mebibyte, includesActive: false },
   periodic: { maxLiveShare: 0.6, minBytes: 0, includesActive: true },
   requested: { maxLiveShare: 0.9, minBytes: 0, includesActive: true },
-  // The sizes are estimates, so they cannot show that a segment has no dead batch.
-  everything: { maxLiveShare: 1, minBytes: 0, includesActive: true },
+  // The sizes are estimates, so they cannot show that a segment has no dead batch. Only the count of its chunks can.
+  everything: { maxLiveShare: 1, minBytes: 0, includesActive: true, skipsWhole: true, pauseShare: 2 },
 } as const satisfies Record<string, ReclaimPolicy>
 
 /** Under every policy, the dead bytes stay below this share of the live ones plus this slack. */
@@ -42,13 +46,24 @@ export function chooseSegments(volume: Volume, policy: ReclaimPolicy): SegmentUs
   // Going well below the bound keeps the passes apart.
   const target = dead > bound.share * live + bound.slackBytes ? (bound.share * live) / 2 : Infinity
   const chosen: SegmentUse[] = []
+  const skipped = policy.skipsWhole === true ? wholeSegments(volume) : undefined
   for (const use of all) {
+    if (skipped?.has(use.segment) === true) continue
     if (shareOf(use) > policy.maxLiveShare && dead <= target) break
     chosen.push(use)
     dead -= use.bytes - use.liveBytes
   }
   const isWorthIt = target < Infinity || chosen.reduce((sum, { bytes }) => sum + bytes, 0) >= policy.minBytes
   return isWorthIt ? chosen : []
+}
+
+/** The segments in which every chunk that was written is still part of a log, with all its batches. */
+function wholeSegments({ logs, chunkCounts }: Volume): Set<number> {
+  const missing = new Map(chunkCounts)
+  for (const { planned } of logs.values())
+    for (const { segment, chunks } of extentsOf(planned).filter(isWhole))
+      if (missing.has(segment)) missing.set(segment, missing.get(segment)! - chunks)
+  return new Set([...missing.keys()].filter((segment) => missing.get(segment) === 0))
 }
 
 function usesOf(volume: Volume, includesActive: boolean): SegmentUse[] {

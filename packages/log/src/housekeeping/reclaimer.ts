@@ -1,3 +1,5 @@
+import { sleep } from '@quorate/base'
+import type { Clock } from '@quorate/base'
 import { readKeys } from '../database.ts'
 import type { Operation } from '../database.ts'
 import type { Admission } from '../disk/disk-space.ts'
@@ -24,12 +26,16 @@ const maxDeletedKeys = 16_384
 /** Bounds the extra disk space that the copies need before their originals are freed. */
 const maxBytesOfRound = 256 * mebibyte
 
+/** Runs a step of a pass, and then pauses if anything was appended since the step before. */
+type Paced = (step: () => Promise<void>) => Promise<void>
+
 /** Dependencies of a {@link Reclaimer}. */
 export interface ReclaimerParts {
   readonly volume: Volume
   readonly writer: GroupWriter
   readonly disk: VolumeDisk
   readonly admission: Admission | undefined
+  readonly clock: Clock
 }
 
 /**
@@ -41,7 +47,7 @@ export class Reclaimer {
   readonly #parts: ReclaimerParts
   #passes: Promise<unknown> = Promise.resolve()
   #running = 0
-  #stopped = false
+  readonly #stopping = new AbortController()
 
   constructor(parts: ReclaimerParts) {
     this.#parts = parts
@@ -62,8 +68,12 @@ export class Reclaimer {
 
   /** Ends the current pass after its current step. */
   async stop(): Promise<void> {
-    this.#stopped = true
+    this.#stopping.abort()
     await this.#passes
+  }
+
+  get #stopped(): boolean {
+    return this.#stopping.signal.aborted
   }
 
   async #pass(policy: ReclaimPolicy): Promise<void> {
@@ -75,18 +85,32 @@ export class Reclaimer {
     const active = volume.segment
     if (segments.some(({ segment }) => segment === active))
       await writer.exclusive(async () => (volume.segment === active ? disk.seal() : undefined))
+    const paced = this.#pacing(policy)
     let obstacle: LogError | undefined
     while (segments.length > 0 && !this.#stopped) {
       const round = await this.#nextRound(segments)
-      const error = await this.#evacuate(round)
+      const error = await this.#evacuate(round, paced)
       obstacle ??= error
       if (this.#stopped) break
       await writer.exclusive(() => this.#retire(round))
-      await this.#erase()
+      await paced(() => this.#erase())
     }
     // Refused appends resume without waiting for the next check.
     await this.#parts.admission?.roomForCopies()
     if (obstacle !== undefined) throw obstacle
+  }
+
+  #pacing({ pauseShare = 0 }: ReclaimPolicy): Paced {
+    const { volume, clock } = this.#parts
+    let { sequence } = volume
+    return async (step) => {
+      const beganMs = clock.now()
+      await step()
+      const pauseMs = volume.sequence === sequence ? 0 : pauseShare * (clock.now() - beganMs)
+      sequence = volume.sequence
+      // It rejects only when the reclaimer stops, which the pass checks.
+      if (pauseMs > 0) await sleep(clock, pauseMs, this.#stopping.signal).catch(() => {})
+    }
   }
 
   /**
@@ -114,7 +138,7 @@ export class Reclaimer {
   }
 
   /** Moves the live extents out of `segments`. @returns why some of them had to stay */
-  async #evacuate(segments: ReadonlySet<number>): Promise<LogError | undefined> {
+  async #evacuate(segments: ReadonlySet<number>, paced: Paced): Promise<LogError | undefined> {
     const { volume, writer, disk } = this.#parts
     const skipped = new Set<Extent>()
     const nextOf = (log: StoredLog): Extent | undefined =>
@@ -148,7 +172,7 @@ export class Reclaimer {
         for (const observer of log.observers) observer.written(before, undefined)
       }
     }
-    while (logs.length > 0 && !this.#stopped) await writer.exclusive(step)
+    while (logs.length > 0 && !this.#stopped) await paced(() => writer.exclusive(step))
     return obstacle
   }
 
@@ -178,7 +202,10 @@ export class Reclaimer {
       if (segments.has(log.checkpointHome)) log.checkpointHome = volume.segment
       if (segments.has(log.home) || log.checkpointHome === volume.segment) volume.changed.add(log)
     }
-    for (const segment of segments) volume.sealed.delete(segment)
+    for (const segment of segments) {
+      volume.sealed.delete(segment)
+      volume.chunkCounts.delete(segment)
+    }
     volume.dropping = [...segments]
     await disk.seal()
   }

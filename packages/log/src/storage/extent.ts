@@ -72,6 +72,11 @@ export function liveShare({ from, to, storedFrom, measuredTo }: Extent): number 
   return (to - from) / (measuredTo - storedFrom)
 }
 
+/** Whether every batch that was stored in the extent is still part of the log. */
+export function isWhole({ from, to, storedFrom, storedTo, isTruncated }: Extent): boolean {
+  return from === storedFrom && to === storedTo && !isTruncated
+}
+
 /** Exact for a whole or truncated extent; otherwise estimated from the offsets. */
 export function liveBytes(extent: Extent): number {
   return Math.ceil(extent.bytes * liveShare(extent))

@@ -42,6 +42,8 @@ export class Volume {
   segment = 0
   segmentBytes = 0
   readonly changed = new Set<StoredLog>()
+  /** The number of chunks that were written to each segment. Segments from before the opening are missing. */
+  readonly chunkCounts = new Map<number, number>()
   /** The active segment was found at opening. LevelDB has moved it to a table, which new records must not overlap. */
   isRecovered = false
   nextLogId = 1
@@ -77,6 +79,12 @@ export class Volume {
   /** Counts a record of `bytes` toward the active segment. */
   count(bytes: number): void {
     this.segmentBytes += bytes + recordOverheadBytes
+  }
+
+  /** Counts a chunk of `bytes` toward the active segment. */
+  countChunk(bytes: number): void {
+    this.count(bytes)
+    if (!this.isRecovered) this.chunkCounts.set(this.segment, (this.chunkCounts.get(this.segment) ?? 0) + 1)
   }
 
   /** Stores a record other than a chunk in the active segment, replacing an earlier one in the same slot. */

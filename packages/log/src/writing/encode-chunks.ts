@@ -55,7 +55,7 @@ export function putChunk(
   const envelope = { segment: place.segment, log, run: place.run, end: endOffset, sequence }
   writeEnvelope(target, start, end, envelope)
   operations.push({ type: 'put', key: volume.keys.key(envelope), value: target.bytes.subarray(start, end) })
-  volume.count(end - start)
+  volume.countChunk(end - start)
   return extend(previous, place, {
     baseOffset: first.baseOffset,
     endOffset,
