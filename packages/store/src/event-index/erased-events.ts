@@ -61,10 +61,12 @@ export class ErasedEvents {
   search(query: Query, range: SearchRange): Found {
     const found = this.#search(query, range)
     const wantsErasures = query.some(isErasuresFilter)
-    const events = found.events.flatMap((event) => {
-      if (isErasure(event.record)) return wantsErasures ? [withoutMasks(event)] : []
-      return this.#removed.has(event.offset) ? [] : (this.#current(event, query) ?? [])
-    })
+    const events = found.events
+      .map((event) => {
+        if (isErasure(event.record)) return wantsErasures ? withoutMasks(event) : undefined
+        return this.#removed.has(event.offset) ? undefined : this.#current(event, query)
+      })
+      .filter((event) => event !== undefined)
     return this.#masks.size === 0
       ? { events, reached: found.reached }
       : this.#withUnlisted({ events, reached: found.reached }, query, range)

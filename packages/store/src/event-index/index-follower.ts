@@ -4,6 +4,7 @@ import type { Generation, HistoryState } from '../protocol/history/history-state
 import type { PurgeState } from '../protocol/history/purge-state.ts'
 import type { OrderedBatch, Ordering } from '../protocol/ordering.ts'
 import type { IndexContents } from './contents.ts'
+import { CopyPace, purgeLoss } from './copy-pace.ts'
 import type { EventIndex } from './event-index.ts'
 import { explained, isPurged } from './missing-generation.ts'
 import { openContents } from './open-contents.ts'
@@ -32,6 +33,8 @@ export interface IndexFollowerOptions extends IndexContext {
   readonly isWanted: (held: Held, history: HistoryState) => boolean
   /** What to build while the slot is empty, if anything. */
   readonly nextTarget: (history: HistoryState) => Generation | undefined
+  /** Whether nothing but a purge waits for this index, so that it gives way to writes. */
+  readonly isInBackground: (held: Held) => boolean
   /** The index has advanced; or, with `isOfState`, the slot holds something else. */
   readonly onChange: (isOfState: boolean) => void
   /** A complete index was opened, or has caught up. @throws IndexDamagedError */
@@ -78,6 +81,7 @@ export class IndexFollower {
   /** Undefined if they are too many. */
   #missed: OrderedBatch[] | undefined
   #missedBytes = 0
+  #pacedLag = Infinity
   #fault: { readonly error: unknown } | undefined
 
   constructor(options: IndexFollowerOptions) {
@@ -287,10 +291,10 @@ export class IndexFollower {
   }
 
   async #catchUp(open: OpenIndex): Promise<void> {
-    const { ordering, applied, clock } = this.#options
-    const { cursor, index } = open
-    const before = applied()
+    const { ordering, applied, isInBackground, clock } = this.#options
+    const [{ cursor, index }, before] = [open, applied()]
     let [isEmpty, bytes] = [true, 0]
+    const pace = open.offset < 0 ? undefined : this.#paceFor(before.offset - open.offset)
     this.#missed = []
     this.#missedBytes = 0
     for await (const batches of ordering.read?.(cursor.last.position) ?? []) {
@@ -303,6 +307,7 @@ export class IndexFollower {
         bytes = 0
         this.#options.onChange(false)
         await (index.bufferedBytes >= flushBytes ? open.flush() : sleep(clock, 0))
+        if (this.#held && isInBackground(this.#held)) await pace?.next(this.#closed.signal)
       }
     }
     if (isEmpty) {
@@ -323,6 +328,13 @@ export class IndexFollower {
     if (this.#isAttached) this.failure = undefined
     else await sleep(clock, 0)
     this.#options.onChange(false)
+  }
+
+  /** A pass over the log may give way to writes only while each halves the lag, so that the index catches up with any writers. */
+  #paceFor(lag: number): CopyPace | undefined {
+    const [{ clock }, written] = [this.#options, (): number => this.#options.applied().offset]
+    this.#pacedLag = lag < this.#pacedLag / 2 ? lag : 0
+    return this.#pacedLag > 0 ? new CopyPace({ maxLoss: purgeLoss, written, clock }) : undefined
   }
 
   #takeLive(batches: readonly OrderedBatch[]): void {
@@ -377,6 +389,7 @@ export class IndexFollower {
     const open = this.#open
     this.#open = this.#fault = this.#missed = undefined
     this.#isAttached = this.#wasCurrent = this.#isVerified = false
+    this.#pacedLag = Infinity
     if (open === undefined) return
     this.#options.onChange(false)
     await open

@@ -12,7 +12,7 @@ import { Waiters } from './waiters.ts'
 /** Dependencies of an {@link Indexer}. */
 export interface IndexerOptions extends Omit<
   IndexFollowerOptions,
-  'slot' | 'isWanted' | 'nextTarget' | 'onChange' | 'onEvent'
+  'slot' | 'isWanted' | 'nextTarget' | 'isInBackground' | 'onChange' | 'onEvent'
 > {
   readonly onIndexed: (offset: number) => void
 }
@@ -43,6 +43,9 @@ export class Indexer {
           slot,
           isWanted: (held, history) => this.#isWanted(held, history),
           nextTarget: (history) => this.#targetBeside(this.#followers[1 - slot], history),
+          isInBackground: ({ position }) =>
+            position === options.applied().purge?.ready?.keptFrom &&
+            this.#followers[1 - slot]?.isCurrent === true,
           onChange: (isOfState) => this.#changed(isOfState),
           onEvent: (index, typeId, tags) => {
             if (index === this.#searched && !this.#subscribers.isEmpty)

@@ -134,8 +134,7 @@ export class LogCursor {
     const { kind, bytes = noBytes } = history?.mark ?? {}
     if (kind === 'continue') this.#parts = []
     if (kind === 'import' || kind === 'import-part') this.#parts.push(bytes)
-    if (kind === 'import')
-      for (const entry of decodeEntries(Buffer.concat(this.#parts))) this.#importEntry(entry)
+    if (kind === 'import') for (const entry of decodeEntries(joined(this.#parts))) this.#importEntry(entry)
     if (kind === 'import' || this.#parts.length === 0) this.#reach(-1, true)
   }
 

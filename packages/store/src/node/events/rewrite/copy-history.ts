@@ -1,4 +1,5 @@
-import { type Clock, sleep } from '@quorate/base'
+import type { Clock } from '@quorate/base'
+import { CopyPace, purgeLoss } from '../../../event-index/copy-pace.ts'
 import { type ArchivedEvent, type ArchiveEntry, sizeOf } from '../../../protocol/history/archive.ts'
 import { markOf } from '../../../protocol/history/batch-history.ts'
 import type { Rewrite } from '../../../protocol/history/history-state.ts'
@@ -20,14 +21,14 @@ export interface CopyOptions {
   readonly marks: MarkWriter
   /** Called before each import. @throws to stop the rewrite */
   readonly onStep: () => Promise<void>
+  /** The offset of the committed image. */
+  readonly written: () => number
   readonly clock: Clock
 }
 
 /** Every node indexes an import in one turn of its event loop. */
 const maxEntries = 256
 const maxBytes = 131_072
-/** After each import, commands alone get this share of the time that it took. Queries wait for new tags, and none for a purge. */
-const pauseShares = { tags: 0.5, purge: 2 }
 const noBytes = new Uint8Array()
 
 /** Copies the rest of a rewrite that has begun, and switches to it. One import is in flight at a time. */
@@ -37,14 +38,15 @@ export async function copyHistory(
   plan: RewritePlan,
   options: CopyOptions,
 ): Promise<void> {
-  const { catalog, from, registry, purge, marks, onStep, clock } = options
+  const { catalog, from, registry, purge, marks, onStep } = options
   const { offset } = rewrite
-  const pauseShare = rewrite.plan === '' ? pauseShares.purge : pauseShares.tags
+  // Queries wait for new tags, and none for a purge.
+  const maxLoss = rewrite.plan === '' ? purgeLoss : 1
+  const pace = new CopyPace({ ...options, maxLoss })
   const paced = async (entries: readonly ArchiveEntry[], copied: number): Promise<void> => {
     await onStep()
-    const beganMs = clock.now()
     await marks.import(entries, copied)
-    await sleep(clock, pauseShare * (clock.now() - beganMs), marks.signal)
+    await pace.next(marks.signal)
   }
   for await (const page of from.events(Math.max(start, rewrite.copied), offset))
     for (const events of piecesOf(page.map((event) => retagged(event, plan, catalog))))

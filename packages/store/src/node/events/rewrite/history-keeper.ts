@@ -173,8 +173,11 @@ export class HistoryKeeper {
 
   /** Copies the events as they are read, which is without the erased ones. */
   async #purge(index: EventIndex, marks: MarkWriter): Promise<number> {
-    const { survey } = await this.#survey(marks.signal, () => false)
-    await this.#assertSpace(spaceFactor * survey.bytes)
+    // The size of the index includes the erased events. Counting the others takes a pass over the history.
+    if ((await this.#lackOfSpace(spaceFactor * index.sizes.keptBytes)) !== undefined) {
+      const { survey } = await this.#survey(marks.signal, () => false)
+      await this.#assertSpace(spaceFactor * survey.bytes)
+    }
     await marks.append(markOf('rewrite'))
     return this.#copy(index, marks, this.#history.generations?.next as Rewrite, new Map())
   }
@@ -261,6 +264,7 @@ export class HistoryKeeper {
       purge: replica.purge?.last,
       marks,
       onStep,
+      written: () => replica.folded.state.offset,
     })
     logger.info({ offset: rewrite.offset }, 'the rewrite of the history is complete')
     return 0
@@ -301,13 +305,19 @@ export class HistoryKeeper {
 
   /** @throws Error */
   async #assertSpace(bytes: number): Promise<void> {
+    const lack = await this.#lackOfSpace(bytes)
+    if (lack !== undefined) throw new Error(lack)
+  }
+
+  async #lackOfSpace(bytes: number): Promise<string | undefined> {
     const { place, replica, minFreeBytes = reserveBytes } = this.#options
     // A purge frees space, so it may use half of what commands must leave.
     const reserve = replica.purge?.next ? minFreeBytes / 2 : Math.max(reserveBytes, minFreeBytes)
     const [free = Infinity, needed] = [await place.freeBytes?.(), bytes + reserve]
     const [has, needs] = [free, needed].map((each) => Math.ceil(each / 2 ** 20))
-    if (free < needed)
-      throw new Error(`the rewrite needs ${needs} MiB of free disk space, and this node has ${has} MiB`)
+    return free < needed
+      ? `the rewrite needs ${needs} MiB of free disk space, and this node has ${has} MiB`
+      : undefined
   }
 
   get #history(): HistoryState {

@@ -29,6 +29,7 @@ export function resumablePlan(text: string, taggers: Taggers): RewritePlan | und
 
 /** The event with the tags that it has after the rewrite. */
 export function retagged(event: ArchivedEvent, plan: RewritePlan, catalog: EventCatalog): ArchivedEvent {
+  if (plan.size === 0 && event.tags !== undefined) return event
   const [how] = plan.get(catalog.typeIdOf(event.record)) ?? []
   const own = how && catalog.tagsOf(event.record)
   const { tags = [unknownTag] } = event
