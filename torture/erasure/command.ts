@@ -5,7 +5,8 @@
  *
  * Purges a quarter of the events and then all of them, under the writes of 100 callers: by default 10 million on one node, or a million
  * on several. Exits with 1 if an event is lost or comes back, if time or disk space grow faster than the history, if the live heap
- * grows, or if the writes lose more than half their rate.
+ * grows, or if the writes lose more than half their rate. That rate is compared with the 15 seconds before and after the purge, both per
+ * second and per CPU second of the nodes. If the nodes' use of a core differs between those periods, other load has distorted the first.
  *
  *     pnpm torture erasure --shedding [--updates N] [--events N] [--json]
  *

@@ -54,6 +54,7 @@ const operations = {
   },
   stop: async () => void (isWriting = false),
   writes: async () => writes,
+  cpuSeconds: async () => (process.cpuUsage().user + process.cpuUsage().system) / 1e6,
   liveHeap: async () => (collect(), process.memoryUsage().heapUsed),
   erase: (user: number) => store.execute.forget({}, { erase: { tags: [`user:${user}`] } }),
   purge: () => store.purge(),

@@ -9,17 +9,22 @@ import type { Operations } from './node.ts'
 
 type Node = Process<Operations>
 
-/** What one purge under writes has cost. */
-interface Cost {
+/** A period of writes. */
+interface Period {
   readonly seconds: number
+  /** Of all nodes. Other programs on the machine distort it less than `seconds`, but it leaves out the time that writes wait. */
+  readonly cpuSeconds: number
+  readonly writes: number
   /** The most on any node. */
   readonly extraBytes: number
   readonly heapBytes: number
-  readonly rateBefore: number
-  readonly rateDuring: number
 }
 
-const baselineMs = 5_000
+/** What one purge under writes has cost. */
+type Cost = Readonly<Record<'before' | 'during' | 'after', Period>>
+
+const warmUpMs = 5_000
+const baselineMs = 15_000
 /** By how much the cost of an event may rise from the small purge to the large one. */
 const linearSlack = 1.5
 /** The log copies up to 256 MiB before it frees the originals, whatever its size. */
@@ -70,18 +75,14 @@ export async function runPurging(
       if (count !== left.count || sum !== left.sum)
         violations.push(`node ${index + 1} has ${count} events, and not the ${left.count} that were left`)
     }
-    if (cost.rateDuring < cost.rateBefore / 2)
-      violations.push(`${size} events: writes lost more than half their rate`)
-    Object.assign(figures, {
-      [`${size} events: seconds`]: Math.round(10 * cost.seconds) / 10,
-      [`${size} events: most extra MiB on a node`]: mebibytes(cost.extraBytes),
-      [`${size} events: most MiB of live heap`]: mebibytes(cost.heapBytes),
-      [`${size} events: writes a second before`]: Math.round(cost.rateBefore),
-      [`${size} events: writes a second during`]: Math.round(cost.rateDuring),
-    })
+    for (const time of ['seconds', 'cpuSeconds'] as const)
+      if (keptShare(cost, time) < 0.5)
+        violations.push(`${size} events: writes lost more than half their rate, by ${time}`)
+    for (const [name, figure] of Object.entries(figuresOf(cost))) figures[`${size} events: ${name}`] = figure
+    report(`purged them in ${Math.round(cost.during.seconds)} s`)
   }
-  const [small, large] = costs as [Cost, Cost]
-  if (large.seconds > 4 * linearSlack * small.seconds)
+  const [small, large] = costs.map(({ during }) => during) as [Period, Period]
+  if (large.cpuSeconds > 4 * linearSlack * small.cpuSeconds)
     violations.push('the time grows faster than the history')
   if (large.extraBytes > 4 * linearSlack * small.extraBytes + fixedBytes)
     violations.push('the extra disk space grows faster than the history')
@@ -92,23 +93,56 @@ export async function runPurging(
 async function measure(nodes: readonly Node[], paths: readonly string[]): Promise<Cost> {
   const writer = nodes[0]!
   const writing = writer.call('write')
-  let [before, extraBytes, heapBytes] = [paths.map(bytesBelow), 0, 0]
-  /** Both rates are taken under the same sampling, because a collection of the heap pauses the writers. */
-  const during = async (work: Promise<unknown>): Promise<readonly [seconds: number, rate: number]> => {
-    ;[before, extraBytes, heapBytes] = [paths.map(bytesBelow), 0, 0]
-    const [beganMs, writes] = [performance.now(), await writer.call('writes')]
-    const done = work.then(() => true)
-    for (let round = 0; !(await Promise.race([done, sleep(100, false)])); round++) {
-      extraBytes = Math.max(extraBytes, ...paths.map((path, index) => bytesBelow(path) - before[index]!))
-      if (round % 20 === 2)
-        heapBytes = Math.max(heapBytes, ...(await Promise.all(nodes.map((node) => node.call('liveHeap')))))
-    }
-    const seconds = (performance.now() - beganMs) / 1_000
-    return [seconds, ((await writer.call('writes')) - writes) / seconds]
-  }
-  await sleep(baselineMs / 5)
-  const [, rateBefore] = await during(sleep(baselineMs))
-  const [seconds, rateDuring] = await during(writer.call('purge'))
+  await sleep(warmUpMs)
+  const before = await observe(nodes, paths, sleep(baselineMs))
+  const during = await observe(nodes, paths, writer.call('purge'))
+  const after = await observe(nodes, paths, sleep(baselineMs))
   await Promise.all([writer.call('stop'), writing])
-  return { seconds, extraBytes, heapBytes, rateBefore, rateDuring }
+  return { before, during, after }
+}
+
+/** Every period is sampled in the same way, because a collection of the heap pauses the writers. */
+async function observe(
+  nodes: readonly Node[],
+  paths: readonly string[],
+  work: Promise<unknown>,
+): Promise<Period> {
+  const totals = async (): Promise<Pick<Period, 'seconds' | 'cpuSeconds' | 'writes'>> => {
+    const cpu = await Promise.all(nodes.map((node) => node.call('cpuSeconds')))
+    const writes = await nodes[0]!.call('writes')
+    return { seconds: performance.now() / 1_000, cpuSeconds: cpu.reduce((sum, each) => sum + each), writes }
+  }
+  const done = work.then(() => true)
+  const [sizes, first] = [paths.map(bytesBelow), await totals()]
+  let [extraBytes, heapBytes] = [0, 0]
+  for (let round = 0; !(await Promise.race([done, sleep(100, false)])); round++) {
+    extraBytes = Math.max(extraBytes, ...paths.map((path, index) => bytesBelow(path) - sizes[index]!))
+    if (round % 20 === 2)
+      heapBytes = Math.max(heapBytes, ...(await Promise.all(nodes.map((node) => node.call('liveHeap')))))
+  }
+  const last = await totals()
+  const [seconds, cpuSeconds] = [last.seconds - first.seconds, last.cpuSeconds - first.cpuSeconds]
+  return { seconds, cpuSeconds, writes: last.writes - first.writes, extraBytes, heapBytes }
+}
+
+/** The rate of the writes during a purge, as a share of their rate directly before and after it. */
+function keptShare({ before, during, after }: Cost, time: 'seconds' | 'cpuSeconds'): number {
+  return during.writes / during[time] / ((before.writes + after.writes) / (before[time] + after[time]))
+}
+
+function figuresOf(cost: Cost): Record<string, number> {
+  const { during } = cost
+  const byPeriod = Object.entries(cost).flatMap(([name, { writes, seconds, cpuSeconds }]) => [
+    [`writes a second ${name}`, Math.round(writes / seconds)] as const,
+    [`% of a core used ${name}`, Math.round((100 * cpuSeconds) / seconds)] as const,
+  ])
+  return {
+    seconds: Math.round(10 * during.seconds) / 10,
+    'CPU seconds': Math.round(10 * during.cpuSeconds) / 10,
+    'most extra MiB on a node': mebibytes(during.extraBytes),
+    'most MiB of live heap': mebibytes(during.heapBytes),
+    ...Object.fromEntries(byPeriod),
+    '% of writes a second kept': Math.round(100 * keptShare(cost, 'seconds')),
+    '% of writes a CPU second kept': Math.round(100 * keptShare(cost, 'cpuSeconds')),
+  }
 }
