@@ -1,13 +1,23 @@
+import { statfsSync } from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import type { Clock } from '@quorate/base'
 import { LogError } from '../errors.ts'
 import type { DiskSpace } from '../options.ts'
 
+/** A source of free space that may also answer at once. */
+interface Space extends DiskSpace {
+  freeBytesNow?(): number
+}
+
 /** The room on the file system that holds `path`, less what only root may use. */
-export function diskSpaceOf(path: string): DiskSpace {
+export function diskSpaceOf(path: string): Space {
   return {
     async freeBytes() {
       const { bavail, bsize } = await statfs(path)
+      return bavail * bsize
+    },
+    freeBytesNow() {
+      const { bavail, bsize } = statfsSync(path)
       return bavail * bsize
     },
   }
@@ -35,7 +45,7 @@ const checkIntervalMs = 1_000
 
 /** The reserve of a gauge, and its source of free space. */
 interface DiskGaugeOptions {
-  readonly space: DiskSpace
+  readonly space: Space
   readonly minFreeBytes: number
   readonly clock: Clock
 }
@@ -63,7 +73,7 @@ class DiskGauge implements Admission {
 
   admit(bytes: number): void {
     const taken = bytes * storedTimes
-    const refused = this.#givenBytes + taken > this.#roomBytes
+    const refused = this.#givenBytes + taken > this.#roomBytes && this.#givenBytes + taken > this.#roomNow()
     this.isFull = refused
     if (!refused) this.#givenBytes += taken
     if (refused || this.#givenBytes > this.#roomBytes / 2) void this.check()
@@ -108,6 +118,17 @@ class DiskGauge implements Admission {
     this.#checking = undefined
   }
 
+  /** An idle log does not check, so its last result can be from long before space was freed. A refusal stops a Raft node. */
+  #roomNow(): number {
+    const { space, minFreeBytes } = this.#options
+    try {
+      return (space.freeBytesNow?.() ?? 0) - minFreeBytes
+    } catch {
+      // The last result stands.
+      return 0
+    }
+  }
+
   #full(bytes: number): LogError {
     const { minFreeBytes } = this.#options
     return new LogError(
@@ -121,7 +142,7 @@ class DiskGauge implements Admission {
 
 /** A gauge that knows how much room there is; `undefined` if free space is unknown or the check is disabled. */
 export async function diskGauge(
-  space: DiskSpace | undefined,
+  space: Space | undefined,
   minFreeBytes: number,
   clock: Clock,
 ): Promise<DiskGauge | undefined> {
