@@ -32,7 +32,7 @@ export function smallDisks(directory: string, extraMebibytes: number): SmallDisk
 }
 
 /** A tmpfs. It is full when another file leaves no room. */
-function memoryDisk(directory: string, size: number): SmallDisk | undefined {
+export function memoryDisk(directory: string, size: number): SmallDisk | undefined {
   const folder = join(directory, 'full-tmpfs')
   mkdirSync(folder)
   if (!run('mount', ['-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', folder])) return undefined

@@ -1,5 +1,5 @@
 import { backoffMs, type Clock, EarliestTimer, errorCode, type Logger, sleep } from '@quorate/base'
-import { StoreError } from '../errors.ts'
+import type { StoreError } from '../errors.ts'
 import type { Generation, HistoryState } from '../protocol/history/history-state.ts'
 import type { PurgeState } from '../protocol/history/purge-state.ts'
 import type { OrderedBatch, Ordering } from '../protocol/ordering.ts'
@@ -9,6 +9,7 @@ import type { EventIndex } from './event-index.ts'
 import { explained, isPurged } from './missing-generation.ts'
 import { openContents } from './open-contents.ts'
 import { type IndexContext, OpenIndex } from './open-index.ts'
+import { reportFailure } from './report-failure.ts'
 import { IndexDamagedError, type IndexPlace, type IndexSlot } from './storage.ts'
 import { Waiters } from './waiters.ts'
 
@@ -188,7 +189,7 @@ export class IndexFollower {
   }
 
   async #run(): Promise<void> {
-    const { clock, random, applied, onRebuild } = this.#options
+    const { clock, random, applied, onRebuild, logger } = this.#options
     const { signal } = this.#closed
     let failures = 0
     while (!signal.aborted) {
@@ -207,7 +208,8 @@ export class IndexFollower {
         failures = clock.now() - beganMs > retry.maxMs ? 1 : failures + 1
         // A node can start from a snapshot of an import that was later abandoned, and whose log is gone.
         const isAbandoned = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && history?.phase !== 'complete'
-        if (!signal.aborted && !isAbandoned && !isGone) this.#failed(error, failures)
+        if (!signal.aborted && !isAbandoned && !isGone)
+          this.failure = reportFailure(error, failures, logger) ?? this.failure
         this.#probed()
       }
       await this.#closeIndex()
@@ -283,11 +285,19 @@ export class IndexFollower {
       if (!this.#isAttached) await this.#catchUp(open)
       else {
         if (open.index.bufferedBytes < flushBytes) await this.#work.wait(open.isDirty ? flushMs : Infinity)
-        if (this.#isUsable && open.isDirty) await open.flush()
+        if (open.isDirty && !(await this.#hasRoom(open)))
+          await sleep(this.#options.clock, flushMs, this.#closed.signal).catch(() => undefined)
+        else if (this.#isUsable && open.isDirty) await open.flush()
       }
     }
     if (this.#fault !== undefined) throw this.#fault.error
     if (this.#isUsable && open.isDirty) await open.flush()
+  }
+
+  /** A flush that fails closes the index. On a full disk, it serves its buffer instead. */
+  async #hasRoom({ index }: OpenIndex): Promise<boolean> {
+    const free = await this.#options.place.freeBytes?.().catch(() => undefined)
+    return free === undefined || free >= index.bufferedBytes + flushBytes
   }
 
   async #catchUp(open: OpenIndex): Promise<void> {
@@ -363,26 +373,6 @@ export class IndexFollower {
     for (const batch of batches) this.#missedBytes += batch.bytes.length
     if (this.#missedBytes > 8 * sliceBytes) this.#missed = undefined
     else this.#missed.push(...batches)
-  }
-
-  #failed(error: unknown, failures: number): void {
-    const { logger } = this.#options
-    const { message } = error as Error
-    // Damage is repaired without failing any call, unless it keeps coming back.
-    if (error instanceof IndexDamagedError && failures < 3) {
-      const fields = { code: 'STORE_INDEX_DAMAGED', err: error }
-      return logger.warn(fields, `the event index is damaged, and is rebuilt from the log: ${message}`)
-    }
-    this.failure =
-      errorCode(error) === 'STORE_HISTORY_INCOMPLETE'
-        ? (error as StoreError)
-        : new StoreError(
-            'STORE_INDEX_FAILED',
-            `the event index is unavailable: ${message}`,
-            {},
-            { cause: error },
-          )
-    logger.error({ code: this.failure.code, err: error }, this.failure.message)
   }
 
   async #closeIndex(): Promise<void> {

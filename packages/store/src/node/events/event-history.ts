@@ -232,7 +232,7 @@ export class EventHistory {
     this.#term = undefined
     if (executor === undefined) this.#checks = undefined
     if (executor === undefined || this.#checks === undefined) return this.purges.leadership(undefined)
-    const marks = new MarkWriter({ ...options, executor, checks: this.#checks })
+    const marks = new MarkWriter({ ...options, executor, checks: this.#checks, disk: this.disk })
     this.purges.leadership(this.#keeper && { marks, keeper: this.#keeper })
     const context = {
       catalog: options.engine.events,

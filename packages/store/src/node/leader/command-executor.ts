@@ -218,8 +218,8 @@ export class CommandExecutor {
       // The log keeps it beside the records, in case the command is repeated.
       if (count > 0 && answer.length > limits.maxBatchBytes)
         throw tooLarge(request.command, answer.length, limits.maxBatchBytes)
-      // An erasure is the way to make room.
-      if ((count > 0 || request.options?.idempotencyKey) && !request.options?.erase)
+      if (request.options?.erase) disk?.admitToReserve()
+      else if (count > 0 || request.options?.idempotencyKey)
         disk?.admit(this.#records.length - start + answer.length)
       if (count > 0) this.#admit(request, state, start)
       const hasReceipt = calls?.executed(waiting, decision, batch, () => this.#records.written(start))

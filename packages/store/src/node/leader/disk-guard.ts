@@ -19,6 +19,9 @@ const storedTimes = 4
 /** The share of `minFreeBytes` at which the log itself refuses to write, which stops the node. */
 export const logReserveShare = 1 / 4
 
+/** The share below which erasures and marks are refused too, before they reach that. */
+const lastShare = 1 / 3
+
 /** The guard of a node; undefined if it has no directory of its own, or the check is disabled. */
 export function diskGuardOf(
   options: Pick<DiskGuardOptions, 'clock' | 'logger'> & {
@@ -67,9 +70,18 @@ export class DiskGuard {
     if (this.#writtenBytes > room / 2) void this.measure()
   }
 
+  /** Erasures and marks of the history are the way to make room, so they may use some of `minFreeBytes`. @throws STORE_DISK_FULL */
+  admitToReserve(): void {
+    if (this.#isExhausted) throw this.#full()
+  }
+
   close(): void {
     this.#isClosed = true
     this.#cancel?.()
+  }
+
+  get #isExhausted(): boolean {
+    return this.#freeBytes < lastShare * this.#options.minFreeBytes
   }
 
   async #measure(): Promise<void> {
@@ -90,7 +102,7 @@ export class DiskGuard {
     const [freeBytes, { minFreeBytes }] = [this.#freeBytes, this.#options]
     const message =
       `the disk has ${freeBytes} bytes free, and minFreeBytes is ${minFreeBytes}, so this node refuses writes while it leads. ` +
-      'Reads go on. Enlarge the disk, delete other files, or erase events and purge'
+      `Reads go on. Enlarge the disk${this.#isExhausted ? ' or delete other files' : ', delete other files, or erase events and purge'}`
     return new StoreError('STORE_DISK_FULL', message, { freeBytes, minFreeBytes })
   }
 }

@@ -115,6 +115,7 @@ export class HistoryKeeper {
     const { next } = this.#history.generations ?? {}
     const resumed = next && resumablePlan(next.plan, taggers)
     if (next !== undefined && resumed !== undefined) {
+      await this.#assertSpace(0)
       await marks.append(markOf('continue'))
       return this.#copy(index, marks, next, resumed)
     }
@@ -252,9 +253,10 @@ export class HistoryKeeper {
     const { exportHistory, replica, logger } = this.#options
     this.obstacle = undefined
     const onStep = async (): Promise<void> => {
+      await this.#assertSpace(0)
       // On a shared log, another process can write between two appends of one term.
       if (this.#history.generations?.next?.id !== rewrite.id) throw new TermEnded()
-      if (++this.steps % 64 === 0) await this.#assertSpace(0)
+      this.steps += 1
     }
     const from = await exportHistory(marks.signal)
     await copyHistory(rewrite, this.#history.start, plan, {

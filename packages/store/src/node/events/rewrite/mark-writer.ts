@@ -7,6 +7,7 @@ import type { Ordering, ReleaseFeature } from '../../../protocol/ordering.ts'
 import { errorOf } from '../../../protocol/reply.ts'
 import type { CallChecks } from '../../leader/call-checks.ts'
 import type { CommandExecutor } from '../../leader/command-executor.ts'
+import type { DiskGuard } from '../../leader/disk-guard.ts'
 import type { Replica } from '../../replica/replica.ts'
 
 /** Dependencies of a {@link MarkWriter}. */
@@ -15,6 +16,7 @@ export interface MarkWriterOptions {
   readonly replica: Replica
   readonly executor: CommandExecutor
   readonly checks: Pick<CallChecks, 'storeTags'>
+  readonly disk: Pick<DiskGuard, 'admitToReserve'> | undefined
   readonly limits: { readonly maxBatchBytes: number }
   readonly clock: Clock
   readonly commandTimeoutMs: number
@@ -50,10 +52,11 @@ export class MarkWriter {
     this.#options.checks.storeTags()
   }
 
-  /** @returns the offset of the image at the mark, once it is committed @throws TermEnded */
+  /** @returns the offset of the image at the mark, once it is committed @throws TermEnded, STORE_DISK_FULL */
   async append(mark: HistoryMark): Promise<number> {
-    const { executor, clock } = this.#options
+    const { executor, disk, clock } = this.#options
     for (;;) {
+      disk?.admitToReserve()
       const reply = await executor.run({ command: historyCommand, input: new Uint8Array(), mark })
       if (reply.kind === 'answered') return reply.offset
       if (reply.kind !== 'failed') throw new TermEnded()
