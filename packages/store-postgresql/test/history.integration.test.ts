@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { command, event, openStore } from '@quorate/store'
 import { until } from '@quorate/testkit'
@@ -6,6 +6,8 @@ import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/
 import { Pool } from 'pg'
 import t from 'tap'
 import { z } from 'zod'
+import { nodeOf } from '../../store/src/api/node-of.ts'
+import { range } from '../../store/test/support/ledger.ts'
 import { forgetting, linesOf, people } from '../../store/test/support/people.ts'
 import { kindsIn, plant, planted, plantedIn } from '../../store/test/support/planted-text.ts'
 import { postgresql } from '../src/index.ts'
@@ -25,6 +27,17 @@ const notes = { Noted, note: command({ Noted }, Noted.fields, (tx, input) => tx.
 async function numbersOf(store: string, condition = 'true'): Promise<number[]> {
   const text = `select number from quorate_log where store = $1 and number > 0 and ${condition} order by number`
   return (await pool.query(text, [store])).rows.map(({ number }) => Number(number))
+}
+
+/** The kinds of planted text in the whole database. */
+function inDump(): string[] {
+  const { host, user, database } = server!.connection
+  const dump = execFileSync(join(findPostgresql()!, 'pg_dump'), ['-h', host, '-U', user, database], {
+    encoding: 'utf8',
+  })
+  return kindsIn(
+    Buffer.concat([...dump.matchAll(/\\x([0-9a-f]+)/g)].map(([, hex]) => Buffer.from(hex!, 'hex'))),
+  )
 }
 
 t.test('a permanent history does not keep heartbeats', { skip }, async (t) => {
@@ -70,15 +83,6 @@ t.test('after a purge, neither a dump nor an index has what was erased', { skip 
       history: 'permanent',
       indexPath: `${path}/${index}`,
     })
-  const inDump = (): string[] => {
-    const { host, user, database } = server!.connection
-    const dump = execFileSync(join(findPostgresql()!, 'pg_dump'), ['-h', host, '-U', user, database], {
-      encoding: 'utf8',
-    })
-    return kindsIn(
-      Buffer.concat([...dump.matchAll(/\\x([0-9a-f]+)/g)].map(([, hex]) => Buffer.from(hex!, 'hex'))),
-    )
-  }
   await using leader = await open('leader')
   await using other = await open('other')
   await plant(other)
@@ -90,3 +94,35 @@ t.test('after a purge, neither a dump nor an index has what was erased', { skip 
   for (const store of [leader, other, later])
     t.same(await linesOf(store.events()), ['1 bob before', '3 nobody 5', '7 bob after', '9'])
 })
+
+t.test(
+  'a purge that is killed at each step leaves nothing erased in a dump or an index',
+  { skip },
+  async (t) => {
+    const [name, indexPath] = ['killed', t.testdir()]
+    const open = () => openStore(people, { log: postgresql({ pool, name }), history: 'permanent', indexPath })
+    {
+      await using store = await open()
+      await plant(store, 1_000)
+      await store.execute.forget(...forgetting(planted.tag))
+    }
+    const program = [
+      join(import.meta.dirname, 'support/purging-process.ts'),
+      JSON.stringify(server!.connection),
+    ]
+    const killAt = (step: string): void => {
+      const { signal, stderr } = spawnSync(process.execPath, [...program, name, indexPath, step], {
+        encoding: 'utf8',
+      })
+      t.equal(signal, 'SIGKILL', `${step} ${stderr}`)
+    }
+    for (const step of ['begun', 'copying', 'switched', 'deleting']) killAt(step)
+    t.same(inDump(), ['tag', 'data', 'metadata', 'result', 'row'])
+    killAt('deleted')
+    await using store = await open()
+    await until(() => nodeOf(store, 'test').replicated().purge?.ready?.done.length === 1)
+    t.same([inDump(), plantedIn(indexPath)], [[], {}])
+    const before = range(1, 1_001).map((offset) => `${offset} bob before`)
+    t.same(await linesOf(store.events()), [...before, '1002 nobody 5', '1006 bob after', '1008'])
+  },
+)

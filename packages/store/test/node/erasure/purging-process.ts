@@ -5,32 +5,12 @@ import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import { nodeOf } from '../../../src/api/node-of.ts'
 import { openStore } from '../../../src/index.ts'
-import { Replica } from '../../../src/node/replica/replica.ts'
-import type { Any } from '../../../src/schema/definition/any.ts'
+import { killAt, wrap } from '../../support/kill-purge.ts'
 import { forgetting, people } from '../../support/people.ts'
 import { plant, planted } from '../../support/planted-text.ts'
 
 const [path, step] = process.argv.slice(2)
-const at = (name: string, isReached = true): unknown =>
-  name === step && isReached && process.kill(process.pid, 'SIGKILL')
-
-function wrap(prototype: Any, method: string, around: (self: Any, run: () => Any) => unknown): void {
-  const original = prototype[method]
-  prototype[method] = function (this: unknown, ...given: unknown[]) {
-    return around(this, () => original.apply(this, given))
-  }
-}
-
-wrap(Replica.prototype, 'apply', ({ history, purge }: Replica, run) => {
-  at('copying', (history?.generations?.next?.copied ?? 0) > 0)
-  at('reporting', purge?.ready?.done[0] !== undefined)
-  return run()
-})
-wrap(Replica.prototype, 'apply', (replica: Replica, run) => {
-  run()
-  at('begun', replica.purge?.next !== undefined)
-  at('switched', replica.purge?.ready !== undefined)
-})
+const at = killAt(step)
 const samplePath = `${path}/../sample-${step}`
 await createLog({ path: samplePath })
 await using sample = await openLog({ path: samplePath })
