@@ -1,4 +1,4 @@
-import { errorCode, limitRepeats, type Logger, raceSignal, sleep } from '@quorate/base'
+import { limitRepeats, type Logger } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import { Indexer } from '../../event-index/indexer.ts'
@@ -26,7 +26,7 @@ import { CallChecks } from '../leader/call-checks.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import { type DiskGuard, diskGuardOf } from '../leader/disk-guard.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
-import { historyDisabled, noLeaderError, stillImporting } from '../node-errors.ts'
+import { historyDisabled, stillImporting } from '../node-errors.ts'
 import type { StoreNodeOptions } from '../node-options.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Caller } from '../rpc/caller.ts'
@@ -34,6 +34,7 @@ import type { Milestones } from '../watch/milestones.ts'
 import { Purges } from '../purge/purges.ts'
 import { EventReader } from './event-reader.ts'
 import { HistoryExport } from './history-export.ts'
+import { HistoryRequester } from './history-requester.ts'
 import { NodePages } from './node-pages.ts'
 import type { ReadPace } from './read-pace.ts'
 import { RecordedEvents } from './recorded-events.ts'
@@ -54,8 +55,6 @@ export interface EventHistoryOptions extends StoreNodeOptions<any> {
   readonly ended: () => StoreError | undefined
 }
 
-/** Milliseconds between two requests to switch the history on, while the leader refuses. */
-const requestIntervalMs = 2_000
 const pollMs = 10
 
 /** The permanent history on one node: it requests and switches it on, keeps the index, and serves its events. */
@@ -82,7 +81,7 @@ export class EventHistory {
   #term: { readonly marks: MarkWriter; readonly switch: HistorySwitch; isKept: boolean } | undefined
   readonly #recorded: RecordedEvents
   #hasVerifiedTags = false
-  #asking: Promise<void> | undefined
+  readonly #requester: HistoryRequester
 
   constructor(options: EventHistoryOptions) {
     const { engine, replica, meter, indexPlace: place, clock, random, commandTimeoutMs, ended } = options
@@ -126,13 +125,14 @@ export class EventHistory {
       place &&
       new HistoryKeeper({ ...options, ...context, ...keeping, comparison, indexer, place })
     this.sessions = new SubscriptionSessions({ clock, random })
+    const state = { assertOpen: () => this.#assertOpen(), isOn: () => this.isOn }
+    this.#requester = new HistoryRequester({ ...options, ...state, isWanted: () => this.#isWanted, logger })
     this.#pages = new NodePages({
       ...options,
       indexer,
       leaderId: () => this.#leaderId,
-      assertOpen: () => this.#assertOpen(),
-      isOn: () => this.isOn,
-      becomesOn: (signal) => this.#becomesOn(signal),
+      ...state,
+      becomesOn: (signal) => this.#requester.becomesOn(signal),
       recordedNames: context.recordedNames,
       hasVerifiedTags: () => this.#hasVerifiedTags,
       progress: () =>
@@ -188,7 +188,7 @@ export class EventHistory {
       )
     this.indexer?.start()
     this.purges.local?.start()
-    if (this.#isWanted && !this.isOn) void this.#keepAsking()
+    if (this.#isWanted && !this.isOn) void this.#requester.keepAsking(this.#closed.signal)
   }
 
   applied(batches: readonly OrderedBatch[]): void {
@@ -257,10 +257,7 @@ export class EventHistory {
       (options === undefined && !this.#options.engine.usesEntities(command))
     )
       return undefined
-    // The calls share one request, so that they stay in order. The leader gives each of them the request's error.
-    return (this.#asking ??= this.#ask()
-      .catch(() => undefined)
-      .finally(() => (this.#asking = undefined)))
+    return this.#requester.askOnce()
   }
 
   /**
@@ -302,7 +299,7 @@ export class EventHistory {
 
   /** @throws STORE_HISTORY_DISABLED, STORE_HISTORY_UNSUPPORTED, STORE_UPGRADE_PENDING, STORE_NO_LEADER */
   async untilOn(signal?: AbortSignal): Promise<void> {
-    while (!(await this.#becomesOn(signal)));
+    while (!(await this.#requester.becomesOn(signal)));
   }
 
   /** Resolves when the index has caught up with the image, or has failed. */
@@ -356,38 +353,6 @@ export class EventHistory {
       }
     }
     this.#hasVerifiedTags = true
-  }
-
-  /** @returns false if it is being switched on, or this node has yet to apply that */
-  async #becomesOn(signal: AbortSignal | undefined): Promise<boolean> {
-    if (this.isOn) return true
-    try {
-      await raceSignal(this.#ask(), signal)
-    } catch (error) {
-      this.#assertOpen()
-      if (errorCode(error) === 'STORE_OUTCOME_UNKNOWN') throw noLeaderError(error)
-      if (errorCode(error) !== 'STORE_INDEX_PENDING') throw error
-    }
-    if (!this.isOn) await sleep(this.#options.clock, pollMs, signal)
-    return this.isOn
-  }
-
-  #ask(): Promise<void> {
-    const input = Uint8Array.of(this.#isWanted ? historyRequests.switchOn : historyRequests.ask)
-    return this.#options.caller.call(historyCommand, input, () => undefined)
-  }
-
-  async #keepAsking(): Promise<void> {
-    const { signal } = this.#closed
-    while (!this.isOn && !signal.aborted) {
-      try {
-        await this.#ask()
-      } catch (err) {
-        if (errorCode(err) === 'STORE_MOVED') return
-        if (!signal.aborted) this.#logger.info({ err }, 'permanent history is not on yet; retrying')
-      }
-      if (!this.isOn) await sleep(this.#options.clock, requestIntervalMs, signal).catch(() => undefined)
-    }
   }
 
   /** @returns undefined if the history is on; otherwise the reply to a call that needs it */

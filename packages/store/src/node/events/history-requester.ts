@@ -1,0 +1,71 @@
+import { type Clock, errorCode, type Logger, raceSignal, sleep } from '@quorate/base'
+import { historyCommand, historyRequests } from '../../protocol/history/pages.ts'
+import { noLeaderError } from '../node-errors.ts'
+import type { Caller } from '../rpc/caller.ts'
+
+/** Dependencies of a {@link HistoryRequester}. */
+export interface HistoryRequesterOptions {
+  readonly caller: Pick<Caller, 'call'>
+  readonly isOn: () => boolean
+  /** Otherwise this node only asks whether the history is on. */
+  readonly isWanted: () => boolean
+  readonly assertOpen: () => void
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+/** Milliseconds between two requests to switch the history on, while the leader refuses. */
+const requestIntervalMs = 2_000
+const pollMs = 10
+
+/** Asks the leader for the permanent history. */
+export class HistoryRequester {
+  readonly #options: HistoryRequesterOptions
+  #asking: Promise<void> | undefined
+
+  constructor(options: HistoryRequesterOptions) {
+    this.#options = options
+  }
+
+  /** Calls that wait for this share one request, so that they stay in order. The leader gives each of them the request's error. */
+  askOnce(): Promise<void> {
+    return (this.#asking ??= this.#ask()
+      .catch(() => undefined)
+      .finally(() => (this.#asking = undefined)))
+  }
+
+  /** @returns false if it is being switched on, or this node has yet to apply that */
+  async becomesOn(signal: AbortSignal | undefined): Promise<boolean> {
+    const { isOn, assertOpen, clock } = this.#options
+    if (isOn()) return true
+    try {
+      await raceSignal(this.#ask(), signal)
+    } catch (error) {
+      assertOpen()
+      if (errorCode(error) === 'STORE_OUTCOME_UNKNOWN') throw noLeaderError(error)
+      if (errorCode(error) !== 'STORE_INDEX_PENDING') throw error
+    }
+    if (!isOn()) await sleep(clock, pollMs, signal)
+    return isOn()
+  }
+
+  /** Returns when the history is on, the store has moved, or `signal` aborts. */
+  async keepAsking(signal: AbortSignal): Promise<void> {
+    const { isOn, clock, logger } = this.#options
+    while (!isOn() && !signal.aborted) {
+      try {
+        await this.#ask()
+      } catch (err) {
+        if (errorCode(err) === 'STORE_MOVED') return
+        if (!signal.aborted) logger.info({ err }, 'permanent history is not on yet; retrying')
+      }
+      if (!isOn()) await sleep(clock, requestIntervalMs, signal).catch(() => undefined)
+    }
+  }
+
+  #ask(): Promise<void> {
+    const { caller, isWanted } = this.#options
+    const input = Uint8Array.of(isWanted() ? historyRequests.switchOn : historyRequests.ask)
+    return caller.call(historyCommand, input, () => undefined)
+  }
+}
