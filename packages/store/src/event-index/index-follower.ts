@@ -1,13 +1,15 @@
 import { backoffMs, type Clock, EarliestTimer, errorCode, type Logger, sleep } from '@quorate/base'
-import { StoreError } from '../errors.ts'
+import type { StoreError } from '../errors.ts'
 import type { Generation, HistoryState } from '../protocol/history/history-state.ts'
 import type { PurgeState } from '../protocol/history/purge-state.ts'
 import type { OrderedBatch, Ordering } from '../protocol/ordering.ts'
 import type { IndexContents } from './contents.ts'
+import { CopyPace, purgeLoss } from './copy-pace.ts'
 import type { EventIndex } from './event-index.ts'
 import { explained, isPurged } from './missing-generation.ts'
 import { openContents } from './open-contents.ts'
 import { type IndexContext, OpenIndex } from './open-index.ts'
+import { reportFailure } from './report-failure.ts'
 import { IndexDamagedError, type IndexPlace, type IndexSlot } from './storage.ts'
 import { Waiters } from './waiters.ts'
 
@@ -32,6 +34,8 @@ export interface IndexFollowerOptions extends IndexContext {
   readonly isWanted: (held: Held, history: HistoryState) => boolean
   /** What to build while the slot is empty, if anything. */
   readonly nextTarget: (history: HistoryState) => Generation | undefined
+  /** Whether nothing but a purge waits for this index, so that it gives way to writes. */
+  readonly isInBackground: (held: Held) => boolean
   /** The index has advanced; or, with `isOfState`, the slot holds something else. */
   readonly onChange: (isOfState: boolean) => void
   /** A complete index was opened, or has caught up. @throws IndexDamagedError */
@@ -78,6 +82,7 @@ export class IndexFollower {
   /** Undefined if they are too many. */
   #missed: OrderedBatch[] | undefined
   #missedBytes = 0
+  #pacedLag = Infinity
   #fault: { readonly error: unknown } | undefined
 
   constructor(options: IndexFollowerOptions) {
@@ -184,7 +189,7 @@ export class IndexFollower {
   }
 
   async #run(): Promise<void> {
-    const { clock, random, applied, onRebuild } = this.#options
+    const { clock, random, applied, onRebuild, logger } = this.#options
     const { signal } = this.#closed
     let failures = 0
     while (!signal.aborted) {
@@ -203,7 +208,8 @@ export class IndexFollower {
         failures = clock.now() - beganMs > retry.maxMs ? 1 : failures + 1
         // A node can start from a snapshot of an import that was later abandoned, and whose log is gone.
         const isAbandoned = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && history?.phase !== 'complete'
-        if (!signal.aborted && !isAbandoned && !isGone) this.#failed(error, failures)
+        if (!signal.aborted && !isAbandoned && !isGone)
+          this.failure = reportFailure(error, failures, logger) ?? this.failure
         this.#probed()
       }
       await this.#closeIndex()
@@ -279,18 +285,26 @@ export class IndexFollower {
       if (!this.#isAttached) await this.#catchUp(open)
       else {
         if (open.index.bufferedBytes < flushBytes) await this.#work.wait(open.isDirty ? flushMs : Infinity)
-        if (this.#isUsable && open.isDirty) await open.flush()
+        if (open.isDirty && !(await this.#hasRoom(open)))
+          await sleep(this.#options.clock, flushMs, this.#closed.signal).catch(() => undefined)
+        else if (this.#isUsable && open.isDirty) await open.flush()
       }
     }
     if (this.#fault !== undefined) throw this.#fault.error
     if (this.#isUsable && open.isDirty) await open.flush()
   }
 
+  /** A flush that fails closes the index. On a full disk, it serves its buffer instead. */
+  async #hasRoom({ index }: OpenIndex): Promise<boolean> {
+    const free = await this.#options.place.freeBytes?.().catch(() => undefined)
+    return free === undefined || free >= index.bufferedBytes + flushBytes
+  }
+
   async #catchUp(open: OpenIndex): Promise<void> {
-    const { ordering, applied, clock } = this.#options
-    const { cursor, index } = open
-    const before = applied()
+    const { ordering, applied, isInBackground, clock } = this.#options
+    const [{ cursor, index }, before] = [open, applied()]
     let [isEmpty, bytes] = [true, 0]
+    const pace = open.offset < 0 ? undefined : this.#paceFor(before.offset - open.offset)
     this.#missed = []
     this.#missedBytes = 0
     for await (const batches of ordering.read?.(cursor.last.position) ?? []) {
@@ -303,6 +317,7 @@ export class IndexFollower {
         bytes = 0
         this.#options.onChange(false)
         await (index.bufferedBytes >= flushBytes ? open.flush() : sleep(clock, 0))
+        if (this.#held && isInBackground(this.#held)) await pace?.next(this.#closed.signal)
       }
     }
     if (isEmpty) {
@@ -323,6 +338,13 @@ export class IndexFollower {
     if (this.#isAttached) this.failure = undefined
     else await sleep(clock, 0)
     this.#options.onChange(false)
+  }
+
+  /** A pass over the log may give way to writes only while each halves the lag, so that the index catches up with any writers. */
+  #paceFor(lag: number): CopyPace | undefined {
+    const [{ clock }, written] = [this.#options, (): number => this.#options.applied().offset]
+    this.#pacedLag = lag < this.#pacedLag / 2 ? lag : 0
+    return this.#pacedLag > 0 ? new CopyPace({ maxLoss: purgeLoss, written, clock }) : undefined
   }
 
   #takeLive(batches: readonly OrderedBatch[]): void {
@@ -353,30 +375,11 @@ export class IndexFollower {
     else this.#missed.push(...batches)
   }
 
-  #failed(error: unknown, failures: number): void {
-    const { logger } = this.#options
-    const { message } = error as Error
-    // Damage is repaired without failing any call, unless it keeps coming back.
-    if (error instanceof IndexDamagedError && failures < 3) {
-      const fields = { code: 'STORE_INDEX_DAMAGED', err: error }
-      return logger.warn(fields, `the event index is damaged, and is rebuilt from the log: ${message}`)
-    }
-    this.failure =
-      errorCode(error) === 'STORE_HISTORY_INCOMPLETE'
-        ? (error as StoreError)
-        : new StoreError(
-            'STORE_INDEX_FAILED',
-            `the event index is unavailable: ${message}`,
-            {},
-            { cause: error },
-          )
-    logger.error({ code: this.failure.code, err: error }, this.failure.message)
-  }
-
   async #closeIndex(): Promise<void> {
     const open = this.#open
     this.#open = this.#fault = this.#missed = undefined
     this.#isAttached = this.#wasCurrent = this.#isVerified = false
+    this.#pacedLag = Infinity
     if (open === undefined) return
     this.#options.onChange(false)
     await open
