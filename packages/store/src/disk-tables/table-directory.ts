@@ -89,9 +89,9 @@ export class TableDirectory {
   }
 
   /** Deletes the files of an owner that has no stack open, but for its last checkpoint if `isWanted`. @returns that */
-  async retain<Header>(owner: string, isWanted: (header: Header) => boolean): Promise<Newest | undefined> {
+  async retain(owner: string, isWanted: (header: never) => boolean): Promise<Newest | undefined> {
     const found = await this.#newest(owner)
-    const newest = found && isWanted(found.manifest.state.header as Header) ? found : undefined
+    const newest = found && isWanted(found.manifest.state.header as never) ? found : undefined
     const listed =
       newest &&
       ['manifest', ...newest.manifest.files.map(({ name }) => name)].map((name) => newest.prefix + name)
@@ -105,9 +105,9 @@ export class TableDirectory {
     engine: Machine,
     onDamage: (error: StoreError) => void,
   ): Promise<Stored<Header> | undefined> {
-    const newest = await this.retain<{ fingerprint: string }>(
+    const newest = await this.retain(
       owner,
-      ({ fingerprint }) => fingerprint === fingerprintOf(engine),
+      ({ fingerprint }: { fingerprint: string }) => fingerprint === fingerprintOf(engine),
     )
     if (newest === undefined) return undefined
     const { prefix, manifest } = newest
@@ -117,7 +117,8 @@ export class TableDirectory {
     } catch (error) {
       if (!(error instanceof DamagedError)) throw error
       this.#warnOfDamage(error)
-      return void (await this.remove(owner))
+      await this.remove(owner)
+      return undefined
     }
   }
 

@@ -415,7 +415,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
   async #release(): Promise<void> {
     try {
       await this.#projections.close()
-      await this.#tables.close().finally(() => this.eventHistory.close())
+      await using _ = { [Symbol.asyncDispose]: () => this.eventHistory.close() }
+      await this.#tables.close()
     } finally {
       await this.#options.ordering.close()
     }

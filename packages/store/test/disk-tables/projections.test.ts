@@ -134,14 +134,14 @@ t.test('projections start and resume while the store writes and merges its own f
   await using store = await open(t.testdir(), options)
   await write(store, 0, 100)
   await assertBuilt(t, store, users('disk'), rowsOf(0, 100))
-  let isWriting = true
+  const done = new AbortController()
   const writing = (async () => {
-    for (let round = 0; isWriting; round++)
-      await store.execute.note({ rows: rowsOf(0, 60).map((row) => ({ ...row, name: `${round}` })) })
+    for (let round = 0; !done.signal.aborted; round++)
+      await store.execute.note({ rows: rowsOf(0, 60).map(({ id }) => ({ id, name: `${round}` })) })
   })()
   handled = 0
   for (let round = 0; round < 30; round++) await (await store.project(users('disk'))).close()
-  isWriting = false
+  done.abort()
   await writing
   t.same([handled, seen.codes], [0, []])
 })

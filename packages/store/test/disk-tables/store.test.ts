@@ -339,7 +339,9 @@ t.test('both kinds agree on keys of another type, and on numbers that equal a bi
       { amount: z.union([z.number(), z.bigint()]) },
     )
     await using store = await open(definition, { path: `${root}/${storage}` })
-    await store.execute.put({ rows: rowsOf(0, 5).map((row, i) => ({ ...row, amount: amounts[i] })) })
+    await store.execute.put({
+      rows: rowsOf(0, 5).map((row, i) => Object.assign(row, { amount: amounts[i] })),
+    })
     const { files } = store.image
     t.same([files.get(1n), files.get(true)], [undefined, undefined], storage)
     t.same(

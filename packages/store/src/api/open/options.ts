@@ -102,7 +102,7 @@ export interface DirectoryOptions extends CommonOptions {
   readonly keepHistoryBytes?: number
   /**
    * With less free disk space, the node hands the leadership over if it can, and otherwise refuses writes with STORE_DISK_FULL.
-   * Reads, erasures and purges go on. It stops with LOG_DISK_FULL rather than leave less than a quarter of it. 0 disables both.
+   * Reads go on, as do erasures and purges down to a third of it. It stops with LOG_DISK_FULL rather than leave less than a quarter of it. 0 disables both.
    * @default 64 MiB
    */
   readonly minFreeBytes?: number

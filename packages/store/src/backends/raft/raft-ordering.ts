@@ -126,11 +126,10 @@ export class RaftOrdering implements Ordering {
 
   async follow(follower: Follower): Promise<void> {
     const { promise: leads, resolve } = Promise.withResolvers<void>()
-    const { resume, ready, canSnapshot } = follower
     const stateMachine: StoreStateMachine = {
-      ...(resume && { resume: resume.bind(follower) }),
-      ...(ready && { ready: ready.bind(follower) }),
-      ...(canSnapshot && { canSnapshot: canSnapshot.bind(follower) }),
+      ...(follower.resume && { resume: follower.resume.bind(follower) }),
+      ...(follower.ready && { ready: follower.ready.bind(follower) }),
+      ...(follower.canSnapshot && { canSnapshot: follower.canSnapshot.bind(follower) }),
       apply: (batches) => apply(follower, batches),
       leadership: (leadership) => {
         const told = this.#told(leadership)
@@ -158,7 +157,7 @@ export class RaftOrdering implements Ordering {
     })
     this.#raft = raft
     // A start that resumes a checkpoint reads neither the snapshot nor the log after it.
-    scrubber?.start(() => retainFrom() !== undefined || resume !== undefined)
+    scrubber?.start(() => retainFrom() !== undefined || follower.resume !== undefined)
     // A principal that may fetch may read everything. Each command is authorized separately, and membership requests do not use
     // this path.
     if (this.#answer !== undefined) raft.attachments.serve(inAttachments(this.#answer))

@@ -43,12 +43,15 @@ export class HandlerCommands {
   /** The error of a command that the handler did not wait for. */
   lateFailure: { readonly cause: unknown } | undefined
   readonly #ports: ConsumerPorts
-  readonly #advance: Advance
+  #advance: Advance
+  readonly #readAgain: () => Promise<number>
   readonly #calls: Promise<unknown>[] = []
   #commands: Commands<any> | undefined
   #isOver = false
 
-  constructor(ports: ConsumerPorts, advance: Advance) {
+  /** @param readAgain - returns the store's offset at which the event was unchanged, or throws */
+  constructor(ports: ConsumerPorts, advance: Advance, readAgain: () => Promise<number>) {
+    this.#readAgain = readAgain
     this.#ports = ports
     this.#advance = advance
   }
@@ -77,7 +80,14 @@ export class HandlerCommands {
         this.hasCommitted ||= !(engine.decodeAnswer(answer) instanceof Refusal)
         return take(answer)
       }
-      return caller.call(...withAdvance(command, input, this.#advance), committing, options)
+      return caller
+        .call(...withAdvance(command, input, this.#advance), committing, options)
+        .catch(async (error: unknown) => {
+          if (!(error instanceof StoreError) || error.details['readAt'] === undefined) throw error
+          // The command could write back what an erasure has removed.
+          this.#advance = { ...this.#advance, readAt: await this.#readAgain() }
+          return send()
+        })
     }
     if (this.#isOver) throw misplaced(command, 'the handler has returned')
     const call = this.#calls.at(-1)?.then(send) ?? send()

@@ -1,5 +1,7 @@
 import { backoffMs, errorCode, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
+import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { Page } from '../../protocol/history/pages.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import type { ConsumerStatus } from '../../state-machine/system/consumer-command.ts'
 import type { Advance } from '../../state-machine/system/consumer-rows.ts'
@@ -93,7 +95,7 @@ export class ConsumerTerm {
       const staleMs = clock.now() + maxPageAgeMs
       decoder.begin(page)
       for (let event; (event = decoder.next());) {
-        const isDone = reader.lastErasure() === erasure && (await this.#deliver(event, false))
+        const isDone = reader.lastErasure() === erasure && (await this.#deliver(event, page, false))
         if (!isDone || clock.now() >= staleMs) return this.commit()
       }
     }
@@ -102,26 +104,45 @@ export class ConsumerTerm {
   }
 
   async #replay(): Promise<void> {
-    const [{ reader }, { requested: query }] = [this.#ports, this.#spec]
     for (let offset; this.isActive && (offset = this.#due[0]) !== undefined;) {
-      const request = { query, after: offset - 1, until: offset, limit: 1, waitMs: 0 }
-      const page = await reader.page(request, this.#ended.signal)
-      if (page.reached < offset) continue
+      const page = await this.#pageAt(offset, offset)
       const decoder = this.#decoder()
       decoder.begin(page)
       const event = decoder.next()
       // An event that was erased, or that the query no longer matches, stays parked until it is discarded.
       if (event === undefined) await this.#commit(offset, true, true)
-      else await this.#deliver(event, true)
+      else await this.#deliver(event, page, true)
     }
   }
 
+  async #pageAt(offset: number, until: number): Promise<Page> {
+    const request = { query: this.#spec.requested, after: offset - 1, until, limit: 1, waitMs: 0 }
+    for (;;) {
+      const page = await this.#ports.reader.page(request, this.#ended.signal)
+      if (page.reached >= offset) return page
+    }
+  }
+
+  /** @returns the store's offset at which the event is still as `first` has it @throws STORE_CONSUMER_FENCED */
+  async #readAgain(offset: number, first: Page): Promise<number> {
+    const page = await this.#pageAt(offset, Infinity)
+    const [was, now] = [first, page].map(({ entries }) =>
+      (entries as readonly ArchivedEvent[]).find((entry) => entry.offset === offset),
+    )
+    const isSame = (part: 'record' | 'metadata'): boolean => Buffer.compare(was![part], now![part]) === 0
+    if (now !== undefined && isSame('record') && isSame('metadata')) return page.end
+    throw new StoreError(
+      'STORE_CONSUMER_FENCED',
+      `the event at offset ${offset} was erased; nothing was written`,
+    )
+  }
+
   /** @returns false if the event is neither handled nor parked. It is then read again, because it may have been erased */
-  async #deliver(event: StoredEvent, isReplay: boolean): Promise<boolean> {
+  async #deliver(event: StoredEvent, page: Page, isReplay: boolean): Promise<boolean> {
     if (!this.isActive) return false
     this.#event = event
     try {
-      const failure = await this.#call(event, isReplay)
+      const failure = await this.#call(event, page, isReplay)
       const isDone =
         failure === undefined || (this.isActive && (await this.#failed(event, isReplay, failure)))
       if (isDone) this.#failures.delete(event.offset)
@@ -165,9 +186,14 @@ export class ConsumerTerm {
   }
 
   /** Calls the handler once. @returns its failure @throws an outage that one of its commands has met */
-  async #call(event: StoredEvent, isReplay: boolean): Promise<{ readonly cause: unknown } | undefined> {
+  async #call(
+    event: StoredEvent,
+    page: Page,
+    isReplay: boolean,
+  ): Promise<{ readonly cause: unknown } | undefined> {
     const [{ clock, logger }, { name, handler }] = [this.#ports, this.#spec]
-    const calls = new HandlerCommands(this.#ports, this.#advanceTo(event.offset, isReplay))
+    const advance = { ...this.#advanceTo(event.offset, isReplay), readAt: page.end }
+    const calls = new HandlerCommands(this.#ports, advance, () => this.#readAgain(event.offset, page))
     let failure: { readonly cause: unknown } | undefined
     this.#calledMs = clock.now()
     try {

@@ -145,6 +145,6 @@ export function unknownEvent(
   const type = names?.get(recordId) ?? recordId
   const message =
     `the event at offset ${offset} (${JSON.stringify(type)}) has the record id ${recordId}, which this definition lacks. ` +
-    "Run a version that declares it or has an upcast for it, or pass unknown: 'skip'"
+    'Run a version that declares it or has an upcast for it'
   return new StoreError('STORE_EVENT_UNREADABLE', message, { offset, type, recordId })
 }

@@ -58,14 +58,17 @@ export class CallChecks {
   }
 
   /**
-   * Decides whether a call with options runs. If so, the executor must run it in the same tick.
+   * Decides whether a call runs. If so, the executor must run it in the same tick.
    *
    * @param newest - the offset of the leader's state, including uncommitted records
    * @returns undefined to run it; its result or rejection; or a promise after which to ask again
    */
   admit(pending: PendingCommand, newest: number, now: number): Uint8Array | Promise<unknown> | undefined {
+    const { options, advance } = pending.request
+    const stale = this.eraser.checkRead(advance?.readAt)
+    if (stale !== undefined || options === undefined) return stale
     const { indexer, clock, committed } = this.#options
-    const { condition, idempotencyKey, erase } = pending.request.options as Call
+    const { condition, idempotencyKey, erase } = options
     const checked = (pending.checked ??= this.#begin(pending))
     if (checked.isAdmitted || (condition ?? idempotencyKey ?? erase) === undefined) return undefined
     const key = checked.hashes?.key.toString('latin1')

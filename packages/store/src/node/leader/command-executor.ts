@@ -197,7 +197,7 @@ export class CommandExecutor {
     const batch = this.#batchAt(request.timeMs)
     this.#turn.touch()
     if (request.command === announceCommand) return this.#announce(waiting, batch)
-    const verdict = request.options && calls?.admit(waiting, this.#newest.offset, batch.now)
+    const verdict = calls?.admit(waiting, this.#newest.offset, batch.now)
     if (isInstance(verdict, Promise)) return this.#executeAfter(verdict, waiting)
     if (verdict !== undefined)
       return this.#holdUnwritten(waiting, { kind: 'answered', answer: verdict, offset: this.#newest.offset })

@@ -4,6 +4,7 @@ import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Erase } from '../../protocol/history/erase-option.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { decodeErasure, encodeErasure, erasuresFilter } from '../../protocol/history/erasure.ts'
+import { encodeRejection } from '../../protocol/history/rejection.ts'
 import { erasureMark, type HistoryState } from '../../protocol/history/history-state.ts'
 import { everything, type Query } from '../../protocol/history/query.ts'
 import { selectsByTag } from '../../protocol/history/type-registry.ts'
@@ -68,6 +69,20 @@ export class Eraser {
   /** Holds back new commands while an erasure waits for matching events to commit. More of them would keep it waiting. */
   wait(): Promise<unknown> | undefined {
     return this.#gate?.isOver === false ? this.#gate.reply : undefined
+  }
+
+  /**
+   * Decides whether a consumer's handler may still use the event that it has read at the offset `readAt`.
+   *
+   * @returns a promise if that is not decided yet; a rejection if the consumer must read the event again
+   */
+  checkRead(readAt: number | undefined): Uint8Array | Promise<unknown> | undefined {
+    if (readAt === undefined) return undefined
+    if (this.uncommitted !== undefined) return this.uncommitted
+    if ((this.#options.history()?.erasure?.offset ?? 0) <= readAt) return undefined
+    return encodeRejection(
+      new StoreError('STORE_CONDITION_FAILED', 'events were erased meanwhile', { readAt }),
+    )
   }
 
   /**

@@ -50,7 +50,7 @@ export class RuleCheck {
     for (let count = 0; count < rowsPerTick; count++) {
       const { done, value: violation } = unlessDamaged(() => rows.next()) ?? {}
       if (done === undefined) return
-      if (done === true) {
+      if (done) {
         this.hasPassed = true
         return
       }

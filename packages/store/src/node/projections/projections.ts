@@ -65,7 +65,7 @@ export class Projections {
     const lastErasure = this.#history.reader.lastErasure()
     for (const owner of (await directory?.owners()) ?? []) {
       if (!owner.startsWith(projectionOwnerPrefix) || running.has(owner)) continue
-      await directory?.retain<ProjectionHeader>(owner, ({ offset }) => offset >= lastErasure)
+      await directory?.retain(owner, ({ offset }: ProjectionHeader) => offset >= lastErasure)
     }
   }
 

@@ -79,14 +79,18 @@ export class StoreTables {
   async resume(isUsable: (point: string) => Promise<boolean>): Promise<string | undefined> {
     await this.open()
     const stored = this.#stored
-    if (stored === undefined || !(await isUsable(stored.header.point))) return void this.#discardStored()
+    if (stored === undefined || !(await isUsable(stored.header.point))) {
+      this.#discardStored()
+      return undefined
+    }
     const { disk, header } = stored
     try {
       await this.#options.replica.resume(disk, header.tables)
     } catch (err) {
       const { failure } = disk.health
       if (failure === undefined) throw err
-      return void this.#options.logger.warn({ code: failure.code, err }, failure.message)
+      this.#options.logger.warn({ code: failure.code, err }, failure.message)
+      return undefined
     } finally {
       this.#stored = undefined
     }

@@ -35,6 +35,8 @@ export class ByteReader {
   freezes = true
   /** Whether the values become part of an image. Their dates are read-only then. */
   isImage = false
+  /** Counts the objects that had fields of a newer definition. */
+  newerObjects = 0
 
   /** @param window - makes the strings, for values that the store itself does not retain */
   constructor(window?: TextWindow) {

@@ -195,6 +195,7 @@ export class FieldsCodec {
       const start = from.at
       for (let i = fields.length; i < count; i++) from.skip()
       this.hasCarried = true
+      from.newerObjects += 1
       object[carried] = { count: count - fields.length, bytes: from.copy(start) } satisfies Carried
     }
     return from.freezes ? Object.freeze(object) : object

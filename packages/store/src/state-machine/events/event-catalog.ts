@@ -38,6 +38,8 @@ export class EventCatalog {
   readonly #typeIds: ReadonlyMap<string, readonly TypeId[]>
   readonly #reader = new ByteReader()
   readonly #eventReader = new ByteReader(new TextWindow())
+  /** The types that were read without the fields of a newer definition. */
+  readonly #partlyRead = new Set<string>()
   #samples: ReadonlyMap<TypeId, readonly number[]> | undefined
   #taggers: Taggers | undefined
 
@@ -143,7 +145,9 @@ export class EventCatalog {
   decode(record: Uint8Array): DecodedEvent | undefined {
     const handler = this.#handlerOf(record)
     if (handler === undefined) return undefined
+    const { newerObjects } = this.#eventReader
     const data = this.#dataOf(handler, record, this.#eventReader)
+    if (this.#eventReader.newerObjects > newerObjects) this.#warnOfIgnoredFields(handler.slot.name)
     return { type: handler.slot.name, data, tags: tagsOf(handler, data), typeId: handler.typeId }
   }
 
@@ -232,6 +236,13 @@ export class EventCatalog {
     from.array()
     const handler = this.#types.read(from)
     return handler instanceof EventHandler ? handler : undefined
+  }
+
+  #warnOfIgnoredFields(type: string): void {
+    if (this.#partlyRead.has(type)) return
+    this.#partlyRead.add(type)
+    const message = `a stored ${type} has fields of a newer definition, which this one ignores in its reads, entities, projections and consumers`
+    process.emitWarning(message, { code: 'STORE_FIELDS_IGNORED' })
   }
 
   #dataOf(handler: EventHandler, record: Uint8Array, reader: ByteReader = this.#reader): unknown {

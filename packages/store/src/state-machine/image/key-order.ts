@@ -24,7 +24,7 @@ export function indexPart(value: unknown): KeyPart {
   // `<` compares a bigint with a number, but `===` does not, so each integer gets one form.
   if (typeof value === 'bigint') {
     const number = Number(value)
-    return number <= value && number >= value ? number : (value as unknown as number)
+    return Number.isFinite(number) && BigInt(number) === value ? number : (value as unknown as number)
   }
   return isInstance(value, Date) ? indexPart(value.getTime()) : unordered
 }

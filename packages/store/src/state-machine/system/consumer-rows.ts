@@ -11,6 +11,8 @@ export const advanceSchema = z.object({
   /** The new position; or with `isReplay`, the parked event that was handled. */
   offset: z.int().nonnegative(),
   isReplay: z.boolean(),
+  /** For the command of a handler: the store's offset when its event was read. */
+  readAt: z.int().nonnegative().exactOptional(),
 })
 
 /** See {@link advanceSchema}. */

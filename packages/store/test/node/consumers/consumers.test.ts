@@ -66,6 +66,30 @@ for (const place of ['node', 'client'] as const)
     t.same([...seen], ['ann', 'bob', 'erased 1'])
   })
 
+for (const place of ['node', 'client'] as const)
+  t.test(
+    `a running handler on a ${place} cannot write back an erased event, and other erasures cost it nothing`,
+    async (t) => {
+      const opened = await open(t, 1)
+      const { node, withdrawn } = opened
+      await node.execute.deposit({ account: 'bob', cents: 7 })
+      const calls: string[] = []
+      const handler = async ({ data }: Any, { execute }: Any) => {
+        calls.push(data.account)
+        await node.execute.deposit({ account: 'cy', cents: 1 }, { erase: { tags: ['account:ann'] } })
+        await node.execute.deposit({ account: 'dan', cents: 1 }, { erase: { tags: ['account:cy'] } })
+        await execute.withdraw({ account: 'bob', cents: data.cents })
+      }
+      const query = {
+        anyOf: ['ann', 'bob'].map((account) => ({ ...deposits, tags: [`account:${account}`] })),
+      }
+      const consumer = await opened[place].consume('mail', query, handler, quick)
+      await until(async () => (await withdrawn()).length > 0)
+      await consumer.close()
+      t.same([calls, await withdrawn()], [['ann', 'bob'], [7]])
+    },
+  )
+
 t.test('a consumer does not get the rest of a page that was erased meanwhile', async (t) => {
   const { node } = await open(t, 3)
   const seen: string[] = []
