@@ -59,6 +59,12 @@ export class BlockReader {
     return copy
   }
 
+  /** Frees the slots of a file that was replaced, so that new blocks take those before any that is in use. */
+  forget({ key }: Source): void {
+    const places = this.#filters?.places ?? []
+    for (let at = 0; at < places.length; at += 2) if (places[at] === key) places[at] = 0
+  }
+
   /** False if the filter with a block at `position` was built without `hash`. @throws DamagedError */
   mayHave({ name, id, key, read }: Source, position: number, hash: number): boolean {
     const slots = ways * this.#filterSets

@@ -134,6 +134,7 @@ export class SortedFiles<State> {
       undefined,
       merged,
     )
+    for (const { source } of sources) this.blocks.forget(source)
     for (const { layout } of sources) await files.remove(layout.name)
   }
 
