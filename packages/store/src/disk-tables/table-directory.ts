@@ -65,6 +65,7 @@ export class TableDirectory {
   #files: HeldFiles | undefined
   #opening: Promise<void> | undefined
   #lastNumber = 0
+  #isClosed = false
 
   constructor(options: TableDirectoryOptions) {
     this.#options = options
@@ -145,6 +146,7 @@ export class TableDirectory {
 
   /** Images stay readable afterwards. */
   async close(): Promise<void> {
+    this.#isClosed = true
     await this.#opening?.catch(() => undefined)
     await Promise.all(Array.from(this.#stacks, async (stack) => stack.deref()?.close()))
     await Promise.all(this.#removals)
@@ -220,6 +222,8 @@ export class TableDirectory {
       },
       manifest,
     )
+    // The backend closes later, and may still deliver a snapshot. Its writes would be repeated for ever.
+    if (this.#isClosed) void stack.close()
     for (const other of this.#stacks) if (other.deref() === undefined) this.#stacks.delete(other)
     this.#stacks.add(new WeakRef(stack))
     return stack

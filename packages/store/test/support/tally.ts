@@ -57,6 +57,8 @@ export function tallyEngine(): Engine {
     imageOf: (state: Tally) => state.amounts,
     changes: () => ({}),
     growth: () => [].values(),
+    heapPart: (state: Tally) => state,
+    diskTables: [],
     recordsOf: (records: Uint8Array) => linesOf(records).map((line) => parse(line) as unknown),
     *snapshot(state: Tally) {
       yield bytesOf(state)
