@@ -1,4 +1,5 @@
 import type { Clock, Logger, Random } from '@quorate/base'
+import { defer } from '@quorate/base/internal'
 import { StoreError } from '../errors.ts'
 import { BlockReader } from '../sorted-files/block-reader.ts'
 import { DamagedError, type Files, type HoldingFiles, type ReadAt } from '../sorted-files/files.ts'
@@ -295,7 +296,7 @@ function healthOf(onDamage: (error: StoreError) => unknown): Health {
       const message = `a file of the tables cannot be read: ${(cause as Error).message}. They are built again from the log`
       const error = (failure = new StoreError('STORE_TABLE_DAMAGED', message, {}, { cause }))
       // The read may be inside a command, which has to end first.
-      queueMicrotask(() => onDamage(error))
+      defer.microtask(() => onDamage(error))
       return error
     },
   }

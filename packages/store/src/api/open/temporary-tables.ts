@@ -1,7 +1,7 @@
 import { silentLogger, systemClock, systemRandom } from '@quorate/base'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
 import { defaultTableCacheBytes, TableDirectory, type TablePlace } from '../../disk-tables/table-directory.ts'
-import { temporaryPlace } from '../../event-index/guarded-place.ts'
+import type { temporaryPlace } from '../../event-index/guarded-place.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 
 /** Room for the disk tables of a state that belongs to no node. Its images stay readable after it is disposed. */
@@ -12,8 +12,16 @@ export interface TemporaryTables extends AsyncDisposable {
 
 /** A temporary directory, which is made on first use. */
 export function temporaryTablePlace(): TablePlace {
-  const place = temporaryPlace()
-  return { ...place.tables, release: () => place.release() }
+  let place: ReturnType<typeof temporaryPlace> | undefined
+  return {
+    has: () => Promise.resolve(false),
+    async open() {
+      // Its lock is native code, which `@quorate/store/core` loads only for a disk table.
+      place ??= (await import('../../event-index/guarded-place.ts')).temporaryPlace()
+      return place.tables.open()
+    },
+    release: async () => place?.release(),
+  }
 }
 
 /** Keeps the disk tables of `engine` in files without names, in the system's temporary directory. */

@@ -1,4 +1,5 @@
 import { type Clock, errorCode, type Logger } from '@quorate/base'
+import { defer } from '@quorate/base/internal'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
 import type { Stored, TableDirectory } from '../../disk-tables/table-directory.ts'
 import type { Checkpoint } from '../../disk-tables/table-stack.ts'
@@ -108,7 +109,7 @@ export class StoreTables {
     if (this.#isOffered) return
     this.#isOffered = true
     // The backend's position is final only after its call has returned.
-    queueMicrotask(() => {
+    defer.microtask(() => {
       this.#isOffered = false
       const disk = this.#disk
       const maps = disk.mapsIn(this.#options.replica.folded.state.images)

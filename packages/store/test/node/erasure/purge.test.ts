@@ -127,7 +127,9 @@ t.test('on a shared log, the entries go, and a process that was away replaces it
 
 t.test('a member that is away is named, and purges when it returns', async (t) => {
   const nodes = await threeNodes(t)
-  const options = { history, commandTimeoutMs: 1_500, raft: { ...quick, fetchTimeoutMs: 1_000 } }
+  // An election syncs files, which takes longer than `quick` allows on a busy disk.
+  const raft = { ...quick, electionTimeoutMs: 400, fetchTimeoutMs: 1_000 }
+  const options = { history, commandTimeoutMs: 1_500, raft }
   await nodes.openAll(people, () => options)
   await plant(nodes.node(1))
   await nodes.node(1).close()
