@@ -19,7 +19,7 @@ export interface KeyRange {
 }
 
 /** A key starts with the number of its section: the rows of one table, or one of its indexes. */
-export const sectionBytes = 2
+const sectionBytes = 2
 
 const tags = { number: 0x10, string: 0x20, bigint: 0xf0 } as const
 /** Sorts after every further field, but before the rest of a bigint. */

@@ -81,7 +81,10 @@ for (const place of ['node', 'client'] as const)
         await execute.withdraw({ account: 'bob', cents: data.cents })
       }
       const query = {
-        anyOf: ['ann', 'bob'].map((account) => ({ ...deposits, tags: [`account:${account}`] })),
+        anyOf: [
+          { ...deposits, tags: ['account:ann'] },
+          { ...deposits, tags: ['account:bob'] },
+        ],
       }
       const consumer = await opened[place].consume('mail', query, handler, quick)
       await until(async () => (await withdrawn()).length > 0)
