@@ -40,7 +40,12 @@ t.test('a broker follows the metadata while its disk is too full for records', a
     async () => (await changeMetadata()) && metadataMeasurements > 1,
     patience,
   )
-  t.match(await cluster.admin('describe'), /2 of 2 unfenced.*full disks +1/s)
+  // A write that succeeds clears the state until the next measurement.
+  await eventually(
+    'the broker is unfenced, and reports its full disk',
+    async () => /2 of 2 unfenced.*full disks +1/s.test(await cluster.admin('describe')),
+    patience,
+  )
   measureWith(statfs)
   await cluster.inSync('orders')
   t.same(await cluster.read('orders', 2), ['a', 'b'])
