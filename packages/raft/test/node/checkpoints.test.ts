@@ -21,6 +21,7 @@ function disk() {
     checkpoint?: Checkpoint,
     more: Partial<StateMachine> = {},
     tuning: Partial<RaftOptions> = {},
+    onOpen?: (raft: RaftNode) => void,
   ) => {
     const [log, snapshots] = [await openMemoryLog({ storage }), await openMemorySnapshots({ directory })]
     const leads = Promise.withResolvers<void>()
@@ -53,6 +54,7 @@ function disk() {
       stateMachine,
       ...tuning,
     })
+    onOpen?.(raft)
     await Promise.race([leads.promise, raft.failed])
     return {
       raft,
@@ -128,4 +130,22 @@ t.test('a snapshot that is due waits until the state machine can take it', async
   await node.write('b')
   while (node.snapshots.all.length === 0) await setTimeout(1)
   await node.close()
+})
+
+t.test('a snapshot that is requested while a checkpoint is resumed names the voters', async (t) => {
+  const start = disk()
+  const first = await start()
+  await first.write('a')
+  const checkpoint = first.checkpoint()
+  await first.write('b')
+  const { voters } = first.raft.status()
+  await first.close()
+  let making: Promise<unknown> | undefined
+  const second = await start(checkpoint, {}, {}, (raft) => (making = raft.snapshot()))
+  await making
+  await second.close()
+  const third = await start()
+  t.same([third.seen.calls[0], third.raft.status().voters], ['load', voters])
+  t.ok(voters[0]?.directoryId)
+  await third.close()
 })

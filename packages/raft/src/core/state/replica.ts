@@ -204,6 +204,7 @@ export class Replica {
   /** The state machine has everything before `offset`, so that is committed. The log after it costs less than any snapshot. */
   resumeAt(offset: Offset): void {
     assertInvariant(offset <= this.log.endOffset, 'a log holds what its state machine has applied')
+    this.#isHardStateNew ||= offset > this.#highWatermark
     this.#highWatermark = Math.max(this.#highWatermark, offset)
     this.maySkip = false
   }

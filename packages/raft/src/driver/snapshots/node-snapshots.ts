@@ -41,6 +41,7 @@ export class NodeSnapshots {
   /** Set while the state machine waits to be told which snapshot to load. */
   #choose: ((snapshot: SnapshotInfo) => void) | undefined
   #resumed: ResumePoint | undefined
+  readonly #begun = Promise.withResolvers<void>()
   #hasBegun = false
 
   constructor(all: NodeSnapshotsOptions) {
@@ -87,6 +88,7 @@ export class NodeSnapshots {
     const { delivery, loop } = this.#options
     const { endOffset: offset, epoch } = loop.core.latestSnapshot ?? { endOffset: 0, epoch: 0 }
     this.#hasBegun = true
+    this.#begun.resolve()
     // The core assumed that the newest snapshot was intact, but an older one may have been loaded.
     this.#noteLoaded(this.#resumed === undefined ? delivery.position : { offset, epoch })
     this.#parts?.keeper.begin()
@@ -142,6 +144,9 @@ export class NodeSnapshots {
   async make(): Promise<SnapshotInfo | undefined> {
     const { keeper } = this.#enabled()
     await this.#options.delivery.replaced
+    // A resumed state has no snapshot yet, and the core does not know the voters that a new one must name.
+    if (this.#resumed !== undefined && !this.#hasBegun)
+      await raceSignal(this.#begun.promise, this.#stopped.signal)
     return keeper.make()
   }
 
