@@ -141,7 +141,7 @@ t.test('a snapshot that is requested while a checkpoint is resumed names the vot
   const { voters } = first.raft.status()
   await first.close()
   let making: Promise<unknown> | undefined
-  const second = await start(checkpoint, {}, {}, (raft) => (making = raft.snapshot()))
+  const second = await start(checkpoint, {}, {}, (raft) => void (making = raft.snapshot()))
   await making
   await second.close()
   const third = await start()
