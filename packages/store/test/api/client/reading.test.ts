@@ -21,7 +21,8 @@ t.test(
         id,
         peers,
         transport: network.transport(peers[id]),
-        raft: quick,
+        // A transfer must end within three election timeouts, and its election syncs files.
+        raft: { ...quick, electionTimeoutMs: 300, fetchTimeoutMs: 600 },
       })
     const nodes = await Promise.all([open(0), open(1), open(2)])
     await nodes[0].execute.add({ id: 7, name: 'ann' })
@@ -93,7 +94,8 @@ t.test(
         listen,
         handlers: [handle(greet, () => ({ text: 'hello' }))],
         transport: network.transport(listen),
-        raft: quick,
+        // A transfer must end within three election timeouts, and its election syncs files.
+        raft: { ...quick, electionTimeoutMs: 300, fetchTimeoutMs: 600 },
         commandTimeoutMs: 300,
       })
     await using follower = await follow('here', 'follower')
