@@ -178,7 +178,7 @@ export class TableDirectory {
       stack,
       health,
       isScratch: prefix.startsWith(scratchOwner),
-      // A conversion cannot refuse writes, and would wait for the disk for ever.
+      // A conversion cannot refuse writes, and would wait for the disk indefinitely.
       newScratch: () => this.#stackOf(engine, this.#newPrefix(scratchOwner), health, undefined, onDamage),
       discard: () => {
         isDiscarded = true
@@ -223,7 +223,7 @@ export class TableDirectory {
       },
       manifest,
     )
-    // The backend closes later, and may still deliver a snapshot. Its writes would be repeated for ever.
+    // The backend closes later, and may still deliver a snapshot. The stack would retry its writes indefinitely.
     if (this.#isClosed) void stack.close()
     for (const other of this.#stacks) if (other.deref() === undefined) this.#stacks.delete(other)
     this.#stacks.add(new WeakRef(stack))

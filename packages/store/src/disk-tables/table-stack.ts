@@ -160,7 +160,7 @@ export class TableStack {
     this.#sealed = maps.map((map) => map.seal())
     this.#unsavedBytes = 0
     const state = { commit: this.#committed.commit + 1, maps: maps.map(({ lineage }) => lineage.first) }
-    // They would hold the files of this moment for ever.
+    // They would keep the current files open indefinitely.
     for (const first of this.#lineages.keys()) if (!state.maps.includes(first)) this.#lineages.delete(first)
     return (this.writing = this.#write(state, checkpoint))
   }

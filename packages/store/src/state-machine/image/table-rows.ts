@@ -36,7 +36,7 @@ export abstract class TableRows implements Rows<Key, AnyRow>, Ordered<Key, AnyRo
   abstract delete(key: Key, owner: object): TableRows
   /** Appends the record of each row, if the storage has them, and yields after each. */
   writeRecords?(out: ByteWriter): Iterable<void>
-  /** @throws STORE_TABLE_DAMAGED if a read of its storage has failed, whoever caught that */
+  /** @throws STORE_TABLE_DAMAGED if a read of its storage has failed, even if a command caught the error */
   assertIntact?(): void
 
   protected abstract scan(order: Order, selection: Selection): Generator<AnyRow, void, undefined>
