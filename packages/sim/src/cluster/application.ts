@@ -15,6 +15,8 @@ export interface Application {
   openClient(random: SeededRandom): Client
   /** Checks the global state after every event. */
   afterEvent?(): void
+  /** The faults end, so it must stop injecting its own. */
+  heal?(): void
   /** What has not converged after the faults end; undefined if everything has. */
   missing?(): string | undefined
   /** Whether it is copying data through the log, in pieces so small that this takes longer than a recovery. */

@@ -109,6 +109,7 @@ async function recover(context: FaultContext): Promise<void> {
   const { reach, network, nodes } = cluster
   cluster.traceFault(0, 'healing')
   cluster.monitor.listener = undefined
+  cluster.application.heal?.()
   const survivors = chooseSurvivors(context)
   if (network.tampering !== undefined) dropObserversAhead(cluster, survivors)
   network.tampering = undefined

@@ -10,6 +10,8 @@ export const consumerName = 'echo'
 export class EntityModel {
   /** The processes that have started the consumer. */
   processes = 0
+  /** Whether handlers stall and fail. With a backlog, their stalls would outlast the time for a recovery. */
+  hasFaults = true
   readonly #reach: Reach
   readonly #erasures: ErasureModel
   /** The offsets of the events that the consumer has yet to commit. */

@@ -46,8 +46,8 @@ export class EntityUser {
       consumerName,
       { types: ['tallied'] },
       async ({ offset }, { execute }) => {
-        if (random.chance(0.05)) await sleep(clock, random.upTo(4 * leaseMs))
-        if (random.chance(0.02)) throw new Error('the handler has failed')
+        if (entities.hasFaults && random.chance(0.05)) await sleep(clock, random.upTo(4 * leaseMs))
+        if (entities.hasFaults && random.chance(0.02)) throw new Error('the handler has failed')
         await execute.echo({ of: offset, by }).catch((error: unknown) => {
           if (errorCode(error) === 'STORE_CONSUMER_FENCED') monitor.reach.handlersFenced += 1
           throw error

@@ -50,6 +50,7 @@ export const stores: ApplicationFactory = (options) => {
       services.set(host.node.id, service)
       return service
     },
+    heal: () => void (entities.hasFaults = false),
     missing: () =>
       [...services.values()]
         .map((service) => (service.isCurrent ? service.missing : undefined))
