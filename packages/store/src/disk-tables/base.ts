@@ -1,6 +1,5 @@
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { filterHash } from '../sorted-files/filter.ts'
-import { compareKey } from '../sorted-files/page.ts'
 import { FileCursor, type SortedFile } from '../sorted-files/sorted-file.ts'
 import { copyTo, type Layer, tombstone, valueOfEntry } from './cursors.ts'
 import type { Bytes, KeyRange } from './keys.ts'
@@ -31,10 +30,10 @@ export class Base {
     this.frozen = frozen
   }
 
-  /** @param isFiltered - whether the filters know the whole key @returns {@link tombstone} if there is none */
-  get(key: Bytes, isFiltered: boolean): Bytes {
+  /** @param firstFiltered - the oldest file whose filter is asked for the whole key @returns {@link tombstone} if there is none */
+  get(key: Bytes, firstFiltered: number): Bytes {
     if (key === this.#lastKey) return this.#lastValue
-    const value = this.frozen?.get(key) ?? valueIn(this.version.files, key, isFiltered)
+    const value = this.frozen?.get(key) ?? valueIn(this.version.files, key, firstFiltered)
     this.#lastKey = key
     return (this.#lastValue = value)
   }
@@ -56,14 +55,13 @@ export class Base {
   }
 }
 
-function valueIn(files: readonly SortedFile[], key: Bytes, isFiltered: boolean): Bytes {
+function valueIn(files: readonly SortedFile[], key: Bytes, firstFiltered: number): Bytes {
   if (files.length === 0) return tombstone
   const bytes = bytesOf(key)
   const hash = filterHash(bytes, 0, bytes.length)
   for (let i = files.length - 1; i >= 0; i--) {
-    if (isFiltered && !files[i]!.mayHave(bytes, hash)) continue
-    const cursor = new FileCursor(files[i]!)
-    if (cursor.seek(bytes) && compareKey(cursor, bytes, 0, bytes.length) === 0) return valueOfEntry(cursor)
+    const entry = files[i]!.find(bytes, i >= firstFiltered ? hash : undefined)
+    if (entry !== undefined) return valueOfEntry(entry)
   }
   return tombstone
 }

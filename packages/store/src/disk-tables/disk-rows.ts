@@ -132,7 +132,7 @@ export class DiskRows extends TableRows {
     const start = endOfFields(bytes, keyStart, valueStart, this.#format.layout.indexes[order]!.length)
     // The last bytes of the index's fields stand in for a section, which `keyIn` skips.
     const key = keyIn(this.#sectionOf(byKey), [], (bytes as Buffer).toString('latin1', start - 2, valueStart))
-    const row = this.#decoded(this.#map.get(key))
+    const row = this.#decoded(this.#map.get(key, true))
     if (row === undefined)
       throw this.#map.lineage.health.fail(new Error('an index names a row that does not exist'))
     return row

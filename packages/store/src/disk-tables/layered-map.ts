@@ -69,9 +69,9 @@ export class LayeredMap {
     return this.#unsavedBytes
   }
 
-  /** @returns {@link tombstone} if there is none */
-  get(key: Bytes): Bytes {
-    return this.#top.get(key) ?? this.#below(key)
+  /** @param isExpected - spares the filter of the oldest file @returns {@link tombstone} if there is none */
+  get(key: Bytes, isExpected = false): Bytes {
+    return this.#top.get(key) ?? this.#below(key, isExpected)
   }
 
   /** Sets keys, each followed by its value or by {@link tombstone}. See `OrderedMap` for `owner`. */
@@ -196,10 +196,10 @@ export class LayeredMap {
     return frozen === undefined ? [this.#top] : [frozen, this.#top]
   }
 
-  #below(key: Bytes): Bytes {
+  #below(key: Bytes, isExpected = false): Bytes {
     // The other sections are indexes.
     const isFiltered = ((key.charCodeAt(0) << 8) | key.charCodeAt(1)) === this.lineage.first
-    return this.#reading(() => this.#base.get(key, isFiltered))
+    return this.#reading(() => this.#base.get(key, isFiltered ? Number(isExpected) : Infinity))
   }
 
   #next(entries: RangeEntries): boolean {

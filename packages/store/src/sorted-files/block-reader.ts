@@ -35,9 +35,10 @@ export class BlockReader {
     return { name, id, key: ++this.#lastKey, read }
   }
 
-  /** @throws DamagedError */
-  page({ name, id, read }: Source, position: number, length: number): Buffer {
-    const bytes = Buffer.allocUnsafe(length)
+  /** @param room - holds the page if it fits @throws DamagedError */
+  page({ name, id, read }: Source, position: number, length: number, room?: Buffer): Buffer {
+    const bytes =
+      room !== undefined && length <= room.length ? room.subarray(0, length) : Buffer.allocUnsafe(length)
     this.reads += 1
     read(position, bytes)
     verify(bytes, 0, length, id + position, name)

@@ -122,12 +122,23 @@ export class PageCursor implements Entry {
 
   /** Moves to the first entry whose key is not below `key`. @returns false if there is none */
   seek(key: Uint8Array): boolean {
-    let low = 0
+    const { bytes } = this
+    // The keys between two bounds start with the bytes that both share with `key`.
+    let [low, lowShared, highShared] = [0, 0, 0]
     for (let high = this.count; low < high;) {
       const middle = (low + high) >>> 1
       this.moveTo(middle)
-      if (compareKey(this, key, 0, key.length) < 0) low = middle + 1
-      else high = middle
+      const { keyStart, valueStart } = this
+      const common = Math.min(valueStart - keyStart, key.length)
+      let shared = Math.min(lowShared, highShared)
+      while (shared < common && bytes[keyStart + shared] === key[shared]) shared++
+      if (shared < common ? bytes[keyStart + shared]! < key[shared]! : common < key.length) {
+        low = middle + 1
+        lowShared = shared
+      } else {
+        high = middle
+        highShared = shared
+      }
     }
     return this.moveTo(low)
   }

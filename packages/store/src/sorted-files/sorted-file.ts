@@ -2,7 +2,7 @@ import { VarintReader } from '../protocol/varint.ts'
 import type { BlockReader, Source } from './block-reader.ts'
 import type { ReadAt } from './files.ts'
 import { filterBlockBytes, filterBlockOf, filterHash } from './filter.ts'
-import { compareKey, type Entries, PageCursor } from './page.ts'
+import { compareKey, type Entries, type Entry, PageCursor } from './page.ts'
 
 /** What a manifest records about a sorted file. */
 export interface FileLayout {
@@ -20,6 +20,9 @@ export interface Span {
   readonly first: number
   readonly last: number
 }
+
+const found = new PageCursor()
+const foundPage = Buffer.alloc(8_192)
 
 /** An immutable file of entries. Only its directory is in memory: about 60 bytes for each 500 KiB. Reads throw `DamagedError`. */
 export class SortedFile {
@@ -52,11 +55,23 @@ export class SortedFile {
   /** False if no key starts with `prefix`, which is the part by which the filters know such keys. */
   mayHave(prefix: Uint8Array, hash = filterHash(prefix, 0, prefix.length)): boolean {
     // The first key with that prefix is in this partition.
-    const at = 3 * this.partitionOf(prefix)
-    const numbers = this.#partitions
-    if (at === numbers.length) return false
-    const block = filterBlockOf(hash, numbers[at + 2]!)
-    return this.blocks.mayHave(this.source, numbers[at]! + numbers[at + 1]! + block * filterBlockBytes, hash)
+    const partition = this.partitionOf(prefix)
+    return partition < this.partitions && this.#mayHaveIn(partition, hash)
+  }
+
+  /**
+   * The entry with `key`, which is valid until the next call on any file.
+   *
+   * @param hash - of `key`, to ask the filter first. It must know the whole key
+   */
+  find(key: Uint8Array, hash: number | undefined): Entry | undefined {
+    const partition = this.partitionOf(key)
+    if (partition === this.partitions || (hash !== undefined && !this.#mayHaveIn(partition, hash)))
+      return undefined
+    found.open(this.indexPage(partition, true)).seek(key)
+    const from = new VarintReader(found.bytes, found.valueStart)
+    found.open(this.blocks.page(this.source, from.varint(), from.varint(), foundPage))
+    return found.seek(key) && compareKey(found, key, 0, key.length) === 0 ? found : undefined
   }
 
   /** The first partition with a key that is not below `key`; {@link partitions} if there is none. */
@@ -71,6 +86,12 @@ export class SortedFile {
     const numbers = this.#partitions
     const page = this.blocks.page(this.source, numbers[3 * partition]!, numbers[3 * partition + 1]!)
     return isKept ? this.blocks.keep(this.#indexPages, partition, page) : page
+  }
+
+  #mayHaveIn(partition: number, hash: number): boolean {
+    const [numbers, at] = [this.#partitions, 3 * partition]
+    const block = filterBlockOf(hash, numbers[at + 2]!)
+    return this.blocks.mayHave(this.source, numbers[at]! + numbers[at + 1]! + block * filterBlockBytes, hash)
   }
 }
 
