@@ -17,7 +17,7 @@ export function judge(history: readonly Operation[], final: FinalState): readonl
   return [...lostAndRefused(history, final), ...outOfOrder(history), ...notLinearizable(history)]
 }
 
-/** Keys that were written once: acknowledged ones are there for ever, refused ones never. */
+/** Keys that were written once: acknowledged ones must exist, and refused ones must not. */
 function* lostAndRefused(history: readonly Operation[], final: FinalState): Iterable<Violation> {
   for (const operation of history) {
     const { key, outcome, written, revision } = operation

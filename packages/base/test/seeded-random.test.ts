@@ -1,7 +1,7 @@
 import t from 'tap'
 import { seededRandom } from '../src/testing/index.ts'
 
-t.test('a seed gives the same numbers for ever: failures are known by it', async (t) => {
+t.test('a seed is deterministic across releases, because it identifies a failure', async (t) => {
   const random = seededRandom(1)
   t.same([random(), random(), random()], [0.5254774913191795, 0.6426553609780967, 0.9861922117415816])
   t.same(seededRandom(7).shuffled([1, 2, 3, 4, 5]), [3, 2, 4, 1, 5])

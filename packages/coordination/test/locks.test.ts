@@ -146,7 +146,7 @@ t.test(
     await clock.advance(2 * sessionTimeoutMs)
     t.ok(stoppedAt <= cutAt + 0.7 * sessionTimeoutMs, 'by its own clock')
     t.ok(begunAt >= stoppedAt + 400, `stopped at ${stoppedAt}, begun at ${begunAt}`)
-    t.ok(begunAt <= cutAt + sessionTimeoutMs + 1_000, 'a dead holder does not hold for ever')
+    t.ok(begunAt <= cutAt + sessionTimeoutMs + 1_000, 'a dead holder does not hold indefinitely')
     await second
     end()
     await first

@@ -56,7 +56,7 @@ function run(seed: number): number {
 }
 
 t.test(
-  'every request gets exactly one response, offsets survive failovers, and no member stays for ever',
+  'every request gets exactly one response, offsets survive failovers, and no member stays indefinitely',
   async (t) => {
     let syncs = 0
     for (let seed = 1; seed <= 100; seed++) syncs += run(seed)

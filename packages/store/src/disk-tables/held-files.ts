@@ -87,7 +87,7 @@ export class HeldFiles {
   async #write(name: string, position: number, bytes: Uint8Array): Promise<void> {
     const { freeBytes, reservedBytes } = this.#options
     if (freeBytes !== undefined && (position === 0 || this.#roomBytes < bytes.length)) {
-      // Unknown is not full.
+      // Unknown is not full. `DiskGuard` reports a disk that cannot be measured.
       const free = await freeBytes().catch(() => Infinity)
       this.#roomBytes = Math.min(free - reservedBytes, reservedBytes / 4)
       if (free - bytes.length < reservedBytes)

@@ -296,6 +296,7 @@ export class IndexFollower {
 
   /** A flush that fails closes the index. On a full disk, it serves its buffer instead. */
   async #hasRoom({ index }: OpenIndex): Promise<boolean> {
+    // `DiskGuard` reports a disk that cannot be measured.
     const free = await this.#options.place.freeBytes?.().catch(() => undefined)
     return free === undefined || free >= index.bufferedBytes + flushBytes
   }

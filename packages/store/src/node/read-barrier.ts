@@ -23,7 +23,7 @@ export async function confirmed(
   ordering: Pick<Ordering, 'confirm'>,
   { clock, timeoutMs, signal, assertOpen }: ConfirmOptions,
 ): Promise<void> {
-  // Not AbortSignal.any: Node keeps all that waits for such a signal, and in a simulated process that is killed it waits for ever.
+  // Not AbortSignal.any: Node keeps all that waits for such a signal, and in a simulated process that is killed it never ends.
   const either = new AbortController()
   const abort = (): void => either.abort()
   const cancel = clock.setTimer(timeoutMs, abort)

@@ -45,6 +45,7 @@ export class DiskGuard {
   #writtenBytes = 0
   #measuring: Promise<void> | undefined
   #cancel: Cancel | undefined
+  #isUnmeasurable = false
   #isClosed = false
 
   constructor(options: DiskGuardOptions) {
@@ -89,7 +90,12 @@ export class DiskGuard {
     const [wasFull, counted] = [this.isFull, this.#writtenBytes]
     this.#cancel?.()
     // Unknown is not full. The log has a check of its own.
-    this.#freeBytes = await freeBytes().catch(() => Infinity)
+    const free = await freeBytes().catch((err: unknown) => {
+      if (!this.#isUnmeasurable && !this.#isClosed)
+        logger.warn({ err }, 'cannot measure the free space of the disk, so minFreeBytes has no effect')
+    })
+    this.#isUnmeasurable = free === undefined
+    this.#freeBytes = free ?? Infinity
     this.#writtenBytes -= counted
     if (this.#isClosed) return
     this.#cancel = clock.setTimer(intervalMs, () => void this.measure())
