@@ -3,10 +3,9 @@ import type { StoreNodeOptions } from './node-options.ts'
 import { Auditor, defaultAuditIntervalMs } from './audit/auditor.ts'
 import { dispatchMessage } from './rpc/dispatch-message.ts'
 import type { Caller } from './rpc/caller.ts'
-import { type Commands, commandsOf } from './rpc/commands-of.ts'
+import type { Commands } from './rpc/commands-of.ts'
 import { nodeCaller } from './node-caller.ts'
-import { TransactionHistory } from './rpc/transaction-history.ts'
-import { TransactionCallers } from './rpc/transaction-callers.ts'
+import { type NodeCommands, nodeCommands } from './node-commands.ts'
 import type { Change, ChangesOptions } from './watch/change.ts'
 import type { Replicated } from './replica/snapshot.ts'
 import { noBatch } from '../protocol/batch-codec.ts'
@@ -26,7 +25,6 @@ import type { Definition, Entity, Image, Uses } from '../schema/definition/parts
 import { Consumers } from './consumers/consumers.ts'
 import { loadEntity } from './entities/load-entity.ts'
 import { EventHistory } from './events/event-history.ts'
-import { comparingCaller } from './events/tags/comparing-caller.ts'
 import type { EventsOptions, SubscribeOptions } from './events/event-streams.ts'
 import type { Projection, RunningProjection } from './projections/projection.ts'
 import { Projections } from './projections/projections.ts'
@@ -81,13 +79,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #meter: StoreMeter | undefined
   readonly #observer: Observer
   readonly #published: PublishedState<D>
-  readonly #transactions: TransactionCallers
+  readonly #commands: NodeCommands<D>
   readonly #time: LogTime
   readonly #lifetime: NodeLifetime
   #term: LeaderTerm | undefined
 
   constructor(options: StoreNodeOptions<D>) {
-    const { engine, ordering, clock, commandTimeoutMs, logger, metrics } = options
+    const { engine, ordering, clock, logger, metrics } = options
     this.#options = options
     this.#lifetime = new NodeLifetime({
       logger,
@@ -164,24 +162,14 @@ export class StoreNode<D extends Definition> implements Store<D> {
       directory,
       onFailure,
     })
-    const { comparison } = this.eventHistory
-    const history = new TransactionHistory({
-      catalog: engine.events,
-      history: this.eventHistory,
-      state: () => this.#replica.history,
-    })
-    const view = { folded: () => this.replicated(), taggers: comparison.taggers, history }
-    this.#transactions = new TransactionCallers({ ...options, ...view, time, timeoutMs: commandTimeoutMs })
-    this.commands = comparingCaller(this.#caller, comparison, clock, commandTimeoutMs / 2)
-    const commands = commandsOf(engine, this.commands, {
-      watch: meter && ((call) => meter.called(call)),
-      isFromNode: true,
-    })
+    const replicated = (): Replicated => this.replicated()
+    this.#commands = nodeCommands(options, { ...parts, caller: this.#caller, replicated, time })
+    this.commands = this.#commands.caller
     const { reader } = this.eventHistory
     this.#consumers = new Consumers({ ...options, reader, caller: this.commands, isFromNode: true, meter })
     this.consume = this.#consumers.start
-    this.execute = commands.execute
-    this.attempt = commands.attempt
+    this.execute = this.#commands.own.execute
+    this.attempt = this.#commands.own.attempt
     this.failed = this.#lifetime.failed
     void ordering.failed.then((error) => this.#lifetime.fail(error))
   }
@@ -261,14 +249,11 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   onBehalfOf(asker: Asker): Commands<D> {
-    const { engine } = this.#options
-    return commandsOf(engine, {
-      call: (command, input, take, options) => this.commands.call(command, input, take, options, asker),
-    })
+    return this.#commands.onBehalfOf(asker)
   }
 
   within(transaction: object): Commands<D> {
-    return commandsOf(this.#options.engine, this.#transactions.of(transaction))
+    return this.#commands.within(transaction)
   }
 
   changes(options: ChangesOptions = {}): AsyncIterable<Change<D>> {

@@ -114,7 +114,7 @@ export const storeBugs: readonly PlantedBug[] = [
     package: 'store',
     edits: [
       {
-        file: 'node/leader/command-executor.ts',
+        file: 'node/leader/sent-batches.ts',
         find: 'if (!this.#options.ordering.append(this.#bytes.written())) return false',
         replace: 'this.#options.ordering.append(this.#bytes.written())',
       },

@@ -1,5 +1,5 @@
 import { isInstance, silentLogger, Turn } from '@quorate/base'
-import { type BatchId, finalBatch, writeBatch } from '../../protocol/batch-codec.ts'
+import { type BatchId, finalBatch } from '../../protocol/batch-codec.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Request } from '../../state-machine/engine.ts'
 import { EntityPending } from '../../state-machine/entities/entity-reads.ts'
@@ -23,17 +23,11 @@ import { logCommandError } from '../node-errors.ts'
 import { Confirmations } from './confirmations.ts'
 import type { CommandExecutorOptions, Folded } from './executor-options.ts'
 import { Sessions } from './sessions.ts'
-import {
-  emptyBatch,
-  type ExecutedBatch,
-  type OwnBatch,
-  type Piece,
-  piecesOf,
-  type SentBatch,
-} from './executed-batch.ts'
+import { emptyBatch, type ExecutedBatch, type OwnBatch, type Piece, piecesOf } from './executed-batch.ts'
 import { InFlight } from './in-flight.ts'
 import { MemoryGuard, smallestLimit } from './memory-guard.ts'
 import { RuleCheck } from './rule-check.ts'
+import { SentBatches } from './sent-batches.ts'
 import { maxStepsInFlight, PendingCommand } from './pending-command.ts'
 
 /**
@@ -47,20 +41,17 @@ export class CommandExecutor {
   /** Replies of this term, for retried commands. The log has no result for a command that wrote nothing. */
   readonly #replies = new Sessions<Promise<Reply>>()
   readonly #waiting = new InFlight<PendingCommand>()
-  /** Appended and not committed yet. */
-  #sent: SentBatch[] = []
+  readonly #sent: SentBatches
   /** The state after every appended batch. */
   #sentState: State
   #sentSchemas: Folded['memberSchemas']
   #open: ExecutedBatch | undefined
   #openTimeMs: number | undefined
   readonly #records = new ByteWriter(65_536)
-  readonly #bytes = new ByteWriter(65_536)
   #newest: State
   #memberSchemas: Folded['memberSchemas'] = new Map()
   /** The members' schemas that differ from this node's. */
   #others: readonly PeerSchema[] = []
-  #last: Folded['last']
   /** Commands of this tick that wrote nothing. */
   #unwritten: PendingCommand[] = []
   readonly #confirmations: Confirmations
@@ -78,7 +69,7 @@ export class CommandExecutor {
     this.#newest = state
     this.#sentState = state
     this.#sentSchemas = memberSchemas
-    this.#last = last
+    this.#sent = new SentBatches(options, last)
     const ports = { ...options, logger: options.logger ?? silentLogger }
     const latest = () => ({ state: this.#newest, recorded: this.#memberSchemas.get(recordedSchemaId) })
     this.#rules = new RuleCheck({ ...ports, latest })
@@ -116,9 +107,9 @@ export class CommandExecutor {
    * @returns undefined if another node wrote it. Uncommitted work is then void, and the caller must call `restart`
    */
   ordered(id: BatchId): OwnBatch | undefined {
-    if (this.#sent[0]?.id !== id) return undefined
-    const { executed, outcome } = this.#sent.shift() as SentBatch
-    outcome?.resolve()
+    const batch = this.#sent.committed(id)
+    if (batch === undefined) return undefined
+    const { executed } = batch
     const settle = (): void => {
       for (const waiting of executed?.commands ?? []) this.#settle(waiting)
       if (executed !== undefined && executed.unwritten.length > 0) this.#confirmations.add(executed.unwritten)
@@ -127,16 +118,15 @@ export class CommandExecutor {
   }
 
   /** Resolves when every batch appended so far is committed or void. */
-  async drained(): Promise<void> {
-    const last = this.#sent.at(-1)
-    if (last !== undefined) await (last.outcome ??= Promise.withResolvers()).promise
+  drained(): Promise<void> {
+    return this.#sent.drained()
   }
 
   /** Resumes from the committed state. Pending commands are told to retry. */
   restart({ state, last, memberSchemas }: Folded): void {
     const hasOtherWriter = memberSchemas.get(recordedSchemaId) !== this.#memberSchemas.get(recordedSchemaId)
     this.#know(memberSchemas)
-    for (const { outcome } of this.#sent.splice(0)) outcome?.resolve()
+    this.#sent.restart(last)
     this.#open = undefined
     this.#records.length = 0
     this.#options.calls?.tags?.take()
@@ -146,7 +136,6 @@ export class CommandExecutor {
     this.#newest = state
     this.#sentState = state
     this.#sentSchemas = memberSchemas
-    this.#last = last
     if (hasOtherWriter) this.#rules.start()
     for (const waiting of this.#waiting) this.#reply(waiting, outcomeUnknown)
   }
@@ -156,7 +145,7 @@ export class CommandExecutor {
     this.#isOver = true
     this.#rules.stop()
     this.#memory.stop()
-    this.restart({ state: this.#newest, last: this.#last, memberSchemas: this.#memberSchemas })
+    this.restart({ state: this.#newest, last: this.#sent.last, memberSchemas: this.#memberSchemas })
   }
 
   #enter(waiting: PendingCommand): void {
@@ -189,7 +178,8 @@ export class CommandExecutor {
   #execute(waiting: PendingCommand): void {
     const { request } = waiting
     const { engine, up, random, limits, calls, disk, tables } = this.#options
-    if (this.#last.id === finalBatch) return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
+    if (this.#sent.last.id === finalBatch)
+      return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
     if (request.mark !== undefined) return this.#mark(waiting, request.mark)
     const pause = tables?.writeFailure === undefined ? tables?.ready() : undefined
@@ -329,7 +319,7 @@ export class CommandExecutor {
     waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset: batch.state.offset }
     batch.commands.push(waiting)
     const [piece] = piecesOf(batch, new Uint8Array(), undefined, 1)
-    if (!this.#append(piece as Piece, batch, finalBatch)) this.#requestRetry([waiting])
+    if (!this.#sent.append(piece as Piece, batch, finalBatch)) this.#requestRetry([waiting])
   }
 
   /** Schedules the next step of a multi-step command, after other commands and without waiting for earlier steps to commit. */
@@ -350,7 +340,7 @@ export class CommandExecutor {
   }
 
   #begin(): ExecutedBatch {
-    const [{ time, clock }, { now }] = [this.#options, this.#last]
+    const [{ time, clock }, { now }] = [this.#options, this.#sent.last]
     return emptyBatch(this.#newest, time?.next(now) ?? Math.max(now, clock.wallTime()))
   }
 
@@ -362,8 +352,7 @@ export class CommandExecutor {
     const unwritten = this.#unwritten
     this.#unwritten = []
     // A result may be sent only when the state it read is committed and this node is confirmed as leader.
-    // The last batches may be the start of a transaction whose rest the backend refused.
-    const base = this.#sent.findLast(({ executed }) => executed !== undefined)?.executed
+    const base = this.#sent.lastExecuted
     if (base === undefined) this.#confirmations.add(unwritten)
     else base.unwritten.push(...unwritten)
   }
@@ -381,23 +370,9 @@ export class CommandExecutor {
     const records = this.#records.written()
     this.#records.length = 0
     for (const piece of piecesOf(executed, records, calls?.tags?.take(), limits.maxBatchBytes))
-      if (!this.#append(piece, executed)) return this.#rollBack(executed)
+      if (!this.#sent.append(piece, executed)) return this.#rollBack(executed)
     this.#sentState = executed.state
     this.#sentSchemas = withAnnouncements(this.#sentSchemas, executed.announced)
-  }
-
-  #append(
-    piece: Piece,
-    executed: ExecutedBatch,
-    id: BatchId = 1 + Math.floor(this.#options.random() * 2 ** 52),
-  ): boolean {
-    const header = { id, previous: this.#last.id, now: executed.now }
-    this.#bytes.length = 0
-    writeBatch(this.#bytes, { ...header, ...piece })
-    if (!this.#options.ordering.append(this.#bytes.written())) return false
-    this.#last = header
-    this.#sent.push({ id, executed: piece.isContinued ? undefined : executed })
-    return true
   }
 
   /** The backend refused the batch, for example during a leadership transfer. Its commands are void. */

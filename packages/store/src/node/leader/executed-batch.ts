@@ -1,4 +1,4 @@
-import type { Announcement, Answered, Batch, BatchId } from '../../protocol/batch-codec.ts'
+import type { Announcement, Answered, Batch } from '../../protocol/batch-codec.ts'
 import type { Receipt } from '../../protocol/history/archive.ts'
 import type { HistoryMark, MetadataRange } from '../../protocol/history/batch-history.ts'
 import type { State } from '../../state-machine/image/state.ts'
@@ -18,14 +18,6 @@ export interface ExecutedBatch {
   history:
     | { mark?: HistoryMark; readonly metadata: MetadataRange[]; readonly receipts: Receipt[] }
     | undefined
-}
-
-/** A batch that was appended and is not committed yet. */
-export interface SentBatch {
-  readonly id: BatchId
-  readonly executed: ExecutedBatch | undefined
-  /** Created on demand, when a caller waits for the batch itself. */
-  outcome?: { readonly promise: Promise<void>; resolve(): void }
 }
 
 /** A committed batch that this node executed. */

@@ -1,0 +1,70 @@
+import { type BatchId, writeBatch } from '../../protocol/batch-codec.ts'
+import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
+import type { ExecutedBatch, Piece } from './executed-batch.ts'
+import type { CommandExecutorOptions, Folded } from './executor-options.ts'
+
+/** A batch that was appended and is not committed yet. */
+interface SentBatch {
+  readonly id: BatchId
+  /** Absent if the transaction continues in the next batch. */
+  readonly executed: ExecutedBatch | undefined
+  /** Created on demand, when a caller waits for the batch itself. */
+  outcome?: { readonly promise: Promise<void>; resolve(): void }
+}
+
+/** Appends a leader's batches to the log, each linked to the one before, and tracks them until they are committed. */
+export class SentBatches {
+  readonly #options: Pick<CommandExecutorOptions, 'ordering' | 'random'>
+  readonly #sent: SentBatch[] = []
+  readonly #bytes = new ByteWriter(65_536)
+  #last: Folded['last']
+
+  constructor(options: Pick<CommandExecutorOptions, 'ordering' | 'random'>, last: Folded['last']) {
+    this.#options = options
+    this.#last = last
+  }
+
+  /** The last batch of the log, committed or not. */
+  get last(): Folded['last'] {
+    return this.#last
+  }
+
+  /** The last uncommitted one that ends a transaction. Later ones may be the start of one whose rest the backend refused. */
+  get lastExecuted(): ExecutedBatch | undefined {
+    return this.#sent.findLast(({ executed }) => executed !== undefined)?.executed
+  }
+
+  /** @returns false if the backend refuses it */
+  append(
+    piece: Piece,
+    executed: ExecutedBatch,
+    id: BatchId = 1 + Math.floor(this.#options.random() * 2 ** 52),
+  ): boolean {
+    const header = { id, previous: this.#last.id, now: executed.now }
+    this.#bytes.length = 0
+    writeBatch(this.#bytes, { ...header, ...piece })
+    if (!this.#options.ordering.append(this.#bytes.written())) return false
+    this.#last = header
+    this.#sent.push({ id, executed: piece.isContinued ? undefined : executed })
+    return true
+  }
+
+  /** The batch `id` was committed. @returns undefined if another node wrote it */
+  committed(id: BatchId): Pick<SentBatch, 'executed'> | undefined {
+    const batch = this.#sent[0]?.id === id ? this.#sent.shift() : undefined
+    batch?.outcome?.resolve()
+    return batch
+  }
+
+  /** Resolves when every batch appended so far is committed or void. */
+  async drained(): Promise<void> {
+    const last = this.#sent.at(-1)
+    if (last !== undefined) await (last.outcome ??= Promise.withResolvers()).promise
+  }
+
+  /** Voids the uncommitted batches. The next one follows `last`. */
+  restart(last: Folded['last']): void {
+    for (const { outcome } of this.#sent.splice(0)) outcome?.resolve()
+    this.#last = last
+  }
+}

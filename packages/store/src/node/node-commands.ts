@@ -1,0 +1,59 @@
+import type { Asker } from '../protocol/asker.ts'
+import type { Definition } from '../schema/definition/parts.ts'
+import type { EventHistory } from './events/event-history.ts'
+import { comparingCaller } from './events/tags/comparing-caller.ts'
+import type { LogTime } from './leader/log-time.ts'
+import type { StoreMeter } from './metrics/store-meter.ts'
+import type { StoreNodeOptions } from './node-options.ts'
+import type { Replica } from './replica/replica.ts'
+import type { Replicated } from './replica/snapshot.ts'
+import type { Caller } from './rpc/caller.ts'
+import { type Commands, commandsOf } from './rpc/commands-of.ts'
+import { TransactionCallers } from './rpc/transaction-callers.ts'
+import { TransactionHistory } from './rpc/transaction-history.ts'
+
+/** The parts of a node that its commands use. */
+export interface CommandParts {
+  readonly caller: Caller
+  readonly history: EventHistory
+  readonly replica: Pick<Replica, 'history'>
+  /** @throws STORE_CLOSED, STORE_FAILED */
+  readonly replicated: () => Replicated
+  readonly time: LogTime
+  readonly meter: StoreMeter | undefined
+}
+
+/** The ways to call the commands of a node's definition. */
+export interface NodeCommands<D extends Definition> {
+  readonly caller: Pick<Caller, 'call'>
+  readonly own: Commands<D>
+  onBehalfOf(asker: Asker): Commands<D>
+  /** In a transaction of the backend's database. */
+  within(transaction: object): Commands<D>
+}
+
+export function nodeCommands<D extends Definition>(
+  options: StoreNodeOptions<D>,
+  parts: CommandParts,
+): NodeCommands<D> {
+  const { engine, clock, commandTimeoutMs: timeoutMs } = options
+  const { history, replica, replicated, time, meter } = parts
+  const transactions = new TransactionCallers({
+    ...options,
+    folded: replicated,
+    taggers: history.comparison.taggers,
+    history: new TransactionHistory({ catalog: engine.events, history, state: () => replica.history }),
+    time,
+    timeoutMs,
+  })
+  const caller = comparingCaller(parts.caller, history.comparison, clock, timeoutMs / 2)
+  return {
+    caller,
+    own: commandsOf(engine, caller, { watch: meter && ((call) => meter.called(call)), isFromNode: true }),
+    onBehalfOf: (asker) =>
+      commandsOf(engine, {
+        call: (command, input, take, given) => caller.call(command, input, take, given, asker),
+      }),
+    within: (transaction) => commandsOf(engine, transactions.of(transaction)),
+  }
+}
