@@ -22,7 +22,7 @@ export interface Held extends Generation {
 export interface IndexFollowerOptions extends IndexContext {
   readonly place: IndexPlace
   readonly slot: IndexSlot
-  readonly ordering: Pick<Ordering, 'read' | 'members'>
+  readonly ordering: Pick<Ordering, 'read' | 'members' | 'confirm'>
   /** What this node has applied. */
   readonly applied: () => {
     readonly history: HistoryState | undefined
@@ -77,6 +77,8 @@ export class IndexFollower {
   #contents: 'unknown' | 'useless' | 'none' = 'unknown'
   #isWoken = false
   #isVerified = false
+  /** The node has applied all that was committed before the index was opened. */
+  #hasAllCommitted = false
   #isAttached = false
   #wasCurrent = false
   /** Undefined if they are too many. */
@@ -323,10 +325,15 @@ export class IndexFollower {
     }
     if (isEmpty) {
       // A member of a quorum can restart with less than it had applied. Any other log has been rolled back.
-      if (ordering.members === undefined || open.offset < before.offset) throw cursor.notContinued()
-      this.#isVerified = true
-      this.#options.onChange(false)
-      if (applied().id === before.id && !this.#closed.signal.aborted) await this.#work.wait(Infinity)
+      if (ordering.members === undefined || open.offset < before.offset || this.#hasAllCommitted)
+        throw cursor.notContinued()
+      const { signal } = this.#closed
+      this.#hasAllCommitted = await ordering.confirm({ signal }).then(
+        () => true,
+        () => false,
+      )
+      // Without a leader, reads wait and then fail with a code.
+      if (!this.#hasAllCommitted && !signal.aborted) await this.#work.wait(retry.minMs)
       return
     }
     for (const batch of this.#missed ?? [])
@@ -379,7 +386,7 @@ export class IndexFollower {
   async #closeIndex(): Promise<void> {
     const open = this.#open
     this.#open = this.#fault = this.#missed = undefined
-    this.#isAttached = this.#wasCurrent = this.#isVerified = false
+    this.#isAttached = this.#wasCurrent = this.#isVerified = this.#hasAllCommitted = false
     this.#pacedLag = Infinity
     if (open === undefined) return
     this.#options.onChange(false)

@@ -237,6 +237,40 @@ t.test('an index that is ahead of a rolled-back log is rebuilt', async (t) => {
   t.match(warnings, [{ code: 'STORE_INDEX_DAMAGED' }])
 })
 
+for (const ids of [[1], [1, 2, 3]])
+  t.test(`an index that is ahead of the older log of ${ids.length} voters is never read`, async (t) => {
+    const { path, peers } = await threePlaces(t)
+    const warnings = captureWarnings(t)
+    const withAll = async (use: (stores: Ledger[]) => Promise<unknown>) => {
+      const placeOf = (id: number) => ({ path: `${path}/${id}`, ...(ids.length > 1 && { id, peers }) })
+      const stores = await Promise.all(ids.map((id) => openStore(ledger, { ...placeOf(id), ...permanent })))
+      await use(stores).finally(() => Promise.all(stores.map((store) => store.close())))
+    }
+    const deposit = (cents: number, count: number, expected: number[]) => async (stores: Ledger[]) => {
+      await stores[0]!.execute.depositMany({ account: 'ann', cents, count })
+      for (const store of stores) {
+        await store.barrier()
+        t.same(await centsOf(store.events(ann)), expected)
+      }
+    }
+    await withAll(deposit(0, 2, [0, 1]))
+    cpSync(path, `${path}-old`, { recursive: true })
+    t.teardown(() => rmSync(`${path}-old`, { recursive: true }))
+    for (let cents = 2; cents < 20; cents += 9)
+      await withAll(async ([store]) => {
+        for (const each of range(cents, cents + 9))
+          await store!.execute.deposit({ account: 'ann', cents: each })
+        await centsOf(store!.events(ann))
+      })
+    for (const id of ids)
+      for (const name of readdirSync(`${path}/${id}`).filter((each) => !each.startsWith('event-index'))) {
+        rmSync(`${path}/${id}/${name}`, { recursive: true })
+        cpSync(`${path}-old/${id}/${name}`, `${path}/${id}/${name}`, { recursive: true })
+      }
+    await withAll(deposit(50, 1, [0, 1, 50]))
+    t.ok(warnings.some(({ code }) => code === 'STORE_INDEX_DAMAGED'))
+  })
+
 t.test('a backend that cannot keep a history refuses it, also as the target of a move', async (t) => {
   const limited = () =>
     sharedOrdering({ ...new SharedTable(() => 0.5).log(), historyRefusal: 'it has a quota' })
