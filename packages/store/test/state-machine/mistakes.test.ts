@@ -282,3 +282,10 @@ t.test('names that objects have already are names like others', async (t) => {
   for (const name of ['__proto__', 'constructor']) leader.run('toString', { name })
   t.same([...leader.image.constructor], [{ name: '__proto__' }, { name: 'constructor' }])
 })
+
+t.test('a command from another copy of the package is explained', async (t) => {
+  t.throws(() => engineOf({ flags, set: { ...set } }), {
+    code: 'STORE_DEFINITION_INVALID',
+    message: /^set: another copy of @quorate\/store/,
+  })
+})

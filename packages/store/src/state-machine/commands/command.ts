@@ -10,6 +10,7 @@ import type {
 } from '../../schema/definition/parts.ts'
 import type { ScopePlan } from '../../schema/definition/plan.ts'
 import { StoreError } from '../../errors.ts'
+import { ValueError } from '../../schema/codecs/value-error.ts'
 import { isPromise } from '../apply/is-promise.ts'
 import { isExact } from '../deprecated-inference/inferred-parts.ts'
 import { Transaction } from './transaction.ts'
@@ -110,8 +111,11 @@ export interface Body {
 
 const bodies = new WeakMap<AnyCommand, Body>()
 
+/** @throws ValueError if another copy of this package has made it */
 export function bodyOf(made: AnyCommand): Body {
-  return bodies.get(made) as Body
+  const body = bodies.get(made)
+  if (body !== undefined) return body
+  throw new ValueError('another copy of @quorate/store has made this command; install or bundle only one')
 }
 
 /** Runs `run`, and rolls back its writes if it throws, refuses or returns a promise. */
