@@ -3,7 +3,7 @@ import type { Files, HoldingFiles, ReadAt } from '../sorted-files/files.ts'
 /** Options of {@link HeldFiles}. */
 export interface HeldFilesOptions {
   readonly freeBytes: (() => Promise<number>) | undefined
-  /** Writes fail rather than leave less free space, so that a merge cannot take the room of the log. */
+  /** Writes fail rather than leave less free space, so that they cannot take the room of the log. */
   readonly reservedBytes: number
   readonly onHeld: ((bytes: number) => void) | undefined
 }
@@ -19,6 +19,9 @@ interface Held {
 /** An image may be kept for any time, and has no `close`, so only the garbage collector knows when a file is no longer read. */
 const unreachable = new FinalizationRegistry<() => void>((release) => release())
 
+/** A merge can wait, so it leaves this many times `reservedBytes`. The rest is for the commits, which a node needs to go on. */
+const mergeReserve = 1.5
+
 /** The files of a directory of tables. Each stays open, and so readable after its deletion, for as long as an image uses it. */
 export class HeldFiles {
   readonly #files: HoldingFiles
@@ -26,8 +29,9 @@ export class HeldFiles {
   readonly #named = new Map<string, Held>()
   /** The bytes of open files that have no name. */
   #removedBytes = 0
-  /** What may be written before the disk is measured again. */
-  #roomBytes = 0
+  /** The free space at the last measurement, and what was written since. */
+  #freeBytes = 0
+  #writtenBytes = 0
   #isClosed = false
 
   constructor(files: HoldingFiles, options: HeldFilesOptions) {
@@ -40,8 +44,9 @@ export class HeldFiles {
   }
 
   /** The files whose names start with `prefix`. Those of a scratch stack are never durable, and it has no manifest. */
-  under(prefix: string, isScratch: boolean): Files {
+  under(prefix: string, isScratch: boolean, isForMerges = false): Files {
     const files = this.#files
+    const reservedBytes = (isForMerges ? mergeReserve : 1) * this.#options.reservedBytes
     return {
       list: async () =>
         new Map(
@@ -50,7 +55,7 @@ export class HeldFiles {
           ),
         ),
       read: (name, position, target) => files.read(prefix + name, position, target),
-      write: (name, position, bytes) => this.#write(prefix + name, position, bytes),
+      write: (name, position, bytes) => this.#write(prefix + name, position, bytes, reservedBytes),
       sync: async (name) => (isScratch ? undefined : files.sync(prefix + name)),
       replace: async (name, bytes) => {
         if (!isScratch) return files.replace(prefix + name, bytes)
@@ -84,16 +89,17 @@ export class HeldFiles {
     return this.#files.close()
   }
 
-  async #write(name: string, position: number, bytes: Uint8Array): Promise<void> {
-    const { freeBytes, reservedBytes } = this.#options
-    if (freeBytes !== undefined && (position === 0 || this.#roomBytes < bytes.length)) {
+  async #write(name: string, position: number, bytes: Uint8Array, reservedBytes: number): Promise<void> {
+    const { freeBytes } = this.#options
+    const roomBytes = Math.min(this.#freeBytes - reservedBytes, reservedBytes / 4) - this.#writtenBytes
+    if (freeBytes !== undefined && (position === 0 || roomBytes < bytes.length)) {
       // Unknown is not full. `DiskGuard` reports a disk that cannot be measured.
-      const free = await freeBytes().catch(() => Infinity)
-      this.#roomBytes = Math.min(free - reservedBytes, reservedBytes / 4)
+      const free = (this.#freeBytes = await freeBytes().catch(() => Infinity))
+      this.#writtenBytes = 0
       if (free - bytes.length < reservedBytes)
         throw Object.assign(new Error(`the disk has only ${free} bytes free`), { code: 'ENOSPC' })
     }
-    this.#roomBytes -= bytes.length
+    this.#writtenBytes += bytes.length
     await this.#files.write(name, position, bytes)
   }
 

@@ -73,6 +73,13 @@ export class TableDirectory {
     this.#cache = new BlockReader(options.cacheBytes / 2, options.cacheBytes / 4)
   }
 
+  /** Why a commit that is being repeated has failed. */
+  get writeFailure(): StoreError | undefined {
+    return [...this.#stacks]
+      .map((stack) => stack.deref())
+      .find((stack) => stack?.writing && stack.writeFailure)?.writeFailure
+  }
+
   /** Required before a stack is made. Idempotent. */
   open(): Promise<void> {
     return (this.#opening ??= this.#open().catch((error: unknown) => {
@@ -209,6 +216,7 @@ export class TableDirectory {
     const stack: TableStack = new TableStack(
       {
         files: files.under(prefix, isScratch),
+        mergeFiles: files.under(prefix, isScratch, true),
         hold: ({ name, bytes }): ReadAt => files.hold(prefix + name, bytes),
         cache: this.#cache,
         sections: sectionsOf(engine),

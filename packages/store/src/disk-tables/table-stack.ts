@@ -40,6 +40,8 @@ export interface Committed {
 export interface TableStackOptions {
   /** Its own. */
   readonly files: Files
+  /** The same, for the writes of merges. */
+  readonly mergeFiles: Files
   readonly hold: (layout: FileLayout) => ReadAt
   readonly cache: BlockReader
   /** By number. Section 0 holds the checkpoints. */
@@ -138,6 +140,11 @@ export class TableStack {
   /** Whether the maps that were measured have as many changes as may wait for a commit. */
   get isFull(): boolean {
     return this.#unsavedBytes >= (this.writeFailure === undefined ? 1 : roomWhileFailing) * this.#limit
+  }
+
+  /** Resolves when the next attempt to write a commit has ended. */
+  get attempted(): Promise<void> {
+    return this.#attempt.promise
   }
 
   /** Backpressure: undefined if the caller may write more to the maps that were measured. Otherwise it asks again afterwards. */
@@ -268,8 +275,6 @@ function keeps(
 }
 
 function unwritable(cause: unknown): StoreError {
-  const message =
-    `cannot write the files of the tables: ${(cause as Error).message}. Nothing is lost, and the node keeps trying. ` +
-    'Enlarge or repair the disk'
+  const message = `cannot write the files of the tables: ${(cause as Error).message}. Nothing is lost. Enlarge or repair the disk`
   return new StoreError('STORE_DISK_FULL', message, { reason: errorCode(cause) }, { cause })
 }

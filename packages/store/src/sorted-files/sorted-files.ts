@@ -10,6 +10,8 @@ import { writeSortedFile } from './write-sorted-file.ts'
 /** Dependencies of {@link SortedFiles}. */
 export interface SortedFilesOptions<State> {
   readonly files: Files
+  /** The same files, for the writes of merges. @default `files` */
+  readonly mergeFiles?: Files
   readonly random: Random
   /** Filters know keys by this many of their first bytes. */
   readonly prefixBytes: number
@@ -82,7 +84,7 @@ export class SortedFiles<State> {
   async commit(state: State, added?: Span & { readonly entries: Entries }): Promise<void> {
     if (added === undefined) return this.#publish((files) => files, state)
     while (this.current.length >= maxFiles && this.#merges.size > 0) await Promise.race(this.#merges.values())
-    const file = await this.#write(added.entries, added, () => true)
+    const file = await this.#write(this.#options.files, added.entries, added, () => true)
     await this.#publish((files) => [...files, file], state, file)
     this.#startMerge()
   }
@@ -124,11 +126,11 @@ export class SortedFiles<State> {
   }
 
   async #merge(sources: readonly SortedFile[]): Promise<void> {
-    const { files, keeps } = this.#options
+    const { files, mergeFiles = files, keeps } = this.#options
     const entries = new MergedEntries(sources.map((file) => new FileCursor(file)))
     const span = { first: sources[0]!.layout.first, last: sources.at(-1)!.layout.last }
     const isKept = keeps(this.#state, sources[0] === this.current[0])
-    const merged = await this.#write(entries, span, isKept, this.#closed.signal)
+    const merged = await this.#write(mergeFiles, entries, span, isKept, this.#closed.signal)
     await this.#publish(
       (all) => all.toSpliced(all.indexOf(sources[0]!), sources.length, merged),
       undefined,
@@ -144,12 +146,13 @@ export class SortedFiles<State> {
   }
 
   async #write(
+    files: Files,
     entries: Entries,
     { first, last }: Span,
     keeps: (entry: Entry) => boolean,
     signal?: AbortSignal,
   ): Promise<SortedFile> {
-    const { files, prefixBytes, filteredEnd, targetFiles = Infinity } = this.#options
+    const { prefixBytes, filteredEnd, targetFiles = Infinity } = this.#options
     const haste = (): number => Math.min(maxHaste, 2 ** Math.max(0, this.current.length - targetFiles))
     const id = this.#newId()
     const name = namePrefix + id.toString(36)

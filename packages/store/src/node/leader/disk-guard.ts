@@ -19,8 +19,8 @@ const storedTimes = 4
 /** The share of `minFreeBytes` at which the log itself refuses to write, which stops the node. */
 export const logReserveShare = 1 / 4
 
-/** The share below which erasures and marks are refused too, before they reach that. */
-const lastShare = 1 / 3
+/** The share below which erasures, marks and the commits of disk tables are refused too, before they reach that. */
+export const lastShare = 1 / 3
 
 /** The guard of a node; undefined if it has no directory of its own, or the check is disabled. */
 export function diskGuardOf(

@@ -1,4 +1,5 @@
 import { type Clock, sleep } from '@quorate/base'
+import type { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
 import type { State } from '../../state-machine/image/state.ts'
@@ -33,6 +34,8 @@ export interface ProjectionStorage {
   isDue(state: State, unsavedEvents: number): boolean
   /** Whether the projection must wait for the save in progress. @default false */
   readonly isFull?: boolean
+  /** Resolves after the next attempt of the save in progress, with the reason if it is to be repeated. */
+  attempted?(): Promise<StoreError | undefined>
   /** Whether a read has failed, so that the projection must start over. @default false */
   readonly isDamaged?: boolean
   /** Saves what `take` returns. @returns its offset, if that is now a durable checkpoint @throws if the index closes or fails */

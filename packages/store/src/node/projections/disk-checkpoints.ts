@@ -102,6 +102,12 @@ export class DiskCheckpoints implements ProjectionStorage {
     return this.#disk!.stack.isFull
   }
 
+  async attempted(): Promise<StoreError | undefined> {
+    const { stack } = this.#disk!
+    await stack.attempted
+    return stack.writeFailure
+  }
+
   get isDamaged(): boolean {
     return this.#disk?.health.failure !== undefined
   }

@@ -63,6 +63,8 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   readonly #stop = new AbortController()
   readonly #resolveFailed: (error: Error) => void
   #failure: StoreError | undefined
+  /** Why it cannot advance, while it waits for room on the disk. */
+  #obstacle: StoreError | undefined
   #running: Promise<void> | undefined
   #saving: Promise<void> | undefined
   #savedOffset: number
@@ -126,7 +128,10 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
 
   async reached(offset: number, { signal }: { readonly signal?: AbortSignal } = {}): Promise<Image<Tables>> {
     if (!(offset >= 0)) throw new TypeError(`reached: ${String(offset)} is not an offset`)
-    for await (const current of this.#current.read(signal)) if (current.offset >= offset) return this.image
+    for await (const current of this.#current.read(signal)) {
+      if (current.offset >= offset) return this.image
+      if (this.#obstacle !== undefined) throw this.#obstacle
+    }
     signal?.throwIfAborted()
     throw (
       this.#failure ??
@@ -281,8 +286,17 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       this.#unsavedEvents += events.length
       if (!this.#storage.isDue(state, this.#unsavedEvents)) continue
       if (this.#saving === undefined) this.#saving = this.#save().finally(() => (this.#saving = undefined))
-      else if (this.#storage.isFull === true) await this.#saving
+      else await this.#untilRoom(this.#storage)
     }
+  }
+
+  async #untilRoom(storage: ProjectionStorage): Promise<void> {
+    while (this.#saving !== undefined && storage.isFull === true) {
+      // That wakes the callers of `reached`.
+      if (this.#obstacle !== undefined) this.#current.set(this.#current.current)
+      this.#obstacle = (await Promise.race([this.#saving, storage.attempted!()])) ?? undefined
+    }
+    this.#obstacle = undefined
   }
 
   async #save(): Promise<void> {

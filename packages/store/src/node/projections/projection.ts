@@ -41,7 +41,7 @@ export interface RunningProjection<Tables extends Uses> extends AsyncDisposable 
   /**
    * Resolves with the image once it has every event up to `offset`.
    *
-   * @throws STORE_PROJECTION_FAILED, STORE_EVENT_UNREADABLE, STORE_CLOSED, or the signal's reason
+   * @throws STORE_PROJECTION_FAILED, STORE_EVENT_UNREADABLE, STORE_CLOSED, or the signal's reason; STORE_DISK_FULL while its disk tables cannot be written
    */
   reached(offset: number, options?: { readonly signal?: AbortSignal }): Promise<Image<Tables>>
   /**

@@ -29,7 +29,7 @@ export async function awaitPurge(
     )
     const { isDone, away: members, obstacle } = progress
     if (isDone) return
-    if (obstacle !== undefined) throw incomplete(`${obstacle}. The leader keeps trying`, members)
+    if (obstacle !== undefined) throw incomplete(`${obstacle}. The purge goes on`, members)
     if (members.length > 0)
       throw incomplete(
         `node ${members.join(' and node ')} cannot be reached. A member purges when it returns`,

@@ -1,6 +1,11 @@
 import { backoffMs, type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
 import type { Indexer } from '../../event-index/indexer.ts'
-import { encodePurgeMessage, purgeCommand, type PurgeRequest } from '../../protocol/history/purge-messages.ts'
+import {
+  encodePurgeMessage,
+  maxReasonLength,
+  purgeCommand,
+  type PurgeRequest,
+} from '../../protocol/history/purge-messages.ts'
 import type { ReadyPurge } from '../../protocol/history/purge-state.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
@@ -95,7 +100,7 @@ export class LocalPurge {
   }
 
   async #run(): Promise<void> {
-    const { barrier, clock, random, logger, signal } = this.#options
+    const { barrier, clock, random, signal } = this.#options
     for (let attempts = 0, last = -1; !signal.aborted && this.#due !== undefined; attempts++) {
       try {
         // A node that replays its log may come to its own report.
@@ -109,11 +114,7 @@ export class LocalPurge {
       } catch (err) {
         if (signal.aborted || errorCode(err) === 'STORE_MOVED') break
         if (passing.has(errorCode(err))) attempts = Math.min(attempts, 2)
-        else
-          logger.warn(
-            { code: 'STORE_PURGE_INCOMPLETE', err },
-            `cannot purge this node's files; retrying: ${(err as Error).message}`,
-          )
+        else await this.#failed(last, err as Error, attempts)
       }
       await sleep(clock, backoffMs(attempts, random, retry), signal).catch(() => undefined)
     }
@@ -129,6 +130,21 @@ export class LocalPurge {
       this.#finished = position
     }
     await this.#send({ do: 'report', position, directoryId: this.#directoryId })
+  }
+
+  /** Tells the leader of a failure that has recurred, so that the callers of `purge` do not wait indefinitely. */
+  async #failed(position: number, err: Error, attempts: number): Promise<void> {
+    const { logger } = this.#options
+    logger.warn(
+      { code: 'STORE_PURGE_INCOMPLETE', err },
+      `cannot purge this node's files; retrying: ${err.message}`,
+    )
+    if (attempts < 2) return
+    const reason = err.message.slice(0, maxReasonLength)
+    // The next attempt repeats the report.
+    await this.#send({ do: 'blocked', position, directoryId: this.#directoryId, reason }).catch(
+      (cause: unknown) => logger.debug({ err: cause }, 'cannot report a blocked purge'),
+    )
   }
 
   #send(request: PurgeRequest): Promise<void> {

@@ -7,6 +7,7 @@ import {
   encodePurgeMessage,
   purgeCommand,
   type PurgeProgress,
+  type PurgeRequest,
 } from '../../protocol/history/purge-messages.ts'
 import type { ReadyPurge } from '../../protocol/history/purge-state.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
@@ -26,11 +27,13 @@ export interface PurgeLeaderOptions {
   readonly commandTimeoutMs: number
 }
 
-/** Begins purges and tracks them, in one term of the leader. It keeps nothing that the log does not have. */
+/** Begins purges and tracks them, in one term of the leader. It keeps nothing that the log or the members do not have. */
 export class PurgeLeader {
   readonly #options: PurgeLeaderOptions
   readonly #beganMs: number
   #beginning: Promise<void> | undefined
+  /** The last report of a member that is blocked, by directory id. */
+  readonly #blocked = new Map<string, { readonly position: number; readonly reason: string }>()
 
   constructor(options: PurgeLeaderOptions) {
     this.#options = options
@@ -41,7 +44,12 @@ export class PurgeLeader {
   get isIdle(): boolean {
     const { next, ready } = this.#options.replica.purge ?? {}
     const progress = ready && this.#progressOf(ready)
-    return next === undefined && (progress === undefined || progress.isDone || progress.away.length > 0)
+    return (
+      next === undefined &&
+      (progress === undefined ||
+        progress.isDone ||
+        (progress.away.length > 0 && progress.obstacle === undefined))
+    )
   }
 
   /** Handles the input of {@link purgeCommand}. */
@@ -52,7 +60,8 @@ export class PurgeLeader {
       const request = decodePurgeRequest(input)
       if (request.do === 'purge') return answered(encodePurgeMessage(await this.#progress(request.number)))
       if (request.position !== replica.purge?.ready?.position) return answered()
-      if (request.do === 'repeat') await this.begin('shed')
+      if (request.do === 'blocked') this.#noteBlocked(request)
+      else if (request.do === 'repeat') await this.begin('shed')
       else
         await marks.append({
           kind: 'purged',
@@ -102,12 +111,27 @@ export class PurgeLeader {
     return { number, isDone: false, away: [], obstacle: keeper.obstacle }
   }
 
-  #progressOf({ done }: ReadyPurge): Omit<PurgeProgress, 'number'> {
+  #noteBlocked({ directoryId, position, reason }: Extract<PurgeRequest, { do: 'blocked' }>): void {
+    const known = this.#options.ordering.members?.view().members.map((member) => member.directoryId) ?? ['']
+    this.#blocked.set(directoryId, { position, reason })
+    for (const other of this.#blocked.keys()) if (!known.includes(other)) this.#blocked.delete(other)
+  }
+
+  #progressOf({ done, position }: ReadyPurge): Omit<PurgeProgress, 'number'> {
     const { ordering, clock, commandTimeoutMs } = this.#options
-    if (ordering.members === undefined) return { isDone: done.length > 0, away: [] }
+    const reasonOf = (directoryId = ''): string | undefined => {
+      const report = this.#blocked.get(directoryId)
+      return report?.position === position ? report.reason : undefined
+    }
+    if (ordering.members === undefined) return { isDone: done.length > 0, away: [], obstacle: reasonOf() }
     const left = ordering.members
       .view()
       .members.filter(({ directoryId }) => directoryId === undefined || !done.includes(directoryId))
+    const blocked = left.filter(({ directoryId }) => reasonOf(directoryId) !== undefined)
+    if (blocked.length > 0) {
+      const obstacle = blocked.map(({ id, directoryId }) => `node ${id}: ${reasonOf(directoryId)}`).join('; ')
+      return { isDone: false, away: blocked.map(({ id }) => id), obstacle }
+    }
     const areAway = left.every(({ silentMs = clock.now() - this.#beganMs }) => silentMs > commandTimeoutMs)
     return { isDone: left.length === 0, away: areAway ? left.map(({ id }) => id) : [] }
   }

@@ -1,6 +1,7 @@
 import { backoffMs, limitRepeats, sleep } from '@quorate/base'
 import { defaultTableCacheBytes, TableDirectory } from '../../disk-tables/table-directory.ts'
-import type { StoreError } from '../../errors.ts'
+import { StoreError } from '../../errors.ts'
+import { lastShare } from '../leader/disk-guard.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { StoreNodeOptions } from '../node-options.ts'
 import type { Replica } from '../replica/replica.ts'
@@ -19,8 +20,7 @@ export interface NodeTablesOptions extends StoreNodeOptions<any> {
 }
 
 const retry = { minMs: 100, maxMs: 30_000 }
-/** The share of `minFreeBytes` that the tables leave to the log, which stops the node at a quarter. */
-const reservedShare = 1 / 2
+const pollMs = 500
 
 /** The directory of a node's disk tables: those of the store, and those of its projections. */
 export class NodeTables {
@@ -33,6 +33,8 @@ export class NodeTables {
   /** The number of purges that this process has applied to the files. */
   #purged = 0
   #purging: Promise<void> | undefined
+  /** Of the last attempt to purge, until the next begins. */
+  #failure: { readonly count: number; readonly error: Error } | undefined
 
   constructor(options: NodeTablesOptions) {
     const {
@@ -43,7 +45,7 @@ export class NodeTables {
     const { engine, clock, random, meter } = options
     const logger = limitRepeats(options.logger, clock)
     const onHeld = (bytes: number): void => meter?.set('store_table_held_bytes', bytes)
-    const reservedBytes = reservedShare * minFreeBytes
+    const reservedBytes = lastShare * minFreeBytes
     const directory =
       place && new TableDirectory({ place, cacheBytes, reservedBytes, clock, random, logger, onHeld })
     this.#options = options
@@ -72,13 +74,22 @@ export class NodeTables {
       this.#purging ??= this.#purge().finally(() => (this.#purging = undefined))
   }
 
-  /** Resolves when the files have nothing of the purges that the replica has seen. @throws once the node has closed */
+  /** Resolves when the files have nothing of the purges that the replica has seen. @throws STORE_PURGE_INCOMPLETE; and once the node has closed */
   async purged(): Promise<void> {
     const count = this.#dueCount
     while (this.#purged < count) {
       this.#closed.signal.throwIfAborted()
       this.changed()
-      await this.#purging
+      const late = Promise.withResolvers<void>()
+      await Promise.race([this.#purging, late.promise]).finally(
+        this.#options.clock.setTimer(pollMs, late.resolve),
+      )
+      const cause =
+        this.directory?.writeFailure ??
+        (this.#failure && this.#failure.count >= count ? this.#failure.error : undefined)
+      if (cause === undefined || this.#purged >= count) continue
+      const message = `this node cannot purge its tables, and keeps trying: ${cause.message}`
+      throw new StoreError('STORE_PURGE_INCOMPLETE', message, { members: [] }, { cause })
     }
   }
 
@@ -102,6 +113,7 @@ export class NodeTables {
     await Promise.resolve()
     for (let attempts = 0; this.#purged < this.#dueCount && !signal.aborted;) {
       const count = this.#dueCount
+      this.#failure = undefined
       try {
         await this.store?.purge(count)
         if (this.store !== undefined) this.#options.releaseStates()
@@ -110,6 +122,7 @@ export class NodeTables {
         this.#purged = count
       } catch (err) {
         if (signal.aborted) return
+        this.#failure = { count, error: err as Error }
         const message = `cannot purge the files of this node's tables; retrying: ${(err as Error).message}`
         logger.warn({ code: 'STORE_PURGE_INCOMPLETE', err }, message)
         await sleep(clock, backoffMs(attempts++, random, retry), signal).catch(() => undefined)

@@ -125,11 +125,15 @@ export class StoreTables {
     this.#options.clock.setTimer(0, () => void this.checkpoint())
   }
 
-  /** See `Follower.ready`. A node that is opening fails rather than wait for room on the disk. */
+  /** See `Follower.ready`. The node stops rather than wait for room on the disk, and serve an old state meanwhile. */
   ready(): Promise<void> | undefined {
-    const pause = this.#options.replica.ready()
-    const failure = pause && this.#isOpening ? this.#options.replica.writeFailure : undefined
-    return failure === undefined ? pause : Promise.reject(failure)
+    const { replica, onFailure } = this.#options
+    return replica.ready()?.then(() => {
+      const failure = replica.ready() === undefined ? undefined : replica.writeFailure
+      if (failure === undefined) return
+      if (!this.#isOpening) onFailure(failure)
+      throw failure
+    })
   }
 
   /** Writes the current state, after the commit in progress. @returns false if that has failed or is not possible now */
@@ -141,10 +145,13 @@ export class StoreTables {
     return point === this.#point || this.#commit()
   }
 
-  /** Passes on the pieces of a snapshot once a checkpoint covers it. A start cannot resume an older one. */
+  /** Passes on the pieces of a snapshot once a checkpoint covers it. A start cannot resume an older one. @throws STORE_DISK_FULL */
   async *checkpointedBefore(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
-    if (this.writeFailure !== undefined) throw this.writeFailure
-    await this.checkpoint()
+    for (let checkpoint, isOver = false; !isOver;) {
+      if (this.writeFailure !== undefined) throw this.writeFailure
+      checkpoint ??= this.checkpoint().then(() => true)
+      isOver = (await Promise.race([checkpoint, this.#disk.stack.attempted])) === true
+    }
     yield* pieces
   }
 

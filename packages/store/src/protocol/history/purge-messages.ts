@@ -3,6 +3,9 @@ import { z } from 'zod'
 /** The command about purges. No definition can have a command of this name. */
 export const purgeCommand = '.purge'
 
+/** Characters of the reason why a member is blocked. */
+export const maxReasonLength = 500
+
 const count = z.int().nonnegative()
 
 const requestSchema = z.discriminatedUnion('do', [
@@ -12,14 +15,21 @@ const requestSchema = z.discriminatedUnion('do', [
   z.object({ do: z.literal('report'), position: count, directoryId: z.string().max(64) }),
   /** A member cannot do that, because it has no snapshot at that mark. */
   z.object({ do: z.literal('repeat'), position: count }),
+  /** A member keeps failing to do that. */
+  z.object({
+    do: z.literal('blocked'),
+    position: count,
+    directoryId: z.string().max(64),
+    reason: z.string().max(maxReasonLength),
+  }),
 ])
 
 const progressSchema = z.object({
   number: count,
   isDone: z.boolean(),
-  /** Once all others are done, the members that the leader does not hear from. */
+  /** Once all others are done, the members that the leader does not hear from. With an obstacle, those that have it. */
   away: z.array(count),
-  /** Why the history cannot be rewritten. */
+  /** Why the history cannot be rewritten, or a member cannot purge its files. */
   obstacle: z.string().optional(),
 })
 
