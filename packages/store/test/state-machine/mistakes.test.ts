@@ -284,7 +284,7 @@ t.test('names that objects have already are names like others', async (t) => {
 })
 
 t.test('a command from another copy of the package is explained', async (t) => {
-  t.throws(() => engineOf({ flags, set: { ...set } }), {
+  t.throws(() => engineOf({ flags, set: { ...set } as Any }), {
     code: 'STORE_DEFINITION_INVALID',
     message: /^set: another copy of @quorate\/store/,
   })
