@@ -19,7 +19,7 @@ const succeeds = (call: Promise<unknown>) =>
 
 /** Fails the writes of the files whose names start with `prefix`, until `restore`. */
 function withoutRoom(t: Any, prefix: string) {
-  const { write } = DiskFiles.prototype
+  const { write } = DiskFiles.prototype as Any
   return t.capture(
     DiskFiles.prototype,
     'write',

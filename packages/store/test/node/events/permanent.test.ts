@@ -244,7 +244,11 @@ for (const ids of [[1], [1, 2, 3]])
     const withAll = async (use: (stores: Ledger[]) => Promise<unknown>) => {
       const placeOf = (id: number) => ({ path: `${path}/${id}`, ...(ids.length > 1 && { id, peers }) })
       const stores = await Promise.all(ids.map((id) => openStore(ledger, { ...placeOf(id), ...permanent })))
-      await use(stores).finally(() => Promise.all(stores.map((store) => store.close())))
+      try {
+        await use(stores)
+      } finally {
+        await Promise.all(stores.map((store) => store.close()))
+      }
     }
     const deposit = (cents: number, count: number, expected: number[]) => async (stores: Ledger[]) => {
       await stores[0]!.execute.depositMany({ account: 'ann', cents, count })
