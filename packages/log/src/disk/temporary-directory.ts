@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 const open = new Set<string>()
+/** A process that takes the directory for abandoned creates its lock files there, which fails a removal with ENOTEMPTY. */
+const removal = { recursive: true, force: true, maxRetries: 10, retryDelay: 10 }
 
 function removeAll(): void {
-  for (const path of open) rmSync(path, { recursive: true, force: true })
+  for (const path of open) rmSync(path, removal)
 }
 
 /** Makes a directory among the system's temporary files. It holds copies of user data, so it is also removed when the process exits. */
@@ -19,6 +21,6 @@ export async function makeTemporaryDirectory(prefix: string): Promise<string> {
 
 /** Removes what {@link makeTemporaryDirectory} has made. */
 export async function removeTemporaryDirectory(path: string): Promise<void> {
-  await rm(path, { recursive: true, force: true })
+  await rm(path, removal)
   if (open.delete(path) && open.size === 0) process.off('exit', removeAll)
 }
