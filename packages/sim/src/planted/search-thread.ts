@@ -1,4 +1,5 @@
 /** A thread that injects one bug and runs seeds until one breaks a rule. */
+import { setImmediate } from 'node:timers/promises'
 import { parentPort, workerData } from 'node:worker_threads'
 import { plantedBugs } from './catalogue.ts'
 import { plant } from './plant.ts'
@@ -40,6 +41,8 @@ async function search(): Promise<SearchResult> {
   for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
     const result = await runSeed(seed, application)
     if ('message' in result) return result
+    // The targets of weak references stay alive until the event loop turns.
+    await setImmediate()
   }
   return {}
 }

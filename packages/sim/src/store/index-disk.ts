@@ -59,6 +59,9 @@ function delayOn(clock: Host['clock'], random: SeededRandom): Delay {
     new Promise((resolve) => void clock.setTimer(random.between(0, 5), () => resolve(action())))
 }
 
+/** It lives until its file is collected, so it must not be a closure over the cluster. */
+function release(): void {}
+
 function filesOn(synced: Directory, later: Delay) {
   const cached = new Map(synced)
   let isClosed = false
@@ -73,7 +76,7 @@ function filesOn(synced: Directory, later: Delay) {
       const bytes = cached.get(name)!
       const read = (position: number, target: Uint8Array): void =>
         target.fill(0).set(bytes.subarray(position, position + target.length))
-      return { read, release: () => undefined }
+      return { read, release }
     },
     write: (name: string, position: number, bytes: Uint8Array) =>
       change(() => {

@@ -16,14 +16,22 @@ interface Held {
   isRemoved: boolean
 }
 
-/** An image may be kept for any time, and has no `close`, so only the garbage collector knows when a file is no longer read. */
-const unreachable = new FinalizationRegistry<() => void>((release) => release())
-
 /** A merge can wait, so it leaves this many times `reservedBytes`. The rest is for the commits, which a node needs to go on. */
 const mergeReserve = 1.5
 
 /** The files of a directory of tables. Each stays open, and so readable after its deletion, for as long as an image uses it. */
 export class HeldFiles {
+  /**
+   * An image may be kept for any time, and has no `close`, so only the garbage collector knows when a file is no longer read. The
+   * owner is weak because the user's metrics may lead from it back to an image, which would then never be collected.
+   */
+  static readonly #unreachable = new FinalizationRegistry<readonly [Held, WeakRef<HeldFiles>]>(
+    ([held, weak]) => {
+      const owner = weak.deref()
+      held.release()
+      if (owner !== undefined) owner.#released(held)
+    },
+  )
   readonly #files: HoldingFiles
   readonly #options: HeldFilesOptions
   readonly #named = new Map<string, Held>()
@@ -71,7 +79,7 @@ export class HeldFiles {
     const { read, release } = this.#files.hold(name)
     const held = { name, bytes, release, isRemoved: false }
     this.#named.set(name, held)
-    unreachable.register(read, this.#release.bind(this, held))
+    HeldFiles.#unreachable.register(read, [held, new WeakRef(this)])
     return read
   }
 
@@ -103,8 +111,7 @@ export class HeldFiles {
     await this.#files.write(name, position, bytes)
   }
 
-  #release(held: Held): void {
-    held.release()
+  #released(held: Held): void {
     if (held.isRemoved) this.#count(-held.bytes)
     else if (this.#named.get(held.name) === held) this.#named.delete(held.name)
   }

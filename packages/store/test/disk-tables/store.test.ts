@@ -213,6 +213,23 @@ t.test('an old image holds its files until it is collected', async (t) => {
   await until(() => (collect(), seen.held === 0), { timeoutMs: 5_000 })
 })
 
+t.test('a closed store is collected, also if its metrics refer to it', async (t) => {
+  setFlagsFromString('--expose-gc')
+  const collect = runInNewContext('gc')
+  let isCollected = false
+  const registry = new FinalizationRegistry(() => (isCollected = true))
+  const use = async () => {
+    const metrics: Any = { set() {}, add() {}, record() {} }
+    await using store = await open(onDisk, { path: t.testdir(), ...small, metrics })
+    await fill(store, 0, 500)
+    metrics.store = store
+    registry.register(store, undefined)
+  }
+  await use()
+  await t.resolves(until(() => (collect(), isCollected), { timeoutMs: 5_000 }))
+  t.ok(registry, 'a registry that is collected reports nothing')
+})
+
 t.test('voters with both kinds have one state hash, also after one has joined from a snapshot', async (t) => {
   const nodes = await threeNodes(t)
   await nodes.openAll(onDisk, () => small)
