@@ -122,25 +122,7 @@ export class PageCursor implements Entry {
 
   /** Moves to the first entry whose key is not below `key`. @returns false if there is none */
   seek(key: Uint8Array): boolean {
-    const { bytes } = this
-    // The keys between two bounds start with the bytes that both share with `key`.
-    let [low, lowShared, highShared] = [0, 0, 0]
-    for (let high = this.count; low < high;) {
-      const middle = (low + high) >>> 1
-      this.moveTo(middle)
-      const { keyStart, valueStart } = this
-      const common = Math.min(valueStart - keyStart, key.length)
-      let shared = Math.min(lowShared, highShared)
-      while (shared < common && bytes[keyStart + shared] === key[shared]) shared++
-      if (shared < common ? bytes[keyStart + shared]! < key[shared]! : common < key.length) {
-        low = middle + 1
-        lowShared = shared
-      } else {
-        high = middle
-        highShared = shared
-      }
-    }
-    return this.moveTo(low)
+    return this.moveTo(search(this.bytes, this.count, this.#width, key))
   }
 
   #startOf(index: number): number {
@@ -149,4 +131,33 @@ export class PageCursor implements Entry {
     const start = this.#width === 2 ? bytes[at]! | (bytes[at + 1]! << 8) : bytes.readUInt32LE(at)
     return headerBytes + this.#width * this.count + start
   }
+}
+
+/** The index of the first entry of `page` whose key is not below `key`. Most of a lookup is spent here, so it calls nothing. */
+function search(page: Buffer, count: number, width: number, key: Uint8Array): number {
+  const entries = headerBytes + width * count
+  const keyBytes = key.length
+  let low = 0
+  // The keys between two bounds start with the bytes that both share with `key`.
+  let lowShared = 0
+  let highShared = 0
+  for (let high = count; low < high;) {
+    const middle = (low + high) >>> 1
+    const slot = headerBytes + width * middle
+    let at = entries + (width === 2 ? page[slot]! | (page[slot + 1]! << 8) : page.readUInt32LE(slot))
+    let length = 0
+    for (let shift = 0, byte = 0x80; byte >= 0x80; shift += 7)
+      length |= ((byte = page[at++]!) & 0x7f) << shift
+    const common = Math.min(length, keyBytes)
+    let shared = Math.min(lowShared, highShared)
+    while (shared < common && page[at + shared] === key[shared]) shared++
+    if (shared < common ? page[at + shared]! < key[shared]! : common < keyBytes) {
+      low = middle + 1
+      lowShared = shared
+    } else {
+      high = middle
+      highShared = shared
+    }
+  }
+  return low
 }
