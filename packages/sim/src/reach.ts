@@ -100,6 +100,7 @@ const storeReachNames = [
   'eventsDelivered',
   'indexesDamaged',
   'startsWithDiskTables',
+  'partialTableMerges',
   'checkpointsResumed',
   'clientUpgrades',
   'clientDowngrades',

@@ -45,11 +45,21 @@ export function indexPlaceOf({ node, clock }: Host, random: SeededRandom, reach:
 }
 
 /** Keeps the disk tables of a process beside its log. A write takes time, and is lost in a crash unless it was synced. */
-export function tablePlaceOf({ node, clock }: Host, random: SeededRandom): TablePlace {
+export function tablePlaceOf({ node, clock }: Host, random: SeededRandom, reach: Reach): TablePlace {
   const synced = tables.get(node.disk) ?? new Map<string, Uint8Array>()
   tables.set(node.disk, synced)
   const later = delayOn(clock, random)
-  return { has: () => Promise.resolve(synced.size > 0), open: () => later(() => filesOn(synced, later)) }
+  return {
+    has: () => Promise.resolve(synced.size > 0),
+    open: () => later(() => filesOn(synced, later)),
+    // A checkpoint outweighs the rows here, so all files have about one size, and a merge by size would always take them all.
+    firstToMerge({ length }) {
+      if (length < 3) return undefined
+      const first = random.upTo(length - 1)
+      reach.partialTableMerges += Number(first > 0)
+      return first
+    },
+  }
 }
 
 type Delay = <Result>(action: () => Result) => Promise<Result>

@@ -89,7 +89,7 @@ export class StoreService implements Service {
       peers: addresses,
       events: {
         indexPlace: indexPlaceOf(host, random, monitor.reach),
-        tablePlace: tablePlaceOf(host, random),
+        tablePlace: tablePlaceOf(host, random, monitor.reach),
         // A file for every few rows, or only for checkpoints.
         tableCacheBytes: random.pick([4_000, 40_000, 4_000_000]),
         wantsHistory: history.knownEnd >= historyFrom,

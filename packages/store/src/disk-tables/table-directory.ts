@@ -17,6 +17,8 @@ export interface TablePlace {
   open(): Promise<HoldingFiles>
   /** The free space of its disk. @default unlimited */
   freeBytes?(): Promise<number>
+  /** Given the sizes of files, oldest first, chooses the one to merge with all after it. For simulations. @default by size */
+  readonly firstToMerge?: (sizes: readonly number[]) => number | undefined
   /** Called last. */
   release?(): Promise<void>
 }
@@ -210,7 +212,7 @@ export class TableDirectory {
     manifest?: Manifest<Committed>,
     onUnwritable?: (error: StoreError) => void,
   ): TableStack {
-    const { cacheBytes, clock, random, logger } = this.#options
+    const { place, cacheBytes, clock, random, logger } = this.#options
     const files = this.#files!
     const isScratch = prefix.startsWith(scratchOwner)
     const stack: TableStack = new TableStack(
@@ -219,6 +221,7 @@ export class TableDirectory {
         mergeFiles: files.under(prefix, isScratch, true),
         hold: ({ name, bytes }): ReadAt => files.hold(prefix + name, bytes),
         cache: this.#cache,
+        firstToMerge: place.firstToMerge,
         sections: sectionsOf(engine),
         bufferBytes: cacheBytes / 4,
         health,

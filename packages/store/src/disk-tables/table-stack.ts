@@ -5,7 +5,7 @@ import { DamagedError, type Files, type ReadAt } from '../sorted-files/files.ts'
 import type { Manifest } from '../sorted-files/manifest.ts'
 import type { Entry } from '../sorted-files/page.ts'
 import type { FileLayout } from '../sorted-files/sorted-file.ts'
-import { SortedFiles } from '../sorted-files/sorted-files.ts'
+import { SortedFiles, type SortedFilesOptions } from '../sorted-files/sorted-files.ts'
 import { Base, type Version } from './base.ts'
 import { PairEntries } from './cursors.ts'
 import { type Bytes, endOfFields, keyIn, rangeOf, sectionAt } from './keys.ts'
@@ -44,6 +44,7 @@ export interface TableStackOptions {
   readonly mergeFiles: Files
   readonly hold: (layout: FileLayout) => ReadAt
   readonly cache: BlockReader
+  readonly firstToMerge?: SortedFilesOptions<Committed>['firstToMerge']
   /** By number. Section 0 holds the checkpoints. */
   readonly sections: readonly Section[]
   /** The heap bytes of changes from which a commit is due. */

@@ -23,6 +23,8 @@ export interface SortedFilesOptions<State> {
   readonly keeps: (state: State, hasOldest: boolean) => (entry: Entry) => boolean
   /** Above this many files, the steps of writes and merges grow, which takes time from a busy writer. @default they stay short */
   readonly targetFiles?: number
+  /** @default {@link firstToMerge} */
+  readonly firstToMerge?: typeof firstToMerge | undefined
   /** Opens a file so that it outlasts its deletion. @default it is read by name */
   readonly hold?: (layout: FileLayout) => ReadAt
   /** Called in the step that changes `current`: for a commit, or otherwise for a merge. */
@@ -105,7 +107,7 @@ export class SortedFiles<State> {
 
   #startMerge(): void {
     const idle = this.current.slice(this.current.findLastIndex((file) => this.#merges.has(file)) + 1)
-    const first = firstToMerge(idle.map(({ layout }) => layout.bytes))
+    const first = (this.#options.firstToMerge ?? firstToMerge)(idle.map(({ layout }) => layout.bytes))
     const { signal } = this.#closed
     if (first === undefined || signal.aborted || this.#isMergingAll) return
     this.#track(idle.slice(first)).catch((error: unknown) => {
