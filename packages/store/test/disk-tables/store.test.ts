@@ -8,6 +8,7 @@ import t from 'tap'
 import { z } from 'zod'
 import {
   backupStore,
+  command,
   localOrdering,
   migration,
   moveStore,
@@ -108,6 +109,27 @@ t.test(
     t.same(await write(newer, []), { id: 1, name: 'b', size: 2, tier: 9 })
   },
 )
+
+for (const storage of ['memory', 'disk'])
+  t.test(`an older definition removes newer fields by deleting their row, in ${storage}`, async (t) => {
+    const path = t.testdir()
+    const [older, newer] = [{}, { tier: z.int().optional() }].map((more) => catalogue({ storage }, more))
+    const { files } = older
+    const replace = command({ files }, {}, (tx: Any) => {
+      tx.files.delete(1)
+      tx.files.set({ id: 1, name: 'nobody', size: 0 })
+    })
+    {
+      await using store = await open(newer, { path })
+      await store.execute.put({ rows: [{ id: 1, name: 'a', size: 1, tier: 9 }] })
+    }
+    {
+      await using store = await open({ ...older, replace }, { path })
+      await store.execute.replace({})
+    }
+    await using store = await open(newer, { path })
+    t.same(store.image.files.get(1), { id: 1, name: 'nobody', size: 0 })
+  })
 
 t.test('a checkpoint that the log does not lead to is discarded', async (t) => {
   const dir = t.testdir()

@@ -67,6 +67,20 @@ t.test('a condition on a new tag passes only once, whatever values give that tag
   }
 })
 
+t.test('after a rollback, a query finds the events whose tag a rewrite has removed', async (t) => {
+  const path = t.testdir()
+  const open = (tagsVersion: number): Promise<Any> =>
+    openStore(application(z.string(), { tags: () => [`tag:${tagsVersion}`], tagsVersion }), { path, history })
+  {
+    await using store = await open(1)
+    for (const v of ['a', 'b']) await store.execute.place({ v })
+  }
+  for (const version of [2, 1]) {
+    await using store = await open(version)
+    t.same(await offsetsOf(store.events({ tags: [`tag:${version}`] })), [1, 2], `version ${version}`)
+  }
+})
+
 t.test('a definition that leaves out an upcast does not lose the old events', async (t) => {
   captureWarnings(t)
   const path = t.testdir()
