@@ -224,9 +224,9 @@ for (const name of packages) {
   })
 }
 
-/** The top-level entries of a package's `src/`, lowest layer first. */
+/** The entries of a folder under `packages/`, lowest layer first. */
 const layers: Readonly<Record<string, readonly string[]>> = {
-  broker: [
+  'broker/src': [
     'errors.ts',
     'serial.ts',
     'controller-channel.ts',
@@ -247,7 +247,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'delta-applier-entry.ts',
     'index.ts',
   ],
-  controller: [
+  'controller/src': [
     'errors.ts',
     'failure.ts',
     'random-uuid.ts',
@@ -262,7 +262,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'internal.ts',
     'index.ts',
   ],
-  store: [
+  'store/src': [
     'errors.ts',
     'schema',
     'state-machine',
@@ -280,22 +280,59 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'internal.ts',
     'index.ts',
   ],
+  'store/src/node': [
+    'metrics',
+    'node-errors.ts',
+    'node-lifetime.ts',
+    'read-barrier.ts',
+    'in-flight.ts',
+    'disk-guard.ts',
+    'replica',
+    'watch',
+    'tables',
+    'audit',
+    'rpc',
+    'events',
+    'entities',
+    'projections',
+    'consumers',
+    'leader',
+    'schema',
+    'within',
+    'rewrite',
+    'purge',
+    'node-options.ts',
+    'store.ts',
+    'event-history.ts',
+    'follow-log.ts',
+    'mover.ts',
+    'node-caller.ts',
+    'node-commands.ts',
+    'node-follower.ts',
+    'request-handler.ts',
+    'store-node.ts',
+  ],
 }
 
-for (const [name, entries] of Object.entries(layers)) {
-  t.test(`each layer of ${name} imports only from lower layers`, async (t) => {
-    const layerOf = (file: string): number => entries.indexOf(file.split(/[\\/]/)[3] ?? '')
-    const files = sources(`packages/${name}/src/**/*.ts`)
+/** These files declare only types, which any layer of a node may import. */
+const typesOfNode = /^packages\/store\/src\/node\/(store|node-options)\.ts$/
+
+for (const [folder, entries] of Object.entries(layers)) {
+  t.test(`each layer of ${folder} imports only from lower layers`, async (t) => {
+    const layerOf = (file: string): number =>
+      entries.indexOf(relative(join('packages', folder), file).split(sep)[0] ?? '')
+    const files = sources(`packages/${folder}/**/*.ts`)
     t.same(
       files.filter((file) => layerOf(file) < 0),
       [],
       'every file is in a layer',
     )
-    const upward = importsOfPackage(name).filter(
-      ({ file, specifier }) =>
-        files.includes(file) &&
-        specifier.startsWith('.') &&
-        layerOf(join(file, '..', specifier)) > layerOf(file),
+    const upward = files.flatMap((file) =>
+      importsOf(file)
+        .filter((specifier) => specifier.startsWith('.'))
+        .map((specifier) => ({ file, target: join(file, '..', specifier).split(sep).join('/') }))
+        .filter(({ target }) => layerOf(target) > layerOf(file))
+        .filter(({ target }) => !(folder === 'store/src/node' && typesOfNode.test(target))),
     )
     t.same(upward, [])
   })

@@ -1,5 +1,5 @@
 import { systemClock } from '@quorate/base'
-import { Sessions } from '../node/leader/sessions.ts'
+import { Sessions } from '../node/replica/sessions.ts'
 import { writeReplicated } from '../node/replica/snapshot.ts'
 import type { Complete, Definition, Image, RecordOf, RowChanges } from '../schema/definition/parts.ts'
 import { engineOf, imageState } from '../state-machine/engine.ts'

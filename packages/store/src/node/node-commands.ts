@@ -1,6 +1,6 @@
 import type { Asker } from '../protocol/asker.ts'
 import type { Definition } from '../schema/definition/parts.ts'
-import type { EventHistory } from './events/event-history.ts'
+import type { EventHistory } from './event-history.ts'
 import { comparingCaller } from './events/tags/comparing-caller.ts'
 import type { LogTime } from './leader/log-time.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
@@ -9,8 +9,8 @@ import type { Replica } from './replica/replica.ts'
 import type { Replicated } from './replica/snapshot.ts'
 import type { Caller } from './rpc/caller.ts'
 import { type Commands, commandsOf } from './rpc/commands-of.ts'
-import { TransactionCallers } from './rpc/transaction-callers.ts'
-import { TransactionHistory } from './rpc/transaction-history.ts'
+import { TransactionCallers } from './within/transaction-callers.ts'
+import { TransactionHistory } from './within/transaction-history.ts'
 
 /** The parts of a node that its commands use. */
 export interface CommandParts {

@@ -1,6 +1,6 @@
 import type { Logger } from '@quorate/base'
 import type { Follower, OrderedBatch } from '../protocol/ordering.ts'
-import type { EventHistory } from './events/event-history.ts'
+import type { EventHistory } from './event-history.ts'
 import type { Observer } from './metrics/observer.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
 import type { Mover } from './mover.ts'

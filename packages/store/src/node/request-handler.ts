@@ -6,7 +6,7 @@ import { subscriptionsCommand } from '../protocol/history/subscription-messages.
 import type { CommandRequest, Reply } from '../protocol/reply.ts'
 import { unwrapped } from '../protocol/system-requests.ts'
 import type { State } from '../state-machine/image/state.ts'
-import type { EventHistory } from './events/event-history.ts'
+import type { EventHistory } from './event-history.ts'
 import type { ReadPace } from './events/read-pace.ts'
 import type { LeaderTerm } from './leader/leader-term.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'

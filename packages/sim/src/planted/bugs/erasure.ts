@@ -34,13 +34,13 @@ export const erasureBugs: readonly PlantedBug[] = [
   ),
   storeBug(
     'erasure: a purge deletes the log that its copy needs',
-    'node/events/event-history.ts',
+    'node/event-history.ts',
     'purge?.ready?.keptFrom ?? 0',
     'purge?.ready === undefined ? 0 : Infinity',
   ),
   storeBug(
     'erasure: a purge loses an event where its copy resumes',
-    'node/events/rewrite/copy-history.ts',
+    'node/rewrite/copy-history.ts',
     'Math.max(start, rewrite.copied)',
     "Math.min(offset, Math.max(start, rewrite.copied) + (rewrite.plan === '' ? 10 : 0))",
   ),

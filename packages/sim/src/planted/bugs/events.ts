@@ -4,7 +4,7 @@ import { type PlantedBug, storeBug } from '../planted-bug.ts'
 export const eventBugs: readonly PlantedBug[] = [
   storeBug(
     'compacts the log of a permanent history',
-    'node/events/event-history.ts',
+    'node/event-history.ts',
     'Math.max(history.position, purge?.ready?.keptFrom ?? 0)',
     'undefined',
   ),
@@ -64,13 +64,13 @@ export const eventBugs: readonly PlantedBug[] = [
   ),
   storeBug(
     'leaves the new tags out of a rewrite',
-    'node/events/rewrite/copy-history.ts',
+    'node/rewrite/copy-history.ts',
     'retagged(event, plan, catalog)',
     'event',
   ),
   storeBug(
     'keeps trusting the taggers whose tags a rewrite removed',
-    'node/events/rewrite/rewrite-plan.ts',
+    'node/rewrite/rewrite-plan.ts',
     "if (how === 'add')\n",
     "if (how !== 'complete')\n",
   ),

@@ -20,14 +20,6 @@ export interface ExecutedBatch {
     | undefined
 }
 
-/** A committed batch that this node executed. */
-export interface OwnBatch {
-  /** Absent if the transaction continues in the next batch. */
-  readonly executed: Pick<ExecutedBatch, 'state' | 'answered' | 'announced'> | undefined
-  /** Sends the responses. Call it after the state is published. */
-  readonly settle: () => void
-}
-
 /** A batch without commands, on top of `state`. */
 export function emptyBatch(state: State, now: number): ExecutedBatch {
   return {

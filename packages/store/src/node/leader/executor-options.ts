@@ -1,11 +1,9 @@
 import type { Clock, Logger, Random } from '@quorate/base'
-import type { BatchHeader } from '../../protocol/batch-codec.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
-import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { CallChecks } from './call-checks.ts'
-import type { DiskGuard } from './disk-guard.ts'
+import type { DiskGuard } from '../disk-guard.ts'
 import type { Heap } from './heap-check.ts'
 import type { LogTime } from './log-time.ts'
 
@@ -21,15 +19,6 @@ export interface ExecutorLimits {
   readonly heapBytes?: () => number
   /** This process's heap. @default unknown */
   readonly heap?: Heap | undefined
-}
-
-/** How far the log was folded. */
-export interface Folded {
-  readonly state: State
-  /** The outlines of the members' definitions, by node. */
-  readonly memberSchemas: ReadonlyMap<number, string>
-  /** The last batch, and its timestamp. */
-  readonly last: Pick<BatchHeader, 'id' | 'now'>
 }
 
 /** Dependencies of a `CommandExecutor`. */

@@ -3,7 +3,7 @@ import { StoreError } from '../../errors.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
 import { type CommandRequest, failure, type Reply } from '../../protocol/reply.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
-import type { Ending } from './in-flight.ts'
+import type { Ending } from '../in-flight.ts'
 import type { CallHashes } from './receipts.ts'
 
 /** Steps of one command that may be uncommitted: enough to avoid waiting for the disk, but bounded. */

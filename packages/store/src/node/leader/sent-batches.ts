@@ -1,7 +1,8 @@
 import { type BatchId, writeBatch } from '../../protocol/batch-codec.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { ExecutedBatch, Piece } from './executed-batch.ts'
-import type { CommandExecutorOptions, Folded } from './executor-options.ts'
+import type { CommandExecutorOptions } from './executor-options.ts'
+import type { Folded } from '../replica/folded.ts'
 
 /** A batch that was appended and is not committed yet. */
 interface SentBatch {

@@ -1,6 +1,5 @@
 import type { Clock } from '@quorate/base'
 import type { Any } from '../../schema/definition/any.ts'
-import type { Folded } from '../leader/executor-options.ts'
 import type { StoreError } from '../../errors.ts'
 import type { Store } from '../store.ts'
 import { publish, type StoreEvent } from './events.ts'
@@ -13,6 +12,12 @@ export interface ObserverOptions {
   readonly clock: Clock
   /** Absent: nothing is measured. */
   readonly meter: StoreMeter | undefined
+}
+
+/** The members of the replica's `Folded` that describe a snapshot. */
+interface Folded {
+  readonly state: { readonly offset: number }
+  readonly last: { readonly now: number }
 }
 
 interface Snapshot {

@@ -1,6 +1,5 @@
 import { StoreError } from '../../errors.ts'
 import type { Uses } from '../../schema/definition/parts.ts'
-import type { EventHistory } from '../events/event-history.ts'
 import { closed } from '../node-errors.ts'
 import { ownerOf, type ProjectionHeader, projectionOwnerPrefix } from './disk-checkpoints.ts'
 import { ProjectionRunner, type ProjectionRunnerOptions } from './projection-runner.ts'
@@ -8,16 +7,22 @@ import type { Projection, RunningProjection } from './projection.ts'
 
 type ProjectionsOptions = Omit<ProjectionRunnerOptions, 'reader' | 'indexer' | 'taggers' | 'onClosed'>
 
+/** The members of `EventHistory` that projections use. */
+interface ProjectedHistory extends Pick<ProjectionRunnerOptions, 'reader' | 'indexer'> {
+  readonly comparison: Pick<ProjectionRunnerOptions, 'taggers'>
+  untilOn(): Promise<void>
+}
+
 /** The projections that run on one node. */
 export class Projections {
-  readonly #history: EventHistory
+  readonly #history: ProjectedHistory
   readonly #options: ProjectionsOptions
   readonly #running = new Map<string, Pick<ProjectionRunner<Uses>, 'close' | 'purge'>>()
   /** Settles when no files of stopped projections are being deleted. */
   #sweeping: Promise<unknown> = Promise.resolve()
   #isClosed = false
 
-  constructor(history: EventHistory, options: ProjectionsOptions) {
+  constructor(history: ProjectedHistory, options: ProjectionsOptions) {
     this.#history = history
     this.#options = options
   }

@@ -12,8 +12,8 @@ import {
 import type { ReadyPurge } from '../../protocol/history/purge-state.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { failure, moved, notLeader, type Reply } from '../../protocol/reply.ts'
-import type { HistoryKeeper } from '../events/rewrite/history-keeper.ts'
-import { type MarkWriter, TermEnded } from '../events/rewrite/mark-writer.ts'
+import type { HistoryKeeper } from '../rewrite/history-keeper.ts'
+import { type MarkWriter, TermEnded } from '../rewrite/mark-writer.ts'
 import type { Replica } from '../replica/replica.ts'
 
 /** Dependencies of a {@link PurgeLeader}. */

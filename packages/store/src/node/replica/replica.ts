@@ -1,12 +1,18 @@
 import { type Clock, sleep } from '@quorate/base'
 import type { DiskState, SavedTable } from '../../disk-tables/disk-state.ts'
-import { type Answered, type Batch, noBatch, readBatch } from '../../protocol/batch-codec.ts'
+import {
+  type Announcement,
+  type Answered,
+  type Batch,
+  type BatchId,
+  noBatch,
+  readBatch,
+} from '../../protocol/batch-codec.ts'
 import { copyResult } from '../../state-machine/commands/result.ts'
 import { restoreIncomplete } from '../node-errors.ts'
-import type { CommandExecutor } from '../leader/command-executor.ts'
-import type { Folded } from '../leader/executor-options.ts'
+import type { Folded } from './folded.ts'
 import { recordedSchemaId, storedSchemaIn, withAnnouncements } from '../../protocol/announcements.ts'
-import { Sessions } from '../leader/sessions.ts'
+import { Sessions } from './sessions.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { StoreError } from '../../errors.ts'
@@ -35,6 +41,26 @@ export interface ReplicaOptions {
   readonly onLoaded: (state: State) => void
 }
 
+/** A committed batch that this node executed. */
+export interface OwnBatch {
+  /** Absent if the transaction continues in the next batch. */
+  readonly executed:
+    | {
+        readonly state: State
+        readonly answered: readonly Answered[]
+        readonly announced: readonly Announcement[]
+      }
+    | undefined
+  /** Sends the responses. Call it after the state is published. */
+  readonly settle: () => void
+}
+
+/** The members of the leader's `CommandExecutor` that a replica calls. */
+interface BatchWriter {
+  ordered(id: BatchId): OwnBatch | undefined
+  restart(folded: Folded): void
+}
+
 interface Replacement {
   readonly reader: ReplicatedReader
   readonly disk: DiskState | undefined
@@ -60,7 +86,7 @@ export class Replica {
   #folded: Folded
   #history: HistoryState | undefined
   #purge: PurgeState | undefined
-  #executor: CommandExecutor | undefined
+  #executor: BatchWriter | undefined
   #isReplaying = false
 
   constructor(options: ReplicaOptions) {
@@ -143,7 +169,7 @@ export class Replica {
   }
 
   /** Sets the executor that may have written the next batches; `undefined` if this node does not lead. */
-  setExecutor(executor: CommandExecutor | undefined): void {
+  setExecutor(executor: BatchWriter | undefined): void {
     this.#executor = executor
   }
 

@@ -3,7 +3,7 @@ import type { Asker } from '../../protocol/asker.ts'
 import { type CommandRequest, errorOf, type Reply } from '../../protocol/reply.ts'
 import type { SessionName } from '../../protocol/batch-codec.ts'
 import { assertNotRejected } from '../../protocol/history/rejection.ts'
-import { type Ending, InFlight } from '../leader/in-flight.ts'
+import { type Ending, InFlight } from '../in-flight.ts'
 import { StoreError } from '../../errors.ts'
 import type { Leadership } from '../../protocol/ordering.ts'
 

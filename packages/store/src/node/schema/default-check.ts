@@ -5,7 +5,7 @@ import type { Reply } from '../../protocol/reply.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { computedDefaultAdvice, differentDefaults } from '../../schema/evolution/outline-changes.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import type { Folded } from '../leader/executor-options.ts'
+import type { Folded } from '../replica/folded.ts'
 
 /** Dependencies of a {@link DefaultCheck}. */
 export interface DefaultCheckOptions {

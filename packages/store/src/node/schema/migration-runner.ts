@@ -13,7 +13,7 @@ import type { Machine } from '../../state-machine/machine.ts'
 import { migrationPending } from '../../state-machine/migrations/migrating-table-handler.ts'
 import { migrateCommand, migrateInput } from '../../state-machine/migrations/migrations.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
-import type { Folded } from '../leader/executor-options.ts'
+import type { Folded } from '../replica/folded.ts'
 import { unlessDamaged } from '../node-errors.ts'
 
 /** Dependencies of a {@link MigrationRunner}. */

@@ -1,7 +1,7 @@
 import type { Logger } from '@quorate/base'
 import { memberFactsOf, recordedSchemaId, storedSchemaIn } from '../../protocol/announcements.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import type { Folded } from '../leader/executor-options.ts'
+import type { Folded } from '../replica/folded.ts'
 import { warnOfViolation } from '../leader/rule-check.ts'
 
 /** Stops a node whose definition does not fit the stored data, before it leads or announces itself. */

@@ -1,7 +1,7 @@
 import { backoffMs, limitRepeats, sleep } from '@quorate/base'
 import { defaultTableCacheBytes, TableDirectory } from '../../disk-tables/table-directory.ts'
 import { StoreError } from '../../errors.ts'
-import { lastShare } from '../leader/disk-guard.ts'
+import { lastShare } from '../disk-guard.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { StoreNodeOptions } from '../node-options.ts'
 import type { Replica } from '../replica/replica.ts'

@@ -1,6 +1,6 @@
 import { type BatchId, readBatch } from '../../protocol/batch-codec.ts'
 import type { OrderedBatch, Ordering, Position } from '../../protocol/ordering.ts'
-import type { Folded } from '../leader/executor-options.ts'
+import type { Folded } from '../replica/folded.ts'
 import type { Replica } from '../replica/replica.ts'
 import { pastChanges, readFrom } from './past-changes.ts'
 

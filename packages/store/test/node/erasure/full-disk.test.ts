@@ -3,7 +3,7 @@ import { silentLogger } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { openStore } from '../../../src/index.ts'
-import { DiskGuard } from '../../../src/node/leader/disk-guard.ts'
+import { DiskGuard } from '../../../src/node/disk-guard.ts'
 import { forgetting, linesOf, people } from '../../support/people.ts'
 import { captureWarnings } from '../../support/warnings.ts'
 

@@ -1,6 +1,7 @@
 import { raceSignal } from '@quorate/base'
 import { anonymous } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
+import type { Indexer } from '../../event-index/indexer.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { type Call, type Condition, decodeMetadata } from '../../protocol/history/call-options.ts'
 import { erasuresFilter } from '../../protocol/history/erasure.ts'
@@ -9,7 +10,8 @@ import { matches, type Query } from '../../protocol/history/query.ts'
 import type { EntityPlan } from '../../state-machine/entities/entity-plans.ts'
 import { EntityPending, type EntitySource } from '../../state-machine/entities/entity-reads.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
-import type { EventHistory } from '../events/event-history.ts'
+import type { EntityCache } from '../entities/entity-cache.ts'
+import type { EventReader } from '../events/event-reader.ts'
 import { conditionFailed } from '../leader/condition-check.ts'
 import { assertNotErased } from '../leader/eraser.ts'
 import { type CallHashes, firstResult, hashesOf } from '../leader/receipts.ts'
@@ -18,7 +20,13 @@ import { laterEvents, laterReceipt, type Viewed } from './transaction-view.ts'
 /** Dependencies of a {@link TransactionHistory}. */
 export interface TransactionHistoryOptions {
   readonly catalog: EventCatalog
-  readonly history: Pick<EventHistory, 'reader' | 'entities' | 'indexer' | 'untilOn'>
+  /** The members of `EventHistory` that a transaction uses. */
+  readonly history: {
+    readonly reader: EventReader
+    readonly entities: EntityCache
+    readonly indexer: Indexer | undefined
+    untilOn(signal: AbortSignal): Promise<void>
+  }
   readonly state: () => HistoryState | undefined
 }
 

@@ -1,9 +1,10 @@
 import { announceCommand, announcementOf, encodeAnnouncement } from '../../protocol/announcements.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import type { ExecutorLimits, Folded } from '../leader/executor-options.ts'
-import type { SchemaGuard } from '../schema/schema-guard.ts'
-import type { Caller } from './caller.ts'
+import type { ExecutorLimits } from '../leader/executor-options.ts'
+import type { Folded } from '../replica/folded.ts'
+import type { SchemaGuard } from './schema-guard.ts'
+import type { Caller } from '../rpc/caller.ts'
 
 /** The node that announces. */
 export interface AnnouncingNode {

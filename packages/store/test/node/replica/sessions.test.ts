@@ -1,5 +1,5 @@
 import t from 'tap'
-import { maxSessions, Sessions } from '../../../src/node/leader/sessions.ts'
+import { maxSessions, Sessions } from '../../../src/node/replica/sessions.ts'
 
 t.test('an answer is kept until its sender has acknowledged it', async (t) => {
   const sessions = new Sessions<string>()

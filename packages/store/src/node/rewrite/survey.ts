@@ -1,6 +1,6 @@
-import { type ArchivedEvent, sizeOf } from '../../../protocol/history/archive.ts'
-import type { EventCatalog } from '../../../state-machine/events/event-catalog.ts'
-import { type TypeId, unknownTag } from '../../../state-machine/events/taggers.ts'
+import { type ArchivedEvent, sizeOf } from '../../protocol/history/archive.ts'
+import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import { type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
 
 /** How the stored tags of one record id differ from the leader's. */
 export interface Difference {

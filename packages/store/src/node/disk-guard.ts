@@ -1,7 +1,7 @@
 import type { Cancel, Clock, Logger } from '@quorate/base'
-import { StoreError } from '../../errors.ts'
-import type { IndexPlace } from '../../event-index/storage.ts'
-import type { StoreMeter } from '../metrics/store-meter.ts'
+import { StoreError } from '../errors.ts'
+import type { IndexPlace } from '../event-index/storage.ts'
+import type { StoreMeter } from './metrics/store-meter.ts'
 
 /** Dependencies of a {@link DiskGuard}. */
 export interface DiskGuardOptions {

@@ -7,7 +7,7 @@ import { readStoredTags } from '../../protocol/history/stored-tags.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import type { Folded } from '../leader/executor-options.ts'
+import type { Folded } from '../replica/folded.ts'
 
 /** A state, and whether the events that are written on top of it need their tags. */
 export interface Viewed extends Folded {

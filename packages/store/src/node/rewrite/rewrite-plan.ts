@@ -1,7 +1,7 @@
-import type { ArchivedEvent } from '../../../protocol/history/archive.ts'
-import type { TypeRegistry } from '../../../protocol/history/type-registry.ts'
-import type { EventCatalog } from '../../../state-machine/events/event-catalog.ts'
-import { type Tagger, type Taggers, type TypeId, unknownTag } from '../../../state-machine/events/taggers.ts'
+import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { TypeRegistry } from '../../protocol/history/type-registry.ts'
+import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import { type Tagger, type Taggers, type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
 
 /**
  * How the events of one record id get the tags of the leader.
