@@ -71,6 +71,7 @@ export type StoreErrorCode =
 
 /** Codes of conditions that a store logs. Without a `logger` they are emitted as process warnings. */
 export type StoreWarningCode =
+  | 'STORE_ARGUMENT_IGNORED'
   | 'STORE_CHANGES_ADDED'
   | 'STORE_CLOCK_SKEW'
   | 'STORE_CLUSTER_SPLIT'

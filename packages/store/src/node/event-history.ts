@@ -12,6 +12,8 @@ import {
   encodePage,
   historyCommand,
   historyRequests,
+  type Page,
+  type PageRequest,
   type PageSource,
 } from '../protocol/history/pages.ts'
 import { purgeCommand } from '../protocol/history/purge-messages.ts'
@@ -43,6 +45,7 @@ import { HistorySwitch } from './rewrite/history-switch.ts'
 import { MarkWriter, TermEnded } from './rewrite/mark-writer.ts'
 import { SubscriptionSessions } from './events/subscriptions/subscription-sessions.ts'
 import { TagComparison } from './events/tags/tag-comparison.ts'
+import { withStandingTags } from './events/tags/standing-tags.ts'
 
 /** Dependencies of an {@link EventHistory}. */
 export interface EventHistoryOptions extends StoreNodeOptions<any> {
@@ -289,7 +292,7 @@ export class EventHistory {
     // A process of an earlier release counts as having the tags of this one.
     const page = request.claim ? this.#pages.page(request, signal, pace) : this.reader.page(request, signal)
     const answer = await page.then(
-      (found) => encodePage(found, request),
+      (found) => encodePage(this.#forOtherProcess(found, request), request),
       (error: unknown) => {
         if (error instanceof StoreError) return encodeRejection(error)
         throw error
@@ -315,6 +318,12 @@ export class EventHistory {
     this.sessions.close()
     this.#term?.marks.end()
     await this.indexer?.close()
+  }
+
+  #forOtherProcess(page: Page, request: PageRequest): Page {
+    const [{ engine }, { registry } = {}] = [this.#options, this.indexer?.index]
+    const { taggers } = this.comparison
+    return registry ? withStandingTags(page, request, { catalog: engine.events, taggers, registry }) : page
   }
 
   #keep(): void {

@@ -36,7 +36,7 @@ export function nodeCommands<D extends Definition>(
   options: StoreNodeOptions<D>,
   parts: CommandParts,
 ): NodeCommands<D> {
-  const { engine, clock, commandTimeoutMs: timeoutMs } = options
+  const { engine, clock, logger, commandTimeoutMs: timeoutMs } = options
   const { history, replica, replicated, time, meter } = parts
   const transactions = new TransactionCallers({
     ...options,
@@ -46,14 +46,23 @@ export function nodeCommands<D extends Definition>(
     time,
     timeoutMs,
   })
-  const caller = comparingCaller(parts.caller, history.comparison, clock, timeoutMs / 2)
+  const { comparison, reader } = history
+  const caller = comparingCaller(parts.caller, { comparison, reader, clock, waitMs: timeoutMs / 2 })
   return {
     caller,
-    own: commandsOf(engine, caller, { watch: meter && ((call) => meter.called(call)), isFromNode: true }),
+    own: commandsOf(engine, caller, {
+      watch: meter && ((call) => meter.called(call)),
+      isFromNode: true,
+      logger,
+    }),
     onBehalfOf: (asker) =>
-      commandsOf(engine, {
-        call: (command, input, take, given) => caller.call(command, input, take, given, asker),
-      }),
-    within: (transaction) => commandsOf(engine, transactions.of(transaction)),
+      commandsOf(
+        engine,
+        {
+          call: (command, input, take, given) => caller.call(command, input, take, given, asker),
+        },
+        { logger },
+      ),
+    within: (transaction) => commandsOf(engine, transactions.of(transaction), { logger }),
   }
 }

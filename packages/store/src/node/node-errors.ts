@@ -60,3 +60,19 @@ export function membersFixed(): StoreError {
     'the log backend of this store has no members to list or change',
   )
 }
+
+/** STORE_CONDITION_FAILED for the event at `offset`. @param isUpToCaller - see `comparingCaller` */
+export function conditionFailed(offset: number, after: number, isUpToCaller: boolean = false): StoreError {
+  const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
+  return new StoreError(
+    'STORE_CONDITION_FAILED',
+    message,
+    isUpToCaller ? { offset, isUpToCaller } : { offset },
+  )
+}
+
+/** STORE_CONDITION_FAILED for a condition whose `after` is an event that was erased. */
+export function afterErased(after: number): StoreError {
+  const message = `the event at offset ${after}, the \`after\` of \`unchanged\`, was erased; nothing was written`
+  return new StoreError('STORE_CONDITION_FAILED', message, { offset: after })
+}

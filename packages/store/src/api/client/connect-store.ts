@@ -177,7 +177,7 @@ export function connectStore<D extends Definition>(
   const comparison = new TagComparison({ ...ports, caller: finding })
   let erasures = 0
   const events = new EventReader({ ...ports, comparison, isClosed, lastErasure: () => erasures })
-  const comparing = comparingCaller(caller, comparison, clock, ports.waitMs)
+  const comparing = comparingCaller(caller, { ...ports, comparison, reader: events })
   const call: Caller['call'] = (command, input, take, callOptions) => {
     const result = found(comparing.call(command, input, take, callOptions))
     return callOptions?.erase === undefined ? result : result.finally(() => (erasures += 1))
@@ -202,13 +202,13 @@ export function connectStore<D extends Definition>(
   }
   const closeOnce = (): Promise<void> => (closing ??= consumers.closeBefore(close))
   return {
-    ...commandsOf(engine, { call }),
+    ...commandsOf(engine, { call }, { logger }),
     consume: consumers.start,
     events: (query?: EventsOptions) => events.events(query) as AsyncIterable<any>,
     subscribe: (query?: SubscribeOptions) => events.subscribe(query) as AsyncIterable<any>,
     load: (entity: Entity<unknown, never>, key?: unknown) =>
       loadEntity({ plans: engine.entities, reader: events }, entity, key),
-    read: commandsOf(engine, reader).execute,
+    read: commandsOf(engine, reader, { logger }).execute,
     purge: ({ signal } = {}) => awaitPurge(finding, clock, signal),
     view,
     members,

@@ -233,6 +233,7 @@ const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarn
   'HISTORY_UNREADABLE',
   'UNVERIFIED_TRUNCATION',
   'VOTER_ROLLED_BACK',
+  'STORE_ARGUMENT_IGNORED',
   'STORE_CHANGES_ADDED',
   'STORE_CLOCK_SKEW',
   'STORE_CLUSTER_SPLIT',

@@ -57,8 +57,8 @@ export class HandlerCommands {
   }
 
   get commands(): Commands<any> {
-    const { engine, isFromNode } = this.#ports
-    return (this.#commands ??= commandsOf(engine, { call: this.#call }, { isFromNode }))
+    const { engine, isFromNode, logger } = this.#ports
+    return (this.#commands ??= commandsOf(engine, { call: this.#call }, { isFromNode, logger }))
   }
 
   /** The handler has returned. @returns when the calls that it did not await have settled */

@@ -5,7 +5,7 @@ import type { Page, PageRequest } from '../../protocol/history/pages.ts'
 import type { Query } from '../../protocol/history/query.ts'
 import type { EntityPlan } from '../../state-machine/entities/entity-plans.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
-import { decodeStored, unknownEvent } from '../events/event-decoder.ts'
+import { decodeStored, isSelected, unknownEvent } from '../events/event-decoder.ts'
 import type { EventReader } from '../events/event-reader.ts'
 
 /** An entity after every event up to the offset `reached`. */
@@ -21,7 +21,6 @@ export class EntityFold {
   readonly query: Query
   readonly initial: EntityState
   readonly #plan: EntityPlan
-  readonly #tags: readonly string[]
   readonly #catalog: EventCatalog
 
   constructor(plan: EntityPlan, tags: readonly string[], catalog: EventCatalog) {
@@ -29,7 +28,6 @@ export class EntityFold {
     this.query = [{ tags, typeIds: plan.skipsUnknown || tags.length === 0 ? plan.typeIds : [] }]
     this.initial = { state: plan.initial, reached: plan.after, last: plan.after }
     this.#plan = plan
-    this.#tags = tags
     this.#catalog = catalog
   }
 
@@ -39,11 +37,9 @@ export class EntityFold {
   }
 
   /** @param page - has the events of the query that follow `from` @throws STORE_EVENT_UNREADABLE, and what `evolve` throws */
-  advance(
-    from: EntityState,
-    { entries, reached, names }: Pick<Page, 'entries' | 'reached' | 'names'>,
-  ): EntityState {
+  advance(from: EntityState, page: Pick<Page, 'entries' | 'reached' | 'names' | 'isRemote'>): EntityState {
     const [plan, catalog] = [this.#plan, this.#catalog]
+    const { entries, reached, names } = page
     let { state, last } = from
     for (const entry of entries as readonly ArchivedEvent[]) {
       const typeId = catalog.typeIdOf(entry.record)
@@ -51,8 +47,9 @@ export class EntityFold {
         if (catalog.taggers.has(typeId)) continue
         throw unknownEvent(catalog, entry, names)
       }
-      const { type, data, tags } = decodeStored(catalog, entry)!
-      if (!plan.has({ type, tags }, this.#tags)) continue
+      const decoded = decodeStored(catalog, entry)!
+      if (!isSelected(this.query, decoded, entry, page)) continue
+      const { type, data, tags } = decoded
       const { offset, timeMs } = entry
       state = plan.evolve(state, {
         offset,

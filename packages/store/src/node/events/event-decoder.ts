@@ -5,7 +5,7 @@ import { decodeErasure, isErasure } from '../../protocol/history/erasure.ts'
 import type { Page } from '../../protocol/history/pages.ts'
 import { invalidQuery, matches, type Query } from '../../protocol/history/query.ts'
 import type { ErasureNotice, StoredEvent } from '../../schema/definition/events.ts'
-import type { DecodedEvent, EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import type { DecodedEvent, EventCatalog, EventTerms } from '../../state-machine/events/event-catalog.ts'
 
 /** What one reader wants. */
 export interface Selection {
@@ -88,16 +88,15 @@ export class EventDecoder {
     return { ...event, endsCommand }
   }
 
-  #eventOf(entry: ArchivedEvent, { names }: Page): StoredEvent | undefined {
+  #eventOf(entry: ArchivedEvent, page: Page): StoredEvent | undefined {
     const { query, skipsUnknown } = this.#selection
     const decoded = decodeStored(this.#catalog, entry)
     if (decoded === undefined) {
       if (isErasure(entry.record)) return noticeOf(entry)
       if (skipsUnknown) return undefined
-      throw unknownEvent(this.#catalog, entry, names)
+      throw unknownEvent(this.#catalog, entry, page.names)
     }
-    // A stored tag stays until a higher `tagsVersion` removes it.
-    if (!query.some((filter) => matches(filter, decoded))) return undefined
+    if (!isSelected(query, decoded, entry, page)) return undefined
     const { offset, timeMs, metadata } = entry
     return {
       offset,
@@ -108,6 +107,24 @@ export class EventDecoder {
       metadata: decodeMetadata(metadata),
     }
   }
+}
+
+/**
+ * Whether a reader gets an event that the index has found for `query`. The index may have a tag that the code has dropped, so on a
+ * node the tags that it computes decide. Another process also accepts the tags that the node has sent.
+ */
+export function isSelected(
+  query: Query,
+  own: EventTerms,
+  { tags }: ArchivedEvent,
+  { isRemote }: Pick<Page, 'isRemote'>,
+): boolean {
+  if (query.some((filter) => matches(filter, own))) return true
+  // A node without stored tags sends none, and has found the event by its own.
+  return (
+    isRemote === true &&
+    query.some((filter) => matches(filter, { typeId: own.typeId, tags: tags ?? filter.tags }))
+  )
 }
 
 function noticeOf({ offset, timeMs, record }: ArchivedEvent): ErasureNotice {

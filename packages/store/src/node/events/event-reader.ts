@@ -95,6 +95,20 @@ export class EventReader {
     })
   }
 
+  /** The events of `query` up to the present, page by page. @throws what `events` throws */
+  async *scan(query: Query, after: number): AsyncGenerator<{ events: StoredEvent[]; reached: number }> {
+    const { catalog, isRemote: isLinearizable } = this.#options
+    const decoder = new EventDecoder(catalog, { query, skipsUnknown: false })
+    const request = { query, after, until: Infinity, limit: Infinity, waitMs: 0, isLinearizable }
+    const pages = this.#pagesOf(request, undefined)
+    for (let page = await pages.next(); page !== undefined; page = await pages.next()) {
+      const events: StoredEvent[] = []
+      decoder.begin(page)
+      for (let event = decoder.next(); event !== undefined; event = decoder.next()) events.push(event)
+      yield { events, reached: page.reached }
+    }
+  }
+
   /** The pages of a subscription, which may be empty. It ends on `signal`, or when the store is closed. See {@link PageRequest}. */
   follow(
     query: Query,

@@ -29,7 +29,7 @@ export function pageIn(response: Uint8Array, request: PageRequest): Page {
   const reply = decodeRead(response)
   if (reply.kind === 'failed') throw errorOf(eventsCommand, reply)
   const page = decodePage(reply.answer)
-  if (request.isOfReceipts === true || isInOrder(page, request)) return page
+  if (request.isOfReceipts === true || isInOrder(page, request)) return { ...page, isRemote: true }
   throw new StoreError('STORE_ANSWER_INVALID', 'a node responded with events that are out of order')
 }
 

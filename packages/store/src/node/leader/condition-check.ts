@@ -19,6 +19,8 @@ import { type TagComparison, tagsPending } from '../events/tags/tag-comparison.t
 import type { CheckedOptions } from './pending-command.ts'
 import { Turns } from './turns.ts'
 import type { UncommittedEvents } from './uncommitted-events.ts'
+import { standingTags } from '../events/tags/standing-tags.ts'
+import { conditionFailed } from '../node-errors.ts'
 
 /** Dependencies of a {@link ConditionCheck}. */
 export interface ConditionCheckOptions {
@@ -71,9 +73,9 @@ export class ConditionCheck {
     checked.after = Math.max(checked.after, reached)
     if (found === undefined ? reached < until : this.hasLostTag(index, found, query, claim))
       return sleep(clock, 0)
-    const offset = (found ?? this.#uncommitted.find(query, after))?.offset
-    if (offset !== undefined) throw conditionFailed(offset, after)
-    return this.awaitTags(index, condition, checked, newest)
+    const match = found ?? this.#uncommitted.find(query, after)
+    if (match === undefined) return this.awaitTags(index, condition, checked, newest)
+    throw conditionFailed(match.offset, after, this.#isUpToCaller(index, match, query, claim))
   }
 
   /** The query with the record ids that are linked with its own. */
@@ -107,6 +109,18 @@ export class ConditionCheck {
     if (foreign !== undefined && foreign.taggers.get(typeId) !== comparison.taggers.get(typeId)) return false
     const tags = catalog.tagsOf(record)
     return tags !== undefined && !query.some((filter) => matches(filter, { typeId, tags }))
+  }
+
+  /** Whether the event matches only if the caller's `tags`, which this node cannot run, still gives it the stored tag. */
+  #isUpToCaller(index: EventIndex, event: ArchivedEvent, query: Query, claim: TagClaim | undefined): boolean {
+    const foreign = this.#foreign(index, claim)
+    if (foreign === undefined) return false
+    const [{ catalog, comparison }, { registry }] = [this.#options, index]
+    const tags = standingTags(event, foreign.taggers, { catalog, taggers: comparison.taggers, registry })
+    const typeId = catalog.typeIdOf(event.record)
+    return (
+      tags !== undefined && tags !== event.tags && !query.some((filter) => matches(filter, { typeId, tags }))
+    )
   }
 
   /** The claim, if it is of other taggers than this node's. */
@@ -175,10 +189,4 @@ export class ConditionCheck {
   #hasUncommitted(typeId: TypeId, after: number): boolean {
     return this.#uncommitted.find([{ tags: [], typeIds: [typeId] }], after) !== undefined
   }
-}
-
-/** STORE_CONDITION_FAILED for the event at `offset`. */
-export function conditionFailed(offset: number, after: number): StoreError {
-  const message = `the event at offset ${offset} matches \`unchanged\`, and is after offset ${after}; nothing was written`
-  return new StoreError('STORE_CONDITION_FAILED', message, { offset })
 }

@@ -18,6 +18,7 @@ import { ErasureDraft, tooLarge } from './erasure-draft.ts'
 import type { ExecutedBatch } from './executed-batch.ts'
 import type { CheckedOptions, PendingCommand } from './pending-command.ts'
 import type { UncommittedEvents } from './uncommitted-events.ts'
+import { afterErased } from '../node-errors.ts'
 
 /** Dependencies of an {@link Eraser}. */
 export interface EraserOptions extends ConditionCheckOptions {
@@ -243,7 +244,5 @@ function busy(what: string): StoreError {
 
 /** @param erasures - their records @throws STORE_CONDITION_FAILED if one has removed the event at the `after` of a condition */
 export function assertNotErased(erasures: readonly Pick<ArchivedEvent, 'record'>[], after: number): void {
-  if (!erasures.some(({ record }) => decodeErasure(record).removed.includes(after))) return
-  const message = `the event at offset ${after}, the \`after\` of \`unchanged\`, was erased; nothing was written`
-  throw new StoreError('STORE_CONDITION_FAILED', message, { offset: after })
+  if (erasures.some(({ record }) => decodeErasure(record).removed.includes(after))) throw afterErased(after)
 }

@@ -267,12 +267,20 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       }
       const events = open.splice(0, wholeCommandsIn(open))
       const before = this.#current.current.state
-      const { state, failure } = this.#machine.apply(before, events)
+      const { state, failure } = this.#machine.apply(before, events.map(forHandler))
       if (this.#storage.isDamaged === true) return
       if (failure !== undefined) {
-        const earlier = events.splice(0, wholeCommandsIn(events.slice(0, events.indexOf(failure.event))))
+        const earlier = events.splice(
+          0,
+          wholeCommandsIn(
+            events.slice(
+              0,
+              events.findIndex(({ offset }) => offset === failure.event.offset),
+            ),
+          ),
+        )
         this.#current.set({
-          state: this.#machine.apply(before, earlier).state,
+          state: this.#machine.apply(before, earlier.map(forHandler)).state,
           offset: events[0]!.offset - 1,
         })
         return this.#fail(failure.event.offset, failure.cause)
@@ -336,4 +344,9 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
 /** How many of the first events make up whole commands. */
 function wholeCommandsIn(events: readonly StoredEvent[]): number {
   return events.findLastIndex(({ endsCommand }) => endsCommand) + 1
+}
+
+/** A handler may store its event, so it gets no `endsCommand`. */
+function forHandler({ offset, timeMs, type, data, tags, metadata }: StoredEvent): StoredEvent {
+  return { offset, timeMs, type, data, tags, metadata }
 }

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '@quorate/base'
-import { type Feature, supports } from '../../protocol/announcements.ts'
+import { type Feature, recordedSchemaId, supports } from '../../protocol/announcements.ts'
 import { type ArchiveEntry, encodeEntries } from '../../protocol/history/archive.ts'
 import { type HistoryMark, importMarks } from '../../protocol/history/batch-history.ts'
 import { historyCommand } from '../../protocol/history/pages.ts'
@@ -23,6 +23,8 @@ export interface MarkWriterOptions {
 }
 
 const pollMs = 20
+/** Milliseconds for which a new leader expects every observer that has announced itself. */
+const reconnectMs = 30_000
 
 /** The term is over, or is about to be. */
 export class TermEnded extends Error {}
@@ -79,6 +81,8 @@ export class MarkWriter {
       if (isFound === undefined) throw new TermEnded()
       return isFound ? 'a process' : undefined
     }
+    // The leader lists an observer only once it has fetched in this term, and the only voter leads before any has reconnected.
+    const mayReconnect = clock.now() - this.#beganMs < reconnectMs
     const others = (await ordering.members.list()).filter(({ id }) => id !== ordering.nodeId)
     const announcementOf = (id: number): string | undefined => replica.folded.memberSchemas.get(id)
     // A voter announces itself when it has caught up. One that stays silent has never had the log, and so cannot be elected.
@@ -86,9 +90,11 @@ export class MarkWriter {
       clock.now() - this.#beganMs < commandTimeoutMs / 4 &&
       others.some(({ id, isVoter }) => isVoter && announcementOf(id) === undefined)
     while (isAwaited()) await sleep(clock, pollMs, this.signal)
-    const older = others.find(
-      ({ id }) => announcementOf(id) !== undefined && !supports(announcementOf(id)!, feature),
-    )
-    return older && `node ${older.id}`
+    const ids = mayReconnect ? [...replica.folded.memberSchemas.keys()] : others.map(({ id }) => id)
+    const older = ids.find((id) => {
+      const isOther = id !== ordering.nodeId && id !== recordedSchemaId
+      return isOther && announcementOf(id) !== undefined && !supports(announcementOf(id)!, feature)
+    })
+    return older === undefined ? undefined : `node ${older}`
   }
 }

@@ -76,12 +76,10 @@ export class CommandGuard {
       ]
     if (command === eventsCommand) {
       const { isFromNode, isOfReceipts, isComparison, query } = decodePageRequest(request.input)
-      // A notice has only offsets, and comes with any read.
-      const wanted = query.filter((filter) => !isErasuresFilter(filter))
       // A comparison returns events whatever its query says.
       return isFromNode === true || isOfReceipts === true
         ? [clusterAction]
-        : this.#eventNeeds(isComparison === true || wanted.length === 0 ? everything : wanted, who)
+        : this.#eventNeeds(isComparison === true ? everything : withoutNotices(query), who)
     }
     const input = this.#engine.decodeInput(request)
     // Nothing is done for what is not understood.
@@ -97,7 +95,7 @@ export class CommandGuard {
     return [
       ...needs,
       // A failed condition shows that a matching event exists.
-      ...(options.condition ? this.#eventNeeds(options.condition.query, who) : []),
+      ...(options.condition ? this.#eventNeeds(withoutNotices(options.condition.query), who) : []),
       ...(options.erase ? this.#eventNeeds(options.erase.query, who, 'eraseNeeds') : []),
     ]
   }
@@ -119,4 +117,10 @@ export class CommandGuard {
     const message = `${principal} may not ${rule === 'eventNeeds' ? 'read' : 'erase'} these events: the store's authorization does not allow it in ${rule}`
     throw new StoreError('STORE_NOT_AUTHORIZED', message)
   }
+}
+
+/** The notice of an erasure has only offsets, and comes with any read. */
+function withoutNotices(query: Query): Query {
+  const wanted = query.filter((filter) => !isErasuresFilter(filter))
+  return wanted.length === 0 ? everything : wanted
 }

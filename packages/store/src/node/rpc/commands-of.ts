@@ -1,3 +1,4 @@
+import type { Logger } from '@quorate/base'
 import { type Attempt, callsOf, type Execute } from '../../state-machine/commands/execute.ts'
 import { Refusal } from '../../state-machine/commands/refusal.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
@@ -17,19 +18,20 @@ export interface CommandsOptions {
   readonly watch?: ((call: Promise<unknown>) => Promise<unknown>) | undefined
   /** See `Call.isFromNode`. @default false */
   readonly isFromNode?: boolean
+  readonly logger: Logger
 }
 
 /** The commands of `engine`, called through `caller`. */
 export function commandsOf<D extends Definition>(
   engine: Engine<D>,
   caller: Pick<Caller, 'call'>,
-  { watch = (call) => call, isFromNode = false }: CommandsOptions = {},
+  { watch = (call) => call, isFromNode = false, logger }: CommandsOptions,
 ): Commands<D> {
   const calls = (take: (answer: Uint8Array) => unknown): object => {
     const call = (command: string, input: unknown, given: unknown): Promise<unknown> => {
       try {
         // `Set.prototype.forEach` passes each value twice.
-        const options = parseCall(given === input ? undefined : given, engine.events, isFromNode)
+        const options = parseCall(given === input ? undefined : given, engine.events, isFromNode, logger)
         return caller.call(command, engine.encodeInput(command, input), take, options)
       } catch (error) {
         // What cannot be sent is a rejection too. An async function would cost every call two more promise jobs.

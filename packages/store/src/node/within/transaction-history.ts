@@ -12,7 +12,7 @@ import { EntityPending, type EntitySource } from '../../state-machine/entities/e
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { EntityCache } from '../entities/entity-cache.ts'
 import type { EventReader } from '../events/event-reader.ts'
-import { conditionFailed } from '../leader/condition-check.ts'
+import { conditionFailed } from '../node-errors.ts'
 import { assertNotErased } from '../leader/eraser.ts'
 import { type CallHashes, firstResult, hashesOf } from '../leader/receipts.ts'
 import { laterEvents, laterReceipt, type Viewed } from './transaction-view.ts'

@@ -1,4 +1,5 @@
 import { inspect } from 'node:util'
+import type { Logger } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -10,7 +11,7 @@ import { nameFault } from '../../schema/tags.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
-import { isForeignArgument } from '../foreign-argument.ts'
+import { isForeignArgument, isMisplacedQuery, warnOfIgnored } from '../foreign-argument.ts'
 import { type Erase, parseErase } from './erase-option.ts'
 import { parseQuery, type Query, readQuery, writeQuery } from './query.ts'
 import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
@@ -56,9 +57,18 @@ const encodedSamples = new WeakMap<EventCatalog, Uint8Array>()
  * @returns undefined if it has no option. So does an argument that is not a plain object, such as the index that `map` passes
  * @throws STORE_INPUT_INVALID, STORE_QUERY_INVALID
  */
-export function parseCall(given: unknown, catalog: EventCatalog, isFromNode: boolean): Call | undefined {
+export function parseCall(
+  given: unknown,
+  catalog: EventCatalog,
+  isFromNode: boolean,
+  logger: Logger,
+): Call | undefined {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) return undefined
-  if (isForeignArgument(given, optionKeys)) return undefined
+  if (isMisplacedQuery(given))
+    throw invalid(
+      `a command has no option ${inspect(Object.keys(given)[0])}; put a condition under \`unchanged\``,
+    )
+  if (isForeignArgument(given, optionKeys)) return void warnOfIgnored(given, optionKeys, catalog, logger)
   const unknown = isPlainObject(given)
     ? Object.keys(given).find((key) => !optionKeys.includes(key))
     : undefined

@@ -62,6 +62,8 @@ export interface Page {
   readonly names?: ReadonlyMap<TypeId, string> | undefined
   /** The encoded `TypeRegistry`, in the first page of receipts of a history that stores tags. */
   readonly registry?: Uint8Array | undefined
+  /** It comes from another process, so the tags of its events count beside the reader's own. It is not sent. */
+  readonly isRemote?: boolean | undefined
 }
 
 /** Serves pages: from the node's own index, or from another node. */

@@ -143,6 +143,19 @@ export class TypeRegistry {
     return tagsVersionOf(tagger) > (this.#types.get(typeId)?.version ?? Infinity)
   }
 
+  /** The `tagsVersion` that tagged the event at `offset`; undefined if that event is not recorded yet. */
+  versionAt(typeId: TypeId, offset: number): number | undefined {
+    const state = this.#types.get(typeId)
+    if (state === undefined || offset > state.last) return undefined
+    return offset > state.since ? tagsVersionOf(state.writer) : state.version
+  }
+
+  /** Whether no other tagger can have given an event of `typeId` a tag. */
+  hasOnlyTagsOf(typeId: TypeId, tagger: Tagger): boolean {
+    const { writer = tagger, since = 0, compared = [] } = this.#types.get(typeId) ?? {}
+    return writer === tagger && since === 0 && compared.every(([each]) => each === tagger)
+  }
+
   /** The events after offset `after` that are not known to have the tags that `taggers` give them. Usually there are none. */
   doubts(taggers: Taggers, after: number = 0): Doubt[] {
     const doubts: Doubt[] = []

@@ -1,46 +1,101 @@
 import type { Clock } from '@quorate/base'
 import { StoreError } from '../../../errors.ts'
-import type { Claimed } from '../../../protocol/history/call-options.ts'
+import type { Call, Claimed, Condition } from '../../../protocol/history/call-options.ts'
+import { erasuresFilter, isErasuresFilter } from '../../../protocol/history/erasure.ts'
 import type { TagClaim } from '../../../protocol/history/tag-claim.ts'
+import type { ErasureNotice } from '../../../schema/definition/events.ts'
+import { afterErased, conditionFailed } from '../../node-errors.ts'
 import type { Caller } from '../../rpc/caller.ts'
+import type { EventReader } from '../event-reader.ts'
 import type { TagComparison } from './tag-comparison.ts'
 
+/** Dependencies of {@link comparingCaller}. */
+export interface ComparingCallerOptions {
+  readonly comparison: TagComparison
+  readonly reader: Pick<EventReader, 'scan'>
+  readonly clock: Clock
+  /** Milliseconds after which a call is not repeated. */
+  readonly waitMs: number
+}
+
 /**
- * Sends each condition and erasure with the claim of this process. A leader with other taggers rejects it while there are events that this
- * process has not compared; it then compares them and calls again, for up to `waitMs`.
+ * Sends each condition and erasure with the claim of this process. A leader with other taggers cannot run the `tags` of this
+ * process, so it rejects the call in two cases, and this process calls again:
+ *
+ * - There are events that this process has not compared. It compares them.
+ * - An event has a stored tag that this process may have dropped. It reads the events, and continues after them if none matches.
  */
 export function comparingCaller(
   caller: Pick<Caller, 'call'>,
-  comparison: TagComparison,
-  clock: Clock,
-  waitMs: number,
+  { comparison, reader, clock, waitMs }: ComparingCallerOptions,
 ): Pick<Caller, 'call'> {
   const claimFor = ({ query, after }: Claimed): TagClaim => comparison.claimFor(query, after)
   return {
     call(command, input, take, options, onBehalfOf) {
-      const { condition, erase } = options ?? {}
-      if (options === undefined || (condition === undefined && erase === undefined))
+      if (options === undefined || (options.condition === undefined && options.erase === undefined))
         return caller.call(command, input, take, options, onBehalfOf)
-      const dueMs = clock.now() + waitMs
-      const attempt = (wantsTurn: boolean): Promise<ReturnType<typeof take>> => {
+      const [{ erase }, dueMs] = [options, clock.now() + waitMs]
+      const attempt = (
+        condition: Call['condition'],
+        wantsTurn: boolean,
+      ): Promise<ReturnType<typeof take>> => {
         const claimed = {
           ...options,
           condition: condition && { ...condition, claim: claimFor(condition), wantsTurn },
           erase: erase && { ...erase, claim: claimFor(erase), wantsTurn },
         }
         return caller.call(command, input, take, claimed, onBehalfOf).catch(async (error: unknown) => {
-          const isDoubt = error instanceof StoreError && error.code === 'STORE_UPGRADE_PENDING'
-          const { offset, generation } = isDoubt ? error.details : {}
-          if (typeof offset !== 'number' || typeof generation !== 'number') throw error
+          if (!(error instanceof StoreError)) throw error
+          const { offset, generation, isUpToCaller } = error.details
+          const isMoved = condition !== options.condition
+          if (error.code === 'STORE_CONDITION_FAILED' && condition && (isUpToCaller === true || isMoved)) {
+            const moved = await movedPast(reader, condition, options.condition!.after, offset as number)
+            if (clock.now() >= dueMs) throw new StoreError(error.code, error.message, { offset })
+            return attempt(moved, true)
+          }
+          const isDoubt = error.code === 'STORE_UPGRADE_PENDING'
+          if (!isDoubt || typeof offset !== 'number' || typeof generation !== 'number') throw error
           await comparison.reach(offset, generation, undefined, dueMs)
           const isIncomplete = [condition, erase].some(
             (part) => part && comparison.isIncomplete(part.query, part.after),
           )
           if (clock.now() >= dueMs || isIncomplete) throw error
-          return attempt(true)
+          return attempt(condition, true)
         })
       }
-      return attempt(false)
+      return attempt(options.condition, false)
     },
   }
+}
+
+/**
+ * A condition that says the same about the events from now on. It matches every erasure too, because the leader no longer watches
+ * the event at the `after` that the user gave.
+ *
+ * @param found - the offset at which the leader has stopped
+ * @throws STORE_CONDITION_FAILED if the condition does not hold for the events so far
+ */
+async function movedPast(
+  reader: ComparingCallerOptions['reader'],
+  condition: Condition,
+  given: number,
+  found: number,
+): Promise<Condition> {
+  const query = [...condition.query.filter((filter) => !isErasuresFilter(filter)), erasuresFilter]
+  let { after } = condition
+  try {
+    for await (const { events, reached } of reader.scan(query, after)) {
+      for (const { type, data, offset } of events) {
+        if (type !== '.erased') throw conditionFailed(offset, given)
+        if ((data as ErasureNotice['data']).removed.includes(given)) throw afterErased(given)
+      }
+      after = reached
+    }
+  } catch (error) {
+    // A condition counts an event that this process cannot decode.
+    const isUnreadable = error instanceof StoreError && error.code === 'STORE_EVENT_UNREADABLE'
+    throw isUnreadable ? conditionFailed(error.details['offset'] as number, given) : error
+  }
+  if (after < found) throw conditionFailed(found, given)
+  return { ...condition, query, after }
 }
