@@ -3,6 +3,7 @@ import {
   type Checked,
   checkedOptions,
   type Clock,
+  errorCode,
   integer,
   type Logger,
   loggerOption,
@@ -24,6 +25,7 @@ import { RpcError } from './errors.ts'
 import { ReconnectPolicy } from './reconnect-policy.ts'
 import { openSession } from './session.ts'
 import type { Session } from './session.ts'
+import { SilenceWatch } from './silence-watch.ts'
 
 /** Options of {@link rpcClient}. */
 export interface RpcClientOptions {
@@ -40,6 +42,12 @@ export interface RpcClientOptions {
   readonly connectTimeoutMs?: number
   /** The default number of milliseconds that a request waits for its response before RPC_TIMEOUT. @default 30_000 */
   readonly requestTimeoutMs?: number
+  /**
+   * After a request has ended without a response, the client probes the connection. If nothing arrives on it for this many
+   * milliseconds, later requests use a new connection, for which the transport resolves the address again. Requests in flight
+   * keep the old one. @default 2_000
+   */
+  readonly silenceTimeoutMs?: number
   /** Shortest wait after a failed connect. @default 20 */
   readonly minBackoffMs?: number
   /** Longest wait after a failed connect. @default 1_000 */
@@ -96,6 +104,7 @@ const optionsCheck = refined(
     logger: loggerOption,
     connectTimeoutMs: withDefault(milliseconds, 5_000),
     requestTimeoutMs: withDefault(milliseconds, 30_000),
+    silenceTimeoutMs: withDefault(milliseconds, 2_000),
     minBackoffMs: withDefault(milliseconds, 20),
     maxBackoffMs: withDefault(milliseconds, 1_000),
     maxInFlightRequests: withDefault(integer(1), 10_000),
@@ -105,7 +114,8 @@ const optionsCheck = refined(
 )
 
 /**
- * Creates a client of the RPC server at `address`. It connects on the first request, and reconnects on demand.
+ * Creates a client of the RPC server at `address`. It connects on the first request, and reconnects on demand: after the connection
+ * has closed, or has fallen silent.
  *
  * @throws TypeError for invalid options
  */
@@ -119,8 +129,8 @@ class Client implements RpcClient {
   readonly #closing = new AbortController()
   readonly #deadlines: Deadlines
   #session: Session | undefined
-  /** Every open session, including those whose server is draining. */
-  readonly #open = new Set<Session>()
+  /** Every open session, including those that are retired or whose server is draining. */
+  readonly #open = new Map<Session, SilenceWatch>()
   #connecting: Promise<Session> | undefined
   #inFlight = 0
 
@@ -158,9 +168,15 @@ class Client implements RpcClient {
     try {
       for (;;) {
         const session = this.#session ?? (await this.#connectWithin(deadline))
+        const { responses } = session
         try {
           return await session.request(api, body, deadline)
         } catch (error) {
+          // A caller may cancel each request before its timeout, and a queue that does not drain refuses each one.
+          const isUnanswered =
+            (deadline.aborted || errorCode(error) === 'TRANSPORT_OVERLOADED') &&
+            session.responses === responses
+          if ((deadline.passed || isUnanswered) && session === this.#session) this.#open.get(session)?.check()
           // The connection closed before the request was sent, so it is safe to use the next one.
           if (!(error instanceof TransportError && error.code === 'TRANSPORT_CLOSED')) throw error
           this.#throwIfClosed()
@@ -175,7 +191,7 @@ class Client implements RpcClient {
   async close(): Promise<void> {
     this.#closing.abort(new RpcError('RPC_CLOSED', `the client of ${this.address} is closed`))
     await this.#connecting?.catch(() => undefined)
-    await Promise.all(Array.from(this.#open, (session) => session.close()))
+    await Promise.all(Array.from(this.#open.keys(), (session) => session.close()))
     this.#deadlines.close()
   }
 
@@ -211,10 +227,12 @@ class Client implements RpcClient {
         return openSession(this.#options, signal)
       })
       this.#session = session
-      this.#open.add(session)
+      const silence = this.#watchOf(session)
+      this.#open.set(session, silence)
       this.#reconnect.established()
       logger.debug({ address }, 'connected')
       void session.closed.then((reason) => {
+        silence.close()
         this.#open.delete(session)
         if (reason !== undefined) this.#lost(session, reason)
       })
@@ -226,6 +244,18 @@ class Client implements RpcClient {
       logger.debug({ address, err: error }, 'cannot connect')
       throw error
     }
+  }
+
+  #watchOf(session: Session): SilenceWatch {
+    const { address, clock, logger, silenceTimeoutMs: timeoutMs } = this.#options
+    const onSilent = (): void => {
+      const message = `nothing has arrived from ${address} for ${timeoutMs} ms`
+      logger.info({ address }, `${message}; replacing the connection`)
+      this.#lost(session, new TransportError('TRANSPORT_DISCONNECTED', message))
+      session.retire()
+    }
+    const [probe, responses] = [() => session.probe(), () => session.responses]
+    return new SilenceWatch({ clock, timeoutMs, probe, responses, onSilent })
   }
 
   #lost(session: Session, reason: Error): void {

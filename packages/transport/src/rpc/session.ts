@@ -1,6 +1,6 @@
 import { TransportError } from '../errors.ts'
 import type { CancelSignal, Clock } from '@quorate/base'
-import type { Address, Connection, Transport } from '../transport.ts'
+import type { Address, Connection, OutgoingFrame, Transport } from '../transport.ts'
 import { apiVersions, commonVersion } from './api-versions.ts'
 import type { VersionRange } from './api-versions.ts'
 import type { Api } from './api.ts'
@@ -65,10 +65,14 @@ export async function openSession(
 export class Session {
   /** Resolves when the connection is gone, with the reason unless this side closed it. */
   readonly closed: Promise<Error | undefined>
+  /** The number of responses so far, including refusals. */
+  responses = 0
   readonly #connection: Connection
   readonly #ranges: ReadonlyMap<number, VersionRange>
   readonly #versions = new Map<Api, number>()
   #login: LoginKeeper | undefined
+  #inFlight = 0
+  #isRetired = false
 
   constructor(connection: Connection, ranges: readonly VersionRange[]) {
     this.#connection = connection
@@ -77,14 +81,33 @@ export class Session {
   }
 
   /** Sends one request in the highest common version. @throws see `RpcClient.request` */
-  request<RequestBody, ResponseBody>(
+  async request<RequestBody, ResponseBody>(
     api: Api<RequestBody, ResponseBody>,
     body: RequestBody,
     signal: CancelSignal,
   ): Promise<ResponseBody> {
-    const send = (): Promise<ResponseBody> =>
-      ask(this.#connection, api, this.#versionOf(api as Api), body, signal)
-    return this.#login?.ensure()?.then(send) ?? send()
+    this.#inFlight++
+    try {
+      const login = this.#login?.ensure()
+      if (login !== undefined) await abortable(login, signal)
+      const version = this.#versionOf(api as Api)
+      const frame = await this.#connection.request(requestFrame(api, version, body), { signal })
+      this.responses++
+      return responseIn(frame, api, version)
+    } finally {
+      if (--this.#inFlight === 0 && this.#isRetired) void this.close()
+    }
+  }
+
+  /** Resolves with any response to a request that needs no login, and that every release serves. */
+  async probe(): Promise<void> {
+    await this.#connection.request(requestFrame(apiVersions, 0, {}))
+  }
+
+  /** Closes the connection once no request is in flight. One may only be slow, as a large frame is. */
+  retire(): void {
+    this.#isRetired = true
+    if (this.#inFlight === 0) void this.close()
   }
 
   /** Logs in, and renews the login from then on. @throws RPC_LOGIN_FAILED */
@@ -118,12 +141,31 @@ async function ask<RequestBody, ResponseBody>(
   body: RequestBody,
   signal?: CancelSignal,
 ): Promise<ResponseBody> {
-  const { request, response } = api.versions[version - (api.minVersion ?? 0)]!
-  const frame = isCodec(request)
+  return responseIn(
+    await connection.request(requestFrame(api, version, body), signal && { signal }),
+    api,
+    version,
+  )
+}
+
+function requestFrame<RequestBody, ResponseBody>(
+  api: Api<RequestBody, ResponseBody>,
+  version: number,
+  body: RequestBody,
+): OutgoingFrame {
+  const { request } = api.versions[version - (api.minVersion ?? 0)]!
+  return isCodec(request)
     ? encodeBinaryRequest(api.key, version, request, body)
     : encodeRequest({ apiKey: api.key, version, body })
-  const answer = decodeResponse(await connection.request(frame, signal && { signal }))
-  return readBody(response, answer, (why) => {
+}
+
+function responseIn<RequestBody, ResponseBody>(
+  frame: Uint8Array,
+  api: Api<RequestBody, ResponseBody>,
+  version: number,
+): ResponseBody {
+  const { response } = api.versions[version - (api.minVersion ?? 0)]!
+  return readBody(response, decodeResponse(frame), (why) => {
     return new RpcError('RPC_INVALID_RESPONSE', `${api.name}: ${why}`, { apiKey: api.key, version })
   })
 }
