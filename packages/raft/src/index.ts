@@ -22,7 +22,13 @@ export type { RaftGauge, RaftMetricDescription, RaftMetrics } from './metrics.ts
 export { anonymousObserver } from './options.ts'
 export type { RaftOptions, RaftTuning, ReadLeaseOptions } from './options.ts'
 export { openRaft } from './open-raft.ts'
-export type { ChangeVotersOptions, ProposeOptions, RaftNode, SubmitOptions } from './raft-node.ts'
+export type {
+  ChangeVotersOptions,
+  RemoveVoterOptions,
+  ProposeOptions,
+  RaftNode,
+  SubmitOptions,
+} from './raft-node.ts'
 export { DeliveryError } from './ports.ts'
 export type { Clock, Logger, Random } from '@quorate/base'
 export type {

@@ -65,7 +65,7 @@ export interface BeginQuorumEpochRequest extends Envelope {
 export interface EndQuorumEpochRequest extends Envelope {
   readonly type: 'end-quorum-epoch'
   readonly leaderId: NodeId
-  /** Voters, the one with the longest log first. */
+  /** Voters: first those that are fit to lead and have caught up, and among equals the one with the longest log. */
   readonly preferredSuccessors: readonly NodeId[]
 }
 
@@ -92,6 +92,10 @@ export interface FetchRequest extends Envelope {
   readonly leaseMs?: number
   /** Identifies the sender's process: a random positive integer, drawn at each start. Absent before Fetch version 1. */
   readonly incarnation?: number
+  /** The sender's state machine has applied everything before this offset. Absent before Fetch version 3. */
+  readonly appliedOffset?: Offset
+  /** The sender could not serve if it led: see `RaftOptions.shouldLead`. Absent before Fetch version 3. */
+  readonly isUnfit?: true
   /** An application message: see `Attachments`. */
   readonly attachment?: Uint8Array
 }

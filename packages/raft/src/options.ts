@@ -55,7 +55,7 @@ export interface RaftTuning {
   readonly electionTimeoutMs?: number
   /** Milliseconds without a response from the leader after which a follower starts an election. @default 2_000 */
   readonly fetchTimeoutMs?: number
-  /** Milliseconds a leader may hold a fetch while it has nothing new. Less than half the fetch timeout. @default 500 */
+  /** Milliseconds a leader may hold a fetch while it has nothing new. Less than half the fetch timeout. @default a quarter of it, up to 500 */
   readonly fetchMaxWaitMs?: number
   /** Request timeout in milliseconds, in addition to the time for which the leader holds a fetch. @default 1_000 */
   readonly requestTimeoutMs?: number
@@ -160,9 +160,10 @@ export interface RaftOptions extends RaftTuning {
    */
   readonly skipsRetainedLog?: boolean
   /**
-   * Polled while this node leads. If it returns false, the node transfers the leadership to a voter that has caught up. Repeated
-   * transfers are up to five minutes apart. An exception stops the node.
-   * @default the node hands over only if it cannot read old data for a follower
+   * Polled several times in each election timeout. While it returns false, this node is not fit to lead: it still votes and
+   * acknowledges, but elections prefer other voters, and as the leader it transfers the leadership to a fit voter that has caught up.
+   * If there is none, it stays the leader. An exception stops the node.
+   * @default the node is unfit only while its state machine loads a snapshot or lags, or after it could not read old data for a follower
    */
   readonly shouldLead?: () => boolean
   readonly transport: RaftTransport
@@ -200,7 +201,7 @@ const coreOptions = {
   skipsRetainedLog: optional(flag),
   electionTimeoutMs: milliseconds(1_000),
   fetchTimeoutMs: milliseconds(2_000),
-  fetchMaxWaitMs: milliseconds(500),
+  fetchMaxWaitMs: optional(number({ above: 0 })),
   requestTimeoutMs: milliseconds(1_000),
   retryBackoffMs: milliseconds(20),
   electionBackoffMaxMs: milliseconds(1_000),
@@ -293,7 +294,8 @@ export function coreConfig(options: CoreOptions): CoreConfig {
 }
 
 function configOf<Options extends Checked<typeof coreSchema>>(options: Options) {
-  const { voters, joins, fetchTimeoutMs, fetchMaxWaitMs, readLease } = options
+  const { voters, joins, fetchTimeoutMs, readLease } = options
+  const { fetchMaxWaitMs = Math.min(500, fetchTimeoutMs / 4) } = options
   if (fetchMaxWaitMs * 2 >= fetchTimeoutMs)
     throw invalid(
       'fetchMaxWaitMs must be less than half of fetchTimeoutMs, or idle followers start elections',
@@ -304,6 +306,7 @@ function configOf<Options extends Checked<typeof coreSchema>>(options: Options) 
     )
   return {
     ...options,
+    fetchMaxWaitMs,
     diskStallTimeoutMs: options.diskStallTimeoutMs ?? fetchTimeoutMs,
     isJoiner: joins,
     bootstrapVoters: joins ? [] : voters,

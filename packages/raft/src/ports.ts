@@ -91,8 +91,9 @@ export interface StateMachine {
    */
   resume?(isUsable: (point: string) => Promise<boolean>): Promise<string | undefined>
   /**
-   * Backpressure. Raft asks before each `apply`, and while a returned promise is pending it applies nothing. The node still
-   * stores, acknowledges and commits batches, so a leader should also hold back its proposals. A rejection stops the node.
+   * Backpressure. Raft asks before each `apply`, and while a returned promise is pending it applies nothing. After that it
+   * calls `apply` once before it asks again, so the method may be `async`. The node still stores,
+   * acknowledges and commits batches, so a leader should also hold back its proposals. A rejection stops the node.
    *
    * @returns `undefined` if the state machine can take more
    */

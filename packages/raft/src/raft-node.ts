@@ -19,7 +19,7 @@ export interface ProposeOptions {
   readonly session?: SessionSequence
 }
 
-/** Options of `addVoter` and `removeVoter`. */
+/** Options of `addVoter`. */
 export interface ChangeVotersOptions {
   /**
    * Milliseconds within which the change must be appended, including the time for a new voter to catch up. @default
@@ -28,6 +28,12 @@ export interface ChangeVotersOptions {
   readonly timeoutMs?: number
   /** Stops waiting. The change is dropped unless its record is already in the log. */
   readonly signal?: AbortSignal
+}
+
+/** Options of `removeVoter`. */
+export interface RemoveVoterOptions extends ChangeVotersOptions {
+  /** Removes the voter even if no majority of the others responds. Nothing is committed until one does. @default false */
+  readonly force?: boolean
 }
 
 /** Options of `submit`. */
@@ -128,10 +134,11 @@ export interface RaftNode extends AsyncDisposable {
    * observer.
    *
    * @throws RAFT_NOT_LEADER, RAFT_CHANGE_IN_PROGRESS, RAFT_VOTER_NOT_FOUND, RAFT_LAST_VOTER, RAFT_CHANGE_TIMEOUT,
+   *   RAFT_QUORUM_AT_RISK (no majority of the remaining voters has fetched within `fetchTimeoutMs` of the call),
    *   RAFT_OPTIONS_INVALID: nothing was changed; RAFT_CHANGE_UNKNOWN, RAFT_CLOSED, RAFT_FAILED, or the signal's reason: look
    *   at `status().voters` of the leader
    */
-  removeVoter(voter: NamedVoter, options?: ChangeVotersOptions): Promise<void>
+  removeVoter(voter: NamedVoter, options?: RemoveVoterOptions): Promise<void>
   /** Resigns if this node is the leader. The followers elect another without waiting for a timeout. */
   resign(): void
   /**

@@ -19,6 +19,10 @@ export interface ReplicaStatus {
   readonly endOffset: Offset
   /** Records the replica lacks. */
   readonly lag: number
+  /** Its state machine has applied everything before this offset. Absent if its release or its transport does not say. */
+  readonly appliedOffset?: Offset
+  /** Present while it could not serve as the leader: see `RaftOptions.shouldLead`. */
+  readonly isUnfit?: true
   /** `undefined` until it fetched in this epoch. */
   readonly lastFetchAgoMs: number | undefined
   readonly lastCaughtUpAgoMs: number | undefined

@@ -139,7 +139,7 @@ export class Core {
   /** The replication progress of each replica. Empty unless this node is the leader. */
   get progress(): readonly ReplicaProgress[] {
     const { role } = this.#machine
-    return role.name === 'leader' ? progressOf(role) : []
+    return role.name === 'leader' ? progressOf(this.#replica, role) : []
   }
 
   /** Processes one event and returns its effects. */
@@ -212,6 +212,9 @@ export class Core {
         return beginVoterChange(this.#replica, role, event)
       case 'cancel-voter-change':
         if (role.name === 'leader') cancelVoterChange(role, event.changeId)
+        return
+      case 'fitness':
+        this.#replica.isFit = event.isFit
         return
       case 'resign':
         if (role.name === 'leader') this.#machine.become({ to: 'resigned' })

@@ -142,6 +142,8 @@ export type VoterChangeOutcome =
   | 'last-voter'
   /** The quorum has the maximum number of voters. */
   | 'too-many'
+  /** No majority of the remaining voters was heard from. */
+  | 'no-majority'
   /** The new voter did not catch up in time. */
   | 'behind'
   /** The leader did not commit a record of its own epoch, or the previous voter set, in time. */

@@ -60,6 +60,8 @@ export type Event =
   | ({ readonly type: 'change-voters' } & VoterChangeRequest)
   /** The caller cancelled this change. It is dropped unless its record is already appended. */
   | { readonly type: 'cancel-voter-change'; readonly changeId: number }
+  /** Whether this node could serve if it led. One that could not starts its election after the others. */
+  | { readonly type: 'fitness'; readonly isFit: boolean }
   /** Resign, if this node is the leader. */
   | { readonly type: 'resign' }
 
@@ -70,4 +72,6 @@ export interface VoterChangeRequest {
   readonly voter: NamedVoter
   /** Milliseconds within which the change must be appended; otherwise nothing changes. */
   readonly timeoutMs: number
+  /** Refuses a removal unless a majority of the remaining voters fetches within the fetch timeout. @default false */
+  readonly needsMajority?: boolean
 }

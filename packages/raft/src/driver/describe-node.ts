@@ -48,6 +48,8 @@ export function describeNode({ core, options, appliedOffset, nowMs }: NodeParts)
       voter: findVoter(voters, replica.id, replica) !== undefined,
       endOffset: replica.endOffset,
       lag: core.endOffset - replica.endOffset,
+      ...(replica.appliedOffset !== undefined && { appliedOffset: replica.appliedOffset }),
+      ...(replica.isUnfit === true && { isUnfit: true as const }),
       lastFetchAgoMs: nowMs - replica.lastFetchMs,
       lastCaughtUpAgoMs: sinceMs(nowMs, replica.lastCaughtUpMs),
     })),

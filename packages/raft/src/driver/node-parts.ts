@@ -16,6 +16,7 @@ import { Sessions } from './sessions/sessions.ts'
 import { NodeSnapshots } from './snapshots/node-snapshots.ts'
 import { nameOf } from './snapshots/stored-snapshots.ts'
 import { Delivery } from './state-machine/delivery.ts'
+import { Fitness } from './state-machine/fitness.ts'
 import { LogStorage } from './storage/log-storage.ts'
 import { type StartPoint, wasSkipping } from './storage/start-point.ts'
 import { WarningLog } from './warning-log.ts'
@@ -41,8 +42,6 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
   const storage = new LogStorage(options, loop, meter, start.log.endOffset)
   const warnings = new WarningLog(logger, clock, meter)
   const transfer = new LeadershipTransfer(options, loop)
-  const handOver = new HandOver(options, loop, transfer)
-  const requests = new IncomingRequests(loop, storage, warnings, handOver)
   const quorumLog = new QuorumLog(options, loop)
   const peers = new Peers(options, loop, quorumLog, warnings)
   const outcomes = new Outcomes(clock, options.outcomeTimeoutMs, core)
@@ -57,7 +56,10 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
     boundaries: options.boundaries,
     onApplied: (bytes, isAtBoundary) => snapshots.applied(bytes, isAtBoundary),
   })
-  const snapshots = new NodeSnapshots({
+  const fitness = new Fitness(options, loop, delivery)
+  const handOver = new HandOver(options, loop, transfer, fitness)
+  const requests = new IncomingRequests(loop, storage, warnings, handOver)
+  const snapshots: NodeSnapshots = new NodeSnapshots({
     options,
     loop,
     delivery,
@@ -84,6 +86,7 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
     proposer,
     reads,
     transfer,
+    fitness,
     handOver,
     voterChanges,
   }

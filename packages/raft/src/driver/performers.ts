@@ -26,7 +26,10 @@ export function performersOf(parts: NodeParts, { id, logger }: NodeOptions): Per
       delivery.leadership(effect, effect.epochStart)
     },
 
-    request: (effect) => peers.request(effect),
+    request: (effect) => {
+      if (effect.request.type === 'fetch') parts.fitness.describe(effect.request)
+      peers.request(effect)
+    },
     reply: ({ requestId, response }) => requests.answer(requestId, response),
     'reply-batches': (effect) => requests.answerWithBatches(effect),
     voters: ({ voters }) => voters.forEach((voter) => peers.meet(voter)),

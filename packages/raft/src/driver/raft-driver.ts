@@ -5,7 +5,13 @@ import type { NamedVoter, NodeId } from '../messages.ts'
 import type { NodeOptions } from '../options.ts'
 import type { Leadership } from '../ports.ts'
 import type { Outcome, Proposal, SessionId } from '../proposal.ts'
-import type { ChangeVotersOptions, ProposeOptions, RaftNode, SubmitOptions } from '../raft-node.ts'
+import type {
+  ChangeVotersOptions,
+  ProposeOptions,
+  RaftNode,
+  RemoveVoterOptions,
+  SubmitOptions,
+} from '../raft-node.ts'
 import type { RaftStatus, RoleChange } from '../status.ts'
 import { describeNode } from './describe-node.ts'
 import { makeParts, type NodeParts } from './node-parts.ts'
@@ -84,7 +90,7 @@ export class RaftDriver implements RaftNode {
     return this.#parts.voterChanges.request('add', voter, options)
   }
 
-  removeVoter(voter: NamedVoter, options: ChangeVotersOptions = {}): Promise<void> {
+  removeVoter(voter: NamedVoter, options: RemoveVoterOptions = {}): Promise<void> {
     return this.#parts.voterChanges.request('remove', voter, options)
   }
 

@@ -52,9 +52,13 @@ export async function addVoter(
   }
 }
 
-/** Takes a voter out, whether it runs or not. @throws STORE_MEMBERS_REFUSED: it is none, or the last one */
-export async function removeVoter(quorum: Quorum, id: number): Promise<QuorumMembers> {
-  await quorum.members.remove(id)
+/** Takes a voter out, whether it runs or not. @throws STORE_MEMBERS_REFUSED: it is none or the last one, or, without `force`, no majority of the others responds */
+export async function removeVoter(
+  quorum: Quorum,
+  id: number,
+  options: { readonly force?: boolean } = {},
+): Promise<QuorumMembers> {
+  await quorum.members.remove(id, options)
   return listMembers(quorum)
 }
 

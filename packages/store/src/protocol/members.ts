@@ -20,8 +20,13 @@ export interface Members {
    * @throws what `join` throws
    */
   add(id: number, address: Address): Promise<void>
-  /** Removes a voter, running or not. A running one continues as an observer. @throws what `join` throws */
-  remove(id: number): Promise<void>
-  /** Transfers leadership to `to`, or to the voter with the longest log. @returns the new leader @throws what `join` throws */
+  /**
+   * Removes a voter, running or not. A running one continues as an observer. The leader refuses unless a majority of the remaining
+   * voters responds, because writes would stop; `force` removes the voter regardless.
+   *
+   * @throws what `join` throws
+   */
+  remove(id: number, options?: { readonly force?: boolean }): Promise<void>
+  /** Transfers leadership to `to`, or to the fit voter with the longest log. @returns the new leader @throws what `join` throws */
   transferLeadership(to?: number): Promise<number>
 }

@@ -19,6 +19,10 @@ const member = z.object({
   isLeader: z.boolean(),
   /** Records that it lacks. Only the leader knows this, and only of members that fetched in its term. */
   lag: count.optional(),
+  /** Committed records that it has not applied to its image. Only the leader knows, and not of members of release 9bc87017 or earlier. */
+  applyLag: count.optional(),
+  /** Set while it could not serve as the leader, for example because it loads a snapshot. Only the leader knows, and only of the others. */
+  isUnfit: z.literal(true).optional(),
   /** Milliseconds since the responding node last heard from it. */
   silentMs: count.optional(),
   /** Milliseconds since it last had the leader's whole log. Only the leader knows. */
@@ -69,11 +73,12 @@ export function viewOf(raft: RaftNode, peers: Readonly<Record<number, Address>>)
     isVoter: voters.some((voter) => voter.id === id && (voter.directoryId ?? directoryId) === directoryId),
     isLeader: leaderId === id,
     lag: leaderId === id ? 0 : undefined,
+    ...(leaderId === id && { applyLag: Math.max(0, highWatermark - status.appliedOffset) }),
     silentMs: 0,
   }
   const followers = replicas.map((replica): Member => {
     const { id: of, voter: isVoter, lag, lastFetchAgoMs: silentMs } = replica
-    const { directoryId: disk, lastCaughtUpAgoMs: caughtUpAgoMs } = replica
+    const { directoryId: disk, lastCaughtUpAgoMs: caughtUpAgoMs, appliedOffset, isUnfit } = replica
     return {
       id: of,
       directoryId: disk,
@@ -81,6 +86,8 @@ export function viewOf(raft: RaftNode, peers: Readonly<Record<number, Address>>)
       isVoter,
       isLeader: false,
       lag,
+      ...(appliedOffset !== undefined && { applyLag: Math.max(0, highWatermark - appliedOffset) }),
+      ...(isUnfit && { isUnfit }),
       silentMs,
       caughtUpAgoMs,
     }

@@ -36,6 +36,7 @@ export function enterFollower(replica: Replica, leaderId: NodeId, inDoubt = fals
     deadlineMs: replica.now + replica.config.fetchTimeoutMs,
     leaderGone: inDoubt,
     isSuccessor: false,
+    hasYielded: false,
     fetch: undefined,
     retryMs: -Infinity,
     pulling: false,
@@ -54,6 +55,7 @@ export function leaveFollower({ evidence, voters }: Replica, role: Follower): vo
 
 /** Sends the next fetch when none is in flight and the previous response is durable. */
 export function tickFollower(replica: Replica, role: Follower): Transition | undefined {
+  if (replica.now >= role.deadlineMs) yieldToFitVoters(replica, role)
   if (replica.now >= role.deadlineMs) {
     if (!replica.mayStand) {
       replica.avoid(role.leaderId)
@@ -76,6 +78,13 @@ export function tickFollower(replica: Replica, role: Follower): Transition | und
     role.fetch = replica.outbox.send(role.leaderId, request, maxWaitMs + requestTimeoutMs)
   }
   return undefined
+}
+
+/** A voter that could not serve lets the others start their elections first. It grants pre-votes meanwhile. */
+function yieldToFitVoters(replica: Replica, role: Follower): void {
+  if (replica.isFit || !replica.mayStand || role.isSuccessor || role.hasYielded) return
+  role.hasYielded = role.leaderGone = true
+  role.deadlineMs = replica.now + replica.config.electionTimeoutMs / 2
 }
 
 /** The next deadline of {@link tickFollower}. */

@@ -6,7 +6,7 @@ import type { Follower } from '../state/roles.ts'
 /** The leader responded, so it is alive. */
 export function heardLeader(replica: Replica, role: Follower): void {
   role.deadlineMs = replica.now + replica.config.fetchTimeoutMs
-  role.leaderGone = false
+  role.leaderGone = role.hasYielded = false
   replica.lostElections = 0
   replica.leaderHeardMs = replica.now
 }
@@ -29,5 +29,7 @@ export function onLeaderGaveUp(replica: Replica, role: Follower, standAfterMs: n
 export function onLeaderGone(replica: Replica, role: Follower, standAfterMs: number): void {
   const freeMs = isVotePromised(replica) ? replica.promisedUntilMs : replica.now
   role.leaderGone = true
+  // Each refused fetch comes here, and must not shorten the time that this node has left to the others.
+  if (role.hasYielded && !role.isSuccessor) return
   role.deadlineMs = Math.min(role.deadlineMs, freeMs + standAfterMs)
 }

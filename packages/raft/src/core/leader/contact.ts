@@ -28,6 +28,8 @@ export function recordProgress(
     else if (request.fetchOffset >= progress.leaderEndOffset) progress.lastCaughtUpMs = before
   }
   progress.endOffset = request.fetchOffset
+  progress.appliedOffset = request.appliedOffset
+  progress.isUnfit = request.isUnfit === true
   progress.readRound = Math.max(progress.readRound, request.readRound)
   const { readRound, leaseMs } = request
   if (leaseMs !== undefined)
@@ -88,7 +90,13 @@ export function forgetObservers(replica: Replica, role: Leader): void {
   }
 }
 
-/** The progress of every replica that has contacted this leader, for `status`. */
-export function progressOf(role: Leader): readonly ReplicaProgress[] {
-  return [...role.progress.values()]
+/**
+ * The progress of every replica that has contacted this leader, for `status`. A voter that was removed and has stopped is left out
+ * long before an observer would be, because it is not expected to return.
+ */
+export function progressOf({ now, config, voterHistory }: Replica, role: Leader): readonly ReplicaProgress[] {
+  return [...role.progress.values()].filter(
+    (progress) =>
+      now - progress.lastFetchMs <= config.fetchTimeoutMs || !voterHistory.hasRemoved(progress.id, progress),
+  )
 }

@@ -55,7 +55,8 @@ export function onFetchSnapshot(
   requestId: number,
   request: FetchSnapshotRequest,
 ): void {
-  recordContact(replica, role, request, replica.now)
+  const progress = recordContact(replica, role, request, replica.now)
+  if (progress !== undefined) progress.isUnfit = true
   const response = { type: 'fetch-snapshot', epoch: replica.epoch, leaderId: replica.config.id } as const
   replica.outbox.replyChunk(requestId, response, request)
 }

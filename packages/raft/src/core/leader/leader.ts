@@ -87,21 +87,17 @@ export function tickLeader(replica: Replica, role: Leader): Transition | undefin
   if (replica.now >= role.announceMs) announce(replica, role)
   if (!replica.isVoter && isRemoved(replica)) return { to: 'resigned' }
   const transition = role.transfer === undefined ? undefined : tickTransfer(replica, role)
-  role.deadlineMs = nextDeadline(role)
+  role.deadlineMs = nextDeadline(replica, role)
   return transition
 }
 
 /** The next deadline of {@link tickLeader}. */
-function nextDeadline({
-  announceMs,
-  checkQuorumMs,
-  diskStallMs,
-  parkedMs,
-  transfer,
-  change,
-}: Leader): number {
+function nextDeadline(
+  replica: Replica,
+  { announceMs, checkQuorumMs, diskStallMs, parkedMs, transfer, change }: Leader,
+): number {
   const transferMs = transfer?.deadlineMs ?? Infinity
-  const changeMs = change === undefined ? Infinity : voterChangeDeadline(change)
+  const changeMs = change === undefined ? Infinity : voterChangeDeadline(replica, change)
   return Math.min(announceMs, checkQuorumMs, diskStallMs, parkedMs, transferMs, changeMs)
 }
 

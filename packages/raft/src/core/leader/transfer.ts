@@ -1,16 +1,38 @@
-import { assertInvariant, type Offset } from '@quorate/base'
-import type { NodeId, Voter } from '../../messages.ts'
+import { assertInvariant } from '@quorate/base'
+import type { NodeId } from '../../messages.ts'
 import type { Replica } from '../state/replica.ts'
-import type { Leader, Transition } from '../state/roles.ts'
+import type { Leader, ReplicaProgress, Transition } from '../state/roles.ts'
 import { progressOfVoter } from './progress.ts'
 
-/** The order in which the other voters should start elections: the transfer target, then by log length. */
+/** Whether a replica could serve at once if it were elected, as far as its fetches show. */
+export function canTakeOver(
+  { isUnfit, lastCaughtUpMs }: ReplicaProgress,
+  nowMs: number,
+  fetchTimeoutMs: number,
+): boolean {
+  return isUnfit !== true && nowMs - lastCaughtUpMs < fetchTimeoutMs
+}
+
+/** Sorts replicas that {@link canTakeOver} first, and then by the length of their logs. */
+export function bySuccession(
+  nowMs: number,
+  fetchTimeoutMs: number,
+): (a: ReplicaProgress | undefined, b: ReplicaProgress | undefined) => number {
+  const rank = (progress: ReplicaProgress | undefined): number =>
+    Number(progress !== undefined && canTakeOver(progress, nowMs, fetchTimeoutMs))
+  return (a, b) => rank(b) - rank(a) || (b?.endOffset ?? 0) - (a?.endOffset ?? 0)
+}
+
+/** The order in which the other voters should start elections: the transfer target, then {@link bySuccession}. */
 export function preferredSuccessors(replica: Replica, role: Leader, chosen: NodeId | undefined): NodeId[] {
-  const endOffset = (voter: Voter): Offset =>
-    voter.id === chosen ? Infinity : (progressOfVoter(role, voter)?.endOffset ?? 0)
+  const compare = bySuccession(replica.now, replica.config.fetchTimeoutMs)
   return replica
     .otherVoters()
-    .toSorted((a, b) => endOffset(b) - endOffset(a))
+    .toSorted(
+      (a, b) =>
+        Number(b.id === chosen) - Number(a.id === chosen) ||
+        compare(progressOfVoter(role, a), progressOfVoter(role, b)),
+    )
     .map(({ id }) => id)
 }
 

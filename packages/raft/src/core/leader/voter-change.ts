@@ -5,7 +5,7 @@ import type { VoterChangeOutcome } from '../effects.ts'
 import type { VoterChangeRequest } from '../events.ts'
 import type { Replica } from '../state/replica.ts'
 import type { Leader, VoterChange } from '../state/roles.ts'
-import { inDirectory, withoutVoter, withVoter } from '../voters/quorum.ts'
+import { heldByMajority, inDirectory, withoutVoter, withVoter } from '../voters/quorum.ts'
 import { maxVoters } from '../voters/voter-schema.ts'
 import { progressOfVoter } from './progress.ts'
 
@@ -16,6 +16,10 @@ export function beginVoterChange(replica: Replica, role: Leader, request: VoterC
   if (role.change !== undefined) return end(replica, changeId, 'in-progress')
   if (typeof planned === 'string') return end(replica, changeId, planned)
   role.change = { changeId, kind, voter, deadlineMs: replica.now + timeoutMs, recordOffset: undefined }
+  if (kind === 'add' || request.needsMajority !== true) return
+  // A voter that stopped a moment ago still looks alive. Every voter that runs fetches again when its parked fetch is answered.
+  role.change.unconfirmedSinceMs = role.parkedMs = replica.now
+  role.parked = role.parked.map((fetch) => ({ ...fetch, deadlineMs: replica.now }))
 }
 
 /** The caller cancelled the change. An appended record stays. */
@@ -42,6 +46,12 @@ export function tickVoterChange(replica: Replica, role: Leader): void {
     role.change = undefined
     return end(replica, changeId, 'committed')
   }
+  if (hasHeardRemainingMajority(replica, role, change)) change.unconfirmedSinceMs = undefined
+  else {
+    if (replica.now < voterChangeDeadline(replica, change)) return
+    role.change = undefined
+    return end(replica, changeId, 'no-majority')
+  }
   if (mayAppendVoters(replica, role) && isReady(replica, role, change)) {
     const planned = plan(replica.voters, change.kind, change.voter)
     if (typeof planned !== 'string') {
@@ -57,8 +67,11 @@ export function tickVoterChange(replica: Replica, role: Leader): void {
 }
 
 /** When {@link tickVoterChange} must be called at the latest. */
-export function voterChangeDeadline({ recordOffset, deadlineMs }: VoterChange): number {
-  return recordOffset === undefined ? deadlineMs : Infinity
+export function voterChangeDeadline({ config }: Replica, change: VoterChange): number {
+  const { recordOffset, deadlineMs, unconfirmedSinceMs = Infinity } = change
+  return recordOffset === undefined
+    ? Math.min(deadlineMs, unconfirmedSinceMs + config.fetchTimeoutMs)
+    : Infinity
 }
 
 /** Leadership ended: reports the outcome of the pending change, as far as it is known. */
@@ -104,6 +117,21 @@ function mayAppendVoters(replica: Replica, role: Leader): boolean {
   const ownEpochCommitted = highWatermark > role.epochStart
   const isCommitted = highWatermark > voterHistory.offset
   return ownEpochCommitted && isCommitted && role.transfer === undefined
+}
+
+/** A removal takes effect when it is appended, so without such a majority nothing is committed any more, not even its reversal. */
+function hasHeardRemainingMajority(
+  replica: Replica,
+  role: Leader,
+  { voter, unconfirmedSinceMs }: VoterChange,
+): boolean {
+  if (unconfirmedSinceMs === undefined) return true
+  const heardMs = heldByMajority(
+    withoutVoter(replica.voters, voter.id),
+    { self: replica.self, progress: role.progress },
+    { own: replica.now, of: ({ lastFetchMs }) => lastFetchMs, none: -Infinity },
+  )
+  return heardMs >= unconfirmedSinceMs
 }
 
 /** A new voter counts immediately, so it must have caught up; otherwise it could delay every commit. */

@@ -49,6 +49,8 @@ export class Replica {
   lostElections = 0
   /** The time of the last response from a leader. */
   leaderHeardMs = -Infinity
+  /** See the `fitness` event. */
+  isFit = true
   /** The newest snapshot on this node's disk. */
   latestSnapshot: SnapshotId | undefined
   /** See the `snapshot-made` event. */

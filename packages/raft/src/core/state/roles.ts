@@ -58,6 +58,10 @@ export interface ReplicaProgress extends Disk {
   isSuperseded?: boolean
   /** The replica's durable end offset. */
   endOffset: Offset
+  /** What its state machine has applied; absent if it does not say. */
+  appliedOffset?: Offset | undefined
+  /** It could not serve if it led. */
+  isUnfit?: boolean
   /** Newest round of reads that it has echoed. */
   readRound: number
   lastFetchMs: number
@@ -119,6 +123,8 @@ export interface Follower {
   leaderGone: boolean
   /** The resigning leader named this node as its first successor, so it skips the pre-vote. */
   isSuccessor: boolean
+  /** This node is not fit to lead, and has postponed its election once. */
+  hasYielded: boolean
   /** The fetch in flight. */
   fetch: number | undefined
   /** The earliest time for the next fetch. */
@@ -172,6 +178,8 @@ export interface VoterChange {
   readonly kind: 'add' | 'remove'
   readonly voter: NamedVoter
   readonly deadlineMs: number
+  /** Until a majority of the remaining voters has fetched: since when the leader has waited for that. */
+  unconfirmedSinceMs?: number | undefined
   /** Where the record is, once it is appended. */
   recordOffset: Offset | undefined
 }

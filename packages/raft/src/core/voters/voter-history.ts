@@ -1,5 +1,6 @@
 import { assertInvariant, type Offset } from '@quorate/base'
-import type { Voter } from '../../messages.ts'
+import type { NodeId, Voter } from '../../messages.ts'
+import { type Disk, findVoter } from './quorum.ts'
 
 /** The content of a voters record, which a snapshot also stores. */
 export interface NamedQuorum {
@@ -80,6 +81,12 @@ export class VoterHistory {
       quorumId: last?.quorumId ?? this.#baseQuorumId,
       records: [],
     }
+  }
+
+  /** Whether an earlier set has the node `id` on `disk`, and the set in effect does not. */
+  hasRemoved(id: NodeId, disk: Disk): boolean {
+    const isIn = (voters: readonly Voter[]): boolean => findVoter(voters, id, disk) !== undefined
+    return !isIn(this.voters) && (isIn(this.#base) || this.#records.some(({ voters }) => isIn(voters)))
   }
 
   append(record: VotersAt): void {

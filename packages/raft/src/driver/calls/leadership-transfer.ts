@@ -1,5 +1,5 @@
 import type { Cancel } from '@quorate/base'
-import type { ReplicaProgress } from '../../core/state/roles.ts'
+import { bySuccession } from '../../core/leader/transfer.ts'
 import { RaftError } from '../../errors.ts'
 import type { NodeId } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
@@ -17,7 +17,7 @@ export class LeadershipTransfer {
   }
 
   /**
-   * @param to - @default the voter with the longest log
+   * @param to - @default a voter that is fit to lead, with the longest log
    * @returns the new leader
    * @throws RAFT_NOT_LEADER, RAFT_TRANSFER_FAILED, RAFT_CLOSED, RAFT_FAILED
    */
@@ -26,7 +26,8 @@ export class LeadershipTransfer {
     this.#loop.assertLeads()
     const { voterHistory, progress } = this.#loop.core
     const others = voterHistory.voters.map(({ id }) => id).filter((id) => id !== this.#options.id)
-    const successor = to ?? mostCaughtUp(progress, others)
+    const order = bySuccession(this.#options.clock.now(), this.#options.fetchTimeoutMs)
+    const successor = to ?? progress.filter(({ id }) => others.includes(id)).toSorted(order)[0]?.id
     if (successor === undefined || !others.includes(successor))
       throw new RaftError('RAFT_TRANSFER_FAILED', `node ${String(successor)} is not another voter`)
     if (this.#current !== undefined)
@@ -56,10 +57,4 @@ export class LeadershipTransfer {
     current?.cancel()
     return current?.call
   }
-}
-
-/** The voter with the longest log, among those that have fetched. */
-function mostCaughtUp(progress: readonly ReplicaProgress[], voters: readonly NodeId[]): NodeId | undefined {
-  const fetching = progress.filter(({ id }) => voters.includes(id))
-  return fetching.toSorted((a, b) => b.endOffset - a.endOffset)[0]?.id
 }

@@ -4,7 +4,7 @@ import { namedVoterSchema } from '../../core/voters/voter-schema.ts'
 import { RaftError, type RaftErrorCode } from '../../errors.ts'
 import type { NamedVoter } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
-import type { ChangeVotersOptions } from '../../raft-node.ts'
+import type { RemoveVoterOptions } from '../../raft-node.ts'
 import type { CoreLoop } from '../core-loop.ts'
 
 const changeSchema = fields({ voter: namedVoterSchema, timeoutMs: number({ above: 0 }) })
@@ -32,7 +32,7 @@ export class VoterChanges {
    * @throws RAFT_OPTIONS_INVALID, RAFT_NOT_LEADER, the errors of the table below, or the signal's reason, which cancels the
    *   change in the core
    */
-  async request(kind: 'add' | 'remove', named: NamedVoter, options: ChangeVotersOptions): Promise<void> {
+  async request(kind: 'add' | 'remove', named: NamedVoter, options: RemoveVoterOptions): Promise<void> {
     const { signal, timeoutMs: wantedMs = this.#options.voterChangeTimeoutMs } = options
     signal?.throwIfAborted()
     this.#loop.flush()
@@ -42,7 +42,14 @@ export class VoterChanges {
     this.#nextId += 1
     const result = Promise.withResolvers<void>()
     this.#calls.set(changeId, { voter, result })
-    this.#loop.step({ type: 'change-voters', changeId, kind, voter, timeoutMs })
+    this.#loop.step({
+      type: 'change-voters',
+      changeId,
+      kind,
+      voter,
+      timeoutMs,
+      needsMajority: options.force !== true,
+    })
     try {
       await raceSignal(result.promise, signal)
     } finally {
@@ -77,6 +84,10 @@ const failures: Readonly<Record<Exclude<VoterChangeOutcome, 'committed'>, readon
     'not-found': ['RAFT_VOTER_NOT_FOUND', 'no voter has this id and this directory'],
     'last-voter': ['RAFT_LAST_VOTER', 'it is the only voter'],
     'too-many': ['RAFT_TOO_MANY_VOTERS', 'the quorum already has the maximum number of voters'],
+    'no-majority': [
+      'RAFT_QUORUM_AT_RISK',
+      'no majority of the remaining voters responds, so its removal would stop all writes; nothing was changed',
+    ],
     behind: ['RAFT_VOTER_BEHIND', 'it did not catch up with the leader in time; nothing was changed'],
     timeout: [
       'RAFT_CHANGE_TIMEOUT',

@@ -35,6 +35,7 @@ function hasValidFields(request: RaftRequest): boolean {
         isCount(request.lastFetchedEpoch) &&
         isCount(request.highWatermark) &&
         isCount(request.readRound) &&
+        isCount(request.appliedOffset ?? 0) &&
         isDuration(request.maxWaitMs) &&
         isDuration(request.leaseMs ?? 0)
       )

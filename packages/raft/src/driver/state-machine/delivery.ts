@@ -67,6 +67,10 @@ export class Delivery {
   #isBusy = false
   /** The state machine applies backpressure. */
   #isPaused = false
+  /** It has asked for a pause, and has not been given a piece since. */
+  #isReady = false
+  /** An offset that was committed at `sinceMs`, and that the state machine had not reached then. */
+  #behind: { readonly offset: Offset; readonly sinceMs: number } | undefined
   /** The number of pending state replacements; the last of them settles this promise. */
   #replacements = 0
   #replaced: Promise<void> = Promise.resolve()
@@ -90,6 +94,12 @@ export class Delivery {
     return this.#replacements > 0
   }
 
+  /** Milliseconds for which committed batches have waited for the state machine, at least. */
+  get lagMs(): number {
+    this.#noteLag()
+    return this.#behind === undefined ? 0 : this.#options.clock.now() - this.#behind.sinceMs
+  }
+
   /** Settles when no replacement is in progress. */
   get replaced(): Promise<void> {
     return this.#replaced
@@ -99,6 +109,7 @@ export class Delivery {
   commit(highWatermark: Offset): void {
     this.#committedOffset = highWatermark
     this.#run()
+    this.#noteLag()
     // Unless the state machine is loading a snapshot or has paused, it is about to read the pending batches.
     this.#options.storage.evict(this.isReplacing || this.#isPaused ? Infinity : this.appliedOffset)
   }
@@ -142,18 +153,27 @@ export class Delivery {
     this.#waits.end(error)
   }
 
-  #run(): void {
+  #noteLag(): void {
+    if (this.appliedOffset >= this.#committedOffset) this.#behind = undefined
+    else if (this.appliedOffset >= (this.#behind?.offset ?? 0))
+      this.#behind = { offset: this.#committedOffset, sinceMs: this.#options.clock.now() }
+  }
+
+  /** @param sliceStartMs - given if the event loop may not have turned since then */
+  #run(sliceStartMs?: number): void {
     if (this.#isBusy) return
     this.#isBusy = true
     const { clock, storage, stateMachine } = this.#options
-    const startMs = clock.now()
+    const startMs = sliceStartMs ?? clock.now()
     while (!this.#isStopped && !this.isReplacing) {
       this.#tellLeadership()
       if (this.appliedOffset >= this.#committedOffset) break
       if (clock.now() - startMs >= sliceMs) return this.#resumeAfter(afterOthers())
-      const pause = stateMachine.ready?.()
+      const pause = this.#isReady ? undefined : stateMachine.ready?.()
+      // An `async` method always returns a promise, so it is not asked again before the next piece.
       this.#isPaused = pause !== undefined
-      if (pause !== undefined) return this.#resumeAfter(pause)
+      this.#isReady ||= this.#isPaused
+      if (pause !== undefined) return this.#resumeAfter(pause, startMs)
       if (this.#read[0]?.baseOffset !== this.appliedOffset) {
         const batches = storage.read(this.appliedOffset, this.#committedOffset)
         if (isInstance(batches, Promise)) return this.#resumeAfter(this.#takeLater(batches))
@@ -164,11 +184,11 @@ export class Delivery {
     this.#isBusy = false
   }
 
-  #resumeAfter(pause: Promise<void>): void {
+  #resumeAfter(pause: Promise<void>, sliceStartMs?: number): void {
     pause
       .then(() => {
         this.#isBusy = false
-        this.#run()
+        this.#run(sliceStartMs)
       })
       .catch((error: unknown) => this.#options.loop.fail(error as Error))
   }
@@ -194,6 +214,7 @@ export class Delivery {
 
   /** Delivers one call's worth of the read-ahead. */
   #applyPiece(): void {
+    this.#isReady = false
     let count = 0
     let bytes = 0
     let isAtBoundary = false

@@ -59,7 +59,14 @@ function addQuorumCommands(quorum: Command, terminal: Terminal): void {
   clusterCommand(quorum.command('remove-voter'))
     .description('remove a running or stopped controller from the voters')
     .argument('<id>', 'node ID', id)
-    .action(requestAction(terminal, (client, node: number) => removeVoter(client, node), { view }))
+    .option('--force', 'remove it even if no majority of the other voters responds, which stops all writes')
+    .action(
+      requestAction(
+        terminal,
+        (client, node: number, options: { force?: boolean }) => removeVoter(client, node, options),
+        { view },
+      ),
+    )
   clusterCommand(quorum.command('transfer'))
     .description('transfer leadership to another controller')
     .argument('[id]', 'node ID (default: the most up-to-date voter)', id)

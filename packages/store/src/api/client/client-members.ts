@@ -37,7 +37,8 @@ export function clientMembers(options: ClientMembersOptions): ClientMembers {
   return {
     list: async () => (await asked({ do: 'list' })) as readonly Member[],
     add: async (id, address) => void (await asked({ do: 'add', id, address })),
-    remove: async (id) => void (await asked({ do: 'remove', id })),
+    remove: async (id, { force } = {}) =>
+      void (await asked({ do: 'remove', id, ...(force === true && { force }) })),
     transferLeadership: async (to) =>
       (await asked({ do: 'transfer', ...(to === undefined ? {} : { to }) })) as number,
   }

@@ -49,7 +49,7 @@ async function perform(
     case 'add':
       return join(raft, { ...request, do: 'join', directoryId: directoryOf(raft, request.id)! })
     case 'remove':
-      return remove(raft, request.id)
+      return remove(raft, request.id, request.force === true)
     case 'transfer':
       return request.to === raft.id ? raft.id : raft.transferLeadership(request.to)
   }
@@ -74,8 +74,8 @@ function directoryOf(raft: RaftNode, id: NodeId): string | undefined {
   return (following.find(({ voter }) => !voter) ?? following[0])?.directoryId
 }
 
-async function remove(raft: RaftNode, id: NodeId): Promise<void> {
+async function remove(raft: RaftNode, id: NodeId, force: boolean): Promise<void> {
   const directoryId = raft.status().voters.find((voter) => voter.id === id)?.directoryId
   if (directoryId === undefined) throw new RaftError('RAFT_VOTER_NOT_FOUND', `no voter has the id ${id}`)
-  await raft.removeVoter({ id, directoryId })
+  await raft.removeVoter({ id, directoryId }, { force })
 }

@@ -54,8 +54,8 @@ export class QuorumMembers implements Members {
     await this.#request({ do: 'add', id, address })
   }
 
-  async remove(id: number): Promise<void> {
-    await this.#request({ do: 'remove', id })
+  async remove(id: number, { force }: { readonly force?: boolean } = {}): Promise<void> {
+    await this.#request({ do: 'remove', id, ...(force === true && { force }) })
   }
 
   async transferLeadership(to?: number): Promise<number> {

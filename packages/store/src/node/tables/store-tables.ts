@@ -130,7 +130,7 @@ export class StoreTables {
     const { replica, onFailure } = this.#options
     return replica.ready()?.then(() => {
       const failure = replica.ready() === undefined ? undefined : replica.writeFailure
-      if (failure === undefined) return
+      if (failure === undefined) return this.ready()
       if (!this.#isOpening) onFailure(failure)
       throw failure
     })

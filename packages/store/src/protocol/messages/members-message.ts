@@ -9,7 +9,7 @@ const request = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('join'), id, directoryId: name, address: name }),
   /** The same, requested by a third party. The leader knows the directories of its followers. */
   z.strictObject({ do: z.literal('add'), id, address: name }),
-  z.strictObject({ do: z.literal('remove'), id }),
+  z.strictObject({ do: z.literal('remove'), id, force: z.literal(true).exactOptional() }),
   z.strictObject({ do: z.literal('transfer'), to: id.exactOptional() }),
 ])
 
