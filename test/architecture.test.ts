@@ -264,6 +264,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   ],
   'store/src': [
     'errors.ts',
+    'problems',
     'schema',
     'state-machine',
     'protocol',
@@ -291,6 +292,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'watch',
     'tables',
     'audit',
+    'status',
     'rpc',
     'events',
     'entities',
@@ -309,6 +311,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'node-caller.ts',
     'node-commands.ts',
     'node-follower.ts',
+    'node-status.ts',
     'request-handler.ts',
     'store-node.ts',
   ],

@@ -75,6 +75,7 @@ export type StoreWarningCode =
   | 'STORE_CHANGES_ADDED'
   | 'STORE_CLOCK_SKEW'
   | 'STORE_CLUSTER_SPLIT'
+  | 'STORE_COMMANDS_STALLED'
   | 'STORE_CONSUMER_STALLED'
   | 'STORE_CONVERSION_INFERRED'
   | 'STORE_EVENT_PARKED'
@@ -83,12 +84,17 @@ export type StoreWarningCode =
   | 'STORE_INDEX_DAMAGED'
   | 'STORE_LOG_DAMAGED'
   | 'STORE_LOG_ROLLED_BACK'
+  | 'STORE_MAINTENANCE_FAILED'
   | 'STORE_MEMORY_LOW'
+  | 'STORE_NODE_BEHIND'
   | 'STORE_NOT_A_VOTER'
+  | 'STORE_PROJECTION_STALLED'
+  | 'STORE_READER_STALLED'
   | 'STORE_REWRITE_BLOCKED'
   | 'STORE_RULE_VIOLATED'
   | 'STORE_STATE_MISMATCH'
   | 'STORE_VERSION_UNDECLARED'
+  | 'STORE_VOTER_AWAY'
 
 /** An error of a store. `code` is stable, `message` is for people, and `details` is for programs. */
 export class StoreError extends Error {
@@ -106,4 +112,35 @@ export class StoreError extends Error {
     this.code = code
     this.details = details
   }
+}
+
+/** The values of `details.reason` in STORE_UPGRADE_PENDING. docs/reference/errors/store.md has the remedy of each. */
+export type UpgradeReason =
+  | 'mask-missing'
+  | 'migration-pending'
+  | 'older-definition'
+  | 'older-release'
+  | 'tag-dropped'
+  | 'tags-changing'
+  | 'tags-incomparable'
+  | 'tags-missing'
+
+/** STORE_UPGRADE_PENDING. The reason also ends the message, because a failed reply has no details. */
+export function upgradePending(
+  reason: UpgradeReason,
+  message: string,
+  details: Record<string, unknown> = {},
+  options?: ErrorOptions,
+): StoreError {
+  return new StoreError(
+    'STORE_UPGRADE_PENDING',
+    `${message} (reason: ${reason})`,
+    { ...details, reason },
+    options,
+  )
+}
+
+/** The reason that {@link upgradePending} has put into `message`. An earlier release gives none. */
+export function reasonIn(message: string): string | undefined {
+  return /\(reason: ([a-z-]+)\)$/.exec(message)?.[1]
 }

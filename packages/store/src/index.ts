@@ -113,6 +113,8 @@ export type {
   StoreMetricDescription,
   StoreMetrics,
 } from './node/metrics/metrics.ts'
+export type { StoreProblem, StoreProblemCode } from './problems/problem.ts'
+export type { MemberStatus, StoreStatus } from './protocol/status.ts'
 export type { Members } from './protocol/members.ts'
 export type { Member, QuorumView } from './protocol/quorum-view.ts'
 export { openStopped } from './api/offline/open-stopped.ts'

@@ -208,7 +208,13 @@ export class SnapshotStore implements Snapshots {
     const first = position - (position % blockBytes)
     const end = Math.min(position + maxBytes, info.bytes)
     const last = Math.min(Math.ceil(end / blockBytes) * blockBytes, info.bytes)
-    const bytes = await this.#parts.files.read(name, headerBytes + first, last - first)
+    const bytes = await this.#parts.files
+      .read(name, headerBytes + first, last - first)
+      .catch((error: unknown) => {
+        // A snapshot that was deleted during the read is not damaged.
+        this.#find(info)
+        throw error
+      })
     if (bytes.byteLength !== last - first) throw corruptSnapshot(name, 'it is truncated', { position })
     for (let block = first; block < last; block += blockBytes) {
       const stored = bytes.subarray(block - first, block - first + blockBytes)

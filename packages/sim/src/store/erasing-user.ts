@@ -26,7 +26,7 @@ export class ErasingUser {
 
   /** What this node has left undone of a purge that it has seen begin. */
   get missing(): string | undefined {
-    const { next, ready } = this.#store.eventHistory.purges.state ?? {}
+    const { next, ready } = this.#store.replicated().purge ?? {}
     const isDone = ready?.done.includes(this.#store.members.view().directoryId) ?? true
     return next === undefined && isDone ? undefined : `node ${this.#host.node.id} has not finished a purge`
   }
@@ -86,7 +86,7 @@ export class ErasingUser {
       )
     }
     monitor.check(() => erasures.checkRead(`node ${this.#host.node.id}`, person, until, found))
-    if (this.#store.eventHistory.purges.state?.ready?.keptFrom) monitor.reach.readsAfterPurge += 1
+    if (this.#store.replicated().purge?.ready?.keptFrom) monitor.reach.readsAfterPurge += 1
   }
 
   async #purge(): Promise<void> {

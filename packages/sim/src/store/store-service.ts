@@ -127,7 +127,7 @@ export class StoreService implements Service {
 
   /** Whether a purge waits for the copy of the history, which takes a commit for every {@link maxBatchBytes}. */
   get isPurging(): boolean {
-    return this.#store.eventHistory.purges.state?.next !== undefined
+    return this.#store.replicated().purge?.next !== undefined
   }
 
   /** What a subscriber on this machine has yet to receive. */

@@ -1,3 +1,4 @@
+import { assertInvariant } from '@quorate/base'
 import type { StoreError } from '../errors.ts'
 import { compareKey, type Entry } from '../sorted-files/page.ts'
 import { differences } from '../state-machine/image/differences.ts'
@@ -130,6 +131,10 @@ export class LayeredMap {
   /** Makes its contents the base of its lineage, whose frozen layer the caller then writes. The previous one must be written. */
   seal(): Base {
     const { lineage } = this
+    assertInvariant(
+      lineage.base.frozen === undefined,
+      'the previous base is written before the next is sealed',
+    )
     this.#catchUp()
     const sealed = { from: this.#base.id, top: this.#top }
     // Such a version was made before the previous commit, and may have undone a change of it.

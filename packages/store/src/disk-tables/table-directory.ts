@@ -9,6 +9,7 @@ import { DiskState, fingerprintOf, type SavedTable, sectionsOf } from './disk-st
 import { HeldFiles } from './held-files.ts'
 import type { Health } from './layered-map.ts'
 import { type Committed, TableStack } from './table-stack.ts'
+import type { RetryPorts } from '../problems/retry.ts'
 
 /** Where a node keeps the files of its disk tables. */
 export interface TablePlace {
@@ -24,7 +25,7 @@ export interface TablePlace {
 }
 
 /** Dependencies of a {@link TableDirectory}. */
-export interface TableDirectoryOptions {
+export interface TableDirectoryOptions extends Pick<RetryPorts, 'problems'> {
   readonly place: TablePlace
   /** See the option `tableCacheBytes`. */
   readonly cacheBytes: number
@@ -196,7 +197,10 @@ export class TableDirectory {
           .close()
           .then(() => this.#removePrefix(prefix))
           .catch((err: unknown) =>
-            this.#options.logger.warn({ err }, 'cannot delete old files of the tables'),
+            this.#options.logger.warn(
+              { code: 'STORE_MAINTENANCE_FAILED', task: 'file-removal', err },
+              'cannot delete old files of the tables',
+            ),
           )
           .finally(() => this.#removals.delete(removal))
         this.#removals.add(removal)
@@ -212,7 +216,7 @@ export class TableDirectory {
     manifest?: Manifest<Committed>,
     onUnwritable?: (error: StoreError) => void,
   ): TableStack {
-    const { place, cacheBytes, clock, random, logger } = this.#options
+    const { place, cacheBytes, clock, random, logger, problems } = this.#options
     const files = this.#files!
     const isScratch = prefix.startsWith(scratchOwner)
     const stack: TableStack = new TableStack(
@@ -227,6 +231,8 @@ export class TableDirectory {
         health,
         clock,
         random,
+        logger,
+        problems,
         onError: (err) => {
           logger.warn({ code: err.code, err }, err.message)
           if (stack.writeFailure !== undefined) onUnwritable?.(err)

@@ -1,4 +1,4 @@
-import { type Clock, errorCode, type Random, sleep } from '@quorate/base'
+import { type Clock, errorCode, type Logger, type Random } from '@quorate/base'
 import { StoreError } from '../errors.ts'
 import type { BlockReader } from '../sorted-files/block-reader.ts'
 import { DamagedError, type Files, type ReadAt } from '../sorted-files/files.ts'
@@ -10,6 +10,7 @@ import { Base, type Version } from './base.ts'
 import { PairEntries } from './cursors.ts'
 import { type Bytes, endOfFields, keyIn, rangeOf, sectionAt } from './keys.ts'
 import { type Health, LayeredMap, type Lineage } from './layered-map.ts'
+import { Retry, type RetryPolicy, type RetryPorts } from '../problems/retry.ts'
 
 /** One kind of key. */
 export interface Section {
@@ -37,7 +38,7 @@ export interface Committed {
 }
 
 /** Dependencies of a {@link TableStack}. */
-export interface TableStackOptions {
+export interface TableStackOptions extends Pick<RetryPorts, 'problems'> {
   /** Its own. */
   readonly files: Files
   /** The same, for the writes of merges. */
@@ -52,13 +53,21 @@ export interface TableStackOptions {
   readonly health: Health
   readonly clock: Clock
   readonly random: Random
+  readonly logger: Logger
   /** A write or a merge has failed, and will be repeated. */
   readonly onError: (error: StoreError) => void
 }
 
 /** Every insertion looks at the filter of each file. */
 const targetFiles = 6
-const retryMs = 1_000
+const policy: RetryPolicy = {
+  code: 'STORE_DISK_FULL',
+  details: { task: 'table-commit' },
+  what: 'cannot commit the disk tables',
+  backoff: { minMs: 1_000, maxMs: 1_000 },
+  afterMs: 0,
+  isLoggedByLoop: true,
+}
 /** While writes fail, a leader refuses commands. This much more room lets it apply those that it has accepted, and serve reads. */
 const roomWhileFailing = 4
 
@@ -202,8 +211,9 @@ export class TableStack {
   }
 
   async #write(state: Committed, given: Checkpoint | undefined): Promise<boolean> {
-    const { clock, health, onError } = this.#options
+    const { health, onError } = this.#options
     const { signal } = this.#retries
+    using retry = new Retry(this.#options, policy)
     for (let checkpoint = given, isOver = false; ;) {
       const committed = { ...state, header: checkpoint?.header }
       let isCheckpointBroken = false
@@ -226,7 +236,7 @@ export class TableStack {
       if (isOver) this.writing = undefined
       attempt.resolve()
       if (isOver) return this.writeFailure === undefined
-      if (!isCheckpointBroken) await sleep(clock, retryMs, signal).catch(() => undefined)
+      if (!isCheckpointBroken) await retry.wait(this.writeFailure, signal)
     }
   }
 

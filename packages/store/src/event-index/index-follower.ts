@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, EarliestTimer, errorCode, type Logger, sleep } from '@quorate/base'
+import { type Clock, EarliestTimer, errorCode, type Logger, sleep } from '@quorate/base'
 import type { StoreError } from '../errors.ts'
 import type { Generation, HistoryState } from '../protocol/history/history-state.ts'
 import type { PurgeState } from '../protocol/history/purge-state.ts'
@@ -12,6 +12,8 @@ import { type IndexContext, OpenIndex } from './open-index.ts'
 import { reportFailure } from './report-failure.ts'
 import { IndexDamagedError, type IndexPlace, type IndexSlot } from './storage.ts'
 import { Waiters } from './waiters.ts'
+import { bounds } from '../problems/problem.ts'
+import { Retry, type RetryPolicy, type RetryPorts } from '../problems/retry.ts'
 
 /** The generation in a slot. It is complete once it has all imports, although it may still lag. */
 export interface Held extends Generation {
@@ -19,7 +21,7 @@ export interface Held extends Generation {
 }
 
 /** Dependencies of an {@link IndexFollower}. */
-export interface IndexFollowerOptions extends IndexContext {
+export interface IndexFollowerOptions extends IndexContext, Pick<RetryPorts, 'problems'> {
   readonly place: IndexPlace
   readonly slot: IndexSlot
   readonly ordering: Pick<Ordering, 'read' | 'members' | 'confirm'>
@@ -52,7 +54,24 @@ const flushMs = 1_000
 const maxBufferedBytes = 8 * flushBytes
 /** Bytes of the log that are indexed before yielding to the event loop. */
 const sliceBytes = 32_768
-const retry = { minMs: 100, maxMs: 10_000 }
+const backoff = { minMs: 100, maxMs: 10_000 }
+const policy: RetryPolicy = {
+  code: 'STORE_INDEX_FAILED',
+  what: 'cannot open or write the event index',
+  backoff,
+  steadyMs: backoff.maxMs,
+  afterMs: bounds.stallMs,
+  isLoggedByLoop: true,
+}
+/** The next flush starts another merge. */
+const mergePolicy: RetryPolicy = {
+  code: 'STORE_MAINTENANCE_FAILED',
+  details: { task: 'index-merge' },
+  what: 'cannot merge the files of the event index, so reads get slower',
+  backoff,
+  afterMs: 0,
+  steadyMs: bounds.stallMs,
+}
 
 /**
  * Keeps the index in one slot up to date with the log.
@@ -71,6 +90,7 @@ export class IndexFollower {
   readonly #work: Waiters
   readonly #timer: EarliestTimer
   readonly #closed = new AbortController()
+  readonly #merges: Retry
   #running: Promise<void> | undefined
   #open: OpenIndex | undefined
   #held: Held | undefined
@@ -89,6 +109,7 @@ export class IndexFollower {
 
   constructor(options: IndexFollowerOptions) {
     this.#options = options
+    this.#merges = new Retry(options, mergePolicy)
     this.#work = new Waiters(options.clock)
     this.#timer = new EarliestTimer(options.clock, () => this.#work.wake())
   }
@@ -191,12 +212,12 @@ export class IndexFollower {
   }
 
   async #run(): Promise<void> {
-    const { clock, random, applied, onRebuild, logger } = this.#options
+    const { clock, applied, onRebuild, logger } = this.#options
     const { signal } = this.#closed
-    let failures = 0
+    using retry = new Retry(this.#options, policy)
     while (!signal.aborted) {
       const { history } = applied()
-      const beganMs = clock.now()
+      let delayMs = 0
       this.#isWoken = false
       try {
         this.#open = history && ((await this.#openStored(history)) ?? (await this.#openEmpty(history)))
@@ -207,16 +228,16 @@ export class IndexFollower {
         const isGone = isPurged(error, this.#held, applied().purge)
         if (error instanceof IndexDamagedError) this.discard()
         if (error instanceof IndexDamagedError && !isGone) onRebuild()
-        failures = clock.now() - beganMs > retry.maxMs ? 1 : failures + 1
+        delayMs = signal.aborted ? 0 : retry.failed(error)
         // A node can start from a snapshot of an import that was later abandoned, and whose log is gone.
         const isAbandoned = errorCode(error) === 'STORE_HISTORY_INCOMPLETE' && history?.phase !== 'complete'
         if (!signal.aborted && !isAbandoned && !isGone)
-          this.failure = reportFailure(error, failures, logger) ?? this.failure
+          this.failure = reportFailure(error, retry.failures, logger) ?? this.failure
         this.#probed()
       }
       await this.#closeIndex()
-      if (failures > 1)
-        await sleep(clock, backoffMs(failures - 2, random, retry), signal).catch(() => undefined)
+      // Damage is usually repaired by the first attempt, and calls wait for that.
+      if (delayMs > 0 && retry.failures > 1) await sleep(clock, delayMs / 2, signal).catch(() => undefined)
     }
     if (this.#contents === 'useless') await this.#options.place.remove?.(this.#options.slot)
   }
@@ -259,14 +280,9 @@ export class IndexFollower {
     isFresh: boolean,
     make: (contents: IndexContents) => OpenIndex | undefined,
   ): Promise<OpenIndex | undefined> {
-    const { place, slot, logger } = this.#options
-    const onError = (err: unknown): void =>
-      err instanceof IndexDamagedError
-        ? this.report(err)
-        : logger.warn(
-            { err },
-            'cannot merge the files of the event index; reads get slower until it succeeds',
-          )
+    const { place, slot } = this.#options
+    const onError = (error: unknown): void =>
+      error instanceof IndexDamagedError ? this.report(error) : void this.#merges.failed(error)
     const contents = await openContents(await place.open(isFresh, slot), { ...this.#options, onError })
     let open: OpenIndex | undefined
     try {
@@ -333,7 +349,7 @@ export class IndexFollower {
         () => false,
       )
       // Without a leader, reads wait and then fail with a code.
-      if (!this.#hasAllCommitted && !signal.aborted) await this.#work.wait(retry.minMs)
+      if (!this.#hasAllCommitted && !signal.aborted) await this.#work.wait(backoff.minMs)
       return
     }
     for (const batch of this.#missed ?? [])

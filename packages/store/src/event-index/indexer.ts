@@ -1,4 +1,4 @@
-import type { Clock } from '@quorate/base'
+import { assertInvariant, type Clock } from '@quorate/base'
 import { finalBatch } from '../protocol/batch-codec.ts'
 import { currentGeneration, type Generation, type HistoryState } from '../protocol/history/history-state.ts'
 import type { Query } from '../protocol/history/query.ts'
@@ -85,6 +85,11 @@ export class Indexer {
   /** A number that changes while the index of a completed rewrite catches up. */
   get successorProgress(): number {
     return this.isNewest ? 0 : (this.#other?.position ?? 0)
+  }
+
+  /** A text that changes while either index advances. */
+  get progress(): string {
+    return this.#followers.map(({ position }) => position).join()
   }
 
   /** Whether this node may have files of a generation that began before `position`. */
@@ -228,7 +233,12 @@ export class Indexer {
         'cannot copy the checkpoints of projections to the new index; they are built again',
       )
     }
-    if (newer.index === undefined) return
+    // It may have fallen behind during the copy, and then takes over when it has caught up again.
+    if (!newer.isCurrent) return
+    assertInvariant(
+      newer.offset >= older.offset,
+      'an index is replaced only by one that has reached its offset',
+    )
     this.#serving = newer
     older.discard()
   }

@@ -2,6 +2,7 @@ import type { Cancel, Clock, Logger } from '@quorate/base'
 import { StoreError } from '../errors.ts'
 import type { IndexPlace } from '../event-index/storage.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
+import type { Trouble } from '../problems/problem.ts'
 
 /** Dependencies of a {@link DiskGuard}. */
 export interface DiskGuardOptions {
@@ -45,7 +46,8 @@ export class DiskGuard {
   #writtenBytes = 0
   #measuring: Promise<void> | undefined
   #cancel: Cancel | undefined
-  #isUnmeasurable = false
+  /** Why the free space is unknown. */
+  #failure: Error | undefined
   #isClosed = false
 
   constructor(options: DiskGuardOptions) {
@@ -54,6 +56,18 @@ export class DiskGuard {
 
   get isFull(): boolean {
     return this.#freeBytes < this.#options.minFreeBytes
+  }
+
+  /** Undefined while it is unknown. */
+  get freeBytes(): number | undefined {
+    return this.#freeBytes === Infinity ? undefined : this.#freeBytes
+  }
+
+  get trouble(): Trouble | undefined {
+    if (this.isFull) return { code: 'STORE_DISK_FULL', message: this.#full().message, isLogged: true }
+    if (this.#failure === undefined) return undefined
+    const message = `cannot measure the free space of the disk, so minFreeBytes has no effect: ${this.#failure.message}`
+    return { code: 'STORE_MAINTENANCE_FAILED', message, details: { task: 'free-space' } }
   }
 
   /** Measures now, and then at intervals. */
@@ -90,11 +104,8 @@ export class DiskGuard {
     const [wasFull, counted] = [this.isFull, this.#writtenBytes]
     this.#cancel?.()
     // Unknown is not full. The log has a check of its own.
-    const free = await freeBytes().catch((err: unknown) => {
-      if (!this.#isUnmeasurable && !this.#isClosed)
-        logger.warn({ err }, 'cannot measure the free space of the disk, so minFreeBytes has no effect')
-    })
-    this.#isUnmeasurable = free === undefined
+    const free = await freeBytes().catch((error: unknown) => void (this.#failure = error as Error))
+    if (free !== undefined) this.#failure = undefined
     this.#freeBytes = free ?? Infinity
     this.#writtenBytes -= counted
     if (this.#isClosed) return

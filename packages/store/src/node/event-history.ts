@@ -16,7 +16,6 @@ import {
   type PageRequest,
   type PageSource,
 } from '../protocol/history/pages.ts'
-import { purgeCommand } from '../protocol/history/purge-messages.ts'
 import { encodeRejection } from '../protocol/history/rejection.ts'
 import { decodeReport } from '../protocol/history/type-registry.ts'
 import type { OrderedBatch, Position } from '../protocol/ordering.ts'
@@ -26,31 +25,32 @@ import { defaultEntityCacheBytes, EntityCache } from './entities/entity-cache.ts
 import { editionOf } from './entities/edition.ts'
 import { CallChecks } from './leader/call-checks.ts'
 import type { CommandExecutor } from './leader/command-executor.ts'
-import { type DiskGuard, diskGuardOf } from './disk-guard.ts'
+import type { DiskGuard } from './disk-guard.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
 import { historyDisabled, stillImporting } from './node-errors.ts'
-import type { StoreNodeOptions } from './node-options.ts'
+import type { PartOptions } from './node-options.ts'
 import type { Replica } from './replica/replica.ts'
 import type { Caller } from './rpc/caller.ts'
 import type { Milestones } from './watch/milestones.ts'
-import { Purges, type PurgesOptions } from './purge/purges.ts'
+import type { Purges } from './purge/purges.ts'
 import { EventReader } from './events/event-reader.ts'
 import { HistoryExport } from './events/history-export.ts'
 import { HistoryRequester } from './events/history-requester.ts'
 import { NodePages } from './events/node-pages.ts'
 import type { ReadPace } from './events/read-pace.ts'
 import { RecordedEvents } from './events/recorded-events.ts'
-import { HistoryKeeper } from './rewrite/history-keeper.ts'
+import { HistoryKeeper, type TermPurges } from './rewrite/history-keeper.ts'
 import { HistorySwitch } from './rewrite/history-switch.ts'
 import { MarkWriter, TermEnded } from './rewrite/mark-writer.ts'
 import { SubscriptionSessions } from './events/subscriptions/subscription-sessions.ts'
 import { TagComparison } from './events/tags/tag-comparison.ts'
 import { withStandingTags } from './events/tags/standing-tags.ts'
+import { bounds, type Trouble } from '../problems/problem.ts'
 
 /** Dependencies of an {@link EventHistory}. */
-export interface EventHistoryOptions extends StoreNodeOptions<any> {
+export interface EventHistoryOptions extends PartOptions {
   readonly replica: Replica
-  readonly tables: PurgesOptions['tables']
+  readonly disk: DiskGuard | undefined
   readonly milestones: Milestones
   readonly caller: Pick<Caller, 'call'>
   readonly meter: StoreMeter | undefined
@@ -69,9 +69,6 @@ export class EventHistory {
   readonly indexer: Indexer | undefined
   readonly entities: EntityCache
   readonly sessions: SubscriptionSessions
-  readonly purges: Purges
-  /** Watches the disk of the index, if the log is on it too. */
-  readonly disk: DiskGuard | undefined
   readonly #options: EventHistoryOptions
   readonly #pages: NodePages
   readonly #logger: Logger
@@ -82,7 +79,14 @@ export class EventHistory {
   readonly #keeper: HistoryKeeper | undefined
   #checks: CallChecks | undefined
   /** While this node leads, and has an index. */
-  #term: { readonly marks: MarkWriter; readonly switch: HistorySwitch; isKept: boolean } | undefined
+  #term:
+    | {
+        readonly marks: MarkWriter
+        readonly switch: HistorySwitch
+        readonly purges: TermPurges
+        isKept: boolean
+      }
+    | undefined
   readonly #recorded: RecordedEvents
   #hasVerifiedTags = false
   readonly #requester: HistoryRequester
@@ -92,7 +96,6 @@ export class EventHistory {
     const logger = (this.#logger = limitRepeats(options.logger, clock))
     const catalog = engine.events
     this.#options = options
-    this.disk = diskGuardOf(options, meter)
     this.#recorded = new RecordedEvents(() => replica.folded.memberSchemas)
     this.#isWanted = options.wantsHistory === true
     const source: PageSource = (request, signal) => this.#pages.page(request, signal)
@@ -122,8 +125,7 @@ export class EventHistory {
         onRebuild: () => meter?.add('store_index_rebuilds', 1),
       })
     const { indexer } = this
-    this.purges = new Purges(options, indexer, this.#closed.signal)
-    const keeping = { exportHistory: this.export.bind(this), beforeRound: () => this.purges.beginIfDue() }
+    const keeping = { exportHistory: this.export.bind(this) }
     this.#keeper =
       indexer &&
       place &&
@@ -173,6 +175,30 @@ export class EventHistory {
     return this.#options.replica.history?.phase === 'complete'
   }
 
+  /** See the metric `store_rewrite_remaining`. */
+  get rewriteRemaining(): number {
+    const { history } = this.#options.replica
+    if (history?.generations === undefined) return 0
+    const { id } = currentGeneration(history)
+    return remainingOffsets(history) || Number((this.indexer?.index?.generation ?? id) !== id)
+  }
+
+  *troubles(): Generator<Trouble | undefined, void, undefined> {
+    const { indexer } = this
+    if (indexer === undefined || !this.isOn) return
+    if (indexer.failure !== undefined)
+      yield { code: 'STORE_INDEX_FAILED', message: indexer.failure.message, isLogged: true }
+    else if (!indexer.isNewest) {
+      const message =
+        'the event index is behind the log, and does not advance; check the disk, and the other problems of this node'
+      yield { code: 'STORE_INDEX_PENDING', message, afterMs: bounds.stallMs, progress: indexer.progress }
+    }
+    // The processes of a shared log take turns, so none may lead for long enough to notice.
+    const isShared = this.#options.ordering.members === undefined
+    if (this.#term !== undefined || isShared)
+      yield* this.#keeper!.troubles(isShared ? bounds.longMs : bounds.stallMs)
+  }
+
   /** By record id, the names of the events that any definition has recorded. */
   get recordedNames(): ReadonlyMap<TypeId, string> {
     return this.#recorded.names
@@ -191,20 +217,17 @@ export class EventHistory {
         `the tags of ${type} are a bound function, whose changes the store cannot see; declare tagsVersion`,
       )
     this.indexer?.start()
-    this.purges.local?.start()
     if (this.#isWanted && !this.isOn) void this.#requester.keepAsking(this.#closed.signal)
   }
 
   applied(batches: readonly OrderedBatch[]): void {
     this.indexer?.applied(batches)
-    this.purges.local?.changed()
     this.#keep()
     if (this.indexer === undefined) this.#measure(undefined)
   }
 
   loaded(): void {
     this.indexer?.loaded()
-    this.purges.local?.changed()
   }
 
   /** See `Follower.retainFrom`. Until the history is on, everything is retained, so that it can start as early as possible. */
@@ -229,15 +252,20 @@ export class EventHistory {
   }
 
   /** `executor` is given if this node leads. */
-  leadership(leaderId: number | undefined, executor: CommandExecutor | undefined): void {
+  leadership(
+    leaderId: number | undefined,
+    executor: CommandExecutor | undefined,
+    purges: Pick<Purges, 'leadership'>,
+  ): void {
     const options = this.#options
     this.#leaderId = leaderId
     this.#term?.marks.end()
     this.#term = undefined
     if (executor === undefined) this.#checks = undefined
-    if (executor === undefined || this.#checks === undefined) return this.purges.leadership(undefined)
-    const marks = new MarkWriter({ ...options, executor, checks: this.#checks, disk: this.disk })
-    this.purges.leadership(this.#keeper && { marks, keeper: this.#keeper })
+    const keeper = this.#keeper
+    if (executor === undefined || this.#checks === undefined || keeper === undefined)
+      return void purges.leadership(undefined)
+    const marks = new MarkWriter({ ...options, executor, checks: this.#checks })
     const context = {
       catalog: options.engine.events,
       taggers: this.comparison.taggers,
@@ -245,6 +273,7 @@ export class EventHistory {
     }
     this.#term = {
       marks,
+      purges: purges.leadership({ marks, keeper })!,
       switch: new HistorySwitch({ ...options, ...context, marks, logger: this.#logger }),
       isKept: false,
     }
@@ -273,7 +302,6 @@ export class EventHistory {
     { command, input, options }: CommandRequest,
     resume: () => Promise<Reply>,
   ): Promise<Reply> | undefined {
-    if (command === purgeCommand) return this.purges.answer(input)
     if (command !== historyCommand && (options === undefined || (this.isOn && this.indexer)))
       return this.#checks?.wait(options)?.then(resume)
     if (command === historyCommand && input[0] === historyRequests.report)
@@ -314,7 +342,6 @@ export class EventHistory {
 
   async close(): Promise<void> {
     this.#closed.abort()
-    this.disk?.close()
     this.sessions.close()
     this.#term?.marks.end()
     await this.indexer?.close()
@@ -329,17 +356,14 @@ export class EventHistory {
   #keep(): void {
     if (this.#term?.isKept !== false || !this.isOn) return
     this.#term.isKept = true
-    void this.#keeper?.run(this.#term.marks)
+    void this.#keeper?.run(this.#term.marks, this.#term.purges)
   }
 
   #measure(indexed: number | undefined): void {
     const { meter, replica } = this.#options
-    const { history } = replica
     if (indexed !== undefined) meter?.set('store_indexed_offset', Math.max(0, indexed))
-    if (meter === undefined || history?.generations === undefined) return
-    const { id } = currentGeneration(history)
-    const isOldIndexServing = (this.indexer?.index?.generation ?? id) !== id
-    meter.set('store_rewrite_remaining', remainingOffsets(history) || Number(isOldIndexServing))
+    if (replica.history?.generations !== undefined)
+      meter?.set('store_rewrite_remaining', this.rewriteRemaining)
   }
 
   async #record(report: Uint8Array): Promise<Reply> {

@@ -7,13 +7,15 @@ import type { Mover } from './mover.ts'
 import type { Replica } from './replica/replica.ts'
 import type { NodeTables } from './tables/node-tables.ts'
 import type { Milestones } from './watch/milestones.ts'
+import type { Purges } from './purge/purges.ts'
 
 /** The parts of a node that follow its log. */
-export interface FollowingParts extends Pick<Follower, 'leadership'> {
+export interface FollowingParts extends Required<Pick<Follower, 'leadership' | 'shouldLead'>> {
   readonly replica: Replica
   readonly tables: NodeTables
   readonly milestones: Milestones
   readonly history: EventHistory
+  readonly purges: Purges
   readonly mover: Mover
   readonly observer: Observer
   readonly meter: StoreMeter | undefined
@@ -22,13 +24,26 @@ export interface FollowingParts extends Pick<Follower, 'leadership'> {
 
 /** Passes the batches and snapshots of the log backend to the parts of a node. */
 export function followerOf(parts: FollowingParts): Follower {
-  const { replica, tables, milestones, history, mover, observer, meter, logger, leadership } = parts
+  const {
+    replica,
+    tables,
+    milestones,
+    history,
+    purges,
+    mover,
+    observer,
+    meter,
+    logger,
+    leadership,
+    shouldLead,
+  } = parts
   const { store } = tables
   const fold = (batches: readonly OrderedBatch[]): void =>
     meter === undefined ? replica.apply(batches) : meter.timeFold(() => replica.apply(batches))
   const loaded = (): void => {
     tables.changed()
     history.loaded()
+    purges.local?.changed()
   }
   return {
     logger,
@@ -46,18 +61,16 @@ export function followerOf(parts: FollowingParts): Follower {
       else store.applying(() => fold(batches))
       tables.changed()
       history.applied(batches)
+      purges.local?.changed()
       mover.applied(batches)
     },
     retainFrom: () => history.retainFrom(),
     pendingPurge: () => replica.purge?.next?.position,
     excludesOlderReleases: () => replica.history?.generations !== undefined,
-    shouldLead: () =>
-      history.indexer?.failure === undefined &&
-      history.disk?.isFull !== true &&
-      store?.writeFailure === undefined,
+    shouldLead,
     canSnapshot: () => replica.canSnapshot,
     snapshot: () => {
-      const pieces = history.purges.measured(replica.snapshot())
+      const pieces = purges.measured(replica.snapshot())
       observer.snapshotBegan(replica.folded)
       return store === undefined ? pieces : store.checkpointedBefore(pieces)
     },

@@ -8,6 +8,7 @@ import type { Engine } from '../state-machine/engine.ts'
 import type { ExecutorLimits } from './leader/executor-options.ts'
 import type { StoreMetrics } from './metrics/metrics.ts'
 import type { StepLimits } from './watch/steps.ts'
+import type { Problems } from '../problems/problems.ts'
 
 /** Dependencies of a `StoreNode`. */
 export interface StoreNodeOptions<D extends Definition> {
@@ -40,4 +41,9 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly entityCacheBytes?: number
   /** @default nothing is measured */
   readonly metrics?: StoreMetrics
+}
+
+/** The options of a node's parts. */
+export interface PartOptions<D extends Definition = any> extends StoreNodeOptions<D> {
+  readonly problems: Problems
 }

@@ -16,11 +16,14 @@ import { CommandGuard } from './rpc/command-guard.ts'
 import { readLocally } from './rpc/local-read.ts'
 import { DefaultCheck } from './schema/default-check.ts'
 import type { MigrationRunner } from './schema/migration-runner.ts'
+import { purgeCommand } from '../protocol/history/purge-messages.ts'
+import type { Purges } from './purge/purges.ts'
 
 /** Dependencies of a {@link RequestHandler}. */
 export interface RequestHandlerOptions extends StoreNodeOptions<any> {
   readonly replica: Replica
   readonly history: EventHistory
+  readonly purges: Pick<Purges, 'answer'>
   readonly migrations: MigrationRunner
   readonly meter: StoreMeter | undefined
   /** The term that this node leads, if any. */
@@ -61,7 +64,7 @@ export class RequestHandler {
 
   /** Handles a command that was addressed to this node as the leader. */
   answer(given: CommandRequest, asker?: Asker): Promise<Reply> {
-    const { engine, replica, history, migrations, meter } = this.#options
+    const { engine, replica, history, purges, migrations, meter } = this.#options
     const request = unwrapped(given, engine)
     const refusal = this.#guard?.refusal(request, asker)
     if (refusal !== undefined) return Promise.resolve(refusal)
@@ -72,6 +75,7 @@ export class RequestHandler {
     if (known.kind === 'answered' || known.kind === 'session-expired')
       return Promise.resolve({ ...known, offset })
     if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'not-leader' })
+    if (request.command === purgeCommand) return purges.answer(request.input)
     const resume = (): Promise<Reply> => this.answer(given, asker)
     const held =
       history.hold(request, resume) ??

@@ -20,7 +20,7 @@ import { LeaderTerm } from './leader/leader-term.ts'
 import { LogTime } from './leader/log-time.ts'
 import { warnOfAddedChanges } from './schema/added-changes.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'
-import { announceSchema } from './schema/announce-schema.ts'
+import { CatchUp } from './schema/catch-up.ts'
 import type { Definition, Entity, Image, Uses } from '../schema/definition/parts.ts'
 import { Consumers } from './consumers/consumers.ts'
 import { loadEntity } from './entities/load-entity.ts'
@@ -46,6 +46,11 @@ import { MigrationRunner } from './schema/migration-runner.ts'
 import { SchemaGuard } from './schema/schema-guard.ts'
 import { NodeTables } from './tables/node-tables.ts'
 import type { Store } from './store.ts'
+import { Problems } from '../problems/problems.ts'
+import type { StoreStatus } from '../protocol/status.ts'
+import { type DiskGuard, diskGuardOf } from './disk-guard.ts'
+import { NodeStatus } from './node-status.ts'
+import { Purges } from './purge/purges.ts'
 
 /**
  * One node of a store. It connects the stages that a command passes through:
@@ -82,16 +87,23 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #commands: NodeCommands<D>
   readonly #time: LogTime
   readonly #lifetime: NodeLifetime
+  /** Watches the disk of the index, if the log is on it too. */
+  readonly #disk: DiskGuard | undefined
+  readonly #purges: Purges
+  readonly #catchUp: CatchUp
+  readonly #status: NodeStatus
   #term: LeaderTerm | undefined
 
-  constructor(options: StoreNodeOptions<D>) {
+  constructor(given: StoreNodeOptions<D>) {
+    const options = { ...given, problems: new Problems(given) }
     const { engine, ordering, clock, logger, metrics } = options
-    this.#options = options
+    this.#options = given
     this.#lifetime = new NodeLifetime({
       logger,
       onEnd: (why) => this.#end(why),
       onFailure: (reason) => {
         this.#tables.store?.failed(reason)
+        this.#status.failed(this.#lifetime.ended!)
         this.#observer.stopped(reason)
       },
       release: () => this.#release(),
@@ -142,17 +154,24 @@ export class StoreNode<D extends Definition> implements Store<D> {
       answer: (request) => this.#requests.answer(request),
       beforeSending: (request) => this.eventHistory.beforeSending(request),
     })
-    this.eventHistory = new EventHistory({
+    const shared = {
       ...options,
       meter,
+      disk: (this.#disk = diskGuardOf(options, meter)),
       replica: this.#replica,
       tables: this.#tables,
-      milestones: this.#published.milestones,
       caller: this.#caller,
-      barrier: (signal) => this.barrier(signal && { signal }),
+      barrier: (signal?: AbortSignal) => this.barrier(signal && { signal }),
       ended: () => this.#lifetime.ended,
-    })
-    const parts = { replica: this.#replica, history: this.eventHistory, migrations: this.#migrations, meter }
+    }
+    const history = (this.eventHistory = new EventHistory({
+      ...shared,
+      milestones: this.#published.milestones,
+    }))
+    const purges = (this.#purges = new Purges(shared, history.indexer))
+    const onMisfit = (error: Error): void => this.#lifetime.fail(error)
+    const catchUp = (this.#catchUp = new CatchUp({ ...shared, guard: this.#schema, onMisfit }))
+    const parts = { replica: this.#replica, history, purges, migrations: this.#migrations, meter }
     this.#requests = new RequestHandler({ ...options, ...parts, term: () => this.#term })
     this.#mover = new Mover(this, this.#caller)
     const onFailure = (): void => meter?.add('store_projection_failures', 1)
@@ -160,8 +179,15 @@ export class StoreNode<D extends Definition> implements Store<D> {
       ...options,
       catalog: engine.events,
       directory,
+      storeOffset: () => this.offset,
       onFailure,
     })
+    this.#status = new NodeStatus({ ...shared, ...parts, catchUp, projections: this.#projections })
+    options.problems.watch(() => [
+      this.#caller.trouble,
+      this.#auditor.trouble,
+      this.#term?.executor.memory.trouble,
+    ])
     const replicated = (): Replicated => this.replicated()
     this.#commands = nodeCommands(options, { ...parts, caller: this.#caller, replicated, time })
     this.commands = this.#commands.caller
@@ -177,7 +203,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   /** Starts following the log. @returns when the locally committed batches are applied */
   async open(follow?: Ordering['follow'], wrap = (own: Follower): Follower => own): Promise<void> {
     const { ordering } = this.#options
-    if (this.eventHistory.disk !== undefined) await this.eventHistory.disk.measure()
+    if (this.#disk !== undefined) await this.#disk.measure()
     // Other backends begin with `resume` or `load`, which wait for that.
     if (this.#tables.store !== undefined && ordering.resumePoint === undefined)
       await this.#tables.store.open()
@@ -189,6 +215,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
           return this.#requests.read(request, this.#published.newest.current, asker)
         },
         view: () => ({ ...this.members.view(), offset: this.offset, stateHash: this.stateHash }),
+        status: () => this.status(),
+        readiness: () => this.#status.readiness,
         audit: (report) => this.#auditor.answer(report),
       }),
     )
@@ -198,15 +226,19 @@ export class StoreNode<D extends Definition> implements Store<D> {
         tables: this.#tables,
         milestones: this.#published.milestones,
         history: this.eventHistory,
+        purges: this.#purges,
         mover: this.#mover,
         observer: this.#observer,
         meter: this.#meter,
         logger: this.#options.logger,
         leadership: (leadership) => this.#leadership(leadership),
+        shouldLead: () => this.#status.isFit,
       }),
     )
     await (follow?.(follower) ?? followLog(ordering, follower, this.#replica))
     this.eventHistory.start()
+    this.#purges.local?.start()
+    this.#status.start()
     await this.#tables.opened()
     if (follow !== undefined) return
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.
@@ -335,10 +367,16 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   purge({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
-    return this.eventHistory.purges.purge(signal)
+    return this.#purges.purge(signal)
+  }
+
+  async status(): Promise<StoreStatus> {
+    if (this.#lifetime.ended?.code === 'STORE_CLOSED') throw this.#lifetime.ended
+    return this.#status.status()
   }
 
   close(): Promise<void> {
+    this.#status.closing()
     return this.#consumers.closeBefore(() => this.#lifetime.close())
   }
 
@@ -359,7 +397,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const parts = {
       meter: this.#meter,
       time: this.#time,
-      disk: this.eventHistory.disk,
+      disk: this.#disk,
       tables: this.#tables.store,
     }
     const options = { ...this.#options, ...parts, limits: { ...limits, heap } }
@@ -369,11 +407,11 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#replica.setExecutor(this.#term?.executor)
     this.#auditor.leadership(leadership.leaderId)
     this.#migrations.leadership(leadership.leaderId, this.#term?.executor)
-    this.eventHistory.leadership(leadership.leaderId, this.#term?.executor)
+    this.eventHistory.leadership(leadership.leaderId, this.#term?.executor, this.#purges)
     this.#caller.leadership(leadership)
     this.#observer.leads(this.#term?.number)
-    if (leadership.leaderId !== undefined)
-      void announceSchema(this, this.#caller, this.#schema, (error) => this.#lifetime.fail(error))
+    this.#status.leadership(leadership)
+    this.#catchUp.leadership(leadership.leaderId)
   }
 
   #onStep(step: Step): void {
@@ -390,6 +428,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#published.reset(state)
     this.#onPublished(state)
     this.#observer.snapshotLoaded(this.#replica.folded)
+    this.#catchUp.loaded()
   }
 
   #onPublished(state: State): void {
@@ -400,7 +439,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
   async #release(): Promise<void> {
     try {
       await this.#projections.close()
-      await using _ = { [Symbol.asyncDispose]: () => this.eventHistory.close() }
+      await using _ = {
+        [Symbol.asyncDispose]: () => {
+          this.#purges.close()
+          this.#disk?.close()
+          return this.eventHistory.close()
+        },
+      }
       await this.#tables.close()
     } finally {
       await this.#options.ordering.close()
@@ -408,6 +453,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   #end(why: StoreError): void {
+    this.#status.closing()
+    this.#catchUp.leadership(undefined)
     this.#caller.close(why)
     this.#auditor.leadership(undefined)
     this.#migrations.stop()

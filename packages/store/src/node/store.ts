@@ -8,6 +8,7 @@ import type { Projection, RunningProjection } from './projections/projection.ts'
 import type { ChangeReader, Following } from './watch/following.ts'
 import type { HistoryOptions, PastRecord } from './watch/history.ts'
 import type { Members } from '../protocol/members.ts'
+import type { StoreStatus } from '../protocol/status.ts'
 
 /** One open node of a store. */
 export interface Store<D extends Definition> extends EventStreams<D>, Consuming<D>, AsyncDisposable {
@@ -117,6 +118,14 @@ export interface Store<D extends Definition> extends EventStreams<D>, Consuming<
    * @throws STORE_MEMBERS_FIXED with a `log` backend, which has no members
    */
   readonly members: Members
+
+  /**
+   * Describes this node and lists its problems. It needs no leader, and also works after the node has failed. On a quorum it asks
+   * the other members for their offsets, and waits up to a second for them.
+   *
+   * @throws STORE_CLOSED
+   */
+  status(): Promise<StoreStatus>
 
   /** Takes a snapshot and compacts the log, as the store also does automatically. @returns when it is durable */
   snapshot(): Promise<void>

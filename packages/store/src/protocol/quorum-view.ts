@@ -1,4 +1,4 @@
-import { anonymousObserver, type RaftNode } from '@quorate/raft'
+import { anonymousObserver, type RaftNode, type RaftStatus } from '@quorate/raft'
 import type { Address } from '@quorate/transport'
 import { z } from 'zod'
 
@@ -58,6 +58,11 @@ export const quorumView = z.object({
 /** One node's local view of its quorum. It is available without a leader. */
 export type QuorumView = z.output<typeof quorumView>
 
+/** Whether a node votes with the directory that it runs on. The voter with its id may be a disk that was lost. */
+export function votes({ id, directoryId, voters }: RaftStatus): boolean {
+  return voters.some((voter) => voter.id === id && (voter.directoryId ?? directoryId) === directoryId)
+}
+
 /** Builds the local view. `peers` has the configured addresses. */
 export function viewOf(raft: RaftNode, peers: Readonly<Record<number, Address>>): QuorumView {
   const status = raft.status()
@@ -70,7 +75,7 @@ export function viewOf(raft: RaftNode, peers: Readonly<Record<number, Address>>)
     id,
     directoryId,
     address: addressOf(id),
-    isVoter: voters.some((voter) => voter.id === id && (voter.directoryId ?? directoryId) === directoryId),
+    isVoter: votes(status),
     isLeader: leaderId === id,
     lag: leaderId === id ? 0 : undefined,
     ...(leaderId === id && { applyLag: Math.max(0, highWatermark - status.appliedOffset) }),

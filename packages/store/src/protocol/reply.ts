@@ -1,7 +1,7 @@
 import { inspect } from 'node:util'
 import { isInstance } from '@quorate/base'
 import type { Asker } from './asker.ts'
-import { StoreError } from '../errors.ts'
+import { reasonIn, StoreError } from '../errors.ts'
 import type { Advance } from '../state-machine/system/consumer-rows.ts'
 import type { SessionName } from './batch-codec.ts'
 import type { Call } from './history/call-options.ts'
@@ -72,6 +72,11 @@ export function failure(command: string, error: unknown): Failure {
 
 /** The error with which the call of `command` rejects. */
 export function errorOf(command: string, { code, message, cause }: Failure): StoreError {
-  const details = { command, ...(cause instanceof StoreError && cause.details) }
+  const reason = code === 'STORE_UPGRADE_PENDING' ? reasonIn(message) : undefined
+  const details = {
+    command,
+    ...(reason !== undefined && { reason }),
+    ...(cause instanceof StoreError && cause.details),
+  }
   return new StoreError(code as StoreError['code'], message, details, cause === undefined ? {} : { cause })
 }

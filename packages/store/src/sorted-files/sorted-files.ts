@@ -1,4 +1,4 @@
-import type { Random } from '@quorate/base'
+import { assertInvariant, type Random } from '@quorate/base'
 import { BlockReader } from './block-reader.ts'
 import { type Files, fileIds, type ReadAt } from './files.ts'
 import { type Manifest, writeManifest } from './manifest.ts'
@@ -54,6 +54,8 @@ export class SortedFiles<State> {
   /** Files that the manifest on disk may list, because its write has failed. */
   readonly #unlisted: string[] = []
   #isMergingAll = false
+  /** The calls that must not overlap with another of their kind. */
+  readonly #running = new Set<'commit' | 'mergeAll'>()
 
   /** Deletes the files that `manifest` does not list, and resumes merging. @param sizes - of all files @throws DamagedError */
   static async open<State>(
@@ -84,7 +86,8 @@ export class SortedFiles<State> {
    * @returns when both are durable. After a failure, the directory has either commit until the next one succeeds
    */
   async commit(state: State, added?: Span & { readonly entries: Entries }): Promise<void> {
-    if (added === undefined) return this.#publish((files) => files, state)
+    using _ = this.#alone('commit')
+    if (added === undefined) return await this.#publish((files) => files, state)
     while (this.current.length >= maxFiles && this.#merges.size > 0) await Promise.race(this.#merges.values())
     const file = await this.#write(this.#options.files, added.entries, added, () => true)
     await this.#publish((files) => [...files, file], state, file)
@@ -93,6 +96,7 @@ export class SortedFiles<State> {
 
   /** Merges the current files into one, so that no file has a replaced entry of theirs. One call at a time. */
   async mergeAll(): Promise<void> {
+    using _ = this.#alone('mergeAll')
     this.#isMergingAll = true
     await Promise.all(this.#merges.values())
     this.#isMergingAll = false
@@ -103,6 +107,12 @@ export class SortedFiles<State> {
   async stopMerging(reason?: Error): Promise<void> {
     this.#closed.abort(reason)
     await Promise.all(this.#merges.values())
+  }
+
+  #alone(call: 'commit' | 'mergeAll'): Disposable {
+    assertInvariant(!this.#running.has(call), `sorted files take one ${call} at a time`)
+    this.#running.add(call)
+    return { [Symbol.dispose]: () => void this.#running.delete(call) }
   }
 
   #startMerge(): void {
@@ -134,7 +144,12 @@ export class SortedFiles<State> {
     const isKept = keeps(this.#state, sources[0] === this.current[0])
     const merged = await this.#write(mergeFiles, entries, span, isKept, this.#closed.signal)
     await this.#publish(
-      (all) => all.toSpliced(all.indexOf(sources[0]!), sources.length, merged),
+      (all) => {
+        const first = all.indexOf(sources[0]!)
+        const areAdjacent = sources.every((file, index) => file === all[first + index])
+        assertInvariant(areAdjacent, 'the sources of a merge are current files, and adjacent')
+        return all.toSpliced(first, sources.length, merged)
+      },
       undefined,
       merged,
     )

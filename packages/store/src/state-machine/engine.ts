@@ -15,7 +15,7 @@ import type {
   RowChanges,
 } from '../schema/definition/parts.ts'
 import type { CommandPlan, Slot } from '../schema/definition/plan.ts'
-import { StoreError } from '../errors.ts'
+import { StoreError, upgradePending } from '../errors.ts'
 import { type Compiled, compile, explained } from './apply/compiled.ts'
 import { RecordApplier } from './apply/record-applier.ts'
 import { appendRecord, type PartHandler, type Shown } from './parts/part-handler.ts'
@@ -132,7 +132,7 @@ export class Engine<D extends Definition = Definition> {
       const given = found && bodyOf(found.command).input.unpack(input, command)
       if (found === undefined || given === undefined) {
         const message = `the leader runs a definition that does not accept this call of '${command}'; retry when all members are upgraded`
-        throw new StoreError('STORE_UPGRADE_PENDING', message, { command })
+        throw upgradePending('older-definition', message, { command })
       }
       const start = out.length
       const decision = run(this.#compiled, this.entities, found, given, state, leading, out)

@@ -142,13 +142,14 @@ function isReady(replica: Replica, role: Leader, { kind, voter }: VoterChange): 
   return replica.now - progress.lastCaughtUpMs <= replica.config.electionTimeoutMs
 }
 
-/** A quorum that was bootstrapped with ids alone records each directory when its node fetches. */
+/** A quorum that was bootstrapped with ids alone records each directory when its node fetches, or leads. */
 function recordDirectories(replica: Replica, role: Leader): void {
   const { voters } = replica
   if (voters.every(({ directoryId }) => directoryId !== undefined)) return
   let hasChanged = false
   const named = voters.map((voter) => {
-    const directoryId = voter.directoryId ?? progressOfVoter(role, voter)?.directoryId
+    const disk = replica.isSelf(voter) ? replica.config : progressOfVoter(role, voter)
+    const directoryId = voter.directoryId ?? disk?.directoryId
     if (directoryId === voter.directoryId || directoryId === undefined) return voter
     hasChanged = true
     return inDirectory(voter, directoryId)

@@ -30,6 +30,8 @@ import {
 import { NodeConnections } from './node-connections.ts'
 import { SteadyNode } from './steady-node.ts'
 import { decodeView, encodeViewQuestion, type NodeView } from '../../protocol/messages/view-message.ts'
+import { decodeStatus, encodeStatusQuestion } from '../../protocol/messages/status-message.ts'
+import type { StoreStatus } from '../../protocol/status.ts'
 
 /** Milliseconds without a response after which the client asks the other nodes for the leader. */
 const lateAnswerMs = 500
@@ -52,6 +54,13 @@ export interface StoreClient<D extends Definition>
    * @throws STORE_UNREACHABLE
    */
   view(address?: Address): Promise<NodeView>
+  /**
+   * The status of one node: see `Store.status`. With an `authorization`, it needs `describe` on the `cluster`.
+   *
+   * @param address - @default the node that `read` uses
+   * @throws STORE_UNREACHABLE, also from a node of release 9bc87017 or earlier; STORE_NOT_AUTHORIZED
+   */
+  status(address?: Address): Promise<StoreStatus>
   /** See `Store.purge`. With an `authorization`, it needs `alter` on the `cluster`. */
   purge(options?: { readonly signal?: AbortSignal }): Promise<void>
   /** Lists and changes the members. @throws STORE_CLOSED, and what `Members` throws */
@@ -143,10 +152,8 @@ export function connectStore<D extends Definition>(
       throw errorOf(command, reply)
     },
   }
-  const view = async (address?: Address): Promise<NodeView> => {
-    const at = address === undefined ? steady : new SteadyNode([address], ask)
-    return decodeView(await at.ask(encodeViewQuestion()))
-  }
+  const nodeAt = (address?: Address): SteadyNode<Address> =>
+    address === undefined ? steady : new SteadyNode([address], ask)
 
   const closed = new AbortController()
   const members = clientMembers({
@@ -210,7 +217,8 @@ export function connectStore<D extends Definition>(
       loadEntity({ plans: engine.entities, reader: events }, entity, key),
     read: commandsOf(engine, reader, { logger }).execute,
     purge: ({ signal } = {}) => awaitPurge(finding, clock, signal),
-    view,
+    view: async (address) => decodeView(await nodeAt(address).ask(encodeViewQuestion())),
+    status: async (address) => decodeStatus(await nodeAt(address).ask(encodeStatusQuestion('status'))),
     members,
     close: closeOnce,
     [Symbol.asyncDispose]: closeOnce,

@@ -1,5 +1,5 @@
 import { closers, systemClock, systemRandom } from '@quorate/base'
-import { StoreError } from '../../errors.ts'
+import { StoreError, upgradePending } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import { temporaryPlace } from '../../event-index/guarded-place.ts'
 import { openContents } from '../../event-index/open-contents.ts'
@@ -88,8 +88,8 @@ function pageOf(index: EventIndex, history: HistoryState, offset: number, reques
   const [end, fault] = [Math.min(request.until, offset), offsetFault(history, after, offset)]
   if (fault !== undefined) throw fault
   if (!index.storesTags && query.some(({ tags }) => tags.length > 0))
-    throw new StoreError(
-      'STORE_UPGRADE_PENDING',
+    throw upgradePending(
+      'older-release',
       'an earlier release wrote this log, and stored no tags; query the running store',
     )
   const { events, reached } = index.search(query, {

@@ -1,4 +1,4 @@
-import { errorCode } from '@quorate/base'
+import { errorCode, silentLogger } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { StoreNode } from '../../node/store-node.ts'
 import type { Store } from '../../node/store.ts'
@@ -150,7 +150,9 @@ class ImportWriter {
 
   #optionsOf(metadata: Uint8Array, after?: number): Call {
     const { condition } =
-      (after !== undefined && parseCall({ unchanged: { after } }, this.#node.engine.events, true)) || {}
+      (after !== undefined &&
+        parseCall({ unchanged: { after } }, this.#node.engine.events, true, silentLogger)) ||
+      {}
     return { isFromNode: true, condition, idempotencyKey: undefined, metadata }
   }
 

@@ -2,7 +2,7 @@ import { type Clock, errorCode, limitRepeats, type Logger, sleep } from '@quorat
 import type { NodeId, RaftNode } from '@quorate/raft'
 import type { Address } from '@quorate/transport'
 import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'
-import { viewOf } from '../../protocol/quorum-view.ts'
+import { votes } from '../../protocol/quorum-view.ts'
 
 /** Dependencies of {@link checkPeers}. */
 export interface CheckPeersOptions {
@@ -13,6 +13,8 @@ export interface CheckPeersOptions {
   /** The node requests its promotion to voter by itself. */
   readonly joinsAutomatically: boolean
   readonly intervalMs: number
+  /** Gets the message for each peer that belongs to another quorum, for as long as it does. */
+  readonly splits: Map<NodeId, string>
   readonly clock: Clock
   readonly logger: Logger
   readonly signal: AbortSignal
@@ -53,36 +55,44 @@ export async function watchPeers(given: CheckPeersOptions): Promise<void> {
     await sleep(clock, intervalMs, signal).catch(() => undefined)
     if (signal.aborted) return
     // A peer that is down is checked again.
-    if (raft.status().leaderId === undefined)
-      await Promise.allSettled(Object.keys(peers).map((id) => checkQuorum(Number(id), options)))
+    if (raft.status().leaderId !== undefined) options.splits.clear()
+    else await Promise.allSettled(Object.keys(peers).map((id) => checkQuorum(Number(id), options)))
   }
 }
 
-async function checkVoter({ raft, peers, logger, signal }: CheckPeersOptions): Promise<boolean> {
-  const isVoter = (): boolean =>
-    viewOf(raft, peers).members.some(({ id, isVoter }) => id === raft.id && isVoter)
+/** The message of STORE_NOT_A_VOTER. */
+export function notAVoter(id: NodeId): string {
+  return (
+    `node ${id} is listed in \`peers\` but is not a voter on this directory, so it adds no fault tolerance. ` +
+    'Open it with `autoJoin: true` or call `members.join()`; if it was removed on purpose, take it out of `peers`'
+  )
+}
+
+async function checkVoter({ raft, logger, signal }: CheckPeersOptions): Promise<boolean> {
   // The local log names the current voters only once it has caught up.
   await raft.read({ signal })
-  if (isVoter()) return true
-  logger.warn(
-    { code: 'STORE_NOT_A_VOTER', nodeId: raft.id },
-    `node ${raft.id} is listed in \`peers\` but is not a voter, so it adds no fault tolerance. ` +
-      'Open it with `autoJoin: true` or call `members.join()`; if it was removed on purpose, take it out of `peers`',
-  )
+  if (!votes(raft.status())) logger.warn({ code: 'STORE_NOT_A_VOTER', nodeId: raft.id }, notAVoter(raft.id))
   return true
 }
 
-async function checkQuorum(peer: NodeId, { raft, peers, ask, logger }: CheckPeersOptions): Promise<boolean> {
+async function checkQuorum(
+  peer: NodeId,
+  { raft, peers, ask, splits, logger }: CheckPeersOptions,
+): Promise<boolean> {
   const own = raft.status().quorumId
   if (own === undefined) return false
   const { quorumId, offset } = decodeView(await ask(peer, encodeViewQuestion()))
+  if (quorumId === undefined || quorumId === own) splits.delete(peer)
   // A node of an older release has records and names no quorum.
   if (quorumId === undefined) return offset > 0
   if (quorumId === own) return true
+  const message =
+    `the cluster is split: node ${raft.id} belongs to quorum ${own} and node ${peer} (${peers[peer]}) to quorum ${quorumId}. ` +
+    "Both may accept writes. Keep one side, and reopen the other nodes on empty directories with `start: 'join'`"
+  splits.set(peer, message)
   logger.error(
     { code: 'STORE_CLUSTER_SPLIT', nodeId: raft.id, peer, quorumId: own, peerQuorumId: quorumId },
-    `the cluster is split: node ${raft.id} belongs to quorum ${own} and node ${peer} (${peers[peer]}) to quorum ${quorumId}. ` +
-      "Both may accept writes. Keep one side, and reopen the other nodes on empty directories with `start: 'join'`",
+    message,
   )
   return false
 }

@@ -33,6 +33,7 @@ export function answerClient(
       return Promise.resolve(encodeLeader(leaderId === undefined ? undefined : { term, leaderId, address }))
     case messageType.read:
     case messageType.view:
+    case messageType.status:
       return undefined
     case messageType.members:
       return isOwn || leaderId === undefined ? undefined : requestFromLeader(leader, leaderId, message)

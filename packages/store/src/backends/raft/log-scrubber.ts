@@ -1,5 +1,6 @@
 import { type Clock, errorCode, guardedMetrics, type Logger, sleep, type Snapshots } from '@quorate/base'
 import type { Log } from '@quorate/log'
+import { bounds, type Trouble } from '../../problems/problem.ts'
 
 /** Dependencies of a {@link LogScrubber}. */
 export interface LogScrubberOptions {
@@ -24,16 +25,26 @@ const passIntervalMs = 86_400_000
 
 /** Verifies the retained log and the snapshots in the background. Nothing else reads them until a node joins. */
 export class LogScrubber {
-  /** Whether the last pass failed. */
-  isDamaged = false
   readonly #options: LogScrubberOptions
   readonly #metrics: Metrics | undefined
   readonly #closed = new AbortController()
   #running: Promise<void> | undefined
+  /** The result of the last pass, or why there is none. */
+  #trouble: Trouble | undefined
+  #isDamaged = false
 
   constructor(options: LogScrubberOptions) {
     this.#options = options
     this.#metrics = options.metrics && guardedMetrics(options.metrics, options.logger)
+  }
+
+  /** Whether the last complete pass found damage. */
+  get isDamaged(): boolean {
+    return this.#isDamaged
+  }
+
+  get trouble(): Trouble | undefined {
+    return this.#trouble
   }
 
   /** @param isRetained - whether the node retains log that its snapshots cover */
@@ -41,7 +52,9 @@ export class LogScrubber {
     const { scrubBytesPerSecond, logger } = this.#options
     if (scrubBytesPerSecond <= 0) return
     this.#running ??= this.#run(isRetained).catch((err: unknown) => {
-      if (!this.#closed.signal.aborted) logger.error({ err }, 'the verification of old data has stopped')
+      if (this.#closed.signal.aborted) return
+      logger.error({ err }, 'the verification of old data has stopped')
+      this.#noteFailure(err)
     })
   }
 
@@ -53,24 +66,33 @@ export class LogScrubber {
   async #run(isRetained: () => boolean): Promise<never> {
     const { clock, logger } = this.#options
     const { signal } = this.#closed
-    for (; ; await sleep(clock, passIntervalMs, signal)) {
+    for (let pauseMs = passIntervalMs; ; await sleep(clock, pauseMs, signal)) {
       do await sleep(clock, idleMs, signal)
       while (!isRetained())
-      this.#metrics?.set('store_log_damaged', Number(this.isDamaged))
+      this.#metrics?.set('store_log_damaged', Number(this.#isDamaged))
+      pauseMs = passIntervalMs
       try {
         await this.#pass()
-        this.isDamaged = false
+        ;[this.#isDamaged, this.#trouble] = [false, undefined]
       } catch (err) {
         signal.throwIfAborted()
-        this.isDamaged = true
-        const advice = 'Take a backup now, and then replace the directory of this node'
-        logger.error(
-          { code: 'STORE_LOG_DAMAGED', err },
-          `old data is damaged: ${(err as Error).message}. ${advice}`,
-        )
+        if (isOfProcess(err)) {
+          pauseMs = bounds.stallMs
+          this.#noteFailure(err)
+          continue
+        }
+        const message = `old data is damaged: ${(err as Error).message}. Take a backup now, and then replace the directory of this node`
+        ;[this.#isDamaged, this.#trouble] = [true, { code: 'STORE_LOG_DAMAGED', message, isLogged: true }]
+        logger.error({ code: 'STORE_LOG_DAMAGED', err }, message)
       }
-      this.#metrics?.set('store_log_damaged', Number(this.isDamaged))
+      this.#metrics?.set('store_log_damaged', Number(this.#isDamaged))
     }
+  }
+
+  #noteFailure(err: unknown): void {
+    const message = `cannot verify old data: ${(err as Error).message}`
+    if (!this.#isDamaged)
+      this.#trouble = { code: 'STORE_MAINTENANCE_FAILED', message, details: { task: 'scrub' } }
   }
 
   async #pass(): Promise<void> {
@@ -95,4 +117,10 @@ export class LogScrubber {
       }
     }
   }
+}
+
+/** Whether the process lacks descriptors, memory or permissions, which says nothing about the data. */
+function isOfProcess(error: unknown): boolean {
+  const codes = [errorCode(error), errorCode((error as Error | undefined)?.cause)]
+  return codes.some((code) => ['EMFILE', 'ENFILE', 'ENOMEM', 'EACCES'].includes(code ?? ''))
 }

@@ -23,7 +23,7 @@ import { checkPeers, watchPeers } from '../members/check-peers.ts'
 import { answerOnLeader } from '../members/leader-members.ts'
 import type { Members } from '../../protocol/members.ts'
 import { QuorumMembers } from '../members/quorum-members.ts'
-import { viewOf } from '../../protocol/quorum-view.ts'
+import { viewOf, votes } from '../../protocol/quorum-view.ts'
 import { decodeMembersRequest, encodeMembersReply } from '../../protocol/messages/members-message.ts'
 import type { Address } from '@quorate/transport'
 import type {
@@ -39,6 +39,9 @@ import { orderedIn, readRaftLog } from './read-raft-log.ts'
 import { replay } from './replay.ts'
 import { mayHaveMajority, mayRun } from './running-voters.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
+import type { Trouble } from '../../problems/problem.ts'
+import { reportHealth } from '../../problems/backend-health.ts'
+import { type QuorumFacts, quorumTroubles } from './quorum-health.ts'
 
 /** Carries commands between the nodes of a store, beside Raft's messages. */
 export interface CommandLink {
@@ -65,7 +68,13 @@ export interface RaftOrderingOptions {
     boundaries: NonNullable<RaftOptions['boundaries']>,
   ) => RaftNode
   /** Started with the node. @default none */
-  readonly scrubber?: { readonly isDamaged: boolean; start(isRetained: () => boolean): void } | undefined
+  readonly scrubber?:
+    | {
+        readonly isDamaged: boolean
+        readonly trouble?: Trouble | undefined
+        start(isRetained: () => boolean): void
+      }
+    | undefined
   /** A single node needs none. */
   readonly link?: CommandLink
   /** The initial addresses of this node and the others. @default none */
@@ -94,7 +103,9 @@ export class RaftOrdering implements Ordering {
   /** A purge overrides the option `keepHistoryBytes`. */
   #isPurging = false
   #loading: Promise<void> | undefined
+  #loadedPieces = 0
   #loadedEnd = 0
+  readonly #splits = new Map<NodeId, string>()
   #answer: Parameters<CommandLink['serve']>[0] | undefined
 
   constructor(options: RaftOrderingOptions) {
@@ -102,6 +113,7 @@ export class RaftOrdering implements Ordering {
     this.nodeId = options.raft.id
     const failed = Promise.withResolvers<Error>()
     this.failed = failed.promise
+    reportHealth(this, { troubles: () => this.#troubles(), isReady: () => this.#isReady })
     this.#fail = failed.resolve
   }
 
@@ -140,7 +152,7 @@ export class RaftOrdering implements Ordering {
       snapshotMade: () => follower.snapshotMade(),
       load: (contents, { endOffset }) =>
         (this.#loading = follower
-          .load(contents)
+          .load(this.#counted(contents))
           .then(() => void (this.#loadedEnd = endOffset))
           .finally(() => (this.#loading = undefined))),
     }
@@ -169,7 +181,7 @@ export class RaftOrdering implements Ordering {
     if (intervalMs !== undefined) {
       const [ask, joinsAutomatically] = [this.ask.bind(this), onVoting !== undefined]
       const check = this.#options.isUnlisted === true ? watchPeers : checkPeers
-      void check({ ...background, raft, peers, ask, joinsAutomatically, intervalMs })
+      void check({ ...background, raft, peers, ask, joinsAutomatically, intervalMs, splits: this.#splits })
     }
     const knowsOthers = Object.keys(peers).some((id) => Number(id) !== this.nodeId)
     await replay(raft, { leads, hasPeers: link !== undefined, knowsOthers, clock, timeoutMs })
@@ -275,6 +287,36 @@ export class RaftOrdering implements Ordering {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  get #facts(): QuorumFacts {
+    const { peerCheckIntervalMs, isUnlisted, onVoting } = this.#options
+    return {
+      isListed: peerCheckIntervalMs !== undefined && isUnlisted !== true,
+      joinsAutomatically: onVoting !== undefined,
+      loadedPieces: this.#loading && this.#loadedPieces,
+    }
+  }
+
+  get #isReady(): boolean {
+    const status = this.#raft?.status()
+    if (status?.leaderId === undefined || status.isSkipping === true || this.#loading !== undefined)
+      return false
+    return !this.#facts.isListed || votes(status)
+  }
+
+  *#troubles(): Generator<Trouble | undefined, void, undefined> {
+    if (this.#raft !== undefined) yield* quorumTroubles(this.#raft.status(), this.#facts)
+    for (const [nodeId, message] of this.#splits)
+      yield { code: 'STORE_CLUSTER_SPLIT', message, details: { nodeId }, isLogged: true }
+    yield this.#options.scrubber?.trouble
+  }
+
+  async *#counted(contents: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+    for await (const piece of contents) {
+      this.#loadedPieces += 1
+      yield piece
+    }
   }
 
   get #leader(): LeaderAccess {

@@ -30,8 +30,11 @@ import { RollbackRepair } from './rollback-repair.ts'
 import { SnapshotTaker } from './snapshot-taker.ts'
 import { claimRetryMs, heartbeatMs, leaderTimeoutMs, shouldReplace } from './takeover.ts'
 import { Turns } from './turns.ts'
-import { watchLog } from './watch-log.ts'
+import { subscriptionPolicy, watchLog } from './watch-log.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
+import { bounds, type Trouble } from '../../problems/problem.ts'
+import { reportHealth } from '../../problems/backend-health.ts'
+import { Retry } from '../../problems/retry.ts'
 
 /** Milliseconds for which an opening waits for a failing log, while the offsets have to advance. */
 const advanceTimeoutMs = 10_000
@@ -93,6 +96,7 @@ class SharedOrdering implements Ordering {
   #notifiedMs = -Infinity
   #cancelTick: Cancel | undefined
   #watching: Promise<void> | undefined
+  #subscription: Retry | undefined
   #closing: Promise<void> | undefined
 
   constructor(log: SharedLog | PagedSharedLog, settings: SharedOrderingSettings, hasOwnLogger: boolean) {
@@ -111,6 +115,7 @@ class SharedOrdering implements Ordering {
     this.#snapshots = new SnapshotTaker(settings.snapshotIntervalBytes)
     this.#probe = new ReleaseProbe(clock, () => this.#claim())
     ;({ promise: this.failed, resolve: this.#fail } = Promise.withResolvers<Error>())
+    reportHealth(this, { troubles: () => this.#troubles(), isReady: () => this.#outage === undefined })
   }
 
   /** A batch holds up to this many bytes of records and of results, and one record and one result may exceed that. */
@@ -148,7 +153,8 @@ class SharedOrdering implements Ordering {
     this.#follower = follower
     this.#repair = new RollbackRepair({ log, guard: follower.rollbackGuard, clock, random, logger, signal })
     const onAppended = (number: number): void => this.#heardOf(number)
-    this.#watching = watchLog({ log, onAppended, clock, random, logger, signal })
+    this.#subscription = new Retry({ clock, random, logger }, subscriptionPolicy)
+    this.#watching = watchLog(log, onAppended, this.#subscription, signal)
     const [pause, next, isFenced] = [() => this.#pause(), () => this.#next(), () => this.#mustAdvance]
     this.#writer = new LogWriter({ log, reader, pause, next, isFenced, clock, random, logger, signal })
     this.#heardMs = clock.now()
@@ -249,6 +255,25 @@ class SharedOrdering implements Ordering {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close()
+  }
+
+  /** Why the log is of no use now. A leader appends a heartbeat at least, so a log that shows nothing new is not being read or written. */
+  get #outage(): string | undefined {
+    const isSilent =
+      this.#reader?.applied !== undefined && this.#settings.clock.now() - this.#heardMs > 2 * leaderTimeoutMs
+    return isSilent ? (this.appendFailure?.message ?? 'no entry has arrived') : undefined
+  }
+
+  *#troubles(): Generator<Trouble | undefined, void, undefined> {
+    const outage = this.appendFailure?.message ?? this.#outage
+    if (outage !== undefined)
+      yield {
+        code: 'STORE_LOG_UNAVAILABLE',
+        message: `cannot use the log: ${outage}`,
+        afterMs: bounds.outageMs,
+      }
+    yield this.#subscription?.trouble
+    if (this.#leads) yield this.#snapshots.trouble
   }
 
   get #leads(): boolean {

@@ -1,12 +1,15 @@
-import { type Clock, type Logger, sleep } from '@quorate/base'
+import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
 import type { Position } from '../../protocol/ordering.ts'
 import { entryOf } from './log-pages.ts'
 import type { LogReader } from './log-reader.ts'
+import type { Trouble } from '../../problems/problem.ts'
 
 const pollMs = 20
 
 /** Saves the snapshots of a shared log, one at a time. */
 export class SnapshotTaker {
+  /** Why the last snapshot that was due has failed, until one succeeds. */
+  trouble: Trouble | undefined
   readonly #intervalBytes: number
   #current: Promise<void> | undefined
 
@@ -16,7 +19,10 @@ export class SnapshotTaker {
 
   /** @returns when it, or the one in progress, is durable */
   take(reader: LogReader): Promise<void> {
-    return (this.#current ??= reader.makeSnapshot().finally(() => (this.#current = undefined)))
+    return (this.#current ??= reader
+      .makeSnapshot()
+      .then(() => (this.trouble = undefined))
+      .finally(() => (this.#current = undefined)))
   }
 
   takeIfDue(reader: LogReader, logger: Logger): void {
@@ -24,9 +30,19 @@ export class SnapshotTaker {
     const isDue = reader.bytesSinceSnapshot >= Math.max(this.#intervalBytes, reader.snapshotBytes)
     if (!isDue || this.#current !== undefined || !reader.canSnapshot) return
     // A failed snapshot loses no data, because the log is retained.
-    this.take(reader).catch((err: unknown) =>
-      logger.warn({ err }, 'cannot save a snapshot; retrying after the next snapshot interval'),
-    )
+    this.take(reader).catch((err: unknown) => {
+      const [code, message] = [
+        'STORE_MAINTENANCE_FAILED',
+        'cannot save a snapshot; retrying after the next snapshot interval',
+      ] as const
+      this.trouble = {
+        code,
+        message: `${message}: ${(err as Error).message}`,
+        details: { task: 'snapshot' },
+        isLogged: true,
+      }
+      if (errorCode(err) !== 'STORE_CLOSED') logger.warn({ code, err }, message)
+    })
   }
 
   /** See `Ordering.purge`. @param reader - throws once the store is closed */

@@ -1,34 +1,32 @@
-import { backoffMs, type Clock, type Logger, type Random, sleep } from '@quorate/base'
+import { bounds } from '../../problems/problem.ts'
+import type { Retry, RetryPolicy } from '../../problems/retry.ts'
 import type { SharedLog } from './shared-log.ts'
 
-/** Dependencies of {@link watchLog}. */
-export interface WatchOptions {
-  readonly log: Pick<SharedLog, 'watch'>
-  /** Called with the number of an entry that was appended. */
-  readonly onAppended: (number: number) => void
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
-  readonly signal: AbortSignal
+/** The policy of the `retry` of {@link watchLog}. */
+export const subscriptionPolicy: RetryPolicy = {
+  code: 'STORE_MAINTENANCE_FAILED',
+  details: { task: 'notifications' },
+  what: 'lost the subscription to new log entries, and polls until it is restored',
+  backoff: { minMs: 100, maxMs: 10_000 },
+  afterMs: bounds.stallMs,
 }
 
-const retry = { minMs: 100, maxMs: 10_000 }
-
-/** Subscribes to new entries until the signal aborts, and resubscribes after a failure. */
-export async function watchLog(options: WatchOptions): Promise<void> {
-  const { log, onAppended, clock, random, logger, signal } = options
-  let failures = 0
+/** Subscribes to new entries until the signal aborts, and resubscribes after a failure. @param onAppended - gets the number of each */
+export async function watchLog(
+  log: Pick<SharedLog, 'watch'>,
+  onAppended: (number: number) => void,
+  retry: Retry,
+  signal: AbortSignal,
+): Promise<void> {
   const heard = (number: number): void => {
-    failures = 0
+    retry.succeeded()
     onAppended(number)
   }
   while (!signal.aborted) {
     try {
       await log.watch(heard, signal)
-    } catch (err) {
-      if (signal.aborted) return
-      logger.warn({ err }, 'lost the subscription to new log entries; polling until it is restored')
-      await sleep(clock, backoffMs(failures++, random, retry), signal).catch(() => undefined)
+    } catch (error) {
+      await retry.wait(error, signal)
     }
   }
 }

@@ -5,6 +5,7 @@ import type { Machine } from '../../state-machine/machine.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import { StateAudit, verdict } from './state-audit.ts'
+import type { Trouble } from '../../problems/problem.ts'
 
 /** Dependencies of an {@link Auditor}. */
 export interface AuditorOptions {
@@ -37,6 +38,7 @@ export class Auditor {
   /** Undefined unless another node leads. */
   #leaderId: number | undefined
   #offset = 0
+  #mismatched: { readonly trouble: Trouble; readonly atMs: number } | undefined
 
   constructor(options: AuditorOptions) {
     const { ordering, clock, logger } = options
@@ -46,6 +48,13 @@ export class Auditor {
     this.#audit = new StateAudit(ordering.nodeId, () =>
       ordering.members?.view().members.flatMap(({ id, isVoter }) => (isVoter ? [id] : [])),
     )
+  }
+
+  /** A replica repeats its report for as long as it differs, so a mismatch has ended if none follows. */
+  get trouble(): Trouble | undefined {
+    const { clock, intervalMs } = this.#options
+    const { trouble, atMs = -Infinity } = this.#mismatched ?? {}
+    return clock.now() - atMs < 3 * intervalMs ? trouble : undefined
   }
 
   /** This node has committed `state`. */
@@ -91,10 +100,13 @@ export class Auditor {
 
   #mismatch(nodeId: number, offset: number): void {
     this.#options.meter?.add('store_state_mismatches', 1)
-    this.#logger.error(
-      { code: 'STORE_STATE_MISMATCH', nodeId, offset },
-      `replicas have diverged: the state hash of node ${nodeId} differs from another node's at the same offset. Usually ${cause}`,
-    )
+    const code = 'STORE_STATE_MISMATCH'
+    const message = `replicas have diverged: the state hash of node ${nodeId} differs from another node's at the same offset. Usually ${cause}`
+    this.#mismatched = {
+      trouble: { code, message, details: { nodeId }, isLogged: true },
+      atMs: this.#options.clock.now(),
+    }
+    this.#logger.error({ code, nodeId, offset }, message)
   }
 
   #diverged(): void {

@@ -1,9 +1,11 @@
-import { backoffMs, errorCode, sleep } from '@quorate/base'
+import { errorCode, sleep } from '@quorate/base'
 import type { ConsumerRequest, ConsumerStatus } from '../../state-machine/system/consumer-command.ts'
 import { askConsumer } from './consumer-requests.ts'
 import { type ConsumerPorts, type ConsumerSpec, isOutage } from './consumer-spec.ts'
 import { ConsumerTerm } from './consumer-term.ts'
 import type { Consumer } from './consumer.ts'
+import { bounds } from '../../problems/problem.ts'
+import { Retry } from '../../problems/retry.ts'
 
 /** Competes for one consumer, and runs a term whenever this process holds it. */
 export class ConsumerRunner implements Consumer {
@@ -75,9 +77,18 @@ export class ConsumerRunner implements Consumer {
   readonly #onAbort = (): void => void this.close()
 
   async #run(): Promise<void> {
-    const [{ clock, random, logger }, { name, leaseMs, after }] = [this.#ports, this.#spec]
+    const [{ clock, logger }, { name, leaseMs, after }] = [this.#ports, this.#spec]
     const { signal } = this.#stop
-    for (let outages = 0; !signal.aborted;) {
+    using retry = new Retry(this.#ports, {
+      code: 'STORE_CONSUMER_STALLED',
+      details: { consumer: name },
+      what: `the consumer ${JSON.stringify(name)} cannot advance`,
+      backoff: { minMs: Math.min(20, leaseMs / 4), maxMs: leaseMs / 4 },
+      afterMs: Math.max(leaseMs, bounds.outageMs),
+      steadyMs: leaseMs,
+      isLoggedByLoop: true,
+    })
+    while (!signal.aborted) {
       const askedMs = clock.now()
       let delayMs = leaseMs / 4
       try {
@@ -86,15 +97,15 @@ export class ConsumerRunner implements Consumer {
           this.#term = new ConsumerTerm(this.#ports, this.#spec, status, askedMs)
         this.#started()
         if (status.holder === this.#holder && !signal.aborted) await this.#runTerm(this.#term!)
+        retry.succeeded()
       } catch (err) {
         // A restore that loses events also loses the positions after them, so the stored one is valid, unless it came from `after`.
         const isAhead = errorCode(err) === 'STORE_HISTORY_LOST' && this.#term?.handled !== after
         if (!isOutage(err) && !isAhead) throw err
         this.#started()
-        if (!signal.aborted)
-          logger.warn({ err, consumer: name }, 'a consumer continues from its stored position')
-        outages = clock.now() - askedMs > leaseMs ? 1 : outages + 1
-        delayMs = backoffMs(outages - 1, random, { minMs: Math.min(20, delayMs), maxMs: delayMs })
+        if (signal.aborted) return
+        logger.warn({ err, consumer: name }, 'a consumer continues from its stored position')
+        delayMs = retry.failed(err)
       }
       await sleep(clock, delayMs, signal).catch(() => undefined)
     }

@@ -1,4 +1,4 @@
-import { type Clock, errorCode, type Logger, type Random } from '@quorate/base'
+import { errorCode } from '@quorate/base'
 import { z } from 'zod'
 import { erasuresFilter } from '../../protocol/history/erasure.ts'
 import { invalidQuery, parseQuery, type Query } from '../../protocol/history/query.ts'
@@ -9,16 +9,14 @@ import type { EventReader } from '../events/event-reader.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { Caller } from '../rpc/caller.ts'
 import type { Delivery } from './consumer.ts'
+import type { RetryPorts } from '../../problems/retry.ts'
 
 /** What the consumers of a node or a client share. */
-export interface ConsumerPorts {
+export interface ConsumerPorts extends RetryPorts {
   readonly engine: Engine<any>
   readonly reader: EventReader
   readonly caller: Pick<Caller, 'call'>
   readonly isFromNode: boolean
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
   readonly meter?: StoreMeter | undefined
 }
 

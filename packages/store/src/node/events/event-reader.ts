@@ -1,5 +1,5 @@
 import { backoffMs, type Clock, type Logger, type Random, sleep } from '@quorate/base'
-import { StoreError } from '../../errors.ts'
+import { upgradePending } from '../../errors.ts'
 import { erasuresFilter } from '../../protocol/history/erasure.ts'
 import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
 import { invalidQuery, offsetOf, parseQuery, type Query } from '../../protocol/history/query.ts'
@@ -151,7 +151,7 @@ export class EventReader {
       if (tagsVersionOf(tagger) === 0 || !selectsByTag(query, typeId)) continue
       const message =
         'the node runs a release without stored tags, and cannot answer for a tagsVersion; retry when it is upgraded'
-      throw new StoreError('STORE_UPGRADE_PENDING', message)
+      throw upgradePending('older-release', message)
     }
   }
 

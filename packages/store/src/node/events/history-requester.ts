@@ -1,21 +1,28 @@
-import { type Clock, errorCode, type Logger, raceSignal, sleep } from '@quorate/base'
+import { errorCode, raceSignal, sleep } from '@quorate/base'
 import { historyCommand, historyRequests } from '../../protocol/history/pages.ts'
 import { noLeaderError } from '../node-errors.ts'
 import type { Caller } from '../rpc/caller.ts'
+import { bounds } from '../../problems/problem.ts'
+import { Retry, type RetryPolicy, type RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of a {@link HistoryRequester}. */
-export interface HistoryRequesterOptions {
+export interface HistoryRequesterOptions extends RetryPorts {
   readonly caller: Pick<Caller, 'call'>
   readonly isOn: () => boolean
   /** Otherwise this node only asks whether the history is on. */
   readonly isWanted: () => boolean
   readonly assertOpen: () => void
-  readonly clock: Clock
-  readonly logger: Logger
 }
 
-/** Milliseconds between two requests to switch the history on, while the leader refuses. */
 const requestIntervalMs = 2_000
+const policy: RetryPolicy = {
+  code: 'STORE_UPGRADE_PENDING',
+  details: { task: 'history' },
+  what: 'cannot switch the permanent history on',
+  backoff: { minMs: requestIntervalMs, maxMs: requestIntervalMs },
+  afterMs: bounds.longMs,
+  isLoggedByLoop: true,
+}
 const pollMs = 10
 
 /** Asks the leader for the permanent history. */
@@ -52,12 +59,16 @@ export class HistoryRequester {
   /** Returns when the history is on, the store has moved, or `signal` aborts. */
   async keepAsking(signal: AbortSignal): Promise<void> {
     const { isOn, clock, logger } = this.#options
+    using retry = new Retry(this.#options, policy)
     while (!isOn() && !signal.aborted) {
       try {
         await this.#ask()
       } catch (err) {
         if (errorCode(err) === 'STORE_MOVED') return
         if (!signal.aborted) logger.info({ err }, 'permanent history is not on yet; retrying')
+        // The leader is importing the history, or the lack of a leader is a problem of its own.
+        if (['STORE_INDEX_PENDING', 'STORE_NO_LEADER'].includes(errorCode(err) ?? '')) retry.succeeded()
+        else if (!signal.aborted) retry.failed(err)
       }
       if (!isOn()) await sleep(clock, requestIntervalMs, signal).catch(() => undefined)
     }

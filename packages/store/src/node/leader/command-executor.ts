@@ -37,6 +37,7 @@ import { maxStepsInFlight, PendingCommand } from './pending-command.ts'
  * are appended to the log. The response is held until they are committed.
  */
 export class CommandExecutor {
+  readonly memory: MemoryGuard
   readonly #options: CommandExecutorOptions
   readonly #turn = new Turn(() => this.#endTurn())
   readonly #memories: Memories = new Map()
@@ -58,7 +59,6 @@ export class CommandExecutor {
   #unwritten: PendingCommand[] = []
   readonly #confirmations: Confirmations
   readonly #rules: RuleCheck
-  readonly #memory: MemoryGuard
   #isOver = false
 
   constructor(options: CommandExecutorOptions, { state, last, memberSchemas }: Folded) {
@@ -78,7 +78,7 @@ export class CommandExecutor {
     this.#rules.start()
     const limit = (): number =>
       smallestLimit(options.limits.maxImageBytes, options.ordering, this.#memberSchemas)
-    this.#memory = new MemoryGuard({ ...ports, ...options.limits, limit }, state)
+    this.memory = new MemoryGuard({ ...ports, ...options.limits, limit }, state)
   }
 
   /** Executes a command of a session once, however often it is retried. */
@@ -146,7 +146,7 @@ export class CommandExecutor {
   end(): void {
     this.#isOver = true
     this.#rules.stop()
-    this.#memory.stop()
+    this.memory.stop()
     this.restart({ state: this.#newest, last: this.#sent.last, memberSchemas: this.#memberSchemas })
   }
 
@@ -278,7 +278,7 @@ export class CommandExecutor {
 
   /** A migration is never refused. @throws STORE_MEMORY_FULL */
   #admit({ command }: Request, state: State, start: number): void {
-    const refusal = this.#memory.admit(
+    const refusal = this.memory.admit(
       this.#newest,
       state,
       this.#records.length - start,
@@ -305,7 +305,7 @@ export class CommandExecutor {
     announced.push(announcement)
     // Effective before it is committed: that version folds everything that follows in the log.
     this.#know(withAnnouncements(this.#memberSchemas, [announcement]))
-    this.#memory.refresh()
+    this.memory.refresh()
     const { offset } = this.#newest
     waiting.unsettled += 1
     waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset }

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '@quorate/base'
-import { StoreError } from '../../errors.ts'
+import { upgradePending } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
@@ -14,7 +14,7 @@ import { matches, type Query } from '../../protocol/history/query.ts'
 import { areSameTaggers, comparedIn, type TagClaim } from '../../protocol/history/tag-claim.ts'
 import { doubtsAbout, selectsByTag, TypeRegistry } from '../../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
-import { givesTags, type TypeId } from '../../state-machine/events/taggers.ts'
+import { accepts, givesTags, noTagger, type TypeId } from '../../state-machine/events/taggers.ts'
 import { type TagComparison, tagsPending } from '../events/tags/tag-comparison.ts'
 import type { CheckedOptions } from './pending-command.ts'
 import { Turns } from './turns.ts'
@@ -159,7 +159,7 @@ export class ConditionCheck {
     const { generation, registry } = index
     const from = Math.max(after, comparedIn(claim, generation))
     const isUncompared = ([typeId, tagger]: [TypeId, string]): boolean =>
-      tagger !== comparison.taggers.get(typeId) &&
+      !accepts(tagger, comparison.taggers.get(typeId) ?? noTagger) &&
       givesTags(tagger) &&
       selectsByTag(query, typeId) &&
       this.#hasUncommitted(typeId, from)
@@ -182,7 +182,7 @@ export class ConditionCheck {
       if (index.lastOf(typeId) === 0 && !this.#hasUncommitted(typeId, 0)) continue
       const type = catalog.nameOf(typeId)
       const message = `the leader does not give events of ${type} the tags that this caller does; retry when both run the same definition`
-      throw new StoreError('STORE_UPGRADE_PENDING', message, { type })
+      throw upgradePending('tags-missing', message, { type })
     }
   }
 

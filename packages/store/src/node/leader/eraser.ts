@@ -1,5 +1,5 @@
-import { sleep } from '@quorate/base'
-import { StoreError } from '../../errors.ts'
+import { assertInvariant, sleep } from '@quorate/base'
+import { StoreError, upgradePending } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Erase } from '../../protocol/history/erase-option.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
@@ -151,8 +151,12 @@ export class Eraser {
   }
 
   /** Appends the record of the resolved erasure after those of its command. @throws STORE_COMMAND_MISPLACED */
-  write({ request }: PendingCommand, decision: Decision, batch: ExecutedBatch, out: ByteWriter): Decision {
-    const { draft } = this.#running as Running
+  write(pending: PendingCommand, decision: Decision, batch: ExecutedBatch, out: ByteWriter): Decision {
+    assertInvariant(
+      this.#running?.pending === pending,
+      'the running erasure belongs to the call that writes it',
+    )
+    const [{ draft }, { request }] = [this.#running, pending]
     if (decision.again) {
       const message = `${request.command} returned again, so it is not atomic and cannot be called with \`erase\`; nothing was written`
       throw new StoreError('STORE_COMMAND_MISPLACED', message)
@@ -227,7 +231,10 @@ function assertErasable({ storesTags }: EventIndex, { generations }: HistoryStat
   const why = storesTags
     ? 'the tags of stored events are being changed'
     : 'the history stores no tags until every process runs a release that can erase'
-  throw new StoreError('STORE_UPGRADE_PENDING', `${why}; nothing was written. Retry the erasure later`)
+  throw upgradePending(
+    storesTags ? 'tags-changing' : 'older-release',
+    `${why}; nothing was written. Retry the erasure later`,
+  )
 }
 
 /** Either version may be right about the event, and neither keeping nor erasing it can be undone. */
@@ -235,7 +242,7 @@ function lostTag(offset: number): StoreError {
   const message =
     `the event at offset ${offset} is stored with a tag of the query, which this definition does not give it; nothing was written. ` +
     'Erase with the version that gave the tag, or raise tagsVersion to remove it'
-  return new StoreError('STORE_UPGRADE_PENDING', message, { offset })
+  return upgradePending('tag-dropped', message, { offset })
 }
 
 function busy(what: string): StoreError {

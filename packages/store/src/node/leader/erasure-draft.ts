@@ -1,4 +1,4 @@
-import { StoreError } from '../../errors.ts'
+import { StoreError, upgradePending } from '../../errors.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { bytesOfMask, bytesPerErased, type Erasure, type Mask } from '../../protocol/history/erasure.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
@@ -48,11 +48,11 @@ export class ErasureDraft implements Erasure {
     const mask = catalog.mask(decoded, offset)
     if (mask === undefined && isMasked(typeId)) {
       const message = `events of ${type} are masked, and the leader's definition lacks \`erased\` for them; nothing was written`
-      throw new StoreError('STORE_UPGRADE_PENDING', message, { type, offset })
+      throw upgradePending('mask-missing', message, { type, offset })
     }
     if (mask !== undefined && hasCarried(decoded.data)) {
       const message = `the event at offset ${offset} has fields that the leader's definition lacks, so it cannot mask them; nothing was written`
-      throw new StoreError('STORE_UPGRADE_PENDING', message, { type, offset })
+      throw upgradePending('older-definition', message, { type, offset })
     }
     if (mask !== undefined && isUnchanged(event, mask)) return
     if (mask !== undefined) this.#assertSettles(mask.record, offset, query)

@@ -6,6 +6,7 @@ import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import { type Heap, HeapCheck } from './heap-check.ts'
+import type { Trouble } from '../../problems/problem.ts'
 
 /** Dependencies of a {@link MemoryGuard}. */
 export interface MemoryGuardOptions {
@@ -59,6 +60,12 @@ export class MemoryGuard {
     this.#limit = options.limit()
     this.#heap = options.heap && new HeapCheck(options.heap, options.clock)
     this.#beginIfNeeded(state)
+  }
+
+  get trouble(): Trouble | undefined {
+    if (this.#bytes < this.#limit * warningShare && this.#heapShare < warningShare) return undefined
+    const message = `${this.#usage}, and writes that exceed that will be refused; ${remedy}`
+    return { code: 'STORE_MEMORY_LOW', message, isLogged: true }
   }
 
   /** The voters or their limits may have changed. */
@@ -164,11 +171,10 @@ export class MemoryGuard {
     const [bytes, limitBytes] = [this.#bytes, this.#limit]
     meter?.set('store_image_bytes', bytes)
     meter?.set('store_image_limit_bytes', limitBytes)
-    const isLow = bytes >= limitBytes * warningShare || this.#heapShare >= warningShare
-    if (!isLow || clock.now() < this.#warnedAtMs + warningIntervalMs) return
+    const { trouble } = this
+    if (trouble === undefined || clock.now() < this.#warnedAtMs + warningIntervalMs) return
     this.#warnedAtMs = clock.now()
-    const message = `${this.#usage}, and writes that exceed that will be refused; ${remedy}`
-    logger.warn({ code: 'STORE_MEMORY_LOW', bytes, limitBytes }, message)
+    logger.warn({ code: trouble.code, bytes, limitBytes }, trouble.message)
   }
 }
 

@@ -8,6 +8,8 @@ export interface StoreMetricDescription {
 /** Every metric of a store's node. A name ends with its unit; without one it is a count or an offset. */
 export const storeMetrics = [
   { name: 'store_offset', kind: 'gauge', help: 'Offset of the image' },
+  { name: 'store_ready', kind: 'gauge', help: '1 while `status().ready` is true' },
+  { name: 'store_problems', kind: 'gauge', help: 'Length of `status().problems`. Alert when it is above 0' },
   {
     name: 'store_waiting_commands',
     kind: 'gauge',

@@ -4,7 +4,7 @@ import { StoreError } from '../../errors.ts'
 import type { Query } from '../../protocol/history/query.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import type { Uses } from '../../schema/definition/parts.ts'
-import { type EventCatalog, isNative } from '../../state-machine/events/event-catalog.ts'
+import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import { type Taggers, tagsVersionOf } from '../../state-machine/events/taggers.ts'
 import type { CheckpointName } from './checkpoints.ts'
 import type { Projection } from './projection.ts'
@@ -45,22 +45,18 @@ export function checkpointNameOf({
   }
 }
 
-/** Warns if the text of a handler cannot show its changes, and nothing else is declared to. @throws STORE_DEFINITION_INVALID */
-export function warnOfHiddenHandlers(projection: Projection<Uses>, logger: Logger): void {
+/** Warns of a projection without `version`: the text of a handler does not show every change. @throws STORE_DEFINITION_INVALID */
+export function checkVersion(projection: Projection<Uses>, logger: Logger): void {
   const { name, options } = projection
   if (![undefined, 'text', 'version'].includes(options.rebuildOn))
     throw new StoreError(
       'STORE_DEFINITION_INVALID',
       `projection ${name}: rebuildOn must be 'text' or 'version'`,
     )
-  if (options.version !== undefined || options.rebuildOn === 'version') return
-  const handlers = [...new Set(handlersOf(projection))]
-  // A handler that declares no parameter can only pass them on to another function.
-  const isWrapped = handlers.some((handler) => handler.length === 0 || isNative(handler))
-  if (isWrapped || new Set(handlers.map(String)).size < handlers.length)
+  if (options.version === undefined)
     logger.warn(
       { code: 'STORE_VERSION_UNDECLARED', projection: name },
-      `the projection ${name} has wrapped or bound handlers, whose changes the store cannot see; declare version, and raise it with every change`,
+      `the projection ${name} has no version, so a change in what its handlers call keeps its old rows; declare version, and raise it with every change`,
     )
 }
 

@@ -1,4 +1,4 @@
-import { type Clock, errorCode, type Logger, NewestValue, type Random, sleep } from '@quorate/base'
+import { type Cancel, errorCode, NewestValue } from '@quorate/base'
 import type { TableDirectory } from '../../disk-tables/table-directory.ts'
 import { StoreError } from '../../errors.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
@@ -11,7 +11,7 @@ import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { Taggers } from '../../state-machine/events/taggers.ts'
 import { EventDecoder, type Selection, skipsUnknownOf } from '../events/event-decoder.ts'
 import type { EventReader } from '../events/event-reader.ts'
-import { checkpointNameOf, warnOfHiddenHandlers } from './checkpoint-name.ts'
+import { checkpointNameOf, checkVersion } from './checkpoint-name.ts'
 import {
   type Checkpoint,
   type CheckpointName,
@@ -24,9 +24,11 @@ import { DiskCheckpoints, ownerOf } from './disk-checkpoints.ts'
 import { ErasureCheck } from './erasure-check.ts'
 import { ProjectionMachine } from './projection-machine.ts'
 import type { Projection, RunningProjection } from './projection.ts'
+import { bounds, type Trouble } from '../../problems/problem.ts'
+import { Retry, type RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of a {@link ProjectionRunner}. */
-export interface ProjectionRunnerOptions {
+export interface ProjectionRunnerOptions extends RetryPorts {
   readonly catalog: EventCatalog
   readonly reader: EventReader
   readonly taggers: Taggers
@@ -34,14 +36,12 @@ export interface ProjectionRunnerOptions {
   readonly indexer: Indexer | undefined
   /** Without one, its disk tables are on the heap. */
   readonly directory: TableDirectory | undefined
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
+  readonly storeOffset: () => number
   readonly onFailure: () => void
   readonly onClosed: () => void
 }
 
-const retryMs = 1_000
+const backoff = { minMs: 1_000, maxMs: 1_000 }
 /** The indexer reports its failure, and keeps trying. A node without an index asks the leader for erasures. */
 const passing: ReadonlySet<string | undefined> = new Set(['STORE_INDEX_FAILED', 'STORE_NO_LEADER'])
 
@@ -69,8 +69,11 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   #saving: Promise<void> | undefined
   #savedOffset: number
   #unsavedEvents = 0
+  /** Why the last checkpoint was not saved. */
+  #saveFailure: { readonly message: string; readonly atMs: number } | undefined
   #isLoaded = false
   #closing: Promise<void> | undefined
+  #unwatch: Cancel | undefined
 
   /** @throws STORE_DEFINITION_INVALID, STORE_QUERY_INVALID */
   constructor(projection: Projection<Tables>, options: ProjectionRunnerOptions) {
@@ -92,7 +95,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       skipsUnknown: skipsUnknownOf(given, `projection ${name}`),
       marksCommandEnds: true,
     }
-    warnOfHiddenHandlers(projection, options.logger)
+    checkVersion(projection, options.logger)
     this.#machine = new ProjectionMachine(projection)
     const { engine } = this.#machine
     const code = { projection, outline: engine.outline, query, after, catalog, taggers: options.taggers }
@@ -115,6 +118,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
 
   /** Resolves when the checkpoint is loaded, if there is one. The projection then catches up in the background. */
   start(): Promise<void> {
+    this.#unwatch = this.#options.problems?.watch(() => this.#troubles())
     const loaded = this.#load()
     // The caller gets a failure to load.
     this.#running = loaded
@@ -160,6 +164,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   }
 
   async #close(): Promise<void> {
+    this.#unwatch?.()
     this.#stop.abort()
     this.#build.abort()
     await this.#storage.stopRetrying?.()
@@ -168,6 +173,32 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     if (this.offset > this.#savedOffset) await this.#save()
     await this.#storage.close?.()
     this.#options.onClosed()
+  }
+
+  *#troubles(): Generator<Trouble, void, undefined> {
+    const projection = this.#name
+    const details = { projection }
+    if (this.#failure !== undefined)
+      yield { code: 'STORE_PROJECTION_FAILED', message: this.#failure.message, details, isLogged: true }
+    else if (this.#isLoaded && this.offset < this.#options.storeOffset()) {
+      const why = this.#obstacle?.message ?? 'check the other problems of this node'
+      const message = `the projection ${projection} is behind the store, and does not advance: ${why}`
+      yield {
+        code: 'STORE_PROJECTION_STALLED',
+        message,
+        details,
+        afterMs: bounds.stallMs,
+        progress: this.offset,
+      }
+    }
+    if (this.#saveFailure === undefined) return
+    const message = `cannot save the checkpoint of the projection ${projection}, so its next start takes longer: ${this.#saveFailure.message}`
+    yield {
+      code: 'STORE_MAINTENANCE_FAILED',
+      message,
+      details: { task: 'checkpoint', projection },
+      afterMs: bounds.stallMs,
+    }
   }
 
   async #load(): Promise<void> {
@@ -223,9 +254,18 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   }
 
   async #run(): Promise<void> {
-    const { clock } = this.#options
     const { signal } = this.#stop
+    using retry = new Retry(this.#options, {
+      code: 'STORE_PROJECTION_STALLED',
+      details: { projection: this.#name },
+      what: `the projection ${this.#name} cannot advance`,
+      backoff,
+      steadyMs: bounds.outageMs,
+      afterMs: bounds.stallMs,
+      isLoggedByLoop: true,
+    })
     while (!signal.aborted) {
+      let failure: unknown = 'its files are damaged'
       this.#build = new AbortController()
       try {
         if (this.#storage.isDamaged === true) this.#startOver()
@@ -235,8 +275,9 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
         if (signal.aborted) return
         if (this.#storage.isDamaged !== true && !passing.has(errorCode(cause)))
           return this.#fail(this.offset + 1, cause)
+        failure = cause
       }
-      await sleep(clock, retryMs, signal).catch(() => undefined)
+      await retry.wait(failure, signal)
     }
   }
 
@@ -292,10 +333,15 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       })
       if (stoppedAt !== undefined) return this.#fail(stoppedAt, unreadable, true)
       this.#unsavedEvents += events.length
-      if (!this.#storage.isDue(state, this.#unsavedEvents)) continue
+      if (!this.#storage.isDue(state, this.#unsavedEvents) && !this.#isSaveOverdue) continue
       if (this.#saving === undefined) this.#saving = this.#save().finally(() => (this.#saving = undefined))
       else await this.#untilRoom(this.#storage)
     }
+  }
+
+  /** A checkpoint that has failed is tried again before it is a problem, however few events follow. */
+  get #isSaveOverdue(): boolean {
+    return this.#options.clock.now() - (this.#saveFailure?.atMs ?? Infinity) >= bounds.outageMs / 2
   }
 
   async #untilRoom(storage: ProjectionStorage): Promise<void> {
@@ -316,7 +362,9 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
         isChecked: this.#erasures.checked >= this.#erasures.latest(),
       })
       this.#savedOffset = (await this.#storage.save(take)) ?? this.#savedOffset
+      this.#saveFailure = undefined
     } catch (err) {
+      this.#saveFailure = { message: (err as Error).message, atMs: this.#options.clock.now() }
       logger.warn({ err, projection: this.#name }, 'cannot save the checkpoint of a projection')
     }
   }

@@ -17,7 +17,7 @@ interface ProjectedHistory extends Pick<ProjectionRunnerOptions, 'reader' | 'ind
 export class Projections {
   readonly #history: ProjectedHistory
   readonly #options: ProjectionsOptions
-  readonly #running = new Map<string, Pick<ProjectionRunner<Uses>, 'close' | 'purge'>>()
+  readonly #running = new Map<string, Pick<ProjectionRunner<Uses>, 'close' | 'purge' | 'offset'>>()
   /** Settles when no files of stopped projections are being deleted. */
   #sweeping: Promise<unknown> = Promise.resolve()
   #isClosed = false
@@ -25,6 +25,11 @@ export class Projections {
   constructor(history: ProjectedHistory, options: ProjectionsOptions) {
     this.#history = history
     this.#options = options
+  }
+
+  /** How far each has got, by name. */
+  get offsets(): { readonly name: string; readonly offset: number }[] {
+    return Array.from(this.#running, ([name, { offset }]) => ({ name, offset }))
   }
 
   /** See `Store.project`. */

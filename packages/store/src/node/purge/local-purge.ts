@@ -1,4 +1,4 @@
-import { backoffMs, type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
+import { errorCode, sleep } from '@quorate/base'
 import type { Indexer } from '../../event-index/indexer.ts'
 import {
   encodePurgeMessage,
@@ -12,9 +12,12 @@ import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { Caller } from '../rpc/caller.ts'
 import type { NodeTables } from '../tables/node-tables.ts'
+import { finalBatch } from '../../protocol/batch-codec.ts'
+import { bounds, type Trouble } from '../../problems/problem.ts'
+import { Retry, type RetryPolicy, type RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of a {@link LocalPurge}. */
-export interface LocalPurgeOptions {
+export interface LocalPurgeOptions extends RetryPorts {
   readonly ordering: Ordering
   readonly replica: Pick<Replica, 'folded' | 'history' | 'purge'>
   readonly indexer: Indexer
@@ -23,14 +26,19 @@ export interface LocalPurgeOptions {
   readonly barrier: (signal: AbortSignal | undefined) => Promise<unknown>
   readonly isLeader: () => boolean
   readonly meter: StoreMeter | undefined
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
   /** Aborts when the store closes. */
   readonly signal: AbortSignal
 }
 
-const retry = { minMs: 100, maxMs: 30_000 }
+const policy: RetryPolicy = {
+  code: 'STORE_PURGE_INCOMPLETE',
+  details: { task: 'files' },
+  what: "cannot purge this node's files",
+  backoff: { minMs: 100, maxMs: 30_000 },
+  afterMs: 0,
+}
+/** The pause after an attempt that has not failed, and has not ended the purge either. */
+const repeatMs = 400
 const pollMs = 20
 /** These end with an election, or with the store. */
 const passing: ReadonlySet<string | undefined> = new Set([
@@ -56,6 +64,22 @@ export class LocalPurge {
 
   constructor(options: LocalPurgeOptions) {
     this.#options = options
+  }
+
+  /** See the metric `store_purge_steps_remaining`. */
+  get stepsRemaining(): number {
+    return this.#options.replica.purge?.next ? 2 : Number(this.#due !== undefined)
+  }
+
+  /** Its part waits for the new index and for the projections, and may do so without any failure. */
+  get trouble(): Trouble | undefined {
+    const { replica, indexer } = this.#options
+    const { position } = this.#due ?? {}
+    if (position === undefined || replica.folded.last.id === finalBatch) return undefined
+    const message =
+      'this node has not deleted the files that the last purge has made obsolete; check its other problems'
+    const progress = `${position} ${indexer.isNewest ? '' : indexer.progress}`
+    return { code: 'STORE_PURGE_INCOMPLETE', message, afterMs: bounds.longMs, progress }
   }
 
   /** Call it once the log can be read. */
@@ -100,23 +124,26 @@ export class LocalPurge {
   }
 
   async #run(): Promise<void> {
-    const { barrier, clock, random, signal } = this.#options
-    for (let attempts = 0, last = -1; !signal.aborted && this.#due !== undefined; attempts++) {
+    const { barrier, clock, signal } = this.#options
+    using retry = new Retry(this.#options, policy)
+    for (let last = -1; !signal.aborted && this.#due !== undefined;) {
+      let pauseMs = repeatMs
       try {
         // A node that replays its log may come to its own report.
         await barrier(signal)
         const ready = this.#due
         if (ready === undefined) break
-        if (ready.position !== last) [attempts, last] = [0, ready.position]
+        last = ready.position
         await this.#purge(ready)
+        retry.succeeded()
         await barrier(signal)
         if (this.#due?.position !== last) continue
       } catch (err) {
         if (signal.aborted || errorCode(err) === 'STORE_MOVED') break
-        if (passing.has(errorCode(err))) attempts = Math.min(attempts, 2)
-        else await this.#failed(last, err as Error, attempts)
+        if (!passing.has(errorCode(err))) pauseMs = retry.failed(err)
+        if (!passing.has(errorCode(err)) && retry.failures > 2) await this.#reportBlocked(last, err as Error)
       }
-      await sleep(clock, backoffMs(attempts, random, retry), signal).catch(() => undefined)
+      await sleep(clock, pauseMs, signal).catch(() => undefined)
     }
     this.#isRunning = false
   }
@@ -133,13 +160,8 @@ export class LocalPurge {
   }
 
   /** Tells the leader of a failure that has recurred, so that the callers of `purge` do not wait indefinitely. */
-  async #failed(position: number, err: Error, attempts: number): Promise<void> {
+  async #reportBlocked(position: number, err: Error): Promise<void> {
     const { logger } = this.#options
-    logger.warn(
-      { code: 'STORE_PURGE_INCOMPLETE', err },
-      `cannot purge this node's files; retrying: ${err.message}`,
-    )
-    if (attempts < 2) return
     const reason = err.message.slice(0, maxReasonLength)
     // The next attempt repeats the report.
     await this.#send({ do: 'blocked', position, directoryId: this.#directoryId, reason }).catch(
@@ -156,6 +178,6 @@ export class LocalPurge {
     const [{ purge }, erasure] = [replica, replica.history?.erasure]
     if (meter === undefined || (purge ?? erasure) === undefined) return
     meter.set('store_unpurged_since_ms', erasure?.unpurgedSinceMs ?? 0)
-    meter.set('store_purge_steps_remaining', purge?.next ? 2 : Number(this.#due !== undefined))
+    meter.set('store_purge_steps_remaining', this.stepsRemaining)
   }
 }

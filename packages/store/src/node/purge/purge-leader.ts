@@ -1,5 +1,5 @@
 import type { Clock } from '@quorate/base'
-import { StoreError } from '../../errors.ts'
+import { StoreError, upgradePending } from '../../errors.ts'
 import { finalBatch } from '../../protocol/batch-codec.ts'
 import { markOf } from '../../protocol/history/batch-history.ts'
 import {
@@ -15,6 +15,7 @@ import { failure, moved, notLeader, type Reply } from '../../protocol/reply.ts'
 import type { HistoryKeeper } from '../rewrite/history-keeper.ts'
 import { type MarkWriter, TermEnded } from '../rewrite/mark-writer.ts'
 import type { Replica } from '../replica/replica.ts'
+import { bounds, type Trouble } from '../../problems/problem.ts'
 
 /** Dependencies of a {@link PurgeLeader}. */
 export interface PurgeLeaderOptions {
@@ -50,6 +51,15 @@ export class PurgeLeader {
         progress.isDone ||
         (progress.away.length > 0 && progress.obstacle === undefined))
     )
+  }
+
+  /** The members that the last purge waits for. Each reports its own failures too. */
+  get trouble(): Trouble | undefined {
+    const { ready } = this.#options.replica.purge ?? {}
+    const { away: members = [], obstacle } = ready === undefined ? {} : this.#progressOf(ready)
+    if (members.length === 0) return undefined
+    const message = `the last purge is not complete: ${obstacle ?? `node ${members.join(' and node ')} cannot be reached`}`
+    return { code: 'STORE_PURGE_INCOMPLETE', message, details: { members }, afterMs: bounds.outageMs }
   }
 
   /** Handles the input of {@link purgeCommand}. */
@@ -91,7 +101,7 @@ export class PurgeLeader {
     const older = isUpgraded ? undefined : await marks.olderProcess('stored-tags')
     if (older !== undefined) {
       const message = `${older} runs a release that cannot purge; retry when it is upgraded or stopped for good`
-      throw new StoreError('STORE_UPGRADE_PENDING', message)
+      throw upgradePending('older-release', message)
     }
     await marks.append(markOf(kind))
     keeper.wake()

@@ -1,4 +1,4 @@
-import { type Clock, errorCode, type Logger, sleep } from '@quorate/base'
+import { errorCode, sleep } from '@quorate/base'
 import type { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
@@ -6,7 +6,7 @@ import type { IndexPlace } from '../../event-index/storage.ts'
 import { Waiters } from '../../event-index/waiters.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { markOf } from '../../protocol/history/batch-history.ts'
-import { type HistoryState, recentRewriteMs, type Rewrite } from '../../protocol/history/history-state.ts'
+import type { HistoryState, Rewrite } from '../../protocol/history/history-state.ts'
 import { encodeReport, type TagReport } from '../../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { Tagger, TypeId } from '../../state-machine/events/taggers.ts'
@@ -18,9 +18,12 @@ import { copyHistory } from './copy-history.ts'
 import { type MarkWriter, TermEnded } from './mark-writer.ts'
 import { encodePlan, resumablePlan, type Retagging, type RewritePlan } from './rewrite-plan.ts'
 import { Survey } from './survey.ts'
+import { nextUpkeep, quietMs, type UpkeepState } from './next-upkeep.ts'
+import { bounds, type Trouble } from '../../problems/problem.ts'
+import { Retry, type RetryPolicy, type RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of a {@link HistoryKeeper}. */
-export interface HistoryKeeperOptions {
+export interface HistoryKeeperOptions extends RetryPorts {
   readonly catalog: EventCatalog
   readonly comparison: TagComparison
   readonly indexer: Indexer
@@ -28,12 +31,17 @@ export interface HistoryKeeperOptions {
   /** See `DiskGuard`. */
   readonly minFreeBytes?: number | undefined
   readonly replica: Pick<Replica, 'history' | 'folded' | 'purge'>
-  /** Begins a purge if one is due. */
-  readonly beforeRound: () => Promise<void>
   readonly recordedNames: () => ReadonlyMap<TypeId, string>
   readonly exportHistory: (signal: AbortSignal) => Promise<HistoryExport>
-  readonly clock: Clock
-  readonly logger: Logger
+}
+
+/** The purges of one term, as far as they concern the history. */
+export interface TermPurges {
+  readonly state: () => Pick<
+    UpkeepState,
+    'purgeAfterMs' | 'shedAboveBytes' | 'snapshotBytes' | 'isLastPurgeOver'
+  >
+  readonly begin: (kind: 'purge' | 'shed') => Promise<void>
 }
 
 const pollMs = 1_000
@@ -42,11 +50,20 @@ const blockedMs = 30_000
 const spaceFactor = 4
 /** A rewrite does not start or continue with less free space, which is left to commands. */
 const reserveBytes = 67_108_864
-const maxQuietMs = 60_000
+const policy: RetryPolicy = {
+  code: 'STORE_REWRITE_BLOCKED',
+  what: 'cannot rewrite the history',
+  backoff: { minMs: blockedMs, maxMs: blockedMs },
+  afterMs: 0,
+  isLoggedByLoop: true,
+}
 
 /**
- * On the leader, brings the stored tags up to this node's definition. It compares first, and rewrites the history only if an
- * event lacks a tag, if a higher `tagsVersion` removes one, if the history stores no tags yet, or if a purge waits for that.
+ * On the leader, keeps the history in shape. Each round has these steps:
+ *
+ * 1. It compares the stored tags with those of this definition, unless a rewrite or a purge comes first.
+ * 2. {@link nextUpkeep} chooses what to do.
+ * 3. For a rewrite, it checks the free space, appends the mark, copies every event within the log, and switches to the copy.
  */
 export class HistoryKeeper {
   /** Changes while this node works towards a rewrite. */
@@ -56,6 +73,12 @@ export class HistoryKeeper {
   readonly #options: HistoryKeeperOptions
   readonly #pause: Waiters
   #isWoken = false
+  /** Called when a copy begins, which ends the failures before it. */
+  #copying: (() => void) | undefined
+  /** When this node last saw the open rewrite advance. */
+  #advanced: { readonly progress: string; readonly atMs: number } | undefined
+  /** What keeps the leader from a step that is due, without any failure. */
+  #waitsFor: Trouble | undefined
   /** The last survey, which holds until the generation changes or another event lacks a tag. */
   #surveyed:
     | { readonly key: string; readonly survey: Survey; readonly offset: number; isReported: boolean }
@@ -73,30 +96,40 @@ export class HistoryKeeper {
     this.#pause.wake()
   }
 
+  /** On the leader, or on any process of a shared log: what keeps the history from being rewritten. */
+  *troubles(afterMs: number): Generator<Trouble | undefined, void, undefined> {
+    const { replica, indexer } = this.#options
+    yield this.#waitsFor
+    if ((replica.history?.generations?.next ?? replica.purge?.next) === undefined) return
+    const message = 'a rewrite of the history has begun or is needed for a purge, and does not advance'
+    const progress = `${this.#rewriteProgress} ${this.steps} ${indexer.isNewest ? '' : indexer.progress}`
+    yield { code: 'STORE_REWRITE_BLOCKED', message, afterMs, progress, details: { task: 'copy' } }
+  }
+
   /** Runs until the term of `marks` ends. The history must be on. */
-  async run(marks: MarkWriter): Promise<void> {
-    const { indexer, beforeRound, logger } = this.#options
+  async run(marks: MarkWriter, purges: TermPurges): Promise<void> {
     const { signal } = marks
-    this.obstacle = undefined
+    using retry = new Retry(this.#options, policy)
+    this.obstacle = this.#waitsFor = undefined
+    this.#copying = () => retry.succeeded()
     for (let round = 0; !signal.aborted; round++) {
       let pauseMs = pollMs
       this.#isWoken = false
       try {
-        await beforeRound()
-        await indexer.until(() => indexer.isNewest, signal)
-        signal.throwIfAborted()
-        if (indexer.isNewest) pauseMs = await this.#keep(indexer.index as EventIndex, marks, round === 0)
+        pauseMs = await this.#round(marks, purges, round === 0)
+        retry.succeeded()
       } catch (err) {
-        if (signal.aborted) return
+        if (signal.aborted) break
         // On a shared log, a term can outlast a lost append.
         if (!(err instanceof TermEnded)) {
-          pauseMs = blockedMs
-          this.obstacle = `cannot rewrite the history: ${(err as Error).message}`
-          logger.warn({ code: 'STORE_REWRITE_BLOCKED', err }, this.obstacle)
+          pauseMs = retry.failed(err)
+          this.obstacle = `${policy.what}: ${(err as Error).message}`
+          this.#options.logger.warn({ code: policy.code, err }, this.obstacle)
         }
       }
       if (!this.#isWoken) await this.#pause.wait(pauseMs, signal)
     }
+    this.#waitsFor = undefined
   }
 
   /** Writes what another process has found, as far as this log can vouch for it. */
@@ -108,32 +141,108 @@ export class HistoryKeeper {
   }
 
   /** @returns the milliseconds until the next round */
-  async #keep(index: EventIndex, marks: MarkWriter, isFirstRound: boolean): Promise<number> {
+  async #round(marks: MarkWriter, purges: TermPurges, isFirst: boolean): Promise<number> {
+    const { indexer, comparison } = this.#options
+    let step = nextUpkeep(this.#stateOf(purges))
+    if (step !== 'begin-purge') {
+      await indexer.until(() => indexer.isNewest, marks.signal)
+      marks.signal.throwIfAborted()
+      step = nextUpkeep(this.#stateOf(purges))
+    }
+    if (indexer.isNewest && (step === 'wait' || step === 'retag' || step === 'abandon')) {
+      await this.#compare(indexer.index as EventIndex, marks, isFirst)
+      step = nextUpkeep(this.#stateOf(purges))
+    }
+    const [index, next] = [indexer.index as EventIndex, this.#history.generations?.next]
+    if (step !== 'convert' && step !== 'retag') this.#waitsFor = undefined
+    switch (step) {
+      case 'wait':
+        return pollMs
+      case 'begin-purge':
+      case 'shed':
+        await purges.begin(step === 'shed' ? 'shed' : 'purge')
+        return pollMs
+      case 'resume':
+        await this.#assertSpace(0)
+        await marks.append(markOf('continue'))
+        return this.#copy(index, marks, next!, resumablePlan(next!.plan, comparison.taggers)!)
+      case 'convert':
+        return next === undefined && (await this.#awaitsOlderProcess(marks))
+          ? pollMs
+          : this.#rewrite(index, marks)
+      case 'retag':
+        return this.#rewrite(index, marks)
+      case 'abandon':
+        this.#options.logger.info(
+          { offset: next!.offset },
+          'ending a change of tags that this definition cannot resume',
+        )
+        return this.#copyAsIs(index, marks)
+      case 'purge':
+        return this.#copyAsIs(index, marks)
+    }
+  }
+
+  #stateOf(purges: TermPurges): UpkeepState {
+    const { replica, indexer, comparison, clock } = this.#options
+    const [history, { index, isNewest }, progress] = [this.#history, indexer, this.#rewriteProgress]
+    const { next } = history.generations ?? {}
+    if (this.#advanced?.progress !== progress) this.#advanced = { progress, atMs: clock.now() }
+    return {
+      ...purges.state(),
+      history,
+      purge: replica.purge,
+      nowMs: clock.wallTime(),
+      index: index && {
+        isNewest,
+        storesTags: index.storesTags,
+        erasedBytes: index.erased.bytes,
+        ...index.sizes,
+      },
+      canResume: next !== undefined && resumablePlan(next.plan, comparison.taggers) !== undefined,
+      rewriteIdleMs: clock.now() - this.#advanced.atMs,
+      retagging: index === undefined ? 'no' : this.#retaggingOf(index),
+    }
+  }
+
+  get #rewriteProgress(): string {
+    const { id, copied } = this.#options.replica.history?.generations?.next ?? {}
+    return `${id} ${copied}`
+  }
+
+  #retaggingOf(index: EventIndex): UpkeepState['retagging'] {
+    if (![...this.#options.comparison.taggers.keys()].some((typeId) => this.#isCandidate(index, typeId)))
+      return 'no'
+    const { key, survey, offset } = this.#surveyed ?? {}
+    const isSurveyed = key === this.#keyOf(index)
+    return isSurveyed && this.#planOf(index, survey!, offset!).plan.size === 0 ? 'found-nothing' : 'maybe'
+  }
+
+  /** Records the links of this definition, and finds the events that lack its tags. */
+  async #compare(index: EventIndex, marks: MarkWriter, isFirstRound: boolean): Promise<void> {
     const { catalog, comparison, replica } = this.#options
     const { registry, generation } = index
-    const { taggers } = comparison
-    const { next } = this.#history.generations ?? {}
-    const resumed = next && resumablePlan(next.plan, taggers)
-    if (next !== undefined && resumed !== undefined) {
-      await this.#assertSpace(0)
-      await marks.append(markOf('continue'))
-      return this.#copy(index, marks, next, resumed)
-    }
-    if (!index.storesTags)
-      return next === undefined && (await marks.olderProcess('stored-tags')) !== undefined
-        ? pollMs
-        : this.#rewrite(index, marks)
-    if (replica.purge?.next !== undefined) return this.#purge(index, marks)
     const links = catalog.links.filter((group) => !registry.areLinked(group))
     if (links.length > 0) await this.#report(index, marks, [], links)
-    if (registry.doubts(taggers).length > 0) {
-      await comparison.reach(replica.folded.state.offset, generation, marks.signal)
-      // Processes that take turns on a shared log would write a report in every term.
-      if (!isFirstRound && comparison.generation === generation)
-        await this.#report(index, marks, comparison.report().types, [])
-    }
-    const isDue = [...taggers].some(([typeId]) => this.#isCandidate(index, typeId))
-    return isDue ? this.#rewrite(index, marks) : pollMs
+    if (registry.doubts(comparison.taggers).length === 0) return
+    await comparison.reach(replica.folded.state.offset, generation, marks.signal)
+    // Processes that take turns on a shared log would write a report in every term.
+    if (!isFirstRound && comparison.generation === generation)
+      await this.#report(index, marks, comparison.report().types, [])
+  }
+
+  async #awaitsOlderProcess(marks: MarkWriter): Promise<boolean> {
+    const older = await marks.olderProcess('stored-tags')
+    const message = `the history stores no tags, and nothing can be erased, until ${older} is upgraded or stopped for good`
+    const trouble = {
+      code: 'STORE_UPGRADE_PENDING',
+      message,
+      details: { reason: 'older-release' },
+      afterMs: bounds.longMs,
+    } as const
+    if (older !== undefined) this.#waitsFor = trouble
+    else if (this.#waitsFor?.code === trouble.code) this.#waitsFor = undefined
+    return older !== undefined
   }
 
   #isCandidate({ storesTags, hasUnknownTags, registry, generation }: EventIndex, typeId: TypeId): boolean {
@@ -158,6 +267,13 @@ export class HistoryKeeper {
     const { plan, exact, unreadable } = this.#planOf(index, surveyed.survey, surveyed.offset)
     if (!surveyed.isReported) for (const event of unreadable) this.#reportUnreadable(event)
     surveyed.isReported = true
+    const message = `cannot update the tags of stored events: the leader cannot decode the one at offset ${unreadable[0]?.offset}`
+    this.#waitsFor = unreadable[0] && {
+      code: 'STORE_REWRITE_BLOCKED',
+      message,
+      details: { offset: unreadable[0].offset },
+      isLogged: true,
+    }
     await this.#report(index, marks, exact, [])
     if (!index.storesTags && unreadable.length > 0)
       this.obstacle = `the leader cannot decode the event at offset ${unreadable[0]!.offset}`
@@ -173,7 +289,7 @@ export class HistoryKeeper {
   }
 
   /** Copies the events as they are read, which is without the erased ones. */
-  async #purge(index: EventIndex, marks: MarkWriter): Promise<number> {
+  async #copyAsIs(index: EventIndex, marks: MarkWriter): Promise<number> {
     // The size of the index includes the erased events. Counting the others takes a pass over the history.
     if ((await this.#lackOfSpace(spaceFactor * index.sizes.keptBytes)) !== undefined) {
       const { survey } = await this.#survey(marks.signal, () => false)
@@ -183,16 +299,12 @@ export class HistoryKeeper {
     return this.#copy(index, marks, this.#history.generations?.next as Rewrite, new Map())
   }
 
-  /**
-   * Every rewrite leaves a copy of the events in the log. After a few in a row, this waits until no other version writes events
-   * without the tags, so that alternating leaders do not fill the disk.
-   */
+  /** Whether no other version writes events without the tags for {@link quietMs}. */
   async #isQuiet(index: EventIndex, signal: AbortSignal): Promise<boolean> {
     const { comparison, replica, clock } = this.#options
-    const { recent = 0, rewrittenAtMs = 0 } = this.#history.generations ?? {}
-    if (recent < 2 || clock.wallTime() - rewrittenAtMs >= recentRewriteMs) return true
-    const key = this.#keyOf(index)
-    await sleep(clock, Math.min(maxQuietMs, 2 ** (recent + 6)), signal)
+    const [key, waitMs] = [this.#keyOf(index), quietMs(this.#history, clock.wallTime())]
+    if (waitMs === 0) return true
+    await sleep(clock, waitMs, signal)
     await comparison.reach(replica.folded.state.offset, index.generation, signal)
     return key === this.#keyOf(index)
   }
@@ -252,6 +364,7 @@ export class HistoryKeeper {
   ): Promise<number> {
     const { exportHistory, replica, logger } = this.#options
     this.obstacle = undefined
+    this.#copying?.()
     const onStep = async (): Promise<void> => {
       await this.#assertSpace(0)
       // On a shared log, another process can write between two appends of one term.

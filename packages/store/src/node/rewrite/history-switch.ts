@@ -1,5 +1,5 @@
 import { errorCode, type Logger } from '@quorate/base'
-import { StoreError } from '../../errors.ts'
+import { type StoreError, upgradePending } from '../../errors.ts'
 import { type IndexContext, linkByName } from '../../event-index/open-index.ts'
 import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { markOf } from '../../protocol/history/batch-history.ts'
@@ -66,7 +66,7 @@ export class HistorySwitch {
       storesTags || replica.history !== undefined ? undefined : await marks.olderProcess('history')
     if (older !== undefined) {
       const message = `${older} runs a release without permanent history; retry when it is upgraded or stopped for good`
-      throw new StoreError('STORE_UPGRADE_PENDING', message)
+      throw upgradePending('older-release', message)
     }
     if (storesTags) marks.storeTags()
     let start = 0

@@ -6,6 +6,7 @@ import { assertNotRejected } from '../../protocol/history/rejection.ts'
 import { type Ending, InFlight } from '../in-flight.ts'
 import { StoreError } from '../../errors.ts'
 import type { Leadership } from '../../protocol/ordering.ts'
+import type { Trouble } from '../../problems/problem.ts'
 
 /** Dependencies of a caller. */
 export interface CallerOptions {
@@ -57,6 +58,8 @@ export class Caller {
   #session: SessionName | undefined
   #sequence = 0
   #closed: StoreError | undefined
+  /** When a call last ran out of time, unless a leader has replied since. */
+  #expiredMs: number | undefined
 
   constructor(options: CallerOptions) {
     this.#options = options
@@ -103,6 +106,16 @@ export class Caller {
       this.#timer.arm(dueMs)
       this.#send(call)
     })
+  }
+
+  /** Calls keep running out of time. One timeout alone is no problem, and neither is an old one on a node that calls nothing. */
+  get trouble(): Trouble | undefined {
+    const { clock, timeoutMs } = this.#options
+    const recentMs = timeoutMs + 1_000
+    if (this.#expiredMs === undefined || clock.now() - this.#expiredMs > recentMs) return undefined
+    const message =
+      'the commands of this node get no result within commandTimeoutMs; check the status of the leader'
+    return { code: 'STORE_COMMANDS_STALLED', message, afterMs: recentMs + 1_000 }
   }
 
   /** The leader changed: resends the pending calls to it. */
@@ -162,8 +175,10 @@ export class Caller {
   #take(call: Call, reply: Reply, wasUncertain: boolean): void {
     switch (reply.kind) {
       case 'answered':
+        this.#expiredMs = undefined
         return this.#answer(call, reply)
       case 'failed':
+        this.#expiredMs = undefined
         return this.#settle(call).reject(errorOf(call.command, reply))
       case 'outcome-unknown':
         return this.#send(call)
@@ -230,6 +245,7 @@ export class Caller {
       if (call.dueMs > nowMs) earliestMs = Math.min(earliestMs, call.dueMs)
       else if (call.answered !== undefined) this.#resolve(call)
       else {
+        this.#expiredMs = nowMs
         const error = call.isUncertain
           ? unknown(call, 'no response arrived within commandTimeoutMs')
           : noLeaderError(call)

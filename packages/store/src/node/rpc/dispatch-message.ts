@@ -3,6 +3,8 @@ import type { CommandRequest, Reply } from '../../protocol/reply.ts'
 import { answerForwarded } from './forwarder.ts'
 import { answerRead } from '../../protocol/messages/read-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
+import { encodeStatus } from '../../protocol/messages/status-message.ts'
+import type { Readiness, StoreStatus } from '../../protocol/status.ts'
 
 /** The handlers of a node's requests, other than those of the log backend. */
 export interface MessageHandlers {
@@ -11,6 +13,8 @@ export interface MessageHandlers {
   /** Runs a command on what this node has. */
   read(request: CommandRequest): Reply | Promise<Reply>
   view(): NodeView
+  status(): Promise<StoreStatus>
+  readiness(): Readiness
   /** Compares the report of another node with what was folded here. */
   audit(report: Uint8Array): Uint8Array
 }
@@ -24,6 +28,10 @@ export async function dispatchMessage(message: Uint8Array, answers: MessageHandl
       return answerRead(message, (request) => answers.read(request))
     case messageType.view:
       return encodeView(answers.view())
+    case messageType.status:
+      return encodeStatus(await answers.status())
+    case messageType.readiness:
+      return encodeStatus(answers.readiness())
     default:
       return answerForwarded(message, (request) => answers.command(request))
   }

@@ -15,6 +15,7 @@ import { migrateCommand, migrateInput } from '../../state-machine/migrations/mig
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { Folded } from '../replica/folded.ts'
 import { unlessDamaged } from '../node-errors.ts'
+import { bounds, type Trouble } from '../../problems/problem.ts'
 
 /** Dependencies of a {@link MigrationRunner}. */
 export interface MigrationRunnerOptions {
@@ -62,6 +63,26 @@ export class MigrationRunner {
     this.#isConverted = false
     this.#failure = undefined
     if (this.#term !== undefined && this.#isPending) void this.#work(this.#term)
+  }
+
+  /** Whether this node has yet to convert rows that commands need. */
+  get isConverting(): boolean {
+    return this.#term !== undefined && !this.#isConverted && this.#isPending
+  }
+
+  get trouble(): Trouble | undefined {
+    if (!this.#isPending) return undefined
+    if (this.#failure !== undefined)
+      return { code: 'STORE_MIGRATION_FAILED', message: this.#failure.message, isLogged: true }
+    const table = this.#blockedTable
+    if (table === undefined) return undefined
+    const message = `the migration of ${table} waits until every member has it; upgrade or remove the others`
+    return {
+      code: 'STORE_UPGRADE_PENDING',
+      message,
+      details: { reason: 'migration-pending', table },
+      afterMs: bounds.longMs,
+    }
   }
 
   stop(): void {

@@ -1,14 +1,15 @@
-import { backoffMs, limitRepeats, sleep } from '@quorate/base'
+import { limitRepeats } from '@quorate/base'
 import { defaultTableCacheBytes, TableDirectory } from '../../disk-tables/table-directory.ts'
 import { StoreError } from '../../errors.ts'
 import { lastShare } from '../disk-guard.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
-import type { StoreNodeOptions } from '../node-options.ts'
+import type { PartOptions } from '../node-options.ts'
 import type { Replica } from '../replica/replica.ts'
 import { storeOwner, StoreTables } from './store-tables.ts'
+import { Retry, type RetryPolicy } from '../../problems/retry.ts'
 
 /** Dependencies of {@link NodeTables}. */
-export interface NodeTablesOptions extends StoreNodeOptions<any> {
+export interface NodeTablesOptions extends PartOptions {
   readonly replica: Replica
   readonly meter: StoreMeter | undefined
   /** Resolves when the files of the projections have nothing that was erased. */
@@ -19,7 +20,13 @@ export interface NodeTablesOptions extends StoreNodeOptions<any> {
   readonly onFailure: (error: StoreError) => void
 }
 
-const retry = { minMs: 100, maxMs: 30_000 }
+const policy: RetryPolicy = {
+  code: 'STORE_PURGE_INCOMPLETE',
+  details: { task: 'tables' },
+  what: "cannot purge the files of this node's tables",
+  backoff: { minMs: 100, maxMs: 30_000 },
+  afterMs: 0,
+}
 const pollMs = 500
 
 /** The directory of a node's disk tables: those of the store, and those of its projections. */
@@ -42,12 +49,13 @@ export class NodeTables {
       tableCacheBytes: cacheBytes = defaultTableCacheBytes,
       minFreeBytes = 0,
     } = options
-    const { engine, clock, random, meter } = options
+    const { engine, clock, random, meter, problems } = options
     const logger = limitRepeats(options.logger, clock)
     const onHeld = (bytes: number): void => meter?.set('store_table_held_bytes', bytes)
     const reservedBytes = lastShare * minFreeBytes
     const directory =
-      place && new TableDirectory({ place, cacheBytes, reservedBytes, clock, random, logger, onHeld })
+      place &&
+      new TableDirectory({ place, cacheBytes, reservedBytes, clock, random, logger, problems, onHeld })
     this.#options = options
     this.directory = directory
     this.store =
@@ -107,11 +115,12 @@ export class NodeTables {
   }
 
   async #purge(): Promise<void> {
-    const { purgeProjections, clock, random, logger } = this.#options
+    const { purgeProjections } = this.#options
     const { signal } = this.#closed
     // It starts inside `apply`.
     await Promise.resolve()
-    for (let attempts = 0; this.#purged < this.#dueCount && !signal.aborted;) {
+    using retry = new Retry(this.#options, policy)
+    while (this.#purged < this.#dueCount && !signal.aborted) {
       const count = this.#dueCount
       this.#failure = undefined
       try {
@@ -123,9 +132,7 @@ export class NodeTables {
       } catch (err) {
         if (signal.aborted) return
         this.#failure = { count, error: err as Error }
-        const message = `cannot purge the files of this node's tables; retrying: ${(err as Error).message}`
-        logger.warn({ code: 'STORE_PURGE_INCOMPLETE', err }, message)
-        await sleep(clock, backoffMs(attempts++, random, retry), signal).catch(() => undefined)
+        await retry.wait(err, signal)
       }
     }
   }

@@ -1,9 +1,11 @@
-import { backoffMs, type Cancel, type Clock, type Logger, NewestValue, type Random } from '@quorate/base'
+import { type Cancel, NewestValue } from '@quorate/base'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Progress } from './change-feed.ts'
+import type { Trouble } from '../../problems/problem.ts'
+import { Retry, type RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of a reader in a chain. */
-export interface ChainedReaderOptions {
+export interface ChainedReaderOptions extends RetryPorts {
   readonly name: string
   readonly start: Progress
   /** Gives the reader the next change from `last` toward `newest`. @returns the state that the change leads to */
@@ -12,14 +14,11 @@ export interface ChainedReaderOptions {
   readonly ended: () => Error | undefined
   readonly onDealt: () => void
   readonly onFailure: (offset: number, error: unknown) => void
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
   /** Aborts when nothing more is to be read. */
   readonly signal: AbortSignal
 }
 
-const retry = { minMs: 100, maxMs: 10_000 }
+const backoff = { minMs: 100, maxMs: 10_000 }
 /** Milliseconds after which a reader that blocks others is logged. */
 const slowMs = 10_000
 
@@ -28,13 +27,23 @@ export class ChainedReader {
   readonly #options: ChainedReaderOptions
   readonly #states = new NewestValue<State | undefined>(undefined)
   #dealt: Progress
-  #failures = 0
+  readonly #retry: Retry
+  /** Why it blocks the readers after it. */
+  #slow: Trouble | undefined
   /** It failed, and is left alone for a while: this ends it without waking it. */
   #cancelRest: Cancel | undefined
 
   constructor(options: ChainedReaderOptions) {
     this.#options = options
     this.#dealt = options.start
+    const [details, what] = [{ reader: options.name }, `the subscriber ${options.name} keeps failing`]
+    this.#retry = new Retry(options, {
+      code: 'STORE_READER_STALLED',
+      details,
+      what,
+      backoff,
+      isLoggedByLoop: true,
+    })
   }
 
   /** Records it has dealt with; -1 before the first image. */
@@ -54,6 +63,7 @@ export class ChainedReader {
 
   /** Reads until the end, and hands on to `next`. */
   async run(next: ChainedReader | undefined): Promise<void> {
+    const unwatch = this.#options.problems?.watch(() => [this.#slow])
     for await (const state of this.#states.read(this.#options.signal)) {
       if (state === undefined) continue
       while (state !== this.#dealt && this.#cancelRest === undefined && !this.#options.signal.aborted)
@@ -62,36 +72,43 @@ export class ChainedReader {
       next?.put(state)
     }
     this.#cancelRest?.()
+    this.#retry.succeeded()
+    unwatch?.()
     next?.end()
   }
 
   async #read(state: State): Promise<void> {
     const { name, clock, logger, signal } = this.#options
     const { offset } = state
-    const cancel = clock.setTimer(slowMs, () =>
-      logger.warn({ reader: name, offset }, 'a subscriber is slow and is blocking the subscribers after it'),
-    )
+    const cancel = clock.setTimer(slowMs, () => {
+      const [code, message] = [
+        'STORE_READER_STALLED',
+        'a subscriber is slow and is blocking the subscribers after it',
+      ] as const
+      this.#slow = { code, message, details: { reader: name }, isLogged: true }
+      logger.warn({ code, reader: name, offset }, message)
+    })
     try {
       this.#dealt = await this.#options.read(this.#dealt, state)
-      this.#failures = 0
+      this.#retry.succeeded()
       this.#options.onDealt()
     } catch (error) {
       if (signal.aborted) return
-      if (error === this.#options.ended()) return this.#rest()
+      if (error === this.#options.ended()) return this.#rest(backoff.maxMs)
       logger.error(
         { reader: name, offset, err: error },
         'a subscriber failed; the change will be delivered again',
       )
       this.#options.onFailure(offset, error)
-      this.#rest()
+      this.#rest(this.#retry.failed(error))
     } finally {
       cancel()
+      this.#slow = undefined
     }
   }
 
-  #rest(): void {
-    const { clock, random } = this.#options
-    this.#cancelRest = clock.setTimer(backoffMs(this.#failures++, random, retry), () => {
+  #rest(delayMs: number): void {
+    this.#cancelRest = this.#options.clock.setTimer(delayMs, () => {
       this.#cancelRest = undefined
       // The same state again, if there is no newer one.
       this.#states.set(this.#states.current)

@@ -1,7 +1,7 @@
 import { NewestValue } from '@quorate/base'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { State } from '../../state-machine/image/state.ts'
-import type { StoreNodeOptions } from '../node-options.ts'
+import type { PartOptions } from '../node-options.ts'
 import type { Replica, Step } from '../replica/replica.ts'
 import type { ChangesOptions } from './change.ts'
 import { ChangeFeed, type ChangeFeedOptions } from './change-feed.ts'
@@ -13,7 +13,7 @@ import { ReaderChain, type ReaderChainOptions } from './reader-chain.ts'
 import { Steps } from './steps.ts'
 
 /** Dependencies of a {@link PublishedState}. */
-export interface PublishedStateOptions<D extends Definition> extends StoreNodeOptions<D> {
+export interface PublishedStateOptions<D extends Definition> extends PartOptions<D> {
   readonly replica: Pick<Replica, 'folded' | 'sessions' | 'history'>
   readonly newScratch?: ChangeFeedOptions<D>['newScratch']
   readonly onFailure: ReaderChainOptions<D>['onFailure']

@@ -1,4 +1,4 @@
-import { type Clock, isInstance, type Logger, NewestValue, type Random } from '@quorate/base'
+import { isInstance, NewestValue } from '@quorate/base'
 import type { ChangesOptions } from './change.ts'
 import type { ChangeFeed } from './change-feed.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
@@ -6,14 +6,12 @@ import { StoreError } from '../../errors.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import { ChainedReader } from './chained-reader.ts'
 import type { ChangeReader, Following } from './following.ts'
+import type { RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of a chain of readers. */
-export interface ReaderChainOptions<D extends Definition> {
+export interface ReaderChainOptions<D extends Definition> extends RetryPorts {
   readonly feed: ChangeFeed<D>
   readonly newest: NewestValue<State>
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
   readonly onFailure: (reader: string, offset: number, error: unknown) => void
 }
 
@@ -27,7 +25,7 @@ export class ReaderChain<D extends Definition> implements Following {
 
   /** @throws TypeError for readers that are none, or share a name */
   constructor(
-    { feed, newest, onFailure, clock, random, logger }: ReaderChainOptions<D>,
+    { feed, newest, onFailure, clock, random, logger, problems }: ReaderChainOptions<D>,
     readers: readonly ChangeReader<D>[],
     { signal: given, after, readLog = true }: ChangesOptions,
   ) {
@@ -40,6 +38,7 @@ export class ReaderChain<D extends Definition> implements Following {
           clock,
           random,
           logger,
+          problems,
           signal,
           ended: feed.ended,
           start: feed.resume(after),

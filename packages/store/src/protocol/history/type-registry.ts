@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import {
+  accepts,
   givesTags,
   noTagger,
   type Tagger,
@@ -162,7 +163,7 @@ export class TypeRegistry {
     for (const [typeId, tagger] of taggers) {
       const state = this.#types.get(typeId)
       if (state === undefined) continue
-      const until = state.writer === tagger ? state.since : state.last
+      const until = accepts(tagger, state.writer) ? state.since : state.last
       if (until <= after || !givesTags(tagger)) continue
       const from = Math.max(after, comparedUntil(state, tagger))
       if (from < until) doubts.push({ typeId, after: from, until })
@@ -216,7 +217,7 @@ export function decodeReport(bytes: Uint8Array): TagReport {
 }
 
 function comparedUntil({ compared }: TypeState, tagger: Tagger): number {
-  return compared.find(([each]) => each === tagger)?.[1] ?? 0
+  return compared.reduce((last, [each, until]) => (accepts(tagger, each) ? Math.max(last, until) : last), 0)
 }
 
 function setCompared(state: TypeState, tagger: Tagger, until: number): void {

@@ -15,4 +15,8 @@ export const messageType = {
   read: 0x85,
   /** A bundle of commands that a node forwards for another principal. */
   onBehalf: 0x86,
+  /** Requests the status of the receiver. */
+  status: 0x87,
+  /** A node asks another how far it has applied, and whether it is ready. */
+  readiness: 0x88,
 } as const

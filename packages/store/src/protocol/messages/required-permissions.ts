@@ -27,7 +27,7 @@ const ofCommands: ReadonlySet<number> = new Set([messageType.onBehalf, messageTy
 export function requiredPermissions(message: Uint8Array): readonly Need[] {
   const [kind = 0] = message
   if (kind < 0x80 || ofCommands.has(kind) || kind === messageType.leader) return []
-  if (kind === messageType.view) return [describe]
+  if (kind === messageType.view || kind === messageType.status) return [describe]
   if (kind === messageType.members) return [membersNeeds[decodeMembersRequest(message).do]]
   // What nodes compare, and what is not known here.
   return [clusterAction]

@@ -1,6 +1,6 @@
 import type { CommandAt, Definition, Entity, Memory } from '../../schema/definition/parts.ts'
 import type { ScopePlan } from '../../schema/definition/plan.ts'
-import { StoreError } from '../../errors.ts'
+import { StoreError, upgradePending } from '../../errors.ts'
 import type { Check } from '../../schema/codecs/codec.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
@@ -130,8 +130,8 @@ export class Transaction extends RecordApplier {
     const write = (record: Uint8Array): void => {
       const event = catalog.decode(record)
       if (event === undefined)
-        throw new StoreError(
-          'STORE_UPGRADE_PENDING',
+        throw upgradePending(
+          'older-definition',
           'the leader lacks one of these events; retry when all members are upgraded',
         )
       this.#write(
@@ -275,7 +275,7 @@ export class Transaction extends RecordApplier {
       if (other.canFold(slot.ids, record, mustBeKnown)) continue
       this.#out.length = start
       const message = `a member runs a definition that cannot read this ${slot.name} record; retry when all members are upgraded`
-      throw new StoreError('STORE_UPGRADE_PENDING', message, { part: slot.name })
+      throw upgradePending('older-definition', message, { part: slot.name })
     }
   }
 

@@ -261,7 +261,7 @@ export class EventCatalog {
 }
 
 /** Whether a function is bound or built in, so that it has no source text. */
-export function isNative(run: (...args: never[]) => unknown): boolean {
+function isNative(run: (...args: never[]) => unknown): boolean {
   return /\{\s*\[native code\]\s*\}$/.test(String(run))
 }
 

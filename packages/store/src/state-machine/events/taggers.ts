@@ -32,3 +32,13 @@ export function tagsVersionOf(tagger: Tagger): number {
 export function givesTags(tagger: Tagger): boolean {
   return !tagger.endsWith(':')
 }
+
+/** Stands for every tagger with the `tagsVersion` of `tagger`. A caller that may not compare events claims it. It is never stored. */
+export function anyOfVersion(tagger: Tagger): Tagger {
+  return `${tagsVersionOf(tagger)}:*`
+}
+
+/** Whether a caller that claims `claimed` takes the tags of `tagger` for its own. */
+export function accepts(claimed: Tagger, tagger: Tagger): boolean {
+  return claimed === tagger || (claimed.endsWith('*') && claimed === anyOfVersion(tagger))
+}

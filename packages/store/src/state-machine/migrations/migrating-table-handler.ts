@@ -1,5 +1,5 @@
 import { isInstance } from '@quorate/base/internal'
-import { StoreError } from '../../errors.ts'
+import { StoreError, upgradePending } from '../../errors.ts'
 import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader.ts'
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
@@ -208,7 +208,7 @@ export class MigratingTableHandler extends TableHandler {
       const part = this.slot.name
       const problem = `row ${JSON.stringify(key)} of ${part} does not fit the previous version: ${describe(cause)}`
       const message = `${problem}; retry when all members are upgraded`
-      throw new StoreError('STORE_UPGRADE_PENDING', message, { part, key }, { cause })
+      throw upgradePending('older-definition', message, { part, key }, { cause })
     }
   }
 
@@ -242,5 +242,5 @@ function describe(cause: unknown): string {
 /** The table cannot be written until its migration has run. */
 export function migrationPending(part: string): StoreError {
   const message = `${part} has a migration that has not run yet; retry when all members are upgraded`
-  return new StoreError('STORE_UPGRADE_PENDING', message, { part })
+  return upgradePending('migration-pending', message, { part })
 }

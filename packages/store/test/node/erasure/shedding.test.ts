@@ -1,3 +1,4 @@
+import { type Clock, sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { nodeOf } from '../../../src/api/node-of.ts'
@@ -5,8 +6,15 @@ import { openStore } from '../../../src/index.ts'
 import { range } from '../../support/ledger.ts'
 import { linesOf, people } from '../../support/people.ts'
 
+/** The leader looks at its history once a second. Here that takes 20 ms. */
+const clock: Clock = {
+  ...systemClock,
+  setTimer: (ms, callback) => systemClock.setTimer(ms === 1_000 ? 20 : ms, callback),
+}
+const afterRound = () => sleep(systemClock, 60)
+
 t.test('old table writes are shed once they outweigh the events, and results stay', async (t) => {
-  const options = { path: t.testdir(), history: 'permanent', shed: 1_000 } as const
+  const options = { path: t.testdir(), history: 'permanent', shed: 1_000, clock } as const
   const text = 'x'.repeat(1_000)
   const describe = (store: typeof first, count: number) =>
     Promise.all(range(0, count).map(() => store.execute.describe({ user: 'bob', text })))
@@ -16,7 +24,7 @@ t.test('old table writes are shed once they outweigh the events, and results sta
   await first.execute.note({ user: 'ann', text: 'a' }, { idempotencyKey: 'k' })
   await describe(first, 30)
   const events = await linesOf(first.events())
-  await nodeOf(first, 'test').eventHistory.purges.beginIfDue()
+  await afterRound()
   t.equal(purgeOf(first), undefined)
   await first.close()
 
@@ -26,6 +34,6 @@ t.test('old table writes are shed once they outweigh the events, and results sta
   await t.rejects(Array.fromAsync(store.history()), { code: 'STORE_HISTORY_GONE', details: { offset: 111 } })
   t.same(await linesOf(store.events()), events)
   t.equal(await store.execute.note({ user: 'ann', text: 'a' }, { idempotencyKey: 'k' }), 'a')
-  await nodeOf(store, 'test').eventHistory.purges.beginIfDue()
+  await afterRound()
   t.same([purgeOf(store)?.next, store.offset], [undefined, 111])
 })

@@ -1,8 +1,9 @@
-import { backoffMs, type Clock, errorCode, type Logger, type Random, sleep } from '@quorate/base'
+import { type Clock, errorCode, type Logger, type Random } from '@quorate/base'
 import type { Page, PageRequest, PageSource } from '../../../protocol/history/pages.ts'
 import type { Query } from '../../../protocol/history/query.ts'
 import type { Pages } from '../event-iterator.ts'
 import type { TagComparison } from '../tags/tag-comparison.ts'
+import { Retry, type RetryPolicy } from '../../../problems/retry.ts'
 
 /** What the subscriptions of one reader share. See `EventReaderOptions`. */
 interface Ports {
@@ -27,6 +28,13 @@ interface Subscription {
 
 /** Milliseconds between two attempts to read a page. */
 export const retry = { minMs: 20, maxMs: 1_000 }
+
+const policy: RetryPolicy = {
+  code: 'STORE_UNREACHABLE',
+  what: 'a subscription cannot read from the store',
+  backoff: retry,
+  isLoggedByLoop: true,
+}
 
 /** A subscription outlasts these. */
 const passing: ReadonlySet<string | undefined> = new Set(['STORE_NO_LEADER', 'STORE_UNREACHABLE'])
@@ -75,7 +83,7 @@ export class SubscriptionPages implements Pages {
   }
 
   async #read(): Promise<Page | undefined> {
-    const { clock, random } = this.#ports
+    const { clock, random, logger } = this.#ports
     const { signal, page: source } = this.#subscription
     if (this.#backlog === 'read' && !this.#isOver) {
       this.#backlog = 'reported'
@@ -83,7 +91,8 @@ export class SubscriptionPages implements Pages {
     }
     const waiting = signal && subscriptionsOf(signal).add(this)
     try {
-      for (let failures = 0; !this.#isOver; failures++) {
+      // Its node reports the cause among its own problems.
+      for (let attempts: Retry | undefined; !this.#isOver;) {
         try {
           const page = await source(this.#request(), this.#stop.signal)
           ;[this.#after, this.#isIdle] = [page.reached, page.entries.length === 0]
@@ -91,9 +100,10 @@ export class SubscriptionPages implements Pages {
           return page
         } catch (error) {
           if (this.#isOver) break
-          this.#assertPassing(error, failures === 0)
+          this.#assertPassing(error, attempts === undefined)
+          attempts ??= new Retry({ clock, random, logger }, policy)
+          await attempts.wait(error, this.#stop.signal)
         }
-        await sleep(clock, backoffMs(failures, random, retry), this.#stop.signal).catch(() => undefined)
       }
       return undefined
     } finally {

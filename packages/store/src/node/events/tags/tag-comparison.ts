@@ -1,5 +1,5 @@
 import { type Clock, errorCode, type Logger, raceSignal, sleep } from '@quorate/base'
-import { StoreError } from '../../../errors.ts'
+import { type StoreError, upgradePending } from '../../../errors.ts'
 import type { ArchivedEvent } from '../../../protocol/history/archive.ts'
 import { historyCommand, historyRequests, type PageSource } from '../../../protocol/history/pages.ts'
 import { everything, type Query } from '../../../protocol/history/query.ts'
@@ -7,6 +7,7 @@ import { setTagger, type TagClaim } from '../../../protocol/history/tag-claim.ts
 import { encodeReport, type TagReport } from '../../../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../../../state-machine/events/event-catalog.ts'
 import {
+  anyOfVersion,
   givesTags,
   type Tagger,
   taggerOf,
@@ -112,7 +113,7 @@ export class TagComparison {
   report(): TagReport {
     const { generation, reached, firstFault } = this.#found
     const types = [...this.#taggers]
-      .filter(([, tagger]) => givesTags(tagger))
+      .filter(([, tagger]) => givesTags(tagger) && tagger !== anyOfVersion(tagger))
       .map(([typeId, tagger]) => {
         const until = Math.min(reached, (firstFault.get(typeId) ?? Infinity) - 1)
         return { typeId, tagger, until, isExact: false }
@@ -139,7 +140,7 @@ export class TagComparison {
     )
   }
 
-  /** @returns false if the node is of a release that cannot compare */
+  /** @returns false if the node is of a release that cannot compare, or if this process has changed its claim instead */
   async #compareNext(): Promise<boolean> {
     const { source, isRemote, clock } = this.#options
     const found = this.#found
@@ -147,9 +148,12 @@ export class TagComparison {
     const range = { query: everything, after, until: Infinity, limit: Infinity, waitMs: 0 }
     const claim = { taggers: this.#taggers, generation: 0, compared: 0 }
     const request = { ...range, claim, isComparison: true, isLinearizable: isRemote && this.#isStalled }
-    const { entries, reached, generation } = await source(request, undefined).catch((error: unknown) => {
-      throw errorCode(error) === 'STORE_NOT_AUTHORIZED' ? cannotCompare(error) : error
+    const page = await source(request, undefined).catch((error: unknown) => {
+      if (errorCode(error) !== 'STORE_NOT_AUTHORIZED') throw error
+      if (!this.#relyOnVersions()) throw cannotCompare(error)
     })
+    if (page === undefined) return false
+    const { entries, reached, generation } = page
     this.#isStalled = reached === after
     if (generation === undefined && !this.#isStalled) return false
     if (generation !== undefined && found === this.#found) {
@@ -158,6 +162,20 @@ export class TagComparison {
     }
     if (this.#isStalled) await sleep(clock, stalledMs)
     return true
+  }
+
+  /**
+   * A tagger includes the tags of made-up events, which change with the fields, as when an enum gets another option. A process
+   * that may not compare therefore lets each declared `tagsVersion` decide alone.
+   *
+   * @returns whether that has changed a tagger
+   */
+  #relyOnVersions(): boolean {
+    const declared = [...this.#taggers].filter(
+      ([, tagger]) => tagsVersionOf(tagger) > 0 && givesTags(tagger) && tagger !== anyOfVersion(tagger),
+    )
+    for (const [typeId, tagger] of declared) setTagger(this.#taggers, typeId, anyOfVersion(tagger))
+    return declared.length > 0
   }
 
   #take(events: readonly ArchivedEvent[], reached: number): void {
@@ -197,14 +215,14 @@ export function tagsPending(details: Record<string, unknown> = {}): StoreError {
   const message =
     'stored events may lack tags that this process gives them, so the result could be incomplete. Retry when the leader runs ' +
     'the same definition and has added the tags. Builds with an equal tagsVersion need no comparison'
-  return new StoreError('STORE_UPGRADE_PENDING', message, details)
+  return upgradePending('tags-missing', message, details)
 }
 
 function cannotCompare(cause: unknown): StoreError {
   const message =
     'other code has tagged the stored events, and this client may not read them all to compare the tags; ' +
     'declare the same tagsVersion here and on the nodes'
-  return new StoreError('STORE_UPGRADE_PENDING', message, {}, { cause })
+  return upgradePending('tags-incomparable', message, {}, { cause })
 }
 
 function noFindings(generation: number): Findings {

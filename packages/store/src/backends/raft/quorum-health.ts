@@ -1,0 +1,58 @@
+import type { NodeId, RaftStatus } from '@quorate/raft'
+import { bounds, type Trouble } from '../../problems/problem.ts'
+import { votes } from '../../protocol/quorum-view.ts'
+import { notAVoter } from '../members/check-peers.ts'
+
+/** What a node knows about its part in a quorum, beside Raft's status. */
+export interface QuorumFacts {
+  /** `peers` lists it, so it should vote. */
+  readonly isListed: boolean
+  readonly joinsAutomatically: boolean
+  /** The pieces that it has read of the snapshot that it is loading; undefined while it loads none. */
+  readonly loadedPieces: number | undefined
+}
+
+/** Milliseconds without a fetch after which a follower is not merely idle. */
+const silentMs = 2_000
+
+/** What is wrong with a quorum, as one node sees it. Only the leader knows about the other voters. */
+export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generator<Trouble, void, undefined> {
+  const { id, leaderId, appliedOffset, highWatermark } = status
+  if (leaderId === undefined) {
+    const message = `node ${id} has no leader; check that a majority of the voters runs, and that the nodes reach each other`
+    yield { code: 'STORE_NO_LEADER', message, afterMs: bounds.outageMs }
+  } else if (facts.isListed && !votes(status)) {
+    const afterMs = facts.joinsAutomatically ? bounds.longMs : bounds.outageMs
+    const message = facts.joinsAutomatically
+      ? `node ${id} has not caught up enough to become a voter`
+      : notAVoter(id)
+    yield { code: 'STORE_NOT_A_VOTER', message, details: { nodeId: id }, afterMs }
+  }
+  if (facts.loadedPieces !== undefined || appliedOffset < highWatermark) {
+    const message = `node ${id} has stopped applying the log, so its image is stale; check its disk`
+    const progress = `${appliedOffset} ${facts.loadedPieces}`
+    yield { code: 'STORE_NODE_BEHIND', message, details: { nodeId: id }, afterMs: bounds.stallMs, progress }
+  }
+  if (leaderId !== id) return
+  for (const voter of status.voters) {
+    const trouble = voter.id === id ? undefined : troubleOfVoter(voter.id, status)
+    if (trouble !== undefined) yield trouble
+  }
+}
+
+function troubleOfVoter(nodeId: NodeId, { replicas, highWatermark }: RaftStatus): Trouble | undefined {
+  const replica = replicas.find(({ id }) => id === nodeId)
+  const details = { nodeId }
+  if (replica?.voter !== true || (replica.lastFetchAgoMs ?? Infinity) > silentMs) {
+    const message =
+      replica?.voter === false
+        ? `node ${nodeId} runs on another directory than the voter with its id; call \`members.join()\` on it`
+        : `voter ${nodeId} does not fetch from the leader; start it, check its network, or remove it`
+    return { code: 'STORE_VOTER_AWAY', message, details, afterMs: bounds.outageMs }
+  }
+  const lacksLog = (replica.lastCaughtUpAgoMs ?? Infinity) > silentMs
+  if (!lacksLog && !(replica.isUnfit && (replica.appliedOffset ?? highWatermark) < highWatermark))
+    return undefined
+  const message = `voter ${nodeId} has not caught up with the leader, so it cannot take over; check its disk, its network and its load`
+  return { code: 'STORE_NODE_BEHIND', message, details, afterMs: bounds.longMs }
+}

@@ -1,0 +1,180 @@
+import type { Cancel } from '@quorate/base'
+import type { StoreError } from '../errors.ts'
+import { healthOf } from '../problems/backend-health.ts'
+import { bounds, type StoreProblem, type Trouble } from '../problems/problem.ts'
+import type { Leadership } from '../protocol/ordering.ts'
+import type { Readiness, StoreStatus } from '../protocol/status.ts'
+import type { DiskGuard } from './disk-guard.ts'
+import type { EventHistory } from './event-history.ts'
+import type { StoreMeter } from './metrics/store-meter.ts'
+import type { PartOptions } from './node-options.ts'
+import type { Projections } from './projections/projections.ts'
+import type { Purges } from './purge/purges.ts'
+import type { Replica } from './replica/replica.ts'
+import type { CatchUp } from './schema/catch-up.ts'
+import type { MigrationRunner } from './schema/migration-runner.ts'
+import { Lag } from './status/lag.ts'
+import { MemberStatuses, spareVoters } from './status/member-statuses.ts'
+import type { NodeTables } from './tables/node-tables.ts'
+
+/** The parts of a node that its status describes. */
+export interface NodeStatusOptions extends PartOptions {
+  readonly replica: Replica
+  readonly tables: NodeTables
+  readonly history: EventHistory
+  readonly purges: Purges
+  readonly projections: Projections
+  readonly migrations: MigrationRunner
+  readonly catchUp: CatchUp
+  readonly disk: DiskGuard | undefined
+  readonly meter: StoreMeter | undefined
+}
+
+const checkIntervalMs = 1_000
+/** A restart or a burst of writes delays the index for less than this, and is no reason for an election. */
+const maxLagMs = 2_000
+
+/** Decides whether a node is ready and fit to lead, checks its problems every second, and assembles its status. */
+export class NodeStatus {
+  readonly #options: NodeStatusOptions
+  readonly #members: MemberStatuses
+  readonly #indexLag: Lag
+  readonly #rebuilding: Lag
+  #leadership: Leadership | undefined
+  /** The index has had everything since it was opened. */
+  #wasIndexed = false
+  #isClosing = false
+  #failure: StoreProblem | undefined
+  #cancel: Cancel | undefined
+
+  constructor(options: NodeStatusOptions) {
+    this.#options = options
+    this.#members = new MemberStatuses(options)
+    this.#indexLag = new Lag(options.clock)
+    this.#rebuilding = new Lag(options.clock)
+    options.problems.watch(() => this.#troubles())
+  }
+
+  /** Call it once the log can be read. */
+  start(): void {
+    if (this.#isClosing) return
+    this.#check()
+    this.#cancel = this.#options.clock.setTimer(checkIntervalMs, () => this.start())
+  }
+
+  leadership(leadership: Leadership): void {
+    this.#leadership = leadership
+  }
+
+  /** The node has begun to close. */
+  closing(): void {
+    this.#isClosing = true
+    this.#cancel?.()
+    this.#options.meter?.set('store_ready', 0)
+  }
+
+  failed({ message }: StoreError): void {
+    const sinceMs = Math.floor(this.#options.clock.wallTime())
+    this.#failure = { code: 'STORE_FAILED', sinceMs, message, details: {} }
+    this.#options.meter?.set('store_problems', 1)
+  }
+
+  /** See `Follower.shouldLead`. */
+  get isFit(): boolean {
+    const { history, disk, tables, replica, migrations } = this.#options
+    const isRebuilding = replica.lacksIndexes || migrations.isConverting
+    const lagMs = Math.max(this.#indexLagMs, this.#rebuilding.measure(0, Number(isRebuilding)))
+    const isImpaired =
+      history.indexer?.failure !== undefined ||
+      disk?.isFull === true ||
+      tables.store?.writeFailure !== undefined
+    return lagMs < maxLagMs && !isImpaired
+  }
+
+  get readiness(): Readiness {
+    const { ordering, replica } = this.#options
+    const directoryId = ordering.members?.view().directoryId ?? ''
+    return { directoryId, offset: replica.folded.state.offset, ready: this.#isReady }
+  }
+
+  /** See `Store.status`. */
+  async status(): Promise<StoreStatus> {
+    const { ordering, replica, history, purges, projections, disk } = this.#options
+    const view = ordering.members?.view()
+    const members = view && (await this.#members.list(view, () => this.readiness))
+    const leaderId = this.#failure ? undefined : (view ?? this.#leadership)?.leaderId
+    const own = view?.members.find(({ directoryId }) => directoryId === view.directoryId)
+    const [unpurgedSinceMs, freeBytes] = [replica.history?.erasure?.unpurgedSinceMs ?? 0, disk?.freeBytes]
+    return {
+      nodeId: ordering.nodeId,
+      role:
+        leaderId === ordering.nodeId
+          ? 'leader'
+          : view === undefined || own?.isVoter === true
+            ? 'follower'
+            : 'observer',
+      ...(leaderId !== undefined && { leaderId }),
+      ready: this.#isReady,
+      offset: replica.folded.state.offset,
+      ...(history.isOn && history.indexer && { indexedOffset: Math.max(0, history.indexer.offset) }),
+      projections: projections.offsets,
+      members: members ?? [],
+      ...(members && { spareVoters: spareVoters(members) }),
+      rewriteRemaining: history.rewriteRemaining,
+      purge: {
+        stepsRemaining: purges.local?.stepsRemaining ?? 0,
+        ...(unpurgedSinceMs > 0 && { unpurgedSinceMs }),
+      },
+      ...(freeBytes !== undefined && { freeBytes }),
+      problems: this.#failure ? [structuredClone(this.#failure)] : this.#isClosing ? [] : this.#check(),
+    }
+  }
+
+  get #indexLagMs(): number {
+    const { history, replica } = this.#options
+    const { offset } = replica.folded.state
+    return this.#indexLag.measure(history.isOn ? (history.indexer?.offset ?? offset) : offset, offset)
+  }
+
+  get #isReady(): boolean {
+    const { ordering, history, replica, catchUp } = this.#options
+    const indexer = history.isOn ? history.indexer : undefined
+    const isIndexing = this.#indexLagMs >= maxLagMs
+    this.#wasIndexed =
+      indexer === undefined || indexer.isCurrent || (this.#wasIndexed && indexer.offset >= 0 && !isIndexing)
+    if (
+      this.#isClosing ||
+      this.#leadership?.leaderId === undefined ||
+      healthOf(ordering)?.isReady() === false
+    )
+      return false
+    return catchUp.isDone && this.#wasIndexed && !replica.lacksIndexes
+  }
+
+  #check(): StoreProblem[] {
+    const { problems, meter } = this.#options
+    const [found, isReady] = [problems.check(), this.#isReady]
+    meter?.set('store_problems', found.length)
+    meter?.set('store_ready', Number(isReady))
+    return found
+  }
+
+  *#troubles(): Generator<Trouble | undefined | false, void, undefined> {
+    const { ordering, history, migrations, disk } = this.#options
+    const afterMs = bounds.outageMs
+    const health = healthOf(ordering)
+    if (health !== undefined) yield* health.troubles()
+    else if (ordering.appendFailure !== undefined)
+      yield {
+        code: 'STORE_LOG_UNAVAILABLE',
+        message: `cannot use the log: ${ordering.appendFailure.message}`,
+        afterMs,
+      }
+    // Raft tells a node that is loading a snapshot of its leader only afterwards.
+    if (this.#leadership?.leaderId === undefined && (health === undefined || ordering.members === undefined))
+      yield { code: 'STORE_NO_LEADER', message: 'no process leads the store; check the log backend', afterMs }
+    yield* history.troubles()
+    yield migrations.trouble
+    yield disk?.trouble
+  }
+}

@@ -1,0 +1,69 @@
+import { type Clock, errorCode } from '@quorate/base'
+import { decodeReadiness, encodeStatusQuestion } from '../../protocol/messages/status-message.ts'
+import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'
+import type { Ordering } from '../../protocol/ordering.ts'
+import type { Member, QuorumView } from '../../protocol/quorum-view.ts'
+import type { MemberStatus, Readiness } from '../../protocol/status.ts'
+
+/** Milliseconds for which a status waits for the other members. */
+const waitMs = 1_000
+
+/** Asks the members of a quorum about themselves, which needs no leader. */
+export class MemberStatuses {
+  readonly #ordering: Pick<Ordering, 'ask'>
+  readonly #clock: Clock
+  /** By node id. A member that is silent gets one request at a time, however often the status is read. */
+  readonly #asking = new Map<number, Promise<Readiness | undefined>>()
+
+  constructor({ ordering, clock }: { readonly ordering: Pick<Ordering, 'ask'>; readonly clock: Clock }) {
+    this.#ordering = ordering
+    this.#clock = clock
+  }
+
+  /** @param own - what this node would respond */
+  async list({ nodeId, members }: QuorumView, own: () => Readiness): Promise<MemberStatus[]> {
+    const late = Promise.withResolvers<undefined>()
+    const cancel = this.#clock.setTimer(waitMs, () => late.resolve(undefined))
+    const ask = ({ id, address }: Member): Promise<Readiness | undefined> | undefined =>
+      id === nodeId || address === undefined ? undefined : Promise.race([this.#ask(id), late.promise])
+    const responses = await Promise.all(members.map(async (member) => ask(member))).finally(cancel)
+    return members.map(({ id, address, isVoter, isLeader, directoryId }, index) => {
+      const response = id === nodeId ? own() : responses[index]
+      // A node on a new disk is listed beside the voter that it replaces, and does not speak for it.
+      const isIt = response !== undefined && response.directoryId === (directoryId ?? response.directoryId)
+      const known = isIt ? { offset: response.offset, ready: response.ready } : {}
+      return { id, ...(address !== undefined && { address }), isVoter, isLeader, ...known }
+    })
+  }
+
+  #ask(id: number): Promise<Readiness | undefined> {
+    const asking = this.#asking.get(id) ?? this.#request(id).finally(() => this.#asking.delete(id))
+    this.#asking.set(id, asking)
+    return asking
+  }
+
+  /** @returns undefined without a response, which the status shows by leaving the member's fields out */
+  async #request(id: number): Promise<Readiness | undefined> {
+    try {
+      return decodeReadiness(await this.#ordering.ask(id, encodeStatusQuestion('readiness')))
+    } catch (error) {
+      // That is how an earlier release fails on a message that it does not know.
+      return errorCode(error) === 'RPC_INTERNAL' ? this.#requestView(id) : undefined
+    }
+  }
+
+  async #requestView(id: number): Promise<Readiness | undefined> {
+    try {
+      const { directoryId, offset, leaderId } = decodeView(await this.#ordering.ask(id, encodeViewQuestion()))
+      return { directoryId, offset, ready: leaderId !== undefined }
+    } catch {
+      return undefined
+    }
+  }
+}
+
+/** See `StoreStatus.spareVoters`. */
+export function spareVoters(members: readonly MemberStatus[]): number {
+  const voters = members.filter(({ isVoter }) => isVoter)
+  return Math.max(0, voters.filter(({ ready }) => ready === true).length - Math.floor(voters.length / 2) - 1)
+}

@@ -1,0 +1,19 @@
+import type { TroubleSource } from './problem.ts'
+
+/** What a built-in log backend knows about itself. It is no part of the `Ordering` port, which others implement. */
+export interface BackendHealth {
+  readonly troubles: TroubleSource
+  /** False while this node cannot do its part. */
+  readonly isReady: () => boolean
+}
+
+const known = new WeakMap<object, BackendHealth>()
+
+export function reportHealth(backend: object, health: BackendHealth): void {
+  known.set(backend, health)
+}
+
+/** Undefined for a backend that is not built in. */
+export function healthOf(backend: object): BackendHealth | undefined {
+  return known.get(backend)
+}

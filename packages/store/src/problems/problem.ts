@@ -1,0 +1,61 @@
+/** Codes of the problems in `status()`. docs/reference/problems.md has the bound and the remedy of each. */
+export type StoreProblemCode =
+  | 'STORE_CLUSTER_SPLIT'
+  | 'STORE_COMMANDS_STALLED'
+  | 'STORE_CONSUMER_STALLED'
+  | 'STORE_DISK_FULL'
+  | 'STORE_FAILED'
+  | 'STORE_INDEX_FAILED'
+  | 'STORE_INDEX_PENDING'
+  | 'STORE_LOG_DAMAGED'
+  | 'STORE_LOG_UNAVAILABLE'
+  | 'STORE_MAINTENANCE_FAILED'
+  | 'STORE_MEMORY_LOW'
+  | 'STORE_MIGRATION_FAILED'
+  | 'STORE_NODE_BEHIND'
+  | 'STORE_NOT_A_VOTER'
+  | 'STORE_NO_LEADER'
+  | 'STORE_PROJECTION_FAILED'
+  | 'STORE_PROJECTION_STALLED'
+  | 'STORE_PURGE_INCOMPLETE'
+  | 'STORE_READER_STALLED'
+  | 'STORE_REWRITE_BLOCKED'
+  | 'STORE_STATE_MISMATCH'
+  | 'STORE_UPGRADE_PENDING'
+  | 'STORE_VOTER_AWAY'
+
+/** Something that keeps a node from making progress, or puts data at risk, for as long as it lasts. */
+export interface StoreProblem {
+  /** A client may get codes that a later release has added. */
+  readonly code: StoreProblemCode
+  /** When the node first saw it, in milliseconds since 1970. */
+  readonly sinceMs: number
+  /** For people. It can quote an error that the application's code has thrown. */
+  readonly message: string
+  /** What it concerns, such as `nodeId`, `projection` or `task`. */
+  readonly details: Readonly<Record<string, string | number | readonly number[]>>
+}
+
+/** A condition that holds now. It is a problem once it has lasted for `afterMs`. Its code and details identify it. */
+export interface Trouble extends Pick<StoreProblem, 'code' | 'message'> {
+  readonly details?: StoreProblem['details']
+  /** @default 0 */
+  readonly afterMs?: number
+  /** When this value changes, the work has advanced, and `afterMs` starts again. */
+  readonly progress?: string | number
+  /** Its source writes the warning. */
+  readonly isLogged?: boolean
+}
+
+/** Lists what is wrong with one part of a node. It runs every second, so it must be cheap, and it must not throw. */
+export type TroubleSource = () => Iterable<Trouble | undefined | false>
+
+/** The bounds after which troubles are problems, in milliseconds. */
+export const bounds = {
+  /** Longer than an election or a reconnection takes. */
+  outageMs: 10_000,
+  /** For background work that shows its progress. */
+  stallMs: 30_000,
+  /** For work that shows little progress, and for what waits for an operator's next step. */
+  longMs: 120_000,
+} as const
