@@ -21,6 +21,7 @@ import { requiredPermissions } from '../../../store/src/protocol/messages/requir
 import { StateAudit } from '../../../store/src/node/audit/state-audit.ts'
 import { decodeReplies, encodeRequests } from '../../../store/src/protocol/messages/command-messages.ts'
 import { encodeLeaderQuestion } from '../../../store/src/protocol/messages/leader-message.ts'
+import { encodeStatusQuestion } from '../../../store/src/protocol/messages/status-message.ts'
 import { encodeViewQuestion } from '../../../store/src/protocol/messages/view-message.ts'
 import { engineOf } from '../../../store/src/state-machine/engine.ts'
 import {
@@ -131,6 +132,8 @@ const place = { id: 2, address: 'elsewhere' }
 const messages: Readonly<Record<string, Uint8Array>> = {
   'find the leader': encodeLeaderQuestion(),
   'describe a node': encodeViewQuestion(),
+  'read the status of a node': encodeStatusQuestion('status'),
+  "read a node's readiness": encodeStatusQuestion('readiness'),
   'compare state hashes': new StateAudit(2).report(),
   'list the members': about({ do: 'list' }),
   'join as a voter': about({ do: 'join', directoryId: 'disk', ...place }),

@@ -28,13 +28,19 @@ function users(storage: 'disk' | 'memory', name = 'users'): Any {
     users: table(1, fields, { key: 'id', unique: ['name'], storage }),
     count: value(2, z.int(), 0),
   }
-  return projection(name, definition, tables, {
-    Named: (tx, { data }) => {
-      handled += 1
-      tx.users.set(data)
-      tx.count.set(tx.count.get() + 1)
+  return projection(
+    name,
+    definition,
+    tables,
+    {
+      Named: (tx, { data }) => {
+        handled += 1
+        tx.users.set(data)
+        tx.count.set(tx.count.get() + 1)
+      },
     },
-  })
+    { version: 1 },
+  )
 }
 
 const rowsOf = (from: number, to: number) =>

@@ -44,6 +44,7 @@ export const lastNotes = projection(
   people,
   { notes: table(1, note, { key: 'user' }) },
   { Noted: (tx, { data }) => tx.notes.set(data) },
+  { version: 1 },
 )
 
 /** Each event as its offset and its values. */

@@ -51,18 +51,18 @@ t.test(
   },
 )
 
-t.test('the guard admits writes while it cannot measure the disk, and warns once', async (t) => {
-  const [clock, warnings] = [manualClock(), [] as string[]]
+t.test('the guard admits writes while it cannot measure the disk, and reports that', async (t) => {
+  const clock = manualClock()
   const guard = new DiskGuard({
     freeBytes: () => Promise.reject(new Error('ENOSYS')),
     minFreeBytes: 1_000,
     meter: undefined,
     clock,
-    logger: { ...silentLogger, warn: (_, message) => void warnings.push(message) },
+    logger: silentLogger,
   })
   await guard.measure()
   await clock.advance(3_000)
   t.doesNotThrow(() => guard.admit(1_000_000))
-  t.match(warnings, { length: 1, 0: /cannot measure the free space/ })
+  t.match(guard.trouble, { code: 'STORE_MAINTENANCE_FAILED', message: /cannot measure the free space/ })
   guard.close()
 })
