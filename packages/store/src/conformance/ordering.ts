@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { Ordering } from '../protocol/ordering.ts'
+import type { Follower, Ordering } from '../protocol/ordering.ts'
 import { appendAll, Recorder } from './recorder.ts'
 
 /** An empty, isolated log backend, and the nodes that use it. */
@@ -27,7 +27,11 @@ export interface OrderingConformanceOptions {
   }
 }
 
-type Open = (again?: boolean) => Promise<{ readonly ordering: Ordering; readonly recorder: Recorder }>
+/** @param extra - the optional members of the follower that a scenario needs */
+type Open = (
+  again?: boolean,
+  extra?: (recorder: Recorder) => Partial<Follower>,
+) => Promise<{ readonly ordering: Ordering; readonly recorder: Recorder }>
 
 interface Scenario {
   readonly name: string
@@ -162,6 +166,77 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'with retainsHistory, snapshots delete nothing from retainFrom on',
+    needs: 'snapshots',
+    async run(open) {
+      const { ordering, recorder } = await open(false, (own) => ({ retainFrom: () => own.positions[1] ?? 0 }))
+      if (ordering.retainsHistory !== true) return
+      // A backend may keep the log of its last few snapshots anyway.
+      for (const text of ['a', 'b', 'c', 'd', 'e']) {
+        await appendAll(ordering, recorder, [text])
+        await ordering.snapshot()
+      }
+      assert.deepEqual((await textsOf(ordering.read?.(0))).slice(-4), ['b', 'c', 'd', 'e'])
+    },
+  },
+  {
+    name: 'purge deletes a batch, the batches before it and the snapshots that do not cover it',
+    needs: 'snapshots',
+    async run(open) {
+      const first = await open()
+      const { ordering, recorder } = first
+      if (ordering.purge === undefined) return
+      await appendAll(ordering, recorder, ['a'])
+      await ordering.snapshot()
+      await appendAll(ordering, recorder, ['b', 'c'])
+      const position = recorder.positions[1]!
+      assert.equal(await ordering.purge(position), true)
+      assert.deepEqual(
+        (await textsOf(ordering.read?.(0))).filter((text) => text !== 'c'),
+        [],
+      )
+      for await (const { next } of ordering.readSnapshots?.() ?? [])
+        assert.ok(next > position, 'an earlier snapshot remains')
+      await ordering.close()
+      const again = await open(true)
+      await appendAll(again.ordering, again.recorder, ['d'])
+      assert.deepEqual(again.recorder.batches, ['a', 'b', 'c', 'd'])
+    },
+  },
+  {
+    name: 'purge returns false, and deletes nothing, if retainFrom needs the batch',
+    needs: 'snapshots',
+    async run(open) {
+      const { ordering, recorder } = await open(false, () => ({ retainFrom: () => 0 }))
+      if (ordering.purge === undefined || ordering.retainsHistory !== true) return
+      await appendAll(ordering, recorder, ['a', 'b', 'c'])
+      assert.equal(await ordering.purge(recorder.positions[1]!), false)
+      assert.deepEqual(await textsOf(ordering.read?.(0)), ['a', 'b', 'c'])
+    },
+  },
+  {
+    name: 'a follower that resumes a point receives only the batches after it',
+    needs: 'reopening',
+    async run(open) {
+      const first = await open(false, () => ({ resume: async () => undefined }))
+      if (first.ordering.resumePoint === undefined) return
+      await appendAll(first.ordering, first.recorder, ['a', 'b'])
+      const point = first.ordering.resumePoint()
+      assert.ok(point !== undefined, 'there is a point after a batch')
+      await appendAll(first.ordering, first.recorder, ['c'])
+      await first.ordering.close()
+      const { ordering, recorder } = await open(true, () => ({
+        async resume(isUsable) {
+          assert.equal(await isUsable('the point of another backend'), false)
+          assert.equal(await isUsable(point), true)
+          return point
+        },
+      }))
+      await appendAll(ordering, recorder, ['d'])
+      assert.deepEqual(recorder.batches, ['c', 'd'])
+    },
+  },
+  {
     name: 'an error thrown by the follower stops the backend with that error',
     async run(open) {
       const { ordering, recorder } = await open()
@@ -214,7 +289,7 @@ export function orderingConformance({ test, create, supports }: OrderingConforma
       const underTest = await create()
       const opened: Ordering[] = []
       try {
-        await run(async (again) => {
+        await run(async (again, extra) => {
           const ordering = await underTest.open(again)
           opened.push(ordering)
           const recorder = new Recorder()
@@ -225,6 +300,7 @@ export function orderingConformance({ test, create, supports }: OrderingConforma
             snapshot: () => recorder.snapshot(),
             snapshotMade: () => recorder.snapshotMade(),
             load: (contents) => recorder.load(contents),
+            ...extra?.(recorder),
           })
           return { ordering, recorder }
         })
