@@ -1063,6 +1063,9 @@ importers:
       '@quorate/coordination':
         specifier: workspace:^
         version: link:../packages/coordination
+      '@quorate/kafka-protocol':
+        specifier: workspace:^
+        version: link:../packages/kafka-protocol
       '@quorate/log':
         specifier: workspace:^
         version: link:../packages/log

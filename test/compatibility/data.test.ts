@@ -4,6 +4,7 @@ import { partitions } from './data/partitions.ts'
 import { backup, coordination, migrated, store } from './data/stores.ts'
 import { testFixture } from './data/test-fixture.ts'
 import { transactions } from './data/transactions.ts'
+import { witness } from './data/witness.ts'
 
 testFixture('log', log)
 testFixture('log-set', logSet)
@@ -15,3 +16,4 @@ testFixture('coordination', coordination)
 testFixture('node', node)
 testFixture('partitions', partitions)
 testFixture('transactions', transactions)
+testFixture('witness', witness)

@@ -5,6 +5,7 @@ import { postgresql as postgresqlLog, schema } from '@quorate/store-postgresql'
 import { startEtcd } from '@quorate/testkit/etcd'
 import { startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
+import { readDiskTables, writeDiskTables } from './disk-tables.ts'
 import type { Fixture } from './fixture.ts'
 import { readHistory, writeHistory } from './histories.ts'
 import { readStore, writeStore } from './stores.ts'
@@ -59,6 +60,11 @@ const indexed = (pool: Pool, path: string) => ({
 export const postgresqlHistory: Fixture = onPostgresql(
   (pool, path) => writeHistory(() => indexed(pool, path)),
   (pool, path) => readHistory(indexed(pool, path)),
+)
+
+export const postgresqlDiskTables: Fixture = onPostgresql(
+  (pool, path) => writeDiskTables(indexed(pool, path)),
+  (pool, path) => readDiskTables(indexed(pool, path)),
 )
 
 export const etcd: Fixture = {

@@ -1,25 +1,22 @@
 import assert from 'node:assert/strict'
-import { cpSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Clock, systemClock } from '@quorate/base'
 import {
   backupStore,
+  event,
   openStore,
   restoreStore,
   type Store,
   type StoreOptions,
+  upcast,
   verifyBackup,
 } from '@quorate/store'
+import { z } from 'zod'
 import type { Fixture } from './fixture.ts'
 import { balances, firstLedger, ledger } from './ledger.ts'
+import { observed, onDay } from './observed.ts'
 
 type Ledger = Store<typeof ledger>
-
-/** Idempotency keys expire after 7 days, so the fixtures are written and read on fixed days. */
-function onDay(day: number): { clock: Clock; history: 'permanent' } {
-  const shiftMs = 1_700_000_000_000 + day * 86_400_000 - systemClock.wallTime()
-  return { clock: { ...systemClock, wallTime: () => systemClock.wallTime() + shiftMs }, history: 'permanent' }
-}
 
 const owner = (name: string) => ({ name, born: new Date(500_000_000_000) })
 
@@ -111,7 +108,8 @@ async function appendTo(store: Ledger, last: { offset: number }) {
 }
 
 export async function readHistory(options: StoreOptions) {
-  await using store = await openStore(ledger, { ...options, ...onDay(3) })
+  using seen = observed()
+  await using store = await openStore(ledger, { ...options, ...onDay(3), ...seen.options })
   await store.barrier()
   const events = await eventsOf(store)
   const contents = {
@@ -142,6 +140,48 @@ export const history: Fixture = {
     rmSync(join(path, 'unindexed', 'event-index'), { recursive: true })
     const contents = await readHistory({ path: join(path, 'store') })
     assert.deepEqual(await readHistory({ path: join(path, 'unindexed') }), contents)
+    return contents
+  },
+}
+
+/** The leader does not rewrite a history with an event that it cannot decode, so the index of bfdfcf1 stays in use. */
+function withoutRewrite() {
+  const fail = (): never => assert.fail('this version cannot read the first deposits')
+  const { Opened, Transferred, Charged, accounts, audit, transfer } = ledger
+  const upcasts = [upcast(3, { account: z.string(), euros: z.number() }, fail)]
+  const Deposited = event(4, ledger.Deposited.fields, {
+    tags: ({ account }) => [`account:${account}`],
+    upcasts,
+  })
+  return { accounts, Opened, Deposited, Transferred, Charged, audit, transfer }
+}
+
+/** The LevelDB index of bfdfcf1, which a later release has continued. It still has that release's checkpoint. */
+export const continuedIndex: Fixture = {
+  async write(path) {
+    const recorded = '../../../test/compatibility/releases/bfdfcf1/history/store'
+    cpSync(join(import.meta.dirname, recorded), path, { recursive: true })
+    using seen = observed('STORE_REWRITE_BLOCKED')
+    await using store = await openStore(withoutRewrite(), { path, ...onDay(2), ...seen.options })
+    await store.execute.transfer({ from: 'ann', to: 'cyd', cents: 3 }, { idempotencyKey: 'continued' })
+    assert.equal((await Array.fromAsync(store.events({ types: ['Charged'] }))).length, 3)
+  },
+  async read(path) {
+    assert.ok(existsSync(join(path, 'event-index', 'CURRENT')))
+    using seen = observed()
+    await using store = await openStore(ledger, { path, ...onDay(3), ...seen.options })
+    await store.barrier()
+    const { rows, writes } = await project(store)
+    assert.equal(writes, 4, 'the projection resumes from the checkpoint in the index')
+    const retry = await store.execute.transfer(
+      { from: 'ann', to: 'cyd', cents: 3 },
+      { idempotencyKey: 'continued' },
+    )
+    const contents = { events: await eventsOf(store), queries: await queries(store), rows, retry }
+    await store.execute.open(
+      { account: 'dan', owner: owner('Dan') },
+      { unchanged: { tags: ['account:dan'] } },
+    )
     return contents
   },
 }

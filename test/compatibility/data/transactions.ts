@@ -1,13 +1,20 @@
+import assert from 'node:assert/strict'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { KafkaCode } from '@quorate/kafka-protocol'
+import { AddPartitionsToTxn, DescribeTransactions, InitProducerId } from '@quorate/kafka-protocol/messages'
 import { type KafkaCluster, startKafka } from '@quorate/server/kafka'
 import { until } from '@quorate/testkit'
 import kafkajs from 'kafkajs'
 import { decodeCheckpoint } from '../../../packages/broker/src/partition/checkpoint.ts'
 import { openPartitionStorage } from '../../../packages/broker/src/storage/disk-storage.ts'
+import { wireClient } from '../../../packages/server/test/kafka/support/wire-client.ts'
 import type { Fixture } from './fixture.ts'
 
 const topics = ['orders', 'invoices']
 const foreverMs = 100 * 365 * 86_400_000
+/** Has the id and epoch of a producer whose transaction has timed out. Releases up to bfdfcf1 fenced it. */
+const timedOutFile = 'timed-out.json'
 const timestamp = '1700000000123'
 
 function start(directory: string): Promise<KafkaCluster> {
@@ -77,7 +84,42 @@ async function openTransactions(directory: string) {
   return firstOffsets
 }
 
-/** Segment files with interleaved transactions: committed, aborted, and one that is open. */
+/** Lets a transaction time out. kafkajs cannot resume a producer, so this sends the requests itself. */
+async function timeOut({ bootstrapServers }: KafkaCluster) {
+  using client = await wireClient(bootstrapServers[0]!)
+  const transactionalId = 'late'
+  const { producerId, producerEpoch } = await client.request(InitProducerId, {
+    transactionalId,
+    transactionTimeoutMs: 1,
+  })
+  const request = {
+    v3AndBelowTransactionalId: transactionalId,
+    v3AndBelowProducerId: producerId,
+    v3AndBelowProducerEpoch: producerEpoch,
+    v3AndBelowTopics: [{ name: 'orders', partitions: [0] }],
+  }
+  await client.request(AddPartitionsToTxn, request, 3)
+  await until(async () => {
+    const { transactionStates } = await client.request(DescribeTransactions, {
+      transactionalIds: [transactionalId],
+    })
+    return transactionStates[0]?.transactionState === 'CompleteAbort'
+  })
+  return { transactionalId, producerId, producerEpoch }
+}
+
+/** Only the record of the timeout lets the producer continue from its earlier epoch. */
+async function resume({ bootstrapServers }: KafkaCluster, producer: Awaited<ReturnType<typeof timeOut>>) {
+  using client = await wireClient(bootstrapServers[0]!)
+  const { errorCode, producerEpoch } = await client.request(InitProducerId, {
+    ...producer,
+    transactionTimeoutMs: 1_000,
+  })
+  assert.equal(errorCode, KafkaCode.NONE)
+  return producerEpoch
+}
+
+/** Segment files with interleaved transactions: committed, aborted, timed out, and one that is open. */
 export const transactions: Fixture = {
   async write(path) {
     await using cluster = await start(path)
@@ -94,6 +136,7 @@ export const transactions: Fixture = {
       // A new transaction begins only when the markers of the previous one are written.
       await (await client.producer('second')).transaction()
     }
+    writeFileSync(join(path, timedOutFile), JSON.stringify(await timeOut(cluster)))
     await cluster.stop(1)
   },
   async read(path) {
@@ -108,6 +151,11 @@ export const transactions: Fixture = {
         contents[topic] = { committed, all }
       }),
     )
+    if (existsSync(join(path, timedOutFile)))
+      contents['resumedEpoch'] = await resume(
+        cluster,
+        JSON.parse(readFileSync(join(path, timedOutFile), 'utf8')),
+      )
     const admin = await client.admin()
     return { ...contents, billing: await admin.fetchOffsets({ groupId: 'billing', topics: ['orders'] }) }
   },

@@ -1,14 +1,19 @@
 /** Writes every fixture, and the contents that this checkout reads from it, to the directory given as the argument. */
 import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { etcd, postgresql, postgresqlHistory } from './engines.ts'
+import { consumers } from './consumers.ts'
+import { diskTables } from './disk-tables.ts'
+import { etcd, postgresql, postgresqlDiskTables, postgresqlHistory } from './engines.ts'
+import { eventLines } from './event-lines.ts'
 import { toJson } from './fixture.ts'
-import { history, historyBackup } from './histories.ts'
+import { continuedIndex, history, historyBackup } from './histories.ts'
 import { log, logSet, raft } from './logs.ts'
 import { node } from './node.ts'
 import { partitions } from './partitions.ts'
+import { afterPurge, beforePurge, duringPurge, shedding, storedTags } from './rewrites.ts'
 import { backup, coordination, migrated, store } from './stores.ts'
 import { transactions } from './transactions.ts'
+import { witness } from './witness.ts'
 
 const fixtures = {
   log,
@@ -26,6 +31,17 @@ const fixtures = {
   'history-backup': historyBackup,
   'postgresql-history': postgresqlHistory,
   transactions,
+  'continued-index': continuedIndex,
+  'stored-tags': storedTags,
+  'before-purge': beforePurge,
+  'during-purge': duringPurge,
+  'after-purge': afterPurge,
+  shedding,
+  consumers,
+  'disk-tables': diskTables,
+  'postgresql-disk-tables': postgresqlDiskTables,
+  'event-lines': eventLines,
+  witness,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {
