@@ -151,6 +151,20 @@ export const beforePurge: Fixture = {
   },
 }
 
+async function completePurge(path: string) {
+  assert.ok(hasErasedBytes(path))
+  using seen = observed()
+  await using store = await open(path, seen, readingDay)
+  await until(() => seen.valuesOf(purgeSteps).includes(2) && seen.valuesOf(purgeSteps).at(-1) === 0, {
+    timeoutMs: 30_000,
+  })
+  const contents = { ...(await contentsOf(store)), posts: (await project(store)).posts }
+  await append(store)
+  await store.close()
+  assert.ok(!hasErasedBytes(path))
+  return contents
+}
+
 /** A store that was closed while a purge copied its history. The reader completes that purge without being asked. */
 export const duringPurge: Fixture = {
   async write(path) {
@@ -162,16 +176,12 @@ export const duringPurge: Fixture = {
     await assert.rejects(store.purge())
   },
   async read(path) {
-    assert.ok(hasErasedBytes(path))
-    using seen = observed()
-    await using store = await open(path, seen, readingDay)
-    await until(() => seen.valuesOf(purgeSteps).includes(2) && seen.valuesOf(purgeSteps).at(-1) === 0, {
-      timeoutMs: 30_000,
-    })
-    const contents = { ...(await contentsOf(store)), posts: (await project(store)).posts }
-    await append(store)
-    await store.close()
-    assert.ok(!hasErasedBytes(path))
+    // Without its snapshot, a node replays the marks of the erasure and of the purge.
+    const replayed = join(path, 'replayed')
+    for (const name of readdirSync(path)) cpSync(join(path, name), join(replayed, name), { recursive: true })
+    for (const snapshot of globSync(join(replayed, 'snapshots/*.snapshot'))) rmSync(snapshot)
+    const contents = await completePurge(replayed)
+    assert.deepEqual(await completePurge(path), contents)
     return contents
   },
 }
