@@ -1,7 +1,6 @@
 /** Turns the files of a release into a checkout whose tests run on the code of another. */
-import { existsSync, globSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { existsSync, globSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative, sep } from 'node:path'
 import { run } from '../../../release/run.ts'
 import { projectsOf } from './modules.ts'
 import { publicFiles } from './public-api.ts'
@@ -23,8 +22,8 @@ export function extract(head: string, commit: string, root: string): void {
 }
 
 /**
- * Replaces every source file of the published packages in `root`, so that none of the release's own code can run. An entry point
- * becomes a link to that of `head`. Any other file exports from `head` what was public, and the rest as undefined.
+ * Replaces every source file of the published packages in `root`, so that none of the release's own code can run. Each
+ * exports from `head` what was public, and the rest as undefined.
  *
  * @throws Error if `head` lacks an entry point
  */
@@ -34,20 +33,20 @@ export function replaceSources(root: string, head: string, { api }: Selection): 
     if (!current.has(entry)) throw new Error(`the entry point ${entry} has been removed`)
     return current.get(entry)!
   }
-  const sources = globSync(join(root, 'packages/**/*.{ts,tsx}')).filter((file) => api.isSource(file))
-  const replacements = sources.map((file) => {
+  function textOf(file: string): string {
+    const from = (entry: string): string =>
+      `from '${relative(dirname(file), fileOf(entry)).replaceAll(sep, '/')}'`
+    // Not a link, whose relative imports the compiler would resolve here.
+    if (api.entries.has(file)) return `export * ${from(api.entries.get(file)!)}\n`
     const lines = Array.from(api.publicNamesOf(file), ([name, exported]) =>
       exported === undefined
         ? `export var ${name}`
-        : `export { ${exported.name} as ${name} } from '${pathToFileURL(fileOf(exported.file)).href}'`,
+        : `export { ${exported.name} as ${name} } ${from(exported.file)}`,
     )
-    return { file, text: `${lines.join('\n')}\nexport {}\n` }
-  })
-  for (const { file, text } of replacements) writeFileSync(file, text)
-  for (const [file, entry] of api.entries) {
-    rmSync(file)
-    symlinkSync(fileOf(entry), file)
+    return `${lines.join('\n')}\nexport {}\n`
   }
+  const sources = globSync(join(root, 'packages/**/*.{ts,tsx}')).filter((file) => api.isSource(file))
+  for (const [file, text] of sources.map((file) => [file, textOf(file)] as const)) writeFileSync(file, text)
 }
 
 /** Links the projects in `root` to each other, and to the libraries of `head`. Like a user's program, a test shares its zod with Quorate. */

@@ -59,6 +59,7 @@ export function projectsOf(root: string): Project[] {
 export class Modules {
   readonly projects: readonly Project[]
   readonly #parsed = new Map<string, Module>()
+  readonly #exports = new Map<string, ReadonlyMap<string, Binding>>()
 
   constructor(root: string) {
     this.projects = projectsOf(root)
@@ -79,10 +80,13 @@ export class Modules {
   }
 
   /** The names that `file` exports at run time, each with the declaration that it stands for. */
-  exportsOf(file: string): Map<string, Binding> {
+  exportsOf(file: string): ReadonlyMap<string, Binding> {
+    if (this.#exports.has(file)) return this.#exports.get(file)!
     const { exports, forwards } = this.get(file)
-    const own = Array.from(exports, ([name, binding]) => [name, this.#origin(file, binding)] as const)
-    return new Map([...forwards.flatMap((other) => [...this.exportsOf(other)]), ...own])
+    const all = new Map(forwards.flatMap((other) => Array.from(this.exportsOf(other))))
+    for (const [name, binding] of exports) all.set(name, this.#origin(file, binding))
+    this.#exports.set(file, all)
+    return all
   }
 
   #origin(file: string, binding: Binding): Binding {
