@@ -18,6 +18,9 @@ import { observed, onDay } from './observed.ts'
 
 type Ledger = Store<typeof ledger>
 
+/** The projection cannot declare a version: that would make the recorded checkpoints obsolete. */
+const unversioned = 'STORE_VERSION_UNDECLARED'
+
 const owner = (name: string) => ({ name, born: new Date(500_000_000_000) })
 
 /** The calls that have an idempotency key. Their results are text, a refusal, nothing, and an object with a set and a map. */
@@ -108,7 +111,7 @@ async function appendTo(store: Ledger, last: { offset: number }) {
 }
 
 export async function readHistory(options: StoreOptions) {
-  using seen = observed()
+  using seen = observed(unversioned)
   await using store = await openStore(ledger, { ...options, ...onDay(3), ...seen.options })
   await store.barrier()
   const events = await eventsOf(store)
@@ -168,7 +171,7 @@ export const continuedIndex: Fixture = {
   },
   async read(path) {
     assert.ok(existsSync(join(path, 'event-index', 'CURRENT')))
-    using seen = observed()
+    using seen = observed(unversioned)
     await using store = await openStore(ledger, { path, ...onDay(3), ...seen.options })
     await store.barrier()
     const { rows, writes } = await project(store)
