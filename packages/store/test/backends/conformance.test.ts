@@ -102,3 +102,19 @@ for (const [what, listen] of [
     t.end()
   })
 }
+
+t.test('a backend whose purge deletes nothing fails the suite', async (t) => {
+  const runs = new Map<string, () => unknown>()
+  const create = async (): Promise<OrderingUnderTest> => ({
+    async open() {
+      const [log, snapshots] = [await openMemoryLog(), await openMemorySnapshots()]
+      const ordering = Object.assign(localOrdering({ log, snapshots }), { purge: async () => true })
+      return withLog(ordering, snapshots, log)
+    },
+    close: async () => undefined,
+  })
+  const supports = { severalNodes: false, reopening: false, snapshots: true, history: true }
+  orderingConformance({ test: (name, run) => void runs.set(name, run), create, supports })
+  const [, run] = [...runs].find(([name]) => name.includes('purge deletes'))!
+  await t.rejects(async () => run(), { code: 'ERR_ASSERTION' })
+})

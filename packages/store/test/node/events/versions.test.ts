@@ -336,11 +336,11 @@ t.test('projections and subscribers see where commands end', async (t) => {
   )
 })
 
-t.test('a wrapped handler without a version gets a warning', async (t) => {
+t.test('a projection without a version gets a warning, whatever its handlers look like', async (t) => {
   const warnings = captureWarnings(t)
   await using store: Any = await openStore(first, { path: t.testdir(), history })
   const handler = (_tx: Any) => undefined
-  const handlers = { Deposited: (...args: [Any]) => handler(...args) } as Any
+  const handlers = { Deposited: (tx: Any, _event: Any) => handler(tx) } as Any
   await store.project(projection('declared', first, {}, handlers, { version: 1 }))
   await store.project(projection('wrapped', first, {}, handlers))
   await until(() => warnings.length > 0)
