@@ -1135,6 +1135,9 @@ importers:
 
   tools:
     devDependencies:
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       knip:
         specifier: 'catalog:'
         version: 6.44.2
@@ -1153,6 +1156,9 @@ importers:
       tap:
         specifier: 'catalog:'
         version: 21.8.0(@types/node@24.19.2)(react-dom@18.3.1(react@18.3.1))(react@18.3.1)(supports-color@7.2.0)(typescript@7.0.2)
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   torture:
     dependencies:

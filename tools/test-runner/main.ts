@@ -7,6 +7,7 @@ import { globSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join, relative, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
+import { cacheDirectory } from './bundles.ts'
 import { runFile } from './run-file.ts'
 
 const cwd = join(import.meta.dirname, '..', '..')
@@ -38,7 +39,7 @@ const stop = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop.abort())
 
 // Stripping types and compiling are most of a file's start-up time; the cache covers the processes that tests start too.
-const env = { NODE_COMPILE_CACHE: join(cwd, 'node_modules', '.cache', 'tests'), ...process.env }
+const env = { NODE_COMPILE_CACHE: cacheDirectory, ...process.env }
 const totals = { passed: 0, failed: 0, skipped: 0 }
 const failedFiles: string[] = []
 const queue = files.values()

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { buildBundles } from './build-bundles.ts'
 import { killTree } from './kill-tree.ts'
 
 /** The outcome of one test file. Counts are tap's assertions. */
@@ -30,16 +31,19 @@ export interface RunOptions {
 const maxDetailLines = 150
 const mockManifest = createRequire(import.meta.resolve('tap')).resolve('@tapjs/mock/package.json')
 const mockLoader = new URL('dist/esm/import.mjs', pathToFileURL(mockManifest)).href
+const preload = import.meta.resolve('./preload.ts')
+let built: Promise<void> | undefined
 
 /** Runs a tap test file as a plain Node.js process, and kills every process that it leaves behind. */
 export async function runFile(
   file: string,
   { cwd, timeoutSeconds, env, signal }: RunOptions,
 ): Promise<FileResult> {
+  await (built ??= buildBundles())
   const start = performance.now()
   const marker = randomUUID()
   const needsMocks = readFileSync(resolve(cwd, file), 'utf8').includes('.mockImport')
-  const child = spawn(process.execPath, [...(needsMocks ? [`--import=${mockLoader}`] : []), file], {
+  const child = spawn(process.execPath, [`--import=${needsMocks ? mockLoader : preload}`, file], {
     cwd,
     // With this variable tap keeps a test's directory, which it would otherwise remove before teardowns have closed it.
     env: { ...env, TAP_TIMEOUT: String(timeoutSeconds), TAP_SAVE_FIXTURE: '1', QUORATE_TEST_FILE: marker },
@@ -54,6 +58,7 @@ export async function runFile(
   // tap reports its own timeout first, unless the test blocks the event loop.
   const timer = setTimeout(kill, timeoutSeconds * 1_100)
   signal.addEventListener('abort', kill)
+  if (signal.aborted) kill()
   const [exitCode, exitSignal] = await once(child, 'exit')
   clearTimeout(timer)
   signal.removeEventListener('abort', kill)

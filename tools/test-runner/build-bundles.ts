@@ -1,0 +1,59 @@
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { build, type Plugin } from 'esbuild'
+import { bundles } from './bundles.ts'
+
+/**
+ * tap attributes an uncaught error to a test with an async hook, which runs for every promise and doubles the time of many tests.
+ * Without the hook, such an error ends the process, which fails the file.
+ */
+const withoutAsyncHook: Plugin = {
+  name: 'without-async-hook',
+  setup(plugin) {
+    plugin.onLoad({ filter: /[/\\]async-hook-domain[/\\]dist[/\\]/ }, () => ({
+      contents: 'export class Domain { destroy() {} }',
+    }))
+  },
+}
+
+/** tap loads React to format the elements that a test may compare. */
+const lazyReact: Plugin = {
+  name: 'lazy-react',
+  setup(plugin) {
+    plugin.onLoad({ filter: /[/\\]tcompare[/\\].*react-element-to-jsx-string\.js$/ }, ({ path }) => ({
+      contents: `import { createRequire } from 'node:module'
+        export default (...args) => createRequire(import.meta.url)(${JSON.stringify(path)}).default(...args)`,
+    }))
+  },
+}
+
+/** Some of tap's modules find other files relative to themselves. */
+const originalUrls: Plugin = {
+  name: 'original-urls',
+  setup(plugin) {
+    plugin.onLoad({ filter: /[/\\]@tapjs[/\\].*\.js$/ }, async ({ path }) => {
+      const source = await readFile(path, 'utf8')
+      return { contents: source.replaceAll('import.meta.url', JSON.stringify(pathToFileURL(path).href)) }
+    })
+  },
+}
+
+/** Writes the {@link bundles}. Each file is replaced atomically, because another run may be using it. */
+export async function buildBundles(): Promise<void> {
+  for (const [name, file] of bundles) {
+    const { outputFiles } = await build({
+      entryPoints: [fileURLToPath(import.meta.resolve(name))],
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      // CommonJS dependencies require built-in modules.
+      banner: { js: `const require = process.getBuiltinModule('module').createRequire(import.meta.url)` },
+      plugins: [withoutAsyncHook, lazyReact, originalUrls],
+      write: false,
+    })
+    await mkdir(dirname(file), { recursive: true })
+    await writeFile(`${file}.${process.pid}`, outputFiles[0]!.contents)
+    await rename(`${file}.${process.pid}`, file)
+  }
+}

@@ -1,0 +1,37 @@
+/**
+ * Loaded before each test file. It halves the time of imports, most of which Node.js spends on resolving the same few hundred
+ * modules again and again. The repository's own modules are loaded from their files, unchanged.
+ */
+import { registerHooks, type ResolveFnOutput } from 'node:module'
+import { pathToFileURL } from 'node:url'
+import { bundles } from './bundles.ts'
+
+const packages = new URL('../../packages/', import.meta.url).href
+const resolved = new Map<string, ResolveFnOutput>()
+
+/** What decides the meaning of a package's name in `url`: its directory, or its package if it is one of our source files. */
+function scopeOf(url: string): string {
+  const source = url.startsWith(packages) ? /^[^/]+\/src\//.exec(url.slice(packages.length)) : null
+  return source?.[0] ?? url.slice(0, url.lastIndexOf('/'))
+}
+
+registerHooks({
+  resolve(specifier, context, nextResolve) {
+    const { parentURL, conditions } = context
+    if (parentURL === undefined || !conditions.includes('import')) return nextResolve(specifier, context)
+    if (specifier.startsWith('.')) {
+      if (!specifier.endsWith('.ts') || !parentURL.startsWith(packages)) return nextResolve(specifier, context)
+      return { url: new URL(specifier, parentURL).href, format: 'module-typescript', shortCircuit: true }
+    }
+    const key = `${scopeOf(parentURL)} ${specifier}`
+    let result = resolved.get(key)
+    if (result === undefined) {
+      // A bundled library is resolved too, so that an undeclared dependency fails as it does without the runner.
+      const { url, format } = nextResolve(specifier, context)
+      const bundle = bundles.get(specifier)
+      result = { url: bundle === undefined ? url : pathToFileURL(bundle).href, format, shortCircuit: true }
+      resolved.set(key, result)
+    }
+    return result
+  },
+})
