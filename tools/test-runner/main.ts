@@ -1,5 +1,5 @@
 /**
- * `pnpm test [--integration | --all] [PATH...]`: runs tap's test files, and prints a line for each and the details of failures.
+ * `pnpm test [--integration | --all] [--jobs N] [PATH...]`: runs tap's test files, and prints a line for each and the details of failures.
  *
  * tap's own runner adds module loaders to every process, which cost more than most of these files take to run.
  */
@@ -8,7 +8,9 @@ import { availableParallelism } from 'node:os'
 import { join, relative, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
 import { cacheDirectory } from './bundles.ts'
+import { fillCache } from './fill-cache.ts'
 import { runFile } from './run-file.ts'
+import { schedule } from './schedule.ts'
 
 const cwd = join(import.meta.dirname, '..', '..')
 const { values, positionals } = parseArgs({
@@ -22,6 +24,8 @@ const patterns = [
 ]
 /** The tests of examples and campaigns run whole programs, so all of them are integration tests. */
 const isIntegration = (file: string): boolean => /^(examples|torture)\b|\.integration\.test\.ts$/.test(file)
+/** The other files test the whole repository or whole programs. They are the longest, so they start first. */
+const isInPackage = (file: string): boolean => file.startsWith(`packages${sep}`)
 const paths = positionals.map((path) => relative(cwd, resolve(path)))
 const files = globSync(patterns, { cwd, exclude: ['**/node_modules', '**/.tap'] })
   .filter((file) => {
@@ -29,7 +33,7 @@ const files = globSync(patterns, { cwd, exclude: ['**/node_modules', '**/.tap'] 
     const isInSuite = values.all === true || isIntegration(file) === (values.integration === true)
     return isInSuite && (paths.length === 0 || paths.some((path) => file.startsWith(path + sep)))
   })
-  .toSorted()
+  .toSorted((a, b) => Number(isInPackage(a)) - Number(isInPackage(b)) || (a < b ? -1 : 1))
 if (files.length === 0) {
   console.error(`no test file matches ${positionals.join(' ')}`)
   process.exit(2)
@@ -42,29 +46,30 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => s
 const env = { NODE_COMPILE_CACHE: cacheDirectory, ...process.env }
 const totals = { passed: 0, failed: 0, skipped: 0 }
 const failedFiles: string[] = []
-const queue = files.values()
 
-async function work(): Promise<void> {
-  for (const file of queue) {
-    if (stop.signal.aborted) return
-    const timeoutSeconds = isIntegration(file) ? 600 : 240
-    const result = await runFile(file, { cwd, timeoutSeconds, env, signal: stop.signal })
-    const { passed, failed, skips, seconds, details } = result
-    const skipped = skips.length === 0 ? '' : `, ${skips.length} skipped: ${[...new Set(skips)].join('; ')}`
-    console.log(
-      `${failed === 0 ? 'ok  ' : 'FAIL'} ${file} (${passed} passed, ${seconds.toFixed(1)} s${skipped})`,
-    )
-    if (failed > 0) {
-      console.log(details)
-      failedFiles.push(file)
-    }
-    totals.passed += passed
-    totals.failed += failed
-    totals.skipped += skips.length
+async function run(file: string): Promise<void> {
+  if (stop.signal.aborted) return
+  const timeoutSeconds = isIntegration(file) ? 600 : 240
+  const result = await runFile(file, { cwd, timeoutSeconds, env, signal: stop.signal })
+  const { passed, failed, skips, seconds, details } = result
+  const skipped = skips.length === 0 ? '' : `, ${skips.length} skipped: ${[...new Set(skips)].join('; ')}`
+  console.log(`${failed === 0 ? 'ok  ' : 'FAIL'} ${file} (${passed} passed, ${seconds.toFixed(1)} s${skipped})`)
+  if (failed > 0) {
+    console.log(details)
+    failedFiles.push(file)
   }
+  totals.passed += passed
+  totals.failed += failed
+  totals.skipped += skips.length
 }
 
-await Promise.all(Array.from({ length: Number(values.jobs) || availableParallelism() }, work))
+const jobs = Number(values.jobs) || availableParallelism()
+// Many unit tests wait for elections and disks. An integration test may start a dozen processes after such a pause.
+const maxJobs = values.jobs !== undefined || files.some(isIntegration) ? jobs : 2 * jobs
+const tasks = files.map((file) => () => run(file))
+// For a few files, filling the cache costs more than it saves.
+if (files.length > 20) tasks.unshift(() => fillCache(files, { cwd, env, signal: stop.signal }))
+await schedule(tasks, { jobs, maxJobs })
 if (failedFiles.length > 0)
   console.log(`\nFailed files:\n${failedFiles.map((file) => `  ${file}`).join('\n')}`)
 else rmSync(join(cwd, '.tap', 'fixtures'), { recursive: true, force: true })
