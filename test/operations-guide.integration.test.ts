@@ -64,10 +64,10 @@ t.test(
       {
         cwd,
         env: {
+          NODE_COMPILE_CACHE: join(root, 'packages/server/node_modules/.cache/node-compile-cache'),
           ...process.env,
           PATH: `${cwd}:${process.env['PATH']}`,
           NODE_OPTIONS: '',
-          NODE_COMPILE_CACHE: join(root, 'packages/server/node_modules/.cache/node-compile-cache'),
         },
         timeout: 200_000,
       },

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { type Credential, ScramMechanism } from '@quorate/controller'
 import { scramCredential } from '@quorate/transport'
 import type { KafkaConfig } from 'kafkajs'
-import { generate } from 'selfsigned'
 
 /** The authentication modes: none, certificates, or a password for clients. */
 export const securities = ['none', 'mtls', 'scram'] as const
@@ -75,6 +74,8 @@ superUsers: ${JSON.stringify([...nodes, client])}
 
 /** Writes `authority.crt`, and a certificate with its key for each of `names`. All are valid for a day. */
 async function writeCertificates(directory: string, names: readonly string[]): Promise<void> {
+  // Only the secured modes pay for loading it.
+  const { generate } = await import('selfsigned')
   const authority = await generate([{ name: 'commonName', value: 'authority' }], {
     keyType: 'ec',
     algorithm: 'sha256',

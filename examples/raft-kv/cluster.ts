@@ -52,11 +52,11 @@ export class NodeProcess implements AsyncDisposable {
     const voters = [...addresses].map(([node, { raft, http }]) => `${node}=${raft},${http}`)
     const format = this.#isFormatted ? [] : ['--format']
     const env = {
+      // Compiling is half of the start-up time, so cache it across restarts.
+      NODE_COMPILE_CACHE: join(directory, 'compiled'),
       ...process.env,
       // Omit the modules that a test runner preloads.
       NODE_OPTIONS: '',
-      // Compiling is half of the start-up time, so cache it across restarts.
-      NODE_COMPILE_CACHE: join(directory, 'compiled'),
     }
     const child = spawn(process.execPath, [program, ...format, String(id), directory, ...voters], {
       stdio: ['ignore', 'pipe', output],

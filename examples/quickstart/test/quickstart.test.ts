@@ -13,7 +13,7 @@ const compileCache = fileURLToPath(new URL('../node_modules/.cache/node-compile-
 function demonstrate(t: Test, temporary: string, ...args: readonly string[]) {
   const child = spawn('env', ['-u', 'NODE_OPTIONS', process.execPath, demonstration, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, TMPDIR: temporary, NODE_COMPILE_CACHE: compileCache },
+    env: { NODE_COMPILE_CACHE: compileCache, ...process.env, TMPDIR: temporary },
   })
   t.teardown(() => child.kill('SIGTERM'))
   const output = { text: '' }
@@ -67,7 +67,7 @@ t.test('every step passes, and --keep leaves a working cluster', async (t) => {
   t.teardown(() => promisify(execFile)('sh', ['-c', end]).catch(() => undefined))
   const define = commands.slice(0, 2).join('\n')
   const shown = await promisify(execFile)('sh', ['-c', `${define}\nquorate describe`], {
-    env: { ...process.env, NODE_COMPILE_CACHE: compileCache },
+    env: { NODE_COMPILE_CACHE: compileCache, ...process.env },
   })
   t.match(shown.stdout, /brokers +3 of 3 unfenced/)
   t.match(shown.stdout, /under-replicated +0/)

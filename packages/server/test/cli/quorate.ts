@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { runProgram } from '../../src/cli/program.ts'
 
 const program = fileURLToPath(new URL('../../src/bin.ts', import.meta.url))
-/** Where the program keeps its compiled modules: not in the temporary directory, which tests leave as it was. */
+/** Where the program keeps its compiled modules without the test runner's cache: not in the temporary directory, which tests leave as it was. */
 const compileCache = fileURLToPath(new URL('../../node_modules/.cache/node-compile-cache', import.meta.url))
 
 /** How a run of the program ended. */
@@ -55,7 +55,7 @@ export function start(args: readonly string[], options: ProcessOptions = {}): Ru
   // tap puts its own modules into the node processes that a test starts; the program is to run as users run it.
   const child = spawn('env', ['-u', 'NODE_OPTIONS', process.execPath, program, ...args], {
     stdio: ['ignore', options.stdout ?? 'pipe', 'pipe', 'ipc'],
-    env: { ...process.env, NODE_COMPILE_CACHE: compileCache, ...options.env },
+    env: { NODE_COMPILE_CACHE: compileCache, ...process.env, ...options.env },
     ...(options.uid !== undefined && { uid: options.uid }),
   })
   const output = { stdout: '', stderr: '' }

@@ -1,3 +1,4 @@
+import nodeModule from 'node:module'
 import { errorCode, limitRepeats, systemClock } from '@quorate/base'
 import { oldClientHandlers } from '../../../compat/program.ts'
 import { loadCheckedConfig } from '../../config/load-config.ts'
@@ -19,6 +20,7 @@ import { aborted, type Terminal } from '../terminal.ts'
  */
 export async function startCommand(configPath: string, terminal: Terminal): Promise<void> {
   const { config, warnings, notices, topicDefaults, isServerProperties } = loadCheckedConfig(configPath)
+  await loadModules(config.kafka !== undefined)
   const { interactive } = terminal
   const logger = nodeLogger(config, { interactive, write: (line) => terminal.writeLog(line) })
   const effect = isServerProperties ? 'The line is ignored' : 'The value is used as written'
@@ -79,6 +81,13 @@ export async function startCommand(configPath: string, terminal: Terminal): Prom
   })
   await Promise.race([failed, stopped, announced.then(() => stopped)])
   logger.info({}, 'stopping')
+}
+
+/** Node.js writes its compile cache on exit, so a node that is killed would compile everything again when it restarts. */
+async function loadModules(servesKafka: boolean): Promise<void> {
+  if (servesKafka) await import('@quorate/kafka')
+  // Other runtimes may lack the function.
+  if ('flushCompileCache' in nodeModule) nodeModule.flushCompileCache()
 }
 
 function nodeFailed(cause: Error): ServerError {
