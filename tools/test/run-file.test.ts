@@ -5,7 +5,7 @@ import t, { type Test } from 'tap'
 import { runFile } from '../test-runner/run-file.ts'
 
 function run(t: Test, body: string, timeoutSeconds = 60) {
-  const cwd = t.testdir({ 'sample.mjs': `import t from '${import.meta.resolve('tap')}'\n${body}` })
+  const cwd = t.testdir({ 'sample.mjs': `import t from 'tap'\n${body}` })
   const options = {
     cwd,
     timeoutSeconds,
@@ -26,6 +26,21 @@ t.test('assertions and skips are counted, and only failures are detailed', async
 
 t.test('a file that exits early fails', async (t) => {
   t.match(await run(t, `t.ok(1); process.kill(process.pid, 'SIGKILL')`), { failed: 1, details: /SIGKILL/ })
+})
+
+t.test('an uncaught error or rejection fails the file, with its message', async (t) => {
+  for (const fault of [`throw new Error('lost')`, `void Promise.reject(new Error('lost'))`]) {
+    const body = `t.test('a', async (t) => { t.ok(1); setTimeout(() => { ${fault} }, 50) })`
+    const { failed, details } = await run(t, body)
+    t.ok(failed > 0)
+    t.match(details, /Error: lost/)
+  }
+})
+
+t.test('a failed assertion is reported at its line, without the frames of tap', async (t) => {
+  const { details } = await run(t, `t.test('a', async (t) => t.same({ a: 1 }, { a: 2 }))`)
+  t.match(details, /fileName: .*sample\.mjs\s+lineNumber: 2/)
+  t.notMatch(details, /tap\.mjs/)
 })
 
 t.test('a test that hangs is killed with its children', { skip: process.platform !== 'linux' }, async (t) => {
