@@ -6,7 +6,9 @@ import type { Readable } from 'node:stream'
 import { startChild } from './process.ts'
 
 /** Where processes find what others have compiled before: not in the temporary directory, which tests leave as it was. */
-const compileCache = process.env['NODE_COMPILE_CACHE'] ?? join(import.meta.dirname, '..', 'node_modules', '.cache', 'node-compile-cache')
+const compileCache =
+  process.env['NODE_COMPILE_CACHE'] ??
+  join(import.meta.dirname, '..', 'node_modules', '.cache', 'node-compile-cache')
 
 /** What to run, and who hears of it. */
 export interface ProgramOptions {

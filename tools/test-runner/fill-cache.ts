@@ -15,8 +15,15 @@ export async function fillCache(
   { cwd, env, signal }: Omit<RunOptions, 'timeoutSeconds'>,
 ): Promise<void> {
   // Node.js compiles every module before it evaluates the first, and writes the cache when it exits.
-  const urls = ['data:text/javascript,process.exit()', ...files.map((file) => pathToFileURL(resolve(cwd, file)))]
-  const child = spawn(process.execPath, ['--input-type=module'], { cwd, env, stdio: ['pipe', 'ignore', 'ignore'] })
+  const urls = [
+    'data:text/javascript,process.exit()',
+    ...files.map((file) => pathToFileURL(resolve(cwd, file))),
+  ]
+  const child = spawn(process.execPath, ['--input-type=module'], {
+    cwd,
+    env,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  })
   const kill = (): void => void child.kill('SIGKILL')
   signal.addEventListener('abort', kill)
   // The write fails if the process was killed.

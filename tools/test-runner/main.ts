@@ -53,7 +53,9 @@ async function run(file: string): Promise<void> {
   const result = await runFile(file, { cwd, timeoutSeconds, env, signal: stop.signal })
   const { passed, failed, skips, seconds, details } = result
   const skipped = skips.length === 0 ? '' : `, ${skips.length} skipped: ${[...new Set(skips)].join('; ')}`
-  console.log(`${failed === 0 ? 'ok  ' : 'FAIL'} ${file} (${passed} passed, ${seconds.toFixed(1)} s${skipped})`)
+  console.log(
+    `${failed === 0 ? 'ok  ' : 'FAIL'} ${file} (${passed} passed, ${seconds.toFixed(1)} s${skipped})`,
+  )
   if (failed > 0) {
     console.log(details)
     failedFiles.push(file)

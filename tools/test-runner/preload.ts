@@ -20,7 +20,8 @@ registerHooks({
     const { parentURL, conditions } = context
     if (parentURL === undefined || !conditions.includes('import')) return nextResolve(specifier, context)
     if (specifier.startsWith('.')) {
-      if (!specifier.endsWith('.ts') || !parentURL.startsWith(packages)) return nextResolve(specifier, context)
+      if (!specifier.endsWith('.ts') || !parentURL.startsWith(packages))
+        return nextResolve(specifier, context)
       return { url: new URL(specifier, parentURL).href, format: 'module-typescript', shortCircuit: true }
     }
     const key = `${scopeOf(parentURL)} ${specifier}`

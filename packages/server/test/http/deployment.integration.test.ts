@@ -37,9 +37,9 @@ function install(root: string): NodeJS.ProcessEnv {
   })
   return {
     PATH: `${root}:${deployed('')}:${process.env['PATH']}`,
-    NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? fileURLToPath(
-      new URL('../../node_modules/.cache/node-compile-cache', import.meta.url),
-    ),
+    NODE_COMPILE_CACHE:
+      process.env['NODE_COMPILE_CACHE'] ??
+      fileURLToPath(new URL('../../node_modules/.cache/node-compile-cache', import.meta.url)),
   }
 }
 

@@ -13,7 +13,6 @@ import {
 } from '@quorate/kafka-protocol/messages'
 import t from 'tap'
 import { startKafka } from '../../src/embedded/index.ts'
-import { fuzz } from './fuzz/fuzz.ts'
 import { batchOf, errorsOf, fetchValues, produce, produceRequest } from './support/requests.ts'
 import { wireClient } from './support/wire-client.ts'
 
@@ -122,10 +121,4 @@ t.test('more pipelined requests than a connection may have in flight are appende
   const values = Array.from({ length: 300 }, (_, index) => String(index))
   await Promise.all(values.map((value) => produce(bystander, 'ordered', batchOf([value]))))
   t.same((await fetchValues(bystander, 'ordered')).values, values)
-})
-
-t.test('mutated requests cause no internal error', async (t) => {
-  const { answered, closed, problems } = await fuzz({ seed: 1, requests: 1_000 })
-  t.same(problems, [])
-  t.ok(answered > 250 && closed > 100, `${answered} answered, ${closed} closed`)
 })

@@ -27,7 +27,7 @@ declare const store: {
 }
 declare function open<D extends Definition>(definition: D & Complete<D>): void
 
-/** Each must not compile. The compiler's words are quoted, as they are part of what users meet: see compiler-words.test.ts. */
+/** Each must not compile. The compiler's words are quoted, as they are part of what users meet: see compiler-words.integration.test.ts. */
 export async function neverCalled(): Promise<void> {
   // @ts-expect-error 'enabeld' does not exist in type '...name: ...'. Did you mean to write 'enabled'?
   command({ flags }, {}, (tx) => tx.flags.set({ name: 'dark', enabeld: true }))
