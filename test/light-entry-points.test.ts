@@ -18,7 +18,7 @@ function loadedBy(specifier: string): { urls: string[]; addons: string[] } {
   return JSON.parse(
     execFileSync(process.execPath, ['--input-type=module', '-e', program], {
       cwd,
-      env: {},
+      env: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] },
       encoding: 'utf8',
     }),
   )

@@ -1,6 +1,6 @@
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { fileURLToPath, pathToFileURL } from 'node:url'
+import { pathToFileURL } from 'node:url'
 import { build, type Plugin } from 'esbuild'
 import { bundles } from './bundles.ts'
 
@@ -43,7 +43,8 @@ const originalUrls: Plugin = {
 export async function buildBundles(): Promise<void> {
   for (const [name, file] of bundles) {
     const { outputFiles } = await build({
-      entryPoints: [fileURLToPath(import.meta.resolve(name))],
+      entryPoints: [name],
+      absWorkingDir: import.meta.dirname,
       bundle: true,
       platform: 'node',
       format: 'esm',

@@ -29,7 +29,8 @@ export interface RunOptions {
 }
 
 const maxDetailLines = 150
-const mockManifest = createRequire(import.meta.resolve('tap')).resolve('@tapjs/mock/package.json')
+const tapManifest = import.meta.resolve('tap/package.json')
+const mockManifest = createRequire(tapManifest).resolve('@tapjs/mock/package.json')
 const mockLoader = new URL('dist/esm/import.mjs', pathToFileURL(mockManifest)).href
 const preload = import.meta.resolve('./preload.ts')
 let built: Promise<void> | undefined

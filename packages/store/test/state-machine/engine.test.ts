@@ -18,10 +18,10 @@ const counts = fold(
   3,
   { id: z.string(), transfers: z.int() },
   {
-    empty: (): Readonly<Record<string, number>> => ({}),
-    step: (image, { id, transfers }) => ({ ...image, [id]: (image[id] ?? 0) + transfers }),
+    empty: (): ReadonlyMap<string, number> => new Map(),
+    step: (image, { id, transfers }) => new Map(image).set(id, (image.get(id) ?? 0) + transfers),
     *snapshot(image) {
-      for (const [id, transfers] of Object.entries(image)) yield { id, transfers }
+      for (const [id, transfers] of image) yield { id, transfers }
     },
   },
 )
