@@ -79,6 +79,10 @@ export const quorumOutput = z.strictObject({
       lag: z.number().optional(),
       silentMs: z.number().optional(),
       caughtUpAgoMs: z.number().optional(),
+      /** Committed records that it has not applied. */
+      applyLag: z.number().optional(),
+      /** It could not serve as the leader now. */
+      isUnfit: z.literal(true).optional(),
     }),
   ),
   offset: z.int(),

@@ -26,7 +26,7 @@ t.test('two voters commit again after their open connections have fallen silent'
         () => false,
       )
     await Promise.all(nodes.map((node) => until(() => raise(node), { timeoutMs: 60_000 })))
-    t.ok(nodes.every(({ image }) => image.flags.has('after')))
+    t.ok(nodes.every(({ image }) => image.flags.get('after') !== undefined))
   } finally {
     await Promise.all(nodes.map((node) => node.close()))
   }
