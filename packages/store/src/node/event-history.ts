@@ -152,6 +152,7 @@ export class EventHistory {
       clock,
       random,
       logger,
+      problems: options.problems,
       isRemote,
       waitMs: commandTimeoutMs / 2,
       source,

@@ -141,14 +141,14 @@ export class NodeStatus {
     const indexer = history.isOn ? history.indexer : undefined
     const isIndexing = this.#indexLagMs >= maxLagMs
     this.#wasIndexed =
-      indexer === undefined || indexer.isCurrent || (this.#wasIndexed && indexer.offset >= 0 && !isIndexing)
+      catchUp.isDone && (indexer === undefined || indexer.isCurrent || (this.#wasIndexed && !isIndexing))
     if (
       this.#isClosing ||
       this.#leadership?.leaderId === undefined ||
       healthOf(ordering)?.isReady() === false
     )
       return false
-    return catchUp.isDone && this.#wasIndexed && !replica.lacksIndexes
+    return this.#wasIndexed && !replica.lacksIndexes
   }
 
   #check(): StoreProblem[] {

@@ -2,7 +2,21 @@ import { inspect } from 'node:util'
 import type { Logger } from '@quorate/base'
 import { isPlainObject } from '../schema/codecs/plain-value.ts'
 
-const queryKeys: ReadonlySet<string> = new Set(['tags', 'types', 'anyOf', 'after'])
+/** The options of a read, a subscription or an erasure, except `signal`. */
+const queryKeys: ReadonlySet<string> = new Set([
+  'after',
+  'anyOf',
+  'backwards',
+  'commandEnds',
+  'erasures',
+  'limit',
+  'olderThanMs',
+  'onCaughtUp',
+  'tags',
+  'types',
+  'unknown',
+  'until',
+])
 const comparedLetters = 4
 /** For each definition, the lists of keys that have had their warning. */
 const warned = new WeakMap<object, Set<string>>()
@@ -11,7 +25,7 @@ const maxNamedKeys = 8
 
 /** Whether the second argument of a command is a condition that was not put under `unchanged`. */
 export function isMisplacedQuery(given: object): boolean {
-  const keys = Object.keys(given)
+  const keys = Object.keys(given).filter((key) => key !== 'signal')
   return isPlainObject(given) && keys.length > 0 && keys.every((key) => queryKeys.has(key))
 }
 

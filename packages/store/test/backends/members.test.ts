@@ -232,3 +232,32 @@ t.test('a backend without members refuses membership calls', async (t) => {
   await using store = await openStore(definition, { log: localOrdering({ log: await openMemoryLog() }) })
   t.throws(() => store.members, { code: 'STORE_MEMBERS_FIXED' })
 })
+
+t.test('a removal that would end the quorum is refused, unless it is forced', async (t) => {
+  const [path, network] = [t.testdir(), memoryNetwork()]
+  const open = (id: 1 | 2 | 3) =>
+    openStore(definition, {
+      path: `${path}/${id}`,
+      id,
+      peers,
+      transport: network.transport(peers[id]),
+      commandTimeoutMs: 30_000,
+    })
+  const [first, second, third] = await Promise.all([open(1), open(2), open(3)])
+  await using one = first
+  await using _ = second
+  await one.members.transferLeadership(1)
+  await until(() => one.members.view().members.every(({ directoryId }) => directoryId !== undefined))
+  await third.close()
+  const voters = () => one.members.view().members.flatMap(({ id, isVoter }) => (isVoter ? [id] : []))
+  await t.rejects(one.members.remove(2), { code: 'STORE_MEMBERS_REFUSED', message: /no majority.*force/ })
+  await one.execute.rename({ id: 1, name: 'ann' })
+  t.same(voters(), [1, 2, 3])
+  // It cannot be committed while node 3 is away.
+  const removing = one.members.remove(2, { force: true }).catch(() => undefined)
+  await until(() => voters().length === 2, { timeoutMs: 30_000 })
+  await using _again = await open(3)
+  await removing
+  await one.execute.rename({ id: 1, name: 'bob' })
+  t.same(voters(), [1, 3])
+})

@@ -197,6 +197,30 @@ t.test('a process on a shared log reports an outage of the log, and its end', as
   await untilStatus(store, ({ ready, problems }) => ready && problems.length === 0)
 })
 
+t.test('a subscription that waits for a new tag is a problem until it ends', async (t) => {
+  captureWarnings(t)
+  const [{ path, peers: all }, clock] = [await threePlaces(t), skippingClock()]
+  const tagged = (tagsVersion: number, tags: string[]) => {
+    const Noted = event(1, {}, { tags: () => tags, tagsVersion })
+    return { Noted, note: command({ Noted }, {}, (tx) => tx.Noted({})) }
+  }
+  const [peers, commandTimeoutMs] = [{ 1: all[1] }, 2_000]
+  await using voter = await openStore(tagged(1, ['a']), { path, id: 1, peers, history })
+  await voter.execute.note({})
+  await using observer = await openStore(tagged(2, ['a', 'b']), { peers, clock, commandTimeoutMs })
+  await observer.barrier()
+  const stop = new AbortController()
+  const ended = Array.fromAsync(observer.subscribe({ tags: ['b'], after: 0, signal: stop.signal })).catch(
+    () => [],
+  )
+  const waits = async () =>
+    (await observer.status()).problems.some(({ details }) => details['reason'] === 'tags-missing')
+  await until(async () => (clock.skip(1_000), waits()), { timeoutMs: 30_000 })
+  stop.abort()
+  t.same(await ended, [])
+  await until(async () => !(await waits()))
+})
+
 t.test('a node that has failed still gives its status', async (t) => {
   const failure = Promise.withResolvers<Error>()
   const ordering = sharedOrdering(new SharedTable(() => 0.5).log())

@@ -12,7 +12,19 @@ const open = (path: string): Promise<Any> => openStore({ Deposited, deposit }, {
 t.test('a query in place of the options is refused, and nothing is written', async (t) => {
   await using store = await open(t.testdir())
   const [tags, types] = [['ann'], ['Deposited']]
-  for (const query of [{ tags }, { types }, { tags, types }, { tags, after: 0 }, { anyOf: [{ tags }] }])
+  const reads = [
+    { tags, limit: 1, backwards: true },
+    { tags, signal: undefined },
+    { types, olderThanMs: 1 },
+  ]
+  for (const query of [
+    { tags },
+    { types },
+    { tags, types },
+    { tags, after: 0 },
+    { anyOf: [{ tags }] },
+    ...reads,
+  ])
     for (const call of [store.execute.deposit, store.attempt.deposit])
       await t.rejects(call(ann, query), { code: 'STORE_INPUT_INVALID', message: /under `unchanged`/ })
   t.equal(store.offset, 0)

@@ -1,6 +1,6 @@
 import type { Clock } from '@quorate/base'
 import type { Address } from '@quorate/transport'
-import { requestFromLeader, exchange } from '../../backends/members/leader-request.ts'
+import { exchange, removeVoter, requestFromLeader } from '../../backends/members/leader-request.ts'
 import type { Members } from '../../protocol/members.ts'
 import type { Member } from '../../protocol/quorum-view.ts'
 import type { MembersReply, MembersRequest } from '../../protocol/messages/members-message.ts'
@@ -37,8 +37,7 @@ export function clientMembers(options: ClientMembersOptions): ClientMembers {
   return {
     list: async () => (await asked({ do: 'list' })) as readonly Member[],
     add: async (id, address) => void (await asked({ do: 'add', id, address })),
-    remove: async (id, { force } = {}) =>
-      void (await asked({ do: 'remove', id, ...(force === true && { force }) })),
+    remove: (id, { force } = {}) => removeVoter(asked, id, force),
     transferLeadership: async (to) =>
       (await asked({ do: 'transfer', ...(to === undefined ? {} : { to }) })) as number,
   }

@@ -30,8 +30,8 @@ import {
 import { NodeConnections } from './node-connections.ts'
 import { SteadyNode } from './steady-node.ts'
 import { decodeView, encodeViewQuestion, type NodeView } from '../../protocol/messages/view-message.ts'
-import { decodeStatus, encodeStatusQuestion } from '../../protocol/messages/status-message.ts'
 import type { StoreStatus } from '../../protocol/status.ts'
+import { statusOf } from './status-of.ts'
 
 /** Milliseconds without a response after which the client asks the other nodes for the leader. */
 const lateAnswerMs = 500
@@ -58,7 +58,7 @@ export interface StoreClient<D extends Definition>
    * The status of one node: see `Store.status`. With an `authorization`, it needs `describe` on the `cluster`.
    *
    * @param address - @default the node that `read` uses
-   * @throws STORE_UNREACHABLE, also from a node of release 9bc87017 or earlier; STORE_NOT_AUTHORIZED
+   * @throws STORE_UNREACHABLE, STORE_NOT_AUTHORIZED; STORE_UPGRADE_PENDING from a node of release 9bc87017 or earlier
    */
   status(address?: Address): Promise<StoreStatus>
   /** See `Store.purge`. With an `authorization`, it needs `alter` on the `cluster`. */
@@ -218,7 +218,7 @@ export function connectStore<D extends Definition>(
     read: commandsOf(engine, reader, { logger }).execute,
     purge: ({ signal } = {}) => awaitPurge(finding, clock, signal),
     view: async (address) => decodeView(await nodeAt(address).ask(encodeViewQuestion())),
-    status: async (address) => decodeStatus(await nodeAt(address).ask(encodeStatusQuestion('status'))),
+    status: (address) => statusOf(nodeAt(address)),
     members,
     close: closeOnce,
     [Symbol.asyncDispose]: closeOnce,

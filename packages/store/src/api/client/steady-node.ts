@@ -21,6 +21,7 @@ export class SteadyNode<Place extends string> {
   async ask(request: Uint8Array): Promise<Uint8Array> {
     const failures: string[] = []
     let cause: unknown
+    let internal: unknown
     const first = this.#current
     for (let i = 0; i < this.#places.length; i += 1) {
       const index = (first + i) % this.#places.length
@@ -32,10 +33,12 @@ export class SteadyNode<Place extends string> {
       } catch (error) {
         assertAuthorized(error)
         if (['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'].includes(errorCode(error) ?? '')) cause = error
+        if (errorCode(error) === 'RPC_INTERNAL') internal = error
         failures.push(`${place}: ${(error as Error).message}`)
       }
     }
     const what = cause === undefined ? 'no node responded' : 'authentication failed'
+    cause ??= internal
     throw new StoreError(
       'STORE_UNREACHABLE',
       `${what} (${failures.join('; ')})`,

@@ -1,7 +1,7 @@
 import { type NodeId, RaftError, type RaftNode } from '@quorate/raft'
 import type { Address } from '@quorate/transport'
 import { viewOf } from '../../protocol/quorum-view.ts'
-import type { MembersReply, MembersRequest } from '../../protocol/messages/members-message.ts'
+import { forceHint, type MembersReply, type MembersRequest } from '../../protocol/messages/members-message.ts'
 
 /** Executes a membership request, if this node is the leader. */
 export async function answerOnLeader(
@@ -18,7 +18,8 @@ export async function answerOnLeader(
     if (!(error instanceof RaftError)) throw error
     if (error.code === 'RAFT_NOT_LEADER') return { elsewhere: true }
     const isUnknown = ['RAFT_CHANGE_UNKNOWN', 'RAFT_CLOSED', 'RAFT_FAILED'].includes(error.code)
-    return { refused: error.message, isUnknown }
+    const hint = error.code === 'RAFT_QUORUM_AT_RISK' ? ` ${forceHint}` : ''
+    return { refused: error.message + hint, isUnknown }
   }
 }
 

@@ -18,10 +18,11 @@ const silentMs = 2_000
 /** What is wrong with a quorum, as one node sees it. Only the leader knows about the other voters. */
 export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generator<Trouble, void, undefined> {
   const { id, leaderId, appliedOffset, highWatermark } = status
-  if (leaderId === undefined) {
-    const message = `node ${id} has no leader; check that a majority of the voters runs, and that the nodes reach each other`
+  if (!hasWorkingLeader(status)) {
+    const message = `node ${id} has no leader that works; check that a majority of the voters runs, and that the nodes reach each other`
     yield { code: 'STORE_NO_LEADER', message, afterMs: bounds.outageMs }
-  } else if (facts.isListed && !votes(status)) {
+  }
+  if (leaderId !== undefined && facts.isListed && !votes(status)) {
     const afterMs = facts.joinsAutomatically ? bounds.longMs : bounds.outageMs
     const message = facts.joinsAutomatically
       ? `node ${id} has not caught up enough to become a voter`
@@ -38,6 +39,14 @@ export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generat
     const trouble = voter.id === id ? undefined : troubleOfVoter(voter.id, status)
     if (trouble !== undefined) yield trouble
   }
+}
+
+/** A voter that sends but cannot receive is elected again and again. Such a term must not end the problem. */
+function hasWorkingLeader({ id, leaderId, leaderHeardAgoMs, voters, replicas }: RaftStatus): boolean {
+  if (leaderId !== id) return leaderId !== undefined && (leaderHeardAgoMs ?? Infinity) <= silentMs
+  const hasFetched = (voter: { readonly id: NodeId }): boolean =>
+    voter.id === id || replicas.some((each) => each.id === voter.id && each.lastFetchAgoMs !== undefined)
+  return 2 * voters.filter(hasFetched).length > voters.length
 }
 
 function troubleOfVoter(nodeId: NodeId, { replicas, highWatermark }: RaftStatus): Trouble | undefined {

@@ -12,6 +12,7 @@ import { EventIterator, type Pages } from './event-iterator.ts'
 import type { EventsOptions, SubscribeOptions } from './event-streams.ts'
 import { retry, SubscriptionPages } from './subscriptions/subscription-pages.ts'
 import { type TagComparison, tagsPending } from './tags/tag-comparison.ts'
+import type { RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of an {@link EventReader}. */
 export interface EventReaderOptions {
@@ -29,6 +30,8 @@ export interface EventReaderOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
+  /** Absent in a client. */
+  readonly problems?: RetryPorts['problems']
 }
 
 /** Turns pages into streams of events. A reader holds one page at a time, and has no other state than its offset. */

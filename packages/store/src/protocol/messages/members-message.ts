@@ -45,3 +45,6 @@ export function encodeMembersReply(said: MembersReply): Uint8Array {
 export function decodeMembersReply(bytes: Uint8Array): MembersReply {
   return reply.parse(JSON.parse(Buffer.from(bytes).toString()))
 }
+
+/** Ends the refusal of a removal that `force` would override. */
+export const forceHint = '(force overrides this)'

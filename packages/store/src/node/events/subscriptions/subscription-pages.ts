@@ -1,19 +1,17 @@
-import { type Clock, errorCode, type Logger, type Random } from '@quorate/base'
+import { errorCode } from '@quorate/base'
 import type { Page, PageRequest, PageSource } from '../../../protocol/history/pages.ts'
 import type { Query } from '../../../protocol/history/query.ts'
 import type { Pages } from '../event-iterator.ts'
 import type { TagComparison } from '../tags/tag-comparison.ts'
-import { Retry, type RetryPolicy } from '../../../problems/retry.ts'
+import { bounds } from '../../../problems/problem.ts'
+import { Retry, type RetryPolicy, type RetryPorts } from '../../../problems/retry.ts'
 
 /** What the subscriptions of one reader share. See `EventReaderOptions`. */
-interface Ports {
+interface Ports extends RetryPorts {
   readonly comparison: Pick<TagComparison, 'isIncomplete'>
   readonly isClosed: () => boolean
   readonly waitMs: number
   readonly isRemote: boolean
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
 }
 
 /** One subscription. */
@@ -29,11 +27,20 @@ interface Subscription {
 /** Milliseconds between two attempts to read a page. */
 export const retry = { minMs: 20, maxMs: 1_000 }
 
-const policy: RetryPolicy = {
+/** A node reports the cause of this among its own problems. */
+const unreachable: RetryPolicy = {
   code: 'STORE_UNREACHABLE',
   what: 'a subscription cannot read from the store',
   backoff: retry,
   isLoggedByLoop: true,
+}
+
+const untagged: RetryPolicy = {
+  ...unreachable,
+  code: 'STORE_UPGRADE_PENDING',
+  details: { reason: 'tags-missing' },
+  what: 'a subscription, consumer or projection waits until stored events have its tags',
+  afterMs: bounds.stallMs,
 }
 
 /** A subscription outlasts these. */
@@ -83,16 +90,15 @@ export class SubscriptionPages implements Pages {
   }
 
   async #read(): Promise<Page | undefined> {
-    const { clock, random, logger } = this.#ports
     const { signal, page: source } = this.#subscription
     if (this.#backlog === 'read' && !this.#isOver) {
       this.#backlog = 'reported'
       this.#subscription.onCaughtUp?.()
     }
     const waiting = signal && subscriptionsOf(signal).add(this)
+    let attempts: { readonly policy: RetryPolicy; readonly retry: Retry } | undefined
     try {
-      // Its node reports the cause among its own problems.
-      for (let attempts: Retry | undefined; !this.#isOver;) {
+      while (!this.#isOver) {
         try {
           const page = await source(this.#request(), this.#stop.signal)
           ;[this.#after, this.#isIdle] = [page.reached, page.entries.length === 0]
@@ -101,12 +107,17 @@ export class SubscriptionPages implements Pages {
         } catch (error) {
           if (this.#isOver) break
           this.#assertPassing(error, attempts === undefined)
-          attempts ??= new Retry({ clock, random, logger }, policy)
-          await attempts.wait(error, this.#stop.signal)
+          const policy = errorCode(error) === 'STORE_UPGRADE_PENDING' ? untagged : unreachable
+          if (attempts?.policy !== policy) {
+            attempts?.retry.succeeded()
+            attempts = { policy, retry: new Retry(this.#ports, policy) }
+          }
+          await attempts.retry.wait(error, this.#stop.signal)
         }
       }
       return undefined
     } finally {
+      attempts?.retry.succeeded()
       waiting?.delete(this)
       this.#interrupt = undefined
     }

@@ -1,5 +1,5 @@
 import type { Clock } from '@quorate/base'
-import { StoreError } from '../../../errors.ts'
+import { StoreError, upgradePending } from '../../../errors.ts'
 import type { Call, Claimed, Condition } from '../../../protocol/history/call-options.ts'
 import { erasuresFilter, isErasuresFilter } from '../../../protocol/history/erasure.ts'
 import type { TagClaim } from '../../../protocol/history/tag-claim.ts'
@@ -50,7 +50,7 @@ export function comparingCaller(
           const isMoved = condition !== options.condition
           if (error.code === 'STORE_CONDITION_FAILED' && condition && (isUpToCaller === true || isMoved)) {
             const moved = await movedPast(reader, condition, options.condition!.after, offset as number)
-            if (clock.now() >= dueMs) throw new StoreError(error.code, error.message, { offset })
+            if (clock.now() >= dueMs) throw outpaced()
             return attempt(moved, true)
           }
           const isDoubt = error.code === 'STORE_UPGRADE_PENDING'
@@ -59,13 +59,22 @@ export function comparingCaller(
           const isIncomplete = [condition, erase].some(
             (part) => part && comparison.isIncomplete(part.query, part.after),
           )
-          if (clock.now() >= dueMs || isIncomplete) throw error
+          if (isIncomplete) throw error
+          if (clock.now() >= dueMs) throw outpaced(error.details)
           return attempt(condition, true)
         })
       }
       return attempt(options.condition, false)
     },
   }
+}
+
+/** No event was found to match or to lack a tag, so the error must claim neither. */
+function outpaced(details: Record<string, unknown> = {}): StoreError {
+  const message =
+    'the leader has other tags than this process, which could not compare the events as fast as they were written; nothing was written. ' +
+    'Retry, and declare the same tagsVersion here and on the nodes'
+  return upgradePending('tags-incomparable', message, details)
 }
 
 /**
