@@ -67,6 +67,7 @@ const needs: { readonly [Name in CommandName]: Needs<Name> } = {
   allocateProducerIds: clusterAction,
   alterPartition: clusterAction,
   assignReplicasToDirectories: clusterAction,
+  doubtReplicas: clusterAction,
   holdPartitions: clusterAction,
   reportLogEnds: clusterAction,
   // The leader runs these periodically.

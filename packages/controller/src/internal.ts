@@ -3,4 +3,11 @@
  *
  * @packageDocumentation
  */
-export { lacksCompleteReplica, logComparison } from './state/comparison.ts'
+export { waitingOf } from './operations/partitions/waiting.ts'
+export {
+  comparisonLevel,
+  doubtedReplicas,
+  lacksCompleteReplica,
+  logComparison,
+  uncleanEpochs,
+} from './state/comparison.ts'

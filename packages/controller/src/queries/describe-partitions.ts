@@ -1,5 +1,6 @@
 import { command, Refusal } from '@quorate/store/core'
 import { z } from 'zod'
+import { type Waiting, waitingOf } from '../operations/partitions/waiting.ts'
 import { cluster } from '../state/cluster.ts'
 import type { Partition } from '../state/partition.ts'
 import { inNameOrder, wantedNames } from './in-name-order.ts'
@@ -7,6 +8,8 @@ import { inNameOrder, wantedNames } from './in-name-order.ts'
 /** A partition, with the name of its topic. */
 export interface DescribedPartition extends Partition {
   readonly topic: string
+  /** Present if it has no leader: the brokers that it waits for, and the remedy. */
+  readonly waiting?: Waiting
 }
 
 /**
@@ -35,7 +38,12 @@ export const describePartitions = command(
           const after = { topic: last.topic, partitionId: last.partitionId }
           return { partitions, next: { topics: names && [...names], after, most } }
         }
-        partitions.push({ topic, ...tx.partitions.get([topicId, id])! })
+        const partition = tx.partitions.get([topicId, id])!
+        partitions.push({
+          topic,
+          ...partition,
+          ...(partition.leader === -1 && { waiting: waitingOf(tx, partition) }),
+        })
       }
     }
     return { partitions, next: null }

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { BrokerRegistrationChange, brokers, UnregisterBroker } from './brokers.ts'
 import { silences } from './heartbeats.ts'
 import { sweeps } from './sweeps.ts'
-import { configs } from './configs.ts'
+import { configs, type ConfigsImage } from './configs.ts'
 import { controllers } from './controllers.ts'
 import { features } from './features.ts'
 import { ClearElr } from './clear-elr.ts'
@@ -35,3 +35,8 @@ export const cluster = {
 
 /** Those parts within a transaction. */
 export type Cluster = Tx<typeof cluster>
+
+/** What decides a partition's leader, in a transaction or in an image. */
+export type ClusterView = ConfigsImage & {
+  readonly [Name in 'brokers' | 'features' | 'partitions' | 'topics']: Pick<Cluster[Name], 'get'>
+}

@@ -28,6 +28,8 @@ export interface Heard {
    * that offset is known.
    */
   readonly shutdownOffset: number | undefined
+  /** It has asked to be fenced or to shut down, while no other broker was overdue. */
+  readonly isHandingOver?: boolean
 }
 
 /** Heartbeats by broker id. They are not logged: a thousand brokers would write five hundred records a second. */

@@ -13,6 +13,8 @@ export const OfflineDirectory = {
   diskFull: 'AAAAAAAAAAAAAAAAAAAAYg',
   /** The metadata is older than the replica's log, and the logs of the partition have not been compared yet. */
   held: 'AAAAAAAAAAAAAAAAAAAAYw',
+  /** The replica's broker has discarded a write to its log, and cannot tell whether that was acknowledged. */
+  inDoubt: 'AAAAAAAAAAAAAAAAAAAAYA',
 } as const
 
 /** The log directory of a broker's replica; `undefined` if none is known. */

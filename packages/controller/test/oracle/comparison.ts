@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
+import { isDeepStrictEqual } from 'node:util'
 import type { Image, RowChange, RowChanges } from '@quorate/store'
 import type { Controller } from '../../src/definition.ts'
 import type { Partition } from '../../src/state/partition.ts'
 import { assertInvariants } from './invariants.ts'
 import type { KafkaAnswer, Line } from './kafka.ts'
 import { assertAnswered, assertEligible, assertFencedOnce } from './kafka-fault.ts'
+import { isBlocked } from './known-differences.ts'
 import { Names } from './names.ts'
 import { askOurs, operations } from './operations/index.ts'
 import { OurController } from './our-controller.ts'
@@ -67,9 +69,10 @@ export class Comparison {
     const operation = operations[op]
     assert(operation !== undefined, `nobody has said what ${op} is here`)
     assert.equal(answer.error, undefined, 'Kafka answers')
-    this.#sameChanges(answer, () => {
+    const isComparable = this.#sameChanges(answer, () => {
       this.#answer = askOurs(this.#ours, { ...line, request: this.#names.ours(request) })
     })
+    if (!isComparable) return [`${op} DIFFERENCE a reassignment completes earlier`]
     const theirs = this.#names.ours(answer.response)
     // A topic that is deleted by id is answered with its name, so it cannot be matched here.
     if (op !== 'deleteTopics') assertRequestOrder(request, this.#answer)
@@ -84,8 +87,12 @@ export class Comparison {
     return answer.records.length > 0 ? [answer.task!] : []
   }
 
-  /** Has `run` ours do what Kafka's controller did, and compares what has changed. */
-  #sameChanges(answer: KafkaAnswer, run: () => void): void {
+  /**
+   * Has `run` ours do what Kafka's controller did, and compares what has changed.
+   *
+   * @returns false after a known difference, which may change the response too
+   */
+  #sameChanges(answer: KafkaAnswer, run: () => void): boolean {
     assertAnswered(answer)
     const { records, offset } = answer
     const { engine } = this.#ours
@@ -102,6 +109,7 @@ export class Comparison {
       return topic && partitions.get([topic.topicId, partitionId])?.replicas
     }
     run()
+    const hasUndone = this.#undoCompletions()
     const ours = engine.imageOf(this.#ours.state)
     const theirChanges = engine.changes(theirsBefore, this.#theirs)
     const ourChanges = engine.changes(oursBefore, this.#ours.state)
@@ -119,11 +127,32 @@ export class Comparison {
         before: this.#names.ours(before),
         after: this.#names.ours(after),
       }))
-      const ourRows = Array.from(ourChanges[table] as Changes)
+      const ourRows = Array.from(ourChanges[table] as Changes).filter(
+        ({ before, after }) => !hasUndone || !isDeepStrictEqual(before, after),
+      )
       assert.deepEqual(byKey(ourRows), byKey(theirRows), `${table} are as Kafka has them`)
       if (table !== 'partitions') continue
       for (const { after } of ourRows) if (after !== undefined) assertInvariants(ours, after as Partition)
     }
+    return !hasUndone
+  }
+
+  /** Continues with Kafka's partitions where only ours has completed a reassignment. @returns whether there were any */
+  #undoCompletions(): boolean {
+    const { engine, image } = this.#ours
+    const records = Array.from(this.image.partitions)
+      .filter(isBlocked)
+      .flatMap((theirs) => {
+        const set = this.#names.ours(theirs) as Partition
+        const own = image.partitions.get([set.topicId, set.partitionId])!
+        if (isDeepStrictEqual(own, set)) return []
+        const target = set.replicas.filter((id) => !set.removingReplicas.includes(id))
+        assert.deepEqual([own.replicas, own.addingReplicas, own.removingReplicas], [target, [], []])
+        return [{ type: 'partitions', set } as const]
+      })
+    if (records.length > 0)
+      this.#ours.state = engine.fold(this.#ours.state, engine.encodeRecords(records), { now: 0 })
+    return records.length > 0
   }
 
   /** New topics, registrations and entries have names of their own in each log. */

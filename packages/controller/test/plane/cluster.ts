@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { logComparison } from '../../src/state/comparison.ts'
 import type { Partition } from '../../src/state/partition.ts'
 import { OurController } from '../oracle/our-controller.ts'
 
@@ -6,10 +7,17 @@ const features = [{ name: 'metadata.version', minSupportedVersion: 1, maxSupport
 
 /** A controller with brokers that are let in, and heard from whenever it is said. */
 export class TestCluster extends OurController {
+  readonly #features: readonly object[]
+
   constructor({
     brokers = [1, 2, 3],
     partitionsInTurn = 1_000,
-  }: { readonly brokers?: readonly number[]; readonly partitionsInTurn?: number } = {}) {
+    haveStorage = false,
+  }: {
+    readonly brokers?: readonly number[]
+    readonly partitionsInTurn?: number
+    readonly haveStorage?: boolean
+  } = {}) {
     const set = { name: 'eligible.leader.replicas.version', featureLevel: 1 }
     super(
       [
@@ -18,6 +26,7 @@ export class TestCluster extends OurController {
       ],
       partitionsInTurn,
     )
+    this.#features = haveStorage ? [...features, logComparison] : features
     for (const brokerId of brokers) {
       this.register(brokerId)
       this.beat(brokerId)
@@ -26,7 +35,7 @@ export class TestCluster extends OurController {
 
   register(brokerId: number, more: object = {}): unknown {
     const known = [
-      ...features,
+      ...this.#features,
       { name: 'eligible.leader.replicas.version', minSupportedVersion: 0, maxSupportedVersion: 1 },
     ]
     const logDirs = [`directory ${brokerId}`, `other directory ${brokerId}`]

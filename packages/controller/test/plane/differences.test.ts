@@ -1,5 +1,7 @@
 // Where we decide otherwise than Apache Kafka, one test for each row of docs/reference/kafka.md.
 import t from 'tap'
+import type { DescribedPartition } from '../../src/index.ts'
+import { logComparison } from '../../src/state/comparison.ts'
 import { TestCluster } from './cluster.ts'
 
 t.test('of new topics whose names collide, the first is created', async (t) => {
@@ -234,4 +236,110 @@ t.test('a quota entity that names two users is refused', async (t) => {
   const entity = ['alice', 'bob'].map((entityName) => ({ entityType: 'user', entityName }))
   const entries = [{ entity, ops: [{ key: 'producer_byte_rate', value: 1 }] }]
   t.match(new TestCluster().run('alterClientQuotas', { entries }), [{ error: 'INVALID_REQUEST' }])
+})
+
+t.test('a reassignment does not wait for a stopped replica that it leaves in place', async (t) => {
+  const cluster = new TestCluster({ brokers: [1, 2, 3, 4] })
+  cluster.create('a', [
+    [1, 2, 3],
+    [1, 2, 3],
+  ])
+  cluster.beat(3, { wantShutDown: true })
+  cluster.reassign('a', 0, [1, 4, 3])
+  t.match(cluster.partition('a'), { addingReplicas: [4], removingReplicas: [2] })
+  cluster.sync('a', 0, [1, 2, 4])
+  t.hasStrict(cluster.partition('a'), { replicas: [1, 4, 3], isr: [1, 4] })
+  t.same(cluster.partition('a').removingReplicas, [])
+  cluster.reassign('a', 1, [1, 3])
+  t.same(cluster.partition('a', 1).removingReplicas, [2], 'unless the ISR would shrink')
+})
+
+function assign(cluster: TestCluster, brokerId: number, id: string): void {
+  const { brokerEpoch } = cluster.image.brokers.get(brokerId)!
+  const topics = [{ topicId: cluster.partition('a').topicId, partitions: [{ partitionIndex: 0 }] }]
+  cluster.run('assignReplicasToDirectories', { brokerId, brokerEpoch, directories: [{ id, topics }] })
+}
+
+t.test(
+  'a directory assignment records the leader that it removes, and elects none in a missing directory',
+  async (t) => {
+    const cluster = new TestCluster()
+    cluster.create('a', [[1]])
+    assign(cluster, 1, 'directory 1')
+    const { incarnationId } = cluster.image.brokers.get(1)!
+    cluster.register(1, { incarnationId, logDirs: ['other directory 1'] })
+    assign(cluster, 1, 'other directory 1')
+    t.match(cluster.partition('a'), { leader: -1, lastKnownElr: [1] })
+    assign(cluster, 1, 'missing')
+    t.equal(cluster.partition('a').leader, -1)
+  },
+)
+
+t.test('the result for a refused quota entity repeats that of the request', async (t) => {
+  const entity = ['a', 'b'].map((entityName) => ({ entityType: 'user', entityName }))
+  const result = new TestCluster().run('alterClientQuotas', { entries: [{ entity, ops: [] }] })
+  t.match(result, [{ entity, error: 'INVALID_REQUEST' }])
+})
+
+/** Brokers 1, 2 and 3 with storage, whose sessions have expired. */
+function afterPowerCut(): TestCluster {
+  const cluster = new TestCluster({ haveStorage: true })
+  cluster.create('a', [[1, 2, 3]])
+  cluster.upMs += 10_000
+  cluster.run('fenceSilentBrokers')
+  return cluster
+}
+
+const waitingIn = (cluster: TestCluster) =>
+  (cluster.run('describePartitions') as { partitions: DescribedPartition[] }).partitions[0]!.waiting
+
+t.test('brokers with storage that are fenced together all become eligible', async (t) => {
+  const cluster = afterPowerCut()
+  t.same(cluster.partition('a').eligibleLeaderReplicas, [1, 2, 3])
+  t.match(waitingIn(cluster), { brokers: [1, 2, 3], message: /start one of them/ })
+  cluster.beat(2)
+  t.same([cluster.partition('a').leader, waitingIn(cluster)], [2, undefined])
+})
+
+t.test('a fenced broker leaves the ISR at once if the leader would not remove it', async (t) => {
+  const cluster = new TestCluster({ brokers: [2, 3], haveStorage: true })
+  const { features } = cluster.image.brokers.get(2)!
+  cluster.register(1, {
+    features: [
+      ...features.filter(({ name }) => name !== logComparison.name),
+      { ...logComparison, maxSupportedVersion: 1 },
+    ],
+  })
+  cluster.beat(1)
+  cluster.create('a', [
+    [1, 2],
+    [3, 2],
+  ])
+  cluster.register(2, {
+    hasLockedLogDirs: true,
+    previousBrokerEpoch: cluster.image.brokers.get(2)!.brokerEpoch,
+  })
+  t.same([cluster.partition('a', 0).isr, cluster.partition('a', 1).isr], [[1], [3, 2]])
+})
+
+t.test('a replica in doubt is not elected, even if its broker reports it as online', async (t) => {
+  const cluster = afterPowerCut()
+  const { topicId } = cluster.partition('a')
+  const broker = { brokerId: 2, brokerEpoch: cluster.image.brokers.get(2)!.brokerEpoch }
+  cluster.run('doubtReplicas', { ...broker, partitions: [{ topicId, partitionId: 0 }] })
+  assign(cluster, 2, 'directory 2')
+  cluster.beat(2)
+  t.same([cluster.partition('a').leader, waitingIn(cluster)?.brokers], [-1, [1, 3]])
+})
+
+t.test('an unregistered broker is not eligible, and an unclean election skips epochs', async (t) => {
+  const cluster = afterPowerCut()
+  for (const brokerId of [1, 2]) cluster.run('unregisterBroker', { brokerId })
+  t.same(cluster.partition('a').eligibleLeaderReplicas, [3])
+  cluster.register(3, { hasLockedLogDirs: true })
+  cluster.beat(3)
+  const { leader, leaderEpoch } = cluster.partition('a')
+  t.equal(leader, -1, 'the logs are compared first')
+  cluster.run('electLeaders', { election: 'unclean', topicPartitions: null })
+  t.match(cluster.partition('a'), { leader: 3, leaderEpoch: leaderEpoch + 1_001 })
 })

@@ -75,6 +75,7 @@ export const inputs: {
   alterPartition: { ...broker, topics: [] },
   assignReplicasToDirectories: { ...broker, directories: [] },
   holdPartitions: { restoredAt: null, partitions: [] },
+  doubtReplicas: { ...broker, partitions: [] },
   reportLogEnds: { ...broker, logs: [] },
   adoptTopic: { topicId: 'K0nhSs5RSLy39-FQstbAow', name: 'adopted' },
   fenceSilentBrokers: {},

@@ -47,7 +47,7 @@ export const fenceSilentBrokers = ({ sessionTimeoutMs, partitionsInTurn }: Setti
       }
       const { brokerEpoch } = broker
       const heard = tx.heartbeats.get(broker.brokerId)!
-      tx.heartbeats.set(broker.brokerId, { ...heard, shutdownOffset: undefined })
+      tx.heartbeats.set(broker.brokerId, { ...heard, shutdownOffset: undefined, isHandingOver: false })
       tx.BrokerRegistrationChange({ brokerId: broker.brokerId, brokerEpoch, fenced: true })
       if (sweep(tx, { brokerId: broker.brokerId, cause: 'away' }, partitionsInTurn))
         tx.sweeping.own.add(broker.brokerId)

@@ -27,7 +27,7 @@ type State = 'fenced' | 'unfenced' | 'leaving' | 'gone'
  *
  * Refuses with STALE_BROKER_EPOCH: the broker must register again.
  */
-export const heartbeat = ({ partitionsInTurn }: Settings) =>
+export const heartbeat = ({ partitionsInTurn, sessionTimeoutMs }: Settings) =>
   command(
     { ...cluster, heartbeats },
     request,
@@ -39,7 +39,9 @@ export const heartbeat = ({ partitionsInTurn }: Settings) =>
           message: `broker ${brokerId} is not registered with this epoch; it must register again`,
         })
       const isSwept = tx.sweeps.get(brokerId) !== undefined
-      const heard = { ...(tx.heartbeats.get(brokerId) ?? unheard), atMs: at.up, isOwn: true }
+      const isHandingOver =
+        (asked.wantFence || asked.wantShutDown) && areOthersHeard(tx, brokerId, at.up - sessionTimeoutMs / 2)
+      const heard = { ...(tx.heartbeats.get(brokerId) ?? unheard), atMs: at.up, isOwn: true, isHandingOver }
       tx.heartbeats.set(brokerId, heard)
       // Later leaders must not count that missed time.
       tx.silences.delete(brokerId)
@@ -106,6 +108,18 @@ function nextState(
   if (wantFence) return wantShutDown ? 'gone' : 'fenced'
   if (!wantShutDown) return 'unfenced'
   return leads ? 'leaving' : 'gone'
+}
+
+/** Whether this controller has had a heartbeat from every other unfenced broker since `sinceMs`. */
+function areOthersHeard(
+  { brokers, heartbeats }: Pick<Cluster, 'brokers'> & { readonly heartbeats: ReadonlyMap<number, Heard> },
+  ownId: number,
+  sinceMs: number,
+): boolean {
+  return Array.from(brokers).every(({ brokerId, fenced }) => {
+    const heard = heartbeats.get(brokerId)
+    return fenced || brokerId === ownId || (heard?.isOwn === true && heard.atMs >= sinceMs)
+  })
 }
 
 /** The lowest metadata offset among the brokers that are not shutting down. */

@@ -6,7 +6,7 @@ import type { Settings } from '../settings.ts'
 import { topicNamed } from '../topics/find-topic.ts'
 import { faultOfReplicas } from '../topics/new-partitions.ts'
 import { eachPartition, topicList } from './each-partition.ts'
-import { partitionChange } from './partition-change.ts'
+import { changePartition } from './change-partition.ts'
 import { back, towards } from './reassignment.ts'
 import { type RulesByTopic, rulesByTopic } from './rules.ts'
 
@@ -73,8 +73,7 @@ function reassign(
         'INVALID_REPLICA_ASSIGNMENT',
         'cannot cancel: none of the original replicas is in the ISR',
       )
-    const change = partitionChange(before, { ...target, election: rules.election }, rules)
-    if (change !== undefined) tx.PartitionChange(change)
+    changePartition(tx, before, { ...target, election: rules.election }, rules)
     return undefined
   }
   const message = faultOfReplicas(tx, replicas, replicas.length)
@@ -86,7 +85,6 @@ function reassign(
       'INVALID_REPLICATION_FACTOR',
       `the replication factor is ${count}, and allowReplicationFactorChange is false`,
     )
-  const change = partitionChange(before, towards(replicas, before), rules)
-  if (change !== undefined) tx.PartitionChange(change)
+  changePartition(tx, before, towards(replicas, before), rules)
   return undefined
 }

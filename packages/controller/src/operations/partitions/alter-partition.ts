@@ -5,7 +5,7 @@ import { type Cluster, cluster } from '../../state/cluster.ts'
 import { type Failure, failure } from '../../failure.ts'
 import type { Settings } from '../settings.ts'
 import { eachPartition, topicList } from './each-partition.ts'
-import { partitionChange } from './partition-change.ts'
+import { changePartition } from './change-partition.ts'
 import type { Partition } from '../../state/partition.ts'
 import { type RulesByTopic, rulesByTopic } from './rules.ts'
 
@@ -82,8 +82,7 @@ function alter(
     leaderRecoveryState: want.leaderRecoveryState,
     election: rules.election,
   }
-  const change = partitionChange(before, target, rules)
-  if (change !== undefined) tx.PartitionChange(change)
+  changePartition(tx, before, target, rules)
   const { leader: leaderId, ...after } = tx.partitions.get([topicId, partitionIndex])!
   if (leaderId !== brokerId)
     return failure('NEW_LEADER_ELECTED', `the ISR was changed, and broker ${leaderId} is the new leader`)

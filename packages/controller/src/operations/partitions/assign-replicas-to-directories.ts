@@ -2,10 +2,11 @@ import { Again, command, refuse } from '@quorate/store/core'
 import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import { type Failure, failure } from '../../failure.ts'
+import { doubtedReplicas } from '../../state/comparison.ts'
 import { OfflineDirectory } from '../../state/offline-directory.ts'
 import type { Settings } from '../settings.ts'
 import { areFew, areMany, eachPartition } from './each-partition.ts'
-import { partitionChange } from './partition-change.ts'
+import { changePartition } from './change-partition.ts'
 import { hasDirectory, type RulesByTopic, rulesByTopic } from './rules.ts'
 
 /**
@@ -90,21 +91,25 @@ function assign(
     return failure('NOT_LEADER_OR_FOLLOWER', `broker ${brokerId} has no replica of the partition`)
   const rules = rulesOf(topicId)
   const isDamaged = directory === OfflineDirectory.damaged
+  // A replica in doubt would be elected as complete.
+  if (!isDamaged && doubtedReplicas(before).includes(brokerId)) return undefined
   // Only `reportLogEnds` ends a hold.
   const own =
     !isDamaged && before.directories.includes(OfflineDirectory.held) ? OfflineDirectory.held : directory
   const directories = replicas.map((id, i) =>
     id === brokerId ? own : (before.directories[i] ?? rules.directoryOf(id)),
   )
-  const moved = partitionChange(before, { directories }, rules)
-  if (moved !== undefined) tx.PartitionChange(moved)
+  changePartition(tx, before, { directories }, rules)
   const now = tx.partitions.get([topicId, partitionIndex])!
   if (hasDirectory(tx, brokerId, own) || !(isDamaged || now.isr.includes(brokerId))) return undefined
   const target = { isr: now.isr.filter((id) => id !== brokerId), election: rules.election }
-  const change = partitionChange(now, target, rules)
+  changePartition(tx, now, target, rules)
   // A new leader epoch makes the leader forget how far the damaged log reached. It would otherwise add the replica back at once.
-  if (isDamaged && now.leader !== -1)
-    tx.PartitionChange({ topicId, partitionId: partitionIndex, leader: now.leader, ...change })
-  else if (change !== undefined) tx.PartitionChange(change)
+  if (
+    isDamaged &&
+    now.leader !== -1 &&
+    tx.partitions.get([topicId, partitionIndex])!.leaderEpoch === now.leaderEpoch
+  )
+    tx.PartitionChange({ topicId, partitionId: partitionIndex, leader: now.leader })
   return undefined
 }

@@ -1,7 +1,8 @@
 import { again, command, memory } from '@quorate/store/core'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import type { Settings } from '../settings.ts'
-import { type Election, partitionChange } from './partition-change.ts'
+import { changePartition } from './change-partition.ts'
+import type { Election } from './partition-change.ts'
 import { beforeAll, type PartitionSlice } from '../../state/packed/partition-rows.ts'
 import { rulesByTopic, type TopicRules } from './rules.ts'
 
@@ -50,7 +51,6 @@ function elect(
   for (const partition of partitions) {
     const rules = rulesOf(partition.topicId)
     const election = electionFor(rules)
-    const change = election && partitionChange(partition, { election }, rules)
-    if (change !== undefined) tx.PartitionChange(change)
+    if (election !== undefined) changePartition(tx, partition, { election }, rules)
   }
 }

@@ -6,7 +6,7 @@ import type { Settings } from '../settings.ts'
 import { topicNamed } from '../topics/find-topic.ts'
 import { earlierTurns, endTurn, forgetTurns } from '../topics/in-turns.ts'
 import { eachPartition, topicList } from './each-partition.ts'
-import { partitionChange } from './partition-change.ts'
+import { changePartition } from './change-partition.ts'
 import { beforeAll, type PartitionSlice } from '../../state/packed/partition-rows.ts'
 import type { Partition } from '../../state/partition.ts'
 import { type RulesByTopic, rulesByTopic, type TopicRules } from './rules.ts'
@@ -111,11 +111,7 @@ function elect(
   const [preferred] = replicas
   if (election === 'preferred' ? leader === preferred : leader !== -1)
     return failure('ELECTION_NOT_NEEDED', `broker ${leader} is already the leader`)
-  const change = partitionChange(partition, { election }, rules)
-  if (change !== undefined) {
-    tx.PartitionChange(change)
-    return undefined
-  }
+  if (changePartition(tx, partition, { election }, rules)) return undefined
   return election === 'preferred'
     ? failure('PREFERRED_LEADER_NOT_AVAILABLE', `broker ${preferred} cannot lead now`)
     : failure('ELIGIBLE_LEADERS_NOT_AVAILABLE', `none of [${replicas.join(', ')}] can lead now`)

@@ -1,4 +1,5 @@
 import type { NewRow } from '@quorate/store'
+import { isInDoubt } from '../../state/comparison.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
 import type { PartitionChange } from '../../state/partitions.ts'
@@ -22,8 +23,11 @@ export interface PartitionTarget {
 
 /** What a change depends on beside the partition. */
 export interface PartitionRules {
-  /** Whether a broker may currently lead its replica in `directory`. */
-  readonly canLead: (brokerId: number, directory: string | undefined) => boolean
+  /** Whether a broker may currently lead its replica in `directory`, or any replica. */
+  readonly canLead: (brokerId: number, directory?: string) => boolean
+  readonly isRegistered: (brokerId: number) => boolean
+  /** See `logComparison`. Brokers at level 0 get Kafka's rules. */
+  readonly comparisonLevel: (brokerId: number) => number
   /** The log directory that a new replica gets on a broker. */
   readonly directoryOf: (brokerId: number) => string
   /** The ISR size below which nothing is committed. */
@@ -31,7 +35,7 @@ export interface PartitionRules {
   /** Whether eligible leader replicas are enabled (KIP-966). */
   readonly hasEligibleLeaders: boolean
   /** Whether a last leader that may have lost records waits for `reportLogEnds`. Kafka elects it. */
-  readonly comparesLogs: (brokerId: number) => boolean
+  readonly comparesLogs: boolean
 }
 
 /** The fields of KRaft's PartitionChangeRecord. */
@@ -49,18 +53,32 @@ export function partitionChange(
   target: PartitionTarget,
   rules: PartitionRules,
 ): Change | undefined {
-  const assignment = completed({
-    isr: target.isr ?? before.isr,
-    replicas: target.replicas ?? before.replicas,
-    removingReplicas: target.removingReplicas ?? before.removingReplicas,
-    addingReplicas: target.addingReplicas ?? before.addingReplicas,
-  })
+  const wanted = target.isr ?? before.isr
+  const present = wanted.filter((id) => !isAbsent(before, id, rules))
+  const assignment = completed(
+    {
+      isr: keepsAbsent(present, rules) ? wanted : present,
+      replicas: target.replicas ?? before.replicas,
+      removingReplicas: target.removingReplicas ?? before.removingReplicas,
+      addingReplicas: target.addingReplicas ?? before.addingReplicas,
+    },
+    present,
+  )
   const eligible = eligibleLeaders(before, assignment, target.lostReplica, rules)
   const { leader, isUnclean } = elect(before, assignment, eligible, target.election ?? 'online', rules)
   const kept = keptIsr(before, assignment, target.lostReplica, rules)
   // A leader elected from outside the ISR becomes its only member.
   const isr = leader !== -1 && (isUnclean || assignment.isr.length === 0) ? [leader] : kept
   const isRemoved = before.replicas.some((id) => !assignment.replicas.includes(id))
+  const directories = directoriesFor(
+    before.replicas,
+    target.directories ?? before.directories,
+    assignment.replicas,
+    rules,
+  )
+  // Under a leader, a replica in doubt catches up like any other.
+  const staysEligible = (id: number): boolean =>
+    !isr.includes(id) && (leader === -1 || !isInDoubt(before, id))
   return changed(before, {
     // Start a new leader epoch, so that a removed replica stops following this leader.
     leader: leader === before.leader && !isRemoved ? undefined : leader,
@@ -68,17 +86,35 @@ export function partitionChange(
     replicas: assignment.replicas,
     removingReplicas: assignment.removingReplicas,
     addingReplicas: assignment.addingReplicas,
-    eligibleLeaderReplicas: isUnclean ? [] : eligible.filter((id) => !isr.includes(id)),
+    eligibleLeaderReplicas: isUnclean ? [] : eligible.filter(staysEligible),
     lastKnownElr:
       rules.hasEligibleLeaders || isr.length === 0 ? lastKnown(before, leader, rules) : before.lastKnownElr,
     leaderRecoveryState: isUnclean ? 1 : (target.leaderRecoveryState ?? before.leaderRecoveryState),
-    directories: directoriesFor(
-      before.replicas,
-      target.directories ?? before.directories,
-      assignment.replicas,
-      rules,
-    ),
+    directories:
+      isUnclean && isInDoubt(before, leader)
+        ? directories.with(assignment.replicas.indexOf(leader), rules.directoryOf(leader))
+        : directories,
   })
+}
+
+/** Whether the logs of `replicas` are compared, now that the one on a broker may have lost records or is gone. */
+export function isCompared(replicas: readonly number[], brokerId: number, rules: PartitionRules): boolean {
+  const reports = (id: number): boolean => rules.comparisonLevel(id) > 0
+  if (!rules.comparesLogs || replicas.length === 1) return false
+  return rules.isRegistered(brokerId) ? reports(brokerId) : replicas.some(reports)
+}
+
+/** Whether a member of the ISR cannot take part in replication for now, although it may have every committed record. */
+function isAbsent(before: Partition, brokerId: number, rules: PartitionRules): boolean {
+  return isInDoubt(before, brokerId) || (rules.comparisonLevel(brokerId) > 1 && !rules.canLead(brokerId))
+}
+
+/**
+ * Absent members stay in the ISR until its leader removes them, which proves that it has outlived them. If the controller did, a
+ * broker that died in the same power cut could end up as the only eligible leader. With no member left to lead, all become eligible.
+ */
+function keepsAbsent(present: readonly number[], rules: PartitionRules): boolean {
+  return present.length > 0 ? present.every((id) => rules.comparisonLevel(id) > 1) : !rules.hasEligibleLeaders
 }
 
 interface Assignment {
@@ -88,14 +124,16 @@ interface Assignment {
   readonly addingReplicas: readonly number[]
 }
 
-/** Completes a reassignment once all target replicas are in the ISR. */
-function completed(assignment: Assignment): Assignment {
+/** Completes a reassignment once the added replicas are in sync. It waits for the others only if the ISR would shrink without them. */
+function completed(assignment: Assignment, inSync: readonly number[]): Assignment {
   const { removingReplicas, addingReplicas } = assignment
   if (removingReplicas.length + addingReplicas.length === 0) return assignment
   const stays = (id: number): boolean => !removingReplicas.includes(id)
   const isr = assignment.isr.filter(stays)
   const replicas = assignment.replicas.filter(stays)
-  if (replicas.length === 0 || !replicas.every((id) => isr.includes(id))) return assignment
+  const remaining = inSync.filter(stays).length
+  const needed = Math.min(replicas.length, assignment.isr.length - addingReplicas.length)
+  if (remaining < Math.max(1, needed) || !addingReplicas.every((id) => inSync.includes(id))) return assignment
   return { isr, replicas, removingReplicas: [], addingReplicas: [] }
 }
 
@@ -104,14 +142,15 @@ function eligibleLeaders(
   before: Partition,
   { isr, replicas }: Assignment,
   lostReplica: number | undefined,
-  { minInsyncReplicas, hasEligibleLeaders }: PartitionRules,
+  rules: PartitionRules,
 ): readonly number[] {
-  if (!hasEligibleLeaders || isr.length >= minInsyncReplicas) return []
+  if (!rules.hasEligibleLeaders || isr.length >= rules.minInsyncReplicas) return []
   const known = new Set([...before.eligibleLeaderReplicas, ...before.isr])
   const isEligible = (id: number): boolean =>
     replicas.includes(id) &&
     !isr.includes(id) &&
     id !== lostReplica &&
+    (rules.isRegistered(id) || !isCompared(replicas, id, rules)) &&
     replicaDirectory(before, id) !== OfflineDirectory.damaged
   return [...known].filter(isEligible).toSorted((a, b) => a - b)
 }
@@ -131,10 +170,11 @@ function elect(
   if (leader !== undefined) return { leader, isUnclean: false }
   const [last] = before.lastKnownElr
   if (rules.hasEligibleLeaders && complete.length === 0 && last !== undefined && canLead(last)) {
-    const isCompared = election !== 'unclean' && replicas.length > 1 && rules.comparesLogs(last)
-    if (!isCompared) return { leader: last, isUnclean: true }
+    if (election === 'unclean' || !isCompared(replicas, last, rules)) return { leader: last, isUnclean: true }
   }
-  const any = election === 'unclean' ? replicas.find((id) => canLead(id)) : undefined
+  // A replica in doubt lacks at most one write.
+  const isClosest = (id: number): boolean => isInDoubt(before, id) && rules.canLead(id)
+  const any = election === 'unclean' ? (complete.find(isClosest) ?? replicas.find(canLead)) : undefined
   return any === undefined ? { leader: -1, isUnclean: false } : { leader: any, isUnclean: true }
 }
 
@@ -143,12 +183,12 @@ function keptIsr(
   before: Partition,
   { isr, replicas }: Assignment,
   lostReplica: number | undefined,
-  { hasEligibleLeaders, comparesLogs }: PartitionRules,
+  rules: PartitionRules,
 ): readonly number[] {
-  if (isr.length > 0 || hasEligibleLeaders) return isr
+  if (isr.length > 0 || rules.hasEligibleLeaders) return isr
   const hasLost = (id: number): boolean =>
-    id === lostReplica || replicaDirectory(before, id) === OfflineDirectory.damaged
-  return before.isr.filter((id) => !(replicas.length > 1 && hasLost(id) && comparesLogs(id)))
+    id === lostReplica || !rules.isRegistered(id) || replicaDirectory(before, id) === OfflineDirectory.damaged
+  return before.isr.filter((id) => !(hasLost(id) && isCompared(replicas, id, rules)))
 }
 
 /** The last leader of a leaderless partition; empty while it has a leader. */

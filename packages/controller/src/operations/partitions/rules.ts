@@ -1,6 +1,6 @@
 import { isActive } from '../../state/activity.ts'
-import type { Cluster } from '../../state/cluster.ts'
-import { logComparison } from '../../state/comparison.ts'
+import type { Cluster, ClusterView } from '../../state/cluster.ts'
+import { comparisonLevel } from '../../state/comparison.ts'
 import { configByTopic } from '../configs/effective.ts'
 import type { Election, PartitionRules } from './partition-change.ts'
 
@@ -11,7 +11,7 @@ const unassignedDirectory = 'AAAAAAAAAAAAAAAAAAAAAQ'
 const anyDirectory: readonly string[] = [unassignedDirectory, 'AAAAAAAAAAAAAAAAAAAAAA']
 
 /** The directory that a new replica gets: the only one that its broker has, or none yet. */
-export function directoryOf({ brokers }: Pick<Cluster, 'brokers'>, brokerId: number): string {
+export function directoryOf({ brokers }: Pick<ClusterView, 'brokers'>, brokerId: number): string {
   const directories = brokers.get(brokerId)?.logDirs ?? []
   return directories.length === 1 ? directories[0]! : unassignedDirectory
 }
@@ -32,6 +32,13 @@ export interface TopicRules extends PartitionRules {
   readonly election: Election
 }
 
+interface BrokerFacts {
+  /** Its log directories; none if it may not lead. */
+  readonly usable: ReadonlySet<string>
+  readonly level: number
+  readonly isRegistered: boolean
+}
+
 /** Looks up the rules of a topic. It is valid while brokers and configs do not change. */
 export type RulesByTopic = (topicId: string) => TopicRules
 
@@ -39,23 +46,28 @@ export type RulesByTopic = (topicId: string) => TopicRules
  * The current rules for changing partitions, from topic configs and live brokers. Shared values are looked up once, because a
  * broker failure may affect a hundred thousand topics.
  */
-export function rulesByTopic(tx: Cluster): RulesByTopic {
-  /** The log directories of each broker; none if it may not lead. */
-  const known = new Map<number, ReadonlySet<string>>()
-  const canLead: PartitionRules['canLead'] = (brokerId, directory = unassignedDirectory) => {
-    let usable = known.get(brokerId)
-    if (usable === undefined) {
-      usable = new Set(isActive(tx, brokerId) ? [...anyDirectory, ...tx.brokers.get(brokerId)!.logDirs] : [])
-      known.set(brokerId, usable)
+export function rulesByTopic(tx: ClusterView): RulesByTopic {
+  const known = new Map<number, BrokerFacts>()
+  const factsOf = (brokerId: number): BrokerFacts => {
+    let facts = known.get(brokerId)
+    if (facts === undefined) {
+      const broker = tx.brokers.get(brokerId)
+      const usable = new Set(isActive(tx, brokerId) ? [...anyDirectory, ...broker!.logDirs] : [])
+      known.set(
+        brokerId,
+        (facts = { usable, level: comparisonLevel(broker), isRegistered: broker !== undefined }),
+      )
     }
-    return usable.has(directory)
+    return facts
   }
+  const canLead: PartitionRules['canLead'] = (brokerId, directory = unassignedDirectory) =>
+    factsOf(brokerId).usable.has(directory)
+  const isRegistered = (brokerId: number): boolean => factsOf(brokerId).isRegistered
+  const level = (brokerId: number): number => factsOf(brokerId).level
   const directory = (brokerId: number): string => directoryOf(tx, brokerId)
   const hasEligibleLeaders = (tx.features.get('eligible.leader.replicas.version')?.featureLevel ?? 0) > 0
   const minInsyncReplicas = configByTopic(tx, 'min.insync.replicas')
   const unclean = configByTopic(tx, 'unclean.leader.election.enable')
-  const comparesLogs = (brokerId: number): boolean =>
-    tx.brokers.get(brokerId)?.features.some(({ name }) => name === logComparison.name) === true
   let last: TopicRules | undefined
   return (topicId) => {
     if (last?.topicId === topicId) return last
@@ -65,13 +77,15 @@ export function rulesByTopic(tx: Cluster): RulesByTopic {
     last = {
       topicId,
       canLead,
+      isRegistered,
+      comparisonLevel: level,
       directoryOf: directory,
       // Kafka uses the first partition's replica count for all.
       minInsyncReplicas:
         least === 1 ? least : Math.min(least, tx.partitions.get([topicId, 0])!.replicas.length),
       hasEligibleLeaders,
       // Such a topic prefers any leader to waiting for a broker.
-      comparesLogs: isUnclean ? () => false : comparesLogs,
+      comparesLogs: !isUnclean,
       election: isUnclean ? 'unclean' : 'online',
     }
     return last

@@ -2,10 +2,13 @@ import { command, memory, refuse, type Row, type Tx } from '@quorate/store/core'
 import { z } from 'zod'
 import { isActive } from '../../state/activity.ts'
 import { cluster } from '../../state/cluster.ts'
-import { lacksCompleteReplica } from '../../state/comparison.ts'
+import { doubtedReplicas, lacksCompleteReplica } from '../../state/comparison.ts'
 import { OfflineDirectory, replicaDirectory } from '../../state/offline-directory.ts'
 import type { Partition } from '../../state/partition.ts'
+import { changePartition } from '../partitions/change-partition.ts'
 import { directoryOf, rulesByTopic } from '../partitions/rules.ts'
+import { comparedReplicas } from '../partitions/waiting.ts'
+import { moveReplica } from './doubt-replicas.ts'
 
 const logEnd = {
   topicId: z.string(),
@@ -20,6 +23,8 @@ const logEnd = {
   endOffset: z.int().min(0),
   /** The log may have gaps. It leads only if it is newer than all others, and otherwise counts as damaged. */
   isSalvaged: z.boolean().default(false),
+  /** For a replica in doubt: where the log would end with the discarded write, or -1 if that is unknown. */
+  discardedEndOffset: z.int().min(-1).default(-1),
 }
 
 /** A report, and the registration that it belongs to. */
@@ -41,6 +46,8 @@ const skippedEpochs = 100_000
  * one with the newest log leads, in an epoch above all that the logs hold. A broker repeats its reports until then.
  *
  * A partition whose eligible leaders have all lost records is decided in the same way, but also waits for its damaged replicas.
+ * So is one whose eligible leaders are all in doubt. A replica in doubt leads at once if the reports prove that it lacks no committed
+ * record.
  *
  * Refuses with STALE_BROKER_EPOCH.
  */
@@ -61,31 +68,56 @@ function record(tx: Tx<typeof parts>, report: LogEnd): void {
   const { topicId, partitionId } = report
   const partition = tx.partitions.get([topicId, partitionId])
   if (partition?.leaderEpoch !== report.leaderEpoch) return
-  const awaited = awaitedReplicas(tx, partition)
-  if (!awaited.includes(report.brokerId)) return
-  // It may have more than all others, which only a salvage can tell.
-  if (awaited.some((id) => replicaDirectory(partition, id) === OfflineDirectory.damaged)) return
+  // A controller of 9bc87017 that elects a leader leaves the replicas in doubt eligible, where they cannot catch up.
+  if (partition.leader !== -1) return void changePartition(tx, partition, {}, rulesByTopic(tx)(topicId))
+  const awaited = comparedReplicas(tx, partition)
+  const senders = awaited.length > 0 ? awaited : doubtedReplicas(partition)
+  if (!senders.includes(report.brokerId)) return
   const key = `${topicId}-${partitionId}`
   const known = [report, ...(tx.logEnds.get(key) ?? [])]
-  const reports = awaited.flatMap(
+  const reports = senders.flatMap(
     (id) =>
       known.find(
         ({ brokerId, brokerEpoch, leaderEpoch }) =>
           brokerId === id &&
-          brokerEpoch === tx.brokers.get(id)!.brokerEpoch &&
+          brokerEpoch === tx.brokers.get(id)?.brokerEpoch &&
           leaderEpoch === partition.leaderEpoch,
       ) ?? [],
   )
   tx.logEnds.set(key, reports)
-  if (reports.length === awaited.length && resume(tx, partition, reports)) tx.logEnds.delete(key)
+  // A damaged replica may have more than all others, which only a salvage can tell.
+  const areAllKnown =
+    reports.length === awaited.length &&
+    !awaited.some((id) => replicaDirectory(partition, id) === OfflineDirectory.damaged)
+  if (electProven(tx, partition, reports) || (areAllKnown && resume(tx, partition, reports)))
+    tx.logEnds.delete(key)
 }
 
-function awaitedReplicas(tx: Tx<typeof parts>, partition: Partition): number[] {
-  const { topicId, replicas, lastKnownElr } = partition
-  const registered = replicas.filter((id) => tx.brokers.get(id) !== undefined)
-  return lacksCompleteReplica(partition) && rulesByTopic(tx)(topicId).comparesLogs(lastKnownElr[0]!)
-    ? registered
-    : registered.filter((id) => replicaDirectory(partition, id) === OfflineDirectory.held)
+/**
+ * Each replica in doubt had every committed record, so none lies beyond the end of its discarded write. Another one that reaches
+ * that far is complete.
+ *
+ * @returns whether there was one
+ */
+function electProven(tx: Tx<typeof parts>, partition: Partition, reports: readonly LogEnd[]): boolean {
+  const doubted = doubtedReplicas(partition)
+  const known = reports.filter(({ brokerId }) => doubted.includes(brokerId))
+  const [newest] = known.toSorted((a, b) => compare(b, a))
+  if (newest === undefined || !isActive(tx, newest.brokerId)) return false
+  if (
+    !known.some(
+      ({ discardedEndOffset: end, endOffset }) => end >= 0 && Math.max(end, endOffset) <= newest.endOffset,
+    )
+  )
+    return false
+  const { brokerId } = newest
+  moveReplica(
+    tx,
+    partition,
+    { brokerId, directory: directoryOf(tx, brokerId) },
+    rulesByTopic(tx)(partition.topicId),
+  )
+  return true
 }
 
 /** @returns false if no broker with the newest log can lead yet */
@@ -96,7 +128,7 @@ function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly Lo
     .map(({ brokerId }) => brokerId)
   if (isr.length === 0) return false
   // The newest log may still lack committed records, so this counts as an unclean election.
-  const isUnclean = lacksCompleteReplica(partition)
+  const isUnclean = lacksCompleteReplica(partition) || doubtedReplicas(partition).length > 0
   tx.partitions.set({
     ...partition,
     isr: isUnclean || newest.isSalvaged ? [isr[0]!] : isr,
@@ -104,6 +136,7 @@ function resume(tx: Tx<typeof parts>, partition: Partition, reports: readonly Lo
     leaderEpoch:
       Math.max(partition.leaderEpoch, ...reports.map(({ lastEpoch }) => lastEpoch)) + skippedEpochs,
     partitionEpoch: partition.partitionEpoch + 1,
+    eligibleLeaderReplicas: [],
     lastKnownElr: [],
     leaderRecoveryState: Number(isUnclean),
     // No other log has the gaps of a salvaged one, so all but the leader's are copied again.

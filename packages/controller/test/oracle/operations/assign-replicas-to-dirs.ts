@@ -14,7 +14,8 @@ interface Directory {
 }
 
 /**
- * Kafka knows nothing of eligible leaders while it moves a replica to another directory; and if that ends a reassignment, it
+ * Kafka knows nothing of eligible leaders while it moves a replica to another directory, so it does not record a last leader
+ * that it removes then; and if that ends a reassignment, it
  * changes the partition as it was once more.
  */
 function forgets({ brokers }: World['image'], partition: Partition): boolean {

@@ -4,8 +4,10 @@ import { knownFeatures } from '../../../src/operations/features/known-features.t
 import { UpgradeType } from '../../../src/operations/features/update-features.ts'
 import type { Operation } from '../operation.ts'
 
-// That of Raft is none that the metadata decides here.
-const names = [...knownFeatures.keys(), 'colour'].filter((name) => name !== 'kraft.version')
+// The metadata does not decide that of Raft here, and Kafka has no coordinator.version.
+const names = [...knownFeatures.keys(), 'colour'].filter(
+  (name) => name !== 'kraft.version' && name !== 'coordinator.version',
+)
 
 export const updateFeatures: Operation = {
   weight: 0.5,
