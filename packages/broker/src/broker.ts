@@ -164,7 +164,7 @@ class ClusterBroker implements Broker {
     // A reader that calls the controller comes late, so that the others do not wait for it.
     const readers: readonly ChangeReader<Controller>[] = [
       deltaApplierReader({ brokerId: id, clock, publishers }),
-      ...(this.#records === undefined ? [this.#inSyncSets] : []),
+      this.#records?.reader ?? this.#inSyncSets,
       ...options.readers,
       directories,
       last,

@@ -1,11 +1,22 @@
-import { type BackoffLimits, type Clock, limitRepeats, type Logger, type Random, sleep } from '@quorate/base'
-import { clusterConfig } from '@quorate/controller'
+import {
+  type BackoffLimits,
+  type Clock,
+  limitRepeats,
+  type Logger,
+  raceSignal,
+  type Random,
+  sleep,
+} from '@quorate/base'
+import { clusterConfig, type Controller } from '@quorate/controller'
+import type { ChangeReader } from '@quorate/store'
 import { Maintenance } from './cleanup/maintenance.ts'
 import { partitionKey, type PartitionName } from './delta-applier/local-partitions.ts'
 import type { DeltaPublisher } from './delta-applier/publisher.ts'
 import { storageFailed } from './errors.ts'
+import { doubtReplicas } from './failures/discarded-write.ts'
 import { keepUnknownLogs, keptLogs } from './failures/kept-logs.ts'
 import { LocalFailures } from './failures/local-failures.ts'
+import { reportWaitingPartitions } from './failures/waiting-partitions.ts'
 import type { ControllerChannel } from './controller-channel.ts'
 import { Throttle, throttledRate } from './replication/throttle.ts'
 import { memoryBudget } from './memory/memory-budget.ts'
@@ -28,7 +39,7 @@ import { isActive } from './replication/isr-proposal.ts'
 import type { PeerAddress } from './replication/peer-clients.ts'
 import { ReplicaFetchers } from './replication/replica-fetchers.ts'
 import { withIndexLogs } from './storage/index-logs.ts'
-import { type Claim, claimStorage } from './storage/ownership.ts'
+import { type Claim, claimStorage, wasUsedBy } from './storage/ownership.ts'
 
 /** What the replicas of a broker need from it. */
 export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions> {
@@ -107,6 +118,7 @@ export class ReplicaManager {
       wallTime: () => clock.wallTime(),
       buffer: (bytes) => buffer.add(bytes),
       isEligible: (id, epoch) => isActive(set.image, id) && set.image.brokers.get(id)?.brokerEpoch === epoch,
+      isAway: (id) => !isActive(set.image, id),
       onWritten: () => failures.disk.written(),
       onDiskFull: () => failures.disk.refused(),
       onDamage: (replica, error) => failures.repairs.begin(replica, error),
@@ -174,6 +186,17 @@ export class ReplicaManager {
     return this.#set
   }
 
+  /** Follows the publisher. A broker can be fenced without a change of its partitions. */
+  get reader(): ChangeReader<Controller> {
+    return {
+      name: 'followers of the broker',
+      read: async ({ image, rows, reset }, { signal }) => {
+        if (reset || Array.from(rows.brokers).some(({ key }) => !isActive(image, key)))
+          await this.#set.reviewLeaders(signal)
+      },
+    }
+  }
+
   /** The ISR changes that the leaders have decided on. */
   get proposer(): IsrProposer {
     return {
@@ -187,7 +210,12 @@ export class ReplicaManager {
 
   start(): void {
     const { signal } = this.#closing
-    const loops = [...this.#maintenance.run(), this.failures.disk.run(signal), this.#measureTransactions()]
+    const loops = [
+      ...this.#maintenance.run(),
+      this.failures.disk.run(signal),
+      this.#measureTransactions(),
+      reportWaitingPartitions(this.#options, signal),
+    ]
     const report = (error: unknown): void => {
       if (error !== signal.reason) this.#options.onFailure(error as Error)
     }
@@ -200,7 +228,9 @@ export class ReplicaManager {
     const { aside } = this.failures
     // After the first registration the logs are in use, and the replicas see what the metadata does to them.
     const keep = async (): Promise<boolean> => !claim.isFirst || keepUnknownLogs(aside, store.image, brokerId)
-    return (this.#claim = claimStorage(storage, claim, keep, logger))
+    const claimed = this.#confineDoubt(claim).then(() => claimStorage(storage, claim, keep, logger))
+    this.#claim = claimed
+    return claimed
   }
 
   /** The broker began or ceased to serve clients. */
@@ -218,6 +248,17 @@ export class ReplicaManager {
     await this.#maintenance.idle()
     await this.#set.close()
     await Promise.all([this.#fetchers.close(), this.#coordinators.close()])
+  }
+
+  /** Limits the storage's doubt to the replicas concerned, if it can. It precedes the claim, because a write would widen the doubt. */
+  async #confineDoubt({ isFirst, isRestored, registeredIncarnationId }: Claim): Promise<void> {
+    const { brokerId, storage, store } = this.#options
+    const { doubt } = storage
+    if (doubt?.logs === undefined || !isFirst || isRestored) return
+    if (!(await wasUsedBy(storage, registeredIncarnationId))) return
+    if (!(await raceSignal(doubtReplicas(store, brokerId, doubt.logs), this.#closing.signal))) return
+    this.failures.held.discardedEnds = doubt.logs
+    await doubt.clear().catch((error: unknown) => Promise.reject(storageFailed('*', error)))
   }
 
   #find({ topicId, partitionId }: PartitionName): Replica | undefined {

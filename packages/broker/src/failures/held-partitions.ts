@@ -1,5 +1,5 @@
-import { errorCode, type Logger } from '@quorate/base'
-import { lacksCompleteReplica } from '@quorate/controller/internal'
+import { errorCode, type Logger, type Offset } from '@quorate/base'
+import { doubtedReplicas, lacksCompleteReplica } from '@quorate/controller/internal'
 import type { ControllerChannel } from '../controller-channel.ts'
 import type { PartitionName } from '../delta-applier/local-partitions.ts'
 import type { Replica } from '../replicas/replica.ts'
@@ -9,7 +9,8 @@ type Controllers = Pick<ControllerChannel, 'execute'>
 /** The limit for one request. */
 const maxPartitionsInRequest = 1_000
 
-function* inRequests<Item>(items: readonly Item[]): Generator<Item[], void, undefined> {
+/** Splits partitions into requests. There is at least one. */
+export function* inRequests<Item>(items: readonly Item[]): Generator<Item[], void, undefined> {
   for (let from = 0; from === 0 || from < items.length; from += maxPartitionsInRequest)
     yield items.slice(from, from + maxPartitionsInRequest)
 }
@@ -38,6 +39,8 @@ export interface HeldPartitionsOptions {
 
 /** Reports the logs of the replicas whose metadata has gone back in time, or that may have lost records, so that the controller can elect the newest. */
 export class HeldPartitions {
+  /** By the name of a log: where it would end with the write that this start has discarded. */
+  discardedEnds: ReadonlyMap<string, Offset | undefined> = new Map()
   readonly #options: HeldPartitionsOptions
   readonly #replicas = new Set<Replica>()
 
@@ -85,14 +88,22 @@ export class HeldPartitions {
     const ends = [...this.#replicas]
       .filter((replica) => isAwaited(replica) && replica.log.busy === undefined)
       .filter(({ repair }) => repair === undefined || repair.isCandidate)
-      .map(({ partition: { topicId, partitionId, leaderEpoch }, log: { lastEpoch, endOffset }, repair }) => ({
-        topicId,
-        partitionId,
-        leaderEpoch,
-        lastEpoch,
-        endOffset,
-        isSalvaged: repair !== undefined,
-      }))
+      .map(
+        ({
+          partition: { topicId, partitionId, leaderEpoch },
+          log: { lastEpoch, endOffset },
+          repair,
+          key,
+        }) => ({
+          topicId,
+          partitionId,
+          leaderEpoch,
+          lastEpoch,
+          endOffset,
+          isSalvaged: repair !== undefined,
+          discardedEndOffset: this.discardedEnds.get(key) ?? -1,
+        }),
+      )
     if (brokerEpoch !== undefined && ends.length > 0)
       for (const logs of inRequests(ends))
         await store.execute.reportLogEnds?.({ brokerId, brokerEpoch, logs })
@@ -101,5 +112,5 @@ export class HeldPartitions {
 }
 
 function isAwaited({ isHeld, partition }: Replica): boolean {
-  return isHeld || lacksCompleteReplica(partition)
+  return isHeld || lacksCompleteReplica(partition) || doubtedReplicas(partition).length > 0
 }

@@ -1,7 +1,7 @@
 import { type Logger, nextOffset, type Offset } from '@quorate/base'
 import { isDamage } from '../errors.ts'
 import { decodeCheckpoint } from '../partition/checkpoint.ts'
-import { epochEnding } from '../partition/divergence.ts'
+import { epochEnding, followsUncleanElection } from '../partition/divergence.ts'
 import type { Replica } from '../replicas/replica.ts'
 import type { PartitionLog, PartitionStorage } from '../storage/partition-log.ts'
 import { hasOtherCopy, nextStep, type Repair } from '../partition/repair-plan.ts'
@@ -245,8 +245,9 @@ async function readableEnd(
   return isWanted() ? log.endOffset : undefined
 }
 
-/** Whether a damaged copy has committed records that the new copy never had, as after an unclean election. */
-function outlasts(copy: PartitionLog, { log }: Replica): boolean {
+/** Whether a damaged copy may have committed records that the new copy never had, as after an unclean election. */
+function outlasts(copy: PartitionLog, { log, partition }: Replica): boolean {
   const shared = epochEnding(log, copy.epochs.at(-1)?.epoch ?? -1)?.endOffset ?? log.startOffset
+  if (followsUncleanElection(partition, copy)) return copy.endOffset > shared
   return decodeCheckpoint(copy.checkpoint).highWatermark > shared
 }

@@ -1,4 +1,5 @@
 import { OfflineDirectory } from '@quorate/controller'
+import { doubtedReplicas } from '@quorate/controller/internal'
 import { directoryOf, isOffline, type Partition } from '../delta-applier/local-partitions.ts'
 import { mustReport, type Repair } from '../partition/repair-plan.ts'
 
@@ -19,7 +20,7 @@ export function wantedDirectory(partition: Partition, condition: ReplicaConditio
   const isOffered = repair?.isCandidate === true && partition.leader < 0
   if (repair !== undefined && !isOffered)
     return mustReport(repair, partition, brokerId) ? OfflineDirectory.damaged : undefined
-  if (current === OfflineDirectory.held) return undefined
+  if (current === OfflineDirectory.held || doubtedReplicas(partition).includes(brokerId)) return undefined
   if (!isDiskFull || isNeeded(partition, brokerId)) return 'online'
   return current === OfflineDirectory.diskFull ? undefined : OfflineDirectory.diskFull
 }

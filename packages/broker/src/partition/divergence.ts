@@ -1,4 +1,5 @@
 import type { Epoch, EpochStart, Offset } from '@quorate/base'
+import { uncleanEpochs } from '@quorate/controller/internal'
 
 /** The offsets and leader epochs of a log. */
 export interface LogShape {
@@ -47,6 +48,14 @@ export function divergence(
   const ending = epochEnding(leader, lastFetchedEpoch)
   if (ending === undefined) return 'reset'
   return ending.epoch < lastFetchedEpoch || ending.endOffset < fetchOffset ? ending : undefined
+}
+
+/** Whether a leader may have been elected uncleanly since the last batch of a log. Such an election skips epochs. */
+export function followsUncleanElection(
+  { leaderEpoch }: { readonly leaderEpoch: Epoch },
+  { epochs }: LogShape,
+): boolean {
+  return leaderEpoch - (epochs.at(-1)?.epoch ?? leaderEpoch) >= uncleanEpochs
 }
 
 /** The offset that a follower truncates to. Its next fetch verifies what is left. */

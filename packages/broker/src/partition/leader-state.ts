@@ -17,6 +17,8 @@ export interface LeaderFacts {
   readonly minInsyncReplicas: number
   /** Whether a broker is registered with this epoch, unfenced and not shutting down (KIP-841, KIP-903). */
   readonly isEligible: (brokerId: number, brokerEpoch: number) => boolean
+  /** Whether a broker is fenced or shutting down. The controller leaves it to the leader to remove it from the ISR. @default none is */
+  readonly isAway?: (brokerId: number) => boolean
 }
 
 /** An ISR that the leader asks the controller for. A broker epoch of -1 is not checked. */
@@ -46,9 +48,11 @@ interface Follower {
   caughtUpMs: number
   fetchedMs: number
   leaderEndAtFetch: Offset
-  /** It has reported that it cannot store more, so it will not keep up even if it has everything now. */
-  isDiskFull: boolean
+  /** It has reported that it cannot store more, or that it may have lost what it has fetched. */
+  isUnfit: boolean
 }
+
+const unfit: ReadonlySet<string | undefined> = new Set([OfflineDirectory.diskFull, OfflineDirectory.inDoubt])
 
 /**
  * The replication state of a partition's leader during one leader epoch: follower progress, the high watermark and ISR changes.
@@ -95,7 +99,8 @@ export class LeaderState {
   /** Whether only an event, and not the passing of time, can lead to another decision. */
   get isSettled(): boolean {
     const { isr, replicas, leaderRecoveryState } = this.#partition
-    if (isr.length < replicas.length || leaderRecoveryState !== 0) return false
+    if (isr.length < replicas.length || leaderRecoveryState !== 0 || this.#proposal !== undefined)
+      return false
     for (const { endOffset } of this.#followers.values()) if (endOffset !== this.#endOffset) return false
     return true
   }
@@ -138,12 +143,11 @@ export class LeaderState {
         caughtUpMs: partition.isr.includes(brokerId) ? nowMs : -Infinity,
         fetchedMs: -Infinity,
         leaderEndAtFetch: Infinity,
-        isDiskFull: false,
+        isUnfit: false,
       })
     }
     for (const [brokerId, follower] of this.#followers)
-      follower.isDiskFull =
-        partition.directories?.[partition.replicas.indexOf(brokerId)] === OfflineDirectory.diskFull
+      follower.isUnfit = unfit.has(partition.directories?.[partition.replicas.indexOf(brokerId)])
   }
 
   /** The leader's log is durable up to `endOffset`. */
@@ -194,15 +198,15 @@ export class LeaderState {
     return this.#isKeepingUp(follower, facts) && facts.isEligible(brokerId, follower.brokerEpoch)
   }
 
-  #isKeepingUp({ endOffset, caughtUpMs, isDiskFull }: Follower, { nowMs, maxLagMs }: LeaderFacts): boolean {
-    return !isDiskFull && (endOffset === this.#endOffset || nowMs - caughtUpMs <= maxLagMs)
+  #isKeepingUp({ endOffset, caughtUpMs, isUnfit }: Follower, { nowMs, maxLagMs }: LeaderFacts): boolean {
+    return !isUnfit && (endOffset === this.#endOffset || nowMs - caughtUpMs <= maxLagMs)
   }
 
   #belongsInIsr(brokerId: number, facts: LeaderFacts): boolean {
     const follower = this.#followers.get(brokerId)
     if (follower === undefined) return true
     if (!this.#isKeepingUp(follower, facts)) return false
-    if (this.#partition.isr.includes(brokerId)) return true
+    if (this.#partition.isr.includes(brokerId)) return facts.isAway?.(brokerId) !== true
     // A new leader's high watermark can be below what its predecessor committed.
     const committed = Math.max(this.#highWatermark, this.epochStartOffset)
     return follower.endOffset >= committed && facts.isEligible(brokerId, follower.brokerEpoch)

@@ -52,6 +52,8 @@ export function mustReport(repair: Repair, partition: Partition, brokerId: numbe
   return isr.includes(brokerId) || (leader >= 0 && leaderEpoch <= repair.suspectEpoch)
 }
 
+const suspect: ReadonlySet<string | undefined> = new Set([OfflineDirectory.damaged, OfflineDirectory.inDoubt])
+
 /** Whether a replica on another registered broker is known to have every committed record. */
 export function hasOtherCopy(
   partition: Partition,
@@ -59,6 +61,6 @@ export function hasOtherCopy(
   isRegistered: (brokerId: number) => boolean,
 ): boolean {
   return [...partition.isr, ...partition.eligibleLeaderReplicas].some(
-    (id) => id !== brokerId && isRegistered(id) && directoryOf(partition, id) !== OfflineDirectory.damaged,
+    (id) => id !== brokerId && isRegistered(id) && !suspect.has(directoryOf(partition, id)),
   )
 }

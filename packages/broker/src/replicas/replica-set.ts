@@ -72,6 +72,15 @@ export class ReplicaSet implements DeltaPublisher {
     this.#offset = changes.offset
   }
 
+  /** Lets the leaders remove from their ISRs the brokers that have been fenced. */
+  reviewLeaders(signal: AbortSignal): Promise<void> {
+    const { clock, isAway } = this.#context
+    const review = (replica: Replica): void => {
+      if (replica.leader !== undefined && replica.partition.isr.some(isAway)) replica.review()
+    }
+    return inTurns(this.#replicas.values(), review, { clock, signal })
+  }
+
   /** Fails the waiting requests, saves the checkpoints and closes the logs. */
   async close(): Promise<void> {
     const replicas = [...this.#replicas.values()]

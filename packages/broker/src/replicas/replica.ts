@@ -8,7 +8,8 @@ import { Serial } from '../serial.ts'
 import { type LogContext, ReplicaLog } from './replica-log.ts'
 
 /** What the replicas of one broker share. */
-export interface ReplicaContext extends LogContext, Pick<LeaderFacts, 'isEligible' | 'maxLagMs'> {
+export interface ReplicaContext
+  extends LogContext, Required<Pick<LeaderFacts, 'isAway' | 'isEligible' | 'maxLagMs'>> {
   readonly brokerId: number
   readonly clock: Clock
   readonly logger: Logger
@@ -102,6 +103,7 @@ export class Replica {
 
   /** Takes the role that `partition` gives it, once the writes of its previous role are finished. A log that cannot be trusted takes none. */
   assign(partition: LocalPartition): void {
+    const { isr } = this.partition
     this.isAssigned = true
     this.partition = partition
     this.log.replicatedOffset = 0
@@ -115,6 +117,7 @@ export class Replica {
       else if (mayFollow && this.repair === undefined)
         this.leader = new LeaderState(this.partition, this.log, this.#context.clock.now())
       this.hasServed ||= mayFollow
+      this.#sealAfter(isr)
       this.review()
       this.#context.onRoleChange(this)
     }
@@ -125,7 +128,9 @@ export class Replica {
   /** Applies a change within the same leader epoch. */
   update(partition: LocalPartition): void {
     if (partition.replicas.some((id) => !this.partition.replicas.includes(id))) this.log.replicatedOffset = 0
+    const { isr } = this.partition
     this.partition = partition
+    this.#sealAfter(isr)
     this.leader?.partitionChanged(partition, this.#context.clock.now())
     this.review()
     this.#context.onRoleChange(this)
@@ -152,11 +157,12 @@ export class Replica {
   review(): void {
     const { leader, log } = this
     if (leader !== undefined) {
-      const { clock, isEligible, maxLagMs, onProposal, onUnsettled } = this.#context
+      const { clock, isAway, isEligible, maxLagMs, onProposal, onUnsettled } = this.#context
       const { minInsyncReplicas, compacts, deletes, retentionBytes } = this.config
       const nowMs = clock.now()
       leader.appended(log.endOffset, nowMs)
-      if (leader.decide({ nowMs, maxLagMs, minInsyncReplicas, isEligible }) !== undefined) onProposal(this)
+      if (leader.decide({ nowMs, maxLagMs, minInsyncReplicas, isAway, isEligible }) !== undefined)
+        onProposal(this)
       log.highWatermark = leader.highWatermark
       log.replicatedOffset = compacts ? leader.replicatedOffset : 0
       log.compactedOffset = compacts ? leader.compactedOffset(log.cleaner.cleanOffset) : 0
@@ -164,5 +170,15 @@ export class Replica {
       if (!leader.isSettled) onUnsettled(this)
     }
     if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher()
+  }
+
+  /**
+   * A replica that has left the ISR is not awaited when this one discards its last write. So that write must not be one which the two
+   * have shared, and a checkpoint follows it.
+   */
+  #sealAfter(formerIsr: readonly number[]): void {
+    const { isr } = this.partition
+    const staysInSync = isr.includes(this.#context.brokerId) && this.repair === undefined
+    if (staysInSync && formerIsr.some((id) => !isr.includes(id))) void this.log.checkpoint()
   }
 }

@@ -1,6 +1,6 @@
 import type { Batch, Logger, Offset } from '@quorate/base'
 import { type BatchHeader, splitBatches, verifyBatch } from '@quorate/kafka-protocol'
-import { truncationOffset } from '../partition/divergence.ts'
+import { followsUncleanElection, truncationOffset } from '../partition/divergence.ts'
 import { readMarker } from '../partition/marker.ts'
 import { largestBatchBytes } from '../partition/topic-config.ts'
 import type { Replica } from '../replicas/replica.ts'
@@ -69,7 +69,9 @@ export async function applyAnswer(
           )
         )
           throw new Error(`cannot reset the log to offset ${logStartOffset}`)
-        if (!(await mayDiscard(replica, logStartOffset, context))) return false
+        // After an unclean election, the offsets that the leader has deleted may have held other records.
+        const from = followsUncleanElection(replica.partition, log) ? log.startOffset : logStartOffset
+        if (!(await mayDiscard(replica, from, context))) return false
         logger.info({ partition, logStartOffset }, "restarting a log at the leader's start offset")
         return await log.reset(logStartOffset, { producers, transactions })
       }
@@ -82,7 +84,10 @@ export async function applyAnswer(
   }
 }
 
-/** Keeps a copy of the records from `offset` on if any of them was committed, because no other replica may have it. */
+/**
+ * Keeps a copy of the records from `offset` on if any of them may have been committed, because no other replica may have it. The high
+ * watermark of a follower is only a lower bound, so after an unclean election that holds for all.
+ */
 async function mayDiscard(
   replica: Replica,
   offset: Offset,
@@ -90,12 +95,14 @@ async function mayDiscard(
 ): Promise<boolean> {
   const { key, name: partition, log, following } = replica
   const { startOffset, highWatermark, endOffset } = log
-  if (Math.max(offset, startOffset) >= highWatermark) return true
+  const from = Math.max(offset, startOffset)
+  if (from >= (followsUncleanElection(replica.partition, log) ? endOffset : highWatermark)) return true
+  const lacks = from < highWatermark ? 'lacks' : 'possibly lacks'
   const fields = { partition, offset, highWatermark, endOffset }
   try {
     logger.warn(
       { ...fields, log: await keep(key, log.scan(offset, endOffset)) },
-      'the leader lacks committed records after an unclean election; they are moved to a kept log, see quorate kept-logs list',
+      `the leader ${lacks} committed records after an unclean election; they are moved to a kept log, see quorate kept-logs list`,
     )
   } catch (err) {
     logger.error({ ...fields, err }, 'cannot keep the committed records that the leader lacks; retrying')

@@ -34,8 +34,8 @@ const format = struct({
  * Records in the storage which process uses it, before that process registers.
  *
  * Every acknowledged write is durable, so storage that the registered process used has lost nothing, however that process ended.
- * Any other storage (new, wiped, or a copy from an earlier start) makes the restart unclean, and so does one that may have
- * discarded an acknowledged write.
+ * Any other storage (new, wiped, or a copy from an earlier start) makes the restart unclean, and so does one that is still
+ * in doubt.
  *
  * @param keep - called before the claim is recorded, unless the metadata continues the history that the storage has seen
  * @returns whether the storage holds everything that the registered process acknowledged
@@ -70,6 +70,31 @@ export async function claimStorage(
   }
 }
 
+/** Whether a process has used the storage, so that it holds what that process wrote. @throws BROKER_STORAGE_FAILED */
+export async function wasUsedBy(
+  storage: PartitionStorage,
+  incarnationId: string | undefined,
+): Promise<boolean> {
+  try {
+    const log = await openOwner(storage)
+    try {
+      return ownerOf(log)?.incarnationIds.some((id) => id === incarnationId) === true
+    } finally {
+      await log.close()
+    }
+  } catch (error) {
+    throw storageFailed(ownerLogName, error)
+  }
+}
+
+function ownerOf({ checkpoint }: PartitionLog): ReturnType<typeof format.decode> | undefined {
+  const owner = checkpoint && format.decode(checkpoint, dialect)
+  if (owner === undefined || owner.version === dialect.version) return owner
+  throw new Error(
+    `the storage has version ${owner.version}, but this release reads version ${dialect.version}`,
+  )
+}
+
 /** A damaged owner record is replaced. The restart is then unclean, and no unknown log is deleted. */
 async function openOwner(storage: PartitionStorage): Promise<PartitionLog> {
   try {
@@ -88,11 +113,7 @@ async function recordClaim(
   doubt: PartitionStorage['doubt'],
 ): Promise<boolean> {
   const { clusterId, brokerId, incarnationId, registeredIncarnationId: registered } = claim
-  const owner = log.checkpoint && format.decode(log.checkpoint, dialect)
-  if (owner !== undefined && owner.version !== dialect.version)
-    throw new Error(
-      `the storage has version ${owner.version}, but this release reads version ${dialect.version}`,
-    )
+  const owner = ownerOf(log)
   if (owner !== undefined && (owner.clusterId !== clusterId || owner.brokerId !== brokerId))
     throw new BrokerError(
       'BROKER_STORAGE_MISMATCH',

@@ -78,10 +78,19 @@ export interface PartitionStorage extends AsyncDisposable {
   /** Whether a log that exists was only found, as a directory that an operator has copied there is. The broker does not delete it. */
   isForeign?(name: string): boolean
   /**
-   * Present if the storage has discarded its last write, and cannot tell whether that was acknowledged. The broker then restarts
-   * uncleanly, and calls `clear` once it has recorded that.
+   * Present if the storage has discarded its last write, and cannot tell whether that was acknowledged. The broker calls `clear`
+   * once it has recorded that. Until then, a restart must find the doubt again.
    */
-  readonly doubt?: { clear(): Promise<void> } | undefined
+  readonly doubt?:
+    | {
+        /**
+         * The logs that the write may have changed, each with the end offset that it would have, if the write is known to have only
+         * appended. Without it, the whole restart is unclean.
+         */
+        readonly logs?: ReadonlyMap<string, Offset | undefined> | undefined
+        clear(): Promise<void>
+      }
+    | undefined
   /** Idempotent. */
   close(): Promise<void>
 }

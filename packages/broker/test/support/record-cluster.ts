@@ -60,8 +60,8 @@ export class RecordCluster extends TestCluster {
   #tuning: Tuning = {}
 
   /** A cluster without brokers and topics. */
-  static async begin(t: Test, tuning: Tuning = {}): Promise<RecordCluster> {
-    const cluster = new RecordCluster({ controllers: 1, brokers: 0 })
+  static async begin(t: Test, tuning: Tuning = {}, sessionTimeoutMs = 9_000): Promise<RecordCluster> {
+    const cluster = new RecordCluster({ controllers: 1, brokers: 0, sessionTimeoutMs })
     t.teardown(() => cluster.close())
     cluster.#tuning = { replicaLagTimeMaxMs: 3_000, ...tuning }
     await cluster.start(1)
@@ -74,8 +74,9 @@ export class RecordCluster extends TestCluster {
     replicas: readonly number[],
     configs: Record<string, string | number | boolean> = {},
     tuning: Tuning = {},
+    sessionTimeoutMs?: number,
   ): Promise<RecordCluster> {
-    const cluster = await RecordCluster.begin(t, tuning)
+    const cluster = await RecordCluster.begin(t, tuning, sessionTimeoutMs)
     for (const id of replicas) await cluster.startBroker(id)
     const assignments = [{ partitionIndex: 0, brokerIds: [...replicas] }]
     await cluster.clock.settle(cluster.execute.createTopics({ topics: [{ name: 't', assignments }] }))

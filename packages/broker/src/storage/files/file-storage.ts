@@ -1,4 +1,4 @@
-import { type Cancel, limitRepeats, type Logger } from '@quorate/base'
+import { backgroundClock, type Cancel, type Clock, limitRepeats, type Logger } from '@quorate/base'
 import { LogError } from '@quorate/log'
 import { forEach } from '../../serial.ts'
 import { Admission } from '../admission.ts'
@@ -12,6 +12,7 @@ import { holdsSegments } from './log-directory.ts'
 import { type Change, emptyRecord, foundLog, isForeign, Kind, stateOf } from './log-state.ts'
 import { OpenFiles } from './open-files.ts'
 import { recover, type Recovered, type RecoveryContext } from './recover.ts'
+import type { TornGroup } from './replay.ts'
 import { type LogContext, StoredLog } from './stored-log.ts'
 import { Tidier } from './tidier.ts'
 import { Witness } from './witness.ts'
@@ -20,6 +21,8 @@ import { WriteBehind } from './write-behind.ts'
 /** Options of {@link FileStorage.open}. The directory exists, and the caller has locked it. */
 export interface FileStorageOptions extends RecoveryContext {
   readonly minFreeBytes: number
+  /** Paces the witness, which must follow the journal even while `clock` holds the background work. @default the machine's */
+  readonly witnessClock?: Clock
 }
 
 /** Leaves threads for the journal and for reads. */
@@ -41,6 +44,9 @@ export class FileStorage implements PartitionStorage {
   readonly #witness: Witness
   readonly #running = new Set<Promise<unknown>>()
   #journal!: Journal
+  /** A discarded group stays in the journal until its doubt is cleared, so that another start finds the same logs in doubt. */
+  #discarded: { readonly group: TornGroup; readonly logs: Recovered['doubted'] } | undefined
+  #erasing: Promise<void> | undefined
   #watching: Promise<void> | undefined
   #cancelTick: Cancel | undefined
   /** The files may differ from what the kernel shows, so nothing more goes to the catalog. */
@@ -51,12 +57,17 @@ export class FileStorage implements PartitionStorage {
   #closed: Promise<void> | undefined
 
   private constructor(options: FileStorageOptions, { catalog, testimony, logs, changed }: Recovered) {
-    const { path, disk, tuning, clock, minFreeBytes } = options
+    const { path, disk, tuning, clock, minFreeBytes, witnessClock = backgroundClock } = options
     const report = (error: unknown): void => void this.#explain(error)
     this.#logger = limitRepeats(options.logger, clock)
     const admitFiles = (): Promise<void> => this.#admission.admitFiles()
     this.#context = { ...options, catalog, openFiles: new OpenFiles(disk, tuning, report), admitFiles }
-    this.#witness = new Witness(options, catalog.summary.marker, testimony, report)
+    this.#witness = new Witness(
+      { ...options, clock: witnessClock },
+      catalog.summary.marker,
+      testimony,
+      report,
+    )
     this.#writeBehind = new WriteBehind(tuning, report)
     this.#admission = new Admission({
       measure: () => disk.space(path),
@@ -101,7 +112,12 @@ export class FileStorage implements PartitionStorage {
   }
 
   get doubt(): PartitionStorage['doubt'] {
-    return this.#witness.isInDoubt ? { clear: () => this.#witness.setDoubt(false) } : undefined
+    if (!this.#witness.isInDoubt && this.#discarded === undefined) return undefined
+    const clear = async (): Promise<void> => {
+      await this.#erase({ keepsDoubt: false })
+      await this.#witness.setDoubt(false)
+    }
+    return { logs: this.#discarded?.logs, clear }
   }
 
   async names(): Promise<string[]> {
@@ -194,12 +210,12 @@ export class FileStorage implements PartitionStorage {
     return log
   }
 
-  async #start({ catalog, end, hasDamage, hasGap }: Recovered): Promise<void> {
+  async #start({ catalog, end, hasDamage, hasGap, doubted }: Recovered): Promise<void> {
     const { path, disk, tuning, clock } = this.#context
     const renamed = [...this.#logs.values()].filter(({ state }) => state.previousName !== null)
     for (const log of renamed) await log.moveDirectory()
     // Opening the journal repairs it, so what it has lost must be on record first.
-    if (hasGap || end.torn) await this.#witness.setDoubt(true)
+    if (hasGap || (end.torn && doubted === undefined)) await this.#witness.setDoubt(true)
     const skipped = end.nextSequence + 1
     if (hasDamage) await this.#checkpoint(skipped)
     const { totalBytes = Infinity } = await disk.space(path).catch(() => ({ totalBytes: undefined }))
@@ -217,6 +233,8 @@ export class FileStorage implements PartitionStorage {
       },
       hasDamage ? { file: 0, position: 0, firstSequence: skipped, nextSequence: skipped } : end,
     )
+    if (end.torn && !hasDamage) this.#discarded = { group: end.torn, logs: doubted }
+    if (doubted === undefined) await this.#erase({ keepsDoubt: true })
     // A new storage cannot do without this commit. An old one has a good copy.
     if (!catalog.isMirrored)
       await catalog.commit().catch((error: unknown) => {
@@ -226,6 +244,16 @@ export class FileStorage implements PartitionStorage {
     for (const log of this.#changed)
       if (log.state.pending.length > 0) this.#writeBehind.add(log, log.state.pending)
     this.#scheduleTick(clock.now() + tuning.journalWipeMs)
+  }
+
+  /** Erases the discarded group, if there is one. The witness can keep its doubt only for the whole storage. */
+  async #erase({ keepsDoubt }: { readonly keepsDoubt: boolean }): Promise<void> {
+    const erase = async ({ group }: { readonly group: TornGroup }): Promise<void> => {
+      if (keepsDoubt) await this.#witness.setDoubt(true)
+      await this.#journal.erase(group).catch((error: unknown) => Promise.reject(this.#fail(error)))
+      this.#discarded = undefined
+    }
+    if (this.#discarded !== undefined) await (this.#erasing ??= erase(this.#discarded))
   }
 
   /** Until this is durable, a restart would move the directory of a new log with the old name. */
@@ -263,6 +291,7 @@ export class FileStorage implements PartitionStorage {
 
   async #commit(log: StoredLog, change: Change): Promise<void> {
     const { kind, batches, offset } = change
+    if (this.#discarded !== undefined) await this.#erase({ keepsDoubt: true })
     if (batches.length > 0) {
       for (let drained; (drained = this.#writeBehind.drained()) !== undefined;) await drained
       const admitted = this.#admission.admit(payloadBytes(batches), change.usesReserve)
@@ -297,6 +326,7 @@ export class FileStorage implements PartitionStorage {
   /** Makes all changes before `sequence` durable outside the journal. */
   async #checkpoint(sequence: number, isClosing = false): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure
+    if (this.#discarded !== undefined) await this.#erase({ keepsDoubt: true })
     const logs = [...this.#changed]
     this.#changed.clear()
     await forEach(logs, settlesAtOnce, (log) =>
@@ -315,7 +345,7 @@ export class FileStorage implements PartitionStorage {
     const { clock, tuning } = this.#context
     this.#cancelTick = clock.setTimer(tuning.tickMs, () => {
       if (this.#refusal !== undefined) return
-      const isWipeDue = clock.now() >= wipeAtMs
+      const isWipeDue = clock.now() >= wipeAtMs && this.#discarded === undefined
       if (isWipeDue) this.#journal.wipe()
       this.#journal.tick()
       this.#retry()
@@ -374,11 +404,12 @@ export class FileStorage implements PartitionStorage {
 
   async #close(): Promise<void> {
     this.#cancelTick?.()
-    await Promise.allSettled([...this.#running, this.#tidier.running, this.#watching])
+    await Promise.allSettled([...this.#running, this.#tidier.running, this.#watching, this.#erasing])
     await this.#journal.idle()
     await this.#writeBehind.close()
     // If this fails, the journal still has everything.
-    await this.#checkpoint(this.#journal.nextSequence, true).catch((error: unknown) => this.#explain(error))
+    if (this.#discarded === undefined)
+      await this.#checkpoint(this.#journal.nextSequence, true).catch((error: unknown) => this.#explain(error))
     await this.#release()
   }
 

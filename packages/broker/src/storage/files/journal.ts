@@ -16,7 +16,7 @@ import { isShortage } from './disk-errors.ts'
 import { changeBytes, dataBytes, encodeGroup, groupOverheadBytes } from './journal-format.ts'
 import { Entry } from './layout.ts'
 import type { Change } from './log-state.ts'
-import type { JournalEnd } from './replay.ts'
+import type { JournalEnd, TornGroup } from './replay.ts'
 
 /** What a journal works with. */
 export interface JournalContext extends CatalogPlace {
@@ -85,7 +85,7 @@ export class Journal {
     this.nextSequence = end.nextSequence
   }
 
-  /** Opens the files, or creates them, and continues at `end`. */
+  /** Opens the files, or creates them, and continues at `end`. Erase its torn group before the first change. */
   static async open(context: JournalContext, end: JournalEnd): Promise<Journal> {
     const { path, disk } = context
     const files: JournalFile[] = []
@@ -101,13 +101,16 @@ export class Journal {
       await disk.syncDirectory(path)
       // The replay may have read the last group from the page cache, after its write was interrupted or had failed.
       if (end.last) await files[end.file]!.handle.write(end.position - end.last.length, [end.last])
-      if (end.torn)
-        await files[end.torn.file]!.handle.write(end.torn.position, [Buffer.alloc(context.marker.length)])
       return journal
     } catch (error) {
       await journal.close()
       throw error
     }
+  }
+
+  /** Makes an incomplete group unrecognizable, so that its sequence number can be used again. */
+  erase({ file, position }: TornGroup): Promise<void> {
+    return this.#files[file]!.handle.write(position, [Buffer.alloc(this.#context.marker.length)])
   }
 
   /**

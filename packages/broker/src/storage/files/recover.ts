@@ -1,10 +1,10 @@
-import type { Clock, Logger, Random } from '@quorate/base'
+import { type Clock, type Logger, nextOffset, type Offset, type Random } from '@quorate/base'
 import { Catalog, type CatalogPlace } from './catalog.ts'
 import { markerBytes } from './journal-format.ts'
 import { Entry, logNameOf } from './layout.ts'
 import { holdsSegments, removeDirectory } from './log-directory.ts'
-import { foundLog, isForeign, type LogState } from './log-state.ts'
-import { emptyReplay, type Replay, replayJournal } from './replay.ts'
+import { foundLog, isForeign, Kind, type LogState } from './log-state.ts'
+import { emptyReplay, type Replay, replayJournal, type TornGroup } from './replay.ts'
 import { readUnlistedJournal } from './unlisted-journal.ts'
 import { readWitness, type Testimony } from './witness.ts'
 
@@ -22,6 +22,8 @@ export interface Recovered extends Pick<Replay, 'end' | 'hasDamage' | 'hasGap'> 
   readonly logs: readonly LogState[]
   /** The logs that differ from the catalog. */
   readonly changed: ReadonlySet<LogState>
+  /** The logs that a discarded last group may have changed, if nothing else is wrong: see `PartitionStorage.doubt`. */
+  readonly doubted: ReadonlyMap<string, Offset | undefined> | undefined
   /** Prepares the catalog for commits, and completes the deletions that a crash interrupted. */
   readonly prepare: () => Promise<void>
 }
@@ -95,9 +97,12 @@ export async function recover(context: RecoveryContext): Promise<Recovered> {
     for (const log of removed) await removeDirectory(context, log)
   }
   const isUnlisted = loaded === undefined && hasDamage
+  // Without the witness, any number of groups may have vanished after the incomplete one.
+  const isConfined = !hasDamage && durableSequence > 0 && !testimony.isInDoubt
   return {
     catalog,
     testimony,
+    doubted: end.torn && isConfined ? logsChangedBy(end.torn, logs) : undefined,
     logs: [...logs.values()],
     changed,
     end,
@@ -105,4 +110,20 @@ export async function recover(context: RecoveryContext): Promise<Recovered> {
     hasGap: hasGap || isUnlisted,
     prepare,
   }
+}
+
+function logsChangedBy(
+  { changes }: TornGroup,
+  logs: ReadonlyMap<number, LogState>,
+): Map<string, Offset | undefined> {
+  if (changes === undefined) return new Map(Array.from(logs.values(), ({ name }) => [name, undefined]))
+  const ends = new Map<string, Offset | undefined>()
+  for (const { kind, id, offset, batches } of changes) {
+    const name = logs.get(id)?.name
+    const onlyAppends = kind === Kind.write && offset === undefined
+    // A creation holds no records, and an older checkpoint only means a longer replay.
+    if (name === undefined || (onlyAppends && batches.length === 0)) continue
+    ends.set(name, onlyAppends ? nextOffset(batches.at(-1)!) : undefined)
+  }
+  return ends
 }

@@ -19,7 +19,14 @@ export interface JournalEnd {
   /** The bytes of the newest group. */
   readonly last?: Buffer
   /** A write that the crash interrupted, as far as anything shows. It must be erased before its sequence number is used again. */
-  readonly torn?: { readonly file: number; readonly position: number }
+  readonly torn?: TornGroup | undefined
+}
+
+/** The place of an incomplete group, and its changes if they are known. */
+export interface TornGroup {
+  readonly file: number
+  readonly position: number
+  readonly changes?: readonly Change[] | undefined
 }
 
 /** What a replay found. */
@@ -108,13 +115,15 @@ export async function replayJournal(
 
   const { file = 0, position: start = 0, end: position = 0 } = groups.at(-1) ?? {}
   const firstSequence = groups.find((group) => group.file === file)?.sequence ?? nextSequence
-  const nextPlaces = [
-    { file, position },
-    { file: 1 - file, position: 0 },
-  ]
+  const brokenAfter = (group: Pick<FoundGroup, 'end' | 'file'>): TornGroup | undefined =>
+    [
+      { file: group.file, position: group.end },
+      { file: 1 - group.file, position: 0 },
+    ].find((at) => hasBrokenHeader(files[at.file]!, summary.marker, at.position))
+  // If a further write has begun, it may have changed other logs.
   const torn = isTorn
-    ? newest
-    : nextPlaces.find((at) => hasBrokenHeader(files[at.file]!, summary.marker, at.position))
+    ? { ...newest, changes: brokenAfter(newest) ? undefined : newest.changes }
+    : brokenAfter({ file, end: position })
   const last = position > 0 && { last: files[file]!.subarray(start, position) }
   const end = { file, position, nextSequence, firstSequence, ...last, ...(torn && { torn }) }
   return { end, changed, deleted, hasGap, hasDamage: hasDamage || hasGap }

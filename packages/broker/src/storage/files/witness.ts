@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import type { Cancel, Clock } from '@quorate/base'
 import { Serial } from '../../serial.ts'
 import type { CatalogPlace } from './catalog.ts'
 import { type DiskFile, readFile } from './disk.ts'
@@ -25,24 +26,28 @@ export async function readWitness({ path, disk }: CatalogPlace, marker: Uint8Arr
   return isValid ? { sequence, isInDoubt } : { sequence: 0, isInDoubt: false }
 }
 
+type WitnessPlace = CatalogPlace & { readonly clock: Clock }
+
 /**
  * Records how far the journal reaches, in a file of its own. A journal that has lost its end looks like a shorter one.
  *
- * No acknowledgement waits for it. It is written after each group and synced at each tick, so it is current after the end of a
- * process, and up to a tick behind after a power cut.
+ * No acknowledgement waits for it. It is written after a group, but at most every `witnessMs`, and synced at each tick. So it is that
+ * much behind after the end of a process, and up to a tick after a power cut.
  */
 export class Witness {
-  readonly #place: CatalogPlace
+  readonly #place: WitnessPlace
   readonly #marker: Uint8Array
   readonly #onError: (error: unknown) => void
   readonly #writes = new Serial()
   #testimony: Testimony
   #synced: Testimony
+  /** Set during the pause after a write. */
+  #cancelPause: Cancel | undefined
   #isQueued = false
   #isClosed = false
   #file: DiskFile | undefined
 
-  constructor(place: CatalogPlace, marker: Uint8Array, found: Testimony, onError: (error: unknown) => void) {
+  constructor(place: WitnessPlace, marker: Uint8Array, found: Testimony, onError: (error: unknown) => void) {
     this.#place = place
     this.#marker = marker
     this.#onError = onError
@@ -55,12 +60,7 @@ export class Witness {
 
   advance(sequence: number): void {
     this.#testimony = { sequence, isInDoubt: this.isInDoubt }
-    if (this.#isQueued) return
-    this.#isQueued = true
-    void this.#run(() => {
-      this.#isQueued = false
-      return this.#write()
-    })
+    if (this.#cancelPause === undefined) this.#writeAndPause()
   }
 
   setDoubt(isInDoubt: boolean): Promise<void> {
@@ -80,7 +80,23 @@ export class Witness {
 
   close(): Promise<void> {
     this.#isClosed = true
+    this.#cancelPause?.()
     return this.#run(async () => this.#file?.[Symbol.asyncDispose]())
+  }
+
+  #writeAndPause(): void {
+    const { clock, tuning } = this.#place
+    const { sequence } = this.#testimony
+    this.#cancelPause = clock.setTimer(tuning.witnessMs, () => {
+      this.#cancelPause = undefined
+      if (this.#testimony.sequence !== sequence) this.#writeAndPause()
+    })
+    if (this.#isQueued) return
+    this.#isQueued = true
+    void this.#run(() => {
+      this.#isQueued = false
+      return this.#write()
+    })
   }
 
   #run(task: () => Promise<void>): Promise<void> {
