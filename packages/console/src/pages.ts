@@ -86,6 +86,8 @@ export interface PartitionRow {
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
   readonly isReassigning: boolean
+  /** For a partition without a leader: the brokers that it waits for, and the remedy. */
+  readonly waiting?: string
 }
 
 /** The beginning of a key, value or header. */

@@ -70,7 +70,7 @@ t.test('a large cluster is paged, searched and filtered without a scan', async (
     isPartial: true,
   })
   t.match(read('partitions', 'topic=wide&filter=offline&after=5000'), {
-    rows: [{ partition: 5_099 }],
+    rows: [{ partition: 5_099, waiting: /quorate elect-leaders --election-type unclean/ }],
     next: null,
   })
   t.match(read('partitions', 'topic=wide&after=50'), {

@@ -93,7 +93,7 @@ export function Partitions({ query, data }: PageProps<'partitions'>) {
                 'Partition',
                 ({ partition }) => <a href={href('records', { topic, partition })}>Partition {partition}</a>,
               ],
-              ['Status', (row) => <Status {...row} />],
+              ['Status', (row) => <Status {...row} />, 'wrap'],
               ['Replicas', ({ replicas }) => replicas.join(', ')],
               ['ISR', ({ isr }) => isr.join(', ') || '–'],
               ['Leader', ({ leader }) => leader ?? '–', 'number'],
@@ -112,8 +112,13 @@ export function Partitions({ query, data }: PageProps<'partitions'>) {
   )
 }
 
-function Status({ leader, isr, replicas, isReassigning }: PartitionRow) {
-  if (leader === null) return <Badge tone="critical">offline</Badge>
+function Status({ leader, isr, replicas, isReassigning, waiting }: PartitionRow) {
+  if (leader === null)
+    return (
+      <>
+        <Badge tone="critical">offline</Badge> <span class="muted">{waiting}</span>
+      </>
+    )
   if (isReassigning) return <Badge tone="warning">reassigning</Badge>
   return isr.length < replicas.length ? (
     <Badge tone="warning">under-replicated</Badge>

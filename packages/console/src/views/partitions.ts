@@ -1,4 +1,5 @@
 import { type ControllerImage, type Partition, topicNamed } from '@quorate/controller'
+import { waitingOf } from '@quorate/controller/internal'
 import { z } from 'zod'
 import { newestRecordsApi } from '../brokers/apis.ts'
 import { ConsoleError } from '../errors.ts'
@@ -28,7 +29,7 @@ export const partitions = view({
       const partition = image.partitions.get([topic.topicId, id])!
       const { leader, isr, replicas } = partition
       if (filter === undefined || (filter === 'offline' ? leader === -1 : isr.length < replicas.length))
-        rows.push(partitionRow(partition))
+        rows.push(partitionRow(image, partition))
     }
     const hasMore = id < topic.partitions && rows.length < matching
     return { topic, rows, next: hasMore ? String(id) : null, isPartial: hasMore && rows.length < pageSize }
@@ -40,11 +41,15 @@ export const records = view({
   needs: ({ topic }) => [onTopic('read', topic)],
   async read({ topic, partition: partitionId, before }, { store: { image }, brokers }): Promise<RecordsPage> {
     const { topicId } = existing(image, topic)
-    const leader = image.partitions.get([topicId, partitionId])?.leader
-    if (leader === undefined)
+    const partition = image.partitions.get([topicId, partitionId])
+    if (partition === undefined)
       throw new ConsoleError('CONSOLE_NOT_FOUND', `The topic "${topic}" has no partition ${partitionId}.`)
+    const { leader } = partition
     if (leader === -1)
-      throw new ConsoleError('CONSOLE_UNAVAILABLE', 'This partition is offline: it has no leader.')
+      throw new ConsoleError(
+        'CONSOLE_UNAVAILABLE',
+        `This partition is offline: it has no leader. Cause: ${waitingOf(image, partition).message}.`,
+      )
     const request = { topicId, partitionId, before: before ?? Number.MAX_SAFE_INTEGER }
     return { leader, ...(await brokers.request(leader, newestRecordsApi, request)) }
   },
@@ -56,7 +61,7 @@ function existing(image: ControllerImage, name: string) {
   return topic
 }
 
-function partitionRow(partition: Partition): PartitionRow {
+function partitionRow(image: ControllerImage, partition: Partition): PartitionRow {
   const { partitionId, leader, leaderEpoch, replicas, isr, addingReplicas, removingReplicas } = partition
   return {
     partition: partitionId,
@@ -65,5 +70,6 @@ function partitionRow(partition: Partition): PartitionRow {
     replicas,
     isr,
     isReassigning: addingReplicas.length + removingReplicas.length > 0,
+    ...(leader === -1 && { waiting: waitingOf(image, partition).message }),
   }
 }

@@ -159,6 +159,8 @@ function stateOf({
 export interface RowView<Item> {
   readonly columns: readonly Column[]
   readonly row: (item: Item) => readonly (string | number)[]
+  /** What is said of an item below the table, once for all items with the same text. */
+  readonly note?: (item: Item) => { readonly name: string; readonly text: string } | undefined
 }
 
 /** One line a topic. */
@@ -185,6 +187,7 @@ const offlineReasons: ReadonlyMap<string, string> = new Map([
   [OfflineDirectory.damaged, 'damaged'],
   [OfflineDirectory.diskFull, 'disk full'],
   [OfflineDirectory.held, 'held'],
+  [OfflineDirectory.inDoubt, 'in doubt'],
 ])
 
 /** One line a partition. */
@@ -199,7 +202,7 @@ export const partitionsView: RowView<PartitionDescription> = {
     { title: 'in sync' },
     { title: 'offline' },
   ],
-  row: ({ topic, partitionId, leader, leaderEpoch, partitionEpoch, replicas, isr, directories }) => [
+  row: ({ topic, partitionId, leader, leaderEpoch, partitionEpoch, replicas, isr, directories, waiting }) => [
     topic,
     partitionId,
     leader < 0 ? 'none' : leader,
@@ -207,10 +210,16 @@ export const partitionsView: RowView<PartitionDescription> = {
     partitionEpoch,
     replicas.join(' '),
     isr.join(' '),
-    directories
-      .flatMap((id, at) => (offlineReasons.has(id) ? [`${replicas[at]} (${offlineReasons.get(id)})`] : []))
+    replicas
+      .flatMap((id, at) => {
+        const reason =
+          offlineReasons.get(directories[at] ?? '') ?? (waiting?.brokers.includes(id) ? 'awaited' : undefined)
+        return reason === undefined ? [] : [`${id} (${reason})`]
+      })
       .join(' '),
   ],
+  note: ({ topic, partitionId, waiting }) =>
+    waiting && { name: `${topic}-${partitionId}`, text: waiting.message },
 }
 
 function agoText(milliseconds: number | undefined): string {

@@ -83,17 +83,29 @@ async function ageOf(client: ClusterClient): Promise<string | undefined> {
   }
 }
 
+/** Different notes below one table. */
+const maxNotes = 100
+
 async function printTable<Item>(
   pages: AsyncIterable<readonly Item[]>,
-  { columns, row }: RowView<Item>,
+  { columns, row, note }: RowView<Item>,
   terminal: Terminal,
 ): Promise<void> {
   const table = new GrowingTable(columns)
+  const notes = new Map<string, { readonly first: string; others: number }>()
   for await (const page of pages) {
     terminal.signal.throwIfAborted()
     for (const line of table.lines(page.map(row))) terminal.print(line)
+    for (const { name, text } of page.flatMap((item) => note?.(item) ?? [])) {
+      const known = notes.get(text)
+      if (known !== undefined) known.others += 1
+      else if (notes.size < maxNotes) notes.set(text, { first: name, others: 0 })
+    }
     await terminal.drained?.()
   }
+  if (notes.size > 0) terminal.print('')
+  for (const [text, { first, others }] of notes)
+    terminal.print(`${first}${others > 0 ? ` and ${others} more` : ''}: ${text}`)
 }
 
 /** Prints one JSON document, an item a line. */
