@@ -14,7 +14,7 @@ export async function runCampaign(
     server: quorate(),
     directory,
     nodes: 4,
-    canFillDisks: true,
+    hasDiskFaults: true,
     properties: quickFailover,
   })
   cluster.start()

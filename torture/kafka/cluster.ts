@@ -1,7 +1,8 @@
 import type { ChildProcess } from 'node:child_process'
-import { closeSync, openSync } from 'node:fs'
+import { closeSync, existsSync, openSync, renameSync, writeFileSync } from 'node:fs'
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { freeAddress } from '@quorate/base/testing'
 import { eventually, launch, outputOf, terminate } from '@quorate/testkit'
@@ -84,8 +85,8 @@ export interface ClusterOptions {
   readonly directory: string
   /** Brokers, with ids from 1. The first three are also controllers. */
   readonly nodes: number
-  /** Lets {@link ProcessCluster.setDiskFull} work. Only for Quorate. */
-  readonly canFillDisks?: boolean
+  /** Lets the cluster fill disks and interrupt writes. Only for Quorate. */
+  readonly hasDiskFaults?: boolean
   readonly properties?: Readonly<Record<string, number | string>>
 }
 
@@ -142,18 +143,21 @@ export class ProcessCluster implements AsyncDisposable {
   }
 
   /** Starts nodes without waiting for them. */
-  start(ids = this.ids): void {
+  start(ids = this.ids, server = this.#options.server): void {
     for (const id of ids) {
       const log = openSync(this.#path(id, 'log'), 'a')
-      const command = this.#options.server.start(this.#path(id, 'properties'))
+      const command = server.start(this.#path(id, 'properties'))
       const env = {
         ...process.env,
-        NODE_OPTIONS: `--import=${import.meta.resolve('./full-disk.ts')}`,
+        NODE_OPTIONS: ['./full-disk.ts', './interrupted-write.ts']
+          .map((file) => `--import=${import.meta.resolve(file)}`)
+          .join(' '),
+        INTERRUPT_FLAG: this.#path(id, 'interrupt'),
         FULL_DISK_FLAG: this.#path(id, 'full'),
       }
       this.#processes.set(
         id,
-        launch(command, { stdio: ['ignore', log, log], ...(this.#options.canFillDisks && { env }) }),
+        launch(command, { stdio: ['ignore', log, log], ...(this.#options.hasDiskFaults && { env }) }),
       )
       closeSync(log)
     }
@@ -176,6 +180,28 @@ export class ProcessCluster implements AsyncDisposable {
   async wipe(id: number): Promise<void> {
     await rm(this.#path(id, 'data'), { recursive: true })
     await outputOf([...this.#options.server.format(this.#path(id, 'properties')), '--join'])
+  }
+
+  /**
+   * Kills all nodes at once. Those of `torn` are in a write of their journal then, which ends in its header or in its data.
+   *
+   * @returns the interrupted groups, by node. A node that had nothing to write has none
+   */
+  async cutPower(torn: ReadonlyMap<number, 'data' | 'header'>): Promise<Map<number, Buffer>> {
+    const groupOf = (id: number): string => this.#path(id, 'interrupt.group')
+    for (const [id, where] of torn) {
+      writeFileSync(this.#path(id, 'new'), where)
+      renameSync(this.#path(id, 'new'), this.#path(id, 'interrupt'))
+    }
+    const isPending = (): boolean => [...torn.keys()].some((id) => !existsSync(groupOf(id)))
+    for (let waits = 0; waits < 50 && isPending(); waits++) await sleep(5)
+    await Promise.all(this.processes.map((child) => terminate(child)))
+    const groups = new Map<number, Buffer>()
+    for (const id of torn.keys()) {
+      if (existsSync(groupOf(id))) groups.set(id, await readFile(groupOf(id)))
+      for (const file of [groupOf(id), this.#path(id, 'interrupt')]) await rm(file, { force: true })
+    }
+    return groups
   }
 
   setDiskFull(id: number, isFull: boolean): Promise<void> {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { terminate } from '@quorate/testkit'
+import { eventually, terminate } from '@quorate/testkit'
 import { type Random, seededRandom } from '../random.ts'
-import type { ProcessCluster } from './cluster.ts'
+import { type ProcessCluster, withAdmin } from './cluster.ts'
 import { damageReplica, fillDisk } from './disk-faults.ts'
 
 /** The length and the files of a campaign. */
@@ -47,6 +47,19 @@ export const faults = {
   async 'SIGKILL of all nodes'(cluster) {
     await Promise.all(cluster.processes.map((child) => terminate(child)))
     cluster.start()
+  },
+  async 'power cut of all nodes'(cluster, id, _, random) {
+    await cluster.cutPower(new Map([[id, random.pick(['data', 'header'] as const)]]))
+    const away = random.pick(cluster.ids)
+    cluster.start(cluster.ids.filter((other) => other !== away))
+    // Of three replicas, at least one is back and intact.
+    await eventually(`all partitions have a leader without broker ${away}`, () =>
+      withAdmin(cluster.brokers.toSpliced(away - 1, 1), async (admin) => {
+        const partitions = (await admin.fetchTopicMetadata()).topics.flatMap((topic) => topic.partitions)
+        return partitions.every(({ leader }) => leader > 0 && leader !== away)
+      }),
+    )
+    cluster.start([away])
   },
 } satisfies Record<string, Fault>
 

@@ -6,6 +6,7 @@ import { readFile, writeFile } from '../../packages/broker/src/storage/files/dis
 import { findGroups } from '../../packages/broker/src/storage/files/journal-format.ts'
 import { Entry } from '../../packages/broker/src/storage/files/layout.ts'
 import { SideFile } from '../../packages/broker/src/storage/files/side-file.ts'
+import { defaultTuning } from '../../packages/broker/src/storage/files/tuning.ts'
 import { isFiller } from '../../packages/broker/src/storage/gaps.ts'
 import type { PartitionStorage } from '../../packages/broker/src/storage/partition-log.ts'
 import { salvageDirectory } from '../../packages/broker/src/storage/salvage-storage.ts'
@@ -148,8 +149,9 @@ async function write(storage: PartitionStorage, model: Model, random: Random): P
   await log.close()
 }
 
-/** No acknowledgement waits for the witness, which takes a few turns. */
+/** No acknowledgement waits for the witness, which takes a few milliseconds. */
 async function untilWitnessed(disk: SimulatedDisk): Promise<void> {
+  await setTimeout(2 * defaultTuning.witnessMs)
   for (let turns = 0; turns < 5; turns++) await setTimeout(1).then(() => disk.syncDirectory(path))
 }
 
