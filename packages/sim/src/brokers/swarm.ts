@@ -39,6 +39,12 @@ export function swarmOfParted(seed: number): SwarmConfiguration {
   return { ...configuration, cluster: { ...cluster, voters: 3, observers: 2 + (seed % 3) } }
 }
 
+/** The configuration of `seed` for a run with power cuts and no random faults: three to five brokers. */
+export function swarmOfPowerCuts(seed: number): SwarmConfiguration {
+  const { cluster, ...configuration } = swarmOfParted(seed)
+  return { ...configuration, cluster: { ...cluster, observers: cluster.observers + 1 } }
+}
+
 /**
  * What `seed` decides for brokers with records: shorter runs with more crashes, since partitions fail over and recover only when
  * a process ends. Faults of the metadata's snapshots are left to {@link swarmOfBrokers}.

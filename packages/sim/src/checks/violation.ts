@@ -84,6 +84,7 @@ export type Rule =
   | 'an isolated broker stops serving'
   | 'committed records do not change'
   | 'no committed record is lost'
+  | 'intact in-sync replicas lead after a power cut'
   | 'no record is duplicated'
   | 'records keep their order'
   | 'only committed transactions are read'

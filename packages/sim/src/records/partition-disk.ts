@@ -1,31 +1,50 @@
-import { type Clock, sleep } from '@quorate/base'
+import { type Clock, nextOffset, sleep } from '@quorate/base'
 import { memoryPartitionStorage, type PartitionLog, type PartitionStorage } from '@quorate/broker'
 import type { ApplicationOptions } from '../cluster/application.ts'
 import type { Weather } from './weather.ts'
 
-/** The partitions of one node. Changes take time, and a crash may or may not have applied the ones in progress. */
+/** A change of one log. */
+interface Write {
+  readonly name: string
+  /** The offsets that it adds, if it only appends. */
+  readonly appended?: { readonly from: number; readonly to: number } | undefined
+  readonly apply: () => Promise<void>
+}
+
+/** The partitions of one node. Changes take time. A crash leaves those in progress applied, not begun, or half written. */
 export class PartitionDisk {
   /** The registrations that were made with this disk. */
   readonly brokerEpochs = new Set<number | undefined>()
   /** The logs as they are durable, by name. */
   readonly logs = new Map<string, PartitionLog>()
+  /** The logs that a restart has found in doubt. */
+  readonly doubted = new Set<string>()
   readonly #storage = memoryPartitionStorage()
   readonly #options: ApplicationOptions
   readonly #weather: Weather
-  readonly #inProgress = new Set<() => Promise<void>>()
+  readonly #inProgress = new Set<Write>()
+  #last: Write | undefined
+  #doubt: PartitionStorage['doubt']
 
   constructor(options: ApplicationOptions, weather: Weather) {
     this.#options = options
     this.#weather = weather
   }
 
+  get isWriting(): boolean {
+    return this.#inProgress.size > 0
+  }
+
   /** The storage of a new process, which ends with its clock. */
   mount(clock: Clock): PartitionStorage {
-    for (const apply of this.#inProgress) if (this.#options.random.chance(0.5)) void apply()
-    this.#inProgress.clear()
+    this.#recover()
+    const doubt = (): PartitionStorage['doubt'] => this.#doubt
     const storage = this.#storage
     return {
       ...storage,
+      get doubt() {
+        return doubt()
+      },
       open: async (name) => {
         await sleep(clock, this.#weather.diskMs())
         const log = await storage.open(name)
@@ -33,16 +52,46 @@ export class PartitionDisk {
         return this.#slowed(name, log, clock)
       },
       rename: (from, to) =>
-        this.#change(clock, () => {
+        this.#change(clock, from, () => {
           this.logs.delete(from)
           return storage.rename!(from, to)
         }),
       delete: (name) =>
-        this.#change(clock, () => {
+        this.#change(clock, name, () => {
           this.logs.delete(name)
           return storage.delete(name)
         }),
     }
+  }
+
+  #recover(): void {
+    const { random, monitor } = this.#options
+    const [writes, last] = [[...this.#inProgress], this.#last]
+    this.#inProgress.clear()
+    this.#last = undefined
+    const discarded = random.chance(0.6) ? writes.filter(() => random.chance(0.8)) : []
+    if (discarded.length > 0) monitor.reach.writesInterrupted += 1
+    else if (
+      last?.appended !== undefined &&
+      last.appended.from > this.logs.get(last.name)!.startOffset &&
+      this.#weather.damagesLastWrite()
+    ) {
+      monitor.reach.lastWritesDamaged += 1
+      void this.logs.get(last.name)!.write({ truncateTo: last.appended.from })
+      this.brokerEpochs.clear()
+      discarded.push(last)
+    } else for (const { apply } of writes) if (random.chance(0.5)) void apply()
+    if (discarded.length === 0) return
+    const isHeaderLost = random.chance(0.25)
+    const logs = new Map(
+      isHeaderLost
+        ? Array.from(this.logs.keys(), (name) => [name, undefined])
+        : discarded.map(({ name, appended }) => [name, appended?.to]),
+    )
+    // A write with a doubt pending has extended it to the whole storage.
+    const isConfined = this.#doubt === undefined
+    for (const name of (isConfined ? logs : this.logs).keys()) this.doubted.add(name)
+    this.#doubt = { logs: isConfined ? logs : undefined, clear: async () => (this.#doubt = undefined) }
   }
 
   #slowed(logName: string, log: PartitionLog, clock: Clock): PartitionLog {
@@ -54,16 +103,18 @@ export class PartitionDisk {
           throw Object.assign(new Error('the disk is full'), { code: 'LOG_DISK_FULL' })
         }
         if (change.truncateTo !== undefined) reach.replicasTruncated += 1
-        await this.#change(clock, () => log.write(change))
+        const lastBatch = change.truncateTo === undefined ? change.batches?.at(-1) : undefined
+        const appended = lastBatch && { from: log.endOffset, to: nextOffset(lastBatch) }
+        await this.#change(clock, logName, () => log.write(change), appended)
       },
-      setStartOffset: (offset) => this.#change(clock, () => log.setStartOffset(offset)),
+      setStartOffset: (offset) => this.#change(clock, logName, () => log.setStartOffset(offset)),
       reset: (offset, checkpoint) => {
         if (offset !== log.endOffset) reach.replicasReset += 1
-        return this.#change(clock, () => log.reset(offset, checkpoint))
+        return this.#change(clock, logName, () => log.reset(offset, checkpoint))
       },
       replace: (batches) => {
         reach.rangesCompacted += 1
-        return this.#change(clock, () => log.replace(batches))
+        return this.#change(clock, logName, () => log.replace(batches))
       },
       read: async (from, maxBytes) => {
         if (this.#options.random.chance(0.2)) await sleep(clock, this.#weather.diskMs())
@@ -83,10 +134,18 @@ export class PartitionDisk {
     })
   }
 
-  async #change(clock: Clock, apply: () => Promise<void>): Promise<void> {
-    this.#inProgress.add(apply)
+  async #change(
+    clock: Clock,
+    name: string,
+    apply: Write['apply'],
+    appended?: Write['appended'],
+  ): Promise<void> {
+    const write = { name, appended, apply }
+    this.#doubt &&= { ...this.#doubt, logs: undefined }
+    this.#inProgress.add(write)
     await sleep(clock, this.#weather.diskMs())
-    this.#inProgress.delete(apply)
+    this.#inProgress.delete(write)
+    this.#last = write
     await apply()
   }
 }

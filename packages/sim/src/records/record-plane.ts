@@ -1,5 +1,6 @@
 import type { Broker, BrokerOptions, Partition } from '@quorate/broker'
 import type { Controller, ControllerImage } from '@quorate/controller'
+import { doubtedReplicas } from '@quorate/controller/internal'
 import type { Store } from '@quorate/store'
 import type { BrokerExtension } from '../brokers/shared.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
@@ -10,9 +11,9 @@ import { Weather } from './weather.ts'
 /** Runs clients against brokers with storage, and checks what the clients see and the disks hold. */
 export class RecordPlane implements BrokerExtension {
   readonly allowsCombinedNodes: boolean
+  readonly disks: BrokerDisks
   readonly #options: ApplicationOptions
   readonly #weather: Weather
-  readonly #disks: BrokerDisks
   readonly #workloads = new Map<string, PartitionWorkload>()
   #seen: ControllerImage | undefined
   #nextStepMs = 0
@@ -21,7 +22,7 @@ export class RecordPlane implements BrokerExtension {
     this.allowsCombinedNodes = faults.hasFaults
     this.#options = options
     this.#weather = new Weather(options, faults)
-    this.#disks = new BrokerDisks(options, this.#weather, (image) => this.#noteElections(image))
+    this.disks = new BrokerDisks(options, this.#weather, (image) => this.#noteElections(image))
   }
 
   brokerOptions(
@@ -29,7 +30,7 @@ export class RecordPlane implements BrokerExtension {
     store: Store<Controller>,
     broker: () => Broker | undefined,
   ): Partial<BrokerOptions> {
-    return this.#disks.brokerOptions(host, store, broker)
+    return this.disks.brokerOptions(host, store, broker)
   }
 
   afterEvent(image: ControllerImage): void {
@@ -40,9 +41,9 @@ export class RecordPlane implements BrokerExtension {
     for (const partition of image.partitions) this.#checkReplicas(image, partition)
     if (!isStepDue) return
     this.#nextStepMs = monitor.nowMs + (random() * fetchTimeoutMs) / 2
-    const targets = this.#disks.running()
+    const targets = this.disks.running()
     this.#weather.tick(targets.map(({ host }) => host.node.id))
-    this.#disks.createTopics(image)
+    this.disks.createTopics(image)
     for (const workload of this.#workloads.values()) workload.step(targets, this.#weather)
   }
 
@@ -50,7 +51,7 @@ export class RecordPlane implements BrokerExtension {
     this.#weather.calm()
     for (const { id, missing } of this.#workloads.values()) {
       const { isr, replicas } = image.partitions.get([id.topicId, id.partitionId])!
-      if (missing !== undefined && isr.length >= Math.min(this.#disks.minInsyncReplicas, replicas.length))
+      if (missing !== undefined && isr.length >= Math.min(this.disks.minInsyncReplicas, replicas.length))
         return missing
     }
     return undefined
@@ -65,8 +66,9 @@ export class RecordPlane implements BrokerExtension {
     return workload
   }
 
-  /** The controller elects uncleanly only when every replica with the committed records was wiped or unregistered. */
+  /** The controller elects uncleanly only when every replica with the committed records may have lost some. Without faults, none has. */
   #noteElections(image: ControllerImage): void {
+    if (!this.#weather.hasFaults) return
     for (const partition of image.partitions) {
       const committed = this.#workloads.get(logName(partition))?.committed
       if (partition.leaderRecoveryState === 0 || committed === undefined || committed.isUnclean) continue
@@ -95,10 +97,13 @@ export class RecordPlane implements BrokerExtension {
   #checkReplicas(image: ControllerImage, partition: Partition): void {
     const { committed, verified } = this.#workloadOf(image, partition)
     const { endOffset } = committed
-    const electable = [...partition.isr, ...partition.eligibleLeaderReplicas]
+    const doubted = doubtedReplicas(partition)
+    const electable = [...partition.isr, ...partition.eligibleLeaderReplicas].filter(
+      (id) => !doubted.includes(id),
+    )
     for (const id of verified.keys()) if (!electable.includes(id)) verified.delete(id)
     for (const id of electable) {
-      const { disk, broker } = this.#disks.members.get(id)!
+      const { disk, broker } = this.disks.members.get(id)!
       disk.brokerEpochs.add(broker()?.brokerEpoch)
       // The controller learns of a wiped disk when the broker registers.
       const brokerEpoch = image.brokers.get(id)?.brokerEpoch ?? -1
@@ -115,6 +120,6 @@ export class RecordPlane implements BrokerExtension {
   }
 }
 
-function logName({ topicId, partitionId }: Partition): string {
+export function logName({ topicId, partitionId }: Partition): string {
   return `${topicId}-${partitionId}`
 }

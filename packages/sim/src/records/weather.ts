@@ -8,6 +8,7 @@ export class Weather {
   readonly #stallRate: number
   readonly #fullRate: number
   readonly #damageRate: number
+  readonly #lastWriteRate: number
   readonly #wipeRate: number
   readonly #outageRate: number
   /** By node: until when it can neither fetch nor be fetched from. */
@@ -23,6 +24,7 @@ export class Weather {
     this.#stallRate = rate(0, 0.01, 0.03)
     this.#fullRate = rate(0, 0, 0.03)
     this.#damageRate = rate(0, 0.002, 0.01)
+    this.#lastWriteRate = rate(0, 0.3, 0.8)
     this.#wipeRate = rate(0, 0.1, 0.3)
     this.#outageRate = rate(0, 0.02, 0.06)
   }
@@ -49,6 +51,11 @@ export class Weather {
 
   damagesLog(): boolean {
     return this.#happens(this.#damageRate)
+  }
+
+  /** Whether a restart finds an acknowledged write damaged, so that it looks interrupted. */
+  damagesLastWrite(): boolean {
+    return this.#happens(this.#lastWriteRate)
   }
 
   /** Milliseconds after which a request is served although its sender has given up; usually `undefined`. */

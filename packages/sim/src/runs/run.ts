@@ -1,9 +1,10 @@
 import { brokers } from '../brokers/brokers.ts'
 import type { NetworkPartitionName } from '../brokers/network-partitions.ts'
 import { parted } from '../brokers/parted.ts'
-import { swarmOfBrokers, swarmOfParted, swarmOfRecords } from '../brokers/swarm.ts'
+import { swarmOfBrokers, swarmOfParted, swarmOfPowerCuts, swarmOfRecords } from '../brokers/swarm.ts'
 import type { Reach } from '../reach.ts'
 import { instances } from '../coordination/instances.ts'
+import { powerCuts } from '../records/power-cuts.ts'
 import { records, undisturbedRecords } from '../records/records.ts'
 import { swarmOfLiar } from '../scenario/swarm.ts'
 import { registers } from '../registers/registers.ts'
@@ -28,7 +29,11 @@ export const applications = {
   'between-brokers': runOf('between-brokers'),
   'from-controllers': runOf('from-controllers'),
   'from-active-controller': runOf('from-active-controller'),
-  records: { application: records, configure: swarmOfRecords },
+  records: {
+    application: records,
+    configure: (seed) =>
+      seed % 4 === 0 ? { ...swarmOfPowerCuts(seed), application: powerCuts } : swarmOfRecords(seed),
+  },
   transactions: { application: transactions, configure: swarmOfRecords },
   'records-lone-broker': runOf('lone-broker', undisturbedRecords),
   'records-between-brokers': runOf('between-brokers', undisturbedRecords),

@@ -45,8 +45,8 @@ export interface ScenarioOptions {
   readonly print?: (line: string) => void
   /** What runs on the nodes. @default registers */
   readonly application?: ApplicationFactory
-  /** Derives the configuration from a seed. @default swarm */
-  readonly configure?: (seed: number) => SwarmConfiguration
+  /** Derives the configuration from a seed, which may name another application. @default swarm */
+  readonly configure?: (seed: number) => SwarmConfiguration & Pick<ScenarioOptions, 'application'>
 }
 
 /**
@@ -59,8 +59,9 @@ export async function runScenario(
   seed: number,
   { configure = swarm, ...options }: ScenarioOptions = {},
 ): Promise<ScenarioReport> {
-  const configuration = configure(seed)
-  const cluster = new Cluster({ application: registers, ...configuration.cluster, ...options })
+  const configuration: ReturnType<Required<ScenarioOptions>['configure']> = configure(seed)
+  const application = configuration.application ?? options.application ?? registers
+  const cluster = new Cluster({ ...configuration.cluster, ...options, application })
   cluster.monitor.listener = crashAfterSending(cluster, configuration.crashes)
   const { electionTimeoutMs } = configuration
   const context = { cluster, random: seededRandom(seed + 0x5eed), electionTimeoutMs }

@@ -1,4 +1,5 @@
 import { type Controller, OfflineDirectory } from '@quorate/controller'
+import { comparisonLevel } from '@quorate/controller/internal'
 import type { Change, Image } from '@quorate/store'
 import { check } from '../../checks/violation.ts'
 
@@ -38,12 +39,15 @@ export class History {
   }
 }
 
-/** A fenced or unregistered broker has no role in a partition once its sweep is complete. @throws Violation */
+/** A fenced or unregistered broker has no role in a partition once its sweep is complete. One with storage stays in the ISR until the leader removes it. @throws Violation */
 function checkPartition({ brokers, sweeps }: Image<Controller>, partition: Partition): void {
   const { topicId, partitionId, leader, isr, replicas } = partition
   const isThere = (id: number): boolean => brokers.get(id)?.fenced === false || sweeps.get(id) !== undefined
+  const mayStay = (id: number): boolean =>
+    id !== leader && isr.some(isThere) && comparisonLevel(brokers.get(id)) > 1
   check(
-    (leader === -1 || isr.includes(leader)) && isr.every((id) => replicas.includes(id) && isThere(id)),
+    (leader === -1 || isr.includes(leader)) &&
+      isr.every((id) => replicas.includes(id) && (isThere(id) || mayStay(id))),
     'a fenced broker leads nothing',
     () => `${topicId}-${partitionId} has leader ${leader} and ISR ${isr.join(', ')}`,
   )

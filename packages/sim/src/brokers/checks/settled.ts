@@ -1,4 +1,5 @@
 import type { Controller } from '@quorate/controller'
+import { doubtedReplicas } from '@quorate/controller/internal'
 import type { Image } from '@quorate/store'
 import type { BrokerProcess } from '../broker-process.ts'
 
@@ -14,9 +15,12 @@ export function missingIn(image: Image<Controller>, running: readonly BrokerProc
     const name = `${topicId}-${partitionId}`
     const alive = replicas.filter(isAlive)
     if (leader === -1) {
-      const next = eligibleLeaderReplicas.find(isAlive)
+      const next = eligibleLeaderReplicas.find(
+        (id) => isAlive(id) && !doubtedReplicas(partition).includes(id),
+      )
       if (next !== undefined) return `${name} has no leader, although ${next} is eligible`
     } else if (!alive.every((id) => isr.includes(id))) return `the ISR of ${name} is only ${isr.join(', ')}`
+    else if (!isr.every(isAlive)) return `the ISR of ${name} is still ${isr.join(', ')}`
     else if (partition.leaderRecoveryState !== 0) return `the leader of ${name} is recovering`
     for (const { host, broker } of running) {
       const { id } = host.node

@@ -93,6 +93,19 @@ export const recordBugs: readonly PlantedBug[] = [
     find: '  return isIntact',
     replace: '  return true',
   }),
+  bug('does not report the replicas that a discarded write has touched', {
+    file: 'failures/discarded-write.ts',
+    find: 'touched.size === 0',
+    replace: 'true',
+  }),
+  {
+    ...bug('removes fenced brokers from the ISR one by one', {
+      file: 'operations/brokers/sweep.ts',
+      find: '!isHandingOver',
+      replace: 'false',
+    }),
+    package: 'controller',
+  },
   bug('compacts away the last record of a key', {
     file: 'cleanup/compaction.ts',
     find: 'offset < (this.#latest',
