@@ -149,8 +149,13 @@ async function underLoad<Result>(
       if (result !== undefined) acknowledged.set(Number(result.baseOffset), value)
     }
   }
-  const loops = models.filter(({ topic }) => topic !== 'idle').map(produce)
+  const busy = models.filter(({ topic }) => topic !== 'idle')
+  const before = busy.map(({ acknowledged }) => acknowledged.size)
+  const loops = busy.map(produce)
   try {
+    await eventually('every partition takes records', () =>
+      busy.every(({ acknowledged }, at) => acknowledged.size > before[at]! + 10),
+    )
     return await task()
   } finally {
     done.abort()
