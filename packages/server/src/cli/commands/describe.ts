@@ -68,7 +68,7 @@ export async function describeCommand(
         : printTable(topicPages(client, wanted), topicsView, terminal)
     case 'partitions':
       return json
-        ? printArray(partitionPages(client, wanted), terminal)
+        ? printArray(partitionPages(client, wanted), terminal, ({ waiting: _, ...partition }) => partition)
         : printTable(partitionPages(client, wanted), partitionsView, terminal)
   }
 }
@@ -109,13 +109,17 @@ async function printTable<Item>(
 }
 
 /** Prints one JSON document, an item a line. */
-async function printArray(pages: AsyncIterable<readonly unknown[]>, terminal: Terminal): Promise<void> {
+async function printArray<Item>(
+  pages: AsyncIterable<readonly Item[]>,
+  terminal: Terminal,
+  jsonOf = (item: Item): unknown => item,
+): Promise<void> {
   let before = '[\n'
   for await (const page of pages) {
     terminal.signal.throwIfAborted()
     for (const item of page) {
       // Whether another one follows is known only later.
-      terminal.print(`${before}${JSON.stringify(item)}`)
+      terminal.print(`${before}${JSON.stringify(jsonOf(item))}`)
       before = ','
     }
     await terminal.drained?.()
