@@ -39,7 +39,7 @@ for (const [header, bytes, expected] of [
   ['unreadable', 20, { busy: undefined, idle: undefined }],
 ] as const)
   t.test(
-    `a write with a ${header} header puts in doubt the logs that it may have touched, until that is cleared`,
+    `a write whose header is ${header} puts in doubt the logs that it may have touched, until that is cleared`,
     async (t) => {
       const path = await interrupted(t, bytes)
       const crashed = `${path}-crashed`
