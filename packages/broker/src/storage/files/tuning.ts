@@ -23,7 +23,7 @@ export const defaultTuning = {
   maxCachedSideBytes: 8 * mebibyte,
   tickMs: 1_000,
   /** The least time between two writes of the witness. */
-  witnessMs: 5,
+  witnessMs: 10,
   /** How often a file of the journal is emptied and overwritten with zeros. */
   journalWipeMs: 5 * minute,
   /** How long deleted batches stay in a segment that is small and mostly deleted. */
