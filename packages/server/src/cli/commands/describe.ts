@@ -68,7 +68,7 @@ export async function describeCommand(
         : printTable(topicPages(client, wanted), topicsView, terminal)
     case 'partitions':
       return json
-        ? printArray(partitionPages(client, wanted), terminal, ({ waiting: _, ...partition }) => partition)
+        ? printArray(partitionPages(client, wanted), terminal, (one) => ({ ...one, waiting: undefined }))
         : printTable(partitionPages(client, wanted), partitionsView, terminal)
   }
 }
