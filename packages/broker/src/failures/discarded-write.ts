@@ -5,6 +5,13 @@ import { isReplica, type Partition } from '../delta-applier/local-partitions.ts'
 import { parseLogName } from '../partition/log-name.ts'
 import { inRequests } from './held-partitions.ts'
 
+/** How a command fails that the active controller does not have. With ACLs, it knows no permission that would allow it. */
+const ofEarlierController: ReadonlySet<string | undefined> = new Set([
+  'STORE_COMMAND_UNKNOWN',
+  'STORE_NOT_AUTHORIZED',
+  'STORE_UPGRADE_PENDING',
+])
+
 /**
  * Tells the controller which replicas a discarded write may have touched, so that the broker's others count as intact. Call it before
  * the first registration.
@@ -38,7 +45,7 @@ export async function doubtReplicas(
       await execute.doubtReplicas({ brokerId, brokerEpoch, partitions })
     return true
   } catch (error) {
-    if (errorCode(error) === 'STORE_COMMAND_UNKNOWN') return false
+    if (ofEarlierController.has(errorCode(error))) return false
     throw error
   }
 }

@@ -116,6 +116,11 @@ export class Replica {
       if (mayFollow && role === 'follower') this.following = { leader, leaderEpoch }
       else if (mayFollow && this.repair === undefined)
         this.leader = new LeaderState(this.partition, this.log, this.#context.clock.now())
+      if (this.leader !== undefined && this.partition.leaderRecoveryState !== 0)
+        this.#context.logger.warn(
+          { partition: this.name, leaderEpoch, endOffset: this.log.endOffset },
+          'this broker leads after an unclean election, so the partition may lack acknowledged records',
+        )
       this.hasServed ||= mayFollow
       this.#sealAfter(isr)
       this.review()

@@ -231,6 +231,7 @@ t.test('an unclean election prefers a replica in doubt to one that was not in sy
   for (const id of [11, 13]) await cluster.startBroker(id)
   await cluster.clock.settle(cluster.execute.electLeaders({ election: 'unclean', topicPartitions: null }))
   await resumes(t, cluster, [11, 13], [...records, '2:c'])
+  t.ok(cluster.warned.some((line) => line.startsWith('this broker leads after an unclean election')))
 })
 
 for (const [how, keptLeaders, isAutomatic] of [

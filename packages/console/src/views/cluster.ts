@@ -84,7 +84,7 @@ function storageProblems(id: number, health: ReplicasHealth | undefined): Proble
     [
       heldReplicas > 0,
       'warning',
-      `holds ${counted(heldReplicas, 'replica')} until the other brokers have started after a restore.`,
+      `holds ${counted(heldReplicas, 'replica')} until their logs can be compared with those of other brokers. The offline partitions name them.`,
     ],
     [
       keptLogs > 0,

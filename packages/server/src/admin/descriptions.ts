@@ -33,7 +33,7 @@ const broker = z.strictObject({
       /** Writes that were refused for lack of space since the broker started. */
       failedWrites: z.int(),
       damagedReplicas: z.int(),
-      /** Replicas that wait for the others of their partition after a restore. */
+      /** Replicas that wait for the others of their partition, after a restore or a power cut. */
       heldReplicas: z.int(),
       keptLogs: z.int(),
       /** Age of the oldest open transaction among the partitions that it leads, or 0. */
