@@ -149,9 +149,7 @@ export class ProcessCluster implements AsyncDisposable {
       const command = server.start(this.#path(id, 'properties'))
       const env = {
         ...process.env,
-        NODE_OPTIONS: ['./full-disk.ts', './interrupted-write.ts']
-          .map((file) => `--import=${import.meta.resolve(file)}`)
-          .join(' '),
+        NODE_OPTIONS: `--import=${import.meta.resolve('./full-disk.ts')} --import=${import.meta.resolve('./interrupted-write.ts')}`,
         INTERRUPT_FLAG: this.#path(id, 'interrupt'),
         FULL_DISK_FLAG: this.#path(id, 'full'),
       }

@@ -107,8 +107,8 @@ export class Retry implements Disposable {
   }
 
   /** Takes note of a failure. @returns when the next attempt is due, or `signal` has aborted */
-  async wait(err: unknown, signal: AbortSignal): Promise<void> {
-    if (!signal.aborted) await sleep(this.#ports.clock, this.failed(err), signal).catch(() => undefined)
+  async wait(cause: unknown, signal: AbortSignal): Promise<void> {
+    if (!signal.aborted) await sleep(this.#ports.clock, this.failed(cause), signal).catch(() => undefined)
   }
 
   succeeded(): void {

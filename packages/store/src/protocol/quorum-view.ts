@@ -84,18 +84,20 @@ export function viewOf(raft: RaftNode, peers: Readonly<Record<number, Address>>)
   const followers = replicas.map((replica): Member => {
     const { id: of, voter: isVoter, lag, lastFetchAgoMs: silentMs } = replica
     const { directoryId: disk, lastCaughtUpAgoMs: caughtUpAgoMs, appliedOffset, isUnfit } = replica
-    return {
-      id: of,
-      directoryId: disk,
-      address: addressOf(of),
-      isVoter,
-      isLeader: false,
-      lag,
-      ...(appliedOffset !== undefined && { applyLag: Math.max(0, highWatermark - appliedOffset) }),
-      ...(isUnfit && { isUnfit }),
-      silentMs,
-      caughtUpAgoMs,
-    }
+    return Object.assign(
+      {
+        id: of,
+        directoryId: disk,
+        address: addressOf(of),
+        isVoter,
+        isLeader: false,
+        lag,
+        silentMs,
+        caughtUpAgoMs,
+      },
+      appliedOffset === undefined ? undefined : { applyLag: Math.max(0, highWatermark - appliedOffset) },
+      isUnfit && { isUnfit },
+    )
   })
   const heard = id === anonymousObserver ? followers : [own, ...followers]
   const others = voters

@@ -21,7 +21,7 @@ async function voter(t: Test, ...versions: object[]) {
   let store: Any
   t.teardown(() => store.close())
   const places = await threePlaces(t)
-  const peers = { 1: places.peers[1]! }
+  const peers = { 1: places.peers[1] }
   for (const [index, version] of versions.entries()) {
     await store?.close()
     store = await openStore(ledger(version), { path: places.path, id: 1, peers, history: 'permanent' })

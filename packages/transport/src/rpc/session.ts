@@ -90,7 +90,7 @@ export class Session {
     try {
       const login = this.#login?.ensure()
       if (login !== undefined) await abortable(login, signal)
-      const version = this.#versionOf(api as Api)
+      const version = this.#versionOf(api)
       const frame = await this.#connection.request(requestFrame(api, version, body), { signal })
       this.responses++
       return responseIn(frame, api, version)

@@ -25,10 +25,10 @@ export class LeadershipTransfer {
     this.#loop.flush()
     this.#loop.assertLeads()
     const { voterHistory, progress } = this.#loop.core
-    const others = voterHistory.voters.map(({ id }) => id).filter((id) => id !== this.#options.id)
+    const others = new Set(voterHistory.voters.map(({ id }) => id).filter((id) => id !== this.#options.id))
     const order = bySuccession(this.#options.clock.now(), this.#options.fetchTimeoutMs)
-    const successor = to ?? progress.filter(({ id }) => others.includes(id)).toSorted(order)[0]?.id
-    if (successor === undefined || !others.includes(successor))
+    const successor = to ?? progress.filter(({ id }) => others.has(id)).toSorted(order)[0]?.id
+    if (successor === undefined || !others.has(successor))
       throw new RaftError('RAFT_TRANSFER_FAILED', `node ${String(successor)} is not another voter`)
     if (this.#current !== undefined)
       throw new RaftError('RAFT_TRANSFER_FAILED', 'another leadership transfer is in progress')

@@ -68,7 +68,10 @@ export function parseCall(
     throw invalid(
       `a command has no option ${inspect(Object.keys(given)[0])}; put a condition under \`unchanged\``,
     )
-  if (isForeignArgument(given, optionKeys)) return void warnOfIgnored(given, optionKeys, catalog, logger)
+  if (isForeignArgument(given, optionKeys)) {
+    warnOfIgnored(given, optionKeys, catalog, logger)
+    return undefined
+  }
   const unknown = isPlainObject(given)
     ? Object.keys(given).find((key) => !optionKeys.includes(key))
     : undefined
