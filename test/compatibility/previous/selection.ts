@@ -77,7 +77,7 @@ export class Selection {
   /** Any other statement of a test file that is not a declaration, such as a hook, affects all of its tests. */
   #declaresTests({ file, declares, start, end }: Statement): boolean {
     const text = this.modules.get(file).text.slice(start, end)
-    return file.endsWith('.test.ts') && declares.length === 0 && /\btest\w*\(/.test(text)
+    return file.endsWith('.test.ts') && declares.length === 0 && /\btest(?!dir)\w*\(/.test(text)
   }
 
   #obstacleOf(start: Need): string | undefined {
