@@ -1,5 +1,13 @@
 /** `pnpm check:previous [--jobs N] [--list] [PATH...]`: runs the public tests and examples of the last release on this checkout. */
-import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join, relative, resolve, sep } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -21,6 +29,8 @@ const isBelow = (file: string, path: string): boolean => file === path || file.s
 const isAsked = (file: string): boolean => paths.length === 0 || paths.some((path) => isBelow(file, path))
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'quorate-previous-')))
+// Some tests run a program as another user.
+chmodSync(scratch, 0o755)
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }))
 const stop = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop.abort())
