@@ -43,6 +43,8 @@ export class NodeStatus {
   #leadership: Leadership | undefined
   /** The index has had everything since it was opened. */
   #wasIndexed = false
+  /** At the last check, the node had stopped applying the log. */
+  #isStale = false
   #isClosing = false
   #failure: StoreProblem | undefined
   #cancel: Cancel | undefined
@@ -102,6 +104,7 @@ export class NodeStatus {
     const { ordering, replica, history, purges, projections, disk } = this.#options
     const view = ordering.members?.view()
     const members = view && (await this.#members.list(view, () => this.readiness))
+    const problems = this.#failure ? [structuredClone(this.#failure)] : this.#isClosing ? [] : this.#check()
     const leaderId = this.#failure ? undefined : (view ?? this.#leadership)?.leaderId
     const own = view?.members.find(({ directoryId }) => directoryId === view.directoryId)
     const [unpurgedSinceMs, freeBytes] = [replica.history?.erasure?.unpurgedSinceMs ?? 0, disk?.freeBytes]
@@ -126,7 +129,7 @@ export class NodeStatus {
         ...(unpurgedSinceMs > 0 && { unpurgedSinceMs }),
       },
       ...(freeBytes !== undefined && { freeBytes }),
-      problems: this.#failure ? [structuredClone(this.#failure)] : this.#isClosing ? [] : this.#check(),
+      problems,
     }
   }
 
@@ -144,6 +147,7 @@ export class NodeStatus {
       catchUp.isDone && (indexer === undefined || indexer.isCurrent || (this.#wasIndexed && !isIndexing))
     if (
       this.#isClosing ||
+      this.#isStale ||
       this.#leadership?.leaderId === undefined ||
       healthOf(ordering)?.isReady() === false
     )
@@ -152,8 +156,12 @@ export class NodeStatus {
   }
 
   #check(): StoreProblem[] {
-    const { problems, meter } = this.#options
-    const [found, isReady] = [problems.check(), this.#isReady]
+    const { problems, meter, ordering } = this.#options
+    const found = problems.check()
+    this.#isStale = found.some(
+      ({ code, details }) => code === 'STORE_NODE_BEHIND' && details['nodeId'] === ordering.nodeId,
+    )
+    const isReady = this.#isReady
     meter?.set('store_problems', found.length)
     meter?.set('store_ready', Number(isReady))
     return found
