@@ -15,6 +15,7 @@ import {
   flipBit,
   readAll,
   storageOptions,
+  witnessed,
 } from '../support/file-storage.ts'
 
 const first = '00000000000000000000'
@@ -50,6 +51,7 @@ async function killed(t: Test, { closedAt = 5, isFlushed = true, checkpoint = Ui
   if (checkpoint.length > 0) await log.write({ checkpoint })
   if (isFlushed) await storage.stored('t-0').flush()
   await setTimeout(50)
+  await witnessed()
   cpSync(source, path, { recursive: true })
   return path
 }
@@ -359,6 +361,7 @@ t.test('without the side file, a wrong offset or epoch costs only its own batch'
     [38, epochByte, 1],
   ] as const) {
     const path = `${source}-${offset}-${position}`
+    await witnessed()
     cpSync(source, path, { recursive: true })
     rmSync(join(path, 't-0', `${first}.side`))
     const bytes = readFileSync(join(path, 't-0', `${first}.log`))
@@ -389,6 +392,7 @@ for (const [what, flushedAt, startsFirst] of [
       await storage.stored('t-0').flush()
       await append(log, 10 - flushedAt)
       await append(await storage.open('new-0'), 3)
+      await witnessed()
       cpSync(source, path, { recursive: true })
       for (const name of ['catalog-0', 'catalog-1']) rmSync(join(path, name))
       if (startsFirst) await t.rejects(batchesIn(path), { code: 'LOG_DAMAGED' })
@@ -428,6 +432,7 @@ for (const [where, isListed] of [
     const added = [batchAt(3, { count: 2, epoch: 1 }), batchAt(5, { count: 2, epoch: 1 })]
     await log.write({ truncateTo: 3, batches: added })
     await storage.stored('t-0').flush()
+    await witnessed()
     cpSync(source, path, { recursive: true })
     writeFileSync(join(path, 'journal-0'), journal)
     t.same((await salvagePartitionStorage({ path }))[0]!.lost, [])

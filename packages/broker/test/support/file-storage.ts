@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Batch, nextOffset, silentLogger } from '@quorate/base'
@@ -65,4 +66,9 @@ export function flipBit(file: string, text: Buffer | string): void {
   if (at < 0) throw new Error(`${file} does not hold ${text.toString()}`)
   bytes[at]! ^= 4
   writeFileSync(file, bytes)
+}
+
+/** Waits until the witness has caught up with the journal: first for its pause, and then for its write. */
+export async function witnessed(): Promise<void> {
+  for (let waits = 0; waits < 3; waits++) await setTimeout(2 * defaultTuning.witnessMs)
 }

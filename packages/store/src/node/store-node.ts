@@ -68,7 +68,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly attempt: Attempt<D>
   readonly failed: Promise<Error>
   readonly consume: Consumers['start']
-  readonly eventHistory: EventHistory
+  readonly eventHistory: EventHistory & {
+    /** @deprecated Use `status`. */
+    readonly disk: DiskGuard | undefined
+    /** @deprecated Use `purge` and `status`. */
+    readonly purges: Purges
+  }
   readonly commands: Pick<Caller, 'call'>
   readonly #consumers: Consumers
   readonly #projections: Projections
@@ -164,11 +169,9 @@ export class StoreNode<D extends Definition> implements Store<D> {
       barrier: (signal?: AbortSignal) => this.barrier(signal && { signal }),
       ended: () => this.#lifetime.ended,
     }
-    const history = (this.eventHistory = new EventHistory({
-      ...shared,
-      milestones: this.#published.milestones,
-    }))
+    const history = new EventHistory({ ...shared, milestones: this.#published.milestones })
     const purges = (this.#purges = new Purges(shared, history.indexer))
+    this.eventHistory = Object.assign(history, { disk: this.#disk, purges })
     const onMisfit = (error: Error): void => this.#lifetime.fail(error)
     const catchUp = (this.#catchUp = new CatchUp({ ...shared, guard: this.#schema, onMisfit }))
     const parts = { replica: this.#replica, history, purges, migrations: this.#migrations, meter }
