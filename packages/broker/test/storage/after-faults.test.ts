@@ -50,7 +50,6 @@ async function killed(t: Test, { closedAt = 5, isFlushed = true, checkpoint = Ui
   while (log.endOffset < 40) await append(log, 1)
   if (checkpoint.length > 0) await log.write({ checkpoint })
   if (isFlushed) await storage.stored('t-0').flush()
-  await setTimeout(50)
   await witnessed()
   cpSync(source, path, { recursive: true })
   return path
