@@ -130,7 +130,10 @@ t.test(
     t.equal((await request('stock/lamp')).body['state'], stock!['lamp'])
     t.same(
       (await request('sales')).body,
-      ['chair', 'lamp'].map((product) => ({ product, cents: revenue![product] })),
+      // On a slow machine, the few orders of a product may all be cancelled.
+      ['chair', 'lamp']
+        .map((product) => ({ product, cents: revenue![product] }))
+        .filter(({ cents }) => cents !== 0),
     )
     t.comment(
       `${kills} kills and pauses, ${accepted.size} orders, ${refusals.length} sold out, ${events.length} events`,
