@@ -17,6 +17,11 @@ export interface ProposeOptions {
    * position. Sequences start at 1 and are consecutive; at most 16 may be in flight.
    */
   readonly session?: SessionSequence
+  /**
+   * The proposal belongs to the same change as the previous one. A change that began while nothing was uncommitted may exceed
+   * `maxUncommittedBytes`, as a single proposal may. Each proposal still commits on its own. @default false
+   */
+  readonly continues?: boolean
 }
 
 /** Options of `addVoter`. */

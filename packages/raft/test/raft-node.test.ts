@@ -108,6 +108,19 @@ t.test('a proposal that is too large, or too many at once, is refused and not ap
   t.equal(raft.nextOffset, 3)
 })
 
+t.test('a change of several proposals exceeds maxUncommittedBytes only if nothing else waits', async (t) => {
+  const { raft, leading } = await openAlone({ maxUncommittedBytes: 300 })
+  t.teardown(() => raft.close())
+  await leading
+  const part = new Uint8Array(120)
+  for (const continues of [false, true, true, true]) raft.propose(part, { continues })
+  t.throws(() => raft.propose(payload), { code: 'RAFT_OVERLOADED' })
+  await raft.applied(raft.nextOffset)
+  raft.propose(payload)
+  raft.propose(part)
+  t.throws(() => raft.propose(new Uint8Array(200), { continues: true }), { code: 'RAFT_OVERLOADED' })
+})
+
 t.test('a failed write stops the node with the cause', async (t) => {
   const { raft, log, leading } = await openAlone()
   await leading

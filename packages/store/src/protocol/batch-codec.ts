@@ -114,6 +114,11 @@ export function beginsPurge(bytes: Uint8Array): boolean {
   return ((bytes[1] ?? 0) & flag.beginsPurge) !== 0
 }
 
+/** Whether an encoded batch continues the transaction of the one before it. */
+export function continuesTransaction(bytes: Uint8Array): boolean {
+  return ((bytes[1] ?? 0) & flag.continues) !== 0
+}
+
 function versionOf(history: BatchHistory | undefined): number {
   if (history === undefined) return versions.plain
   return history.tags === undefined ? versions.withHistory : versions.withTags

@@ -23,6 +23,8 @@ export interface ProposerOptions {
 /** Checks the leader's proposals against the limits, and passes them to the loop. */
 export class Proposer {
   readonly #options: ProposerOptions
+  /** Nothing was uncommitted when the last change began. */
+  #isAlone = false
 
   constructor(options: ProposerOptions) {
     this.#options = options
@@ -57,10 +59,11 @@ export class Proposer {
 
   #add(payload: Uint8Array, attributes: number, proposed: ProposeOptions): Proposal {
     const { options, loop, storage, outcomes } = this.#options
-    const { count = 1, timestampMs = options.clock.wallTime() } = proposed
+    const { count = 1, timestampMs = options.clock.wallTime(), continues = false } = proposed
     const uncommittedBytes = storage.uncommittedBytes + loop.proposedBytes
-    // A proposal above the limit could otherwise never succeed.
-    if (uncommittedBytes > 0 && uncommittedBytes + payload.byteLength > options.maxUncommittedBytes) {
+    // A change above the limit could otherwise never succeed.
+    this.#isAlone = uncommittedBytes === 0 || (continues && this.#isAlone)
+    if (!this.#isAlone && uncommittedBytes + payload.byteLength > options.maxUncommittedBytes) {
       const message = `${uncommittedBytes} bytes are waiting to be committed; retry later`
       throw new RaftError('RAFT_OVERLOADED', message, { uncommittedBytes })
     }

@@ -16,7 +16,7 @@ import {
   type KnownLeader,
 } from '../../protocol/messages/leader-message.ts'
 import { StoreError } from '../../errors.ts'
-import { beginsPurge } from '../../protocol/batch-codec.ts'
+import { beginsPurge, continuesTransaction } from '../../protocol/batch-codec.ts'
 import { purgeLog } from '../purge-log.ts'
 import { autoJoin } from '../members/auto-join.ts'
 import { checkPeers, watchPeers } from '../members/check-peers.ts'
@@ -190,7 +190,7 @@ export class RaftOrdering implements Ordering {
 
   append(bytes: Uint8Array): boolean {
     try {
-      this.raft.propose(bytes)
+      this.raft.propose(bytes, { continues: continuesTransaction(bytes) })
       return true
     } catch {
       return false
