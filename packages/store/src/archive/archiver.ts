@@ -5,7 +5,7 @@ import { Lag } from '../node/status/lag.ts'
 import type { StoreNode } from '../node/store-node.ts'
 import { bounds, type Trouble } from '../problems/problem.ts'
 import type { Problems } from '../problems/problems.ts'
-import { Retry, type RetryPolicy, type RetryPorts } from '../problems/retry.ts'
+import { Retry, type RetryPorts } from '../problems/retry.ts'
 import { type Batch, finalBatch } from '../protocol/batch-codec.ts'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 import type { ArchiveStatus } from '../protocol/status.ts'
@@ -52,8 +52,7 @@ export class Archiver implements NodeArchiver {
   readonly #objects: ArchiveObjects
   readonly #unsent: Lag
   readonly #unbased: Lag
-  /** By task. */
-  readonly #retries = new Map<unknown, Retry>()
+  #chunkRetry: Retry | undefined
   #writers: { readonly chunks: ChunkWriter; readonly upkeep: Upkeep } | undefined
   #ports: WriterPorts | undefined
   #loops: Partial<Record<'chunk' | 'base' | 'retention', Promise<void>>> = {}
@@ -109,16 +108,17 @@ export class Archiver implements NodeArchiver {
     )
     const ifBasesTurn = (work: (upkeep: Upkeep) => Promise<void>) => async (): Promise<void> =>
       this.#writers && this.#isBasesTurn ? work(this.#writers.upkeep) : undefined
+    const retryOf = (...task: Parameters<typeof policyOf>): Retry =>
+      new Retry(this.#ports!, policyOf(...task))
+    this.#chunkRetry = retryOf('chunk', 'cannot send the latest writes to the archive', 4_000)
     this.#loops = {
-      chunk: this.#repeat(policyOf('chunk', 'cannot send the latest writes to the archive', 4_000), () =>
-        this.#step(),
-      ),
+      chunk: this.#repeat(this.#chunkRetry, () => this.#step()),
       base: this.#repeat(
-        policyOf('base', 'cannot write or check a base of the archive', 10_000),
+        retryOf('base', 'cannot write or check a base of the archive', 10_000),
         ifBasesTurn((upkeep) => upkeep.writeBaseIfDue().then(() => upkeep.auditIfDue())),
       ),
       retention: this.#repeat(
-        policyOf('retention', 'cannot delete what has expired in the archive', 30_000),
+        retryOf('retention', 'cannot delete what has expired in the archive', 30_000),
         ifBasesTurn((upkeep) => upkeep.expireIfDue()),
       ),
     }
@@ -198,17 +198,16 @@ export class Archiver implements NodeArchiver {
 
   get #trouble(): Trouble | undefined {
     const message =
-      this.#retries.get('chunk')?.trouble?.message ??
+      this.#chunkRetry?.trouble?.message ??
       'writes have not reached the archive for more than 30 s; check the bucket, and the bandwidth to it'
     return this.#unsentMs > bounds.stallMs
       ? { code: 'STORE_ARCHIVE_STALLED', message, details: { task: 'chunk' } }
       : undefined
   }
 
-  async #repeat(policy: RetryPolicy, work: () => Promise<void>): Promise<void> {
+  async #repeat(retry: Retry, work: () => Promise<void>): Promise<void> {
     const { signal } = this.#closing
-    using retry = new Retry(this.#ports!, policy)
-    this.#retries.set(policy.details?.['task'], retry)
+    using _ = retry
     while (!signal.aborted) {
       try {
         await sleep(this.#options.clock, intervalMs, signal)
@@ -249,22 +248,29 @@ export class Archiver implements NodeArchiver {
       if (chunks.isForked()) return this.#beginLineage(lineage, 'another log has written to its lineage')
       if (!chunks.continuesHead()) chunks.beginRun()
     }
+    const hadBoundary = backlog.boundary !== undefined
     await chunks.send()
+    // Runs and bases begin between transactions. If the log ends in an abandoned one, only another write gives such a point.
+    if (!hadBoundary && backlog.boundary === undefined) await this.#recordLineage(lineage.id, lineage)
   }
 
-  /** Nothing changes if another node has been faster. */
   async #beginLineage(replaced: Lineage | undefined, why?: string): Promise<void> {
-    const { node, random, logger } = this.#ports!
-    const { engine, restoredAt } = node
+    const { random, logger } = this.#ports!
     const id = Math.floor(random() * 2 ** 48)
       .toString(16)
       .padStart(12, '0')
-    const input = engine.encodeInput(lineageCommand, { id, restoredAt, replaces: replaced?.id })
-    await node.commands.call(lineageCommand, input, () => undefined)
+    await this.#recordLineage(id, replaced)
     if (why !== undefined)
       logger.warn(
         { code: 'STORE_ARCHIVE_GAP', lineage: id },
         `the archive continues in a new lineage, because ${why}`,
       )
+  }
+
+  /** Nothing changes if another node has been faster. */
+  async #recordLineage(id: string, replaced: Lineage | undefined): Promise<void> {
+    const { engine, restoredAt, commands } = this.#ports!.node
+    const input = engine.encodeInput(lineageCommand, { id, restoredAt, replaces: replaced?.id })
+    await commands.call(lineageCommand, input, () => undefined)
   }
 }

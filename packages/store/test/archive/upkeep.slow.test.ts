@@ -1,8 +1,11 @@
 import { randomBytes } from 'node:crypto'
+import { openMemoryLog } from '@quorate/log/memory'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { unseal } from '../../src/archive/format/envelope.ts'
+import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 import { describeArchive, openStore } from '../../src/index.ts'
+import { readBatch } from '../../src/protocol/batch-codec.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { archived, archiving, contentsOf, type MemoryBucket } from '../support/archiving.ts'
 import { forgetting, people } from '../support/people.ts'
@@ -11,6 +14,11 @@ const dayMs = 86_400_000
 const codesOf = async (store: Any) => (await store.status()).problems.map(({ code }: Any) => code)
 const holds = (bucket: MemoryBucket, text: string) =>
   [...bucket.objects].some(([name, bytes]) => Buffer.from(unseal(name, bytes, undefined)).includes(text))
+
+function headOf(bucket: MemoryBucket) {
+  const name = bucket.names('heads/')[0]!
+  return JSON.parse(Buffer.from(unseal(name, bucket.objects.get(name)!, undefined)).toString())
+}
 
 t.test('an absent bucket is a problem, and the archive catches up without a gap', async (t) => {
   const { open, restored, bucket, skip } = archiving(t)
@@ -160,3 +168,22 @@ for (const [folder, waitMs] of [
     await archived(store)
     t.strictSame(await restored(), await contentsOf(store))
   })
+
+t.test('an idle store whose log ends in an abandoned transaction gets its base', async (t) => {
+  const { options, restored, bucket, skip } = archiving(t)
+  const log = localOrdering({ log: await openMemoryLog() })
+  const append = log.append.bind(log)
+  log.append = (bytes) => !readBatch(bytes).continues && append(bytes)
+  await using store: Any = await openStore(people, { ...options, log, commandTimeoutMs: 300 })
+  for (const text of ['first', 'second']) {
+    await store.execute.note({ user: 'ann', text })
+    await archived(store)
+  }
+  await t.rejects(store.execute.noteMany({ user: 'ann', text: 'x'.repeat(1_000), count: 1_500 }))
+  await until(() => store.replicated().last.id === headOf(bucket).last.id)
+  skip(dayMs)
+  await until(() => bucket.names('bases/').length === 2)
+  await archived(store)
+  t.strictSame(await restored(), await contentsOf(store))
+  t.match(await describeArchive({ bucket }), { length: 1, 0: { gaps: { length: 0 } } })
+})

@@ -23,7 +23,7 @@ export function lineageOf({ carried }: State): Lineage | undefined {
   return systemRowsOf(() => carried).get(key) as Lineage | undefined
 }
 
-/** Begins a lineage, unless the current one is no longer the one that it `replaces`. */
+/** Begins a lineage, unless the current one is no longer the one that it `replaces`. One that replaces itself is written again. */
 export const beginLineage = command(
   {},
   {
@@ -35,6 +35,7 @@ export const beginLineage = command(
     const rows = transactionOf(tx).systemRows
     const before = rows.get(key) as Lineage | undefined
     if (before?.id !== replaces) return
+    if (id === replaces) return rows.set(key, before)
     const ancestors = before === undefined ? [] : [before.id, ...before.ancestors].slice(0, maxAncestors)
     rows.set(key, { id, restoredAt, ancestors } satisfies Lineage)
   },
