@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os'
 import { systemClock } from '@quorate/base'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { type NetworkPartitionName, networkPartitions } from './brokers/network-partitions.ts'
+import { plantedBugs } from './planted/catalogue.ts'
 import { searchAll } from './planted/search.ts'
 import { reachNames } from './reach.ts'
 import { runCampaign } from './runs/campaign.ts'
@@ -155,6 +156,8 @@ async function showDeterminism(first: number, count: number, application: Applic
 
 async function showPlanted({ planted, seeds }: Options): Promise<boolean> {
   const wanted = typeof planted === 'string' ? planted : ''
+  if (!plantedBugs.some(({ name }) => name.includes(wanted)))
+    program.error(`no injected bug has "${wanted}" in its name`)
   let missed = 0
   for await (const { bug, seed, message, seconds } of searchAll(
     Math.max(seeds, 1_000),
