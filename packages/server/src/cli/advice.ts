@@ -64,6 +64,8 @@ const storeAdvice: Readonly<Record<string, string>> = {
   STORE_HISTORY_LOST: 'Check the offset; quorate store status shows the highest',
   STORE_PURGE_INCOMPLETE: 'See quorate store status',
   STORE_TABLE_UNKNOWN: 'List the tables with quorate store rows; one of a projection needs --projection',
+  STORE_UNREACHABLE:
+    'Check the addresses, the TLS settings and the log of the process: a store that has failed no longer listens',
 }
 
 /** What to do about the error `code`, as a sentence. */
