@@ -243,7 +243,8 @@ export class Archiver implements NodeArchiver {
     if (!isTurn()) return
     if (!this.#leads) this.#stoodInAtMs = clock.now()
     if (!chunks.continuesHead()) {
-      // The head may be ahead of a node that lags.
+      // A follower may have sent what this node has dropped. The head may then be ahead of a node that lags.
+      await chunks.refresh()
       await node.barrier()
       if (chunks.isForked()) return this.#beginLineage(lineage, 'another log has written to its lineage')
       if (!chunks.continuesHead()) chunks.beginRun()

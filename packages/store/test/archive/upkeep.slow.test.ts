@@ -71,8 +71,8 @@ t.test('a purge does not wait for the bucket, and drops what was not sent', asyn
   await store.purge()
   skip(10_000)
   // A request that began within the grace period may still be on its way.
-  const { failedPuts } = bucket
-  await until(() => bucket.failedPuts > failedPuts)
+  const { failedHeadReads } = bucket
+  await until(() => bucket.failedHeadReads > failedHeadReads)
   bucket.isAway = false
   await archived(store)
   t.notOk(holds(bucket, 'a secret'))

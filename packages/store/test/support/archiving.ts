@@ -8,19 +8,19 @@ import { people } from './people.ts'
 export class MemoryBucket implements Bucket {
   objects = new Map<string, Uint8Array>()
   isAway = false
-  /** The writes that have failed because it was away. */
-  failedPuts = 0
+  /** The reads of a head that have failed because it was away. */
+  failedHeadReads = 0
   /** The bytes of segments that were written. */
   segmentBytes = 0
 
   async put(name: string, bytes: Uint8Array) {
-    this.failedPuts += Number(this.isAway)
     this.#assertHere()
     if (name.startsWith('segments/')) this.segmentBytes += bytes.length
     this.objects.set(name, Buffer.from(bytes))
   }
 
   async get(name: string) {
+    this.failedHeadReads += Number(this.isAway && name.startsWith('heads/'))
     this.#assertHere()
     return this.objects.get(name)
   }
