@@ -3,6 +3,7 @@ import { openMemoryLog } from '@quorate/log/memory'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { unseal } from '../../src/archive/format/envelope.ts'
+import { parseBaseName } from '../../src/archive/format/names.ts'
 import { localOrdering } from '../../src/backends/local/local-ordering.ts'
 import { describeArchive, openStore } from '../../src/index.ts'
 import { readBatch } from '../../src/protocol/batch-codec.ts'
@@ -91,9 +92,12 @@ t.test('retention keeps every point of its period, and removes erased data', asy
     await store.execute.describe({ user: 'bob', text: String(half) })
     await archived(store)
     points.push({ time: new Date(clock.wallTime() + 1_000), contents: await contentsOf(store) })
-    const newest = bucket.names('bases/').at(-1)
     skip(dayMs / 2)
-    if (half % 2 === 1) await until(() => bucket.names('bases/').at(-1) !== newest)
+    // The automatic purge also causes a base, at a time that varies.
+    await until(() => {
+      const { offset, takenAtMs } = parseBaseName(bucket.names('bases/').at(-1)!)!
+      return offset === store.offset || clock.wallTime() - takenAtMs < dayMs
+    })
   }
   await until(() => !holds(bucket, 'a secret'))
   for (const { time, contents } of points.slice(3)) t.strictSame(await restored({ until: time }), contents)
