@@ -1,37 +1,29 @@
 import { errorCode, sleep } from '@quorate/base'
-import type { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
-import type { IndexPlace } from '../../event-index/storage.ts'
 import { Waiters } from '../../event-index/waiters.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import { markOf } from '../../protocol/history/batch-history.ts'
 import type { HistoryState, Rewrite } from '../../protocol/history/history-state.ts'
 import { encodeReport, type TagReport } from '../../protocol/history/type-registry.ts'
-import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
-import type { Tagger, TypeId } from '../../state-machine/events/taggers.ts'
+import type { TypeId } from '../../state-machine/events/taggers.ts'
 import type { Replica } from '../replica/replica.ts'
-import { decodeStored, unknownEvent } from '../events/event-decoder.ts'
 import type { HistoryExport } from '../events/history-export.ts'
 import type { TagComparison } from '../events/tags/tag-comparison.ts'
 import { copyHistory } from './copy-history.ts'
 import { type MarkWriter, TermEnded } from './mark-writer.ts'
-import { encodePlan, resumablePlan, type Retagging, type RewritePlan } from './rewrite-plan.ts'
+import { encodePlan, resumablePlan, type RewritePlan } from './rewrite-plan.ts'
+import { planRetagging, reportUnreadable, type Surveyed, type UnreadablePorts } from './plan-retagging.ts'
+import { assertSpace, lackOfSpace, spaceFactor, type SpacePorts } from './rewrite-space.ts'
 import { Survey } from './survey.ts'
 import { nextUpkeep, quietMs, type UpkeepState } from './next-upkeep.ts'
 import { bounds, type Trouble } from '../../problems/problem.ts'
 import { Retry, type RetryPolicy, type RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of a {@link HistoryKeeper}. */
-export interface HistoryKeeperOptions extends RetryPorts {
-  readonly catalog: EventCatalog
+export interface HistoryKeeperOptions extends RetryPorts, SpacePorts, UnreadablePorts {
   readonly comparison: TagComparison
   readonly indexer: Indexer
-  readonly place: IndexPlace
-  /** See `DiskGuard`. */
-  readonly minFreeBytes?: number | undefined
   readonly replica: Pick<Replica, 'history' | 'folded' | 'purge' | 'lastImport'>
-  readonly recordedNames: () => ReadonlyMap<TypeId, string>
   readonly exportHistory: (signal: AbortSignal) => Promise<HistoryExport>
 }
 
@@ -46,10 +38,6 @@ export interface TermPurges {
 
 const pollMs = 1_000
 const blockedMs = 30_000
-/** A rewrite takes this many times the size of the events: once in the log, and the rest in the new index. */
-const spaceFactor = 4
-/** A rewrite does not start or continue with less free space, which is left to commands. */
-const reserveBytes = 67_108_864
 const policy: RetryPolicy = {
   code: 'STORE_REWRITE_BLOCKED',
   what: 'cannot rewrite the history',
@@ -82,9 +70,7 @@ export class HistoryKeeper {
   /** What keeps the leader from a step that is due, without any failure. */
   #waitsFor: Trouble | undefined
   /** The last survey, which holds until the generation changes or another event lacks a tag. */
-  #surveyed:
-    | { readonly key: string; readonly survey: Survey; readonly offset: number; isReported: boolean }
-    | undefined
+  #surveyed: (Surveyed & { readonly key: string; isReported: boolean }) | undefined
 
   constructor(options: HistoryKeeperOptions) {
     this.#options = options
@@ -168,7 +154,7 @@ export class HistoryKeeper {
         await this.#shed(index, purges)
         return pollMs
       case 'resume':
-        await this.#assertSpace(0)
+        await assertSpace(this.#options, 0)
         await marks.append(markOf('continue'))
         return this.#copy(index, marks, next!, resumablePlan(next!.plan, comparison.taggers)!)
       case 'convert':
@@ -190,7 +176,10 @@ export class HistoryKeeper {
 
   /** Its snapshot stays until its copy is complete, and must leave room for that of a purge, which is the way out of a full disk. */
   async #shed({ sizes }: EventIndex, purges: TermPurges): Promise<void> {
-    const lack = await this.#lackOfSpace(2 * purges.state().snapshotBytes + spaceFactor * sizes.keptBytes)
+    const lack = await lackOfSpace(
+      this.#options,
+      2 * purges.state().snapshotBytes + spaceFactor * sizes.keptBytes,
+    )
     this.#waitsFor = undefined
     if (lack === undefined) return purges.begin('shed')
     this.#waitsFor = {
@@ -228,11 +217,10 @@ export class HistoryKeeper {
   }
 
   #retaggingOf(index: EventIndex): UpkeepState['retagging'] {
-    if (![...this.#options.comparison.taggers.keys()].some((typeId) => this.#isCandidate(index, typeId)))
-      return 'no'
-    const { key, survey, offset } = this.#surveyed ?? {}
-    const isSurveyed = key === this.#keyOf(index)
-    return isSurveyed && this.#planOf(index, survey!, offset!).plan.size === 0 ? 'found-nothing' : 'maybe'
+    const [{ taggers }, surveyed] = [this.#options.comparison, this.#surveyed]
+    if (![...taggers.keys()].some((typeId) => this.#isCandidate(index, typeId))) return 'no'
+    const isSurveyed = surveyed?.key === this.#keyOf(index)
+    return isSurveyed && planRetagging(index, taggers, surveyed).plan.size === 0 ? 'found-nothing' : 'maybe'
   }
 
   /** Records the links of this definition, and finds the events that lack its tags. */
@@ -270,7 +258,7 @@ export class HistoryKeeper {
   }
 
   async #rewrite(index: EventIndex, marks: MarkWriter): Promise<number> {
-    const { logger } = this.#options
+    const { logger, comparison } = this.#options
     const key = this.#keyOf(index)
     if (this.#surveyed?.key !== key) {
       const waitMs = await this.#untilQuietMs(index, marks.signal)
@@ -282,8 +270,8 @@ export class HistoryKeeper {
       }
     }
     const surveyed = this.#surveyed
-    const { plan, exact, unreadable } = this.#planOf(index, surveyed.survey, surveyed.offset)
-    if (!surveyed.isReported) for (const event of unreadable) this.#reportUnreadable(event)
+    const { plan, exact, unreadable } = planRetagging(index, comparison.taggers, surveyed)
+    if (!surveyed.isReported) for (const event of unreadable) reportUnreadable(event, this.#options)
     surveyed.isReported = true
     const message = `cannot update the tags of stored events: the leader cannot decode the one at offset ${unreadable[0]?.offset}`
     this.#waitsFor = unreadable[0] && {
@@ -297,7 +285,7 @@ export class HistoryKeeper {
       this.obstacle = `the leader cannot decode the event at offset ${unreadable[0]!.offset}`
     if (index.storesTags ? plan.size === 0 : unreadable.length > 0)
       return unreadable.length > 0 ? blockedMs : pollMs
-    await this.#assertSpace(spaceFactor * surveyed.survey.bytes)
+    await assertSpace(this.#options, spaceFactor * surveyed.survey.bytes)
     marks.storeTags()
     await marks.append({ kind: 'rewrite', offset: 0, bytes: Buffer.from(encodePlan(plan)) })
     const next = this.#history.generations?.next as Rewrite
@@ -309,9 +297,9 @@ export class HistoryKeeper {
   /** Copies the events as they are read, which is without the erased ones. */
   async #copyAsIs(index: EventIndex, marks: MarkWriter): Promise<number> {
     // The size of the index includes the erased events. Counting the others takes a pass over the history.
-    if ((await this.#lackOfSpace(spaceFactor * index.sizes.keptBytes)) !== undefined) {
+    if ((await lackOfSpace(this.#options, spaceFactor * index.sizes.keptBytes)) !== undefined) {
       const { survey } = await this.#survey(marks.signal, () => false)
-      await this.#assertSpace(spaceFactor * survey.bytes)
+      await assertSpace(this.#options, spaceFactor * survey.bytes)
     }
     await marks.append(markOf('rewrite'))
     return this.#copy(index, marks, this.#history.generations?.next as Rewrite, new Map())
@@ -339,10 +327,7 @@ export class HistoryKeeper {
     return `${generation} ${this.#lastLacking(generation)}`
   }
 
-  async #survey(
-    signal: AbortSignal,
-    isCandidate: (typeId: TypeId) => boolean,
-  ): Promise<{ readonly survey: Survey; readonly offset: number }> {
+  async #survey(signal: AbortSignal, isCandidate: (typeId: TypeId) => boolean): Promise<Surveyed> {
     const { catalog, replica, exportHistory, clock } = this.#options
     const { offset } = replica.folded.state
     const survey = new Survey(catalog, isCandidate)
@@ -352,34 +337,6 @@ export class HistoryKeeper {
       await sleep(clock, 0, signal)
     }
     return { survey, offset }
-  }
-
-  /** An event that cannot be decoded keeps every event of its record id as it is. */
-  #planOf(
-    { storesTags, registry }: EventIndex,
-    { differences }: Survey,
-    until: number,
-  ): {
-    readonly plan: RewritePlan
-    readonly exact: TagReport['types']
-    readonly unreadable: ArchivedEvent[]
-  } {
-    const { taggers } = this.#options.comparison
-    const plan = new Map<TypeId, readonly [Retagging, Tagger]>()
-    const [exact, unreadable]: [TagReport['types'], ArchivedEvent[]] = [[], []]
-    // A conversion also covers the record ids whose first events were written after the survey.
-    if (!storesTags) for (const [typeId, tagger] of taggers) plan.set(typeId, ['replace', tagger])
-    for (const [typeId, found] of differences) {
-      const tagger = taggers.get(typeId)
-      const isNewer = tagger !== undefined && registry.isNewer(typeId, tagger)
-      const changes = found.lacksTags || found.hasUnknownTags || (isNewer && found.hasOtherTags)
-      if (found.unreadable !== undefined) unreadable.push(found.unreadable)
-      else if (!storesTags || tagger === undefined) continue
-      else if (changes)
-        plan.set(typeId, [isNewer ? 'replace' : found.hasUnknownTags ? 'complete' : 'add', tagger])
-      else if (isNewer) exact.push({ typeId, tagger, until, isExact: true })
-    }
-    return { plan, exact, unreadable }
   }
 
   async #copy(
@@ -392,7 +349,7 @@ export class HistoryKeeper {
     this.obstacle = undefined
     this.#copying?.()
     const onStep = async (): Promise<void> => {
-      await this.#assertSpace(0)
+      await assertSpace(this.#options, 0)
       // On a shared log, another process can write between two appends of one term.
       if (this.#history.generations?.next?.id !== rewrite.id) throw new TermEnded()
       this.steps += 1
@@ -427,39 +384,6 @@ export class HistoryKeeper {
     )
     if (storesTags && types.length + links.length > 0)
       await marks.append({ kind: 'report', offset: 0, bytes: encodeReport({ generation, types, links }) })
-  }
-
-  #reportUnreadable(event: ArchivedEvent): void {
-    const { catalog, recordedNames, logger } = this.#options
-    let err: unknown = unknownEvent(catalog, event, recordedNames())
-    try {
-      decodeStored(catalog, event)
-    } catch (error) {
-      if (errorCode(error) !== 'STORE_EVENT_UNREADABLE') throw error
-      err = error
-    }
-    const { message, details } = err as StoreError
-    logger.warn(
-      { code: 'STORE_REWRITE_BLOCKED', ...details, err },
-      `cannot update the tags of stored events: ${message}`,
-    )
-  }
-
-  /** @throws Error */
-  async #assertSpace(bytes: number): Promise<void> {
-    const lack = await this.#lackOfSpace(bytes)
-    if (lack !== undefined) throw new Error(lack)
-  }
-
-  async #lackOfSpace(bytes: number): Promise<string | undefined> {
-    const { place, replica, minFreeBytes = reserveBytes } = this.#options
-    // A purge frees space, so it may use half of what commands must leave.
-    const reserve = replica.purge?.next ? minFreeBytes / 2 : Math.max(reserveBytes, minFreeBytes)
-    const [free = Infinity, needed] = [await place.freeBytes?.(), bytes + reserve]
-    const [has, needs] = [free, needed].map((each) => Math.ceil(each / 2 ** 20))
-    return free < needed
-      ? `the rewrite needs ${needs} MiB of free disk space, and this node has ${has} MiB`
-      : undefined
   }
 
   get #history(): HistoryState {
