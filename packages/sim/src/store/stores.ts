@@ -73,12 +73,13 @@ export const stores: ApplicationFactory = (options) => {
       archives?.heal()
     },
     missing() {
+      // A consumer that lacks an event comes first: while it keeps writing, archives and projections are briefly behind too.
       const missing =
+        entities.missing ??
+        jobs.missing ??
         [...services.values()]
           .map((service) => (service.isCurrent ? service.missing : undefined))
-          .find(Boolean) ??
-        entities.missing ??
-        jobs.missing
+          .find(Boolean)
       if (missing === undefined) archives?.freeze()
       return missing
     },
