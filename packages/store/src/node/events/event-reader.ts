@@ -166,7 +166,10 @@ export class EventReader {
     const { query, after } = first
     let [{ until }, polls, progress, dueMs] = [first, 0, -1, Infinity]
     for (;;) {
-      const page = await source({ ...first, until, claim: comparison.claimFor(query, after) }, signal)
+      const request = { ...first, until, claim: comparison.claimFor(query, after) }
+      // A node that lags may never see the rewrite. Only a confirmation makes a client try another.
+      if (polls > 0 && this.isRemote && first.isOfSubscription === true) request.isLinearizable = true
+      const page = await source(request, signal)
       if (page.generation === undefined) this.#assertUndeclared(first, page)
       if (page.doubt === undefined || (first.backwards !== true && page.reached > after)) return page
       // New events must not keep a read from ending.
