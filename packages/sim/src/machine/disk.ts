@@ -66,6 +66,7 @@ export class Disk {
   readonly #storage = createMemoryStorage()
   readonly #options: DiskOptions
   readonly #damaged = new Set<number>()
+  #hasFailedRead = false
   #pending: Change[] = []
   #log: MemoryLog | undefined
   /** Since when it has worked on the oldest pending write; `undefined` if there is none. */
@@ -186,6 +187,11 @@ export class Disk {
     if (endOffset > 0) this.#storage.misdirect(this.#options.random.upTo(endOffset))
   }
 
+  /** Whether a read has ever returned wrong bytes. A node cannot tell a misdirected one from damage. */
+  get hasFailedRead(): boolean {
+    return this.#hasFailedRead
+  }
+
   /** Whether something on the medium is damaged. */
   get hasDamage(): boolean {
     return this.#damaged.size > 0
@@ -279,8 +285,10 @@ export class Disk {
       if (isLate && this.#log === log) return await log.read(from, options)
       return batches
     } catch (error) {
-      if ((error as { code?: string }).code === 'LOG_CORRUPT')
+      if ((error as { code?: string }).code === 'LOG_CORRUPT') {
         this.#options.reach[this.hasDamage ? 'corruptReads' : 'misdirectedReads'] += 1
+        this.#hasFailedRead = true
+      }
       throw error
     }
   }

@@ -103,6 +103,7 @@ function hasCause(cluster: Cluster, node: SimulatedNode, { code, details }: Stor
   // These need every member.
   if (code === 'STORE_PURGE_INCOMPLETE' || code === 'STORE_UPGRADE_PENDING')
     return cluster.nodes.some((other) => isFaulty(other.id) || other.disk.hasDamage)
+  if (code === 'STORE_LOG_DAMAGED' && node.disk.hasFailedRead) return true
   return ofDamage.has(code) && (node.disk.hasDamage || node.disk.snapshots.hasDamage)
 }
 
