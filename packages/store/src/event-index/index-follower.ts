@@ -6,7 +6,7 @@ import type { OrderedBatch, Ordering } from '../protocol/ordering.ts'
 import type { IndexContents } from './contents.ts'
 import { CopyPace, purgeLoss } from './copy-pace.ts'
 import type { EventIndex } from './event-index.ts'
-import { explained, isPurged } from './missing-generation.ts'
+import { explained, isMissing, isPurged } from './missing-generation.ts'
 import { openContents } from './open-contents.ts'
 import { type IndexContext, OpenIndex } from './open-index.ts'
 import { reportFailure } from './report-failure.ts'
@@ -212,7 +212,7 @@ export class IndexFollower {
   }
 
   async #run(): Promise<void> {
-    const { clock, applied, onRebuild, logger } = this.#options
+    const { clock, applied, onRebuild, ordering, logger } = this.#options
     const { signal } = this.#closed
     using retry = new Retry(this.#options, policy)
     while (!signal.aborted) {
@@ -224,8 +224,11 @@ export class IndexFollower {
         if (this.#open !== undefined) await this.#follow(this.#open)
         else if (!this.#isWoken && !signal.aborted) await this.#work.wait(Infinity)
       } catch (thrown) {
-        const error = explained(thrown, this.#held, applied().history)
-        const isGone = isPurged(error, this.#held, applied().purge)
+        const held = this.#held
+        const cause =
+          isMissing(thrown) && ordering.members === undefined ? await this.#caughtUp(thrown) : thrown
+        const error = explained(cause, held, applied().history)
+        const isGone = isPurged(error, held, applied().purge)
         if (error instanceof IndexDamagedError) this.discard()
         if (error instanceof IndexDamagedError && !isGone) onRebuild()
         delayMs = signal.aborted ? 0 : retry.failed(error)
@@ -240,6 +243,19 @@ export class IndexFollower {
       if (delayMs > 0 && retry.failures > 1) await sleep(clock, delayMs / 2, signal).catch(() => undefined)
     }
     if (this.#contents === 'useless') await this.#options.place.remove?.(this.#options.slot)
+  }
+
+  /**
+   * On a shared log, a purge waits for no process, so one that is not applied here yet may explain `error`.
+   *
+   * @returns `error`, or why the log cannot be read
+   */
+  #caughtUp(error: unknown): Promise<unknown> {
+    this.#fault ??= { error }
+    return this.#options.ordering.confirm({ signal: this.#closed.signal }).then(
+      () => error,
+      (unavailable: unknown) => unavailable,
+    )
   }
 
   /** @returns undefined if the slot is empty, or held nothing of use and has been emptied */

@@ -22,6 +22,12 @@ export function isPurged(
   held: Generation | undefined,
   purge: PurgeState | undefined,
 ): boolean {
-  const isMissing = error instanceof IndexDamagedError || errorCode(error) === 'STORE_HISTORY_INCOMPLETE'
-  return isMissing && (held?.position ?? Infinity) < (purge?.next?.position ?? purge?.ready?.keptFrom ?? 0)
+  return (
+    isMissing(error) && (held?.position ?? Infinity) < (purge?.next?.position ?? purge?.ready?.keptFrom ?? 0)
+  )
+}
+
+/** Whether a log that lacks what an index needs could have caused `error`. */
+export function isMissing(error: unknown): boolean {
+  return error instanceof IndexDamagedError || errorCode(error) === 'STORE_HISTORY_INCOMPLETE'
 }
