@@ -41,6 +41,8 @@ function migrated(state: typeof engine.empty): typeof engine.empty {
 /** Archives the stores of a cluster to one faulty bucket, and compares restores with the serial model. */
 export class Archives {
   readonly #options: ApplicationOptions
+  /** The offsets after which a node has warned of a gap. */
+  readonly #reportedGaps = new Set<unknown>()
   readonly #erasures: ErasureModel
   readonly #migration: StampMigration | undefined
   readonly #bucket: SimulatedBucket
@@ -64,7 +66,10 @@ export class Archives {
     const { random, monitor } = this.#options
     const clock = { now: () => own.now(), setTimer: own.setTimer.bind(own), wallTime: () => this.#wallMs }
     const warn = (fields: object, message?: string): void => {
-      monitor.reach.archiveGaps += Number('after' in fields)
+      if ('after' in fields) {
+        monitor.reach.archiveGaps += 1
+        this.#reportedGaps.add(fields.after)
+      }
       if ('code' in fields && fields.code === 'STORE_ARCHIVE_DAMAGED')
         monitor.report(new Violation(rule, `${message}`))
     }
@@ -168,7 +173,10 @@ export class Archives {
     }
   }
 
-  /** A point may be missing before the first base of a run, and before the last base that precedes the period of retention. */
+  /**
+   * A point may be missing before the first base of a run, and before the last base that precedes the period of retention. A base
+   * whose chunks were never sent also ends a gap, which the next run reports.
+   */
   #explains({ code, details }: StoreError): boolean {
     const bases = this.#frozen!.bases.map((name) => parseBaseName(name)!)
     const hasExpired = (takenAtMs: number): boolean =>
@@ -176,8 +184,10 @@ export class Archives {
     const isFirstOfRun = ({ run, offset }: (typeof bases)[number]): boolean =>
       !bases.some((other) => other.run === run && other.offset < offset)
     const next = bases.filter(({ offset }) => offset === details['resumesAt'])
+    const isReported = this.#reportedGaps.has(details['offset'])
     return (
-      code === 'STORE_ARCHIVE_GAP' && next.some((base) => isFirstOfRun(base) || hasExpired(base.takenAtMs))
+      code === 'STORE_ARCHIVE_GAP' &&
+      next.some((base) => isReported || isFirstOfRun(base) || hasExpired(base.takenAtMs))
     )
   }
 }
