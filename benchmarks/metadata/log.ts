@@ -1,7 +1,7 @@
 import { seededRandom } from '@quorate/base/testing'
 import { type Controller, controller } from '@quorate/controller'
 import type { RecordOf } from '@quorate/store'
-import { engineOf } from '@quorate/store/testing'
+import { engineOf } from '@quorate/store/internal'
 
 /** What folds the metadata of Kafka. */
 export const engine = engineOf(controller)

@@ -82,14 +82,14 @@ function currentExports(file: SourceFile): (readonly [string, readonly ExportedD
   const deprecated = new Set(
     referenced.filter(isCompat).flatMap((one) => Array.from(one.getExportedDeclarations().keys())),
   )
-  const internal = internalReexports(file)
-  return [...file.getExportedDeclarations()].filter(([name]) => !deprecated.has(name) && !internal.has(name))
+  const hidden = hiddenReexports(file)
+  return [...file.getExportedDeclarations()].filter(([name]) => !deprecated.has(name) && !hidden.has(name))
 }
 
-/** The names whose `@internal` stands at their `export ... from`, and not at their declaration. */
-function internalReexports(file: SourceFile): Set<string> {
+/** The names whose `@deprecated` or `@internal` stands at their `export ... from`, and not at their declaration. */
+function hiddenReexports(file: SourceFile): Set<string> {
   const isMarked = (node: Node): boolean =>
-    node.getLeadingCommentRanges().some((comment) => /@internal\b/.test(comment.getText()))
+    node.getLeadingCommentRanges().some((comment) => /@(deprecated|internal)\b/.test(comment.getText()))
   const specifiers = file
     .getExportDeclarations()
     .flatMap((statement) => statement.getNamedExports().filter((one) => isMarked(statement) || isMarked(one)))

@@ -1,6 +1,6 @@
 import { controller } from '@quorate/controller'
 import { StoreError } from '@quorate/store'
-import { engineOf } from '@quorate/store/testing'
+import { engineOf } from '@quorate/store/internal'
 import t from 'tap'
 import { doubtReplicas } from '../../src/failures/discarded-write.ts'
 

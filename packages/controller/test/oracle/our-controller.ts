@@ -1,4 +1,5 @@
-import { ByteWriter, engineOf } from '@quorate/store/testing'
+import { engineOf } from '@quorate/store/internal'
+import { ByteWriter } from '@quorate/store/testing'
 import type { RecordOf } from '@quorate/store'
 import { seededRandom } from '@quorate/base/testing'
 import { type Controller, defineController } from '../../src/definition.ts'

@@ -1,5 +1,5 @@
 import type { RecordOf } from '@quorate/store'
-import { engineOf } from '@quorate/store/testing'
+import { engineOf } from '@quorate/store/internal'
 import * as fc from 'fast-check'
 import t from 'tap'
 import type { Partition } from '../../src/state/partition.ts'

@@ -1,7 +1,7 @@
 import { errorCode, sleep } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
 import type { StoreStatus } from '@quorate/store'
-import { engineOf, type StoreNode } from '@quorate/store/testing'
+import { engineOf, type StoreNode } from '@quorate/store/internal'
 import { check, Violation } from '../checks/violation.ts'
 import type { Host, Service } from '../cluster/application.ts'
 import { openOnHost } from '../store/open-on-host.ts'

@@ -1,7 +1,7 @@
 import { errorCode } from '@quorate/base'
 import type { ConfigSchemas } from '@quorate/coordination'
 import { ClusterNode, coordination, type CoordinationStore } from '@quorate/coordination/testing'
-import { engineOf, type StoreNode } from '@quorate/store/testing'
+import { engineOf, type StoreNode } from '@quorate/store/internal'
 import { check, Violation } from '../checks/violation.ts'
 import type { Host, Service } from '../cluster/application.ts'
 import { openOnHost } from '../store/open-on-host.ts'

@@ -1,7 +1,7 @@
 import { errorCode, raceSignal, silentLogger, sleep } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import { type RunningProjection, sharedOrdering } from '@quorate/store'
-import { engineOf, StoreNode } from '@quorate/store/testing'
+import { engineOf, StoreNode } from '@quorate/store/internal'
 import type { Transport } from '@quorate/transport'
 import { Violation } from '../checks/violation.ts'
 import { NodeClock } from '../machine/node-clock.ts'

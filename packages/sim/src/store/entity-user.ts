@@ -1,5 +1,5 @@
 import { errorCode, sleep } from '@quorate/base'
-import type { StoreNode } from '@quorate/store/testing'
+import type { StoreNode } from '@quorate/store/internal'
 import { Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import { consumerName, type EntityModel } from './entity-model.ts'

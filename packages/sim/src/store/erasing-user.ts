@@ -1,5 +1,5 @@
 import { errorCode, type Offset } from '@quorate/base'
-import type { StoreNode } from '@quorate/store/testing'
+import type { StoreNode } from '@quorate/store/internal'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import type { Copies } from './copies.ts'

@@ -1,7 +1,7 @@
 import type { Clock } from '@quorate/base'
 import { sleep } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
-import type { StoreNodeOptions } from '@quorate/store/testing'
+import type { StoreNodeOptions } from '@quorate/store/internal'
 import type { Reach } from '../reach.ts'
 
 type IndexPlace = NonNullable<StoreNodeOptions<never>['indexPlace']>

@@ -1,6 +1,6 @@
 import { errorCode, sleep } from '@quorate/base'
 import type { Delivery, EventOf } from '@quorate/store'
-import type { StoreNode } from '@quorate/store/testing'
+import type { StoreNode } from '@quorate/store/internal'
 import { Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import type { EntityModel } from './entity-model.ts'

@@ -1,6 +1,6 @@
 import { errorCode, sleep } from '@quorate/base'
 import { projection, type RunningProjection, table, type Tx } from '@quorate/store'
-import type { StoreNode } from '@quorate/store/testing'
+import type { StoreNode } from '@quorate/store/internal'
 import { z } from 'zod'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'

@@ -1,7 +1,7 @@
 import { type Batch, errorCode } from '@quorate/base'
 import type { NodeId } from '@quorate/raft'
 import { type Change, type RecordOf, Refusal, StoreError, type StoreStatus } from '@quorate/store'
-import { engineOf, type StoreNode } from '@quorate/store/testing'
+import { engineOf, type StoreNode } from '@quorate/store/internal'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
 import type { Archives } from './archives.ts'

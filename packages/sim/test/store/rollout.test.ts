@@ -1,5 +1,5 @@
 import { seededRandom } from '@quorate/base/testing'
-import { engineOf } from '@quorate/store/testing'
+import { engineOf } from '@quorate/store/internal'
 import t from 'tap'
 import { noReach } from '../../src/reach.ts'
 import type { CommittedChange } from '../../src/store/committed-changes.ts'
