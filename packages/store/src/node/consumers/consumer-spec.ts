@@ -8,7 +8,6 @@ import type { EventQuery, StoredEvent } from '../../schema/definition/events.ts'
 import { nameFault } from '../../schema/tags.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import type { EventReader } from '../events/event-reader.ts'
-import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { Caller } from '../rpc/caller.ts'
 import type { ConsumerQuery, Delivery } from './consumer.ts'
 import type { RetryPorts } from '../../problems/retry.ts'
@@ -23,7 +22,12 @@ export interface ConsumerPorts extends RetryPorts {
   readonly isFromNode: boolean
   /** Absent in a client. */
   readonly nodeId?: number
-  readonly meter?: StoreMeter | undefined
+  readonly meter?:
+    | {
+        add(name: 'store_consumer_failures', by: number): void
+        set(name: 'store_consumer_lag_ms', value: number): void
+      }
+    | undefined
   readonly tracer: Tracer
 }
 

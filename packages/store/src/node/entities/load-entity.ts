@@ -1,8 +1,13 @@
 import type { Entity } from '../../schema/definition/parts.ts'
-import type { EntityPlans } from '../../state-machine/entities/entity-plans.ts'
+import type { EntityKey } from '../../state-machine/entities/entity-key.ts'
+import type { EntityPlan, EntityPlans } from '../../state-machine/entities/entity-plans.ts'
 import type { EventReader } from '../events/event-reader.ts'
-import type { EntityCache } from './entity-cache.ts'
-import { EntityFold, type FoldPorts } from './entity-fold.ts'
+import { EntityFold, type EntityState, type FoldPorts } from './entity-fold.ts'
+
+/** The committed states that a node with an index caches. */
+interface CachedStates {
+  read(plan: EntityPlan, tags: EntityKey, offset: number): Promise<EntityState>
+}
 
 /** Where a process reads entities. */
 export interface EntityPlace {
@@ -10,7 +15,7 @@ export interface EntityPlace {
   readonly reader: EventReader
   readonly ports: FoldPorts
   /** Absent in a process without an index. */
-  readonly local?: { readonly cache: EntityCache; readonly offset: () => number } | undefined
+  readonly local?: { readonly cache: CachedStates; readonly offset: () => number } | undefined
 }
 
 /** See `EventStreams.load`. */
