@@ -20,7 +20,7 @@ export type {
   EventType,
   StoredEvent,
 } from './schema/definition/events.ts'
-export type { EventsOptions, EventStreams, SubscribeOptions } from './node/events/event-streams.ts'
+export type { EventsOptions, EventStreams, SubscribeOptions } from './client/events/event-streams.ts'
 export type {
   BatchOptions,
   ConsumerManagement,
@@ -28,7 +28,7 @@ export type {
   ConsumerOptions,
   Delivery,
   ScheduleOptions,
-} from './node/consumers/consumer.ts'
+} from './client/consumers/consumer.ts'
 export type { ConsumerInfo } from './protocol/consumer-reads.ts'
 export { projection } from './node/projections/projection.ts'
 export type { Projection, RunningProjection } from './node/projections/projection.ts'
@@ -126,7 +126,7 @@ export { storeEvents } from './node/metrics/events.ts'
 export type { StoreEvent, StoreEvents } from './node/metrics/events.ts'
 export { openTelemetryTraces } from './node/metrics/open-telemetry.ts'
 export type { OpenTelemetryApi } from './node/metrics/open-telemetry.ts'
-export type { CommandTimes, CommandTrace, HandlerTrace } from './node/metrics/traces.ts'
+export type { CommandTimes, CommandTrace, HandlerTrace } from './client/calls/traces.ts'
 export type { StoreMonitor } from './api/open/monitor.ts'
 export { storeMetrics } from './node/metrics/metrics.ts'
 export type {

@@ -1,6 +1,6 @@
 import { sleep } from '@quorate/base'
 import { StoreError } from '../errors.ts'
-import { decodeStored, unknownEvent } from '../node/events/event-decoder.ts'
+import { decodeStored, unknownEvent } from '../client/events/event-decoder.ts'
 import { writeReplicated } from '../node/replica/snapshot.ts'
 import type { Store } from '../node/store.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'

@@ -6,7 +6,7 @@ import type { EventHistory } from './event-history.ts'
 import { correctedTime } from './leader/log-time.ts'
 import type { Replicated } from './replica/snapshot.ts'
 import type { LastBatch, StoreCopy } from './replica/store-copy.ts'
-import type { Caller } from './rpc/caller.ts'
+import type { Caller } from '../client/calls/caller.ts'
 
 /** The node whose store is moved. */
 export interface MoveSource {

@@ -1,10 +1,10 @@
 import type { CommandRequest, Reply } from '../protocol/reply.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
 import type { StoreNodeOptions } from './node-options.ts'
-import { Caller } from './rpc/caller.ts'
+import { Caller } from '../client/calls/caller.ts'
 import { forwardThrough } from './rpc/forward-through.ts'
 import type { MigrationRunner } from './schema/migration-runner.ts'
-import type { Tracer } from './metrics/tracer.ts'
+import type { Tracer } from '../client/calls/tracer.ts'
 
 /** The parts of a node that its own commands pass. */
 export interface CallingParts {

@@ -1,17 +1,17 @@
 import type { Asker } from '../protocol/asker.ts'
 import type { Definition } from '../schema/definition/parts.ts'
 import type { EventHistory } from './event-history.ts'
-import { comparingCaller } from './events/tags/comparing-caller.ts'
+import { comparingCaller } from '../client/events/tags/comparing-caller.ts'
 import type { LogTime } from './leader/log-time.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
 import type { StoreNodeOptions } from './node-options.ts'
 import type { Replica } from './replica/replica.ts'
 import type { Replicated } from './replica/snapshot.ts'
-import type { Caller } from './rpc/caller.ts'
-import { type Commands, commandsOf } from './rpc/commands-of.ts'
+import type { Caller } from '../client/calls/caller.ts'
+import { type Commands, commandsOf } from '../client/calls/commands-of.ts'
 import { TransactionCallers } from './within/transaction-callers.ts'
 import { TransactionHistory } from './within/transaction-history.ts'
-import type { Tracer } from './metrics/tracer.ts'
+import type { Tracer } from '../client/calls/tracer.ts'
 
 /** The parts of a node that its commands use. */
 export interface CommandParts {

@@ -1,6 +1,6 @@
 import { errorCode, type Logger } from '@quorate/base'
 import type { StoreError } from '../errors.ts'
-import { closed, stopped } from './node-errors.ts'
+import { closed, stopped } from '../client/calls/node-errors.ts'
 
 /** Dependencies of a {@link NodeLifetime}. */
 export interface NodeLifetimeOptions {

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '@quorate/base'
-import { noLeaderError } from './node-errors.ts'
+import { noLeaderError } from '../client/calls/node-errors.ts'
 import type { Ordering } from '../protocol/ordering.ts'
 
 /** The deadline of {@link confirmed}. */

@@ -3,7 +3,7 @@ import type { PurgeStart } from '../protocol/history/purge-state.ts'
 import type { Outline } from '../schema/codecs/shape.ts'
 import type { Definition } from '../schema/definition/parts.ts'
 import type { HistoryExport } from './events/history-export.ts'
-import type { ScratchPlace } from './events/spool.ts'
+import type { ScratchPlace } from '../client/events/spool.ts'
 import { writeReplicated } from './replica/snapshot.ts'
 import type { StoreNode } from './store-node.ts'
 

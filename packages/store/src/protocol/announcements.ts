@@ -1,5 +1,5 @@
 import type { Announcement } from './batch-codec.ts'
-import { VarintReader, writeBytes, writeVarint } from './varint.ts'
+import { VarintReader, writeBytes, writeVarint } from '../schema/bytes/varint.ts'
 import type { Machine } from '../state-machine/machine.ts'
 import type { State } from '../state-machine/image/state.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'

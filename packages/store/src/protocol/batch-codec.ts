@@ -1,7 +1,7 @@
 import type { Offset } from '@quorate/base'
 import type { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { type BatchHistory, readBatchHistory, writeBatchHistory } from './history/batch-history.ts'
-import { VarintReader, writeBytes, writeVarint } from './varint.ts'
+import { VarintReader, writeBytes, writeVarint } from '../schema/bytes/varint.ts'
 
 /** Chosen at random by the writer of a batch, so that it recognizes its own. */
 export type BatchId = number

@@ -1,4 +1,4 @@
-import { writeVarint } from '../protocol/varint.ts'
+import { writeVarint } from '../schema/bytes/varint.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { checksumBytes, seal } from './files.ts'
 

@@ -1,4 +1,4 @@
-import { VarintReader } from '../protocol/varint.ts'
+import { VarintReader } from '../schema/bytes/varint.ts'
 import type { BlockReader, Source } from './block-reader.ts'
 import type { ReadAt } from './files.ts'
 import { filterBlockBytes, filterBlockOf, filterHash } from './filter.ts'

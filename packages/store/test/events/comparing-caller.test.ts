@@ -1,7 +1,7 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { StoreError, upgradePending } from '../../src/errors.ts'
-import { comparingCaller } from '../../src/node/events/tags/comparing-caller.ts'
+import { comparingCaller } from '../../src/client/events/tags/comparing-caller.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 
 const rejections = {

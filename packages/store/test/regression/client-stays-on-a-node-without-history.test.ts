@@ -1,6 +1,6 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
-import { noLeaderError } from '../../src/node/node-errors.ts'
+import { noLeaderError } from '../../src/client/calls/node-errors.ts'
 import { NodePages } from '../../src/node/events/node-pages.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 

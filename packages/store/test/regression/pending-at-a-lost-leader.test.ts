@@ -1,5 +1,5 @@
 import t from 'tap'
-import { answerForwarded, Forwarder } from '../../src/node/rpc/forwarder.ts'
+import { answerForwarded, Forwarder } from '../../src/client/calls/forwarder.ts'
 import type { CommandRequest, Reply } from '../../src/protocol/reply.ts'
 
 t.test('a command in flight when its leader resigned may have been executed', async (t) => {

@@ -2,7 +2,7 @@ import { silentLogger, systemClock, systemRandom } from '@quorate/base'
 import t from 'tap'
 import { z } from 'zod'
 import { event } from '../../src/index.ts'
-import { EventReader } from '../../src/node/events/event-reader.ts'
+import { EventReader } from '../../src/client/events/event-reader.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 

@@ -34,19 +34,19 @@ export const entityBugs: readonly PlantedBug[] = [
   ),
   storeBug(
     'consumer options: deliver a key out of order',
-    'node/consumers/schedule.ts',
+    'client/consumers/schedule.ts',
     'lane.waiting.shift()!',
     'lane.waiting.pop()!',
   ),
   storeBug(
     'consumer options: let the position pass an unfinished event',
-    'node/consumers/scheduler.ts',
+    'client/consumers/scheduler.ts',
     'offsets: [offset] }, false, pending)',
     'offsets: [offset] }, false, pending.slice(0, 8))',
   ),
   storeBug(
     'consumer options: lose a deadline that passes without a holder',
-    'node/consumers/scheduler.ts',
+    'client/consumers/scheduler.ts',
     'else this.#schedule.push(offset, dueMs)\n      }',
     'else if (dueMs > term.nowMs) this.#schedule.push(offset, dueMs)\n      }',
   ),

@@ -46,7 +46,7 @@ export const erasureBugs: readonly PlantedBug[] = [
   ),
   storeBug(
     'erasure: a backup ends before an erasure that its events reflect',
-    'node/events/consistent-copy.ts',
+    'client/events/consistent-copy.ts',
     'if (isExact) return moment',
     'if (isExact || query[0]!.typeIds.length === 0) return moment',
   ),

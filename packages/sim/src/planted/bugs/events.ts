@@ -28,7 +28,7 @@ export const eventBugs: readonly PlantedBug[] = [
   ),
   storeBug(
     'lets a subscription repeat an event',
-    'node/events/subscriptions/subscription-pages.ts',
+    'client/events/subscriptions/subscription-pages.ts',
     '[page.reached, page.entries.length === 0]',
     '[page.reached - Number(page.entries.length > 1), page.entries.length === 0]',
   ),
@@ -76,13 +76,13 @@ export const eventBugs: readonly PlantedBug[] = [
   ),
   storeBug(
     'lets a caller vouch for tags that it found missing',
-    'node/events/tags/tag-comparison.ts',
+    'client/events/tags/tag-comparison.ts',
     'compared: this.isIncomplete(query, after) ? 0 : reached',
     'compared: reached',
   ),
   storeBug(
     'skips an event of an unknown type',
-    'node/events/event-decoder.ts',
+    'client/events/event-decoder.ts',
     "return unknown === 'skip'",
     'return true',
   ),

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import type { ScratchPlace } from '../../node/events/spool.ts'
+import type { ScratchPlace } from '../../client/events/spool.ts'
 import type { StoreNode } from '../../node/store-node.ts'
 import type { Store } from '../../node/store.ts'
 import { takeBackup } from '../../node/take-backup.ts'

@@ -9,7 +9,7 @@ import { type Destination, findRoute, type Route, whyNoBase } from '../../archiv
 import { LaterErasures } from '../../archive/read/later-erasures.ts'
 import { chooseLineage, endOf, lineagesIn } from '../../archive/read/lineages.ts'
 import { StoreError } from '../../errors.ts'
-import { Spool } from '../../node/events/spool.ts'
+import { Spool } from '../../client/events/spool.ts'
 import { type BackupContents, takeBackup } from '../../node/take-backup.ts'
 import { purgedAnswer } from '../../protocol/history/rejection.ts'
 import type { Definition } from '../../schema/definition/parts.ts'

@@ -1,7 +1,7 @@
 import { errorCode } from '@quorate/base'
 import type { z } from 'zod'
 import { upgradePending } from '../../errors.ts'
-import type { Ask } from '../../node/events/remote-pages.ts'
+import type { Ask } from '../../client/events/remote-pages.ts'
 import { encodePageRequest, type PageRequest, schemaCommand } from '../../protocol/history/pages.ts'
 import {
   backupResponse,

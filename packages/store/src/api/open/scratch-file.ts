@@ -2,7 +2,7 @@ import { open, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { randomId, systemRandom } from '@quorate/base'
-import type { ScratchFile, ScratchPlace } from '../../node/events/spool.ts'
+import type { ScratchFile, ScratchPlace } from '../../client/events/spool.ts'
 
 /** @param directory - by default the system's temporary one */
 export function scratchPlace(directory?: string): ScratchPlace {

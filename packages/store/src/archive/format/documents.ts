@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { VarintReader, writeBytes, writeVarint } from '../../protocol/varint.ts'
+import { VarintReader, writeBytes, writeVarint } from '../../schema/bytes/varint.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { readEntry } from '../../protocol/history/archive.ts'
-import { VarintReader } from '../../protocol/varint.ts'
+import { VarintReader } from '../../schema/bytes/varint.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 
 /** Yields the end of each record or entry in `piece`. */

@@ -1,5 +1,5 @@
 import { StoreError } from '../../errors.ts'
-import type { Spool } from '../../node/events/spool.ts'
+import type { Spool } from '../../client/events/spool.ts'
 import type { PurgeStart } from '../../protocol/history/purge-state.ts'
 import {
   type ArchivedBatch,

@@ -1,5 +1,5 @@
 import type { Address } from '@quorate/transport'
-import { VarintReader, writeBytes, writeVarint } from '../../protocol/varint.ts'
+import { VarintReader, writeBytes, writeVarint } from '../../schema/bytes/varint.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 
 /** The leader, as an entry announces it. */

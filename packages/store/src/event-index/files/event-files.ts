@@ -1,7 +1,7 @@
 import { type ArchivedEvent, readEntry, writeEntry } from '../../protocol/history/archive.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
 import { hasText } from '../../protocol/history/stored-tags.ts'
-import { VarintReader } from '../../protocol/varint.ts'
+import { VarintReader } from '../../schema/bytes/varint.ts'
 import type { BlockReader } from '../../sorted-files/block-reader.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'

@@ -1,4 +1,4 @@
-import { VarintReader, writeVarint } from '../../protocol/varint.ts'
+import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Entries, Entry } from '../../sorted-files/page.ts'
 import { type Chunk, postingWidth, type RecentPostings } from './recent-postings.ts'

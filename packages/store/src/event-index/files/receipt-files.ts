@@ -4,7 +4,7 @@ import {
   receiptLifetimeMs,
   writeEntry,
 } from '../../protocol/history/archive.ts'
-import { VarintReader, writeVarint } from '../../protocol/varint.ts'
+import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import { type IndexContents, pageBytes } from '../contents.ts'
 import { IndexDamagedError } from '../storage.ts'
 import { FrameFiles, type FrameFilesOptions, noFrames, type Place, type SavedFrames } from './frame-files.ts'

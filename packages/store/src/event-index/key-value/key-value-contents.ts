@@ -7,7 +7,7 @@ import {
   writeEntry,
 } from '../../protocol/history/archive.ts'
 import type { Query } from '../../protocol/history/query.ts'
-import { VarintReader, writeVarint } from '../../protocol/varint.ts'
+import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import { type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'

@@ -1,4 +1,4 @@
-import { VarintReader, writeVarint } from '../../protocol/varint.ts'
+import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { CheckedStorage } from './checked-storage.ts'
 import { IndexDamagedError } from '../storage.ts'

@@ -1,4 +1,4 @@
-import { VarintReader, writeVarint } from '../../protocol/varint.ts'
+import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'

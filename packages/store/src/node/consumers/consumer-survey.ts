@@ -20,10 +20,10 @@ import { catchUpOf } from '../../state-machine/system/consumer-queries.ts'
 import { consumerNames, ConsumerRows, pausedHolder } from '../../state-machine/system/consumer-rows.ts'
 import { unknownConsumer } from '../../state-machine/system/consumers-command.ts'
 import { type SystemRows, systemRowsOf } from '../../state-machine/system/system-rows.ts'
-import type { EventReader } from '../events/event-reader.ts'
+import type { EventReader } from '../../client/events/event-reader.ts'
 import type { Replica } from '../replica/replica.ts'
-import { FailingEvents } from './failing-events.ts'
-import { missedBy } from './recorded-queries.ts'
+import { FailingEvents } from '../../client/consumers/failing-events.ts'
+import { missedBy } from '../../client/consumers/recorded-queries.ts'
 
 /** Dependencies of a {@link ConsumerSurvey}. */
 export interface ConsumerSurveyOptions {

@@ -4,10 +4,10 @@ import type { EntityKey } from '../../state-machine/entities/entity-key.ts'
 import type { EntityPlan } from '../../state-machine/entities/entity-plans.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import { sizeOf } from '../../state-machine/image/image-size.ts'
-import type { EventReader } from '../events/event-reader.ts'
+import type { EventReader } from '../../client/events/event-reader.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
 import type { Editions } from './edition.ts'
-import { EntityFold, type EntityState, type FoldPorts } from './entity-fold.ts'
+import { EntityFold, type EntityState, type FoldPorts } from '../../client/events/entity-fold.ts'
 
 /** Dependencies of an {@link EntityCache}. */
 export interface EntityCacheOptions extends FoldPorts {

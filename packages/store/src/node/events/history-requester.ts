@@ -1,7 +1,7 @@
 import { errorCode, raceSignal, sleep } from '@quorate/base'
 import { historyCommand, historyRequests } from '../../protocol/history/pages.ts'
-import { noLeaderError } from '../node-errors.ts'
-import type { Caller } from '../rpc/caller.ts'
+import { noLeaderError } from '../../client/calls/node-errors.ts'
+import type { Caller } from '../../client/calls/caller.ts'
 import { bounds } from '../../problems/problem.ts'
 import { Retry, type RetryPolicy, type RetryPorts } from '../../problems/retry.ts'
 

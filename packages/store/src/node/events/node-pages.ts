@@ -1,11 +1,11 @@
 import type { Indexer } from '../../event-index/indexer.ts'
 import type { Page, PageRequest } from '../../protocol/history/pages.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
-import { noLeaderError } from '../node-errors.ts'
+import { noLeaderError } from '../../client/calls/node-errors.ts'
 import { localPage, localPageNow, type LocalPagesSource, noProgress } from './local-pages.ts'
 import { ReadPace, Renewals } from './read-pace.ts'
-import { type Ask, remotePage } from './remote-pages.ts'
-import { SubscriptionChannel } from './subscriptions/subscription-channel.ts'
+import { type Ask, remotePage } from '../../client/events/remote-pages.ts'
+import { SubscriptionChannel } from '../../client/events/subscriptions/subscription-channel.ts'
 
 /** Dependencies of {@link NodePages}. */
 export interface NodePagesOptions extends Omit<LocalPagesSource, 'indexer'> {

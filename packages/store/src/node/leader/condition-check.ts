@@ -15,12 +15,12 @@ import { areSameTaggers, comparedIn, type TagClaim } from '../../protocol/histor
 import { doubtsAbout, selectsByTag, TypeRegistry } from '../../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import { accepts, givesTags, noTagger, type TypeId } from '../../state-machine/events/taggers.ts'
-import { type TagComparison, tagsPending } from '../events/tags/tag-comparison.ts'
+import { type TagComparison, tagsPending } from '../../client/events/tags/tag-comparison.ts'
 import type { CheckedOptions } from './pending-command.ts'
 import { Turns } from './turns.ts'
 import type { UncommittedEvents } from './uncommitted-events.ts'
-import { standingTags } from '../events/tags/standing-tags.ts'
-import { conditionFailed } from '../node-errors.ts'
+import { standingTags } from '../events/standing-tags.ts'
+import { conditionFailed } from '../../client/calls/node-errors.ts'
 
 /** Dependencies of a {@link ConditionCheck}. */
 export interface ConditionCheckOptions {

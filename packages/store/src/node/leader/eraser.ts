@@ -13,14 +13,14 @@ import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
 import type { Decision } from '../../state-machine/commands/run.ts'
 import { type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import { tagsPending } from '../events/tags/tag-comparison.ts'
+import { tagsPending } from '../../client/events/tags/tag-comparison.ts'
 import type { ConditionCheck, ConditionCheckOptions } from './condition-check.ts'
 import { ErasureDraft, tooLarge } from './erasure-draft.ts'
 import type { ExecutedBatch } from './executed-batch.ts'
 import type { CheckedOptions, PendingCommand } from './pending-command.ts'
 import { Sweep } from './sweep.ts'
 import type { UncommittedEvents } from './uncommitted-events.ts'
-import { afterErased } from '../node-errors.ts'
+import { afterErased } from '../../client/calls/node-errors.ts'
 
 /** Dependencies of an {@link Eraser}. */
 export interface EraserOptions extends ConditionCheckOptions {

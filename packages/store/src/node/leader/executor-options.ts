@@ -6,7 +6,7 @@ import type { CallChecks } from './call-checks.ts'
 import type { DiskGuard } from '../disk-guard.ts'
 import type { Heap } from './heap-check.ts'
 import type { LogTime } from './log-time.ts'
-import type { Tracer } from '../metrics/tracer.ts'
+import type { Tracer } from '../../client/calls/tracer.ts'
 
 /** Limits of the leader. */
 export interface ExecutorLimits {

@@ -3,9 +3,9 @@ import { StoreError } from '../../errors.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
 import { type CommandRequest, failure, type Reply } from '../../protocol/reply.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
-import type { Ending } from '../in-flight.ts'
+import type { Ending } from '../../client/calls/in-flight.ts'
 import type { CallHashes } from './receipts.ts'
-import { Stopwatch } from '../metrics/tracer.ts'
+import { Stopwatch } from '../../client/calls/tracer.ts'
 
 /** Steps of one command that may be uncommitted: enough to avoid waiting for the disk, but bounded. */
 export const maxStepsInFlight = 4

@@ -2,7 +2,7 @@ import type { Clock, Logger } from '@quorate/base'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Violation } from '../../state-machine/migrations/stored-values.ts'
-import { unlessDamaged } from '../node-errors.ts'
+import { unlessDamaged } from '../../client/calls/node-errors.ts'
 
 /** Dependencies of a {@link RuleCheck}. */
 export interface RuleCheckOptions {

@@ -1,6 +1,6 @@
 import type { TracingChannel } from 'node:diagnostics_channel'
 import { errorCode } from '@quorate/base'
-import { commandChannel, type CommandTrace, handlerChannel } from './traces.ts'
+import { commandChannel, type CommandTrace, handlerChannel } from '../../client/calls/traces.ts'
 
 type Attributes = Record<string, number | string>
 

@@ -7,8 +7,8 @@ import type { Image, Uses } from '../../schema/definition/parts.ts'
 import { nameFault } from '../../schema/tags.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { Taggers } from '../../state-machine/events/taggers.ts'
-import { skipsUnknownOf } from '../events/event-decoder.ts'
-import type { EventReader } from '../events/event-reader.ts'
+import { skipsUnknownOf } from '../../client/events/event-decoder.ts'
+import type { EventReader } from '../../client/events/event-reader.ts'
 import { checkpointNameOf, checkVersion } from './checkpoint-name.ts'
 import {
   type Checkpoint,

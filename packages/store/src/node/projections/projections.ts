@@ -1,6 +1,6 @@
 import { StoreError } from '../../errors.ts'
 import type { Uses } from '../../schema/definition/parts.ts'
-import { closed } from '../node-errors.ts'
+import { closed } from '../../client/calls/node-errors.ts'
 import { isPurged, ownerOf, type ProjectionHeader, projectionOwnerPrefix } from './disk-checkpoints.ts'
 import { ProjectionRunner, type ProjectionRunnerOptions } from './projection-runner.ts'
 import type { Projection, RunningProjection } from './projection.ts'

@@ -6,7 +6,7 @@ import type { Indexer } from '../../event-index/indexer.ts'
 import type { HistoryKeeper, TermPurges } from '../rewrite/history-keeper.ts'
 import type { MarkWriter } from '../rewrite/mark-writer.ts'
 import type { PartOptions } from '../node-options.ts'
-import { awaitPurge } from './await-purge.ts'
+import { awaitPurge } from '../../client/calls/await-purge.ts'
 import { LocalPurge, type LocalPurgeOptions } from './local-purge.ts'
 import { PurgeLeader } from './purge-leader.ts'
 

@@ -10,7 +10,7 @@ import {
   readBatch,
 } from '../../protocol/batch-codec.ts'
 import { copyResult } from '../../state-machine/commands/result.ts'
-import { restoreIncomplete } from '../node-errors.ts'
+import { restoreIncomplete } from '../../client/calls/node-errors.ts'
 import type { Folded } from './folded.ts'
 import { recordedSchemaId, storedSchemaIn, withAnnouncements } from '../../protocol/announcements.ts'
 import { Sessions } from './sessions.ts'

@@ -9,7 +9,7 @@ import {
   writeHistoryState,
 } from '../../protocol/history/history-state.ts'
 import { type PurgeState, readPurgeState, writePurgeState } from '../../protocol/history/purge-state.ts'
-import { VarintReader, writeBytes, writeVarint } from '../../protocol/varint.ts'
+import { VarintReader, writeBytes, writeVarint } from '../../schema/bytes/varint.ts'
 import type { Folded } from './folded.ts'
 import { type SessionEntry, Sessions } from './sessions.ts'
 import type { Machine } from '../../state-machine/machine.ts'

@@ -8,7 +8,7 @@ import { encodeReport, type TagReport } from '../../protocol/history/type-regist
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { HistoryExport } from '../events/history-export.ts'
-import type { TagComparison } from '../events/tags/tag-comparison.ts'
+import type { TagComparison } from '../../client/events/tags/tag-comparison.ts'
 import { copyHistory } from './copy-history.ts'
 import { type MarkWriter, TermEnded } from './mark-writer.ts'
 import { encodePlan, resumablePlan, type RewritePlan } from './rewrite-plan.ts'

@@ -5,7 +5,7 @@ import type { ArchivedEvent } from '../../protocol/history/archive.ts'
 import type { TagReport } from '../../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { Tagger, Taggers, TypeId } from '../../state-machine/events/taggers.ts'
-import { decodeStored, unknownEvent } from '../events/event-decoder.ts'
+import { decodeStored, unknownEvent } from '../../client/events/event-decoder.ts'
 import type { Retagging, RewritePlan } from './rewrite-plan.ts'
 import type { Survey } from './survey.ts'
 

@@ -1,6 +1,6 @@
 import { encodeView, type NodeView } from '../../protocol/messages/view-message.ts'
 import type { CommandRequest, Reply } from '../../protocol/reply.ts'
-import { answerForwarded } from './forwarder.ts'
+import { answerForwarded } from '../../client/calls/forwarder.ts'
 import { answerRead } from '../../protocol/messages/read-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import { encodeStatus } from '../../protocol/messages/status-message.ts'

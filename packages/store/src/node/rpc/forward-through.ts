@@ -1,6 +1,6 @@
 import type { Machine } from '../../state-machine/machine.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
-import { Forwarder } from './forwarder.ts'
+import { Forwarder } from '../../client/calls/forwarder.ts'
 
 /** Forwards a node's commands to the leader, each on the path that its definition selects. */
 export function forwardThrough(

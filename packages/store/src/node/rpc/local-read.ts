@@ -3,7 +3,7 @@ import type { Request } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import { logCommandError } from '../node-errors.ts'
+import { logCommandError } from '../../client/calls/node-errors.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { type CommandRequest, failure, type Reply } from '../../protocol/reply.ts'
 

@@ -4,7 +4,7 @@ import { Retry, type RetryPolicy } from '../../problems/retry.ts'
 import { announceCommand, announcementOf, encodeAnnouncement } from '../../protocol/announcements.ts'
 import type { PartOptions } from '../node-options.ts'
 import type { Replica } from '../replica/replica.ts'
-import type { Caller } from '../rpc/caller.ts'
+import type { Caller } from '../../client/calls/caller.ts'
 import type { SchemaGuard } from './schema-guard.ts'
 
 /** Dependencies of a {@link CatchUp}. */

@@ -14,7 +14,7 @@ import { migrationPending } from '../../state-machine/migrations/migrating-table
 import { migrateCommand, migrateInput } from '../../state-machine/migrations/migrations.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { Folded } from '../replica/folded.ts'
-import { unlessDamaged } from '../node-errors.ts'
+import { unlessDamaged } from '../../client/calls/node-errors.ts'
 import { bounds, type Trouble } from '../../problems/problem.ts'
 
 /** Dependencies of a {@link MigrationRunner}. */

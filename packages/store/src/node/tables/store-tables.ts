@@ -6,7 +6,7 @@ import { type Checkpoint, reclaimAfterMs } from '../../disk-tables/table-stack.t
 import type { StoreError } from '../../errors.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import { closed, unlessDamaged } from '../node-errors.ts'
+import { closed, unlessDamaged } from '../../client/calls/node-errors.ts'
 import type { Replica } from '../replica/replica.ts'
 import { encodeHead } from '../replica/snapshot.ts'
 

@@ -1,5 +1,5 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { VarintReader, writeBytes, writeVarint } from '../varint.ts'
+import { VarintReader, writeBytes, writeVarint } from '../../schema/bytes/varint.ts'
 import { readTexts, writeTexts } from './stored-tags.ts'
 
 /** The result of a command that was called with an idempotency key. */

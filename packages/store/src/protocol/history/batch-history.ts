@@ -1,5 +1,5 @@
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { type VarintReader, writeBytes, writeVarint } from '../varint.ts'
+import { type VarintReader, writeBytes, writeVarint } from '../../schema/bytes/varint.ts'
 import { readReceipt, type Receipt, writeReceipt } from './archive.ts'
 
 /** The place of a kind is its number in a batch, where 0 means that there is no mark. */

@@ -10,7 +10,7 @@ import type { CallOptions, EventMetadata } from '../../schema/definition/events.
 import { nameFault } from '../../schema/tags.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
-import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
+import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
 import { isForeignArgument, isMisplacedQuery, warnOfIgnored } from '../foreign-argument.ts'
 import { type Erase, parseErase } from './erase-option.ts'
 import { parseQuery, type Query, readQuery, writeQuery } from './query.ts'

@@ -2,7 +2,7 @@ import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { action } from '../../schema/record.ts'
 import type { Tagger, TypeId } from '../../state-machine/events/taggers.ts'
-import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
+import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
 import type { Filter } from './query.ts'
 import { readTexts, writeTexts } from './stored-tags.ts'
 

@@ -1,7 +1,7 @@
 import { StoreError } from '../../errors.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Ordering } from '../ordering.ts'
-import { VarintReader, writeText, writeVarint } from '../varint.ts'
+import { VarintReader, writeText, writeVarint } from '../../schema/bytes/varint.ts'
 import type { BatchHistory, HistoryMark } from './batch-history.ts'
 
 /** The place of a phase is its number in a snapshot. */

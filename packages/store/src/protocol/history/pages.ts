@@ -1,6 +1,6 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
-import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
+import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
 import { type ArchiveEntry, decodeEntries, withoutTags, writeEntry } from './archive.ts'
 import { type Query, readQuery, writeQuery } from './query.ts'
 import { assertNotRejected } from './rejection.ts'

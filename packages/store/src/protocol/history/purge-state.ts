@@ -1,5 +1,5 @@
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { type VarintReader, writeVarint } from '../varint.ts'
+import { type VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import type { HistoryMark } from './batch-history.ts'
 import type { HistoryState } from './history-state.ts'
 import { readTexts, writeTexts } from './stored-tags.ts'

@@ -6,7 +6,7 @@ import type { EventFilter, EventQuery } from '../../schema/definition/events.ts'
 import { tagsFault } from '../../schema/tags.ts'
 import type { EventCatalog, EventTerms } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
-import { type VarintReader, writeText, writeVarint } from '../varint.ts'
+import { type VarintReader, writeText, writeVarint } from '../../schema/bytes/varint.ts'
 
 /** Matches the events that have all of `tags` and any of `typeIds`. An empty list does not restrict. */
 export interface Filter {

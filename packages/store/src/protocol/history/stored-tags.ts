@@ -1,7 +1,7 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { EventCatalog, WrittenEvent } from '../../state-machine/events/event-catalog.ts'
 import { noTagger, type Tagger, type Taggers, type TypeId } from '../../state-machine/events/taggers.ts'
-import { VarintReader, writeText, writeVarint } from '../varint.ts'
+import { VarintReader, writeText, writeVarint } from '../../schema/bytes/varint.ts'
 
 /** What a transaction says about a record id that it has events of. */
 export interface WrittenType {

@@ -1,5 +1,5 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import { VarintReader, writeBytes, writeVarint } from '../varint.ts'
+import { VarintReader, writeBytes, writeVarint } from '../../schema/bytes/varint.ts'
 import { assertNotRejected } from './rejection.ts'
 
 /** The read-only command that carries the page requests of all subscriptions of one process. */

@@ -1,6 +1,6 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Tagger, Taggers, TypeId } from '../../state-machine/events/taggers.ts'
-import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
+import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
 
 /** What a caller says about its tags, with each query. */
 export interface TagClaim {

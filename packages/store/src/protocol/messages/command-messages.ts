@@ -1,7 +1,7 @@
 import type { Asker } from '../asker.ts'
 import { readCall, writeCall } from '../history/call-options.ts'
 import { decodeErase, encodeErase } from '../history/erase-option.ts'
-import { VarintReader, writeBytes, writeText, writeVarint } from '../varint.ts'
+import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
 import type { CommandRequest, Reply } from '../reply.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { messageType } from './message-type.ts'

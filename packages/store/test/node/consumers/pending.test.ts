@@ -1,6 +1,6 @@
 import { seededRandom } from '@quorate/base/testing'
 import t from 'tap'
-import { Schedule } from '../../../src/node/consumers/schedule.ts'
+import { Schedule } from '../../../src/client/consumers/schedule.ts'
 import { PendingEvents } from '../../../src/state-machine/system/pending-events.ts'
 
 t.test('the stored pending events and the schedule agree with a map', async (t) => {

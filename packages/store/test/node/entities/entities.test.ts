@@ -18,7 +18,7 @@ import {
   upcast,
   value,
 } from '../../../src/index.ts'
-import { EntityFold } from '../../../src/node/entities/entity-fold.ts'
+import { EntityFold } from '../../../src/client/events/entity-fold.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { balance, bank } from '../../support/entity-bank.ts'
 import { range } from '../../support/ledger.ts'

@@ -21,7 +21,7 @@ import {
   openTelemetryTraces,
   refuse,
 } from '../../../src/index.ts'
-import { answerForwarded, Forwarder } from '../../../src/node/rpc/forwarder.ts'
+import { answerForwarded, Forwarder } from '../../../src/client/calls/forwarder.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 

@@ -1,6 +1,6 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
-import { Caller } from '../../../src/node/rpc/caller.ts'
+import { Caller } from '../../../src/client/calls/caller.ts'
 
 t.test('a call backs off when its node has lost a second term, and for longer each time', async (t) => {
   const [clock, own, other] = [manualClock(), 1, 2]

@@ -16,7 +16,7 @@ import {
   type TypeId,
   unknownTag,
 } from '../../../state-machine/events/taggers.ts'
-import type { Caller } from '../../rpc/caller.ts'
+import type { Caller } from '../../calls/caller.ts'
 import { MissingTags } from './missing-tags.ts'
 
 /** Dependencies of a {@link TagComparison}. */

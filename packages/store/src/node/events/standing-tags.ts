@@ -1,8 +1,8 @@
-import type { ArchivedEvent } from '../../../protocol/history/archive.ts'
-import type { Page, PageRequest } from '../../../protocol/history/pages.ts'
-import type { TypeRegistry } from '../../../protocol/history/type-registry.ts'
-import type { EventCatalog } from '../../../state-machine/events/event-catalog.ts'
-import { type Taggers, tagsVersionOf } from '../../../state-machine/events/taggers.ts'
+import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { Page, PageRequest } from '../../protocol/history/pages.ts'
+import type { TypeRegistry } from '../../protocol/history/type-registry.ts'
+import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
+import { type Taggers, tagsVersionOf } from '../../state-machine/events/taggers.ts'
 
 /** What a node knows about the tags of its events. */
 export interface NodeTags {

@@ -1,7 +1,7 @@
 import type { Entity } from '../../schema/definition/parts.ts'
 import type { EntityKey } from '../../state-machine/entities/entity-key.ts'
 import type { EntityPlan, EntityPlans } from '../../state-machine/entities/entity-plans.ts'
-import type { EventReader } from '../events/event-reader.ts'
+import type { EventReader } from './event-reader.ts'
 import { EntityFold, type EntityState, type FoldPorts } from './entity-fold.ts'
 
 /** The committed states that a node with an index caches. */

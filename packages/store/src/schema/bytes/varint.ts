@@ -1,5 +1,5 @@
-import type { ByteWriter } from '../schema/bytes/byte-writer.ts'
-import { decodeString } from '../schema/bytes/string-cache.ts'
+import type { ByteWriter } from './byte-writer.ts'
+import { decodeString } from './string-cache.ts'
 
 /** Most bytes of a number below 2^53. */
 const maxBytes = 8

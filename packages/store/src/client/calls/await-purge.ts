@@ -6,8 +6,8 @@ import {
   purgeCommand,
   type PurgeProgress,
 } from '../../protocol/history/purge-messages.ts'
-import { noLeaderError } from '../node-errors.ts'
-import type { Caller } from '../rpc/caller.ts'
+import { noLeaderError } from './node-errors.ts'
+import type { Caller } from './caller.ts'
 
 /** Milliseconds between two questions to the leader. */
 const poll = { minMs: 10, maxMs: 500 }

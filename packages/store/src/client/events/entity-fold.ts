@@ -7,9 +7,9 @@ import type { Query } from '../../protocol/history/query.ts'
 import type { EntityKey } from '../../state-machine/entities/entity-key.ts'
 import type { EntityPlan } from '../../state-machine/entities/entity-plans.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
-import { erasuresIn, type ReadPage } from '../events/erasures.ts'
-import { decodeStored, isSelected, unknownEvent } from '../events/event-decoder.ts'
-import type { EventReader } from '../events/event-reader.ts'
+import { erasuresIn, type ReadPage } from './erasures.ts'
+import { decodeStored, isSelected, unknownEvent } from './event-decoder.ts'
+import type { EventReader } from './event-reader.ts'
 
 /** An entity after every event up to the offset `reached`. */
 export interface EntityState {

@@ -8,10 +8,10 @@ import type { EventQuery, StoredEvent } from '../../schema/definition/events.ts'
 import { nameFault } from '../../schema/tags.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import type { EventReader } from '../events/event-reader.ts'
-import type { Caller } from '../rpc/caller.ts'
+import type { Caller } from '../calls/caller.ts'
 import type { ConsumerQuery, Delivery } from './consumer.ts'
 import type { RetryPorts } from '../../problems/retry.ts'
-import type { Tracer } from '../metrics/tracer.ts'
+import type { Tracer } from '../calls/tracer.ts'
 
 /** What the consumers of a node or a client share. */
 export interface ConsumerPorts extends RetryPorts {

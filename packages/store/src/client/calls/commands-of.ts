@@ -5,7 +5,7 @@ import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import { parseCall } from '../../protocol/history/call-options.ts'
 import type { Caller } from './caller.ts'
-import type { Tracer } from '../metrics/tracer.ts'
+import type { Tracer } from './tracer.ts'
 
 /** The commands of a definition, in the two ways in which they can be called. */
 export interface Commands<D extends Definition> {

@@ -8,7 +8,7 @@ import {
 } from '../../protocol/history/erasure.ts'
 import type { Page, PageRequest } from '../../protocol/history/pages.ts'
 import type { Query } from '../../protocol/history/query.ts'
-import { afterErased } from '../node-errors.ts'
+import { afterErased } from '../calls/node-errors.ts'
 
 /** Reads one page, with the caller's signal and consistency. */
 export type ReadPage = (request: PageRequest) => Promise<Page>

@@ -9,8 +9,8 @@ import {
 } from '../../state-machine/system/consumer-command.ts'
 import { type Advance, uncommitted } from '../../state-machine/system/consumer-rows.ts'
 import { consumersCommand, type ConsumersRequest } from '../../state-machine/system/consumers-command.ts'
-import type { Caller } from '../rpc/caller.ts'
-import { type Commands, commandsOf } from '../rpc/commands-of.ts'
+import type { Caller } from '../calls/caller.ts'
+import { type Commands, commandsOf } from '../calls/commands-of.ts'
 import { type ConsumerPorts, isOutage } from './consumer-spec.ts'
 
 /** What a request about a consumer needs. */

@@ -1,5 +1,5 @@
 import { errorCode, type Logger } from '@quorate/base'
-import { StoreError } from '../errors.ts'
+import { StoreError } from '../../errors.ts'
 
 /** Logs the stack of a bug in a command on the node that ran it: a remote caller receives only the message. */
 export function logCommandError(logger: Logger, command: string, error: unknown): void {

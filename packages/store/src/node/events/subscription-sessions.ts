@@ -1,17 +1,17 @@
 import { afterOthers, type Clock, EarliestTimer, type Random } from '@quorate/base'
-import type { Asker } from '../../../protocol/asker.ts'
-import { isNodeFailure } from '../../../protocol/history/rejection.ts'
+import type { Asker } from '../../protocol/asker.ts'
+import { isNodeFailure } from '../../protocol/history/rejection.ts'
 import {
   abandonedMs,
   decodeSessionRequest,
   encodeSessionResponse,
   type Numbered,
   type SessionRequest,
-} from '../../../protocol/history/subscription-messages.ts'
-import { encodeReplies } from '../../../protocol/messages/command-messages.ts'
-import type { Reply } from '../../../protocol/reply.ts'
-import { maxWaitMs } from '../local-pages.ts'
-import { ReadPace, Renewals } from '../read-pace.ts'
+} from '../../protocol/history/subscription-messages.ts'
+import { encodeReplies } from '../../protocol/messages/command-messages.ts'
+import type { Reply } from '../../protocol/reply.ts'
+import { maxWaitMs } from './local-pages.ts'
+import { ReadPace, Renewals } from './read-pace.ts'
 
 /** Authorizes and serves one page request of a session. */
 export type ServePage = (input: Uint8Array, signal: AbortSignal, pace: ReadPace) => Reply | Promise<Reply>
