@@ -5,3 +5,4 @@
  */
 export { isInstance } from './is-instance.ts'
 export { defer } from './real-timers.ts'
+export { processWarnings } from './warning-logger.ts'

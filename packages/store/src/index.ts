@@ -71,6 +71,7 @@ export type { ArchiveOptions } from './api/open/archive-options.ts'
 export type { Bucket, BucketRequest } from './archive/bucket.ts'
 export { directoryBucket } from './archive/directory-bucket.ts'
 export { copyStore, moveStore } from './api/move/move-store.ts'
+export type { ClientOptions } from './api/client/client-options.ts'
 export { connectStore } from './api/client/connect-store.ts'
 export type { StoreClient } from './api/client/connect-store.ts'
 export type { NodeView } from './protocol/messages/view-message.ts'
@@ -81,7 +82,6 @@ export type { Identity as StoreIdentity } from './api/open/identity.ts'
 export { openStore } from './api/open/open-store.ts'
 export type {
   AloneOptions,
-  ClientOptions,
   CommonOptions,
   DirectoryOptions,
   MemberOptions,

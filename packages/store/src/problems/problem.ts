@@ -47,8 +47,16 @@ export interface Trouble extends Pick<StoreProblem, 'code' | 'message'> {
   readonly afterMs?: number
   /** When this value changes, the work has advanced, and `afterMs` starts again. */
   readonly progress?: string | number
-  /** Its source writes the warning. */
+  /** Its source writes a warning with the same code. */
   readonly isLogged?: boolean
+}
+
+/** The trouble of a failure that was logged with its own code. If that is another one, the problem warns too. */
+export function troubleOf(
+  code: StoreProblemCode,
+  failure: { readonly code: string; readonly message: string },
+): Trouble {
+  return { code, message: failure.message, isLogged: failure.code === code }
 }
 
 /** Lists what is wrong with one part of a node. It runs every second, so it must be cheap, and it must not throw. */

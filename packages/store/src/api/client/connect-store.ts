@@ -6,10 +6,9 @@ import { type Commands, commandsOf } from '../../client/calls/commands-of.ts'
 import type { Consuming } from '../../client/consumers/consumer.ts'
 import { Consumers } from '../../client/consumers/consumers.ts'
 import { loadEntity } from '../../client/events/load-entity.ts'
-import { EventReader } from '../../client/events/event-reader.ts'
+import { openReader } from '../../client/events/open-reader.ts'
 import type { EventsOptions, EventStreams, SubscribeOptions } from '../../client/events/event-streams.ts'
 import { comparingCaller } from '../../client/events/tags/comparing-caller.ts'
-import { TagComparison } from '../../client/events/tags/tag-comparison.ts'
 import { awaitPurge } from '../../client/calls/await-purge.ts'
 import { Forwarder } from '../../client/calls/forwarder.ts'
 import { remoteSurvey } from '../../protocol/consumer-reads.ts'
@@ -19,7 +18,7 @@ import { type CommandRequest, errorOf, type Reply } from '../../protocol/reply.t
 import type { Complete, Definition, Entity } from '../../schema/definition/parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
-import { type ClientOptions, parseClientOptions } from '../open/options.ts'
+import { type ClientOptions, parseClientOptions } from './client-options.ts'
 import { type ClientMembers, clientMembers } from './client-members.ts'
 import { clientPages } from './client-pages.ts'
 import { LeaderFinder } from './leader-finder.ts'
@@ -183,9 +182,14 @@ export function connectStore<D extends Definition>(
     logger: limitRepeats(logger, clock),
   }
   const finding: Pick<Caller, 'call'> = { call: (...request) => found(caller.call(...request)) }
-  const comparison = new TagComparison({ ...ports, caller: finding })
   let erasures = 0
-  const events = new EventReader({ ...ports, comparison, isClosed, lastErasure: () => erasures })
+  const { reader: events, comparison } = openReader({
+    ...ports,
+    commandTimeoutMs,
+    caller: finding,
+    isClosed,
+    lastErasure: () => erasures,
+  })
   const comparing = comparingCaller(caller, { ...ports, comparison, reader: events })
   const call: Caller['call'] = (command, input, take, callOptions) => {
     const result = found(comparing.call(command, input, take, callOptions))

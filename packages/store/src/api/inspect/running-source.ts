@@ -3,7 +3,7 @@ import { tcp } from '@quorate/transport-tcp'
 import { clientPages } from '../client/client-pages.ts'
 import { NodeConnections } from '../client/node-connections.ts'
 import { SteadyNode } from '../client/steady-node.ts'
-import { type ClientOptions, parseClientOptions } from '../open/options.ts'
+import { type ClientOptions, parseClientOptions } from '../client/client-options.ts'
 import type { EventSource } from './event-source.ts'
 import { NodeReads } from './node-reads.ts'
 

@@ -1,12 +1,4 @@
-import {
-  childLogger,
-  type Clock,
-  type Logger,
-  type Random,
-  systemClock,
-  systemRandom,
-  warningLogger,
-} from '@quorate/base'
+import type { Clock, Logger, Random } from '@quorate/base'
 import { maxNodeId, type RaftOptions, type RaftTuning } from '@quorate/raft'
 import type {
   Address,
@@ -18,7 +10,6 @@ import type {
 } from '@quorate/transport'
 import { z } from 'zod'
 import { defaultTableCacheBytes } from '../../disk-tables/table-directory.ts'
-import type { StoreErrorCode, StoreWarningCode } from '../../errors.ts'
 import { defaultAuditIntervalMs } from '../../node/audit/auditor.ts'
 import { defaultEntityCacheBytes } from '../../node/entities/entity-cache.ts'
 import type { StoreMetrics } from '../../node/metrics/metrics.ts'
@@ -29,6 +20,7 @@ import type { Ordering } from '../../protocol/ordering.ts'
 import { defaultMaxImageBytes } from './heap-limit.ts'
 import { type ArchiveOptions, archiveOptions } from './archive-options.ts'
 import { parseOptions, port } from './parse-options.ts'
+import { address, clusterId, credentials, peers, processOptions, withLogger } from './process-options.ts'
 import { monitorPort, type StoreMonitor } from './monitor.ts'
 
 /** Options for every backend. */
@@ -97,7 +89,7 @@ export interface CommonOptions {
   readonly auditIntervalMs?: number
   /**
    * Receives errors, warnings and leadership changes. `console` and pino loggers fit.
-   * @default only the conditions of {@link StoreWarningCode} are reported, as process warnings
+   * @default warnings and errors that have a code are emitted as process warnings
    */
   readonly logger?: Logger
   /** @default systemClock */
@@ -206,92 +198,15 @@ export interface OrderedOptions extends CommonOptions {
   readonly indexPath?: string
 }
 
-/** A client, which calls commands and keeps no replica. */
-export interface ClientOptions extends Pick<
-  CommonOptions,
-  'commandTimeoutMs' | 'logger' | 'clock' | 'random'
-> {
-  /** The addresses of some nodes, in the order in which they are tried. */
-  readonly peers: readonly Address[] | Readonly<Record<number, Address>>
-  /** The expected cluster; nodes of another one refuse. @default that of the first node that responds */
-  readonly clusterId?: string
-  /** How the nodes are reached. `tcp({ tls })` encrypts. @default TCP */
-  readonly transport?: Transport
-  /** The client's login, such as `scramLogin`. @default anonymous, or the subject of its certificate */
-  readonly credentials?: LoginCredentials
-}
-
 /** The options of `openStore`. Their shape selects the backend. */
 export type StoreOptions = AloneOptions | MemberOptions | OrderedOptions
 
 const positive = z.int().positive()
 
-type RaftDataWarning =
-  | 'DUPLICATE_PROCESS'
-  | 'HISTORY_UNREADABLE'
-  | 'UNVERIFIED_TRUNCATION'
-  | 'VOTER_ROLLED_BACK'
-
-/** Reported even without a logger: data is at risk, and no call fails. */
-const alwaysReported: readonly (StoreWarningCode | StoreErrorCode | RaftDataWarning)[] = [
-  'DUPLICATE_PROCESS',
-  'HISTORY_UNREADABLE',
-  'UNVERIFIED_TRUNCATION',
-  'VOTER_ROLLED_BACK',
-  'STORE_ARCHIVE_DAMAGED',
-  'STORE_ARCHIVE_GAP',
-  'STORE_ARCHIVE_OVERRUN',
-  'STORE_ARCHIVE_STALLED',
-  'STORE_ARGUMENT_IGNORED',
-  'STORE_CHANGES_ADDED',
-  'STORE_CLOCK_SKEW',
-  'STORE_CLUSTER_SPLIT',
-  'STORE_COMMAND_SLOW',
-  'STORE_COMMANDS_STALLED',
-  'STORE_CONSUMER_FAILED',
-  'STORE_CONSUMER_FULL',
-  'STORE_CONSUMER_OVERTAKEN',
-  'STORE_CONSUMER_QUERY_CHANGED',
-  'STORE_CONSUMER_STALLED',
-  'STORE_CONVERSION_INFERRED',
-  'STORE_DISK_FULL',
-  'STORE_ENTITY_NOT_PLAIN',
-  'STORE_EVENT_PARKED',
-  'STORE_FOREIGN_DATA',
-  'STORE_HISTORY_INCOMPLETE',
-  'STORE_INDEX_DAMAGED',
-  'STORE_INDEX_FAILED',
-  'STORE_INDEX_PENDING',
-  'STORE_LOG_DAMAGED',
-  'STORE_LOG_ROLLED_BACK',
-  'STORE_LOG_UNAVAILABLE',
-  'STORE_MAINTENANCE_FAILED',
-  'STORE_MEMORY_LOW',
-  'STORE_MIGRATION_FAILED',
-  'STORE_MONITOR_LOCKED',
-  'STORE_NODE_BEHIND',
-  'STORE_NOT_A_VOTER',
-  'STORE_NO_LEADER',
-  'STORE_PROJECTION_STALLED',
-  'STORE_READER_STALLED',
-  'STORE_REWRITE_BLOCKED',
-  'STORE_VERSION_UNDECLARED',
-  'STORE_PROJECTION_FAILED',
-  'STORE_PURGE_INCOMPLETE',
-  'STORE_RULE_VIOLATED',
-  'STORE_STATE_DIVERGED',
-  'STORE_STATE_MISMATCH',
-  'STORE_TABLE_DAMAGED',
-  'STORE_TAGS_INVALID',
-  'STORE_UNREACHABLE',
-  'STORE_UPGRADE_PENDING',
-  'STORE_VOTER_AWAY',
-]
-
 const common = {
+  ...processOptions,
   archive: archiveOptions.exactOptional(),
   auditIntervalMs: z.number().positive().max(86_400_000).default(defaultAuditIntervalMs),
-  commandTimeoutMs: z.number().positive().default(4_000),
   maxPendingCommands: positive.default(10_000),
   history: z.literal('permanent').exactOptional(),
   shed: z
@@ -313,11 +228,6 @@ const common = {
     .array(z.custom<ClientListener>((given) => typeof (given as ClientListener | null)?.listen === 'string'))
     .default([]),
   authorization: port<StoreAuthorization>('commandNeeds', 'isAllowed').exactOptional(),
-  logger: port<Logger>('debug', 'info', 'warn', 'error')
-    .default(() => warningLogger(alwaysReported))
-    .transform((logger) => childLogger(logger)),
-  clock: port<Clock>('now', 'wallTime', 'setTimer').default(systemClock),
-  random: z.custom<Random>((random) => typeof random === 'function').default(() => systemRandom),
 }
 const directory = {
   ...common,
@@ -329,14 +239,10 @@ const directory = {
     .default(64 * 1024 * 1024),
   scrubBytesPerSecond: z.int().min(0).default(8_388_608),
 }
-const address = z.string().min(1)
-const clusterId = z.string().min(1).max(100)
-const credentials = port<LoginCredentials>('begin')
 type NodeOf = NonNullable<MemberOptions['nodeOf']>
 const nodeId = z.int().min(0).max(maxNodeId)
-const peers = z.record(z.coerce.number<string>().int().min(0).max(maxNodeId), address)
 
-const alone = z.strictObject(directory)
+const alone = z.strictObject(directory).transform(withLogger)
 const member = z
   .strictObject({
     ...directory,
@@ -368,23 +274,14 @@ const member = z
     error: '`autoJoin` requires an `id`: a node without one cannot vote',
     path: ['autoJoin'],
   })
-const client = z.strictObject({
-  commandTimeoutMs: common.commandTimeoutMs,
-  logger: common.logger,
-  clock: common.clock,
-  random: common.random,
-  peers: z
-    .union([z.array(address), peers])
-    .refine((some) => Object.keys(some).length > 0, { error: 'must list at least one node' }),
-  clusterId: clusterId.exactOptional(),
-  transport: port<Transport>('connect').exactOptional(),
-  credentials: credentials.exactOptional(),
-})
-const ordered = z.strictObject({
-  ...common,
-  indexPath: directory.path.exactOptional(),
-  log: port<Ordering>('follow', 'append', 'confirm', 'close'),
-})
+  .transform(withLogger)
+const ordered = z
+  .strictObject({
+    ...common,
+    indexPath: directory.path.exactOptional(),
+    log: port<Ordering>('follow', 'append', 'confirm', 'close'),
+  })
+  .transform(withLogger)
 
 /** Options with every default filled in, by kind. */
 export type ValidOptions =
@@ -403,9 +300,4 @@ export function parseStoreOptions(options: StoreOptions): ValidOptions {
       maxImageBytes: options.maxImageBytes ?? defaultMaxImageBytes(true),
     }),
   }
-}
-
-/** @throws TypeError that names every option that is wrong */
-export function parseClientOptions(options: ClientOptions): z.output<typeof client> {
-  return parseOptions(client, options, 'connectStore')
 }

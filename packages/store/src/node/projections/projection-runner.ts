@@ -22,7 +22,7 @@ import { DiskCheckpoints, ownerOf } from './disk-checkpoints.ts'
 import { ProjectionBuilder, type ProjectionBuilderOptions, Stopped } from './projection-builder.ts'
 import { ProjectionMachine } from './projection-machine.ts'
 import { noticeType, type Projection, type RunningProjection } from './projection.ts'
-import { bounds, type Trouble } from '../../problems/problem.ts'
+import { bounds, type Trouble, troubleOf } from '../../problems/problem.ts'
 import { Retry, type RetryPorts } from '../../problems/retry.ts'
 
 /** Dependencies of a {@link ProjectionRunner}. */
@@ -201,8 +201,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   *#troubles(): Generator<Trouble, void, undefined> {
     const projection = this.#name
     const details = { projection }
-    if (this.#failure !== undefined)
-      yield { code: 'STORE_PROJECTION_FAILED', message: this.#failure.message, details, isLogged: true }
+    if (this.#failure !== undefined) yield { ...troubleOf('STORE_PROJECTION_FAILED', this.#failure), details }
     else if (this.#isLoaded && this.offset < this.#options.storeOffset()) {
       const why = this.#obstacle?.message ?? 'check the other problems of this node'
       const message = `the projection ${projection} is behind the store, and does not advance: ${why}`

@@ -1,0 +1,46 @@
+import t from 'tap'
+import { warningLogger } from '../src/index.ts'
+import { processWarnings } from '../src/internal.ts'
+import { manualClock } from '../src/testing/index.ts'
+
+t.test('only warnings and errors with a listed code are emitted', async (t) => {
+  const emitted = t.capture(process, 'emitWarning')
+  const logger = warningLogger(['A'])
+  logger.info({ code: 'A' }, 'info')
+  logger.warn({ code: 'B' }, 'another code')
+  logger.warn({}, 'no code')
+  logger.warn({ code: 'A' }, 'warning')
+  logger.error({ code: 'A' }, 'error')
+  const options = { type: 'QuorateWarning', code: 'A' }
+  t.same(emitted.args(), [
+    ['warning', options],
+    ['error', options],
+  ])
+})
+
+t.test('a code that has reached its limit does not silence another', async (t) => {
+  const emitted = t.capture(process, 'emitWarning')
+  const logger = warningLogger(['A', 'B'])
+  for (let n = 0; n < 1_000; n++) logger.warn({ code: 'A' }, `message ${n}`)
+  logger.warn({ code: 'B' }, 'message 0')
+  const warnings = emitted.args()
+  t.equal(warnings.length, 101)
+  t.match(warnings[99], [/^message 99 .*more warnings with this code are dropped/])
+  t.match(warnings[100], ['message 0', { code: 'B' }])
+})
+
+t.test('a message and a code that were suppressed are emitted again after a minute', async (t) => {
+  const emitted = t.capture(process, 'emitWarning')
+  const clock = manualClock()
+  const logger = processWarnings(() => true, clock)
+  const warn = (): number => {
+    logger.warn({ code: 'A' }, 'the same')
+    for (let n = 0; n < 200; n++) logger.warn({ code: 'B' }, `message ${n}`)
+    return emitted.args().length
+  }
+  t.equal(warn(), 101)
+  await clock.advance(59_999)
+  t.equal(warn(), 0)
+  await clock.advance(1)
+  t.equal(warn(), 101)
+})

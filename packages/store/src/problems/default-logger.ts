@@ -1,0 +1,15 @@
+import type { Clock, Logger } from '@quorate/base'
+import { processWarnings } from '@quorate/base/internal'
+
+/** The warnings of Raft that mean that data is at risk. */
+const raftCodes: ReadonlySet<string> = new Set([
+  'DUPLICATE_PROCESS',
+  'HISTORY_UNREADABLE',
+  'UNVERIFIED_TRUNCATION',
+  'VOTER_ROLLED_BACK',
+])
+
+/** The logger of a store or client that has none: it emits every warning or error with a code of the store as a process warning. */
+export function defaultLogger(clock: Clock): Logger {
+  return processWarnings((code) => code.startsWith('STORE_') || raftCodes.has(code), clock)
+}
