@@ -314,6 +314,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'node-options.ts',
     'store.ts',
     'event-history.ts',
+    'built-in-requests.ts',
     'follow-log.ts',
     'mover.ts',
     'node-caller.ts',
@@ -349,6 +350,15 @@ for (const [folder, entries] of Object.entries(layers)) {
     t.same(upward, [])
   })
 }
+
+t.test('the code of a client imports nothing that only a node runs', async (t) => {
+  const offenders = sources('packages/store/src/{client,api/client}/**/*.ts').flatMap((file) =>
+    importsOf(file)
+      .map((specifier) => ({ file, target: join(file, '..', specifier).split(sep).join('/') }))
+      .filter(({ target }) => /^packages\/store\/src\/(node|event-index|disk-tables)\//.test(target)),
+  )
+  t.same(offenders, [])
+})
 
 t.test('nothing in src/ imports deprecated code, apart from the listed exceptions', async (t) => {
   const exceptions = new Set([

@@ -14,7 +14,6 @@ import {
   historyRequests,
   type Page,
   type PageRequest,
-  type PageSource,
 } from '../protocol/history/pages.ts'
 import { encodeRejection } from '../protocol/history/rejection.ts'
 import { decodeReport } from '../protocol/history/type-registry.ts'
@@ -33,7 +32,8 @@ import type { Replica } from './replica/replica.ts'
 import type { Caller } from '../client/calls/caller.ts'
 import type { Milestones } from './watch/milestones.ts'
 import type { Purges } from './purge/purges.ts'
-import { EventReader } from '../client/events/event-reader.ts'
+import { openReader } from '../client/events/open-reader.ts'
+import type { EventReader } from '../client/events/event-reader.ts'
 import { HistoryExport } from './events/history-export.ts'
 import { HistoryRequester } from './events/history-requester.ts'
 import { NodePages } from './events/node-pages.ts'
@@ -43,9 +43,9 @@ import { HistoryKeeper, type TermPurges } from './rewrite/history-keeper.ts'
 import { HistorySwitch } from './rewrite/history-switch.ts'
 import { MarkWriter, TermEnded } from './rewrite/mark-writer.ts'
 import { SubscriptionSessions } from './events/subscription-sessions.ts'
-import { TagComparison } from '../client/events/tags/tag-comparison.ts'
+import type { TagComparison } from '../client/events/tags/tag-comparison.ts'
 import { withStandingTags } from './events/standing-tags.ts'
-import { bounds, type Trouble } from '../problems/problem.ts'
+import { bounds, type Trouble, troubleOf } from '../problems/problem.ts'
 
 /** Dependencies of an {@link EventHistory}. */
 export interface EventHistoryOptions extends PartOptions {
@@ -92,21 +92,23 @@ export class EventHistory {
   readonly #requester: HistoryRequester
 
   constructor(options: EventHistoryOptions) {
-    const { engine, replica, meter, indexPlace: place, clock, random, commandTimeoutMs, ended } = options
+    const { engine, replica, meter, indexPlace: place, clock, random, ended } = options
     const logger = (this.#logger = limitRepeats(options.logger, clock))
     const catalog = engine.events
     this.#options = options
     this.#recorded = new RecordedEvents(() => replica.folded.memberSchemas)
     this.#isWanted = options.wantsHistory === true
-    const source: PageSource = (request, signal) => this.#pages.page(request, signal)
-    const isRemote = place === undefined
-    const comparison = (this.comparison = new TagComparison({
+    const { reader, comparison } = openReader({
       ...options,
       catalog,
-      source,
-      isRemote,
       logger,
-    }))
+      isRemote: place === undefined,
+      source: (request, signal) => this.#pages.page(request, signal),
+      lastErasure: () => replica.history?.erasure?.offset ?? 0,
+      isClosed: () => ended()?.code === 'STORE_CLOSED',
+    })
+    this.reader = reader
+    this.comparison = comparison
     const context = { catalog, taggers: comparison.taggers, recordedNames: () => this.recordedNames, logger }
     this.indexer =
       place &&
@@ -146,20 +148,6 @@ export class EventHistory {
         (replica.history?.generations?.next?.copied ?? 0) +
         (indexer?.successorProgress ?? 0),
     })
-    this.reader = new EventReader({
-      catalog,
-      comparison,
-      clock,
-      random,
-      logger,
-      problems: options.problems,
-      scratchPlace: options.scratchPlace,
-      isRemote,
-      waitMs: commandTimeoutMs / 2,
-      source,
-      lastErasure: () => replica.history?.erasure?.offset ?? 0,
-      isClosed: () => ended()?.code === 'STORE_CLOSED',
-    })
     this.entities = new EntityCache({
       catalog,
       clock,
@@ -190,8 +178,7 @@ export class EventHistory {
   *troubles(): Generator<Trouble | undefined, void, undefined> {
     const { indexer } = this
     if (indexer === undefined || !this.isOn) return
-    if (indexer.failure !== undefined)
-      yield { code: 'STORE_INDEX_FAILED', message: indexer.failure.message, isLogged: true }
+    if (indexer.failure !== undefined) yield troubleOf('STORE_INDEX_FAILED', indexer.failure)
     else if (!indexer.isNewest) {
       const message =
         'the event index is behind the log, and does not advance; check the disk, and the other problems of this node'
@@ -299,23 +286,22 @@ export class EventHistory {
   }
 
   /**
-   * On the leader, handles the request for the history, and holds back a call that needs it.
+   * On the leader, holds back a call that needs the history.
    *
    * @returns undefined if the command may run now; otherwise its reply, from `resume` if the history is on in time
    */
-  hold(
-    { command, input, options }: CommandRequest,
-    resume: () => Promise<Reply>,
-  ): Promise<Reply> | undefined {
-    if (command !== historyCommand && (options === undefined || (this.isOn && this.indexer)))
-      return this.#checks?.wait(options)?.then(resume)
-    if (command === historyCommand && input[0] === historyRequests.report)
-      return this.#record(input.subarray(1))
-    if (command === historyCommand && input[0] === historyRequests.switchOn) this.#isWanted = true
+  hold({ options }: CommandRequest, resume: () => Promise<Reply>): Promise<Reply> | undefined {
+    if (options === undefined || (this.isOn && this.indexer)) return this.#checks?.wait(options)?.then(resume)
+    return this.#switchOn().then((refusal) => refusal ?? resume())
+  }
+
+  /** On the leader, handles the input of {@link historyCommand}. */
+  answer(input: Uint8Array): Promise<Reply> {
+    if (input[0] === historyRequests.report) return this.#record(input.subarray(1))
+    if (input[0] === historyRequests.switchOn) this.#isWanted = true
     return this.#switchOn().then((refusal) => {
-      if (refusal !== undefined) return refusal
       const { offset } = this.#options.replica.folded.state
-      return command === historyCommand ? { kind: 'answered', answer: new Uint8Array(), offset } : resume()
+      return refusal ?? { kind: 'answered', answer: new Uint8Array(), offset }
     })
   }
 

@@ -7,10 +7,9 @@ import type { CommandRequest, Reply } from '../../protocol/reply.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import { encodeResult } from '../../state-machine/commands/result.ts'
 import type { Machine } from '../../state-machine/machine.ts'
-import { consumerCommand, type ConsumerRequest } from '../../state-machine/system/consumer-command.ts'
+import type { ConsumerRequest } from '../../state-machine/system/consumer-command.ts'
 import { ConsumerRows } from '../../state-machine/system/consumer-rows.ts'
 import {
-  consumersCommand,
   type ConsumersRequest,
   needsAllMembers,
   optionsKey,
@@ -47,7 +46,6 @@ const audited: ReadonlySet<string> = new Set([
  * @returns undefined if the command may run
  */
 export function screenConsumerRequest(ports: Ports, given: CommandRequest): Reply | undefined {
-  if (given.command !== consumerCommand && given.command !== consumersCommand) return undefined
   const input = ports.engine.decodeInput(given) as Input | undefined
   if (input === undefined) return undefined
   const { name: consumer, request } = input

@@ -1,37 +1,24 @@
 import { clusterAction } from '@quorate/raft-rpc'
-import { type Access, missingNeed, type Need, RpcError } from '@quorate/transport'
-import { announceCommand, endCommand } from '../../protocol/announcements.ts'
-import { consumerReadCommand, decodeConsumerRead } from '../../protocol/consumer-reads.ts'
-import { isErasuresFilter } from '../../protocol/history/erasure.ts'
-import { decodePageRequest, eventsCommand, historyCommand } from '../../protocol/history/pages.ts'
-import { decodePurgeRequest, purgeCommand } from '../../protocol/history/purge-messages.ts'
-import { everything, type Query } from '../../protocol/history/query.ts'
-import { type CommandRequest, notLeader, failure, type Reply } from '../../protocol/reply.ts'
-import type { Request } from '../../state-machine/engine.ts'
+import { missingNeed, type Need, RpcError } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
-import type { Machine } from '../../state-machine/machine.ts'
-import { consumerCommand } from '../../state-machine/system/consumer-command.ts'
-import { consumersCommand } from '../../state-machine/system/consumers-command.ts'
-import { importCommand } from '../../state-machine/system/import-command.ts'
-import { lineageCommand } from '../../state-machine/system/lineage-command.ts'
 import type { Asker } from '../../protocol/asker.ts'
+import { type CommandRequest, failure, notLeader, type Reply } from '../../protocol/reply.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
-import { decodeInspection, type Inspection, inspectCommand } from '../../protocol/inspection.ts'
+import type { Machine } from '../../state-machine/machine.ts'
+import { Needs } from './needs.ts'
 
-/** Commands of the nodes themselves. */
-const ofNodes: ReadonlySet<string> = new Set([
-  announceCommand,
-  endCommand,
-  historyCommand,
-  importCommand,
-  lineageCommand,
-])
+/** States the permissions that a kind of request requires. */
+export interface Guarded {
+  /** All of them are required. @throws STORE_NOT_AUTHORIZED if none would do */
+  readonly needs: (request: CommandRequest, needs: Needs) => readonly Need[]
+  /** The name that the authorization and the audit log get. @default that of the request */
+  readonly api?: string
+}
 
-const verbs = { eventNeeds: 'read', eraseNeeds: 'erase', removeNeeds: 'remove' } as const
+const ofDefinition: Guarded = { needs: (request, needs) => needs.ofCommand(request) }
+const ofForwarder: Guarded['needs'] = () => [clusterAction]
 
-type GuardedRequest = Pick<CommandRequest, 'advance' | 'onBehalfOf' | 'options' | keyof Request>
-
-/** Authorizes commands. */
+/** Authorizes commands and reads. */
 export class CommandGuard {
   readonly #engine: Pick<Machine, 'decodeInput' | 'events'>
   readonly #authorization: StoreAuthorization
@@ -42,124 +29,40 @@ export class CommandGuard {
   }
 
   /**
-   * The reply to a denied command; nothing if it is allowed. A node that forwards for a client needs `clusterAction`, and then
+   * The reply to a denied request; nothing if it is allowed. A node that forwards for a client needs `clusterAction`, and then
    * the client is authorized.
    *
    * @param asker - the sender; undefined for this process itself
+   * @param kind - @default a command of the definition
    */
-  refusal(request: GuardedRequest, asker: Asker | undefined): Reply | undefined {
-    const { onBehalfOf } = request
+  refusal(
+    request: CommandRequest,
+    asker: Asker | undefined,
+    kind: Guarded = ofDefinition,
+  ): Reply | undefined {
+    const { command, onBehalfOf } = request
+    const { needs, api = command } = kind
     try {
       if (asker !== undefined)
-        this.#assertAllowed(request, asker, onBehalfOf === undefined ? undefined : [clusterAction])
-      if (onBehalfOf !== undefined) this.#assertAllowed(request, onBehalfOf)
+        this.#assertAllowed(request, asker, api, onBehalfOf === undefined ? needs : ofForwarder)
+      if (onBehalfOf !== undefined) this.#assertAllowed(request, onBehalfOf, api, needs)
       return undefined
     } catch (error) {
       // A caller that cannot be authorized yet retries.
-      return error instanceof RpcError && error.retriable ? notLeader : failure(request.command, error)
+      return error instanceof RpcError && error.retriable ? notLeader : failure(api, error)
     }
   }
 
   /** @throws STORE_NOT_AUTHORIZED */
-  #assertAllowed(
-    request: GuardedRequest,
-    asker: Asker,
-    needs: readonly Need[] = this.#needsOf(request, asker),
-  ): void {
+  #assertAllowed(request: CommandRequest, asker: Asker, api: string, needsOf: Guarded['needs']): void {
     const { principal, remoteAddress } = asker
-    const { command } = request
-    const missing = missingNeed(this.#authorization, { principal, remoteAddress, api: command }, needs)
+    const who = { principal, remoteAddress, api }
+    const needs = needsOf(request, new Needs(this.#engine, this.#authorization, who))
+    const missing = missingNeed(this.#authorization, who, needs)
     if (missing === undefined) return
     const { operation, resourceType } = missing
-    // Not which resource: its name may be what is to be kept from them.
-    const message = `${principal} may not call ${command} with this input: it needs ${operation} on a ${resourceType}`
+    // The name of the resource is left out, because the caller may have no right to learn it.
+    const message = `${principal} may not call ${api} with this input: it needs ${operation} on a ${resourceType}`
     throw new StoreError('STORE_NOT_AUTHORIZED', message, { operation, resourceType })
   }
-
-  #needsOf(request: GuardedRequest, { principal, remoteAddress }: Asker): readonly Need[] {
-    const { command, options } = request
-    const who = { principal, remoteAddress, api: command }
-    if (ofNodes.has(command)) return [clusterAction]
-    if (command === purgeCommand)
-      return [
-        decodePurgeRequest(request.input).do === 'purge'
-          ? { ...clusterAction, operation: 'alter' }
-          : clusterAction,
-      ]
-    if (command === eventsCommand) {
-      const { isFromNode, isOfReceipts, isComparison, query } = decodePageRequest(request.input)
-      // A comparison returns events whatever its query says.
-      return isFromNode === true || isOfReceipts === true
-        ? [clusterAction]
-        : this.#eventNeeds(isComparison === true ? everything : withoutNotices(query), who)
-    }
-    if (command === inspectCommand) return this.#inspectionNeeds(decodeInspection(request.input), who)
-    if (command === consumerReadCommand) {
-      const { name } = decodeConsumerRead(request.input)
-      return name === undefined
-        ? [{ ...clusterAction, operation: 'describe' }]
-        : this.#consumerNeeds(principal, name)
-    }
-    const input = this.#engine.decodeInput(request)
-    const isOfConsumer = command === consumerCommand || command === consumersCommand
-    // Nothing is done for what is not understood.
-    const isOwn = input === undefined || isOfConsumer
-    const needs = isOwn ? [] : [...this.#authorization.commandNeeds({ principal, command, input })]
-    if (options?.isFromNode === true) return [...needs, clusterAction]
-    const name =
-      request.advance?.name ?? (isOfConsumer ? (input as { name: string } | undefined)?.name : undefined)
-    if (name !== undefined) needs.push(...this.#consumerNeeds(principal, name))
-    if (options === undefined) return needs
-    return [
-      ...needs,
-      // A failed condition shows that a matching event exists.
-      ...(options.condition ? this.#eventNeeds(withoutNotices(options.condition.query), who) : []),
-      ...(options.erase ? this.#eventNeeds(options.erase.query, who, 'eraseNeeds') : []),
-      ...(options.erase?.removes ? this.#eventNeeds(options.erase.query, who, 'removeNeeds') : []),
-    ]
-  }
-
-  /** @throws STORE_NOT_AUTHORIZED */
-  #inspectionNeeds(
-    request: Inspection,
-    who: Pick<Access, 'api' | 'principal' | 'remoteAddress'>,
-  ): readonly Need[] {
-    if (request.kind === 'tables') return [{ ...clusterAction, operation: 'describe' }]
-    // A backup holds everything, as does the log that a node may fetch.
-    if (request.kind !== 'rows') return [clusterAction]
-    const [{ principal }, { table, projection }] = [who, request]
-    const needs = this.#authorization.rowNeeds?.({ principal, table, projection })
-    if (needs !== undefined) return needs
-    this.#authorization.audit?.info({ ...who, table, projection }, 'refused')
-    const message = `${principal} may not read these rows: the store's authorization does not allow it in rowNeeds`
-    throw new StoreError('STORE_NOT_AUTHORIZED', message)
-  }
-
-  #consumerNeeds(principal: string, name: string): readonly Need[] {
-    return this.#authorization.consumerNeeds?.({ principal, name }) ?? [clusterAction]
-  }
-
-  /** @throws STORE_NOT_AUTHORIZED */
-  #eventNeeds(
-    query: Query,
-    who: Pick<Access, 'api' | 'principal' | 'remoteAddress'>,
-    rule: keyof typeof verbs = 'eventNeeds',
-  ): readonly Need[] {
-    const { principal } = who
-    const filters = query.map(({ tags, typeIds }) => ({
-      tags,
-      types: [...new Set(typeIds.map((id) => this.#engine.events.nameOf(id)))],
-    }))
-    const needs = this.#authorization[rule]?.({ principal, filters })
-    if (needs !== undefined) return needs
-    this.#authorization.audit?.info({ ...who, filters }, 'refused')
-    const message = `${principal} may not ${verbs[rule]} these events: the store's authorization does not allow it in ${rule}`
-    throw new StoreError('STORE_NOT_AUTHORIZED', message)
-  }
-}
-
-/** The notice of an erasure has only offsets, and comes with any read. */
-function withoutNotices(query: Query): Query {
-  const wanted = query.filter((filter) => !isErasuresFilter(filter))
-  return wanted.length === 0 ? everything : wanted
 }

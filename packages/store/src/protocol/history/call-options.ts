@@ -146,15 +146,19 @@ export function encodeSampleTags(catalog: EventCatalog): Uint8Array {
   return out.written()
 }
 
-/** @throws RangeError */
+/** @throws STORE_INPUT_INVALID: any other error of a condition would count as a failure of the index */
 export function decodeSampleTags(bytes: Uint8Array): Map<TypeId, readonly number[]> {
   const from = new VarintReader(bytes)
   const samples = new Map<TypeId, readonly number[]>()
-  while (from.left > 0)
-    samples.set(
-      from.text(),
-      from.list(() => from.varint()),
-    )
+  try {
+    while (from.left > 0)
+      samples.set(
+        from.text(),
+        from.list(() => from.varint()),
+      )
+  } catch (error) {
+    throw invalid(`unchanged: the condition is malformed: ${(error as Error).message}`)
+  }
   return samples
 }
 

@@ -1,0 +1,136 @@
+import { clusterAction } from '@quorate/raft-rpc'
+import type { Need } from '@quorate/transport'
+import { announceCommand, endCommand, recordedSchemaId } from '../protocol/announcements.ts'
+import type { Asker } from '../protocol/asker.ts'
+import { consumerReadCommand, decodeConsumerRead } from '../protocol/consumer-reads.ts'
+import { decodePageRequest, eventsCommand, historyCommand, schemaCommand } from '../protocol/history/pages.ts'
+import { decodePurgeRequest, purgeCommand } from '../protocol/history/purge-messages.ts'
+import { everything } from '../protocol/history/query.ts'
+import { subscriptionsCommand } from '../protocol/history/subscription-messages.ts'
+import { decodeInspection, inspectCommand } from '../protocol/inspection.ts'
+import type { CommandRequest, Reply } from '../protocol/reply.ts'
+import { migrateCommand } from '../state-machine/migrations/migrations.ts'
+import { consumerCommand } from '../state-machine/system/consumer-command.ts'
+import { consumersCommand } from '../state-machine/system/consumers-command.ts'
+import { importCommand } from '../state-machine/system/import-command.ts'
+import { lineageCommand } from '../state-machine/system/lineage-command.ts'
+import { screenConsumerRequest } from './consumers/consumer-gate.ts'
+import type { ConsumerSurvey } from './consumers/consumer-survey.ts'
+import type { EventHistory } from './event-history.ts'
+import type { ReadPace } from './events/read-pace.ts'
+import type { StoreNodeOptions } from './node-options.ts'
+import type { Purges } from './purge/purges.ts'
+import type { Replica } from './replica/replica.ts'
+import type { CommandGuard, Guarded } from './rpc/command-guard.ts'
+
+/** A built-in request that any node serves from what it has. */
+interface BuiltInRead extends Guarded {
+  readonly name: string
+  readonly runsOn: 'any'
+  readonly serve: (request: CommandRequest, asker: Asker | undefined) => Reply | Promise<Reply>
+}
+
+/** A built-in request to the leader. Without `serve` it goes to the executor, in order with the other commands. */
+interface BuiltInCommand extends Guarded {
+  readonly name: string
+  readonly runsOn: 'leader'
+  readonly serve?: (request: CommandRequest) => Promise<Reply>
+  /** Runs just before the executor gets the request. @returns undefined if it may run */
+  readonly screen?: (request: CommandRequest) => Reply | undefined
+}
+
+/** A request that no definition declares. Its `needs` are mandatory, so that a new one cannot be open to every caller by accident. */
+export type BuiltInRequest = BuiltInRead | BuiltInCommand
+
+/** The parts of a node that serve the built-in requests. */
+export interface BuiltInParts extends StoreNodeOptions<any> {
+  readonly replica: Replica
+  readonly history: EventHistory
+  readonly purges: Pick<Purges, 'answer'>
+  readonly survey: Pick<ConsumerSurvey, 'serve'>
+}
+
+const describe: Need = { ...clusterAction, operation: 'describe' }
+const alter: Need = { ...clusterAction, operation: 'alter' }
+const nodesOnly: Guarded['needs'] = () => [clusterAction]
+const consumerNeeds: Guarded['needs'] = (request, needs) => needs.ofConsumerCommand(request)
+
+const pageNeeds: Guarded['needs'] = ({ input }, needs) => {
+  const { isFromNode, isOfReceipts, isComparison, query } = decodePageRequest(input)
+  if (isFromNode === true || isOfReceipts === true) return [clusterAction]
+  // A comparison returns events whatever its query says.
+  return needs.ofEvents(isComparison === true ? everything : query)
+}
+
+const surveyNeeds: Guarded['needs'] = ({ input }, needs) => {
+  const { name } = decodeConsumerRead(input)
+  return name === undefined ? [describe] : needs.ofConsumer(name)
+}
+
+const inspectionNeeds: Guarded['needs'] = ({ input }, needs) => {
+  const request = decodeInspection(input)
+  if (request.kind === 'tables') return [describe]
+  // A backup holds everything, as does the log that a node may fetch.
+  return request.kind === 'rows' ? needs.ofRows(request.table, request.projection) : [clusterAction]
+}
+
+const purgeNeeds: Guarded['needs'] = ({ input }) => [
+  decodePurgeRequest(input).do === 'purge' ? alter : clusterAction,
+]
+
+/** The built-in requests of a node, by name. The caller must authorize a request before it serves it. */
+export function builtInRequests(
+  parts: BuiltInParts,
+  guard: CommandGuard | undefined,
+): ReadonlyMap<string, BuiltInRequest> {
+  const { replica, history, purges, survey, inspector } = parts
+  const pageRefusal = (request: CommandRequest, asker: Asker | undefined): Reply | undefined =>
+    guard?.refusal(request, asker, { needs: pageNeeds, api: eventsCommand })
+  // The caller may have lost its rights while the page waited for events.
+  const page = (
+    request: CommandRequest,
+    asker?: Asker,
+    signal?: AbortSignal,
+    pace?: ReadPace,
+  ): Promise<Reply> =>
+    history.serve(request.input, signal, pace).then((reply) => pageRefusal(request, asker) ?? reply)
+  const session: BuiltInRead['serve'] = (request, asker) =>
+    history.sessions.handle(request.input, asker, (input, signal, pace) => {
+      const added = { ...request, input }
+      return pageRefusal(added, asker) ?? page(added, asker, signal, pace)
+    })
+  const schema = (): Reply => {
+    const text = replica.folded.memberSchemas.get(recordedSchemaId) ?? '{}'
+    return { kind: 'answered', answer: Buffer.from(text), offset: 0 }
+  }
+  const screen = (request: CommandRequest): Reply | undefined => screenConsumerRequest(parts, request)
+  const requests: BuiltInRequest[] = [
+    { name: eventsCommand, runsOn: 'any', needs: pageNeeds, serve: page },
+    { name: schemaCommand, runsOn: 'any', needs: pageNeeds, api: eventsCommand, serve: schema },
+    // A session reveals nothing. Each page request in it is authorized as if it had come alone.
+    { name: subscriptionsCommand, runsOn: 'any', needs: () => [], serve: session },
+    {
+      name: consumerReadCommand,
+      runsOn: 'any',
+      needs: surveyNeeds,
+      serve: ({ input }) => survey.serve(input),
+    },
+    { name: purgeCommand, runsOn: 'leader', needs: purgeNeeds, serve: ({ input }) => purges.answer(input) },
+    { name: historyCommand, runsOn: 'leader', needs: nodesOnly, serve: ({ input }) => history.answer(input) },
+    { name: consumerCommand, runsOn: 'leader', needs: consumerNeeds, screen },
+    { name: consumersCommand, runsOn: 'leader', needs: consumerNeeds, screen },
+    { name: announceCommand, runsOn: 'leader', needs: nodesOnly },
+    { name: endCommand, runsOn: 'leader', needs: nodesOnly },
+    { name: importCommand, runsOn: 'leader', needs: nodesOnly },
+    { name: lineageCommand, runsOn: 'leader', needs: nodesOnly },
+    { name: migrateCommand, runsOn: 'leader', needs: nodesOnly },
+  ]
+  if (inspector !== undefined)
+    requests.push({
+      name: inspectCommand,
+      runsOn: 'any',
+      needs: inspectionNeeds,
+      serve: ({ input }) => inspector.serve(input),
+    })
+  return new Map(requests.map((request) => [request.name, request]))
+}

@@ -1,0 +1,156 @@
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { systemClock, systemRandom } from '@quorate/base'
+import { rpcClient } from '@quorate/transport'
+import { memoryNetwork } from '@quorate/transport-memory'
+import t from 'tap'
+import { z } from 'zod'
+import { NodeConnections } from '../../../src/api/client/node-connections.ts'
+import { command, event, openStore } from '../../../src/index.ts'
+import { encodeAnnouncement } from '../../../src/protocol/announcements.ts'
+import { encodePageRequest } from '../../../src/protocol/history/pages.ts'
+import { encodePurgeMessage } from '../../../src/protocol/history/purge-messages.ts'
+import { everything } from '../../../src/protocol/history/query.ts'
+import { assertNotRejected } from '../../../src/protocol/history/rejection.ts'
+import {
+  decodeSessionResponse,
+  encodeSessionRequest,
+} from '../../../src/protocol/history/subscription-messages.ts'
+import { encodeInspection } from '../../../src/protocol/inspection.ts'
+import { decodeReplies, encodeRequests } from '../../../src/protocol/messages/command-messages.ts'
+import { decodeRead, encodeRead } from '../../../src/protocol/messages/read-message.ts'
+import { encodeResult } from '../../../src/state-machine/commands/result.ts'
+import { engineOf } from '../../../src/state-machine/engine.ts'
+
+const Noted = event(1, { text: z.string() })
+const definition = { Noted, note: command({ Noted }, Noted.fields, (tx, input) => tx.Noted(input)) }
+const engine = engineOf(definition)
+const some = () => [{ operation: 'use', resourceType: 'thing', resourceName: 'any' }]
+const granted = new Set()
+const network = memoryNetwork()
+const store = await openStore(definition, {
+  id: 1,
+  peers: { 1: 'one' },
+  path: t.testdir(),
+  history: 'permanent',
+  transport: network.transport('node'),
+  authorization: {
+    commandNeeds: some,
+    eventNeeds: some,
+    rowNeeds: some,
+    consumerNeeds: some,
+    isAllowed: ({ operation }) => granted.has(operation),
+  },
+})
+const connections = new NodeConnections({
+  connect: (address) =>
+    rpcClient({ transport: network.transport('client'), address, clock: systemClock, random: systemRandom }),
+  clusterId: 'store',
+  timeoutMs: 30_000,
+})
+t.teardown(async () => {
+  await connections.close()
+  await store.close()
+})
+await store.execute.note({ text: 'secret' })
+const { offset } = store
+
+let sequence = 0
+const ask = (message) => connections.ask('one', message)
+const read = async (name, input) => decodeRead(await ask(encodeRead({ command: name, input })))
+async function call(name, input, options?) {
+  const { term } = store.members.view()
+  const request = { term, session: { id: 7, bornAt: offset }, sequence: sequence++, acknowledged: 0 }
+  return decodeReplies(await ask(encodeRequests([{ ...request, command: name, input, options }])))[0]
+}
+
+const page = { query: everything, after: 0, until: offset, limit: 10, waitMs: 0 }
+const pages = [{}, { isFromNode: true }, { isOfReceipts: true }, { isComparison: true }].map((flags) =>
+  encodePageRequest({ ...page, ...flags }),
+)
+const inspections = [
+  { kind: 'tables' },
+  { kind: 'rows', table: 'notes', key: [], limit: 1, allowStale: true },
+  { kind: 'begin-backup', allowStale: true },
+  { kind: 'read-backup', id: 'a', page: 0 },
+  { kind: 'end-backup', id: 'a' },
+]
+const reads = {
+  '.events': pages,
+  '.schema': pages,
+  '.inspect': inspections.map(encodeInspection),
+  '.consumer-read': [
+    encodeResult({ kind: 'list', after: '' }),
+    encodeResult({ kind: 'progress', name: 'mail' }),
+  ],
+}
+const packed = (name, input) => [engine.encodeInput(name, input)]
+const commands = {
+  '.announce': [encodeAnnouncement({ nodeId: 2, outline: '{}' })],
+  '.end': [new Uint8Array()],
+  '.history': [0, 1, 2].map((kind) => Uint8Array.of(kind)),
+  '.purge': [encodePurgeMessage({ do: 'purge' })],
+  '.migrate': [Uint8Array.of(0)],
+  '.import': packed('.import', { count: 0, checksum: 0, records: new Uint8Array(), isChecked: true }),
+  '.lineage': packed('.lineage', { id: '0123456789ab', restoredAt: 0 }),
+  '.consumer': packed('.consumer', { name: 'mail', request: { kind: 'remove' } }),
+  '.consumers': packed('.consumers', { name: 'mail', request: { kind: 'pause' } }),
+}
+const refused = { kind: 'failed', code: 'STORE_NOT_AUTHORIZED' }
+const unknown = { kind: 'failed', code: 'STORE_UPGRADE_PENDING', message: /does not accept this call/ }
+
+t.test('this file tries every name of a built-in request', async (t) => {
+  const names = globSync(join(import.meta.dirname, '../../../src/**/*.ts')).flatMap((file) =>
+    Array.from(readFileSync(file, 'utf8').matchAll(/Command = '(\.[a-z-]+)'/g), (match) => match[1]),
+  )
+  t.same(names.toSorted(), [...Object.keys({ ...reads, ...commands }), '.subscriptions'].toSorted())
+})
+
+for (const [name, inputs] of Object.entries(reads)) {
+  t.test(`a principal without rights cannot read ${name}`, async (t) => {
+    for (const input of inputs) {
+      t.match(await read(name, input), refused)
+      t.match(await call(name, input), { kind: 'failed' }, 'nor send it to the leader')
+    }
+  })
+}
+
+for (const [name, inputs] of Object.entries(commands)) {
+  t.test(`a principal without rights cannot call ${name}`, async (t) => {
+    for (const input of inputs) {
+      t.match(await call(name, input), refused)
+      t.match(await read(name, input), refused, 'nor run it as a read')
+    }
+    t.equal(store.offset, offset)
+  })
+}
+
+t.test('a principal without rights gets no page in a session of subscriptions', async (t) => {
+  const request = { session: 0, poll: 1, waitMs: 10_000, cancelled: [], added: [[1, pages[0]]] }
+  const reply = await read('.subscriptions', encodeSessionRequest(request))
+  const [[, response]] = decodeSessionResponse(reply.answer).responses
+  t.match(decodeReplies(response), [refused])
+})
+
+t.test('the right to one read does not allow a condition that reveals events', async (t) => {
+  granted.add('describe')
+  t.teardown(() => granted.clear())
+  const condition = { query: everything, after: 0, sampleTags: new Uint8Array([0]) }
+  const options = { isFromNode: false, condition, idempotencyKey: undefined, metadata: new Uint8Array() }
+  t.match(await call('.inspect', encodeInspection({ kind: 'tables' }), options), refused)
+})
+
+t.test('a malformed condition is refused, and the index stays open', async (t) => {
+  granted.add('use')
+  t.teardown(() => granted.clear())
+  const condition = { query: everything, after: offset, sampleTags: new Uint8Array([0]) }
+  const options = { isFromNode: false, condition, idempotencyKey: undefined, metadata: new Uint8Array() }
+  const { answer } = await call('note', engine.encodeInput('note', { text: 'b' }), options)
+  t.throws(() => assertNotRejected(answer), { code: 'STORE_INPUT_INVALID' })
+  t.same((await store.status()).problems, [])
+})
+
+t.test('an unknown name gets the reply by which a later release recognizes an earlier one', async (t) => {
+  t.match(await read('.later', new Uint8Array()), unknown)
+  t.match(await call('.later', new Uint8Array()), unknown)
+})
