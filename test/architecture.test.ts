@@ -290,7 +290,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'internal.ts',
     'index.ts',
   ],
-  'store/src/client': ['calls', 'events', 'consumers'],
+  'store/src/client': ['alarm.ts', 'calls', 'events', 'consumers'],
   'store/src/node': [
     'metrics',
     'node-lifetime.ts',

@@ -6,3 +6,4 @@
 export { isInstance } from './is-instance.ts'
 export { defer } from './real-timers.ts'
 export { processWarnings } from './warning-logger.ts'
+export { within } from './within.ts'

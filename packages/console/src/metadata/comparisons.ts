@@ -1,8 +1,8 @@
 import { type Clock, errorCode, sleep } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { ConsoleError } from '@quorate/monitor/internal'
 import { diffImages, type ImageDiff } from './image-diff.ts'
 import type { PastImages } from './past-images.ts'
-import { within } from './within.ts'
 
 interface Job {
   readonly result: Promise<ImageDiff>

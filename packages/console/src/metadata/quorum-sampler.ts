@@ -1,8 +1,8 @@
 import { type Clock, errorCode, type Logger } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import type { Controller } from '@quorate/controller'
 import type { Member, Store } from '@quorate/store'
 import type { ClusterPage } from '../pages.ts'
-import { within } from './within.ts'
 
 /** What the active controller knows of a node. */
 export interface NodeSample {

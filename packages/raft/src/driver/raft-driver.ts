@@ -1,4 +1,5 @@
 import { type Offset, raceSignal, type SnapshotInfo } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import type { Attachments } from '../attachments.ts'
 import type { VoterHistoryStart } from '../core/voters/voter-history.ts'
 import type { NamedVoter, NodeId } from '../messages.ts'
@@ -163,10 +164,7 @@ export class RaftDriver implements RaftNode {
     const { core, loop, peers, storage } = this.#parts
     if (loop.isOpen && core.role === 'leader') {
       loop.step({ type: 'resign' })
-      const { promise, resolve } = Promise.withResolvers<void>()
-      const cancel = this.#options.clock.setTimer(resignationMs, resolve)
-      await Promise.race([peers.heardResignation(), promise])
-      cancel()
+      await within(this.#options.clock, resignationMs, peers.heardResignation())
     }
     loop.step({ type: 'checkpoint' })
     if (loop.isOpen) storage.flush()

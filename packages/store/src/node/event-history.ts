@@ -1,4 +1,5 @@
 import { limitRepeats, type Logger } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { StoreError } from '../errors.ts'
 import type { EventIndex } from '../event-index/event-index.ts'
 import { Indexer } from '../event-index/indexer.ts'
@@ -390,11 +391,8 @@ export class EventHistory {
     } catch (error) {
       return failure(historyCommand, error)
     }
-    const late = Promise.withResolvers<Reply>()
-    const cancel = clock.setTimer(commandTimeoutMs / 2, () =>
-      late.resolve(failure(historyCommand, stillImporting())),
-    )
-    return Promise.race([this.#term!.switch.run(), late.promise]).finally(cancel)
+    const reply = await within(clock, commandTimeoutMs / 2, this.#term!.switch.run(), 'late' as const)
+    return reply === 'late' ? failure(historyCommand, stillImporting()) : reply
   }
 
   #assertOpen(): void {

@@ -1,4 +1,5 @@
 import type { Cancel } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { type AttachmentHandler, type Attachments, maxAttachmentBytes } from '../../attachments.ts'
 import { RaftError } from '../../errors.ts'
 import type { FetchRequest, NodeId, RaftResponse } from '../../messages.ts'
@@ -81,19 +82,15 @@ export class FetchAttachments implements Attachments {
     const response = await core({ ...request, maxWaitMs: 0 })
     if (response.type !== 'fetch' || response.error !== undefined || attachment === undefined) return response
     const { clock, logger } = this.#options
-    const late = Promise.withResolvers<undefined>()
-    // The sender may already have waited for this fetch once, and must not time out on the leader.
-    const cancel = clock.setTimer(request.maxWaitMs / 2, () => late.resolve(undefined))
     try {
-      const answer = await Promise.race([this.#handler?.(attachment, sender), late.promise])
+      // The sender may already have waited for this fetch once, and must not time out on the leader.
+      const answer = await within(clock, request.maxWaitMs / 2, this.#handler?.(attachment, sender))
       return answer === undefined || answer.length > maxAttachmentBytes
         ? response
         : { ...response, attachment: answer }
     } catch (err) {
       logger.debug({ err, replicaId: request.replicaId }, 'it does not accept attachments')
       return response
-    } finally {
-      cancel()
     }
   }
 

@@ -1,4 +1,5 @@
 import { type Clock, sleep } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import type { KnownLeader } from '../../protocol/messages/leader-message.ts'
 
 /** Dependencies of a finder. */
@@ -47,16 +48,9 @@ export class LeaderFinder<Place> {
       if (signal.aborted) return
       const place = places[this.#next % places.length] as Place
       this.#next += 1
-      const leader = await inTime(clock, ask(place))
+      // A node that fails or is late is skipped. The caller's deadline reports that no leader was found.
+      const leader = await within(clock, answerTimeoutMs, ask(place)).catch(() => undefined)
       if (leader !== undefined && !signal.aborted) return onFound(leader)
     }
   }
-}
-
-/** The result of `asked`; undefined if it is empty or late. */
-function inTime<Answer>(clock: Clock, asked: Promise<Answer>): Promise<Answer | undefined> {
-  return new Promise((resolve) => {
-    const cancel = clock.setTimer(answerTimeoutMs, () => resolve(undefined))
-    asked.then(resolve, () => resolve(undefined)).finally(cancel)
-  })
 }

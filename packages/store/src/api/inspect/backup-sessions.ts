@@ -1,4 +1,5 @@
 import { afterOthers, type Cancel, type Clock, type Logger, type Random, randomId } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 
 /** Dependencies of {@link BackupSessions}. */
@@ -55,9 +56,7 @@ export class BackupSessions {
     const session = this.#used(id)
     if (number === session.number + 1) Object.assign(session, { number, page: nextPage(session.pieces) })
     if (number !== session.number) throw expired()
-    const late = Promise.withResolvers<Uint8Array>()
-    const cancel = this.#options.clock.setTimer(waitMs, () => late.resolve(Uint8Array.of(pageKinds.notReady)))
-    return Promise.race([session.page, late.promise]).finally(cancel)
+    return within(this.#options.clock, waitMs, session.page, Uint8Array.of(pageKinds.notReady))
   }
 
   /** Idempotent. */

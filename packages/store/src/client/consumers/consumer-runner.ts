@@ -1,7 +1,8 @@
 import { errorCode } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { StoreError } from '../../errors.ts'
 import type { ConsumerRequest, ConsumerStatus } from '../../state-machine/system/consumer-command.ts'
-import { Alarm } from './alarm.ts'
+import { Alarm } from '../alarm.ts'
 import { Attempts, type TermParts } from './attempts.ts'
 import { type Claim, Claimant } from './claimant.ts'
 import { ConsumerEvents } from './consumer-events.ts'
@@ -223,13 +224,11 @@ export class ConsumerRunner implements Consumer {
 
   async #close(): Promise<void> {
     const [{ clock, logger }, { name, leaseMs, signal }] = [this.#ports, this.#spec]
-    const late = Promise.withResolvers<void>()
     signal?.removeEventListener('abort', this.#onAbort)
     this.#stop.abort()
     this.#alarm.ring()
     this.#term?.end()
-    const cancel = clock.setTimer(leaseMs, late.resolve)
-    await Promise.race([this.#running, late.promise]).finally(cancel)
+    await within(clock, leaseMs, this.#running)
     this.#attempts.close()
     try {
       await this.#term

@@ -5,7 +5,7 @@ import { type CatchUp, catchUpOf } from '../../state-machine/system/consumer-que
 import type { Advance } from '../../state-machine/system/consumer-rows.ts'
 import { failureLimits } from '../../state-machine/system/consumers-command.ts'
 import type { PendingEvent } from '../../state-machine/system/pending-events.ts'
-import { Alarm } from './alarm.ts'
+import { Alarm } from '../alarm.ts'
 import type { Claim, Claimant } from './claimant.ts'
 import { askConsumer, askConsumers } from './consumer-requests.ts'
 import { type ConsumerPorts, type ConsumerSpec, isOutage } from './consumer-spec.ts'

@@ -1,7 +1,7 @@
 import { errorCode, sleep } from '@quorate/base'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
-import { Waiters } from '../../event-index/waiters.ts'
+import { Alarm } from '../../client/alarm.ts'
 import { markOf } from '../../protocol/history/batch-history.ts'
 import type { HistoryState, Rewrite } from '../../protocol/history/history-state.ts'
 import { encodeReport, type TagReport } from '../../protocol/history/type-registry.ts'
@@ -59,8 +59,8 @@ export class HistoryKeeper {
   /** Why the last attempt to rewrite has failed. */
   obstacle: string | undefined
   readonly #options: HistoryKeeperOptions
-  readonly #pause: Waiters
-  #isWoken = false
+  /** Ends the pause between two rounds of the current term. */
+  #alarm: Alarm | undefined
   /** Called when a copy begins, which ends the failures before it. */
   #copying: (() => void) | undefined
   /** When this node last saw the open rewrite advance. */
@@ -74,14 +74,12 @@ export class HistoryKeeper {
 
   constructor(options: HistoryKeeperOptions) {
     this.#options = options
-    this.#pause = new Waiters(options.clock)
   }
 
   /** Starts the next round without a pause. */
   wake(): void {
     this.obstacle = undefined
-    this.#isWoken = true
-    this.#pause.wake()
+    this.#alarm?.ring()
   }
 
   /** On the leader, or on any process of a shared log: what keeps the history from being rewritten. */
@@ -101,9 +99,11 @@ export class HistoryKeeper {
     using retry = new Retry(this.#options, policy)
     this.obstacle = this.#waitsFor = undefined
     this.#copying = () => retry.succeeded()
+    const alarm = new Alarm(this.#options.clock)
+    this.#alarm = alarm
+    signal.addEventListener('abort', alarm.ring)
     for (let round = 0; !signal.aborted; round++) {
       let pauseMs = pollMs
-      this.#isWoken = false
       try {
         pauseMs = await this.#round(marks, purges, round === 0)
         retry.succeeded()
@@ -116,7 +116,7 @@ export class HistoryKeeper {
           this.#options.logger.warn({ code: policy.code, err }, this.obstacle)
         }
       }
-      if (!this.#isWoken) await this.#pause.wait(pauseMs, signal)
+      await alarm.sleep(Math.max(0, pauseMs))
     }
     this.#waitsFor = undefined
   }

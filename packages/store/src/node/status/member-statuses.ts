@@ -1,4 +1,5 @@
 import { type Clock, errorCode } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { bounds } from '../../problems/problem.ts'
 import { decodeReadiness, encodeStatusQuestion } from '../../protocol/messages/status-message.ts'
 import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'
@@ -56,11 +57,9 @@ export class MemberStatuses {
 
   /** @param own - what this node would respond */
   async list({ nodeId, members }: QuorumView, own: () => Readiness): Promise<MemberStatus[]> {
-    const late = Promise.withResolvers<undefined>()
-    const cancel = this.#clock.setTimer(waitMs, () => late.resolve(undefined))
     const ask = ({ id, address }: Member): Promise<Readiness | undefined> | undefined =>
-      id === nodeId || address === undefined ? undefined : Promise.race([this.#ask(id), late.promise])
-    const responses = await Promise.all(members.map(async (member) => ask(member))).finally(cancel)
+      id === nodeId || address === undefined ? undefined : within(this.#clock, waitMs, this.#ask(id))
+    const responses = await Promise.all(members.map(async (member) => ask(member)))
     const isUnreachable = responses.some((response) => response?.unreachable?.includes(nodeId))
     return members.map(({ id, address, isVoter, isLeader, directoryId }, index) => {
       const response = id === nodeId ? own() : responses[index]

@@ -1,4 +1,5 @@
 import { limitRepeats } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { leavingDisk } from '../../disk-tables/stored-layout.ts'
 import { defaultTableCacheBytes, TableDirectory } from '../../disk-tables/table-directory.ts'
 import { StoreError } from '../../errors.ts'
@@ -119,10 +120,7 @@ export class NodeTables {
     while (this.#purged < count) {
       this.#closed.signal.throwIfAborted()
       this.changed()
-      const late = Promise.withResolvers<void>()
-      await Promise.race([this.#purging, late.promise]).finally(
-        this.#options.clock.setTimer(pollMs, late.resolve),
-      )
+      await within(this.#options.clock, pollMs, this.#purging)
       const cause =
         this.directory?.writeFailure ??
         (this.#failure && this.#failure.count >= count ? this.#failure.error : undefined)
