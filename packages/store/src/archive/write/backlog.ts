@@ -1,4 +1,4 @@
-import type { Clock } from '@quorate/base'
+import { assertInvariant, type Clock } from '@quorate/base'
 import type { Replica } from '../../node/replica/replica.ts'
 import { type Batch, noBatch, writeBatch } from '../../protocol/batch-codec.ts'
 import { markOf } from '../../protocol/history/batch-history.ts'
@@ -58,6 +58,7 @@ export class Backlog {
   add(batch: Batch, { position, bytes }: OrderedBatch, applied: Applied): void {
     // A restore cannot replay these, so a base must follow.
     if (batch.replaces === true || eraOf(applied) !== this.#era) return this.reset(applied, position)
+    assertInvariant(batch.previous === this.last.id, 'the batches of a backlog are consecutive')
     const kind = batch.history?.mark?.kind
     const isKept = kind === undefined || kind === 'erase'
     const entry = { ...this.#pointOf(applied, position), bytes: isKept ? bytes : withoutContents(batch) }

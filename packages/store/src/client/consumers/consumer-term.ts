@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import { errorCode, isInstance } from '@quorate/base'
+import { assertInvariant, errorCode, isInstance } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { type CatchUp, catchUpOf } from '../../state-machine/system/consumer-queries.ts'
 import type { Advance } from '../../state-machine/system/consumer-rows.ts'
@@ -144,7 +144,14 @@ export class ConsumerTerm {
 
   committed({ source, offsets }: Step, parks: boolean = false): void {
     const offset = offsets.at(-1)!
-    if (source === 'log') this.#stored = this.#handled = offset
+    if (source === 'log') {
+      assertInvariant(
+        offset >= this.#stored,
+        'the stored position of a consumer never goes back within a term',
+      )
+      this.#stored = offset
+      this.#handled = offset
+    }
     if (source === 'catch-up')
       this.#catchUp = offset < this.#catchUp!.until ? { ...this.#catchUp!, after: offset } : undefined
     if (source !== 'replay' && !parks) return

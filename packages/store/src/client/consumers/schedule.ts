@@ -1,3 +1,4 @@
+import { assertInvariant } from '@quorate/base'
 import type { PendingEvent } from '../../state-machine/system/pending-events.ts'
 
 /** The events of one key. Only `head` can be taken, and the others wait in order until it is removed. */
@@ -65,6 +66,7 @@ export class Schedule {
   release(offset: number): void {
     const lane = this.#laneOf.get(offset)
     if (lane === undefined) return
+    assertInvariant(lane.head === offset, 'only the first event of a key is released')
     this.#laneOf.delete(offset)
     if (lane.waiting.length === 0) return void this.#lanes.delete(lane.key)
     this.#waiting -= 1

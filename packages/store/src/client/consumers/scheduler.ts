@@ -1,4 +1,5 @@
 import { inspect } from 'node:util'
+import { assertInvariant } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
@@ -21,6 +22,18 @@ const pageSize = 512
  * the handler's command removes it. It keeps only offsets, times and keys, and reads an event again to deliver it.
  *
  * One loop reads events and erasures, and moves the position. Only the calls of the handler run beside it.
+ *
+ * An event that the position has passed is in one of these states, until it is finished:
+ *
+ * | State     | Where it is                                | Next state                                                              |
+ * | --------- | ------------------------------------------ | ----------------------------------------------------------------------- |
+ * | waiting   | in `#schedule`, after another of its key   | scheduled, when that one is finished                                    |
+ * | scheduled | in `#schedule`, with a time                | running, when it is due; held, if it is parked and not to be replayed   |
+ * | running   | in `#running`; its call is in `#calls`     | finished; scheduled again, after a failure; held, when it is parked     |
+ * | held      | `'held'` in `#parked`, and blocks its key  | scheduled, after `replay` or `discard`                                  |
+ *
+ * `#parked` also lists a parked event that is in one of the other states, so that its call counts as a replay. An erasure adds an event in
+ * any state to `#touched`. As soon as it is not running, it is read again, and is then finished or placed by its masked data.
  */
 export class Scheduler {
   readonly #parts: TermParts
@@ -253,6 +266,7 @@ export class Scheduler {
       if (isParked && !term.parked.has(offset)) this.#finished(offset)
       else if (isParked && !term.due.includes(offset)) this.#parked.set(offset, 'held')
       else {
+        assertInvariant(!this.#running.has(offset), 'an event is in at most one call')
         this.#running.add(offset)
         group.push(next)
         if (isParked) break
