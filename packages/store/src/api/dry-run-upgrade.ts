@@ -4,7 +4,7 @@ import { decodeStored, unknownEvent } from '../client/events/event-decoder.ts'
 import { writeReplicated } from '../node/replica/snapshot.ts'
 import type { Store } from '../node/store.ts'
 import { recordedSchemaId } from '../protocol/announcements.ts'
-import type { ArchivedEvent } from '../protocol/history/archive.ts'
+import type { EventEntry } from '../protocol/history/history-entry.ts'
 import { isErasure } from '../protocol/history/erasure.ts'
 import type { Complete, Definition } from '../schema/definition/parts.ts'
 import { engineOf } from '../state-machine/engine.ts'
@@ -100,7 +100,7 @@ export async function dryRunUpgrade<D extends Definition, Next extends Definitio
 type RejectedEvent = NonNullable<DryRunReport['events']>['listed'][number]
 
 function rejectionOf(
-  event: ArchivedEvent,
+  event: EventEntry,
   catalog: EventCatalog,
   names: ReadonlyMap<string, string>,
 ): RejectedEvent | undefined {

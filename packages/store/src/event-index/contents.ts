@@ -1,4 +1,4 @@
-import type { ArchivedEvent, ArchivedReceipt } from '../protocol/history/archive.ts'
+import type { EventEntry, ReceiptEntry } from '../protocol/history/history-entry.ts'
 import type { Query } from '../protocol/history/query.ts'
 import type { TypeId } from '../state-machine/events/taggers.ts'
 
@@ -15,7 +15,7 @@ export interface SearchRange {
 /** The result of a bounded search. */
 export interface Found {
   /** In the order of the search. */
-  readonly events: readonly ArchivedEvent[]
+  readonly events: readonly EventEntry[]
   /** The `after` of the rest of the range; when searching backwards, its `until`. */
   readonly reached: number
 }
@@ -57,8 +57,8 @@ export interface IndexContents {
   /** The receipts up to number `count` have been deleted. None of them was written after `timeMs`. */
   readonly expired: { readonly count: number; readonly timeMs: number }
   /** @param storesTags - whether `tags` come from the log, and not from this node's definition */
-  addEvent(event: ArchivedEvent, typeId: TypeId, tags: readonly string[], storesTags: boolean): void
-  addReceipt(receipt: ArchivedReceipt): void
+  addEvent(event: EventEntry, typeId: TypeId, tags: readonly string[], storesTags: boolean): void
+  addReceipt(receipt: ReceiptEntry): void
   /** Searches part of a range, for about a millisecond. It may return before it has found anything. */
   search(query: Query, range: SearchRange, storesTags: boolean): Found
   /** The offset of the last event with this record id; 0 if there is none. */
@@ -66,9 +66,9 @@ export interface IndexContents {
   /** Whether any event has `unknownTag`. */
   readonly hasUnknownTags: boolean
   /** At least one and at most `count` of the receipts after number `after`. They must exist. */
-  receipts(after: number, count: number): ArchivedReceipt[]
+  receipts(after: number, count: number): ReceiptEntry[]
   /** The latest receipt with this key. */
-  receipt(key: Uint8Array): ArchivedReceipt | undefined
+  receipt(key: Uint8Array): ReceiptEntry | undefined
   /** Makes everything that was added durable, together with the JSON value `progress`. One call at a time. */
   flush(progress: unknown): Promise<void>
   /** Closes its storage. What was not flushed is lost. */

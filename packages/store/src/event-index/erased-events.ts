@@ -1,4 +1,4 @@
-import type { ArchivedEvent } from '../protocol/history/archive.ts'
+import type { EventEntry } from '../protocol/history/history-entry.ts'
 import {
   bytesOfMask,
   bytesPerErased,
@@ -76,7 +76,7 @@ export class ErasedEvents {
   /** The events as they were before these erasures, each with the tags of all its masks too. */
   originals(range: SearchRange): Found {
     const { events, reached } = this.#search(everything, range)
-    const withMasks = ({ tags = [], ...event }: ArchivedEvent): ArchivedEvent => ({
+    const withMasks = ({ tags = [], ...event }: EventEntry): EventEntry => ({
       ...event,
       tags: tags.concat(this.#masks.get(event.offset)?.allTags ?? []),
     })
@@ -84,7 +84,7 @@ export class ErasedEvents {
   }
 
   /** @returns undefined if its mask does not match */
-  #current(event: ArchivedEvent, query: Query): ArchivedEvent | undefined {
+  #current(event: EventEntry, query: Query): EventEntry | undefined {
     const mask = this.#masks.get(event.offset)
     if (mask === undefined) return event
     if (!query.some((filter) => matches(filter, mask))) return undefined
@@ -138,7 +138,7 @@ export class ErasedEvents {
 }
 
 /** A later erasure may have erased what a mask has left, so no reader and no copy gets the masks. */
-function withoutMasks(event: ArchivedEvent): ArchivedEvent {
+function withoutMasks(event: EventEntry): EventEntry {
   const erasure = decodeErasure(event.record)
   return erasure.masks.length === 0 ? event : { ...event, record: encodeErasure({ ...erasure, masks: [] }) }
 }

@@ -1,5 +1,5 @@
 import { assertInvariant } from '@quorate/base'
-import { type ArchivedEvent, type ArchivedReceipt, sizeOf } from '../protocol/history/archive.ts'
+import { type EventEntry, type ReceiptEntry, sizeOf } from '../protocol/history/history-entry.ts'
 import { decodeErasure, erasuresFilter, erasureTypeId } from '../protocol/history/erasure.ts'
 import { everything, type Query } from '../protocol/history/query.ts'
 import { TypeRegistry } from '../protocol/history/type-registry.ts'
@@ -61,7 +61,7 @@ export class EventIndex {
     return this.#contents.expired.count
   }
 
-  addEvent(event: ArchivedEvent, typeId: TypeId, tags: readonly string[]): void {
+  addEvent(event: EventEntry, typeId: TypeId, tags: readonly string[]): void {
     assertInvariant(event.offset > this.#lastOffset, 'events are indexed in the order of their offsets')
     this.#lastOffset = event.offset
     this.#hasErasures ||= typeId === erasureTypeId
@@ -79,7 +79,7 @@ export class EventIndex {
     }
   }
 
-  addReceipt(receipt: ArchivedReceipt): void {
+  addReceipt(receipt: ReceiptEntry): void {
     this.sizes.keptBytes += receipt.answer.length + receiptOverheadBytes
     this.#contents.addReceipt(receipt)
   }
@@ -105,7 +105,7 @@ export class EventIndex {
   }
 
   /** Some of the receipts after number `after`. */
-  receipts(after: number, limit: number): ArchivedReceipt[] {
+  receipts(after: number, limit: number): ReceiptEntry[] {
     const count = Math.min(limit, this.receiptCount - after)
     return count > 0 ? this.#contents.receipts(after, count) : []
   }
@@ -123,13 +123,13 @@ export class EventIndex {
   }
 
   /** The latest receipt with this key. One that was written before `sinceMs` may be missing. */
-  receipt(key: Uint8Array, sinceMs: number = Infinity): ArchivedReceipt | undefined {
+  receipt(key: Uint8Array, sinceMs: number = Infinity): ReceiptEntry | undefined {
     this.#assertKept(sinceMs)
     return this.#contents.receipt(key)
   }
 
   /** The newest events of a type, and a few from all over the history. */
-  sampleOf(typeId: TypeId): ArchivedEvent[] {
+  sampleOf(typeId: TypeId): EventEntry[] {
     const [query, until] = [[{ tags: [], typeIds: [typeId] }], this.lastOf(typeId)]
     const newest = this.search(query, { after: 0, until, limit: 3 * sampledEvents, backwards: true })
     const first = this.search(query, { after: 0, until: newest.reached, limit: 1 }).events[0]?.offset

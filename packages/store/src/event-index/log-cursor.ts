@@ -1,7 +1,7 @@
 import { batchHeaderBytes } from '@quorate/base'
 import { StoreError } from '../errors.ts'
 import { type Batch, readBatch } from '../protocol/batch-codec.ts'
-import { type ArchivedEvent, type ArchiveEntry, decodeEntries } from '../protocol/history/archive.ts'
+import { type EventEntry, type HistoryEntry, decodeEntries } from '../protocol/history/history-entry.ts'
 import { decodeErasure, erasureTypeId, isErasure } from '../protocol/history/erasure.ts'
 import type { Generation } from '../protocol/history/history-state.ts'
 import { readStoredTags, type WrittenType } from '../protocol/history/stored-tags.ts'
@@ -140,7 +140,7 @@ export class LogCursor {
     if (kind === 'import' || this.#parts.length === 0) this.#reach(-1, true)
   }
 
-  #importEntry(entry: ArchiveEntry): void {
+  #importEntry(entry: HistoryEntry): void {
     const index = this.#index
     if ('record' in entry) this.#addEvent(entry, undefined)
     else if ('registry' in entry) index.registry = TypeRegistry.decode(entry.registry)
@@ -179,7 +179,7 @@ export class LogCursor {
   }
 
   /** @param type - absent for an import, which a registry follows */
-  #addEvent(event: ArchivedEvent, type: WrittenType | undefined): void {
+  #addEvent(event: EventEntry, type: WrittenType | undefined): void {
     const index = this.#index
     const typeId = type?.typeId ?? this.#catalog.typeIdOf(event.record)
     const tags = (index.storesTags ? event.tags : this.#catalog.tagsOf(event.record)) ?? [unknownTag]
@@ -191,7 +191,7 @@ export class LogCursor {
   }
 
   /** An imported erasure needs none of this: the copy was read after it. */
-  #erase(event: ArchivedEvent): void {
+  #erase(event: EventEntry): void {
     const [index, erasure] = [this.#index, decodeErasure(event.record)]
     const typeIdOf = (record: Uint8Array): TypeId => this.#catalog.typeIdOf(record)
     index.addEvent(event, erasureTypeId, [])

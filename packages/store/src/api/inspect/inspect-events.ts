@@ -1,6 +1,6 @@
 import { errorCode, sleep, systemClock } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { decodeMetadata } from '../../protocol/history/call-options.ts'
 import type { PageRequest } from '../../protocol/history/pages.ts'
 import { everything, parseQuery } from '../../protocol/history/query.ts'
@@ -96,7 +96,7 @@ async function* pagesOf(
   source: EventSource,
   first: PageRequest,
   { after: given, follow = false, signal, onStart }: InspectOptions,
-): AsyncGenerator<readonly ArchivedEvent[], void, undefined> {
+): AsyncGenerator<readonly EventEntry[], void, undefined> {
   for (let { after, until } = first; after < until;) {
     try {
       const { entries, reached, end } = await source.page(
@@ -105,7 +105,7 @@ async function* pagesOf(
       )
       ;[after, until] =
         first.backwards === true ? [after, reached] : [reached, follow ? until : Math.min(until, end)]
-      yield entries as readonly ArchivedEvent[]
+      yield entries as readonly EventEntry[]
     } catch (error) {
       if (follow && passing.has(errorCode(error))) await sleep(systemClock, waitMs, signal)
       else if (errorCode(error) !== 'STORE_HISTORY_GONE' || given !== undefined) throw error

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { readEntry } from '../../protocol/history/archive.ts'
+import { readEntry } from '../../protocol/history/history-entry.ts'
 import { VarintReader } from '../../schema/bytes/varint.ts'
 import { ByteReader } from '../../schema/bytes/byte-reader.ts'
 

@@ -1,10 +1,10 @@
 import { StoreError } from '../../errors.ts'
 import {
-  type ArchivedEvent,
-  type ArchiveEntry,
+  type EventEntry,
+  type HistoryEntry,
   decodeEntries,
   encodeEntries,
-} from '../../protocol/history/archive.ts'
+} from '../../protocol/history/history-entry.ts'
 import { decodeErasure, isErasure } from '../../protocol/history/erasure.ts'
 import { TypeRegistry } from '../../protocol/history/type-registry.ts'
 import { hasCarried } from '../../schema/codecs/fields.ts'
@@ -80,7 +80,7 @@ export class LaterErasures {
     catalog: EventCatalog,
   ): AsyncGenerator<Uint8Array, void, undefined> {
     const masked: (readonly [TypeId, number])[] = []
-    const erased = (entry: ArchiveEntry): ArchiveEntry[] => {
+    const erased = (entry: HistoryEntry): HistoryEntry[] => {
       if ('registry' in entry) {
         // It follows the events.
         const registry = TypeRegistry.decode(entry.registry)
@@ -101,7 +101,7 @@ export class LaterErasures {
   }
 
   /** @throws STORE_ARCHIVE_ERASURES */
-  #decode(mask: Uint8Array, { offset, record }: ArchivedEvent, catalog: EventCatalog): DecodedEvent {
+  #decode(mask: Uint8Array, { offset, record }: EventEntry, catalog: EventCatalog): DecodedEvent {
     const fits = (event: DecodedEvent | undefined): boolean =>
       event !== undefined && !hasCarried(event.data) && catalog.violationIn(event) === undefined
     let cause: unknown
@@ -135,7 +135,7 @@ export class LaterErasures {
     for (const offset of other.offsets) this.offsets.add(offset)
   }
 
-  async #readBase(events: () => AsyncIterable<ArchivedEvent>): Promise<void> {
+  async #readBase(events: () => AsyncIterable<EventEntry>): Promise<void> {
     let hasMasks = false
     for await (const { offset, record } of events())
       if (offset > this.#point && isErasure(record)) hasMasks = this.#take(record, offset) || hasMasks
@@ -171,12 +171,12 @@ export class LaterErasures {
 async function* eventsIn(
   objects: ArchiveObjects,
   segments: readonly string[],
-): AsyncGenerator<ArchivedEvent, void, undefined> {
+): AsyncGenerator<EventEntry, void, undefined> {
   for await (const segment of segmentsIn(objects, segments))
     for (const entry of decodeEntries(segment)) if ('record' in entry) yield entry
 }
 
 /** A view would retain its segment or chunk. */
-function copied({ record }: Pick<ArchivedEvent, 'record'>): Uint8Array {
+function copied({ record }: Pick<EventEntry, 'record'>): Uint8Array {
   return Uint8Array.from(record)
 }

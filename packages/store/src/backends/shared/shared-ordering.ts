@@ -29,7 +29,7 @@ import { hasResigned, ReleaseProbe } from './release-probe.ts'
 import { RollbackRepair } from './rollback-repair.ts'
 import { SnapshotTaker } from './snapshot-taker.ts'
 import { claimRetryMs, heartbeatMs, leaderTimeoutMs, shouldReplace } from './takeover.ts'
-import { Turns } from './turns.ts'
+import { LeaderPauses } from './leader-pauses.ts'
 import { subscriptionPolicy, watchLog } from './watch-log.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import { bounds, type Trouble } from '../../problems/problem.ts'
@@ -68,7 +68,7 @@ class SharedOrdering implements Ordering {
   readonly #log: SharedLog | PagedSharedLog
   readonly #settings: SharedOrderingSettings
   readonly #link: LeaderLink
-  readonly #turns: Turns
+  readonly #pauses: LeaderPauses
   readonly #snapshots: SnapshotTaker
   readonly #probe: ReleaseProbe
   readonly #closed = new AbortController()
@@ -111,7 +111,7 @@ class SharedOrdering implements Ordering {
         new LogTransaction({ log, reader: () => this.#opened, transaction, random })
     const names = { store: log.name ?? '', nodeId: this.nodeId }
     this.#link = new LeaderLink({ ...names, transport, clock, random, logger, timeoutMs: leaderTimeoutMs })
-    this.#turns = new Turns(clock)
+    this.#pauses = new LeaderPauses(clock)
     this.#snapshots = new SnapshotTaker(settings.snapshotIntervalBytes)
     this.#probe = new ReleaseProbe(clock, () => this.#claim())
     ;({ promise: this.failed, resolve: this.#fail } = Promise.withResolvers<Error>())
@@ -300,7 +300,7 @@ class SharedOrdering implements Ordering {
     if (leader !== undefined) this.#probe.leaderChanged(leader, isOwn)
     if (isOwn) {
       this.#queue.drop(leader === undefined ? batches.length : Infinity)
-      this.#turns.appended()
+      this.#pauses.appended()
     } else if (batches.length > 0 || leader !== undefined) this.#queue.drop(Infinity)
   }
 
@@ -310,9 +310,9 @@ class SharedOrdering implements Ordering {
     if (this.#leads && this.#reader !== undefined) this.#snapshots.takeIfDue(this.#reader, this.#logger)
     const { leader } = this.#reader ?? {}
     if (leader === this.#told || this.#follower === undefined) return
-    if (this.#leads) this.#turns.end()
+    if (this.#leads) this.#pauses.end()
     this.#told = leader
-    if (this.#leads) this.#turns.begin()
+    if (this.#leads) this.#pauses.begin()
     this.#claims = false
     this.#claimTries = 0
     const { term = 0, nodeId = 0, role } = leader ?? {}
@@ -338,7 +338,7 @@ class SharedOrdering implements Ordering {
   }
 
   async #pause(): Promise<void> {
-    if (this.#leads) await this.#turns.pause()
+    if (this.#leads) await this.#pauses.pause()
     // A claim succeeds only while the leader pauses or is idle.
     else if (this.#claims && this.#claimTries++ > 0) await sleep(this.#settings.clock, claimRetryMs)
   }

@@ -1,6 +1,6 @@
 import { StoreError } from '../../errors.ts'
 import type { ErasuresPage } from '../../protocol/consumer-reads.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import type { Page } from '../../protocol/history/pages.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import { EventDecoder } from '../events/event-decoder.ts'
@@ -11,7 +11,7 @@ import { missedBy } from './recorded-queries.ts'
 /** An event, its stored form, and an offset up to which it reflects the erasures. */
 export interface ReadEvent {
   readonly event: StoredEvent
-  readonly entry: ArchivedEvent
+  readonly entry: EventEntry
   readonly readAt: number
 }
 
@@ -38,13 +38,13 @@ export class ConsumerEvents {
   }
 
   /** A page ends before an event that cannot be decoded, unless that is its first. @throws STORE_EVENT_UNREADABLE */
-  decode(page: Page, isWanted: (entry: ArchivedEvent) => boolean = () => true): ReadPage {
+  decode(page: Page, isWanted: (entry: EventEntry) => boolean = () => true): ReadPage {
     const decoder = new EventDecoder(this.#ports.engine.events, {
       query: this.#spec.query,
       skipsUnknown: false,
     })
     const [events, readAt] = [[] as ReadEvent[], page.end]
-    for (const entry of page.entries as readonly ArchivedEvent[]) {
+    for (const entry of page.entries as readonly EventEntry[]) {
       try {
         decoder.begin({ ...page, entries: isWanted(entry) ? [entry] : [] })
         const event = decoder.next()
@@ -89,7 +89,7 @@ export class ConsumerEvents {
       let page: Page
       do page = await this.#page(was.offset - 1, Infinity, 1)
       while (page.reached < was.offset)
-      const now = page.entries[0] as ArchivedEvent | undefined
+      const now = page.entries[0] as EventEntry | undefined
       const isSame = (part: 'record' | 'metadata'): boolean => Buffer.compare(was[part], now![part]) === 0
       if (now?.offset === was.offset && isSame('record') && isSame('metadata')) return page.end
       const message = `the event at offset ${was.offset} was erased; nothing was written`

@@ -1,4 +1,4 @@
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { isErasure, isErasuresFilter } from '../../protocol/history/erasure.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
@@ -14,10 +14,7 @@ export function canonical(query: Query): Query {
 }
 
 /** @returns a test of whether no holder has handled an event, although the position has passed it */
-export function missedBy(
-  spans: readonly QuerySpan[],
-  catalog: EventCatalog,
-): (entry: ArchivedEvent) => boolean {
+export function missedBy(spans: readonly QuerySpan[], catalog: EventCatalog): (entry: EventEntry) => boolean {
   const parsed = spans.map((span) => ({
     ...span,
     query: span.query === '' ? undefined : (JSON.parse(span.query) as Query),
@@ -31,7 +28,7 @@ export function missedBy(
     )
 }
 
-function selects(query: Query, entry: ArchivedEvent, catalog: EventCatalog): boolean {
+function selects(query: Query, entry: EventEntry, catalog: EventCatalog): boolean {
   if (isErasure(entry.record)) return query.some(isErasuresFilter)
   const tags = [...(entry.tags ?? []), ...(decodeStored(catalog, entry)?.tags ?? [])]
   return query.some((filter) => matches(filter, { typeId: catalog.typeIdOf(entry.record), tags }))

@@ -1,5 +1,5 @@
 import type { Logger } from '@quorate/base'
-import { type ArchiveEntry, decodeEntries, encodeEntries } from '../../protocol/history/archive.ts'
+import { type HistoryEntry, decodeEntries, encodeEntries } from '../../protocol/history/history-entry.ts'
 import { erasesAny } from '../../protocol/history/erasure.ts'
 import type { Page } from '../../protocol/history/pages.ts'
 import type { Query } from '../../protocol/history/query.ts'
@@ -20,7 +20,7 @@ interface Piece {
   readonly page: Page
   readonly bytes: ReadPiece
   /** By offset, what has become of the events that were erased afterwards: nothing, or a mask. */
-  corrections?: Map<number, readonly ArchiveEntry[]>
+  corrections?: Map<number, readonly HistoryEntry[]>
 }
 
 /**
@@ -96,7 +96,7 @@ export class ConsistentCopy implements AsyncDisposable {
     const { read, query, after } = this.#source
     const from = this.#pieces.at(-1)?.page.reached ?? after
     return async () => {
-      let entries: ArchiveEntry[] = []
+      let entries: HistoryEntry[] = []
       for await (const page of pagesIn(read, query, from, until)) entries = entries.concat(page.entries)
       return encodeEntries(entries)
     }
@@ -115,7 +115,7 @@ export class ConsistentCopy implements AsyncDisposable {
     return reread
   }
 
-  #replace(offset: number, entries: readonly ArchiveEntry[]): void {
+  #replace(offset: number, entries: readonly HistoryEntry[]): void {
     let [low, high] = [0, this.#pieces.length - 1]
     while (low < high) {
       const middle = (low + high) >> 1
@@ -134,6 +134,6 @@ export class ConsistentCopy implements AsyncDisposable {
 }
 
 /** Entries are views, which would retain the buffers that they were read from. */
-function copied(entries: readonly ArchiveEntry[]): ArchiveEntry[] {
+function copied(entries: readonly HistoryEntry[]): HistoryEntry[] {
   return decodeEntries(Buffer.from(encodeEntries(entries)))
 }

@@ -1,5 +1,5 @@
 import { afterOthers, type Clock, type Logger } from '@quorate/base'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { decodeMetadata } from '../../protocol/history/call-options.ts'
 import { erasesAny } from '../../protocol/history/erasure.ts'
 import type { Page, PageRequest } from '../../protocol/history/pages.ts'
@@ -64,7 +64,7 @@ export class EntityFold {
     const [plan, catalog] = [this.#plan, this.#catalog]
     const { entries, names } = page
     let [{ state, last }, { reached }] = [from, page]
-    for (const entry of entries as readonly ArchivedEvent[]) {
+    for (const entry of entries as readonly EventEntry[]) {
       if (entry.offset <= from.reached) continue
       const typeId = catalog.typeIdOf(entry.record)
       if (!plan.typeIds.includes(typeId)) {

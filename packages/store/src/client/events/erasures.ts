@@ -1,4 +1,4 @@
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import {
   decodeErasure,
   type Erasure,
@@ -47,7 +47,7 @@ export async function* erasuresIn(
   query: Query = [],
 ): AsyncGenerator<StoredErasure, void, undefined> {
   for await (const { entries } of pagesIn(read, [...query, erasuresFilter], after, until))
-    for (const { offset, timeMs, record } of entries as readonly ArchivedEvent[])
+    for (const { offset, timeMs, record } of entries as readonly EventEntry[])
       if (isErasure(record)) yield { ...decodeErasure(record), offset, timeMs }
 }
 

@@ -1,5 +1,5 @@
 import { StoreError } from '../../errors.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { decodeMetadata } from '../../protocol/history/call-options.ts'
 import { decodeErasure, isErasure } from '../../protocol/history/erasure.ts'
 import type { Page } from '../../protocol/history/pages.ts'
@@ -60,7 +60,7 @@ export class EventDecoder {
     const page = this.#page
     if (page === undefined) return undefined
     while (this.#at < page.entries.length) {
-      const entry = page.entries[this.#at] as ArchivedEvent
+      const entry = page.entries[this.#at] as EventEntry
       if (this.#held !== undefined && this.#startsCommand(entry)) return this.#release(true)
       this.#at += 1
       const event = this.#eventOf(entry, page)
@@ -76,7 +76,7 @@ export class EventDecoder {
     return isWhole ? this.#release(true) : undefined
   }
 
-  #startsCommand({ offset, timeMs, commandEnd }: ArchivedEvent): boolean {
+  #startsCommand({ offset, timeMs, commandEnd }: EventEntry): boolean {
     const held = this.#held!
     if (held.commandEnd !== undefined) return offset > held.commandEnd
     return commandEnd !== undefined || timeMs !== held.event.timeMs
@@ -88,7 +88,7 @@ export class EventDecoder {
     return { ...event, endsCommand }
   }
 
-  #eventOf(entry: ArchivedEvent, page: Page): StoredEvent | undefined {
+  #eventOf(entry: EventEntry, page: Page): StoredEvent | undefined {
     const { query, skipsUnknown } = this.#selection
     const decoded = decodeStored(this.#catalog, entry)
     if (decoded === undefined) {
@@ -116,7 +116,7 @@ export class EventDecoder {
 export function isSelected(
   query: Query,
   own: EventTerms,
-  { tags }: ArchivedEvent,
+  { tags }: EventEntry,
   { isRemote }: Pick<Page, 'isRemote'>,
 ): boolean {
   if (query.some((filter) => matches(filter, own))) return true
@@ -127,7 +127,7 @@ export function isSelected(
   )
 }
 
-function noticeOf({ offset, timeMs, record }: ArchivedEvent): ErasureNotice {
+function noticeOf({ offset, timeMs, record }: EventEntry): ErasureNotice {
   const { removed, masked } = decodeErasure(record)
   return { offset, timeMs, type: '.erased', data: { removed, masked }, tags: [], metadata: {} }
 }
@@ -135,7 +135,7 @@ function noticeOf({ offset, timeMs, record }: ArchivedEvent): ErasureNotice {
 /** Undefined for an event of an unknown record id. @throws STORE_EVENT_UNREADABLE */
 export function decodeStored(
   catalog: EventCatalog,
-  { offset, record }: ArchivedEvent,
+  { offset, record }: EventEntry,
 ): DecodedEvent | undefined {
   try {
     return catalog.decode(record)
@@ -155,7 +155,7 @@ export function decodeStored(
 /** STORE_EVENT_UNREADABLE for an event whose record id the definition lacks. */
 export function unknownEvent(
   catalog: EventCatalog,
-  { offset, record }: ArchivedEvent,
+  { offset, record }: EventEntry,
   names: Page['names'],
 ): StoreError {
   const recordId = catalog.typeIdOf(record)

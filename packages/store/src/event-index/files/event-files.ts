@@ -1,4 +1,4 @@
-import { type ArchivedEvent, readEntry, writeEntry } from '../../protocol/history/archive.ts'
+import { type EventEntry, readEntry, writeEntry } from '../../protocol/history/history-entry.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
 import { hasText } from '../../protocol/history/stored-tags.ts'
 import { VarintReader } from '../../schema/bytes/varint.ts'
@@ -53,7 +53,7 @@ export class EventFiles {
   }
 
   /** @param event - has its tags */
-  add(event: ArchivedEvent, typeId: TypeId, postings: RecentPostings): void {
+  add(event: EventEntry, typeId: TypeId, postings: RecentPostings): void {
     const position = this.frames.end
     writeEntry(this.frames.begin(), event)
     this.#list(postings, event, typeId, position, this.frames.finish(position))
@@ -62,7 +62,7 @@ export class EventFiles {
   /** Lists the stored events from position `from` on again. */
   replay(from: number, postings: RecentPostings): void {
     for (const { position, length, payload } of this.frames.scan(from)) {
-      const event = readEntry(new VarintReader(payload)) as ArchivedEvent
+      const event = readEntry(new VarintReader(payload)) as EventEntry
       this.#list(postings, event, this.#catalog.typeIdOf(event.record), position, length)
     }
   }
@@ -130,8 +130,8 @@ export class EventFiles {
     return { events: backwards ? events.toReversed() : events, reached, bytes }
   }
 
-  #read(candidates: readonly Candidate[], query: Query, omitsTags: boolean): ArchivedEvent[] {
-    const events: ArchivedEvent[] = []
+  #read(candidates: readonly Candidate[], query: Query, omitsTags: boolean): EventEntry[] {
+    const events: EventEntry[] = []
     // Most queries name one tag or none. Its bytes are compared, and no tag is decoded.
     const [tag, ...others] = query.flatMap(({ tags }) => tags)
     const skipsTags = omitsTags && others.length === 0
@@ -140,7 +140,7 @@ export class EventFiles {
     const hasTypes = query.some(({ typeIds }) => typeIds.length > 0)
     this.frames.read(candidates, (bytes, start, index) => {
       const from = new VarintReader(bytes, start)
-      const event = readEntry(from, skipsTags) as ArchivedEvent
+      const event = readEntry(from, skipsTags) as EventEntry
       const { offset } = candidates[index]!
       if (event.offset !== offset) throw new IndexDamagedError(`event ${event.offset} is listed as ${offset}`)
       const tags = event.tags ?? (wanted && hasText(from, wanted) ? withTag : withoutTag)
@@ -152,7 +152,7 @@ export class EventFiles {
 
   #list(
     postings: RecentPostings,
-    { offset, tags }: ArchivedEvent,
+    { offset, tags }: EventEntry,
     typeId: TypeId,
     position: number,
     length: number,

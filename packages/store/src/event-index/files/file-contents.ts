@@ -1,5 +1,5 @@
 import type { Clock, Random } from '@quorate/base'
-import type { ArchivedEvent, ArchivedReceipt } from '../../protocol/history/archive.ts'
+import type { EventEntry, ReceiptEntry } from '../../protocol/history/history-entry.ts'
 import type { Query } from '../../protocol/history/query.ts'
 import { fileIds } from '../../sorted-files/files.ts'
 import { readManifest } from '../../sorted-files/manifest.ts'
@@ -146,7 +146,7 @@ export class FileContents implements IndexContents {
     return this.#receipts.expired
   }
 
-  addEvent(event: ArchivedEvent, typeId: TypeId, tags: readonly string[], storesTags: boolean): void {
+  addEvent(event: EventEntry, typeId: TypeId, tags: readonly string[], storesTags: boolean): void {
     const commandEnd = storesTags ? event.commandEnd : undefined
     this.#events.add(
       event.tags === tags && storesTags ? event : { ...event, tags, commandEnd },
@@ -157,7 +157,7 @@ export class FileContents implements IndexContents {
     this.hasUnknownTags ||= tags[0] === unknownTag
   }
 
-  addReceipt(receipt: ArchivedReceipt): void {
+  addReceipt(receipt: ReceiptEntry): void {
     this.#receipts.add(receipt, this.#recent)
   }
 
@@ -175,11 +175,11 @@ export class FileContents implements IndexContents {
     return term === undefined ? 0 : new PostingCursor(sources, term, true).move(this.#lastOffset)
   }
 
-  receipts(after: number, count: number): ArchivedReceipt[] {
+  receipts(after: number, count: number): ReceiptEntry[] {
     return this.#receipts.page(this.#withRecent(this.#sorted.current), after, count)
   }
 
-  receipt(key: Uint8Array): ArchivedReceipt | undefined {
+  receipt(key: Uint8Array): ReceiptEntry | undefined {
     return this.#receipts.find(this.#withRecent(this.#sorted.current), key)
   }
 
@@ -233,7 +233,7 @@ export class FileContents implements IndexContents {
   }
 
   /** Those of this definition's tags under which the event is listed; undefined if only an earlier definition could tell. */
-  #withOwnTags(event: ArchivedEvent): ArchivedEvent {
+  #withOwnTags(event: EventEntry): EventEntry {
     const listed = event.tags!
     if (listed[0] === unknownTag) return event
     return {

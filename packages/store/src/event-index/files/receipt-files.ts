@@ -1,9 +1,9 @@
 import {
-  type ArchivedReceipt,
+  type ReceiptEntry,
   readEntry,
   receiptLifetimeMs,
   writeEntry,
-} from '../../protocol/history/archive.ts'
+} from '../../protocol/history/history-entry.ts'
 import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import { type IndexContents, pageBytes } from '../contents.ts'
 import { IndexDamagedError } from '../storage.ts'
@@ -37,7 +37,7 @@ export class ReceiptFiles {
     this.#terms = terms
   }
 
-  add(receipt: ArchivedReceipt, postings: RecentPostings): void {
+  add(receipt: ReceiptEntry, postings: RecentPostings): void {
     const [position, out] = [this.frames.end, this.frames.begin()]
     writeVarint(out, ++this.count)
     writeEntry(out, receipt)
@@ -51,7 +51,7 @@ export class ReceiptFiles {
   }
 
   /** See `IndexContents.receipts`. */
-  page(sources: readonly PostingSource[], after: number, count: number): ArchivedReceipt[] {
+  page(sources: readonly PostingSource[], after: number, count: number): ReceiptEntry[] {
     const cursor = new PostingCursor(sources, allReceipts, false)
     const places: Place[] = []
     for (let bytes = 0; places.length < count && bytes < pageBytes; bytes += cursor.length) {
@@ -64,7 +64,7 @@ export class ReceiptFiles {
   }
 
   /** The latest receipt with this key. */
-  find(sources: readonly PostingSource[], key: Uint8Array): ArchivedReceipt | undefined {
+  find(sources: readonly PostingSource[], key: Uint8Array): ReceiptEntry | undefined {
     const cursor = new PostingCursor(sources, this.#terms.key(key), true)
     for (
       let number = cursor.move(this.count);
@@ -99,7 +99,7 @@ export class ReceiptFiles {
   #list(
     postings: RecentPostings,
     number: number,
-    { key, timeMs }: ArchivedReceipt,
+    { key, timeMs }: ReceiptEntry,
     position: number,
     length: number,
   ): void {
@@ -109,8 +109,8 @@ export class ReceiptFiles {
   }
 
   /** @param first - the number of the first; the others follow it */
-  #read(places: readonly Place[], first: number): ArchivedReceipt[] {
-    const receipts: ArchivedReceipt[] = []
+  #read(places: readonly Place[], first: number): ReceiptEntry[] {
+    const receipts: ReceiptEntry[] = []
     this.frames.read(places, (bytes, start, index) => {
       const [number, receipt] = decode(bytes, start)
       if (number !== first + index)
@@ -121,7 +121,7 @@ export class ReceiptFiles {
   }
 }
 
-function decode(bytes: Uint8Array, start: number): [number, ArchivedReceipt] {
+function decode(bytes: Uint8Array, start: number): [number, ReceiptEntry] {
   const from = new VarintReader(bytes, start)
-  return [from.varint(), readEntry(from) as ArchivedReceipt]
+  return [from.varint(), readEntry(from) as ReceiptEntry]
 }

@@ -1,11 +1,11 @@
 import { crc32 } from 'node:zlib'
 import {
-  type ArchivedEvent,
-  type ArchivedReceipt,
-  type ArchiveEntry,
+  type EventEntry,
+  type ReceiptEntry,
+  type HistoryEntry,
   readEntry,
   writeEntry,
-} from '../../protocol/history/archive.ts'
+} from '../../protocol/history/history-entry.ts'
 import type { Query } from '../../protocol/history/query.ts'
 import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -74,7 +74,7 @@ export class KeyValueContents implements IndexContents {
     return this.#postings.last(terms.receipts)
   }
 
-  addEvent(event: ArchivedEvent, typeId: TypeId, tags: readonly string[], storesTags: boolean): void {
+  addEvent(event: EventEntry, typeId: TypeId, tags: readonly string[], storesTags: boolean): void {
     const { offset } = event
     const entry = { ...event, tags: storesTags ? tags : undefined }
     this.#put(keyOf('e', offset), entry, storesTags ? 0 : checksumOf(tags))
@@ -83,7 +83,7 @@ export class KeyValueContents implements IndexContents {
     this.hasUnknownTags ||= tags[0] === unknownTag
   }
 
-  addReceipt(receipt: ArchivedReceipt): void {
+  addReceipt(receipt: ReceiptEntry): void {
     const number = this.receiptCount + 1
     this.#put(keyOf('r', number), receipt, 0)
     for (const term of [terms.receipts, terms.receipt(receipt.key)]) this.#postings.add(term, number)
@@ -99,11 +99,11 @@ export class KeyValueContents implements IndexContents {
       tag: (tag) => listed(terms.tag(tag)),
       type: (typeId) => listed(terms.type(typeId)),
     }
-    const events: ArchivedEvent[] = []
+    const events: EventEntry[] = []
     let [lastRead, bytes] = [Infinity, 0]
     const add = (offset: number): void => {
       const { checksum, entry } = this.#get(keyOf('e', offset))
-      const event = entry as ArchivedEvent
+      const event = entry as EventEntry
       events.push(storesTags ? event : { ...event, tags: this.#derivedTags(event, checksum) })
       bytes += event.record.length + event.metadata.length
     }
@@ -119,14 +119,14 @@ export class KeyValueContents implements IndexContents {
     return this.#postings.last(terms.type(typeId))
   }
 
-  receipts(after: number, count: number): ArchivedReceipt[] {
-    const receipts: ArchivedReceipt[] = []
+  receipts(after: number, count: number): ReceiptEntry[] {
+    const receipts: ReceiptEntry[] = []
     for (let bytes = 0; receipts.length < count && bytes < pageBytes; bytes += receipts.at(-1)!.answer.length)
-      receipts.push(this.#get(keyOf('r', after + 1 + receipts.length)).entry as ArchivedReceipt)
+      receipts.push(this.#get(keyOf('r', after + 1 + receipts.length)).entry as ReceiptEntry)
     return receipts
   }
 
-  receipt(key: Uint8Array): ArchivedReceipt | undefined {
+  receipt(key: Uint8Array): ReceiptEntry | undefined {
     const number = this.#postings.last(terms.receipt(key))
     return number === 0 ? undefined : this.receipts(number - 1, 1)[0]
   }
@@ -140,7 +140,7 @@ export class KeyValueContents implements IndexContents {
     return this.#database.close()
   }
 
-  #put(key: string, entry: ArchiveEntry, tagsChecksum: number): void {
+  #put(key: string, entry: HistoryEntry, tagsChecksum: number): void {
     const out = this.#out
     out.length = 0
     writeVarint(out, tagsChecksum)
@@ -150,14 +150,14 @@ export class KeyValueContents implements IndexContents {
     this.#storage.put(`l${key}`, out.written())
   }
 
-  #get(key: string): { readonly checksum: number; readonly entry: ArchiveEntry } {
+  #get(key: string): { readonly checksum: number; readonly entry: HistoryEntry } {
     const value = this.#storage.require(key)
     const from = new VarintReader(value.length > 0 ? value : this.#storage.require(`l${key}`))
     return { checksum: from.varint(), entry: readEntry(from) }
   }
 
   /** Those of this definition's tags under which the event is listed; undefined if only an earlier definition could tell. */
-  #derivedTags({ offset, record }: ArchivedEvent, checksum: number): readonly string[] | undefined {
+  #derivedTags({ offset, record }: EventEntry, checksum: number): readonly string[] | undefined {
     const isListed = (tag: string): boolean =>
       new ListCursor(this.#postings, terms.tag(tag)).atLeast(offset) === offset
     if (this.hasUnknownTags && isListed(unknownTag)) return [unknownTag]

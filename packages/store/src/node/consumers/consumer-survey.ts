@@ -10,7 +10,7 @@ import {
   type ErasuresPage,
   type Survey,
 } from '../../protocol/consumer-reads.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { decodeErasure, erasuresFilter, isErasuresFilter } from '../../protocol/history/erasure.ts'
 import type { Query } from '../../protocol/history/query.ts'
 import { failure, type Reply } from '../../protocol/reply.ts'
@@ -92,7 +92,7 @@ export class ConsumerSurvey implements Survey {
       return { erasures: [], reached: offset, end: offset }
     const request = { query: [erasuresFilter], after, until: Infinity, limit: Infinity, waitMs: 0 }
     const { entries, reached, end } = await reader.page(request, undefined)
-    const erasures = (entries as readonly ArchivedEvent[]).map((entry) => {
+    const erasures = (entries as readonly EventEntry[]).map((entry) => {
       const { typeIds, removed, masked } = decodeErasure(entry.record)
       return { offset: entry.offset, typeIds, removed, masked }
     })
@@ -170,14 +170,14 @@ export class ConsumerSurvey implements Survey {
     if (this.#options.ended() === undefined) this.#logger.warn(fields, message)
   }
 
-  async #firstUnread({ row, queries }: ConsumerRows): Promise<ArchivedEvent | undefined> {
+  async #firstUnread({ row, queries }: ConsumerRows): Promise<EventEntry | undefined> {
     const { engine, reader } = this.#options
     const [query, isMissed] = [JSON.parse(queries.current) as Query, missedBy(queries.spans, engine.events)]
     const ranges = [catchUpOf(queries), { after: row!.position, until: Infinity }]
     for (let { after, until } of ranges.filter((range) => range !== undefined))
       for (let limit = 1; after < until; limit *= 2) {
         const page = await reader.page({ query, after, until, limit, waitMs: 0 }, undefined)
-        const found = (page.entries as readonly ArchivedEvent[]).find(isMissed)
+        const found = (page.entries as readonly EventEntry[]).find(isMissed)
         if (found !== undefined) return found
         ;[after, until] = [page.reached, Math.min(until, page.end)]
       }

@@ -1,10 +1,10 @@
 import type { Logger } from '@quorate/base'
 import {
-  type ArchivedEvent,
-  type ArchiveEntry,
+  type EventEntry,
+  type HistoryEntry,
   encodeEntries,
   withoutTags,
-} from '../../protocol/history/archive.ts'
+} from '../../protocol/history/history-entry.ts'
 import { erasuresFilter } from '../../protocol/history/erasure.ts'
 import type { HistoryState } from '../../protocol/history/history-state.ts'
 import type { Page, PageRequest, PageSource } from '../../protocol/history/pages.ts'
@@ -58,12 +58,12 @@ export class HistoryExport {
   }
 
   /** Every event and erasure in a range of offsets, a page at a time. */
-  async *events(from: number, until: number): AsyncGenerator<readonly ArchivedEvent[], void, undefined> {
+  async *events(from: number, until: number): AsyncGenerator<readonly EventEntry[], void, undefined> {
     let after = from
     do {
       const { entries, reached } = await this.#read({ ...whole, after, until })
       after = reached
-      if (entries.length > 0) yield entries as readonly ArchivedEvent[]
+      if (entries.length > 0) yield entries as readonly EventEntry[]
     } while (after < until)
   }
 
@@ -77,7 +77,7 @@ export class HistoryExport {
   }
 
   /** The receipts from offset `from` to offset `until` that have not expired. */
-  async *receipts(until: number, from: number = 0): AsyncGenerator<readonly ArchiveEntry[], void, undefined> {
+  async *receipts(until: number, from: number = 0): AsyncGenerator<readonly HistoryEntry[], void, undefined> {
     let [after, end, earliest, last] = [await this.#receiptsBefore(from), Infinity, from, from]
     for (let generation = this.#generation; after < end;) {
       const page = await this.#receiptsAfter(after, Infinity)

@@ -1,5 +1,5 @@
 import { afterOthers, type Cancel, type Clock, EarliestTimer } from '@quorate/base'
-import type { ArchiveEntry } from '../../protocol/history/archive.ts'
+import type { HistoryEntry } from '../../protocol/history/history-entry.ts'
 
 /** The work between two turns of the event loop, in events: about two milliseconds. A search and every 2 KiB count too. */
 const workPerTurn = 512
@@ -33,7 +33,7 @@ export class ReadPace {
   }
 
   /** Ends a turn in which `entries` were read. */
-  leave(entries: readonly ArchiveEntry[] = []): void {
+  leave(entries: readonly HistoryEntry[] = []): void {
     this.#work += workPerSearch
     for (const entry of entries)
       this.#work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)

@@ -1,4 +1,4 @@
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import type { Page, PageRequest } from '../../protocol/history/pages.ts'
 import type { TypeRegistry } from '../../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
@@ -17,10 +17,10 @@ export interface NodeTags {
  * `tagsVersion` than the event, or if this node has dropped it without being behind.
  */
 export function standingTags(
-  { record, offset, tags }: ArchivedEvent,
+  { record, offset, tags }: EventEntry,
   caller: Taggers,
   { catalog, taggers, registry }: NodeTags,
-): ArchivedEvent['tags'] {
+): EventEntry['tags'] {
   const typeId = catalog.typeIdOf(record)
   const [theirs, own] = [caller.get(typeId), taggers.get(typeId)]
   if (theirs === undefined) return tags

@@ -2,7 +2,7 @@ import { type Clock, sleep } from '@quorate/base'
 import { upgradePending } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import {
   type Claimed,
   type Condition,
@@ -98,12 +98,7 @@ export class ConditionCheck {
   }
 
   /** Whether the caller's reads leave the event out, because its `tags` no longer gives the stored tag. */
-  hasLostTag(
-    index: EventIndex,
-    { record }: ArchivedEvent,
-    query: Query,
-    claim: TagClaim | undefined,
-  ): boolean {
+  hasLostTag(index: EventIndex, { record }: EventEntry, query: Query, claim: TagClaim | undefined): boolean {
     const { catalog, comparison } = this.#options
     const [typeId, foreign] = [catalog.typeIdOf(record), this.#foreign(index, claim)]
     if (foreign !== undefined && foreign.taggers.get(typeId) !== comparison.taggers.get(typeId)) return false
@@ -112,7 +107,7 @@ export class ConditionCheck {
   }
 
   /** Whether the event matches only if the caller's `tags`, which this node cannot run, still gives it the stored tag. */
-  #isUpToCaller(index: EventIndex, event: ArchivedEvent, query: Query, claim: TagClaim | undefined): boolean {
+  #isUpToCaller(index: EventIndex, event: EventEntry, query: Query, claim: TagClaim | undefined): boolean {
     const foreign = this.#foreign(index, claim)
     if (foreign === undefined) return false
     const [{ catalog, comparison }, { registry }] = [this.#options, index]

@@ -1,5 +1,5 @@
 import { StoreError, upgradePending } from '../../errors.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { bytesOfMask, bytesPerErased, type Erasure, type Mask } from '../../protocol/history/erasure.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
 import { hasCarried } from '../../schema/codecs/fields.ts'
@@ -46,7 +46,7 @@ export class ErasureDraft implements Erasure {
   }
 
   /** Adds the next matching event. @throws STORE_EVENT_UNREADABLE, STORE_UPGRADE_PENDING, STORE_ERASURE_FAILED, STORE_ERASURE_TOO_LARGE */
-  add(event: ArchivedEvent, query: Query): void {
+  add(event: EventEntry, query: Query): void {
     const { catalog, taggers, removes, isMasked, recordedNames } = this.#rules
     const { offset } = event
     const decoded = decodeStored(catalog, event)
@@ -112,7 +112,7 @@ function matchedTags(query: Query, event: EventTerms): string[] {
 }
 
 /** An event that was masked before matches a query by age again and again. */
-function isUnchanged({ record, metadata, tags = [] }: ArchivedEvent, mask: Omit<Mask, 'tagger'>): boolean {
+function isUnchanged({ record, metadata, tags = [] }: EventEntry, mask: Omit<Mask, 'tagger'>): boolean {
   const hasSameTags = tags.length === mask.tags.length && tags.every((tag) => mask.tags.includes(tag))
   return hasSameTags && metadata.length === 0 && Buffer.compare(record, mask.record) === 0
 }

@@ -1,5 +1,5 @@
 import type { Announcement, Answered, Batch } from '../../protocol/batch-codec.ts'
-import type { Receipt } from '../../protocol/history/archive.ts'
+import type { Receipt } from '../../protocol/history/history-entry.ts'
 import type { HistoryMark, MetadataRange } from '../../protocol/history/batch-history.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { PendingCommand } from './pending-command.ts'

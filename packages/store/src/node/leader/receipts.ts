@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
-import { type ArchivedReceipt, receiptLifetimeMs } from '../../protocol/history/archive.ts'
+import { type ReceiptEntry, receiptLifetimeMs } from '../../protocol/history/history-entry.ts'
 import type { Erase } from '../../protocol/history/erase-option.ts'
 import { assertNotRejected, resultPurged } from '../../protocol/history/rejection.ts'
 import type { Call } from '../../protocol/history/call-options.ts'
@@ -17,7 +17,7 @@ export interface CallHashes {
   readonly sorted: Buffer | undefined
 }
 
-type Receipt = Pick<ArchivedReceipt, 'key' | 'input' | 'answer'>
+type Receipt = Pick<ReceiptEntry, 'key' | 'input' | 'answer'>
 
 export const hashBytes = 16
 const maxReceiptBytes = 65_536

@@ -1,8 +1,8 @@
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { type Filter, matches, type Query } from '../../protocol/history/query.ts'
 import type { EventTerms } from '../../state-machine/events/event-catalog.ts'
 
-type WrittenEvent = ArchivedEvent & EventTerms
+type WrittenEvent = EventEntry & EventTerms
 
 /** The events that the leader has written and that are not committed, and so not in its index. */
 export class UncommittedEvents {

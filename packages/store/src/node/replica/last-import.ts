@@ -1,4 +1,4 @@
-import { type ArchivedReceipt, decodeEntries } from '../../protocol/history/archive.ts'
+import { type ReceiptEntry, decodeEntries } from '../../protocol/history/history-entry.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 
 /** The last import of the open rewrite that this process has applied. The history's state says how far its events are, but not its receipts. */
@@ -21,7 +21,7 @@ export class LastImport {
   }
 
   /** The receipts up to this one have been copied. */
-  get receipt(): ArchivedReceipt | undefined {
+  get receipt(): ReceiptEntry | undefined {
     const last = decodeEntries(Buffer.concat(this.#complete)).at(-1)
     return last !== undefined && 'answer' in last ? last : undefined
   }

@@ -1,11 +1,11 @@
 import type { Clock } from '@quorate/base'
 import { CopyPace, purgeLoss } from '../../event-index/copy-pace.ts'
 import {
-  type ArchivedEvent,
-  type ArchivedReceipt,
-  type ArchiveEntry,
+  type EventEntry,
+  type ReceiptEntry,
+  type HistoryEntry,
   sizeOf,
-} from '../../protocol/history/archive.ts'
+} from '../../protocol/history/history-entry.ts'
 import { markOf } from '../../protocol/history/batch-history.ts'
 import type { Rewrite } from '../../protocol/history/history-state.ts'
 import type { PurgeStart } from '../../protocol/history/purge-state.ts'
@@ -25,7 +25,7 @@ export interface CopyOptions {
   /** The last purge, if any. The receipts before it keep their hashes and outcomes. */
   readonly purge: PurgeStart | undefined
   /** The receipts up to this one have been copied. Terms on a shared log can be shorter than a copy of them all. */
-  readonly lastReceipt: ArchivedReceipt | undefined
+  readonly lastReceipt: ReceiptEntry | undefined
   readonly marks: MarkWriter
   /** Called before each import. @throws to stop the rewrite */
   readonly onStep: () => Promise<void>
@@ -50,7 +50,7 @@ export async function copyHistory(
   // Queries wait for new tags, and none for a purge.
   const maxLoss = rewrite.plan === '' ? purgeLoss : 1
   const pace = new CopyPace({ ...options, maxLoss })
-  const paced = async (entries: readonly ArchiveEntry[], copied: number): Promise<void> => {
+  const paced = async (entries: readonly HistoryEntry[], copied: number): Promise<void> => {
     await onStep()
     await marks.import(entries, copied)
     await pace.next(marks.signal)
@@ -76,11 +76,11 @@ export async function copyHistory(
 
 /** The receipts of one batch have the same offset and time. */
 async function* receiptsAfter(
-  last: ArchivedReceipt | undefined,
-  pages: AsyncIterable<readonly ArchiveEntry[]>,
-): AsyncGenerator<readonly ArchiveEntry[], void, undefined> {
+  last: ReceiptEntry | undefined,
+  pages: AsyncIterable<readonly HistoryEntry[]>,
+): AsyncGenerator<readonly HistoryEntry[], void, undefined> {
   let hasPassed = last === undefined
-  const isNew = (receipt: ArchiveEntry): boolean => {
+  const isNew = (receipt: HistoryEntry): boolean => {
     if (hasPassed || receipt.offset !== last!.offset || receipt.timeMs !== last!.timeMs) return true
     hasPassed = 'key' in receipt && Buffer.compare(receipt.key, last!.key) === 0
     return false
@@ -88,7 +88,7 @@ async function* receiptsAfter(
   for await (const page of pages) yield page.filter(isNew)
 }
 
-function* piecesOf(events: readonly ArchivedEvent[]): Generator<ArchivedEvent[], void, undefined> {
+function* piecesOf(events: readonly EventEntry[]): Generator<EventEntry[], void, undefined> {
   let [first, bytes] = [0, 0]
   for (const [index, event] of events.entries()) {
     bytes += sizeOf(event)

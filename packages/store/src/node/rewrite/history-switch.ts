@@ -1,7 +1,7 @@
 import { errorCode, type Logger } from '@quorate/base'
 import { type StoreError, upgradePending } from '../../errors.ts'
 import { type IndexContext, linkByName } from '../../event-index/open-index.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { markOf } from '../../protocol/history/batch-history.ts'
 import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
 import { historyCommand } from '../../protocol/history/pages.ts'
@@ -100,7 +100,7 @@ export class HistorySwitch {
   async #import(start: number, until: number): Promise<void> {
     const { catalog, taggers, replica, marks } = this.#options
     const registry = replica.history?.generations && new TypeRegistry()
-    let [events, bytes]: [ArchivedEvent[], number] = [[], 0]
+    let [events, bytes]: [EventEntry[], number] = [[], 0]
     for await (const { after, now: timeMs, records } of readRecords(this.#options, {
       after: start,
       until,

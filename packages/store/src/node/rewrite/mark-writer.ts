@@ -1,6 +1,6 @@
 import { type Clock, sleep } from '@quorate/base'
 import { type Feature, recordedSchemaId, supports } from '../../protocol/announcements.ts'
-import { type ArchiveEntry, encodeEntries } from '../../protocol/history/archive.ts'
+import { type HistoryEntry, encodeEntries } from '../../protocol/history/history-entry.ts'
 import { type HistoryMark, importMarks } from '../../protocol/history/batch-history.ts'
 import { historyCommand } from '../../protocol/history/pages.ts'
 import type { Ordering, ReleaseFeature } from '../../protocol/ordering.ts'
@@ -75,7 +75,7 @@ export class MarkWriter {
   }
 
   /** @param copied - see `HistoryMark` */
-  async import(entries: readonly ArchiveEntry[], copied: number = 0): Promise<void> {
+  async import(entries: readonly HistoryEntry[], copied: number = 0): Promise<void> {
     for (const mark of importMarks(encodeEntries(entries), this.#options.limits.maxBatchBytes, copied))
       await this.append(mark)
   }

@@ -1,7 +1,7 @@
 import { errorCode, type Logger } from '@quorate/base'
 import type { StoreError } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import type { TagReport } from '../../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { Tagger, Taggers, TypeId } from '../../state-machine/events/taggers.ts'
@@ -21,7 +21,7 @@ export interface PlannedRetagging {
   /** The record ids whose events already have exactly the leader's tags. */
   readonly exact: TagReport['types']
   /** Each keeps every event of its record id as it is. */
-  readonly unreadable: readonly ArchivedEvent[]
+  readonly unreadable: readonly EventEntry[]
 }
 
 export function planRetagging(
@@ -30,7 +30,7 @@ export function planRetagging(
   { survey: { differences }, offset: until }: Surveyed,
 ): PlannedRetagging {
   const plan = new Map<TypeId, readonly [Retagging, Tagger]>()
-  const [exact, unreadable]: [TagReport['types'], ArchivedEvent[]] = [[], []]
+  const [exact, unreadable]: [TagReport['types'], EventEntry[]] = [[], []]
   // A conversion also covers the record ids whose first events were written after the survey.
   if (!storesTags) for (const [typeId, tagger] of taggers) plan.set(typeId, ['replace', tagger])
   for (const [typeId, found] of differences) {
@@ -54,7 +54,7 @@ export interface UnreadablePorts {
 }
 
 export function reportUnreadable(
-  event: ArchivedEvent,
+  event: EventEntry,
   { catalog, recordedNames, logger }: UnreadablePorts,
 ): void {
   let err: unknown = unknownEvent(catalog, event, recordedNames())

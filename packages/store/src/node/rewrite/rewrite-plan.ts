@@ -1,4 +1,4 @@
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import type { TypeRegistry } from '../../protocol/history/type-registry.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import { type Tagger, type Taggers, type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
@@ -28,7 +28,7 @@ export function resumablePlan(text: string, taggers: Taggers): RewritePlan | und
 }
 
 /** The event with the tags that it has after the rewrite. */
-export function retagged(event: ArchivedEvent, plan: RewritePlan, catalog: EventCatalog): ArchivedEvent {
+export function retagged(event: EventEntry, plan: RewritePlan, catalog: EventCatalog): EventEntry {
   if (plan.size === 0 && event.tags !== undefined) return event
   const [how] = plan.get(catalog.typeIdOf(event.record)) ?? []
   const own = how && catalog.tagsOf(event.record)

@@ -1,4 +1,4 @@
-import { type ArchivedEvent, sizeOf } from '../../protocol/history/archive.ts'
+import { type EventEntry, sizeOf } from '../../protocol/history/history-entry.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import { type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
 
@@ -8,7 +8,7 @@ export interface Difference {
   hasOtherTags: boolean
   hasUnknownTags: boolean
   /** The first event whose tags the leader cannot compute, although they are known. */
-  unreadable: ArchivedEvent | undefined
+  unreadable: EventEntry | undefined
 }
 
 /** What a rewrite would change, and how much it would copy. */
@@ -24,7 +24,7 @@ export class Survey {
     this.#isCandidate = isCandidate
   }
 
-  add(event: ArchivedEvent): void {
+  add(event: EventEntry): void {
     const { record, tags = [] } = event
     this.bytes += sizeOf(event)
     const typeId = this.#catalog.typeIdOf(record)

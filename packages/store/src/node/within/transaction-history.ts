@@ -2,7 +2,7 @@ import { raceSignal } from '@quorate/base'
 import { anonymous } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
-import type { ArchivedEvent } from '../../protocol/history/archive.ts'
+import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { type Call, type Condition, decodeMetadata } from '../../protocol/history/call-options.ts'
 import { type HistoryState, offsetFault } from '../../protocol/history/history-state.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
@@ -87,7 +87,7 @@ export class TransactionHistory {
     for (let from = after; found === undefined && from < view.base;) {
       const request = { query, after: from, until: view.base, limit: 1, waitMs: 0 }
       const { entries, reached } = await history.reader.page(request, signal)
-      found = (entries as readonly ArchivedEvent[]).find((event) => this.#stillMatches(event, query))
+      found = (entries as readonly EventEntry[]).find((event) => this.#stillMatches(event, query))
       from = reached
     }
     if (found !== undefined) throw conditionFailed(found.offset, after)
@@ -133,7 +133,7 @@ export class TransactionHistory {
   }
 
   /** A stored tag that this definition no longer gives does not count, as in a read. */
-  #stillMatches({ record }: ArchivedEvent, query: Query): boolean {
+  #stillMatches({ record }: EventEntry, query: Query): boolean {
     const { catalog } = this.#options
     const [typeId, tags] = [catalog.typeIdOf(record), catalog.tagsOf(record)]
     return tags === undefined || query.some((filter) => matches(filter, { typeId, tags }))

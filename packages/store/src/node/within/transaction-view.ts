@@ -1,6 +1,6 @@
 import { assertInvariant } from '@quorate/base'
 import { type Batch, readBatch } from '../../protocol/batch-codec.ts'
-import type { ArchivedEvent, ArchivedReceipt } from '../../protocol/history/archive.ts'
+import type { EventEntry, ReceiptEntry } from '../../protocol/history/history-entry.ts'
 import type { HistoryState } from '../../protocol/history/history-state.ts'
 import { matches, type Query } from '../../protocol/history/query.ts'
 import { readStoredTags } from '../../protocol/history/stored-tags.ts'
@@ -25,7 +25,7 @@ interface Later extends Pick<Batch, 'now' | 'records' | 'history'> {
   readonly tags: Uint8Array
   readonly previous: Later | undefined
   /** Decoded on first use. Without `tags`, an event may have any. */
-  events?: readonly (ArchivedEvent & { readonly typeIds: readonly TypeId[] })[]
+  events?: readonly (EventEntry & { readonly typeIds: readonly TypeId[] })[]
 }
 
 const noBytes = new Uint8Array()
@@ -64,13 +64,8 @@ export function viewAfter(
 }
 
 /** The matching events after offset `after` that follow the start of the view, in order. */
-export function laterEvents(
-  view: Viewed,
-  catalog: EventCatalog,
-  query: Query,
-  after: number,
-): ArchivedEvent[] {
-  const found: ArchivedEvent[] = []
+export function laterEvents(view: Viewed, catalog: EventCatalog, query: Query, after: number): EventEntry[] {
+  const found: EventEntry[] = []
   for (
     let later = view.later;
     later !== undefined;
@@ -87,7 +82,7 @@ export function laterEvents(
 }
 
 /** The latest receipt with `key` that follows the start of the view. */
-export function laterReceipt(view: Viewed, key: Uint8Array): ArchivedReceipt | undefined {
+export function laterReceipt(view: Viewed, key: Uint8Array): ReceiptEntry | undefined {
   for (let later = view.later; later !== undefined; later = later.previous) {
     const receipt = later.history?.receipts.findLast((each) => Buffer.compare(each.key, key) === 0)
     if (receipt !== undefined) return { ...receipt, timeMs: later.now, offset: later.after }

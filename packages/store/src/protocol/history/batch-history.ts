@@ -1,6 +1,6 @@
 import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { type VarintReader, writeBytes, writeVarint } from '../../schema/bytes/varint.ts'
-import { readReceipt, type Receipt, writeReceipt } from './archive.ts'
+import { readReceipt, type Receipt, writeReceipt } from './history-entry.ts'
 
 /** The place of a kind is its number in a batch, where 0 means that there is no mark. */
 const markKinds = [

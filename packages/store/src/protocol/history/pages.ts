@@ -1,7 +1,7 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
-import { type ArchiveEntry, decodeEntries, withoutTags, writeEntry } from './archive.ts'
+import { type HistoryEntry, decodeEntries, withoutTags, writeEntry } from './history-entry.ts'
 import { type Query, readQuery, writeQuery } from './query.ts'
 import { assertNotRejected } from './rejection.ts'
 import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
@@ -49,7 +49,7 @@ export interface PageRequest {
 
 /** Some events of a query, possibly none. */
 export interface Page {
-  readonly entries: readonly ArchiveEntry[]
+  readonly entries: readonly HistoryEntry[]
   /** The `after` of the next request; when reading backwards, its `until`. */
   readonly reached: number
   /** The `until` of the request, limited to the node's offset. */

@@ -1,6 +1,6 @@
 import { type Clock, errorCode, type Logger, raceSignal, sleep } from '@quorate/base'
 import { type StoreError, upgradePending } from '../../../errors.ts'
-import type { ArchivedEvent } from '../../../protocol/history/archive.ts'
+import type { EventEntry } from '../../../protocol/history/history-entry.ts'
 import { historyCommand, historyRequests, type PageSource } from '../../../protocol/history/pages.ts'
 import { everything, type Query } from '../../../protocol/history/query.ts'
 import { setTagger, type TagClaim } from '../../../protocol/history/tag-claim.ts'
@@ -125,7 +125,7 @@ export class TagComparison {
    * Looks at an event that is recorded to have the tags of this process. If it lacks one, `tags` has changed through something
    * that it calls, and this process takes another tagger, so that everything is compared.
    */
-  verify(event: ArchivedEvent): void {
+  verify(event: EventEntry): void {
     const { catalog, logger } = this.#options
     const [missing] = this.#missingOf(event) ?? []
     if (missing === undefined) return
@@ -158,7 +158,7 @@ export class TagComparison {
     if (generation === undefined && !this.#isStalled) return false
     if (generation !== undefined && found === this.#found) {
       if (generation !== found.generation) this.#found = noFindings(generation)
-      if (this.#found.reached === after) this.#take(entries as readonly ArchivedEvent[], reached)
+      if (this.#found.reached === after) this.#take(entries as readonly EventEntry[], reached)
     }
     if (this.#isStalled) await sleep(clock, stalledMs)
     return true
@@ -178,7 +178,7 @@ export class TagComparison {
     return declared.length > 0
   }
 
-  #take(events: readonly ArchivedEvent[], reached: number): void {
+  #take(events: readonly EventEntry[], reached: number): void {
     const found = this.#found
     for (const event of events) {
       const missing = this.#missingOf(event)
@@ -193,7 +193,7 @@ export class TagComparison {
   }
 
   /** Undefined for an event that this process cannot decode. It has no tags here, so its stored ones decide. */
-  #missingOf({ record, tags = [] }: ArchivedEvent): readonly string[] | undefined {
+  #missingOf({ record, tags = [] }: EventEntry): readonly string[] | undefined {
     if (tags[0] === unknownTag) return []
     return this.#options.catalog.tagsOf(record)?.filter((tag) => !tags.includes(tag))
   }

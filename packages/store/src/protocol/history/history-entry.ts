@@ -12,7 +12,7 @@ export interface Receipt {
 }
 
 /** An event outside its batch. */
-export interface ArchivedEvent {
+export interface EventEntry {
   readonly offset: number
   readonly timeMs: number
   readonly record: Uint8Array
@@ -25,21 +25,21 @@ export interface ArchivedEvent {
 }
 
 /** A receipt outside its batch. */
-export interface ArchivedReceipt extends Receipt {
+export interface ReceiptEntry extends Receipt {
   /** The offset of the image after its batch. */
   readonly offset: number
   readonly timeMs: number
 }
 
 /** An encoded `TypeRegistry` that describes the events before it. Its offset is that of the image. */
-interface ArchivedRegistry {
+interface RegistryEntry {
   readonly offset: number
   readonly timeMs: number
   readonly registry: Uint8Array
 }
 
 /** The unit of the history in the index, in backups, in moves and in responses. */
-export type ArchiveEntry = ArchivedEvent | ArchivedReceipt | ArchivedRegistry
+export type HistoryEntry = EventEntry | ReceiptEntry | RegistryEntry
 
 /** Milliseconds for which a receipt answers a retry. */
 export const receiptLifetimeMs = 7 * 86_400_000
@@ -47,7 +47,7 @@ export const receiptLifetimeMs = 7 * 86_400_000
 const kinds = { event: 1, receipt: 2, taggedEvent: 3, registry: 4 } as const
 
 /** Appends one entry. docs/formats/events.md describes its bytes. */
-export function writeEntry(out: ByteWriter, entry: ArchiveEntry): void {
+export function writeEntry(out: ByteWriter, entry: HistoryEntry): void {
   writeVarint(out, kindOf(entry))
   writeVarint(out, entry.timeMs)
   writeVarint(out, entry.offset)
@@ -61,16 +61,16 @@ export function writeEntry(out: ByteWriter, entry: ArchiveEntry): void {
 }
 
 /** The entry as a history without stored tags has it. */
-export function withoutTags(entry: ArchiveEntry): ArchiveEntry {
+export function withoutTags(entry: HistoryEntry): HistoryEntry {
   return 'record' in entry && entry.tags !== undefined ? { ...entry, tags: undefined } : entry
 }
 
 /** Roughly the bytes of an event in an import. */
-export function sizeOf({ record, metadata, tags = [] }: ArchivedEvent): number {
+export function sizeOf({ record, metadata, tags = [] }: EventEntry): number {
   return tags.reduce((sum, tag) => sum + tag.length + 1, record.length + metadata.length + 16)
 }
 
-function kindOf(entry: ArchiveEntry): number {
+function kindOf(entry: HistoryEntry): number {
   if ('record' in entry) return entry.tags === undefined ? kinds.event : kinds.taggedEvent
   return 'registry' in entry ? kinds.registry : kinds.receipt
 }
@@ -81,7 +81,7 @@ function kindOf(entry: ArchiveEntry): number {
  * @param omitsTags - stops before the tags of an event, which are a fifth of the cost of reading it
  * @throws RangeError
  */
-export function readEntry(from: VarintReader, omitsTags: boolean = false): ArchiveEntry {
+export function readEntry(from: VarintReader, omitsTags: boolean = false): HistoryEntry {
   const [kind, timeMs, offset] = [from.varint(), from.varint(), from.varint()]
   if (kind === kinds.receipt)
     return { timeMs, offset, key: from.bytes(), input: from.bytes(), answer: from.bytes() }
@@ -103,16 +103,16 @@ export function readReceipt(from: VarintReader): Receipt {
 }
 
 /** Entries back to back. */
-export function encodeEntries(entries: readonly ArchiveEntry[]): Uint8Array {
+export function encodeEntries(entries: readonly HistoryEntry[]): Uint8Array {
   const out = new ByteWriter(65_536)
   for (const entry of entries) writeEntry(out, entry)
   return out.written()
 }
 
 /** @throws RangeError */
-export function decodeEntries(bytes: Uint8Array): ArchiveEntry[] {
+export function decodeEntries(bytes: Uint8Array): HistoryEntry[] {
   const from = new VarintReader(bytes)
-  const entries: ArchiveEntry[] = []
+  const entries: HistoryEntry[] = []
   while (from.left > 0) entries.push(readEntry(from))
   return entries
 }

@@ -11,7 +11,7 @@ const contestedMs = 5_000
  * Makes a busy leader pause periodically. Without a pause, the conditional append of a node that cannot reach the leader
  * would always lose to the leader's next entry.
  */
-export class Turns {
+export class LeaderPauses {
   readonly #clock: Clock
   #pausedMs = 0
   #appendedMs = 0
