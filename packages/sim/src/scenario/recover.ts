@@ -1,4 +1,5 @@
 import { check } from '../checks/violation.ts'
+import type { LastingFault } from '../cluster/application.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { SimulatedNode } from '../cluster/node.ts'
 import type { FaultContext } from '../faults/fault-context.ts'
@@ -90,7 +91,15 @@ const catchUpMs = 10
 /** How much the time counts in which a snapshot is in transfer, or the application copies. A chunk may have as few as 20 bytes. */
 const transferWeight = 0.25
 
-async function makeProgress(
+/** The faults that a leader notices only when it has something to sync or to apply. An idle leader rightly stays. */
+const faultsOfWrites: ReadonlySet<LastingFault | undefined> = new Set(['slow', 'stuck'])
+
+/**
+ * Runs until `survivors` agree on a leader that works, commit a write and converge.
+ *
+ * @throws Violation if one of these takes too long
+ */
+export async function makeProgress(
   cluster: Cluster,
   survivors: readonly SimulatedNode[],
   electionTimeoutMs: number,
@@ -100,14 +109,14 @@ async function makeProgress(
   const limitMs = 100 * electionTimeoutMs + 5_000 + catchUpMs * cluster.safety.committed.endOffset
   const isAgreed = (): boolean => {
     // Uncommitted records of earlier leaders may fill this leader's buffer. It accepts writes once they are committed.
-    const { highWatermark, endOffset } = cluster.leader?.status ?? {}
-    if (highWatermark === undefined || highWatermark !== endOffset) return false
-    if (![undefined, 'patchy'].includes(cluster.leader?.lastingFault)) {
-      // A leader whose state machine is stuck finds that out only when it has something to apply.
-      if (cluster.leader?.lastingFault === 'stuck' && cluster.leader.openWrites === 0) cluster.leader.write(0)
+    const { leader } = cluster
+    const { highWatermark, endOffset } = leader?.status ?? {}
+    if (leader === undefined || highWatermark === undefined || highWatermark !== endOffset) return false
+    if (![undefined, 'patchy'].includes(leader.lastingFault)) {
+      if (faultsOfWrites.has(leader.lastingFault) && leader.openWrites === 0) leader.write(0)
       return false
     }
-    const leaders = new Set([cluster.leader, ...connected()].map((node) => node?.status?.leaderId))
+    const leaders = new Set([leader, ...connected()].map((node) => node.status?.leaderId))
     const end = cluster.safety.committed.endOffset
     const hasAll = (node: SimulatedNode): boolean => node.appliedOffset === end
     return leaders.size === 1 && !leaders.has(undefined) && connected().every(hasAll)
