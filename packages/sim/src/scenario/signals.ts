@@ -1,3 +1,4 @@
+import type { NodeId } from '@quorate/raft'
 import type { StoreProblem, StoreStatus } from '@quorate/store'
 import { check } from '../checks/violation.ts'
 import type { Cluster } from '../cluster/cluster.ts'
@@ -24,27 +25,31 @@ export async function checkSignals({ cluster, electionTimeoutMs }: FaultContext)
   // With short timeouts, minutes would take most of the run's events.
   const isLong = electionTimeoutMs >= 1_000 || cluster.options.seed % 4 === 0
   const leader = cluster.leader
-  await cluster.run(isLong ? waitMs.long - waitMs.stall : waitMs.outage)
+  if (isLong) await cluster.run(waitMs.long - waitMs.stall)
   // A node that applies nothing still advances when it loads a snapshot.
   const earlier = new Map(isLong ? nodes.map((node) => [node, node.appliedOffset]) : [])
-  if (isLong) await cluster.run(waitMs.stall)
+  if (isLong) await cluster.run(waitMs.stall - waitMs.outage)
+  // The bound of an outage starts when the voter goes away, and again with each epoch, even if the same node leads it.
+  const epoch = cluster.leader?.status?.epoch
+  const wereAway = awayVoters(cluster)
+  await cluster.run(waitMs.outage)
   const statuses = await statusesOf(cluster)
-  // The bounds of a leader's problems start with its term.
-  if (leader === undefined || cluster.leader !== leader) return
+  if (leader === undefined || cluster.leader !== leader || leader.status?.epoch !== epoch) return
+  const absent = awayVoters(cluster).filter((id) => wereAway.includes(id))
   reach.signalsChecked += 1
   reach.healthyClusters += Number(nodes.every((node) => !node.isImpaired))
   for (const [node, status] of statuses) {
     reach.problemsReported += status.problems.length
     if (node.isImpaired) checkImpaired(cluster, node, status, earlier.get(node) === node.appliedOffset)
-    else checkHealthy(cluster, node, status)
+    else checkHealthy(cluster, node, status, absent.length)
   }
   const away = statuses.get(leader)?.problems.filter(({ code }) => code === 'STORE_VOTER_AWAY')
   // The fetches of a voter that only cannot receive still arrive. That voter reports its trouble itself.
   const stillSends = (id: number): boolean =>
     nodes.some((node) => node.id === id && node.isUp && cluster.network.isOneWay(id, leader.id))
-  for (const { id } of away === undefined ? [] : cluster.safety.committed.voters)
+  for (const id of away === undefined ? [] : absent)
     check(
-      !isAway(cluster, id) || stillSends(id) || away!.some(({ details }) => details['nodeId'] === id),
+      stillSends(id) || away!.some(({ details }) => details['nodeId'] === id),
       'stalled work is reported',
       () => `leader ${leader.id} does not report that voter ${id} is away`,
     )
@@ -63,7 +68,12 @@ async function statusesOf(cluster: Cluster): Promise<Map<SimulatedNode, StoreSta
   return statuses
 }
 
-function checkHealthy(cluster: Cluster, node: SimulatedNode, status: StoreStatus): void {
+function checkHealthy(
+  cluster: Cluster,
+  node: SimulatedNode,
+  status: StoreStatus,
+  absentVoters: number,
+): void {
   const unfounded = status.problems.find((problem) => !hasCause(cluster, node, problem))
   check(
     unfounded === undefined,
@@ -76,7 +86,7 @@ function checkHealthy(cluster: Cluster, node: SimulatedNode, status: StoreStatus
     () => `node ${node.id} is not ready, and has no problem`,
   )
   const voters = cluster.safety.committed.voters
-  const present = voters.filter(({ id }) => !isAway(cluster, id)).length
+  const present = voters.length - absentVoters
   check(
     status.spareVoters! <= Math.max(0, present - Math.floor(voters.length / 2) - 1),
     'stalled work is reported',
@@ -105,6 +115,11 @@ function hasCause(cluster: Cluster, node: SimulatedNode, { code, details }: Stor
     return cluster.nodes.some((other) => isFaulty(other.id) || other.disk.hasDamage)
   if (code === 'STORE_LOG_DAMAGED' && node.disk.hasFailedRead) return true
   return ofDamage.has(code) && (node.disk.hasDamage || node.disk.snapshots.hasDamage)
+}
+
+/** None while there is no leader. */
+function awayVoters(cluster: Cluster): NodeId[] {
+  return cluster.leader === undefined ? [] : cluster.voterIds.filter((id) => isAway(cluster, id))
 }
 
 /** Whether `id` is a voter that cannot fetch from the leader with the disk that it is known by. */
