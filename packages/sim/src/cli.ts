@@ -1,9 +1,10 @@
+import { randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
 import { systemClock } from '@quorate/base'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { type NetworkPartitionName, networkPartitions } from './brokers/network-partitions.ts'
 import { plantedBugs } from './planted/catalogue.ts'
-import { searchAll } from './planted/search.ts'
+import { type BugSearch, searchAll } from './planted/search.ts'
 import { reachNames } from './reach.ts'
 import { runCampaign } from './runs/campaign.ts'
 import { checkDeterminism } from './runs/determinism.ts'
@@ -14,7 +15,7 @@ import { traceHeading } from './trace.ts'
 interface Options {
   readonly seed?: number
   readonly seeds: number
-  readonly first: number
+  readonly first?: number
   readonly hours?: number
   readonly reach: number
   readonly determinism?: number
@@ -55,11 +56,11 @@ const program = new Command('sim')
     'Simulate clusters of the real code under virtual time, inject faults, and check invariants after every event.',
   )
   .option('--seeds <count>', 'number of seeds to run', number, 100)
-  .option('--first <seed>', 'the first seed', number, 1)
+  .option('--first <seed>', 'the first seed (default: a random one; 1 with --planted)', count)
   .option('--hours <hours>', 'run seeds until this many cluster-hours are simulated', number)
   .option(
     '--jobs <count>',
-    'seeds to run in parallel (default: one per processor)',
+    'seeds to run, or injected bugs to search for, in parallel (default: one per processor)',
     count,
     availableParallelism(),
   )
@@ -113,9 +114,15 @@ function choose(options: Options): Promise<boolean> {
     records && partition ? `records-${partition}` : (partition ?? kindOf(options))
   if (options.seed !== undefined) return showOne(options.seed, application)
   if (options.determinism !== undefined)
-    return showDeterminism(options.first, options.determinism, application)
+    return showDeterminism(chooseFirstSeed(options), options.determinism, application)
   if (options.planted !== undefined) return showPlanted(options)
   return showCampaign(options, application)
+}
+
+/** Seeds that have run before find nothing new, so the default is random. It is printed first, in case the run never ends. */
+function chooseFirstSeed({ first = randomInt(1_000_000, 1_000_000_000) }: Options): number {
+  print(`starting at seed ${first}`)
+  return first
 }
 
 async function showOne(seed: number, application: ApplicationName): Promise<boolean> {
@@ -131,12 +138,14 @@ async function showOne(seed: number, application: ApplicationName): Promise<bool
 }
 
 async function showCampaign(options: Options, application: ApplicationName): Promise<boolean> {
-  const { first, seeds, hours, reach: limit, jobs } = options
+  const { seeds, hours, reach: limit, jobs } = options
+  const first = chooseFirstSeed(options)
   const names = reachNames[kindOf(options)]
   const goal = hours === undefined ? { seeds } : { hours }
   const tell = ({ seed, message }: FailedSeed): void => print(`seed ${seed}: ${message}`)
   const result = await runCampaign({ firstSeed: first, ...goal }, tell, jobs, application)
   for (const name of names) print(`${name.padEnd(26)}${String(result.reach[name]).padStart(12)}`)
+  print(`${'first seed'.padEnd(26)}${String(first).padStart(12)}`)
   print(`${'seeds'.padEnd(26)}${String(result.seeds).padStart(12)}`)
   print(`${'events'.padEnd(26)}${String(result.events).padStart(12)}`)
   print(`${'cluster-hours'.padEnd(26)}${result.hours.toFixed(1).padStart(12)}`)
@@ -150,24 +159,21 @@ async function showCampaign(options: Options, application: ApplicationName): Pro
 async function showDeterminism(first: number, count: number, application: ApplicationName): Promise<boolean> {
   const differing = await checkDeterminism(first, count, application)
   for (const { seed, hashes } of differing) print(`seed ${seed}: ${hashes.join(' and ')}`)
-  print(`${count} seeds run twice, ${differing.length} differ`)
+  print(`${count} seeds from ${first} run twice, ${differing.length} differ`)
   return differing.length === 0
 }
 
-async function showPlanted({ planted, seeds }: Options): Promise<boolean> {
+async function showPlanted({ planted, first = 1, seeds, jobs }: Options): Promise<boolean> {
   const wanted = typeof planted === 'string' ? planted : ''
-  if (!plantedBugs.some(({ name }) => name.includes(wanted)))
-    program.error(`no injected bug has "${wanted}" in its name`)
+  const bugs = plantedBugs.map(({ name }) => name).filter((name) => name.includes(wanted))
+  if (bugs.length === 0) program.error(`no injected bug has "${wanted}" in its name`)
   let missed = 0
-  for await (const { bug, seed, message, seconds } of searchAll(
-    Math.max(seeds, 1_000),
-    () => systemClock.now(),
-    (name) => name.includes(wanted),
-  )) {
+  const tell = ({ bug, seed, message, seconds }: BugSearch): void => {
     if (seed === undefined) missed += 1
     const found = seed === undefined ? 'NOT FOUND' : `seed ${seed}`
     print(`${bug.padEnd(66)}${found.padStart(10)}${seconds.toFixed(1).padStart(8)} s  ${message ?? ''}`)
   }
+  await searchAll({ bugs, firstSeed: first, seeds: Math.max(seeds, 1_000), jobs, clock: systemClock }, tell)
   print(missed === 0 ? 'every injected bug was found' : `${missed} injected bugs were not found`)
   return missed === 0
 }

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import { plantedBugs } from './catalogue.ts'
+import type { Clock } from '@quorate/base'
 import type { SearchRequest, SearchResult } from './search-thread.ts'
 
 /** The result of a search for an injected bug. */
@@ -8,18 +8,33 @@ export interface BugSearch extends SearchResult {
   readonly seconds: number
 }
 
-/** Injects each bug that `isWanted` selects, one at a time in its own thread, and runs seeds until it is found. */
-export async function* searchAll(
-  seeds: number,
-  now: () => number,
-  isWanted: (bug: string) => boolean = () => true,
-): AsyncGenerator<BugSearch> {
-  for (const { name } of plantedBugs) {
-    if (!isWanted(name)) continue
-    const beganMs = now()
-    const result = await searchFor({ bug: name, firstSeed: 1, seeds })
-    yield { bug: name, seconds: (now() - beganMs) / 1_000, ...result }
+/** The bugs to search for, and the seeds to run for each. */
+export interface SearchOptions extends Omit<SearchRequest, 'bug'> {
+  readonly bugs: readonly string[]
+  /** Bugs to search for in parallel. Results do not depend on it, but their order does. */
+  readonly jobs: number
+  readonly clock: Pick<Clock, 'now'>
+}
+
+/**
+ * Injects each bug in a thread of its own, and runs seeds until it is found. `onResult` is called as each search ends.
+ *
+ * A search that fails, as for a bug that no longer applies to the source, has a message and no seed. The others continue.
+ */
+export async function searchAll(
+  { bugs, jobs, clock, firstSeed, seeds }: SearchOptions,
+  onResult: (result: BugSearch) => void,
+): Promise<void> {
+  // The jobs share this iterator, so each bug is taken once.
+  const remaining = bugs.values()
+  const searchRemaining = async (): Promise<void> => {
+    for (const bug of remaining) {
+      const beganMs = clock.now()
+      const result = await searchFor({ bug, firstSeed, seeds }).catch(({ message }: Error) => ({ message }))
+      onResult({ bug, seconds: (clock.now() - beganMs) / 1_000, ...result })
+    }
   }
+  await Promise.all(Array.from({ length: jobs }, searchRemaining))
 }
 
 /** Injects one bug in its own thread and runs seeds. Rejects if the bug no longer applies to the source. */
