@@ -20,7 +20,7 @@ export interface S3Options {
   readonly region?: string
   /** Milliseconds for one attempt of a request, which carries up to about 8 MiB. @default 30_000 */
   readonly requestTimeoutMs?: number
-  /** Receives a warning for each attempt that is repeated. @default a process warning for each distinct message */
+  /** Receives a warning for each attempt that is repeated. @default a process warning for each distinct message, at most once a minute */
   readonly logger?: Logger
 }
 
