@@ -1,5 +1,5 @@
+import { realpath } from 'node:fs/promises'
 import { createRequire } from 'node:module'
-import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { errorCode } from '@quorate/base'
 import * as ownStore from '@quorate/store'
@@ -14,7 +14,7 @@ export interface Application {
 /** Imports a definition. @param reference - `FILE#EXPORT`, or `FILE` for its default export @throws MODULE_INVALID */
 export async function loadApplication(reference: string): Promise<Application> {
   const definition = await loadExport(reference, '--definition')
-  const require = createRequire(fileOf(reference))
+  const require = createRequire(await fileOf(reference))
   // A definition works only with the copy that made its parts, and this program may be installed elsewhere.
   for (const name of ['@quorate/store', 'quorate/store']) {
     try {
@@ -41,7 +41,7 @@ export async function loadExport(reference: string, option: string): Promise<obj
     )
   let [exports, value]: [Record<string, unknown>, unknown] = [{}, undefined]
   try {
-    exports = (await import(pathToFileURL(fileOf(reference)).href)) as typeof exports
+    exports = (await import(pathToFileURL(await fileOf(reference)).href)) as typeof exports
     value = typeof exports[name] === 'function' ? await (exports[name] as () => unknown)() : exports[name]
   } catch (cause) {
     throw invalid(`cannot be loaded: ${(cause as Error).message}`, cause)
@@ -50,6 +50,7 @@ export async function loadExport(reference: string, option: string): Promise<obj
   throw invalid(`exports no object as ${name}; its exports are ${Object.keys(exports).join(', ') || 'none'}`)
 }
 
-function fileOf(reference: string): string {
-  return resolve(reference.replace(/#[^#/\\]+$/, ''))
+/** The real path. Node.js resolves the imports of a module from there, and a link may have another copy of the library beside it. */
+function fileOf(reference: string): Promise<string> {
+  return realpath(reference.replace(/#[^#/\\]+$/, ''))
 }
