@@ -98,8 +98,8 @@ type NameOf<Kind extends RaftMetricDescription['kind']> = Extract<
 export type RaftGauge = NameOf<'gauge'>
 
 /**
- * Receives a node's metrics, named as in {@link raftMetrics}. It is called on the hot path, so it must be fast. After it
- * throws once it is not called again. Use one object per node.
+ * Receives a node's metrics, named as in {@link raftMetrics}. It is called on the hot path, so it must be fast. If it
+ * throws, it does not get that metric again. Use one object per node.
  */
 export interface RaftMetrics {
   /** Sets a gauge. It is called when the value changes. */

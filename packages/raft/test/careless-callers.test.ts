@@ -100,7 +100,7 @@ t.test('a state machine that works later, by returning a promise, stops the node
   }
 })
 
-t.test('a metrics port that throws is not called again, and the node keeps running', async (t) => {
+t.test('a metrics port that throws is reported, and the node keeps running', async (t) => {
   const lines: string[] = []
   const fail = () => {
     throw new Error('no connection')

@@ -47,7 +47,7 @@ export type BrokerGauge = Extract<(typeof brokerMetrics)[number], { kind: 'gauge
 /** The names of the counters in {@link brokerMetrics}. */
 export type BrokerCounter = Extract<(typeof brokerMetrics)[number], { kind: 'counter' }>['name']
 
-/** Receives the metrics of a broker. It is not called again after it has thrown. */
+/** Receives the metrics of a broker. If it throws, it does not get that metric again. */
 export interface BrokerMetrics {
   /** Called when the value of a gauge changes. */
   set(name: BrokerGauge, value: number): void

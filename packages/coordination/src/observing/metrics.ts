@@ -24,5 +24,5 @@ export const coordinationMetrics = [
 
 type NameOf<Kind> = Extract<(typeof coordinationMetrics)[number], { readonly kind: Kind }>['name']
 
-/** Receives {@link coordinationMetrics} as they change, so it must be fast. After it throws, it is not called again. */
+/** Receives {@link coordinationMetrics} as they change, so it must be fast. If it throws, it does not get that metric again. */
 export type CoordinationMetrics = MetricsPort<NameOf<'gauge'>, NameOf<'counter'>, NameOf<'distribution'>>

@@ -69,7 +69,12 @@ export async function openDisk(options: DiskOptions, parts: Closers): Promise<Di
     log,
     snapshots,
     scrubber: parts.add(
-      new LogScrubber({ ...options, metrics: bothMetrics(options.metrics, options.monitor), log, snapshots }),
+      new LogScrubber({
+        ...options,
+        metrics: bothMetrics(options.metrics, options.monitor, options.logger),
+        log,
+        snapshots,
+      }),
     ),
     ...(keepHistoryBytes > 0 && { retainFrom: () => startOfLast(log, keepHistoryBytes) }),
   }

@@ -1,4 +1,4 @@
-import type { Logger, MetricsPort } from '@quorate/base'
+import { guardedMetrics, type Logger, type MetricsPort } from '@quorate/base'
 import type { Address, Authentication } from '@quorate/transport'
 import { withMessage } from '../../client/consumers/consumer-management.ts'
 import { remotePage } from '../../client/events/remote-pages.ts'
@@ -84,18 +84,20 @@ export function monitored(node: StoreNode<any>, options: MonitoredOptions): Moni
   }
 }
 
-/** A port that reports to both. */
+/** A port that reports to both. The monitor keeps getting a metric for which `own` has thrown. */
 export function bothMetrics<Port extends MetricsPort<any, any, any>>(
   own: Port | undefined,
   monitor: StoreMonitor | undefined,
+  logger: Logger,
 ): Port | MetricsPort<string, string, string> | undefined {
   const other = monitor?.[monitorPort].metrics
   if (own === undefined || other === undefined) return own ?? other
+  const guarded = guardedMetrics(own, logger)
   const both =
     (method: keyof typeof other) =>
     (name: string, value: number): void => {
       other[method](name, value)
-      own[method](name, value)
+      guarded[method](name, value)
     }
   return { set: both('set'), add: both('add'), record: both('record') }
 }

@@ -46,7 +46,11 @@ export async function openMember(
       intervalMs: options.observerFetchIntervalMs,
       isObserver: () => opened !== undefined && isObserver(opened),
     })
-    const metrics = bothMetrics((raft as Pick<RaftOptions, 'metrics'>).metrics, options.monitor)
+    const metrics = bothMetrics(
+      (raft as Pick<RaftOptions, 'metrics'>).metrics,
+      options.monitor,
+      options.logger,
+    )
     const node = {
       waitForAllVoters: options.waitForPeers,
       skipsRetainedLog: path !== undefined,

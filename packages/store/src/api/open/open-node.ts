@@ -34,7 +34,7 @@ export async function openNode<D extends Definition>(
   follow?: Ordering['follow'],
 ): Promise<StoreNode<D>> {
   const { clock, random, logger, monitor, authorization, commandTimeoutMs, maxPendingCommands } = options
-  const metrics = bothMetrics(options.metrics, monitor)
+  const metrics = bothMetrics(options.metrics, monitor, logger)
   const limits = {
     ...stepLimits,
     maxPendingCommands,

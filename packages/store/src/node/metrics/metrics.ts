@@ -160,8 +160,8 @@ export type StoreDistribution = NameOf<'distribution'>
 
 /**
  * Receives the metrics of {@link storeMetrics}. Gauges and counters are reported at the end of an event-loop tick in
- * which they changed, and distributions with every value, so the methods must be fast. After one throws, none is called
- * again. Use one object for each store.
+ * which they changed, and distributions with every value, so the methods must be fast. If one throws, it does not get that
+ * metric again. Use one object for each store.
  */
 export interface StoreMetrics {
   /** Sets a gauge. */

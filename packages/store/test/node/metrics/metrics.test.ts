@@ -84,27 +84,30 @@ t.test('snapshots are measured, and a loaded one too', async (t) => {
   t.equal(second.values.store_snapshot_duration_ms, undefined)
 })
 
-t.test('a metrics port that throws is not called again, and the store keeps running', async (t) => {
-  let calls = 0
-  const throws = (): never => {
-    calls += 1
-    throw new Error('no room')
-  }
-  const errors: string[] = []
-  const logger = { ...silentLogger, error: (_: object, message: string) => errors.push(message) }
-  await using store = await openStore(definition, {
-    log: localOrdering({ log: await openMemoryLog() }),
-    metrics: { set: throws, add: throws, record: throws },
-    logger,
-  })
-  for (let count = 1; count <= 10; count++) t.equal(await store.execute.add({ name: 'a', by: 1 }), count)
-  t.equal(calls, 1)
-  t.match(errors, [/the metrics sink threw/])
-  await t.rejects(
-    openStore(definition, { log: localOrdering({ log: await openMemoryLog() }), metrics: {} as never }),
-    TypeError,
-  )
-})
+t.test(
+  'a metrics port that throws does not get that metric again, and the store keeps running',
+  async (t) => {
+    const names: string[] = []
+    const throws = (name: string): never => {
+      names.push(name)
+      throw new Error('no room')
+    }
+    const errors: string[] = []
+    const logger = { ...silentLogger, error: (_: object, message: string) => errors.push(message) }
+    await using store = await openStore(definition, {
+      log: localOrdering({ log: await openMemoryLog() }),
+      metrics: { set: throws, add: throws, record: throws },
+      logger,
+    })
+    for (let count = 1; count <= 10; count++) t.equal(await store.execute.add({ name: 'a', by: 1 }), count)
+    t.same(names, [...new Set(names)])
+    t.match(errors, { length: names.length, 0: /the metrics sink threw/ })
+    await t.rejects(
+      openStore(definition, { log: localOrdering({ log: await openMemoryLog() }), metrics: {} as never }),
+      TypeError,
+    )
+  },
+)
 
 t.test('metrics may use the store that they measure', async (t) => {
   const { metrics, totals } = collect()
