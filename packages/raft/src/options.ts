@@ -162,7 +162,8 @@ export interface RaftOptions extends RaftTuning {
   /**
    * Polled several times in each election timeout. While it returns false, this node is not fit to lead: it still votes and
    * acknowledges, but elections prefer other voters, and as the leader it transfers the leadership to a fit voter that has caught up.
-   * If there is none, it stays the leader. An exception stops the node.
+   * If there is none, it stays the leader. An exception stops a node whose state machine knows that it leads, from half an election
+   * timeout after its election. Any other node logs the first exception, and counts as fit.
    * @default the node is unfit only while its state machine loads a snapshot or lags, or after it could not read old data for a follower
    */
   readonly shouldLead?: () => boolean

@@ -32,6 +32,7 @@ export class HandOver {
   /** Starts or stops checking, as this node leads or not. */
   leads(isLeader: boolean): void {
     this.#cancel?.()
+    this.#fitness.leads(isLeader)
     this.#wasBehind &&= isLeader
     if (!isLeader) return
     this.#cancel = this.#options.clock.setTimer(this.#fitness.intervalMs, () => {

@@ -67,8 +67,10 @@ export class Delivery {
   #isBusy = false
   /** The state machine applies backpressure. */
   #isPaused = false
-  /** It has asked for a pause, and has not been given a piece since. */
-  #isReady = false
+  /** `ready` has returned `undefined`. Until then it may be `async`, and would never do so. */
+  #isReadySynchronous = false
+  /** The last result of `ready`, unless the state has changed since. */
+  #pause: Promise<void> | undefined
   /** An offset that was committed at `sinceMs`, and that the state machine had not reached then. */
   #behind: { readonly offset: Offset; readonly sinceMs: number } | undefined
   /** The number of pending state replacements; the last of them settles this promise. */
@@ -98,6 +100,11 @@ export class Delivery {
   get lagMs(): number {
     this.#noteLag()
     return this.#behind === undefined ? 0 : this.#options.clock.now() - this.#behind.sinceMs
+  }
+
+  /** Whether the state machine has been told of the last change of leadership. */
+  get knowsLeadership(): boolean {
+    return this.#leadership === undefined
   }
 
   /** Settles when no replacement is in progress. */
@@ -134,6 +141,7 @@ export class Delivery {
       this.#position = position
       this.#committedOffset = Math.max(this.#committedOffset, position.offset)
       this.#replacements -= 1
+      this.#pause = undefined
       this.#reached(position.offset)
       this.#run()
     })
@@ -163,16 +171,14 @@ export class Delivery {
   #run(sliceStartMs?: number): void {
     if (this.#isBusy) return
     this.#isBusy = true
-    const { clock, storage, stateMachine } = this.#options
+    const { clock, storage } = this.#options
     const startMs = sliceStartMs ?? clock.now()
     while (!this.#isStopped && !this.isReplacing) {
       this.#tellLeadership()
       if (this.appliedOffset >= this.#committedOffset) break
       if (clock.now() - startMs >= sliceMs) return this.#resumeAfter(afterOthers())
-      const pause = this.#isReady ? undefined : stateMachine.ready?.()
-      // An `async` method always returns a promise, so it is not asked again before the next piece.
+      const pause = this.#nextPause()
       this.#isPaused = pause !== undefined
-      this.#isReady ||= this.#isPaused
       if (pause !== undefined) return this.#resumeAfter(pause, startMs)
       if (this.#read[0]?.baseOffset !== this.appliedOffset) {
         const batches = storage.read(this.appliedOffset, this.#committedOffset)
@@ -182,6 +188,16 @@ export class Delivery {
       if (this.#read.length > 0) this.#applyPiece()
     }
     this.#isBusy = false
+  }
+
+  /** What to wait for before the next piece. Any earlier pause is over. */
+  #nextPause(): Promise<void> | undefined {
+    const last = this.#pause
+    if (last !== undefined && !this.#isReadySynchronous) return undefined
+    const pause = this.#options.stateMachine.ready?.()
+    this.#isReadySynchronous ||= pause === undefined
+    this.#pause = pause
+    return pause === last ? undefined : pause
   }
 
   #resumeAfter(pause: Promise<void>, sliceStartMs?: number): void {
@@ -214,7 +230,7 @@ export class Delivery {
 
   /** Delivers one call's worth of the read-ahead. */
   #applyPiece(): void {
-    this.#isReady = false
+    this.#pause = undefined
     let count = 0
     let bytes = 0
     let isAtBoundary = false

@@ -15,6 +15,9 @@ export class Fitness {
   #asked = { shouldLead: true, atMs: -Infinity }
   /** What the core was last told. */
   #isFit = true
+  /** When this node was elected; undefined unless it leads. */
+  #electedMs: number | undefined
+  #hasLoggedException = false
 
   constructor(options: NodeOptions, loop: CoreLoop, delivery: Delivery) {
     this.#options = options
@@ -27,11 +30,15 @@ export class Fitness {
     return this.#options.electionTimeoutMs / 4
   }
 
-  /** Whether the node is damaged, or `shouldLead` says that it should not lead. @throws what `shouldLead` throws */
+  leads(isLeader: boolean): void {
+    this.#electedMs = isLeader ? (this.#electedMs ?? this.#options.clock.now()) : undefined
+  }
+
+  /** Whether the node is damaged, or `shouldLead` says that it should not lead. @throws what `shouldLead` throws on a leader */
   get isImpaired(): boolean {
     const { clock, shouldLead } = this.#options
     if (shouldLead !== undefined && clock.now() - this.#asked.atMs >= this.intervalMs / 2)
-      this.#asked = { shouldLead: (shouldLead() as unknown) !== false, atMs: clock.now() }
+      this.#asked = { shouldLead: this.#ask(shouldLead), atMs: clock.now() }
     return this.isDamaged || !this.#asked.shouldLead
   }
 
@@ -45,7 +52,7 @@ export class Fitness {
     return this.#delivery.isReplacing || this.#loop.core.isSkipping || this.#delivery.lagMs > lagMs
   }
 
-  /** Adds the state of this node to a fetch that the core has made. @throws what `shouldLead` throws */
+  /** Adds the state of this node to a fetch that the core has made. */
   describe(request: { -readonly [Key in keyof FetchRequest]: FetchRequest[Key] }): void {
     const isFit = !this.isImpaired && !this.isBehind(this.intervalMs)
     request.appliedOffset = this.#delivery.appliedOffset
@@ -53,5 +60,20 @@ export class Fitness {
     if (isFit === this.#isFit) return
     this.#isFit = isFit
     this.#loop.step({ type: 'fitness', isFit })
+  }
+
+  /** `shouldLead` may use what exists only on a leader, and the application needs some time after the election to set that up. */
+  #ask(shouldLead: () => unknown): boolean {
+    const { clock, logger, electionTimeoutMs } = this.#options
+    try {
+      return shouldLead() !== false
+    } catch (err) {
+      const ledMs = clock.now() - (this.#electedMs ?? Infinity)
+      if (ledMs >= electionTimeoutMs / 2 && this.#delivery.knowsLeadership) throw err
+      if (!this.#hasLoggedException)
+        logger.warn({ err }, 'shouldLead threw an error before this node led; the node counts as fit to lead')
+      this.#hasLoggedException = true
+      return true
+    }
   }
 }
