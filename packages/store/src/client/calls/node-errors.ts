@@ -73,6 +73,6 @@ export function conditionFailed(offset: number, after: number, isUpToCaller: boo
 
 /** STORE_CONDITION_FAILED for a condition whose `after` is an event that was erased. */
 export function afterErased(after: number): StoreError {
-  const message = `the event at offset ${after}, the \`after\` of \`unchanged\`, was erased; nothing was written`
+  const message = `the event at offset ${after}, the \`after\` of \`unchanged\`, was erased; nothing was written. Read the query of \`unchanged\`, and pass the offset of its last event`
   return new StoreError('STORE_CONDITION_FAILED', message, { offset: after })
 }

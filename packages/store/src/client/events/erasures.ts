@@ -1,14 +1,7 @@
 import type { EventEntry } from '../../protocol/history/history-entry.ts'
-import {
-  decodeErasure,
-  type Erasure,
-  erasesAny,
-  erasuresFilter,
-  isErasure,
-} from '../../protocol/history/erasure.ts'
+import { decodeErasure, type Erasure, erasuresFilter, isErasure } from '../../protocol/history/erasure.ts'
 import type { Page, PageRequest } from '../../protocol/history/pages.ts'
 import type { Query } from '../../protocol/history/query.ts'
-import { afterErased } from '../calls/node-errors.ts'
 
 /** Reads one page, with the caller's signal and consistency. */
 export type ReadPage = (request: PageRequest) => Promise<Page>
@@ -56,14 +49,4 @@ export async function pageAt(read: ReadPage, query: Query, offset: number): Prom
   let last: Page | undefined
   for await (last of pagesIn(read, query, offset - 1, offset));
   return last!
-}
-
-/** @throws STORE_CONDITION_FAILED if `erasure` has taken the event at the `after` of a condition out of its query */
-export async function assertInQuery(
-  read: ReadPage,
-  erasure: Pick<Erasure, 'removed' | 'masked'>,
-  { query, after }: { readonly query: Query; readonly after: number },
-): Promise<void> {
-  if (!erasesAny(erasure, (offset) => offset === after)) return
-  if ((await pageAt(read, query, after)).entries.length === 0) throw afterErased(after)
 }

@@ -3,7 +3,7 @@ import { StoreError, upgradePending } from '../../errors.ts'
 import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Erase } from '../../protocol/history/erase-option.ts'
 import type { Condition } from '../../protocol/history/call-options.ts'
-import { decodeErasure, encodeErasure, erasesAny, erasuresFilter } from '../../protocol/history/erasure.ts'
+import { decodeErasure, encodeErasure, erasuresFilter } from '../../protocol/history/erasure.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
 import { erasureMark, type HistoryState } from '../../protocol/history/history-state.ts'
 import type { Query } from '../../protocol/history/query.ts'
@@ -15,12 +15,12 @@ import { type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { tagsPending } from '../../client/events/tags/tag-comparison.ts'
 import type { ConditionCheck, ConditionCheckOptions } from './condition-check.ts'
+import { assertAfterKept } from './erased-after.ts'
 import { ErasureDraft, tooLarge } from './erasure-draft.ts'
 import type { ExecutedBatch } from './executed-batch.ts'
 import type { CheckedOptions, PendingCommand } from './pending-command.ts'
 import { Sweep } from './sweep.ts'
 import type { UncommittedEvents } from './uncommitted-events.ts'
-import { afterErased } from '../../client/calls/node-errors.ts'
 
 /** Dependencies of an {@link Eraser}. */
 export interface EraserOptions extends ConditionCheckOptions {
@@ -94,13 +94,13 @@ export class Eraser {
   }
 
   /**
-   * Decides whether the event at the `after` of a condition, on which the caller has relied, is still in its query.
+   * Decides whether an erasure has taken the event at the `after` of a condition out of its query.
    *
    * @returns a promise if that is not decided yet
    * @throws STORE_CONDITION_FAILED
    */
   checkAfter(index: EventIndex, condition: Condition, checked: CheckedOptions): Promise<unknown> | undefined {
-    const [{ history, clock }, { after }] = [this.#options, condition]
+    const [{ history, clock, catalog }, { after }] = [this.#options, condition]
     if (this.uncommitted !== undefined) return this.uncommitted
     const { offset: until = 0, newest = 0 } = history()?.erasure ?? {}
     if (after === 0 || after > newest) return undefined
@@ -108,8 +108,8 @@ export class Eraser {
     if (index.search(query, { after: after - 1, until: after, limit: 1 }).events.length > 0) return undefined
     const range = { after: checked.erasuresAfter ?? after, until, limit: eventsPerSearch }
     const { events, reached } = index.search([erasuresFilter], range)
-    if (events.some(({ record }) => erasesAny(decodeErasure(record), (offset) => offset === after)))
-      throw afterErased(after)
+    for (const { offset, record } of events)
+      assertAfterKept(index, catalog, { query, after }, { ...decodeErasure(record), offset })
     checked.erasuresAfter = reached
     return reached < until ? sleep(clock, 0) : undefined
   }
@@ -187,8 +187,8 @@ export class Eraser {
     // An erasure without events still schedules the purge of the rows that its command has deleted.
     if (decision.refused || (decision.count + draft.last === 0 && !hasAdvanced)) return decision
     draft.assertReadableBy(others)
-    const { typeIds, removed, masked, masks } = draft
-    const record = encodeErasure({ typeIds, removed, masked, masks, swept })
+    const { typeIds, removed, masked, masks, keptTags } = draft
+    const record = encodeErasure({ typeIds, removed, masked, masks, swept, keptTags })
     out.raw(record)
     return {
       ...decision,

@@ -28,6 +28,7 @@ export class ErasureDraft implements Erasure {
   readonly removed: number[] = []
   readonly masked: number[] = []
   readonly masks: Mask[] = []
+  readonly keptTags: number[] = []
   /** What it adds to `ErasedEvents.bytes`. */
   bytes = 0
   /** The matches that were masked before, and stay as they are. */
@@ -73,6 +74,8 @@ export class ErasureDraft implements Erasure {
     if (!this.typeIds.includes(typeId)) this.typeIds.push(typeId)
     if (mask === undefined) return void this.removed.push(offset)
     this.masked.push(offset)
+    const tags = [...(event.tags ?? []), ...decoded.tags]
+    if (tags.every((tag) => mask.tags.includes(tag))) this.keptTags.push(offset)
     this.masks.push({ ...mask, tagger: taggers.get(catalog.typeIdOf(mask.record)) ?? noTagger })
   }
 

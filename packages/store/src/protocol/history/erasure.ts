@@ -23,6 +23,8 @@ export interface Erasure {
   /** One for each of `masked`. Empty in a copy of the history, whose events have been replaced. */
   readonly masks: readonly Mask[]
   readonly swept?: Swept | undefined
+  /** Those of `masked` whose masks have every tag of their events. Earlier releases do not write it, and their copies drop it. */
+  readonly keptTags?: readonly number[] | undefined
 }
 
 /** Every event of a query up to an offset has been through an erasure, so retention can begin there. */
@@ -37,8 +39,9 @@ export interface Swept {
 /** No definition can have this record id. */
 const recordId = 2 ** 32
 const version = 1
-/** The optional last part has a version of its own: release 9bc87017 ignores it, and would refuse another version of the record. */
+/** The optional last parts have versions of their own, ascending. Earlier releases ignore them, and would refuse another version of the record. */
 const sweptVersion = 1
+const keptTagsVersion = 2
 
 export const erasureTypeId: TypeId = String(recordId)
 
@@ -68,14 +71,19 @@ export function bytesOfMask({ record, tags }: Pick<Mask, 'record' | 'tags'>): nu
 }
 
 /** docs/formats/erasure.md describes the bytes. */
-export function encodeErasure({ typeIds, removed, masked, masks, swept }: Erasure): Uint8Array {
+export function encodeErasure({
+  typeIds,
+  removed,
+  masked,
+  masks,
+  swept,
+  keptTags = [],
+}: Erasure): Uint8Array {
   const [body, out] = [new ByteWriter(), new ByteWriter()]
   writeVarint(body, version)
   writeTexts(body, typeIds)
-  for (const offsets of [removed, masked]) {
-    writeVarint(body, offsets.length)
-    for (const [index, offset] of offsets.entries()) writeVarint(body, offset - (offsets[index - 1] ?? 0))
-  }
+  writeOffsets(body, removed)
+  writeOffsets(body, masked)
   writeVarint(body, masks.length)
   for (const { record, tags, tagger } of masks) {
     writeBytes(body, record)
@@ -87,9 +95,18 @@ export function encodeErasure({ typeIds, removed, masked, masks, swept }: Erasur
     writeTexts(body, swept.typeIds)
     writeText(body, swept.hash)
   }
+  if (keptTags.length > 0) {
+    writeVarint(body, keptTagsVersion)
+    writeOffsets(body, keptTags)
+  }
   out.raw(prefix)
   out.binary(body.written())
   return out.written()
+}
+
+function writeOffsets(out: ByteWriter, offsets: readonly number[]): void {
+  writeVarint(out, offsets.length)
+  for (const [index, offset] of offsets.entries()) writeVarint(out, offset - (offsets[index - 1] ?? 0))
 }
 
 /** @throws RangeError, UnreadableBytesError */
@@ -102,16 +119,18 @@ export function decodeErasure(record: Uint8Array): Erasure {
     let offset = 0
     return from.list(() => (offset += from.varint()))
   }
-  return {
+  const nextPart = (): number => (from.left > 0 ? from.varint() : 0)
+  const erasure = {
     typeIds: readTexts(from),
     removed: offsets(),
     masked: offsets(),
     masks: from.list(() => ({ record: from.bytes(), tags: readTexts(from), tagger: from.text() })),
-    swept:
-      from.left > 0 && from.varint() === sweptVersion
-        ? { until: from.varint(), typeIds: readTexts(from), hash: from.text() }
-        : undefined,
   }
+  const first = nextPart()
+  const swept =
+    first === sweptVersion ? { until: from.varint(), typeIds: readTexts(from), hash: from.text() } : undefined
+  const hasKeptTags = (swept === undefined ? first : nextPart()) === keptTagsVersion
+  return { ...erasure, swept, ...(hasKeptTags && { keptTags: offsets() }) }
 }
 
 /** Whether an erasure has removed or masked an event whose offset passes `test`. */

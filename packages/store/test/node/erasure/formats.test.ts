@@ -77,3 +77,15 @@ t.test('the sweep of version 1 follows the bytes that release 9bc87017 reads', a
   t.same(Buffer.from(encodeErasure(erasure)).toString('hex'), sample.toString('hex'))
   t.strictSame(decodeErasure(sample), erasure)
 })
+
+t.test('the kept tags, part 2, follow the bytes that release 84fcca8f reads', async (t) => {
+  const parts = [
+    [undefined, '93cb41f000000000000000c40d01010133000203020002020302'],
+    [{ typeIds: [], hash: '', until: 9 }, '93cb41f000000000000000c4110101013300020302000109000002020302'],
+  ] as const
+  for (const [swept, hex] of parts) {
+    const erasure = { typeIds: ['3'], removed: [], masked: [3, 5], masks: [], swept, keptTags: [3, 5] }
+    t.equal(Buffer.from(encodeErasure(erasure)).toString('hex'), hex)
+    t.strictSame(decodeErasure(Buffer.from(hex, 'hex')), erasure)
+  }
+})

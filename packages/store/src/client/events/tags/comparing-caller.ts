@@ -1,19 +1,18 @@
 import type { Clock } from '@quorate/base'
 import { StoreError, upgradePending } from '../../../errors.ts'
 import type { Call, Claimed, Condition } from '../../../protocol/history/call-options.ts'
-import { erasuresFilter, isErasuresFilter } from '../../../protocol/history/erasure.ts'
+import { erasesAny, erasuresFilter, isErasuresFilter } from '../../../protocol/history/erasure.ts'
 import type { TagClaim } from '../../../protocol/history/tag-claim.ts'
 import type { ErasureNotice } from '../../../schema/definition/events.ts'
 import { conditionFailed } from '../../calls/node-errors.ts'
 import type { Caller } from '../../calls/caller.ts'
-import { assertInQuery, type ReadPage } from '../erasures.ts'
 import type { EventReader } from '../event-reader.ts'
 import type { TagComparison } from './tag-comparison.ts'
 
 /** Dependencies of {@link comparingCaller}. */
 export interface ComparingCallerOptions {
   readonly comparison: TagComparison
-  readonly reader: Pick<EventReader, 'scan' | 'page'>
+  readonly reader: Pick<EventReader, 'scan'>
   readonly clock: Clock
   /** Milliseconds after which a call is not repeated. */
   readonly waitMs: number
@@ -36,6 +35,8 @@ export function comparingCaller(
       if (options === undefined || (options.condition === undefined && options.erase === undefined))
         return caller.call(command, input, take, options, onBehalfOf)
       const [{ erase }, dueMs] = [options, clock.now() + waitMs]
+      /** The leader has seen the erasures up to this offset whenever it gets the user's own condition. */
+      let judged = 0
       const attempt = (
         condition: Call['condition'],
         wantsTurn: boolean,
@@ -50,9 +51,17 @@ export function comparingCaller(
           const { offset, generation, isUpToCaller } = error.details
           const isMoved = condition !== options.condition
           if (error.code === 'STORE_CONDITION_FAILED' && condition && (isUpToCaller === true || isMoved)) {
-            const moved = await movedPast(reader, condition, options.condition!.after, offset as number)
+            const moved = await movedPast(
+              reader,
+              condition,
+              options.condition!.after,
+              offset as number,
+              judged,
+            )
             if (clock.now() >= dueMs) throw outpaced()
-            return attempt(moved, true)
+            if (typeof moved !== 'number') return attempt(moved, true)
+            judged = moved
+            return attempt(options.condition, true)
           }
           const isDoubt = error.code === 'STORE_UPGRADE_PENDING'
           if (!isDoubt || typeof offset !== 'number' || typeof generation !== 'number') throw error
@@ -83,6 +92,7 @@ function outpaced(details: Record<string, unknown> = {}): StoreError {
  * the event at the `after` that the user gave.
  *
  * @param found - the offset at which the leader has stopped
+ * @returns the offset of an erasure after `judged` that names the event at `given`, if there is one. Only the leader knows whether that event matched
  * @throws STORE_CONDITION_FAILED if the condition does not hold for the events so far
  */
 async function movedPast(
@@ -90,16 +100,16 @@ async function movedPast(
   condition: Condition,
   given: number,
   found: number,
-): Promise<Condition> {
-  const own = { query: condition.query.filter((filter) => !isErasuresFilter(filter)), after: given }
-  const query = [...own.query, erasuresFilter]
-  const read: ReadPage = (request) => reader.page({ ...request, isLinearizable: true }, undefined)
+  judged: number,
+): Promise<Condition | number> {
+  const query = [...condition.query.filter((filter) => !isErasuresFilter(filter)), erasuresFilter]
   let { after } = condition
   try {
     for await (const { events, reached } of reader.scan(query, after)) {
       for (const { type, data, offset } of events) {
         if (type !== '.erased') throw conditionFailed(offset, given)
-        await assertInQuery(read, data as ErasureNotice['data'], own)
+        if (offset > judged && erasesAny(data as ErasureNotice['data'], (each) => each === given))
+          return offset
       }
       after = reached
     }
