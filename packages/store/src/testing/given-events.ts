@@ -37,10 +37,10 @@ export class GivenEvents implements EntitySource {
       )
   }
 
-  before(plan: EntityPlan, tags: EntityKey): unknown {
+  before(plan: EntityPlan, key: EntityKey): unknown {
     const result = this.#read()
-      .filter((event) => event.offset > plan.after && plan.has(event, tags))
-      .reduce((state, event) => plan.evolve(state, event, tags), plan.initial)
+      .filter((event) => event.offset > plan.after && plan.has(event, key.tags))
+      .reduce((state, event) => plan.evolve(state, event, key), plan.initial)
     plan.warnOfInstances(result, processWarnings)
     return result
   }

@@ -115,7 +115,7 @@ export function given<D extends Definition>(
     when: when as When<D>,
     load(entity, ...[key]) {
       const plan = engine.entities.find(entity)
-      return entities.before(plan, plan.tagsOf(key)) as never
+      return entities.before(plan, plan.keyOf(key)) as never
     },
     project: (projection) => entities.project(projection),
   }

@@ -30,7 +30,7 @@ type Folded = Pick<Page, 'entries' | 'reached' | 'names' | 'isRemote'>
 /** A load lets other work run after this many milliseconds. A large state can take that long for a few events. */
 const sliceMs = 10
 
-/** Derives the states of one entity with one key. */
+/** Derives the states of one entity with one list of tags. Keys may share it, so each reader passes its own. */
 export class EntityFold {
   readonly query: Query
   readonly initial: EntityState
@@ -38,18 +38,16 @@ export class EntityFold {
   readonly typeIds: EntityPlan['typeIds']
   readonly tags: readonly string[]
   readonly #plan: EntityPlan
-  readonly #key: EntityKey
   readonly #catalog: EventCatalog
   readonly #ports: FoldPorts | undefined
 
-  constructor(plan: EntityPlan, tags: EntityKey, catalog: EventCatalog, ports?: FoldPorts) {
+  constructor(plan: EntityPlan, tags: readonly string[], catalog: EventCatalog, ports?: FoldPorts) {
     // Another version of the application may count an event that this one does not know, so the query names no types.
     this.query = [{ tags, typeIds: plan.skipsUnknown || tags.length === 0 ? plan.typeIds : [] }]
     this.initial = { state: plan.initial, reached: plan.after, last: plan.after }
     this.typeIds = plan.typeIds
     this.tags = tags
     this.#plan = plan
-    this.#key = tags
     this.#ports = ports
     this.#catalog = catalog
   }
@@ -60,7 +58,7 @@ export class EntityFold {
   }
 
   /** @param page - has the events of the query that follow `from` @throws STORE_EVENT_UNREADABLE, and what `evolve` throws */
-  advance(from: EntityState, page: Folded, untilMs: number = Infinity): EntityState {
+  advance(key: EntityKey, from: EntityState, page: Folded, untilMs: number = Infinity): EntityState {
     const [plan, catalog] = [this.#plan, this.#catalog]
     const { entries, names } = page
     let [{ state, last }, { reached }] = [from, page]
@@ -85,7 +83,7 @@ export class EntityFold {
           tags,
           metadata: decodeMetadata(entry.metadata),
         },
-        this.#key,
+        key,
       )
       last = offset
       if (untilMs === Infinity || this.#ports!.clock.now() < untilMs) continue
@@ -97,17 +95,19 @@ export class EntityFold {
   }
 
   /** Like `advance`, but it may stop within the page, after at least one event. */
-  advanceSome(from: EntityState, page: Folded): EntityState {
-    return this.advance(from, page, (this.#ports?.clock.now() ?? Infinity) + sliceMs)
+  advanceSome(key: EntityKey, from: EntityState, page: Folded): EntityState {
+    return this.advance(key, from, page, (this.#ports?.clock.now() ?? Infinity) + sliceMs)
   }
 
   /** Reads all its events up to `until` or the present, without a cache. @throws what `events` and `evolve` throw */
   async read(
+    key: EntityKey,
     reader: Pick<EventReader, 'page'>,
     until: number,
     isLinearizable: boolean,
     signal?: AbortSignal,
   ): Promise<EntityState> {
+    key.detach()
     const read: ReadPage = (request) => reader.page({ ...request, isLinearizable }, signal)
     for (;;) {
       const offsets = new Set<number>()
@@ -115,7 +115,7 @@ export class EntityFold {
       do {
         const page = await read(this.requestAfter(state, end))
         for (const { offset } of page.entries) offsets.add(offset)
-        while ((state = this.advanceSome(state, page)).reached < page.reached) await afterOthers()
+        while ((state = this.advanceSome(key, state, page)).reached < page.reached) await afterOthers()
         ;[end, pages] = [Math.min(end, page.end), pages + 1]
       } while (state.reached < end)
       // An erasure between two pages would leave a state that never existed.

@@ -22,11 +22,11 @@ export interface EntityPlace {
 export async function loadEntity(
   { plans, reader, ports, local }: EntityPlace,
   entity: Entity<unknown, never>,
-  key: unknown,
+  given: unknown,
 ): Promise<{ readonly state: any; readonly offset: number }> {
   const plan = plans.find(entity)
-  const tags = plan.tagsOf(key)
-  const { state, last } = await (local?.cache.read(plan, tags, local.offset()) ??
-    new EntityFold(plan, tags, plans.catalog, ports).read(reader, Infinity, true))
+  const key = plan.keyOf(given)
+  const { state, last } = await (local?.cache.read(plan, key, local.offset()) ??
+    new EntityFold(plan, key.tags, plans.catalog, ports).read(key, reader, Infinity, true))
   return { state, offset: last }
 }

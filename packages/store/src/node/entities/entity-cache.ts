@@ -22,7 +22,7 @@ export interface EntityCacheOptions extends FoldPorts {
   readonly meter: StoreMeter | undefined
 }
 
-/** One entity with one key. It stays valid after its eviction, so a waiting command can hold on to it. */
+/** One entity, for the keys with one name. It stays valid after its eviction, so a waiting command can hold on to it. */
 export interface CachedEntity {
   readonly name: string
   readonly fold: EntityFold
@@ -61,12 +61,12 @@ export class EntityCache {
   }
 
   /** @param held - entries that the caller has kept, which may have been evicted */
-  entryOf(plan: EntityPlan, tags: EntityKey, held?: ReadonlyMap<string, CachedEntity>): CachedEntity {
+  entryOf(plan: EntityPlan, key: EntityKey, held?: ReadonlyMap<string, CachedEntity>): CachedEntity {
     if (!this.#planIds.has(plan)) this.#planIds.set(plan, ++this.#plans)
-    const name = this.#planIds.get(plan) + tags.name
+    const name = this.#planIds.get(plan) + key.name
     let entry = held?.get(name) ?? this.#entries.get(name) ?? this.#loading.get(name)
     if (entry === undefined) {
-      const fold = new EntityFold(plan, tags, this.#options.catalog, this.#options)
+      const fold = new EntityFold(plan, key.tags, this.#options.catalog, this.#options)
       entry = {
         name,
         fold,
@@ -88,26 +88,33 @@ export class EntityCache {
   }
 
   /** Brings the committed state up to `until`, if that takes little work. @throws what a read throws */
-  catchUp(entry: CachedEntity, until: number): boolean {
+  catchUp(entry: CachedEntity, key: EntityKey, until: number): boolean {
     if (!this.#isReadable) return false
     if (entry.committed.reached >= until) return true
     if (entry.loading !== undefined) return false
     const page = this.#options.pageNow(entry.fold.requestAfter(entry.committed, until, eventsAtOnce))
-    if (page !== undefined) this.#advance(entry, page)
+    if (page !== undefined) this.#advance(entry, key, page)
     return entry.committed.reached >= until
   }
 
-  /** Brings the committed state up to this node's offset, a page at a time. All who wait share one read. */
-  load(entry: CachedEntity): Promise<void> {
-    entry.loading ??= this.#load(entry)
+  /**
+   * Brings the committed state up to this node's offset, a page at a time. All who wait share one read, and must look their entries up
+   * again afterwards, because it ends early if the keys get new names.
+   */
+  load(entry: CachedEntity, key: EntityKey): Promise<void> {
+    key.detach()
+    entry.loading ??= this.#load(entry, key)
     this.keep(entry)
     return entry.loading
   }
 
   /** The committed state at this node's offset. @throws what `events` and `evolve` throw */
-  async read(plan: EntityPlan, tags: EntityKey, offset: number): Promise<EntityState> {
-    const entry = this.entryOf(plan, tags)
-    for (; !this.catchUp(entry, offset); this.#validate(entry)) await this.load(entry)
+  async read(plan: EntityPlan, key: EntityKey, offset: number): Promise<EntityState> {
+    let entry = this.entryOf(plan, key)
+    while (!this.catchUp(entry, key, offset)) {
+      await this.load(entry, key)
+      entry = this.entryOf(plan, key, new Map([[entry.name, entry]]))
+    }
     this.keep(entry)
     return entry.committed
   }
@@ -130,19 +137,23 @@ export class EntityCache {
     }
   }
 
-  async #load(entry: CachedEntity): Promise<void> {
+  async #load(entry: CachedEntity, key: EntityKey): Promise<void> {
+    const { name } = key
     this.#loading.set(entry.name, entry)
     try {
-      for (;;) {
+      while (key.name === name) {
         const from = entry.committed
         const page = await this.#options.reader.page(entry.fold.requestAfter(from, Infinity), undefined)
         this.#validate(entry)
         if (!this.#isReadable) return await this.#options.indexChanged()
         if (entry.committed !== from) continue
-        this.#advance(entry, page)
+        this.#advance(entry, key, page)
         if (entry.committed.reached >= page.end) return
         if (entry.committed.reached < page.reached) await afterOthers()
       }
+    } catch (error) {
+      // Otherwise `evolve` may have failed on a field in which the keys that wait differ.
+      if (key.name === name) throw error
     } finally {
       entry.loading = undefined
       if (this.#loading.get(entry.name) === entry) this.#loading.delete(entry.name)
@@ -150,8 +161,8 @@ export class EntityCache {
     }
   }
 
-  #advance(entry: CachedEntity, page: Page): void {
-    const { reached } = (entry.committed = entry.fold.advanceSome(entry.committed, page))
+  #advance(entry: CachedEntity, key: EntityKey, page: Page): void {
+    const { reached } = (entry.committed = entry.fold.advanceSome(key, entry.committed, page))
     this.#options.meter?.add(
       'store_entity_read_events',
       page.entries.findLastIndex(({ offset }) => offset <= reached) + 1,

@@ -55,7 +55,7 @@ export class LeaderEntities {
   /** @param newest - the offset of the state on which `pending` runs */
   sourceFor(pending: PendingCommand, newest: number): EntitySource {
     return {
-      before: (plan, tags) => this.#before(pending, newest, plan, tags),
+      before: (plan, key) => this.#before(pending, newest, plan, key),
       metadata: () => decodeMetadata(pending.request.options?.metadata ?? noBytes),
     }
   }
@@ -65,21 +65,21 @@ export class LeaderEntities {
     this.#waits.delete(pending)
   }
 
-  #before(pending: PendingCommand, newest: number, plan: EntityPlan, tags: EntityKey): unknown {
+  #before(pending: PendingCommand, newest: number, plan: EntityPlan, key: EntityKey): unknown {
     const { cache } = this.#options
     const wait = this.#waits.get(pending)
     if (wait?.failure !== undefined) throw wait.failure.cause
     if (this.#eraser.uncommitted !== undefined) throw this.#pending(pending, this.#eraser.uncommitted)
-    const [entry, committed] = [cache.entryOf(plan, tags, wait?.held), this.#options.committed()]
+    const [entry, committed] = [cache.entryOf(plan, key, wait?.held), this.#options.committed()]
     const { fold, ahead } = entry
     const isAhead = ahead?.epoch === this.#epoch && ahead.reached > entry.committed.reached
     if (isAhead && ahead.reached <= committed) entry.committed = ahead
     const from =
-      isAhead && ahead.reached > committed ? ahead : cache.catchUp(entry, committed) && entry.committed
-    if (from === false) throw this.#pending(pending, this.#await(pending, entry))
+      isAhead && ahead.reached > committed ? ahead : cache.catchUp(entry, key, committed) && entry.committed
+    if (from === false) throw this.#pending(pending, this.#await(pending, entry, key))
     this.#uncommitted.retain(committed, newest)
     const entries = this.#uncommitted.matching(fold.query[0]!, from.reached)
-    entry.ahead = { ...fold.advance(from, { entries, reached: newest }), epoch: this.#epoch }
+    entry.ahead = { ...fold.advance(key, from, { entries, reached: newest }), epoch: this.#epoch }
     cache.keep(entry)
     wait?.held.set(entry.name, entry)
     return entry.ahead.state
@@ -91,7 +91,7 @@ export class LeaderEntities {
     return new EntityPending(wait)
   }
 
-  #await(pending: PendingCommand, entry: CachedEntity): Promise<void> {
+  #await(pending: PendingCommand, entry: CachedEntity, key: EntityKey): Promise<void> {
     const { cache, clock, waitMs } = this.#options
     const wait: Wait = this.#waits.get(pending) ?? { dueMs: clock.now() + waitMs, held: new Map() }
     this.#waits.set(pending, wait)
@@ -105,7 +105,7 @@ export class LeaderEntities {
       const cancel = clock.setTimer(Math.max(0, wait.dueMs - clock.now()), () =>
         end({ cause: stillLoading() }),
       )
-      cache.load(entry).then(
+      cache.load(entry, key).then(
         () => end(),
         (cause: unknown) => end({ cause }),
       )

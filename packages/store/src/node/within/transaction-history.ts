@@ -1,6 +1,7 @@
 import { raceSignal } from '@quorate/base'
 import { anonymous } from '@quorate/transport'
 import { StoreError } from '../../errors.ts'
+import type { EventIndex } from '../../event-index/event-index.ts'
 import type { Indexer } from '../../event-index/indexer.ts'
 import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { type Call, type Condition, decodeMetadata } from '../../protocol/history/call-options.ts'
@@ -11,9 +12,10 @@ import type { EntityPlan } from '../../state-machine/entities/entity-plans.ts'
 import { EntityPending, type EntitySource } from '../../state-machine/entities/entity-reads.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { EntityCache } from '../entities/entity-cache.ts'
-import { assertInQuery, erasuresIn, type ReadPage } from '../../client/events/erasures.ts'
+import { erasuresIn, type ReadPage } from '../../client/events/erasures.ts'
 import type { EventReader } from '../../client/events/event-reader.ts'
 import { conditionFailed } from '../../client/calls/node-errors.ts'
+import { assertAfterKept } from '../leader/erased-after.ts'
 import { type CallHashes, firstResult, hashesOf } from '../leader/receipts.ts'
 import { laterEvents, laterReceipt, type Viewed } from './transaction-view.ts'
 
@@ -51,30 +53,19 @@ export class TransactionHistory {
   }
 
   /** The result of an earlier call with the same key. @throws STORE_IDEMPOTENCY_MISMATCH, STORE_INDEX_FAILED */
-  async firstResult(
+  firstResult(
     view: Viewed,
     hashes: CallHashes,
     now: number,
     signal: AbortSignal,
   ): Promise<Uint8Array | undefined> {
-    const indexer = this.#options.history.indexer!
-    for (;;) {
-      await indexer.until(() => indexer.isCurrent, signal)
-      signal.throwIfAborted()
-      const index = indexer.isCurrent ? indexer.index : undefined
-      if (index === undefined && indexer.failure !== undefined) throw indexer.failure
-      try {
-        if (index === undefined) continue
-        return firstResult(
-          { receipt: (key, since) => laterReceipt(view, key) ?? index.receipt(key, since) },
-          hashes,
-          now,
-        )
-      } catch (error) {
-        if (error instanceof StoreError) throw error
-        indexer.report(error)
-      }
-    }
+    return this.#withIndex(signal, (index) =>
+      firstResult(
+        { receipt: (key, since) => laterReceipt(view, key) ?? index.receipt(key, since) },
+        hashes,
+        now,
+      ),
+    )
   }
 
   /** @throws STORE_CONDITION_FAILED, and the errors of `events` */
@@ -96,11 +87,11 @@ export class TransactionHistory {
   /** The entities of one command. Each is loaded when the command first asks for it. */
   entitiesOf(view: Viewed, call: Call | undefined, signal: AbortSignal): EntitySource {
     const loaded = new Map<string, () => unknown>()
-    const before = (plan: EntityPlan, tags: EntityKey): unknown => {
-      const { name } = this.#options.history.entities.entryOf(plan, tags)
+    const before = (plan: EntityPlan, key: EntityKey): unknown => {
+      const { name } = this.#options.history.entities.entryOf(plan, key)
       const known = loaded.get(name)
       if (known !== undefined) return known()
-      const load = raceSignal(this.#load(view, plan, tags, signal), signal).then(
+      const load = raceSignal(this.#load(view, plan, key, signal), signal).then(
         (state) => void loaded.set(name, () => state),
         (error: unknown) =>
           void loaded.set(name, () => {
@@ -112,15 +103,18 @@ export class TransactionHistory {
     return { before, metadata: () => decodeMetadata(call?.metadata ?? new Uint8Array()) }
   }
 
-  async #load(view: Viewed, plan: EntityPlan, tags: EntityKey, signal: AbortSignal): Promise<unknown> {
+  async #load(view: Viewed, plan: EntityPlan, key: EntityKey, signal: AbortSignal): Promise<unknown> {
     const { history, catalog } = this.#options
-    const { fold } = history.entities.entryOf(plan, tags)
-    const cached = await history.entities.read(plan, tags, view.base)
+    key.detach()
+    const { fold } = history.entities.entryOf(plan, key)
+    const cached = await history.entities.read(plan, key, view.base)
     // A transaction with an older snapshot must not see later events.
     const from =
-      cached.last <= view.state.offset ? cached : await fold.read(history.reader, view.base, false, signal)
+      cached.last <= view.state.offset
+        ? cached
+        : await fold.read(key, history.reader, view.base, false, signal)
     const entries = laterEvents(view, catalog, fold.query, from.reached)
-    return fold.advance(from, { entries, reached: view.state.offset }).state
+    return fold.advance(key, from, { entries, reached: view.state.offset }).state
   }
 
   /** @throws STORE_CONDITION_FAILED if an erasure has taken the event at `after` out of the query */
@@ -129,7 +123,26 @@ export class TransactionHistory {
     if (after === 0 || after > newest) return
     const read: ReadPage = (request) => this.#options.history.reader.page(request, signal)
     for await (const erasure of erasuresIn(read, after, until))
-      await assertInQuery(read, erasure, { query, after })
+      await this.#withIndex(signal, (index) =>
+        assertAfterKept(index, this.#options.catalog, { query, after }, erasure),
+      )
+  }
+
+  /** Calls `read` once the index is current, and again after its repair if it is damaged. */
+  async #withIndex<Result>(signal: AbortSignal, read: (index: EventIndex) => Result): Promise<Result> {
+    const indexer = this.#options.history.indexer!
+    for (;;) {
+      await indexer.until(() => indexer.isCurrent, signal)
+      signal.throwIfAborted()
+      const index = indexer.isCurrent ? indexer.index : undefined
+      if (index === undefined && indexer.failure !== undefined) throw indexer.failure
+      try {
+        if (index !== undefined) return read(index)
+      } catch (error) {
+        if (error instanceof StoreError) throw error
+        indexer.report(error)
+      }
+    }
   }
 
   /** A stored tag that this definition no longer gives does not count, as in a read. */

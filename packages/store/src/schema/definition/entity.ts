@@ -7,7 +7,10 @@ export interface EntityOptions<Events extends EntityEvents, Key, State> {
   readonly tags: (key: Key) => readonly string[]
   /** The state without any event. Use plain data: an instance of a class warns, and one that `evolve` changes is refused. */
   readonly initial: State
-  /** For each event, the next state. A state is frozen, so return a new one. It must depend on its arguments alone. Of a key that is an object, it gets the fields that `tags` has read. */
+  /**
+   * For each event, the next state. A state is frozen, so return a new one. It must depend on its arguments alone. Of a key that is an
+   * object, it gets the fields that `tags` has read. Each distinct value of a field that it reads costs a read of the whole stream.
+   */
   readonly evolve: {
     readonly [Type in EventType<Events>]: (
       state: NoInfer<State>,

@@ -1,71 +1,129 @@
-import { isInstance } from '@quorate/base/internal'
-import { isPlainObject } from '../../schema/codecs/plain-value.ts'
-
-/** The tags of one key of an entity, with what `evolve` gets of that key. */
-export interface EntityKey extends ReadonlyArray<string> {
-  readonly value: unknown
-  /** Equal for keys that share a state. Keys with equal tags may still differ, for example in their case. */
-  readonly name: string
-}
-
 /**
- * A key is often the whole input of a command, and commands with other inputs share its cached state. So `evolve` gets a copy of only
- * the fields that `tagsOf` has read.
+ * Decides which keys of an entity share a state. A key is often the whole input of a command, so keys with equal tags share one,
+ * unless they differ in a field that `evolve` has read.
  *
- * @throws what `tagsOf` throws
+ * The first read of a field renames every key of the entity. A state under a current name has therefore never depended on any other
+ * field, and one that has is not found again. For this to hold, a reader must pass its own key to `evolve`, and must look its state up
+ * again after a wait.
  */
-export function entityKey(given: unknown, tagsOf: (key: unknown) => readonly string[]): EntityKey {
-  const { watched, read } = watch(given, 'key')
-  const tags = [...tagsOf(watched)]
-  const [value, parts] = read()
-  return Object.assign(tags, { value, name: JSON.stringify([tags, parts]) })
-}
+import { inspect } from 'node:util'
+import { isPlainObject } from '../../schema/codecs/plain-value.ts'
+import { type Copy, snapshotOf, watch } from './key-reads.ts'
 
-interface Watch {
-  readonly watched: unknown
-  /** A copy of what was read of it, and the same for JSON. */
-  readonly read: () => readonly [value: unknown, parts: unknown]
-}
+/** `evolve` may compute the name of a field, and each new one loads every state again. With more, all fields count. */
+const maxFields = 16
 
-function watch(given: unknown, path: string): Watch {
-  if (!isPlainObject(given)) return { watched: given, read: () => copyOf(given) }
-  const fields = new Map<string, Watch>()
-  // The target is a copy, because a proxy cannot replace the fields of a frozen object.
-  const watched = new Proxy(
-    { ...given },
-    {
-      get(own, field) {
-        if (typeof field === 'symbol' || !Object.hasOwn(own, field)) return Reflect.get(own, field)
-        if (!fields.has(field)) fields.set(field, watch(own[field], `${path}.${field}`))
-        return fields.get(field)!.watched
-      },
-    },
-  )
-  const read: Watch['read'] = () => {
-    const [copy, parts, all] = [{} as Record<string, unknown>, [] as unknown[], Object.keys(given)]
-    for (const [field, inner] of fields) {
-      const [value, part] = inner.read()
-      copy[field] = value
-      parts.push(field, part)
-    }
-    const get = (_: object, field: string | symbol): unknown => {
-      if (field in copy || !all.includes(field as string)) return Reflect.get(copy, field)
-      throw new TypeError(`evolve has read ${path}.${String(field)}, which the entity's tags do not read`)
-    }
-    return [new Proxy(Object.freeze(copy), { get }), parts]
+/** The fields of its keys that the `evolve` functions of one entity have read. */
+export class UsedFields {
+  /** Grows with each change; 0 until the first read. */
+  version = 0
+  /** Undefined if all count. */
+  #fields: Set<string> | undefined = new Set()
+
+  has(field: string): boolean {
+    return this.#fields?.has(field) ?? true
   }
-  return { watched, read }
+
+  add(field: string): void {
+    if (this.has(field)) return
+    if (this.#fields!.add(field).size > maxFields) this.#fields = undefined
+    this.version += 1
+  }
+
+  addAll(): void {
+    if (this.#fields !== undefined) this.version += 1
+    this.#fields = undefined
+  }
 }
 
-/** An instance of a class is passed on as it is, and only its tags tell it from another. */
-function copyOf(given: unknown): ReturnType<Watch['read']> {
-  if (typeof given === 'bigint') return [given, `${given}n`]
-  if (isInstance(given, Date)) return [new Date(given), given.getTime()]
-  const isPlain = isPlainObject(given)
-  if (!isPlain && !Array.isArray(given)) return [given, typeof given === 'object' ? null : given]
-  const fields = Object.entries(given).map(([field, item]) => [field, copyOf(item)] as const)
-  const copy = isPlain
-    ? Object.fromEntries(fields.map(([field, [value]]) => [field, value]))
-    : fields.map(([, [value]]) => value)
-  return [Object.freeze(copy), fields.map(([field, [, part]]) => [field, part])]
+/** One key of an entity. */
+export class EntityKey {
+  readonly tags: readonly string[]
+  readonly #tagsOf: (key: unknown) => readonly string[]
+  readonly #used: UsedFields
+  #given: unknown
+  /** What `tagsOf` reads of the key. For an object, it is not found out until `evolve` reads a key. */
+  #copy: Copy | undefined
+  #value: unknown
+  #named: { readonly name: string; readonly version: number } | undefined
+
+  /** @throws what `tagsOf` throws */
+  constructor(given: unknown, tagsOf: (key: unknown) => readonly string[], used: UsedFields) {
+    this.#given = given
+    this.#tagsOf = tagsOf
+    this.#used = used
+    const watching = isPlainObject(given) && used.version === 0 ? undefined : watch(given, 'key')
+    this.tags = [...tagsOf(watching === undefined ? given : watching.watched)]
+    this.#copy = watching?.read()
+  }
+
+  /** Equal for keys that share a state. */
+  get name(): string {
+    const { version } = this.#used
+    if (this.#named?.version !== version) this.#named = { name: this.#nameIn(version), version }
+    return this.#named.name
+  }
+
+  /** What `evolve` gets: a frozen copy of the fields that `tagsOf` reads. */
+  get value(): unknown {
+    if (isPlainObject(this.#given)) return (this.#value ??= this.#reportingObject())
+    return Array.isArray(this.#given) ? (this.#value ??= this.#reportingArray()) : this.#read()[0]
+  }
+
+  /** Call this before a wait, during which the caller may change the object that it has passed. */
+  detach(): void {
+    if (this.#copy === undefined) this.#given = snapshotOf(this.#given)
+  }
+
+  #nameIn(version: number): string {
+    const isArray = Array.isArray(this.#given)
+    // Nothing shows whether a function has read a string, a number or a date.
+    if (!isArray && !isPlainObject(this.#given)) return JSON.stringify([this.tags, this.#read()[1]])
+    const fields = version === 0 ? [] : (this.#read()[1] as [field: string, identity: unknown][])
+    const length = isArray ? (this.#read()[0] as unknown[]).length : null
+    return JSON.stringify([this.tags, version, length, fields.filter(([field]) => this.#used.has(field))])
+  }
+
+  #read(): Copy {
+    if (this.#copy !== undefined) return this.#copy
+    const { watched, read } = watch(this.#given, 'key')
+    this.#tagsOf(watched)
+    return (this.#copy = read())
+  }
+
+  #reportingArray(): unknown {
+    const items = this.#read()[0] as readonly unknown[]
+    const array = [...items]
+    for (const [index, item] of items.entries())
+      Object.defineProperty(array, index, { get: () => (this.#used.add(String(index)), item) })
+    return Object.freeze(array)
+  }
+
+  #reportingObject(): unknown {
+    // `inspect` does not go through the traps of a proxy, but shows its target.
+    const target = Object.create({ [inspect.custom]: () => ({ ...proxy }) }) as object
+    /** Notes a read of one field, or of all. A frozen proxy must agree with its target, so the latter fills that. */
+    const use = (field?: string | symbol): object => {
+      if (typeof field === 'string') this.#used.add(field)
+      else this.#used.addAll()
+      const copy = this.#read()[0] as object
+      if (field === undefined && Object.isExtensible(target))
+        Object.freeze(Object.assign(Object.setPrototypeOf(target, Object.prototype) as object, copy))
+      return field === undefined ? target : copy
+    }
+    const proxy: object = new Proxy(target, {
+      get: (_, field) => Reflect.get(use(field), field),
+      has: (_, field) => Reflect.has(use(field), field),
+      getPrototypeOf: () => Object.prototype,
+      ownKeys: () => Reflect.ownKeys(use()),
+      getOwnPropertyDescriptor: (_, field) => Reflect.getOwnPropertyDescriptor(use(), field),
+      isExtensible: () => Reflect.isExtensible(use()),
+      preventExtensions: () => Reflect.preventExtensions(use()),
+      defineProperty: (_, field, descriptor) => Reflect.defineProperty(use(), field, descriptor),
+      deleteProperty: () => false,
+      set: () => false,
+      setPrototypeOf: () => false,
+    })
+    return proxy
+  }
 }

@@ -9,7 +9,7 @@ import { tagsFault } from '../../schema/tags.ts'
 import { isPromise } from '../apply/is-promise.ts'
 import type { EventCatalog } from '../events/event-catalog.ts'
 import { givesTags, type TypeId } from '../events/taggers.ts'
-import { type EntityKey, entityKey } from './entity-key.ts'
+import { EntityKey, UsedFields } from './entity-key.ts'
 import { appearanceOf, instancesIn, sealed } from './sealed.ts'
 
 type AnyEntity = Entity<unknown, never, Any>
@@ -32,6 +32,7 @@ export class EntityPlan {
   readonly #untagged: string | undefined
   /** `evolve` has changed a state in place. Keys share states, so none can be trusted any more. */
   #corruption: StoreError | undefined
+  readonly #usedFields = new UsedFields()
   readonly #warned = new WeakSet<Logger>()
 
   /** @throws STORE_DEFINITION_INVALID */
@@ -70,16 +71,17 @@ export class EntityPlan {
   }
 
   /** @throws STORE_QUERY_INVALID, STORE_DEFINITION_INVALID, and what `tags` throws */
-  tagsOf(key: unknown): EntityKey {
+  keyOf(key: unknown): EntityKey {
     if (this.#corruption !== undefined) throw this.#corruption
-    return entityKey(key, (given) => {
+    const tagsOf = (given: unknown): readonly string[] => {
       const tags = this.#tags(given as never)
       const fault = tagsFault(tags)
       if (fault !== undefined) throw new StoreError('STORE_QUERY_INVALID', `an entity's ${fault}`)
       if (tags.length === 0 || this.#untagged === undefined) return tags
       const message = `${this.#name}: the event ${this.#untagged} has no tags, so this entity would never see it; give it tags`
       throw new StoreError('STORE_DEFINITION_INVALID', message)
-    })
+    }
+    return new EntityKey(key, tagsOf, this.#usedFields)
   }
 
   /** Whether `event` belongs to the entity with `tags`. */
@@ -107,7 +109,11 @@ export class EntityPlan {
     if (this.#corruption !== undefined) throw this.#corruption
     if (isPromise(next))
       throw new StoreError('STORE_COMMAND_ASYNC', `evolve.${type} returned a Promise; it must be synchronous`)
-    return sealed(next)
+    const { hasFunction, watched: instances } = instancesIn(sealed(next))
+    // The state may have kept the key where sealing does not read it. It must count as read before another key gets this state.
+    if (hasFunction) this.#usedFields.addAll()
+    for (const instance of instances) if (!watched.includes(instance)) appearanceOf(instance)
+    return next
   }
 
   /** Warns once if `state` or the initial one has an instance of a class. */

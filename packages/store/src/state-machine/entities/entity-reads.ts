@@ -7,7 +7,7 @@ import type { EntityPlan } from './entity-plans.ts'
 /** Gives a command the entities as they were before it. */
 export interface EntitySource {
   /** @throws an {@link EntityPending} if it must be loaded first; why it cannot be read */
-  before(plan: EntityPlan, tags: EntityKey): unknown
+  before(plan: EntityPlan, key: EntityKey): unknown
   /** That of the events which the command writes. */
   metadata(): EventMetadata
 }
@@ -33,7 +33,6 @@ export interface OwnRecords {
 /** An entity after `count` of the command's records, which end at `length`. */
 interface Read {
   readonly plan: EntityPlan
-  readonly tags: EntityKey
   readonly before: unknown
   state: unknown
   count: number
@@ -55,21 +54,21 @@ export class EntityReads {
 
   /** Loads an entity for the input of the command, so that the command need not start twice. */
   prepare(plan: EntityPlan, input: object): void {
-    let tags: EntityKey
+    let key: EntityKey
     try {
-      tags = plan.tagsOf(input)
+      key = plan.keyOf(input)
     } catch {
       // The command passes a key of its own, or gets this error from `get`.
       return
     }
-    this.#readOf(plan, tags)
+    this.#readOf(plan, key)
   }
 
-  get(plan: EntityPlan, key: unknown, own: OwnRecords): unknown {
-    const tags = plan.tagsOf(key)
+  get(plan: EntityPlan, given: unknown, own: OwnRecords): unknown {
+    const key = plan.keyOf(given)
     try {
-      const read = this.#readOf(plan, tags)
-      if (read.length < own.records.length) this.#advance(read, own)
+      const read = this.#readOf(plan, key)
+      if (read.length < own.records.length) this.#advance(read, key, own)
       return read.state
     } catch (cause) {
       this.failure ??= { cause }
@@ -84,8 +83,8 @@ export class EntityReads {
         if (read.length > length) Object.assign(read, { state: read.before, count: 0, length: 0 })
   }
 
-  #readOf(plan: EntityPlan, tags: EntityKey): Read {
-    const { name } = tags
+  #readOf(plan: EntityPlan, key: EntityKey): Read {
+    const { name } = key
     const reads = this.#reads.get(name) ?? []
     const known = reads.find((read) => read.plan === plan)
     if (known !== undefined) return known
@@ -93,19 +92,19 @@ export class EntityReads {
       const message = 'a command that uses an entity runs only through `execute`; read an entity with `load`'
       throw new StoreError('STORE_COMMAND_MISPLACED', message)
     }
-    const before = this.#source.before(plan, tags)
-    const read = { plan, tags, before, state: before, count: 0, length: 0 }
+    const before = this.#source.before(plan, key)
+    const read = { plan, before, state: before, count: 0, length: 0 }
     this.#reads.set(name, [...reads, read])
     return read
   }
 
-  #advance(read: Read, { records, after, now: timeMs }: OwnRecords): void {
+  #advance(read: Read, key: EntityKey, { records, after, now: timeMs }: OwnRecords): void {
     const { plan } = read
     // A decoded event may keep a view of its bytes, and the transaction reuses them.
     read.count += this.#catalog.scan(Buffer.from(records.subarray(read.length)), (record, index) => {
       const { type, data, tags } = this.#catalog.decode(record)!
       const offset = after + read.count + index + 1
-      if (offset <= plan.after || !plan.has({ type, tags }, read.tags)) return
+      if (offset <= plan.after || !plan.has({ type, tags }, key.tags)) return
       read.state = plan.evolve(
         read.state,
         {
@@ -116,7 +115,7 @@ export class EntityReads {
           tags,
           metadata: this.#source!.metadata(),
         },
-        read.tags,
+        key,
       )
     })
     read.length = records.length

@@ -11,9 +11,11 @@ export interface Instances {
   readonly name: string | undefined
   /** Those that have getters, which show a change. */
   readonly watched: readonly object[]
+  /** Whether there is a function outside of them. */
+  readonly hasFunction: boolean
 }
 
-const none: Instances = { name: undefined, watched: [] }
+const none: Instances = { name: undefined, watched: [], hasFunction: false }
 const builtIn: ReadonlySet<unknown> = new Set([undefined, 'Object', 'Array', 'Map', 'Set', 'Date'])
 const getters = new WeakMap<object, readonly PropertyKey[]>()
 
@@ -35,7 +37,7 @@ export function sealed<T>(value: T): T {
 
 /** @param state - is sealed */
 export function instancesIn(state: unknown): Instances {
-  return known.get(state as object) ?? none
+  return typeof state === 'function' ? { ...none, hasFunction: true } : (known.get(state as object) ?? none)
 }
 
 /** What the getters of `instance` return now, as text. */
@@ -57,15 +59,18 @@ function frozen<T extends object>(value: T): T {
   let name =
     isCollection || builtIn.has(prototype?.constructor?.name) ? undefined : prototype!.constructor.name
   const watched = new Set<object>(name !== undefined && gettersOf(prototype).length > 0 ? [value] : [])
+  const isPlain = name === undefined
+  let hasFunction = false
   const seal = (item: unknown): void => {
-    if (typeof item !== 'object') return
+    if (typeof item !== 'object' && typeof item !== 'function') return
     const inner = instancesIn(sealed(item))
     name ??= inner.name
+    hasFunction ||= isPlain && inner.hasFunction
     for (const each of inner.watched) watched.add(each)
   }
   if (isCollection) value.forEach((item: unknown, key: unknown) => [seal(item), seal(key)])
   else for (const item of Array.isArray(value) ? value : Object.values(value)) seal(item)
-  if (name !== undefined) known.set(value, { name, watched: [...watched] })
+  if (name !== undefined || hasFunction) known.set(value, { name, watched: [...watched], hasFunction })
   if (isInstance(value, Map)) return immutableMap(value)
   return isInstance(value, Set) ? immutableSet(value) : Object.freeze(value)
 }

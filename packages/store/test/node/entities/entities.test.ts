@@ -313,7 +313,7 @@ t.test('a read without a cache starts again if its events are erased between two
   }
   const { entities, events } = store.engine
   const plan = entities.find(balance)
-  t.match(await new EntityFold(plan, plan.tagsOf(ann), events).read({ page }, Infinity, true), {
+  t.match(await new EntityFold(plan, tags(ann), events).read(plan.keyOf(ann), { page }, Infinity, true), {
     state: 0,
   })
 })
