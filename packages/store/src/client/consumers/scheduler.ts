@@ -297,7 +297,8 @@ export class Scheduler {
     for (const [offset, dueMs] of ready) {
       if (outcome === 'handled') this.#finished(offset)
       else if (outcome === 'parked') this.#parked.set(offset, 'held')
-      else this.#schedule.push(offset, outcome === 0 ? dueMs : term.nowMs + outcome)
+      // The leader's time may have gone back during the call, so a backoff can end before the deadline.
+      else this.#schedule.push(offset, outcome === 0 ? dueMs : Math.max(dueMs, term.nowMs + outcome))
     }
   }
 
