@@ -9,9 +9,11 @@ import {
 } from '../../protocol/announcements.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Reply } from '../../protocol/reply.ts'
+import { PeerSchema } from '../../schema/evolution/peer-schema.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { migrationPending } from '../../state-machine/migrations/migrating-table-handler.ts'
 import { migrateCommand, migrateInput } from '../../state-machine/migrations/migrations.ts'
+import { decodeRecordedSchema } from '../../state-machine/migrations/recorded-schema.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { Folded } from '../replica/folded.ts'
 import { unlessDamaged } from '../../client/calls/node-errors.ts'
@@ -47,7 +49,11 @@ export class MigrationRunner {
   /** Shared, so that commands resume in the order of their arrival. */
   #waiting: Promise<void> | undefined
   #others:
-    | { readonly memberSchemas: Folded['memberSchemas']; readonly schemas: ReturnType<typeof peerSchemasOf> }
+    | {
+        readonly memberSchemas: Folded['memberSchemas']
+        readonly announced: readonly PeerSchema[]
+        readonly presumed: readonly PeerSchema[]
+      }
     | undefined
   #isStopped = false
 
@@ -152,15 +158,20 @@ export class MigrationRunner {
     )
   }
 
-  /** A table whose migration another member does not have yet. */
+  /** A table whose migration another member does not have yet, or may not have. */
   get #blockedTable(): string | undefined {
     const { engine, ordering } = this.#options
     const { state, memberSchemas } = this.#folded()
     if (this.#others?.memberSchemas !== memberSchemas) {
       const others = new Map([...memberSchemas].filter(([id]) => id !== ordering.nodeId))
-      this.#others = { memberSchemas, schemas: peerSchemasOf(engine, others) }
+      const presumed = presumedSchemasOf(engine, memberSchemas.get(recordedSchemaId))
+      this.#others = { memberSchemas, announced: peerSchemasOf(engine, others), presumed }
     }
-    return engine.migrations.blockedBy(this.#others.schemas, state)
+    const { announced, presumed } = this.#others
+    const isAnyUnannounced = (ordering.members?.view().members ?? []).some(
+      ({ id }) => id >= 0 && id !== ordering.nodeId && !memberSchemas.has(id),
+    )
+    return engine.migrations.blockedBy(isAnyUnannounced ? [...announced, ...presumed] : announced, state)
   }
 
   async #wait(timeoutMs: number): Promise<void> {
@@ -242,4 +253,13 @@ export class MigrationRunner {
       await executor.run({ command: announceCommand, input: encodeAnnouncement({ nodeId, outline: '' }) })
     }
   }
+}
+
+/**
+ * What a member may run that has not announced itself yet: the definition of the stored data, if another definition has written any.
+ * A new store presumes nothing, because its tables would otherwise stay closed until every voter has started.
+ */
+function presumedSchemasOf({ schema }: Machine, recorded: string | undefined): readonly PeerSchema[] {
+  const { outline, writers } = decodeRecordedSchema(recorded ?? '{}')
+  return writers.some((writer) => writer !== schema.checksum) ? [new PeerSchema(outline)] : []
 }
