@@ -2,6 +2,7 @@ import type { Offset } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import type { NodeId } from '@quorate/raft'
 import { command, event, type Image, migration, table } from '@quorate/store'
+import { recordedSchemaId } from '@quorate/store/testing'
 import { z } from 'zod'
 import { check } from '../checks/violation.ts'
 
@@ -37,14 +38,25 @@ export function migratedStamps(storage: 'memory' | 'disk') {
   return { stamps, stamped, stamp }
 }
 
+/** What the rollout of the migration sees of a process. */
+export interface StampingProcess {
+  readonly nodeId: NodeId
+  /** By the committed voter set. */
+  isVoter(): boolean
+  /** Does nothing once the process has ended. */
+  restart(): void
+}
+
 /** Rolls the migration of `stamps` out, beside the changes of version, and knows the rows that the table must have. */
 export class StampMigration {
   readonly #random: SeededRandom
   /** The rollout begins after this many writes. */
   readonly #after: number
   readonly #writes: { readonly offset: Offset; readonly key: number; readonly id: number }[] = []
-  /** The nodes whose last process had the migration. None of them returns to a definition without it. */
-  readonly #migrated = new Set<NodeId>()
+  /** The nodes whose last process lacked the migration. No other node returns to a definition without it. */
+  readonly #unmigrated = new Map<NodeId, StampingProcess>()
+  /** The nodes whose announcement the log has. */
+  readonly #announced = new Set<NodeId>()
   #lastId = 0
 
   constructor(random: SeededRandom) {
@@ -52,15 +64,30 @@ export class StampMigration {
     this.#after = random.pick([3, 10, 25])
   }
 
-  /** Whether the next process of `node` has the migration. */
-  next(node: NodeId): boolean {
-    if (this.#writes.length >= this.#after) this.#migrated.add(node)
-    return this.has(node)
+  /** Whether a process that starts now has the migration. */
+  next(process: StampingProcess): boolean {
+    if (this.#writes.length >= this.#after) this.#unmigrated.delete(process.nodeId)
+    else this.#unmigrated.set(process.nodeId, process)
+    return this.has(process.nodeId)
   }
 
   /** Whether the last process of `node` had it. */
   has(node: NodeId): boolean {
-    return this.#migrated.has(node)
+    return !this.#unmigrated.has(node)
+  }
+
+  /**
+   * These definitions are committed. The leader cannot wait for an observer that is out of its reach and has no announcement, so
+   * the operator upgrades such a node when the migration begins. Any other node without the migration stops, which is a violation.
+   */
+  onAnnounced(announced: readonly { readonly nodeId: NodeId; readonly outline: string }[]): void {
+    for (const { nodeId, outline } of announced) {
+      if (outline === '') this.#announced.delete(nodeId)
+      else this.#announced.add(nodeId)
+      if (nodeId !== recordedSchemaId || !hasMigration(outline)) continue
+      for (const process of this.#unmigrated.values())
+        if (!process.isVoter() && !this.#announced.has(process.nodeId)) process.restart()
+    }
   }
 
   /** The input of the next call of `stamp`. */
@@ -89,4 +116,9 @@ export class StampMigration {
       () => `${what} has the stamps ${found.join()}, and the events say ${wanted.join()}`,
     )
   }
+}
+
+function hasMigration(outline: string): boolean {
+  const parts = JSON.parse(outline) as Readonly<Record<number, object | undefined>>
+  return 'migrated' in (parts[stampsId] ?? {})
 }

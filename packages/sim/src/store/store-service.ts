@@ -3,6 +3,7 @@ import type { NodeId } from '@quorate/raft'
 import { type Change, type RecordOf, Refusal, StoreError, type StoreStatus } from '@quorate/store'
 import { engineOf, type StoreNode } from '@quorate/store/internal'
 import { check, Violation } from '../checks/violation.ts'
+import { isMember } from '../checks/voters.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
 import type { Archives } from './archives.ts'
 import type { CommandHistory, IssuedCommand } from './command-history.ts'
@@ -23,6 +24,7 @@ import {
   type ledgers,
   type Release,
   rowsHashOf,
+  type stampForms,
 } from './ledger.ts'
 import { openOnHost } from './open-on-host.ts'
 import { addresses, RemoteUser } from './remote-user.ts'
@@ -128,9 +130,7 @@ export class StoreService implements Service {
     }
     const isOnDisk = options.isOnDisk(host.node.id)
     monitor.reach.startsWithDiskTables += Number(isOnDisk)
-    const { migration } = options
-    const form = migration === undefined ? 'absent' : migration.next(host.node.id) ? 'migrated' : 'unmigrated'
-    const engine = engineOf(definitionOf(this.#release, isOnDisk ? 'disk' : 'memory', form))
+    const engine = engineOf(definitionOf(this.#release, isOnDisk ? 'disk' : 'memory', this.#nextStampForm()))
     const store = (this.#store = openOnHost(host, { ...hosted, engine }))
     this.#streams = new StreamUser(host, options, {
       name: `node ${host.node.id}`,
@@ -250,6 +250,19 @@ export class StoreService implements Service {
         },
       )
     })
+  }
+
+  #nextStampForm(): (typeof stampForms)[number] {
+    const { migration, monitor } = this.#options
+    const { node, clock } = this.#host
+    if (migration === undefined) return 'absent'
+    const isMigrated = migration.next({
+      nodeId: node.id,
+      isVoter: () => isMember(monitor.safety.committed.voters, node.id, node.directoryId),
+      // A paused process restarts as soon as it resumes.
+      restart: () => void clock.setTimer(0, () => node.restart()),
+    })
+    return isMigrated ? 'migrated' : 'unmigrated'
   }
 
   /** The model follows the log, so the outcome does not matter. */

@@ -34,6 +34,7 @@ export const stores: ApplicationFactory = (options) => {
     entities.onCommitted(change)
     jobs.onCommitted(change)
     archives?.onCommitted(change)
+    migration?.onAnnounced(change.announced)
     for (const [index, record] of change.records.entries())
       if (record.type === 'stamped') migration?.onStamped(change.offset + index, record.data)
   })
