@@ -74,12 +74,14 @@ export class Archiver implements NodeArchiver {
       options.node().engine.migrations.isProvisional(state),
     )
     this.#objects = new ArchiveObjects({ ...options, signal: this.#closed.signal })
-    ;[this.#unsent, this.#unbased] = [new Lag(clock), new Lag(clock)]
+    this.#unsent = new Lag(clock)
+    this.#unbased = new Lag(clock)
   }
 
   get status(): ArchiveStatus {
     const { chunks } = this.#writers ?? {}
-    const [offset, { last, unsentSinceMs }] = [chunks?.restorable ?? 0, this.#backlog]
+    const offset = chunks?.restorable ?? 0
+    const { last, unsentSinceMs } = this.#backlog
     const sinceMs =
       (chunks?.hasBase === false ? chunks.head?.run.sinceMs : undefined) ?? unsentSinceMs ?? last.timeMs
     const { clock } = this.#options
@@ -139,7 +141,9 @@ export class Archiver implements NodeArchiver {
   }
 
   leadership(isOwn: boolean, hasLeader: boolean): void {
-    ;[this.#leads, this.#hasLeader, this.#ownsHead] = [isOwn, hasLeader, false]
+    this.#leads = isOwn
+    this.#hasLeader = hasLeader
+    this.#ownsHead = false
   }
 
   drain(): Promise<void> {
@@ -165,7 +169,8 @@ export class Archiver implements NodeArchiver {
 
   /** Stops the loops, and runs `work` in what is left of the time for closing. After a failure, it does nothing. */
   async #finish(work: () => Promise<void>): Promise<void> {
-    const [{ clock, logger }, { signal }] = [this.#options, this.#closed]
+    const { clock, logger } = this.#options
+    const { signal } = this.#closed
     if (signal.aborted) return
     this.#closing.abort()
     this.#cancelLimit ??= clock.setTimer(closeMs, () =>
@@ -220,7 +225,8 @@ export class Archiver implements NodeArchiver {
   }
 
   async #step(): Promise<void> {
-    const [ports, backlog] = [this.#ports!, this.#backlog]
+    const ports = this.#ports!
+    const backlog = this.#backlog
     const { node, clock } = ports
     backlog.dropPurged()
     // An empty store may yet be the target of a restore.
@@ -237,7 +243,8 @@ export class Archiver implements NodeArchiver {
     const { chunks } = this.#writers
     const isSettled = chunks.head?.last.id === backlog.last.id && chunks.hasBase
     if (!this.#ownsHead && !isSettled && (isTurn() || clock.now() - this.#lookedAtMs >= followerIntervalMs)) {
-      ;[this.#ownsHead, this.#lookedAtMs] = [this.#leads, clock.now()]
+      this.#ownsHead = this.#leads
+      this.#lookedAtMs = clock.now()
       await chunks.refresh().catch((error: unknown) => ((this.#ownsHead = false), Promise.reject(error)))
     }
     if (!isTurn()) return

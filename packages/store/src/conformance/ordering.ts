@@ -87,7 +87,8 @@ const scenarios: readonly Scenario[] = [
     name: 'after confirm, a node has every batch that was delivered to another node before',
     needs: 'severalNodes',
     async run(open) {
-      const [one, other] = [await open(), await open()]
+      const one = await open()
+      const other = await open()
       const writer = await Promise.race(
         [one, other].map(async (node) => {
           await node.recorder.until(() => node.recorder.leads?.isOwn === true)
@@ -158,7 +159,8 @@ const scenarios: readonly Scenario[] = [
       // Together, so that they may be kept as one.
       for (const text of ['a', 'b', 'c']) ordering.append(Buffer.from(text))
       await recorder.until(() => recorder.batches.length === 3)
-      const [all, some] = [ordering.read?.(0), ordering.read?.(recorder.positions[1] ?? 0)]
+      const all = ordering.read?.(0)
+      const some = ordering.read?.(recorder.positions[1] ?? 0)
       await appendAll(ordering, recorder, ['d'])
       assert.deepEqual(await textsOf(all), ['a', 'b', 'c'])
       assert.deepEqual(await textsOf(some), ['b', 'c'])

@@ -134,7 +134,8 @@ export class DiskRows extends TableRows {
 
   *#since(older: DiskRows): Generator<RowChange<Key, AnyRow>, void, undefined> {
     for (const [, old, value] of this.#map.since(older.#map, this.#sectionOf(byKey) + 1)) {
-      const [before, after] = [this.#decoded(old), this.#decoded(value)]
+      const before = this.#decoded(old)
+      const after = this.#decoded(value)
       if (!isSame(before, after))
         yield { key: Object.freeze(keyOf(this.#format.layout, (after ?? before)!)), before, after }
     }

@@ -124,7 +124,8 @@ export class DiskState {
   attach(state: State, saved: readonly (SavedTable | undefined)[]): State {
     return this.#with(state, (table, i) => {
       if (saved[i] === undefined) return this.#emptyOf(table)
-      const [{ size, bytes, hasCarried, pending }, { handler }] = [saved[i], table]
+      const { size, bytes, hasCarried, pending } = saved[i]
+      const { handler } = table
       // Otherwise a write would drop the fields of a newer definition, until such a row happened to be read.
       handler.fields.hasCarried ||= hasCarried
       const migrated = new DiskRows(table, this.stack.stored(table.rows), size, bytes)

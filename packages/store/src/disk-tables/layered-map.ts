@@ -104,10 +104,14 @@ export class LayeredMap {
 
   /** Yields one object, which it changes for each entry. It passes a long run of tombstones once, and afterwards seeks past it. */
   *scan(range: KeyRange): Generator<Entry, void, undefined> {
-    const [{ files }, layers, { isReverse }] = [this.#base.version, this.#layers, range]
+    const { files } = this.#base.version
+    const layers = this.#layers
+    const { isReverse } = range
     let entries = new RangeEntries(files, layers, range)
     // The current run of tombstones: its length, and its keys at the first look and at the last.
-    let [length, first, last] = [0, tombstone, tombstone]
+    let length = 0
+    let first = tombstone
+    let last = tombstone
     while (this.#next(entries)) {
       if (entries.valueStart < entries.end) {
         if (length >= 2 * tombstonesPerLook) this.#remember(first, last)
@@ -137,7 +141,8 @@ export class LayeredMap {
 
   /** The number of entries in a range, up to `enough`. A large one is an estimate. */
   count(range: KeyRange, enough: number): number {
-    let [count, bytes] = [0, 0]
+    let count = 0
+    let bytes = 0
     for (const { keyStart, end } of this.scan(range)) {
       bytes += end - keyStart
       if (++count >= enough) return count
@@ -153,7 +158,8 @@ export class LayeredMap {
     if (older.#base !== this.#base) for (const map of [older, this]) map.#catchUp()
     const range = { from: keyIn(this.lineage.first, []), to: keyIn(end, []), isReverse: false }
     // Copies, because a commit may change the form of either while the caller iterates.
-    const [was, is] = [older.#copy(), this.#copy()]
+    const was = older.#copy()
+    const is = this.#copy()
     return was.#base === is.#base ? is.#sinceOnOneBase(was, range) : is.#sinceOnAnyBase(was, range)
   }
 
@@ -171,9 +177,12 @@ export class LayeredMap {
     if (this.#base !== lineage.base)
       this.#rebase(this.since(new LayeredMap(lineage, lineage.base), lineage.end))
     const frozen = this.#changes.size > 0 ? this.#changes : undefined
-    ;[lineage.sealed, lineage.newest] = [sealed, undefined]
+    lineage.sealed = sealed
+    lineage.newest = undefined
     lineage.base = this.#base = new Base(this.#base.version, frozen)
-    ;[this.#changes, this.#unsavedBytes, this.#obsoleteBytes] = [noChanges, 0, 0]
+    this.#changes = noChanges
+    this.#unsavedBytes = 0
+    this.#obsoleteBytes = 0
     return this.#base
   }
 
@@ -182,7 +191,8 @@ export class LayeredMap {
     let top = this.#top
     const isInTree = top.get(pairs[0]!) !== undefined
     for (let i = 0; i < pairs.length; i += 2) {
-      const [key, value] = [pairs[i]!, pairs[i + 1]!]
+      const key = pairs[i]!
+      const value = pairs[i + 1]!
       const isUndone =
         isInTree &&
         (i === 0 ? value === tombstone && this.#below(key) === tombstone : top.get(key) !== undefined)
@@ -219,33 +229,39 @@ export class LayeredMap {
 
   #rebase(changes: Iterable<Difference>): void {
     const owner = {}
-    let [top, bytes, obsolete] = [noChanges, 0, 0]
+    let top = noChanges
+    let bytes = 0
+    let obsolete = 0
     for (const [key, old, value] of changes) {
       top = top.set(key, value, owner)
       bytes += entryBytes + key.length + value.length
       obsolete += obsoleteBytesOf(key, old, value)
     }
-    ;[this.#base, this.#changes] = [this.lineage.base, top]
-    ;[this.#unsavedBytes, this.#obsoleteBytes] = [bytes, obsolete]
+    this.#base = this.lineage.base
+    this.#changes = top
+    this.#unsavedBytes = bytes
+    this.#obsoleteBytes = obsolete
   }
 
   *#sinceOnOneBase(older: LayeredMap, { to }: KeyRange): Generator<Difference, void, undefined> {
     for (const change of differences(older.#top, this.#top, Object.is)) {
       const key = change.key as Bytes
       if (key >= to) return
-      const [before, after] = [change.before ?? this.#below(key), change.after ?? this.#below(key)]
+      const before = change.before ?? this.#below(key)
+      const after = change.after ?? this.#below(key)
       if (before !== after) yield [key, before, after]
     }
   }
 
   *#sinceOnAnyBase(older: LayeredMap, range: KeyRange): Generator<Difference, void, undefined> {
-    const [oldFiles, newFiles] = [older.#base.version.files, this.#base.version.files]
+    const oldFiles = older.#base.version.files
+    const newFiles = this.#base.version.files
     let shared = 0
     while (shared < oldFiles.length && oldFiles[shared] === newFiles[shared]) shared++
     const common = new LayeredMap(this.lineage, new Base({ files: oldFiles.slice(0, shared) }))
     const was = new RangeEntries(oldFiles.slice(shared), older.#layers, range)
     const is = new RangeEntries(newFiles.slice(shared), this.#layers, range)
-    for (let [hasOld, hasNew] = [older.#next(was), this.#next(is)]; hasOld || hasNew;) {
+    for (let hasOld = older.#next(was), hasNew = this.#next(is); hasOld || hasNew;) {
       const order = hasOld && hasNew ? compareKey(was, is.bytes, is.keyStart, is.valueStart) : hasOld ? -1 : 1
       const key = keyOfEntry(order <= 0 ? was : is)
       const before = order <= 0 ? valueOfEntry(was) : common.get(key)

@@ -30,7 +30,9 @@ export class Run {
 
   get layer(): Layer {
     if (this.#layer !== undefined) return this.#layer
-    const [{ bytes }, bounds, owner] = [this.#out, this.#bounds, {}]
+    const { bytes } = this.#out
+    const bounds = this.#bounds
+    const owner = {}
     const textAt = (i: number): Bytes => bytes.toString('latin1', bounds[i], bounds[i + 1])
     let layer: Layer = orderedMap()
     for (let i = 0; i < 2 * this.size; i += 2) layer = layer.set(textAt(i), textAt(i + 1), owner)

@@ -126,7 +126,8 @@ export function savedTablesFor(
   const saved: (SavedTable | undefined)[] = []
   for (const now of engine.diskTables.map(layoutOf)) {
     const at = layout.tables.findIndex(({ id }) => id === now.id)
-    const [was, table] = [layout.tables[at], tables[at]]
+    const was = layout.tables[at]
+    const table = tables[at]
     if (was === undefined || table === undefined) {
       // Its rows may be among the parts on the heap.
       if (now.id in layout.parts || layout.hasUnknownRecords) return undefined
@@ -157,13 +158,15 @@ export function leavingDisk(
 
 /** Whether `now` reads the stored rows, and derives the same index entries from them. It may lack their last fields. */
 function hasSameEntries(was: TableLayout, now: TableLayout): boolean {
-  const [before, after] = [versionsOf(was.shape), versionsOf(now.shape)]
+  const before = versionsOf(was.shape)
+  const after = versionsOf(now.shape)
   if (was.shape.key !== now.shape.key || before.length !== after.length) return false
   if (!isDeepStrictEqual(was.indexes, now.indexes)) return false
   if (after.some((fields, i) => fieldProblems(before[i]!.slice(0, fields.length), fields).length > 0))
     return false
   // A new default changes the value of the rows that omit the field.
-  const [old, fields] = [latestFields(was.shape), latestFields(now.shape)]
+  const old = latestFields(was.shape)
+  const fields = latestFields(now.shape)
   const ordered = [...Array(now.shape.key).keys(), ...now.indexes.flatMap((index) => index.fields)]
   return !ordered.some((i) => losesDefault(fields[i]![1], old[i]![1]))
 }

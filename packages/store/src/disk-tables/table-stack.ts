@@ -282,13 +282,20 @@ export class TableStack {
           last: state.commit,
           obsoleteBytes,
         })
-        ;[this.#committed, this.writeFailure, isOver] = [committed, undefined, true]
+        this.#committed = committed
+        this.writeFailure = undefined
+        isOver = true
       } catch (error) {
         // The `snapshot` of a fold is the user's code. The rows must reach the disk regardless.
         if (isCheckpointBroken) checkpoint = undefined
         // The directory is gone, for example.
-        else if (error instanceof DamagedError) [this.writeFailure, isOver] = [health.fail(error), true]
-        else [this.writeFailure, isOver] = [unwritable(error), signal.aborted]
+        else if (error instanceof DamagedError) {
+          this.writeFailure = health.fail(error)
+          isOver = true
+        } else {
+          this.writeFailure = unwritable(error)
+          isOver = signal.aborted
+        }
         if (!(error instanceof DamagedError)) onError(unwritable(error))
       }
       const attempt = this.#attempt
@@ -307,7 +314,8 @@ export class TableStack {
     checkpoint: Checkpoint | undefined,
     onBroken: () => void,
   ): Generator<readonly [unknown, Bytes], void, undefined> {
-    let [number, bytes] = [0, 0]
+    let number = 0
+    let bytes = 0
     try {
       for (const piece of checkpoint?.pieces() ?? []) {
         bytes += piece.length
@@ -344,7 +352,10 @@ export class TableStack {
       return
     }
     this.#version = { files }
-    for (const base of this.#sealed) [base.version, base.frozen] = [this.#version, undefined]
+    for (const base of this.#sealed) {
+      base.version = this.#version
+      base.frozen = undefined
+    }
     this.#sealed = []
   }
 }

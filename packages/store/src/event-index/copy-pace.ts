@@ -38,7 +38,8 @@ export class CopyPace {
   /** Call it between two steps of the copy. @throws the signal's reason */
   async next(signal: AbortSignal): Promise<void> {
     const { maxLoss, written, clock } = this.#options
-    const [endedMs, before] = [clock.now(), written()]
+    const endedMs = clock.now()
+    const before = written()
     const busyMs = endedMs - this.#burst.beganMs
     if (busyMs < burstMs) return
     const { ms, writes } = this.#pauses

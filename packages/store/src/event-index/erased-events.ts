@@ -130,7 +130,8 @@ export class ErasedEvents {
     if (list === undefined) return []
     if (!list.isSorted) list.offsets = [...new Set(list.offsets)].toSorted((a, b) => a - b)
     list.isSorted = true
-    const [from, to] = [countUpTo(list.offsets, after), countUpTo(list.offsets, until)]
+    const from = countUpTo(list.offsets, after)
+    const to = countUpTo(list.offsets, until)
     return backwards
       ? list.offsets.slice(Math.max(from, to - count), to)
       : list.offsets.slice(from, Math.min(to, from + count))
@@ -144,7 +145,8 @@ function withoutMasks(event: EventEntry): EventEntry {
 }
 
 function countUpTo(ascending: readonly number[], offset: number): number {
-  let [low, high] = [0, ascending.length]
+  let low = 0
+  let high = ascending.length
   while (low < high) {
     const middle = (low + high) >> 1
     if (ascending[middle]! <= offset) low = middle + 1

@@ -113,7 +113,8 @@ export class EventIndex {
   /** The number of receipts that were written before `timeMs`. */
   receiptsBefore(timeMs: number): number {
     this.#assertKept(timeMs)
-    let [low, high] = [this.deletedReceipts, this.receiptCount]
+    let low = this.deletedReceipts
+    let high = this.receiptCount
     while (low < high) {
       const middle = Math.floor((low + high) / 2)
       if (this.receipts(middle, 1)[0]!.timeMs < timeMs) low = middle + 1
@@ -130,7 +131,8 @@ export class EventIndex {
 
   /** The newest events of a type, and a few from all over the history. */
   sampleOf(typeId: TypeId): EventEntry[] {
-    const [query, until] = [[{ tags: [], typeIds: [typeId] }], this.lastOf(typeId)]
+    const query = [{ tags: [], typeIds: [typeId] }]
+    const until = this.lastOf(typeId)
     const newest = this.search(query, { after: 0, until, limit: 3 * sampledEvents, backwards: true })
     const first = this.search(query, { after: 0, until: newest.reached, limit: 1 }).events[0]?.offset
     const earlier = Array.from({ length: first === undefined ? 0 : sampledEvents }, (_, index) => {

@@ -33,7 +33,8 @@ function lockedPlace(
   makeDirectory: () => Promise<string>,
   permanent: string | undefined,
 ): Required<NodePlace> {
-  let [path, guard]: [string | undefined, Pick<Guard, 'release'> | undefined] = [undefined, undefined]
+  let path: string | undefined
+  let guard: Pick<Guard, 'release'> | undefined
   let locking: Promise<ReturnType<typeof directoryPlace>> | undefined
   const lock = async (): Promise<ReturnType<typeof directoryPlace>> => {
     path ??= await makeDirectory()

@@ -204,7 +204,8 @@ export class IndexFollower {
   }
 
   get #isUsable(): boolean {
-    const [{ history }, { held }] = [this.#options.applied(), this]
+    const { history } = this.#options.applied()
+    const { held } = this
     const isOfHistory = history !== undefined && this.#open?.historyId === history.id
     return (
       isOfHistory && this.#fault === undefined && held !== undefined && this.#options.isWanted(held, history)
@@ -265,7 +266,8 @@ export class IndexFollower {
       const open = await this.#opened(false, (contents) => OpenIndex.stored(contents, history, this.#options))
       const held = open && { ...open.cursor.progress.begin, isComplete: open.offset >= 0 }
       if (open && held && isWanted(held, history) && this.#contents === 'unknown') {
-        ;[this.#open, this.#held] = [open, held]
+        this.#open = open
+        this.#held = held
         if (held.isComplete) onComplete(open.index)
         this.#probed()
         return open
@@ -275,7 +277,8 @@ export class IndexFollower {
     }
     if (this.#contents === 'useless') await place.remove?.(slot)
     const wasHeld = this.#held !== undefined
-    ;[this.#contents, this.#held] = ['none', undefined]
+    this.#contents = 'none'
+    this.#held = undefined
     if (wasHeld || !this.isProbed) this.#probed()
     return undefined
   }
@@ -283,10 +286,8 @@ export class IndexFollower {
   async #openEmpty(history: HistoryState): Promise<OpenIndex | undefined> {
     const target = this.#options.nextTarget(history)
     if (target === undefined) return undefined
-    ;[this.#contents, this.#held] = [
-      'unknown',
-      { id: target.id, position: target.position, isComplete: false },
-    ]
+    this.#contents = 'unknown'
+    this.#held = { id: target.id, position: target.position, isComplete: false }
     this.#options.onChange(true)
     return this.#opened(true, (contents) => OpenIndex.empty(contents, history, target, this.#options))
   }
@@ -337,8 +338,10 @@ export class IndexFollower {
 
   async #catchUp(open: OpenIndex): Promise<void> {
     const { ordering, applied, isInBackground, clock } = this.#options
-    const [{ cursor, index }, before] = [open, applied()]
-    let [isEmpty, bytes] = [true, 0]
+    const { cursor, index } = open
+    const before = applied()
+    let isEmpty = true
+    let bytes = 0
     const pace = open.offset < 0 ? undefined : this.#paceFor(before.offset - open.offset)
     this.#missed = []
     this.#missedBytes = 0
@@ -382,7 +385,8 @@ export class IndexFollower {
 
   /** A pass over the log may give way to writes only while each halves the lag, so that the index catches up with any writers. */
   #paceFor(lag: number): CopyPace | undefined {
-    const [{ clock }, written] = [this.#options, (): number => this.#options.applied().offset]
+    const { clock } = this.#options
+    const written = (): number => this.#options.applied().offset
     this.#pacedLag = lag < this.#pacedLag / 2 ? lag : 0
     return this.#pacedLag > 0 ? new CopyPace({ maxLoss: purgeLoss, written, clock }) : undefined
   }

@@ -196,9 +196,11 @@ export class Indexer {
   }
 
   #changed(isOfState: boolean): void {
-    const [serving, other] = [this.#serving, this.#other]
+    const serving = this.#serving
+    const other = this.#other
     if (other?.held !== undefined) {
-      const [own, others] = [serving.held, other.held]
+      const own = serving.held
+      const others = other.held
       const isBetter =
         own === undefined || (!own.isComplete && (others.isComplete || others.position < own.position))
       if (isBetter) this.#serving = other
@@ -223,7 +225,8 @@ export class Indexer {
   }
 
   async #replace(older: IndexFollower, newer: IndexFollower): Promise<void> {
-    const [from, to] = [older.index, newer.index]
+    const from = older.index
+    const to = newer.index
     try {
       // A checkpoint from before an erasure may hold what it has erased.
       if (from && to)

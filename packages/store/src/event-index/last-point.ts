@@ -14,7 +14,8 @@ export interface IndexedPoint extends LogPoint {
  * @throws if the place cannot be created or locked
  */
 export async function readLastPoint(place: IndexPlace): Promise<IndexedPoint | undefined> {
-  const [first, second] = [await lastPointOf(place, 0), place.remove && (await lastPointOf(place, 1))]
+  const first = await lastPointOf(place, 0)
+  const second = place.remove && (await lastPointOf(place, 1))
   return (second?.offset ?? -Infinity) > (first?.offset ?? -Infinity) ? second : first
 }
 

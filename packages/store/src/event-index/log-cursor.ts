@@ -151,13 +151,18 @@ export class LogCursor {
 
   #follow({ continues, isContinued, replaces, records, now: timeMs, history }: Batch): void {
     if (replaces === true) return
-    if (!continues) [this.#parts, this.#tagParts] = [[], []]
+    if (!continues) {
+      this.#parts = []
+      this.#tagParts = []
+    }
     this.#parts.push(records)
     this.#tagParts.push(history?.tags ?? noBytes)
     if (isContinued) return
     const after = this.#progress.last.offset
-    const [ranges, stored] = [history?.metadata ?? [], readStoredTags(joined(this.#tagParts))]
-    let [range, next] = [0, 0]
+    const ranges = history?.metadata ?? []
+    const stored = readStoredTags(joined(this.#tagParts))
+    let range = 0
+    let next = 0
     const isListed = (index: number): boolean => stored[next]?.offset === after + index + 1
     const add = (record: Uint8Array, index: number): void => {
       const offset = after + index + 1
@@ -192,7 +197,8 @@ export class LogCursor {
 
   /** An imported erasure needs none of this: the copy was read after it. */
   #erase(event: EventEntry): void {
-    const [index, erasure] = [this.#index, decodeErasure(event.record)]
+    const index = this.#index
+    const erasure = decodeErasure(event.record)
     const typeIdOf = (record: Uint8Array): TypeId => this.#catalog.typeIdOf(record)
     index.addEvent(event, erasureTypeId, [])
     index.erased.add(event.offset, erasure, typeIdOf)

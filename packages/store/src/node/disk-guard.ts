@@ -104,7 +104,8 @@ export class DiskGuard {
 
   async #measure(): Promise<void> {
     const { freeBytes, meter, clock, logger } = this.#options
-    const [wasFull, counted] = [this.isFull, this.#writtenBytes]
+    const wasFull = this.isFull
+    const counted = this.#writtenBytes
     this.#cancel?.()
     // Unknown is not full. The log has a check of its own.
     const free = await freeBytes().catch((error: unknown) => void (this.#failure = error as Error))
@@ -119,7 +120,8 @@ export class DiskGuard {
   }
 
   #full(): StoreError {
-    const [freeBytes, { minFreeBytes }] = [this.#freeBytes, this.#options]
+    const freeBytes = this.#freeBytes
+    const { minFreeBytes } = this.#options
     const message =
       `the disk has ${freeBytes} bytes free, and minFreeBytes is ${minFreeBytes}, so this node refuses writes while it leads. ` +
       `Reads go on. Enlarge the disk${this.#isExhausted ? ' or delete other files' : ', delete other files or rows, or erase events and purge'}`

@@ -236,8 +236,10 @@ export class EventHistory {
   newChecks(): CallChecks | undefined {
     const { engine, replica, clock, commandTimeoutMs, authorization } = this.#options
     const { indexer, comparison } = this
-    const [history, committed] = [() => replica.history, () => replica.folded.state.offset]
-    const [waitMs, hasAuthorization] = [commandTimeoutMs / 2, authorization !== undefined]
+    const history = () => replica.history
+    const committed = () => replica.folded.state.offset
+    const waitMs = commandTimeoutMs / 2
+    const hasAuthorization = authorization !== undefined
     const parts = { catalog: engine.events, comparison, history, committed, clock, waitMs, hasAuthorization }
     const recorded = { recordedNames: () => this.recordedNames, recordedMasks: () => this.#recorded.masked }
     return (this.#checks =
@@ -340,7 +342,8 @@ export class EventHistory {
   }
 
   #forOtherProcess(page: Page, request: PageRequest): Page {
-    const [{ engine }, { registry } = {}] = [this.#options, this.indexer?.index]
+    const { engine } = this.#options
+    const registry = this.indexer?.index?.registry
     const { taggers } = this.comparison
     return registry ? withStandingTags(page, request, { catalog: engine.events, taggers, registry }) : page
   }

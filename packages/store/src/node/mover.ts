@@ -67,7 +67,8 @@ export class Mover {
     // A node that lags may not know of the history yet.
     await source.barrier()
     if (source.replicated().history !== undefined) await source.eventHistory.untilOn()
-    const [start, copied] = [source.historyStart, source.offset]
+    const start = source.historyStart
+    const copied = source.offset
     const history = start === undefined ? undefined : await source.eventHistory.export()
     if (history !== undefined) {
       // Most of the history goes first, so that the source's writes need not queue up meanwhile.

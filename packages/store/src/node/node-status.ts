@@ -133,7 +133,8 @@ export class NodeStatus {
     const problems = this.#failure ? [structuredClone(this.#failure)] : this.#isClosing ? [] : this.#check()
     const leaderId = this.#failure ? undefined : (view ?? this.#leadership)?.leaderId
     const own = view?.members.find(({ directoryId }) => directoryId === view.directoryId)
-    const [unpurgedSinceMs, freeBytes] = [replica.history?.erasure?.unpurgedSinceMs ?? 0, disk?.freeBytes]
+    const unpurgedSinceMs = replica.history?.erasure?.unpurgedSinceMs ?? 0
+    const freeBytes = disk?.freeBytes
     return {
       nodeId: ordering.nodeId,
       role:

@@ -441,7 +441,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
 
   close(): Promise<void> {
     this.#status.closing()
-    const [{ archiver }, end] = [this.#options, () => this.#lifetime.close()]
+    const { archiver } = this.#options
+    const end = () => this.#lifetime.close()
     return this.#consumers.closeBefore(() =>
       archiver === undefined || this.#lifetime.ended !== undefined ? end() : archiver.drain().then(end),
     )

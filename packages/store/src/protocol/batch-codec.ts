@@ -150,7 +150,8 @@ export function readBatch(bytes: Uint8Array): Batch {
     announced.push({ nodeId, outline: Buffer.from(reader.take(reader.varint())).toString() })
   }
   const has = (bit: number): boolean => ((bytes[1] ?? 0) & bit) !== 0
-  const [continues, isContinued] = [has(flag.continues), has(flag.isContinued)]
+  const continues = has(flag.continues)
+  const isContinued = has(flag.isContinued)
   const header = {
     id,
     previous,

@@ -65,7 +65,8 @@ export interface Survey {
   erasures(name: string, after: number, atLeast: number): Promise<ErasuresPage>
 }
 
-const [name, offset] = [z.string(), z.int().nonnegative()]
+const name = z.string()
+const offset = z.int().nonnegative()
 const schema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('list'), name: z.undefined().optional(), after: z.string() }),
   z.object({ kind: z.enum(['progress', 'holder']), name }),

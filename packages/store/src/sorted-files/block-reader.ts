@@ -81,7 +81,8 @@ export class BlockReader {
         return blockMayHave(bytes, way * filterBlockBytes, hash)
       if (places[2 * way] === 0) slot = way
     }
-    const [start, end] = [slot * filterBlockBytes, (slot + 1) * filterBlockBytes]
+    const start = slot * filterBlockBytes
+    const end = (slot + 1) * filterBlockBytes
     places[2 * slot] = 0
     this.reads += 1
     read(position, bytes.subarray(start, end))

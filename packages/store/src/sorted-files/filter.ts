@@ -6,7 +6,8 @@ export const filterBlockBytes = 512
 
 const blockBits = 8 * (filterBlockBytes - checksumBytes)
 /** About one lookup in a hundred is a false positive. */
-const [bitsPerKey, probes] = [10, 6]
+const bitsPerKey = 10
+const probes = 6
 
 /** The hash by which a filter knows the bytes from `start` to before `end`. */
 export function filterHash(bytes: Uint8Array, start: number, end: number): number {
@@ -22,7 +23,8 @@ export function filterBlockOf(hash: number, blocks: number): number {
 
 /** Appends the filter of `hashes`, whose first block has `seed`. @returns the number of its blocks */
 export function writeFilter(out: ByteWriter, hashes: readonly number[], seed: number): number {
-  const [first, blocks] = [out.length, Math.ceil((hashes.length * bitsPerKey) / blockBits)]
+  const first = out.length
+  const blocks = Math.ceil((hashes.length * bitsPerKey) / blockBits)
   out.reserve(blocks * filterBlockBytes)
   out.length += blocks * filterBlockBytes
   const bytes = out.bytes.fill(0, first, out.length)

@@ -61,7 +61,8 @@ export class MergedEntries implements Entries {
   #enqueue(index: number): void {
     const queue = this.#queue
     const { bytes, keyStart, valueStart } = this.#sources[index]!
-    let [low, high] = [0, queue.length]
+    let low = 0
+    let high = queue.length
     // The largest source is mostly next again, so the search starts at the end.
     for (let middle = high - 1; low < high; middle = (low + high) >>> 1) {
       const other = queue[middle]!

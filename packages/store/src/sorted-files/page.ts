@@ -53,7 +53,8 @@ export class PageBuilder {
     this.#starts.push(out.length)
     writeVarint(out, valueStart - keyStart)
     out.reserve(end - keyStart)
-    const [target, shift] = [out.bytes, out.length - keyStart]
+    const target = out.bytes
+    const shift = out.length - keyStart
     // A call into the runtime takes as long as this many bytes.
     if (end - keyStart > 24) target.copy.call(bytes, target, out.length, keyStart, end)
     else for (let i = keyStart; i < end; i++) target[i + shift] = bytes[i]!
@@ -73,7 +74,8 @@ export class PageBuilder {
 
   /** Appends the page to `out`, and starts the next. @returns its length */
   finish(out: ByteWriter, seed: number): number {
-    const [starts, start] = [this.#starts, out.length]
+    const starts = this.#starts
+    const start = out.length
     const width = (starts.at(-1) ?? 0) > 0xffff ? 4 : 2
     out.reserve(headerBytes + width * starts.length)
     out.length = out.bytes.writeUInt32LE(2 * starts.length + Number(width === 4), start + checksumBytes)

@@ -91,7 +91,8 @@ export class SortedFile {
   }
 
   #mayHaveIn(partition: number, hash: number): boolean {
-    const [numbers, at] = [this.#partitions, 3 * partition]
+    const numbers = this.#partitions
+    const at = 3 * partition
     const block = filterBlockOf(hash, numbers[at + 2]!)
     return this.blocks.mayHave(this.source, numbers[at]! + numbers[at + 1]! + block * filterBlockBytes, hash)
   }

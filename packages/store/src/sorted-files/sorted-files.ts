@@ -216,7 +216,8 @@ export class SortedFiles<State> {
         if (added !== undefined) this.#unlisted.push(added.layout.name)
         throw error
       }
-      ;[this.current, this.#state] = [next, manifest.state]
+      this.current = next
+      this.#state = manifest.state
       onChange?.(state !== undefined)
       // The next opening deletes one that remains.
       for (const name of this.#unlisted.splice(0)) await files.remove(name).catch(this.#options.onError)

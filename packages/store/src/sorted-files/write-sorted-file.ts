@@ -42,7 +42,8 @@ export async function writeSortedFile(
     }
     return true
   }
-  let [directoryBytes, synced] = [0, 0]
+  let directoryBytes = 0
+  let synced = 0
   while (directoryBytes === 0) {
     signal?.throwIfAborted()
     if (!step()) directoryBytes = builder.finish()

@@ -25,13 +25,15 @@ export function* imageGrowth(
   newer: State,
 ): Generator<number, void, undefined> {
   for (const handler of handlers) {
-    const [before, after] = [older.images[handler.slot.index], newer.images[handler.slot.index]]
+    const before = older.images[handler.slot.index]
+    const after = newer.images[handler.slot.index]
     if (before === after || (handler instanceof TableHandler && handler.isOnDisk)) continue
     if (!(handler instanceof TableHandler)) {
       yield sizeOf(after) - sizeOf(before)
       continue
     }
-    const [was, now] = [storedRowsOf(before), storedRowsOf(after)]
+    const was = storedRowsOf(before)
+    const now = storedRowsOf(after)
     if (was === undefined || now === undefined) {
       yield 8 * ((after as Sized).size - (before as Sized).size)
       continue

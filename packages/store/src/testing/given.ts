@@ -82,8 +82,9 @@ export function given<D extends Definition>(
   for (const { part } of engine.slots) seen.add(part)
   let state = engine.migrated(engine.empty)
   const batches: GivenBatch[] = []
-  for (let [from, to] = [0, 1]; from < records.length; to++) {
-    const [{ timeMs = now, metadata }, next] = [records[from]!, records[to]]
+  for (let from = 0, to = 1; from < records.length; to++) {
+    const { timeMs = now, metadata } = records[from]!
+    const next = records[to]
     if (next !== undefined && Object.is(next.timeMs ?? now, timeMs) && next.metadata === metadata) continue
     if (!Number.isFinite(timeMs))
       throw new StoreError('STORE_RECORD_INVALID', `records.${from}.timeMs: expected milliseconds since 1970`)

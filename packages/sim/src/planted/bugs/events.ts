@@ -11,8 +11,8 @@ export const eventBugs: readonly PlantedBug[] = [
   storeBug(
     'indexes the start of a transaction whose leader was lost',
     'event-index/log-cursor.ts',
-    'if (!continues) [this.#parts, this.#tagParts] = [[], []]',
-    '',
+    'if (!continues) {',
+    'if (false) {',
   ),
   storeBug(
     'reads events from an index that is behind',
@@ -29,8 +29,8 @@ export const eventBugs: readonly PlantedBug[] = [
   storeBug(
     'lets a subscription repeat an event',
     'client/events/subscriptions/subscription-pages.ts',
-    '[page.reached, page.entries.length === 0]',
-    '[page.reached - Number(page.entries.length > 1), page.entries.length === 0]',
+    'this.#after = page.reached',
+    'this.#after = page.reached - Number(page.entries.length > 1)',
   ),
   storeBug(
     'checks a condition against committed events only',

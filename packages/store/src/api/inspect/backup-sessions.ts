@@ -44,7 +44,8 @@ export class BackupSessions {
       const message = `this node is sending ${maxSessions} backups already; one that nobody reads ends after a minute`
       throw new StoreError('STORE_OVERLOADED', message)
     }
-    const [id, stop] = [randomId(this.#options.random), new AbortController()]
+    const id = randomId(this.#options.random)
+    const stop = new AbortController()
     const pieces = sliced(this.#options.take(stop.signal))
     this.#sessions.set(id, { pieces, stop, number: 0, page: nextPage(pieces) })
     this.#used(id)

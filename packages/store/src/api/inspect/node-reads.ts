@@ -42,7 +42,7 @@ export class NodeReads {
   async *backup(allowStale: boolean): AsyncGenerator<Uint8Array, void, undefined> {
     const { id } = await this.#json({ kind: 'begin-backup', allowStale }, backupResponse)
     try {
-      for (let [page, kind] = [0, 0]; kind !== pageKinds.last; page += Number(kind === pageKinds.more)) {
+      for (let page = 0, kind = 0; kind !== pageKinds.last; page += Number(kind === pageKinds.more)) {
         const bytes = await this.#inspect({ kind: 'read-backup', id, page })
         kind = bytes[0] ?? pageKinds.last
         yield bytes.subarray(1)

@@ -56,7 +56,9 @@ export function rowsOf(node: StoreNode<any>, request: InspectionOf<'rows'>): Row
     )
   }
   const table = slot.part.kind === 'table' ? (slot.part as AnyTable) : undefined
-  const [{ key, fields }, view, { offset }] = [namesOf(table), viewOf(owner, slot), owner]
+  const { key, fields } = namesOf(table)
+  const view = viewOf(owner, slot)
+  const { offset } = owner
   if (Math.max(texts.length, after?.length ?? 0) > key.length)
     throw new StoreError(
       'STORE_QUERY_INVALID',
@@ -64,7 +66,8 @@ export function rowsOf(node: StoreNode<any>, request: InspectionOf<'rows'>): Row
     )
   if (table === undefined) return { offset, fields, rows: [{ value: toJson(view) }], hasMore: false }
   const rows: RowsPage['rows'] = []
-  let [length, last] = [0, undefined as AnyRow | undefined]
+  let length = 0
+  let last = undefined as AnyRow | undefined
   for (const row of matching(view as TableView, table, request)) {
     if (rows.length >= limit || length >= maxPageLength) {
       const next = table.rows === undefined && { next: key.map((field) => last![field] as KeyPart) }

@@ -18,7 +18,8 @@ export function runningSource(options: ClientOptions): EventSource & { readonly 
     clusterId,
     ...access
   } = parseClientOptions(options)
-  const [places, closed] = [Object.values(peers), new AbortController()]
+  const places = Object.values(peers)
+  const closed = new AbortController()
   const transport = access.transport ?? tcp({ clock, logger })
   const connections = new NodeConnections({
     connect: (address) => rpcClient({ ...access, transport, address, clock, random, logger }),

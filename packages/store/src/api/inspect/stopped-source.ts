@@ -35,7 +35,9 @@ class ImagelessEngine extends Engine {
  * @throws STORE_HISTORY_DISABLED, and what `openStopped` throws
  */
 export async function stoppedSource(path: string, signal: AbortSignal | undefined): Promise<EventSource> {
-  const [engine, parts, place] = [new ImagelessEngine({}), closers(), temporaryPlace()]
+  const engine = new ImagelessEngine({})
+  const parts = closers()
+  const place = temporaryPlace()
   try {
     const files = parts.add(await openStoppedFiles(engine, path))
     const { history, folded } = await files.replayed()
@@ -85,7 +87,8 @@ async function readLog(
 
 function pageOf(index: EventIndex, history: HistoryState, offset: number, request: PageRequest): Page {
   const { query, after, backwards } = request
-  const [end, fault] = [Math.min(request.until, offset), offsetFault(history, after, offset)]
+  const end = Math.min(request.until, offset)
+  const fault = offsetFault(history, after, offset)
   if (fault !== undefined) throw fault
   if (!index.storesTags && query.some(({ tags }) => tags.length > 0))
     throw upgradePending(

@@ -47,7 +47,8 @@ export function guardRollback(
     const copy = new StoreCopy({ ordering: target, clock, random, code: 'STORE_RESTORE_FAILED' })
     await copy.follow({ ...follower, apply: () => undefined })
     await writeAdvanced(copy, node, node.replicated(), lostOffset + 1).finally(() => (copying = undefined))
-    const [from, to] = [before.state.offset, node.restoredAt]
+    const from = before.state.offset
+    const to = node.restoredAt
     const why = lostOffset < 0 ? 'the database failed over' : `it lacks offset ${lostOffset} of the index`
     const message = `the log may have lost writes: ${why}. Offsets jump from ${from} to ${to}, so that none is used again`
     logger.warn({ code: 'STORE_LOG_ROLLED_BACK', from, to }, message)

@@ -24,7 +24,8 @@ export async function exportEvents<D extends Definition>(
   to: BackupDestination,
   query: EventQuery<EventType<D>> & { readonly signal?: AbortSignal } = {},
 ): Promise<ExportInfo> {
-  const [node, { signal }] = [nodeOf(store, 'exportEvents'), query]
+  const node = nodeOf(store, 'exportEvents')
+  const { signal } = query
   const info = { offset: 0, lines: 0 }
   async function* pieces(): AsyncGenerator<Uint8Array, void, undefined> {
     let text = ''

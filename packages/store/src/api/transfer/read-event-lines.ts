@@ -44,7 +44,9 @@ export async function* linesOf(
   bytes: AsyncIterable<Uint8Array | string>,
 ): AsyncGenerator<Line[], void, undefined> {
   const decoder = new TextDecoder('utf-8', { fatal: true })
-  let [number, checksum, restBytes] = [0, 0, 0]
+  let number = 0
+  let checksum = 0
+  let restBytes = 0
   let rest: Uint8Array[] = []
   const end = (lines: Line[]): void => {
     number += 1
@@ -54,10 +56,12 @@ export async function* linesOf(
     } catch {
       throw invalidLine(number, 'it is not UTF-8; save the file in that encoding')
     }
-    ;[rest, restBytes] = [[], 0]
+    rest = []
+    restBytes = 0
   }
   for await (const given of bytes) {
-    const [piece, lines] = [Buffer.from(given), [] as Line[]]
+    const piece = Buffer.from(given)
+    const lines: Line[] = []
     let start = 0
     for (let at; (at = piece.indexOf(10, start)) >= 0; start = at + 1) {
       rest.push(piece.subarray(start, at))
@@ -81,7 +85,8 @@ export function eventOf({ number, text }: Line, engine: Engine<any>, nowMs: numb
     const stray = Object.keys(json).find((key) => !keys.has(key))
     if (stray !== undefined) throw new Error(`${quoted(stray)} is not one of ${[...keys].join(', ')}`)
     const { events } = engine
-    const [type, [typeId] = []] = [json['type'] as string, events.typeIdsOf(json['type'] as string)]
+    const type = json['type'] as string
+    const typeId = events.typeIdsOf(type)?.[0]
     if (typeId === undefined) throw new Error(`the definition has no event ${quoted(type)}`)
     if (![typeId, Number(typeId)].includes((json['recordId'] ?? typeId) as string))
       throw new Error(

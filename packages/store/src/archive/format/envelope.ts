@@ -8,7 +8,9 @@ import { StoreError } from '../../errors.ts'
 const magic = Buffer.from('QUORATEA')
 const version = 1
 const headerBytes = magic.length + 2
-const [saltBytes, tagBytes, checksumBytes] = [32, 16, 32]
+const saltBytes = 32
+const tagBytes = 16
+const checksumBytes = 32
 /** A chunk ends after 4 MiB, and a segment after 8, with one more batch or record. */
 const maxContentBytes = 1_073_741_824
 

@@ -26,14 +26,17 @@ export async function* cutIntoSegments(
   let parts: Uint8Array[] = []
   let bytes = 0
   for await (const piece of pieces) {
-    let [from, start] = [0, 0]
+    let from = 0
+    let start = 0
     for (const end of endsIn(piece)) {
       bytes += end - start
       const isEnd = bytes >= targetBytes / 8 && crc32(piece.subarray(start, end)) % targetBytes < end - start
       start = end
       if (!isEnd && bytes < 4 * targetBytes) continue
       yield Buffer.concat([...parts, piece.subarray(from, end)])
-      ;[parts, bytes, from] = [[], 0, end]
+      parts = []
+      bytes = 0
+      from = end
     }
     parts.push(Buffer.from(piece.subarray(from)))
   }

@@ -24,7 +24,8 @@ export class Chain {
   constructor(objects: ArchiveObjects, lineage: StoredLineage, base: Point) {
     this.#objects = objects
     this.#lineage = lineage
-    ;[this.#id, this.#offset] = [base.id, base.offset]
+    this.#id = base.id
+    this.#offset = base.offset
   }
 
   /** Ends where no chunk continues. */
@@ -35,12 +36,10 @@ export class Chain {
       for (const batch of name.fromOffset > this.#offset ? [] : await this.#read(name)) {
         const decoded = parsed(name.name, () => readBatch(batch.bytes))
         if (decoded.previous !== this.#id) continue
-        ;[this.#id, this.#offset, this.#damage, this.#unconnected] = [
-          decoded.id,
-          batch.offset,
-          undefined,
-          undefined,
-        ]
+        this.#id = decoded.id
+        this.#offset = batch.offset
+        this.#damage = undefined
+        this.#unconnected = undefined
         // A transaction whose end never came is as if it had not begun.
         if (!decoded.continues) batches = []
         batches.push({ ...batch, decoded })
@@ -54,7 +53,8 @@ export class Chain {
   /** Why the chain has ended before `target`. */
   async whyEnded(target: number): Promise<StoreError> {
     if (this.#damage !== undefined) return this.#damage
-    const [offset, next] = [this.#offset, this.#unconnected]
+    const offset = this.#offset
+    const next = this.#unconnected
     const chunk =
       next === undefined ? this.#lineage.head?.chunk : (await this.#objects.chunk(next.name)).previous
     const { fromOffset = Infinity, offset: end = -1 } = parseChunkName(chunk ?? '') ?? {}

@@ -45,12 +45,15 @@ export async function findRoute(
       offset: end.offset,
     })
   const steps: Route['steps'][number][] = []
-  let [point, purge]: [Route['point'], Route['purge']] = [base.point, undefined]
-  let [step, bytes]: [ArchivedBatch[], number] = [[], 0]
+  let point: Route['point'] = base.point
+  let purge: Route['purge']
+  let step: ArchivedBatch[] = []
+  let bytes = 0
   const endStep = async (): Promise<void> => {
     const read = await spool.add(encodeChunk({ last: base.point, batches: step }))
     steps.push(async () => decodeChunk(await read()).batches)
-    ;[step, bytes] = [[], 0]
+    step = []
+    bytes = 0
   }
   const chain = new Chain(objects, lineage, base.point)
   let hasPassed = false

@@ -140,7 +140,8 @@ export class BaseWriter {
     const { objects } = this.#ports
     const { begunAtMs, written } = this.#attempt!
     const digest = objects.digestOf(contents)
-    const [own, earlier] = [written.get(digest), shared.get(digest)]
+    const own = written.get(digest)
+    const earlier = shared.get(digest)
     if (own !== undefined) return own
     if (earlier !== undefined && (await this.#verified.isIntact(earlier))) return earlier
     const name = segmentName(this.#chunks.lineage, begunAtMs, digest)

@@ -39,14 +39,16 @@ export class ChunkWriter {
       logger.warn({ code: 'STORE_ARCHIVE_DAMAGED', err }, `${err.message}; replacing it`)
     this.#stored = await objects.head(this.lineage).catch(ifDamaged(onDamage))
     // A request that arrived late may have put an older head back.
-    const [stored, own] = [this.#stored, this.head]
+    const stored = this.#stored
+    const own = this.head
     if (stored !== undefined && (backlog.sent(stored.last) || stored.last.offset >= (own?.last.offset ?? 0)))
       this.head = stored
     if (!this.hasBase) await this.refreshBases()
   }
 
   async refreshBases(): Promise<void> {
-    const [known, bases] = [this.bases.at(-1), await this.#ports.objects.bases(this.lineage)]
+    const known = this.bases.at(-1)
+    const bases = await this.#ports.objects.bases(this.lineage)
     // Retention deletes a base only after a later one.
     if (known !== undefined && bases.every(({ offset }) => offset < known.offset))
       this.distrustBases(`the object ${known.name}`)
@@ -79,7 +81,9 @@ export class ChunkWriter {
   beginRun(): void {
     const { backlog, random, retainMs, logger } = this.#ports
     if (backlog.boundary === undefined) return
-    const [last, before, { restorable }] = [pointIn(backlog.boundary), this.head, this]
+    const last = pointIn(backlog.boundary)
+    const before = this.head
+    const { restorable } = this
     const sinceMs = Math.min(
       backlog.unsentSinceMs ?? last.timeMs,
       (this.hasBase ? undefined : before?.run.sinceMs) ?? Infinity,
@@ -105,7 +109,8 @@ export class ChunkWriter {
       // The last request may have taken minutes.
       backlog.dropPurged()
       if (!this.continuesHead()) break
-      const [before, batches] = [this.head!, backlog.nextChunk()]
+      const before = this.head!
+      const batches = backlog.nextChunk()
       if (batches.length === 0 || batches[0]!.position > position) break
       const last = pointIn(batches.at(-1)!)
       const from = { run: before.run.id, fromOffset: before.last.offset, previousId: before.last.id }

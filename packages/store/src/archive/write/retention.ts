@@ -79,7 +79,8 @@ async function parentsOf(
 /** Deletes the lineage once nothing in it is recent, unless it `isNeeded`. @returns whether it is gone */
 async function expireOther(lineage: string, isNeeded: boolean, given: Ports): Promise<boolean> {
   const { objects, clock } = given
-  const [head, bases] = [await objects.head(lineage), await objects.bases(lineage)]
+  const head = await objects.head(lineage)
+  const bases = await objects.bases(lineage)
   // Its store may still run, as it does beside a drill.
   const ports = { ...given, retainMs: Math.max(given.retainMs, head?.retainMs ?? 0) }
   const newestMs = bases.reduce(

@@ -57,7 +57,9 @@ export class Upkeep {
   /** Looks for the newest base often while the store writes, and for its segments and chunks as often as retention runs. */
   async auditIfDue(): Promise<void> {
     const { objects, clock } = this.#ports
-    const [chunks, nowMs, audited] = [this.#chunks, clock.now(), this.#audited]
+    const chunks = this.#chunks
+    const nowMs = clock.now()
+    const audited = this.#audited
     const { run, last: { offset = 0 } = {} } = chunks.head ?? {}
     const isWhole = nowMs - audited.wholeAtMs >= retentionIntervalMs(this.#ports)
     const isDue = isWhole || (nowMs - audited.atMs >= auditIntervalMs && offset !== audited.offset)
@@ -73,7 +75,8 @@ export class Upkeep {
 
   async expireIfDue(): Promise<void> {
     const { clock, retainMs } = this.#ports
-    const [chunks, nowMs] = [this.#chunks, clock.now()]
+    const chunks = this.#chunks
+    const nowMs = clock.now()
     if (nowMs - this.#expiredAtMs < retentionIntervalMs(this.#ports) || !chunks.hasBase) return
     if (nowMs - this.#verifiedSinceMs > retainMs / 2) {
       this.#verified.forget()

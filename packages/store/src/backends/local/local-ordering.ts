@@ -188,7 +188,8 @@ class LocalOrdering implements Ordering {
       if (snapshot.endOffset < startOffset) break
       try {
         await follower.load(this.#snapshots!.contents(snapshot))
-        ;[this.#appliedOffset, this.#appliedAtMs] = [snapshot.endOffset, snapshot.timestampMs]
+        this.#appliedOffset = snapshot.endOffset
+        this.#appliedAtMs = snapshot.timestampMs
         return
       } catch (error) {
         cause ??= error
@@ -225,14 +226,18 @@ class LocalOrdering implements Ordering {
   }
 
   async #makeSnapshot(): Promise<void> {
-    const [snapshots, follower, endOffset] = [this.#snapshots, this.#follower, this.#appliedOffset]
+    const snapshots = this.#snapshots
+    const follower = this.#follower
+    const endOffset = this.#appliedOffset
     if (snapshots === undefined || follower === undefined) return
     if (endOffset === 0 || snapshots.latest?.endOffset === endOffset) return
     this.#bytesSinceSnapshot = 0
-    const [pieces, timestampMs] = [follower.snapshot(), this.#appliedAtMs]
+    const pieces = follower.snapshot()
+    const timestampMs = this.#appliedAtMs
     await using writer = await snapshots.create({ endOffset, epoch, timestampMs })
     let block: Uint8Array[] = []
-    let [takenBytes, writtenBytes] = [0, 0]
+    let takenBytes = 0
+    let writtenBytes = 0
     for await (const piece of pieces) {
       block.push(piece)
       takenBytes += piece.length

@@ -86,7 +86,8 @@ export class LogScrubber {
       pauseMs = passIntervalMs
       try {
         await this.#pass()
-        ;[this.#isDamaged, this.#trouble] = [false, undefined]
+        this.#isDamaged = false
+        this.#trouble = undefined
       } catch (err) {
         signal.throwIfAborted()
         if (isOfProcess(err)) {
@@ -95,7 +96,8 @@ export class LogScrubber {
           continue
         }
         const message = `old data is damaged: ${(err as Error).message}. ${remedy}`
-        ;[this.#isDamaged, this.#trouble] = [true, { code: 'STORE_LOG_DAMAGED', message, isLogged: true }]
+        this.#isDamaged = true
+        this.#trouble = { code: 'STORE_LOG_DAMAGED', message, isLogged: true }
         logger.error({ code: 'STORE_LOG_DAMAGED', err }, message)
       }
       this.#metrics?.set('store_log_damaged', Number(this.isDamaged))
@@ -111,7 +113,8 @@ export class LogScrubber {
   async #pass(): Promise<void> {
     const { log, snapshots, clock, scrubBytesPerSecond: bytesPerSecond } = this.#options
     const { signal } = this.#closed
-    let [verified, end] = [0, Infinity]
+    let verified = 0
+    let end = Infinity
     for await (const { stage, bytes, offset, endOffset } of log.scrub({ bytesPerSecond, signal, clock })) {
       this.#metrics?.add('store_scrubbed_bytes', bytes - verified)
       verified = bytes

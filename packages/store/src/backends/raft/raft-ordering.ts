@@ -159,7 +159,8 @@ export class RaftOrdering implements Ordering {
     }
     const { open, scrubber } = this.#options
     const retainFrom = (): Position | undefined => {
-      const [required, configured] = [follower.retainFrom?.(), this.#options.raft.retainFrom?.()]
+      const required = follower.retainFrom?.()
+      const configured = this.#options.raft.retainFrom?.()
       if (this.#isPurging) return required
       return required === undefined ? configured : Math.min(required, configured ?? required)
     }
@@ -180,7 +181,8 @@ export class RaftOrdering implements Ordering {
     const background = { clock, logger, signal: this.#closing.signal }
     if (onVoting !== undefined) void autoJoin(this.members, { ...background, onVoting })
     if (intervalMs !== undefined) {
-      const [ask, joinsAutomatically] = [this.ask.bind(this), onVoting !== undefined]
+      const ask = this.ask.bind(this)
+      const joinsAutomatically = onVoting !== undefined
       const check = this.#options.isUnlisted === true ? watchPeers : checkPeers
       void check({ ...background, raft, peers, ask, joinsAutomatically, intervalMs, splits: this.#splits })
     }

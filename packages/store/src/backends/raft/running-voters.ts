@@ -13,7 +13,8 @@ export async function mayRun(ask: () => Promise<unknown>): Promise<boolean> {
 /** Whether a majority of the voters may be running. It resolves as soon as that is certain, without waiting for silent voters. */
 export function mayHaveMajority(voters: readonly Promise<boolean>[]): Promise<boolean> {
   const majority = Math.floor(voters.length / 2) + 1
-  let [running, gone] = [0, 0]
+  let running = 0
+  let gone = 0
   return new Promise((resolve) => {
     // A node that knows no voters yet knows nothing against them.
     if (voters.length === 0) resolve(true)

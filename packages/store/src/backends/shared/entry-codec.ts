@@ -67,7 +67,8 @@ export function decodeEntry(bytes: Uint8Array): EntryContent {
 }
 
 function decodeLeader(reader: VarintReader, role: Leader['role']): Leader {
-  const [term, nodeId] = [reader.varint(), reader.varint()]
+  const term = reader.varint()
+  const nodeId = reader.varint()
   const address = Buffer.from(reader.take(reader.varint())).toString()
   return { term, nodeId, address: address === '' ? undefined : address, ...(role && { role }) }
 }

@@ -79,7 +79,9 @@ export class ReleaseProbe {
 
   /** An entry changed the leader. @param isOwn - this node appended it */
   leaderChanged(leader: Leader, isOwn: boolean): void {
-    const [nowMs, probed, due] = [this.#clock.now(), this.#waiting?.feature, this.#due]
+    const nowMs = this.#clock.now()
+    const probed = this.#waiting?.feature
+    const due = this.#due
     this.cancel()
     if (this.#leaderId !== 0 && leader.nodeId !== 0 && leader.nodeId !== this.#leaderId)
       this.#displacedAtMs = nowMs

@@ -155,7 +155,9 @@ class SharedOrdering implements Ordering {
     const onAppended = (number: number): void => this.#heardOf(number)
     this.#subscription = new Retry({ clock, random, logger }, subscriptionPolicy)
     this.#watching = watchLog(log, onAppended, this.#subscription, signal)
-    const [pause, next, isFenced] = [() => this.#pause(), () => this.#next(), () => this.#mustAdvance]
+    const pause = () => this.#pause()
+    const next = () => this.#next()
+    const isFenced = () => this.#mustAdvance
     this.#writer = new LogWriter({ log, reader, pause, next, isFenced, clock, random, logger, signal })
     this.#heardMs = clock.now()
     this.#onMoved()
@@ -419,7 +421,8 @@ class SharedOrdering implements Ordering {
     this.#claims = false
     // A resignation lets another node take over without waiting for the timeout.
     const resigning = this.#told?.nodeId === this.nodeId ? this.#writer?.work() : undefined
-    const [{ clock }, { signal }] = [this.#settings, this.#closed]
+    const { clock } = this.#settings
+    const { signal } = this.#closed
     if (resigning !== undefined)
       await Promise.race([resigning, sleep(clock, resignMs, signal).catch(() => undefined)])
     this.#closed.abort(new StoreError('STORE_CLOSED', 'the store was closed'))

@@ -31,10 +31,8 @@ export class SnapshotTaker {
     if (!isDue || this.#current !== undefined || !reader.canSnapshot) return
     // A failed snapshot loses no data, because the log is retained.
     this.take(reader).catch((err: unknown) => {
-      const [code, message] = [
-        'STORE_MAINTENANCE_FAILED',
-        'cannot save a snapshot; retrying after the next snapshot interval',
-      ] as const
+      const code = 'STORE_MAINTENANCE_FAILED'
+      const message = 'cannot save a snapshot; retrying after the next snapshot interval'
       this.trouble = {
         code,
         message: `${message}: ${(err as Error).message}`,

@@ -214,7 +214,8 @@ export class Caller {
    * before the other's command has finished, so a call that has lost two terms backs off.
    */
   #holdMs(call: Call): number {
-    const [{ clock, random }, { wasLocal }] = [this.#options, call]
+    const { clock, random } = this.#options
+    const { wasLocal } = call
     call.wasLocal = this.#leadership?.isOwn === true
     if (call.wasLocal) return 0
     if (wasLocal && ++call.lostTerms > 1)

@@ -71,7 +71,8 @@ export class Tracer {
     send: (take: Take<Answer>) => Promise<Answer>,
   ): Promise<Answer> {
     const { clock, nodeId, callMetrics } = this.#options
-    const [startMs, trace]: [number, CommandTrace] = [clock.now(), { command, nodeId }]
+    const startMs = clock.now()
+    const trace: CommandTrace = { command, nodeId }
     const timed: Take<Answer> = (answer, leader) => {
       const totalMs = clock.now() - startMs
       if (leader !== undefined) trace.times = withWaiting(leader, totalMs)
@@ -91,7 +92,8 @@ export class Tracer {
   handler(consumer: string, events: readonly StoredEvent[], run: () => unknown): unknown {
     const { clock, nodeId, callMetrics } = this.#options
     if (callMetrics === undefined && !handlerChannel.hasSubscribers) return run()
-    const [startMs, trace]: [number, HandlerTrace] = [clock.now(), { consumer, nodeId, events, run }]
+    const startMs = clock.now()
+    const trace: HandlerTrace = { consumer, nodeId, events, run }
     const ended = (_: unknown, outcome: 'returned' | 'failed'): void =>
       callMetrics?.handler(consumer, outcome, clock.now() - startMs)
     return handlerChannel.trace(() => observed(() => trace.run(), ended, 'returned'), trace)

@@ -96,7 +96,8 @@ export class Attempts {
 
   /** Calls the handler once. @throws STORE_CONSUMER_FAILED, and an outage that a call of the consumer has met */
   async deliver({ term, events }: TermParts, attempt: Attempt): Promise<Outcome> {
-    const [{ offset, timeMs }, isAlone] = [attempt.events[0]!.event, attempt.events.length === 1]
+    const { offset, timeMs } = attempt.events[0]!.event
+    const isAlone = attempt.events.length === 1
     const own = this.#unhandled.get(offset) ?? {
       dueMs: attempt.dueMs ?? timeMs,
       failures: 0,
@@ -180,7 +181,8 @@ export class Attempts {
   }
 
   #stalled(offset: number): Failure {
-    const [{ name, stallMs }, code] = [this.#spec, 'STORE_CONSUMER_STALLED']
+    const { name, stallMs } = this.#spec
+    const code = 'STORE_CONSUMER_STALLED'
     const message = `the handler of the consumer ${JSON.stringify(name)} has run for over ${stallMs} ms (stallMs), so another process may take over`
     this.#ports.logger.warn({ code, consumer: name, offset }, message)
     return { cause: Object.assign(new Error(message), { code }) }
@@ -199,11 +201,10 @@ export class Attempts {
 
   /** @throws STORE_CONSUMER_FAILED */
   async #failed(term: ConsumerTerm, attempt: Attempt, own: Unhandled, failure: Failure): Promise<Outcome> {
-    const [{ clock, random, logger, meter }, { name, retries, onFailure, backoffMs: minMs }] = [
-      this.#ports,
-      this.#spec,
-    ]
-    const [offset, { length }] = [attempt.offsets[0]!, attempt.offsets]
+    const { clock, random, logger, meter } = this.#ports
+    const { name, retries, onFailure, backoffMs: minMs } = this.#spec
+    const offset = attempt.offsets[0]!
+    const { length } = attempt.offsets
     const fields = { err: failure.cause, consumer: name, offset }
     this.#size = Math.ceil(length / 2)
     if (length > 1) {

@@ -44,11 +44,11 @@ export class Claimant {
 
   /** @param isRenewal - whether only to keep the name, and never to take it */
   async claim(isRenewal: boolean): Promise<Claim> {
-    const [{ clock, nodeId }, { name, leaseMs, requested, isScheduled, onFailure }] = [
-      this.#ports,
-      this.#spec,
-    ]
-    const [{ holder }, askedMs, needsAllMembers] = [this, clock.now(), isScheduled || onFailure === 'pause']
+    const { clock, nodeId } = this.#ports
+    const { name, leaseMs, requested, isScheduled, onFailure } = this.#spec
+    const { holder } = this
+    const askedMs = clock.now()
+    const needsAllMembers = isScheduled || onFailure === 'pause'
     const { silence, answeredMs = 0, leaseMs: othersMs = 0 } = this.#last ?? {}
     // A longer interval is an outage, in which the holder could not renew either.
     const seen = silence && { ...silence, ms: silence.ms + Math.min(askedMs - answeredMs, othersMs / 3) }

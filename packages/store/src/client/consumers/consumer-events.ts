@@ -43,7 +43,8 @@ export class ConsumerEvents {
       query: this.#spec.query,
       skipsUnknown: false,
     })
-    const [events, readAt] = [[] as ReadEvent[], page.end]
+    const events: ReadEvent[] = []
+    const readAt = page.end
     for (const entry of page.entries as readonly EventEntry[]) {
       try {
         decoder.begin({ ...page, entries: isWanted(entry) ? [entry] : [] })
@@ -66,7 +67,9 @@ export class ConsumerEvents {
 
   /** The events at `offsets`, without those that were erased or do not match. */
   async at(offsets: readonly number[]): Promise<Map<number, ReadEvent>> {
-    const [wanted, found, runs] = [new Set(offsets), new Map<number, ReadEvent>(), [] as [number, number][]]
+    const wanted = new Set(offsets)
+    const found = new Map<number, ReadEvent>()
+    const runs: [number, number][] = []
     for (const offset of offsets.toSorted((a, b) => a - b)) {
       const run = runs.at(-1)
       if (run !== undefined && offset - run[1] <= maxGap) run[1] = offset
@@ -105,7 +108,8 @@ export class ConsumerEvents {
     let { erasures, reached } = first
     while (reached < first.end) {
       const next = await survey.erasures(this.#spec.name, reached, first.end)
-      ;[erasures, reached] = [[...erasures, ...next.erasures], next.reached]
+      erasures = [...erasures, ...next.erasures]
+      reached = next.reached
     }
     return { erasures, reached, end: reached }
   }

@@ -106,7 +106,8 @@ export class ConsumerRunner implements Consumer {
   readonly #onAbort = (): void => void this.close()
 
   async #run(): Promise<void> {
-    const [{ logger }, { name, leaseMs, after }] = [this.#ports, this.#spec]
+    const { logger } = this.#ports
+    const { name, leaseMs, after } = this.#spec
     const { signal } = this.#stop
     const backoff = { minMs: Math.min(20, leaseMs / 4), maxMs: leaseMs / 4 }
     const policy = { backoff, steadyMs: leaseMs, isLoggedByLoop: true }
@@ -152,7 +153,8 @@ export class ConsumerRunner implements Consumer {
   }
 
   #begin(claim: Claim): TermParts {
-    const [ports, spec] = [this.#ports, this.#spec]
+    const ports = this.#ports
+    const spec = this.#spec
     const term = (this.#term = new ConsumerTerm(ports, spec, this.#claimant, claim))
     return { ports, spec, term, events: new ConsumerEvents(ports, spec, term), attempts: this.#attempts }
   }
@@ -216,14 +218,16 @@ export class ConsumerRunner implements Consumer {
   }
 
   #report(error: Error): void {
-    const [{ logger, meter }, { name }] = [this.#ports, this.#spec]
+    const { logger, meter } = this.#ports
+    const { name } = this.#spec
     meter?.add('store_consumer_failures', 1)
     const fields = { code: 'STORE_CONSUMER_FAILED', err: error, consumer: name }
     logger.error(fields, `the consumer ${JSON.stringify(name)} stops in this process: ${error.message}`)
   }
 
   async #close(): Promise<void> {
-    const [{ clock, logger }, { name, leaseMs, signal }] = [this.#ports, this.#spec]
+    const { clock, logger } = this.#ports
+    const { name, leaseMs, signal } = this.#spec
     signal?.removeEventListener('abort', this.#onAbort)
     this.#stop.abort()
     this.#alarm.ring()

@@ -134,7 +134,8 @@ export class ConsumerTerm {
 
   /** @param events - they become pending */
   async commit(step: Step, parks: boolean = false, events: readonly PendingEvent[] = []): Promise<void> {
-    const [{ name }, advance] = [this.#spec, this.advanceOf(step)]
+    const { name } = this.#spec
+    const advance = this.advanceOf(step)
     const { holder, from, offset, isReplay } = advance
     if (this.#isLeaderOlder && (step.source === 'log' || isReplay))
       await askConsumer(this.#ports, name, { kind: 'commit', holder, from, offset, isReplay, parks })
@@ -195,7 +196,8 @@ export class ConsumerTerm {
   }
 
   async #renew(): Promise<void> {
-    const [stored, parking] = [this.#stored, this.#parking]
+    const stored = this.#stored
+    const parking = this.#parking
     try {
       const claim = await this.#claimant.claim(true)
       // An earlier position shows that a restore or a failover has lost writes.

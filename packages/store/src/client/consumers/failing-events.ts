@@ -41,6 +41,7 @@ export class FailingEvents {
     this.#isLooking = true
     const unread = new Map<string, number | undefined>()
     for (const [name, rows] of suspects) unread.set(name, await this.#firstUnread(rows))
-    ;[this.#unread, this.#isLooking] = [unread, false]
+    this.#unread = unread
+    this.#isLooking = false
   }
 }

@@ -49,7 +49,8 @@ export class Schedule {
   take(nowMs: number): PendingEvent | undefined {
     if (this.nextMs > nowMs) return undefined
     const taken = [this.#offsets[0]!, this.#times[0]!] as const
-    const [offset, dueMs] = [this.#offsets.pop()!, this.#times.pop()!]
+    const offset = this.#offsets.pop()!
+    const dueMs = this.#times.pop()!
     const { length } = this.#offsets
     let at = 0
     for (let child; (child = 2 * at + 1) < length; at = child) {
@@ -83,8 +84,10 @@ export class Schedule {
     this.#waiting -= removed.length
     const heads = this.#offsets.filter((offset) => offsets.has(offset))
     if (heads.length === 0) return removed
-    const [all, times] = [this.#offsets, this.#times]
-    ;[this.#offsets, this.#times] = [[], []]
+    const all = this.#offsets
+    const times = this.#times
+    this.#offsets = []
+    this.#times = []
     all.forEach((offset, index) => offsets.has(offset) || this.push(offset, times[index]!))
     for (const offset of heads) this.release(offset)
     return [...heads, ...removed]

@@ -97,7 +97,8 @@ export class Scheduler {
   /** Rebuilds the schedule from the store. Keys come from the events. */
   async #load(): Promise<void> {
     const { spec, term, attempts } = this.#parts
-    const [unread, begun] = [[...term.parked], new Set(term.due)]
+    const unread = [...term.parked]
+    const begun = new Set(term.due)
     for (const offset of unread) this.#parked.set(offset, 'scheduled')
     for await (const page of term.pending())
       for (const [offset, dueMs] of page) {
@@ -169,7 +170,8 @@ export class Scheduler {
 
   /** Stores the events of the page as pending, and moves the position past them. */
   async #enqueue(): Promise<void> {
-    const [{ term }, page] = [this.#parts, this.#next]
+    const { term } = this.#parts
+    const page = this.#next
     if (page === undefined || page === 'reading') return
     this.#next = undefined
     if (page.events.length === 0 && term.catchUp === undefined) return
@@ -207,9 +209,12 @@ export class Scheduler {
     attempts.forget((offset) => touched.has(offset))
     while (affected.length > 0) {
       const offsets = affected.splice(0, pageSize)
-      const [found, removed, moved] = [await this.#readable(offsets), [] as number[], [] as PendingEvent[]]
+      const found = await this.#readable(offsets)
+      const removed: number[] = []
+      const moved: PendingEvent[] = []
       for (const offset of offsets) {
-        const [event, isParked] = [found.get(offset)?.event, this.#parked.has(offset)]
+        const event = found.get(offset)?.event
+        const isParked = this.#parked.has(offset)
         if (isParked) this.#parked.set(offset, 'scheduled')
         if (event === undefined && !isParked) removed.push(offset)
         else moved.push([offset, this.#add(offset, event)])
@@ -255,7 +260,8 @@ export class Scheduler {
 
   /** The due events for one call. A parked event is replayed alone. */
   #take(): PendingEvent[] {
-    const [{ term, attempts }, group] = [this.#parts, [] as PendingEvent[]]
+    const { term, attempts } = this.#parts
+    const group: PendingEvent[] = []
     for (let next; group.length < attempts.size && (next = this.#schedule.take(term.nowMs));) {
       const [offset] = next
       const isParked = this.#parked.has(offset)
@@ -290,7 +296,8 @@ export class Scheduler {
       else this.#finished(offset)
     }
     if (ready.length === 0) return
-    const [offsets, events] = [ready.map(([offset]) => offset), ready.map(([offset]) => found.get(offset)!)]
+    const offsets = ready.map(([offset]) => offset)
+    const events = ready.map(([offset]) => found.get(offset)!)
     const check = (): void => events.forEach(({ event }) => placeOf(spec, event))
     const due = ready.at(-1)![1] > 0 && { dueMs: ready.at(-1)![1] }
     const outcome = await attempts.deliver(this.#parts, { source, offsets, events, check, ...due })
@@ -329,7 +336,8 @@ interface Place {
 
 /** @throws TypeError, and what `key` or `dueAt` throws */
 function placeOf({ key, dueAt }: ConsumerSpec, event: StoredEvent): Place {
-  const [timeMs, value] = [Math.ceil(event.timeMs), (key ?? dueAt)!(event)]
+  const timeMs = Math.ceil(event.timeMs)
+  const value = (key ?? dueAt)!(event)
   if (key && ['string', 'number', 'bigint'].includes(typeof value)) return { key: value, dueMs: timeMs }
   if (dueAt && typeof value === 'number' && Number.isSafeInteger(Math.ceil(value)))
     return { dueMs: Math.max(timeMs, Math.ceil(value)) }

@@ -52,7 +52,7 @@ export class ConsistentCopy implements AsyncDisposable {
   ): Promise<Moment> {
     const { read, query, after } = this.#source
     const limit = this.#source.scratchPlace?.tuning?.pageEvents
-    for (let [from, least] = [after, 0]; ;) {
+    for (let from = after, least = 0; ;) {
       const moment = await current(least)
       const until = Math.max(from, moment.offset)
       const reread = from === after ? new Set<number>() : await this.#correct(from, until)
@@ -116,7 +116,8 @@ export class ConsistentCopy implements AsyncDisposable {
   }
 
   #replace(offset: number, entries: readonly HistoryEntry[]): void {
-    let [low, high] = [0, this.#pieces.length - 1]
+    let low = 0
+    let high = this.#pieces.length - 1
     while (low < high) {
       const middle = (low + high) >> 1
       if (this.#pieces[middle]!.page.reached < offset) low = middle + 1

@@ -59,9 +59,11 @@ export class EntityFold {
 
   /** @param page - has the events of the query that follow `from` @throws STORE_EVENT_UNREADABLE, and what `evolve` throws */
   advance(key: EntityKey, from: EntityState, page: Folded, untilMs: number = Infinity): EntityState {
-    const [plan, catalog] = [this.#plan, this.#catalog]
+    const plan = this.#plan
+    const catalog = this.#catalog
     const { entries, names } = page
-    let [{ state, last }, { reached }] = [from, page]
+    let { state, last } = from
+    let { reached } = page
     for (const entry of entries as readonly EventEntry[]) {
       if (entry.offset <= from.reached) continue
       const typeId = catalog.typeIdOf(entry.record)
@@ -111,12 +113,15 @@ export class EntityFold {
     const read: ReadPage = (request) => reader.page({ ...request, isLinearizable }, signal)
     for (;;) {
       const offsets = new Set<number>()
-      let [state, end, pages] = [this.initial, until, 0]
+      let state = this.initial
+      let end = until
+      let pages = 0
       do {
         const page = await read(this.requestAfter(state, end))
         for (const { offset } of page.entries) offsets.add(offset)
         while ((state = this.advanceSome(key, state, page)).reached < page.reached) await afterOthers()
-        ;[end, pages] = [Math.min(end, page.end), pages + 1]
+        end = Math.min(end, page.end)
+        pages = pages + 1
       } while (state.reached < end)
       // An erasure between two pages would leave a state that never existed.
       let isExact = true

@@ -22,7 +22,8 @@ export async function* pagesIn(
 ): AsyncGenerator<Page, void, undefined> {
   do {
     const page = await read({ query, after, until, limit, waitMs: 0 })
-    ;[after, until] = [page.reached, Math.min(until, page.end)]
+    after = page.reached
+    until = Math.min(until, page.end)
     yield page
   } while (after < until)
 }

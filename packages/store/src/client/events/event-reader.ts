@@ -65,7 +65,8 @@ export class EventReader {
     options: EventsOptions,
     current: (least: number) => { readonly offset: number },
   ): AsyncGenerator<StoredEvent, void, undefined> {
-    const [{ first, decoder }, { signal }] = [this.#parse(options), options]
+    const { first, decoder } = this.#parse(options)
+    const { signal } = options
     await using copy = this.copy(first.query, first.after, signal)
     await copy.take(current)
     const pages = copy.pages(first.backwards)
@@ -164,7 +165,10 @@ export class EventReader {
   async page(first: PageRequest, signal: AbortSignal | undefined): Promise<Page> {
     const { source, comparison, waitMs, clock, random } = this.#options
     const { query, after } = first
-    let [{ until }, polls, progress, dueMs] = [first, 0, -1, Infinity]
+    let { until } = first
+    let polls = 0
+    let progress = -1
+    let dueMs = Infinity
     for (;;) {
       const request = { ...first, until, claim: comparison.claimFor(query, after) }
       // A node that lags may never see the rewrite. Only a confirmation makes a client try another.
@@ -176,7 +180,10 @@ export class EventReader {
       if (first.waitMs === 0) until = page.end
       await comparison.reach(page.end, page.generation ?? 0, signal)
       if (!comparison.isIncomplete(query, after)) continue
-      if (page.doubt !== progress) [progress, dueMs] = [page.doubt, clock.now() + waitMs]
+      if (page.doubt !== progress) {
+        progress = page.doubt
+        dueMs = clock.now() + waitMs
+      }
       if (clock.now() >= dueMs) throw tagsPending()
       await sleep(clock, backoffMs(polls++, random, retry), signal)
     }

@@ -46,7 +46,9 @@ export class Spool implements AsyncDisposable {
    * @returns a function that reads the piece, and throws STORE_SCRATCH_FAILED or what `again` throws
    */
   async add(bytes: Uint8Array, again?: ReadPiece): Promise<ReadPiece> {
-    const [{ length }, position, place] = [bytes, this.#fileBytes, this.#place]
+    const { length } = bytes
+    const position = this.#fileBytes
+    const place = this.#place
     if (place === undefined || this.#heapBytes + length <= (place.tuning?.heapBytes ?? defaultHeapBytes)) {
       this.#heapBytes += length
       return inMemory(Buffer.from(bytes))

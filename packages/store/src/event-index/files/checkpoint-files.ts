@@ -39,7 +39,8 @@ export class CheckpointFiles implements CheckpointStore {
     pieces: AsyncIterable<Uint8Array>,
     flush: () => Promise<void>,
   ): Promise<void> {
-    const [previous, frames] = [this.#find(name), await this.#written(pieces)]
+    const previous = this.#find(name)
+    const frames = await this.#written(pieces)
     const header = { fingerprint, events, offset }
     this.saved = [...this.saved.filter((other) => other !== previous), { name, header, ...frames }]
     await flush()

@@ -97,7 +97,8 @@ export class EventFiles {
     const { backwards = false, limit } = range
     const candidates: Candidate[] = []
     let hit: PostingCursor | undefined
-    let [bytes, lastRead] = [usedBytes, blocks.reads + maxReads]
+    let bytes = usedBytes
+    let lastRead = blocks.reads + maxReads
     const list = (term: number | undefined): Matcher => {
       const cursor = new PostingCursor(term === undefined ? [] : sources, term ?? 0, backwards)
       return (offset) => {
@@ -112,7 +113,8 @@ export class EventFiles {
       type: (typeId) => list(this.#terms.type(typeId)),
     }
     const add = (offset: number): void => {
-      const [{ position, length }, last] = [hit!, candidates[candidates.length - 1]]
+      const { position, length } = hit!
+      const last = candidates[candidates.length - 1]
       const gap =
         last && (backwards ? last.position - position - length : position - last.position - last.length)
       if (gap === undefined || gap > maxGapBytes) lastRead -= 1
@@ -136,7 +138,8 @@ export class EventFiles {
     const [tag, ...others] = query.flatMap(({ tags }) => tags)
     const skipsTags = omitsTags && others.length === 0
     const wanted = skipsTags && tag !== undefined ? Buffer.from(tag) : undefined
-    const [withTag, withoutTag] = [[tag ?? ''], []]
+    const withTag = [tag ?? '']
+    const withoutTag: string[] = []
     const hasTypes = query.some(({ typeIds }) => typeIds.length > 0)
     this.frames.read(candidates, (bytes, start, index) => {
       const from = new VarintReader(bytes, start)

@@ -79,7 +79,8 @@ export class FileContents implements IndexContents {
 
   /** Deletes what a crash has left behind. @throws IndexDamagedError */
   static async open(directory: IndexDirectory, options: FileContentsOptions): Promise<FileContents> {
-    const [{ random, onError }, tuning] = [options, { ...defaults, ...directory.tuning }]
+    const { random, onError } = options
+    const tuning = { ...defaults, ...directory.tuning }
     const sizes = await directory.list()
     const manifest = readManifest<State>(directory, sizes) ?? { files: [], state: newState(random, tuning) }
     const { state } = manifest
@@ -171,7 +172,8 @@ export class FileContents implements IndexContents {
   }
 
   lastOf(typeId: TypeId): number {
-    const [term, sources] = [this.#terms.type(typeId), this.#withRecent(this.#sorted.current)]
+    const term = this.#terms.type(typeId)
+    const sources = this.#withRecent(this.#sorted.current)
     return term === undefined ? 0 : new PostingCursor(sources, term, true).move(this.#lastOffset)
   }
 
@@ -188,7 +190,8 @@ export class FileContents implements IndexContents {
   }
 
   async close(): Promise<void> {
-    const [flushed, least] = [this.#flushed, closingShare * this.#tuning.postingsPerFile]
+    const flushed = this.#flushed
+    const least = closingShare * this.#tuning.postingsPerFile
     const isClean = flushed !== undefined && this.bufferedBytes === 0
     try {
       await this.#sorted.stopMerging()
@@ -204,7 +207,8 @@ export class FileContents implements IndexContents {
     if (before === undefined) throw new Error('an earlier flush of the index has failed')
     this.#flushed = undefined
     const expired = this.#receipts.expire(this.#options.clock.wallTime())
-    const [{ hasUnknownTags }, lastOffset] = [this, this.#lastOffset]
+    const { hasUnknownTags } = this
+    const lastOffset = this.#lastOffset
     const known = {
       version,
       terms: this.#terms.saved,
@@ -213,8 +217,10 @@ export class FileContents implements IndexContents {
       hasUnknownTags,
       progress,
     }
-    if (this.#recent.count >= postingsPerFile)
-      [this.#frozen, this.#recent] = [this.#recent, new RecentPostings()]
+    if (this.#recent.count >= postingsPerFile) {
+      this.#frozen = this.#recent
+      this.#recent = new RecentPostings()
+    }
     const [events, receipts] = await Promise.all([this.#events.frames.flush(), this.#receipts.flush()])
     const sorted = this.#frozen ? { events: events.end, receipts: receipts.end } : before.sorted
     const state = { ...known, events, receipts, sorted }
@@ -244,7 +250,8 @@ export class FileContents implements IndexContents {
 }
 
 function newState(random: Random, { hashBits }: IndexTuning): State {
-  const [terms, sorted] = [newTerms(random, hashBits), { events: 0, receipts: 0 }]
+  const terms = newTerms(random, hashBits)
+  const sorted = { events: 0, receipts: 0 }
   return {
     version,
     terms,

@@ -143,7 +143,7 @@ export class FrameFiles {
     from: number,
     readAhead: number = scanBytes,
   ): Generator<Place & { readonly payload: Buffer }, void, undefined> {
-    for (let [position, wanted] = [from, readAhead]; position < this.end;) {
+    for (let position = from, wanted = readAhead; position < this.end;) {
       const [segment, limit] = this.#extentOf(position)
       const bytes = this.#bytes(segment, position, Math.min(position + Math.max(wanted, readAhead), limit))
       for (let at = 0; at < bytes.length; [at, position] = [at + wanted, position + wanted]) {
@@ -167,7 +167,8 @@ export class FrameFiles {
 
   /** Makes the frames durable that exist at the call. One call at a time, and none after a failure. */
   async flush(): Promise<SavedFrames> {
-    const [{ files }, { start, out }] = [this.#options, this.#buffered]
+    const { files } = this.#options
+    const { start, out } = this.#buffered
     if (out.length === 0) return { segments: this.#segments, end: this.end }
     const last = [this.#lastPosition, out.bytes.readUInt32LE(this.#lastPosition - start)] as const
     const segment = { ...this.#segments.at(-1)!, last }

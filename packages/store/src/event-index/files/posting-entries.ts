@@ -60,7 +60,8 @@ export class PostingEntries implements Entries {
   next(): boolean {
     const { value } = this.#chunks.next()
     if (value === undefined) return false
-    const [out, { term, chunk }] = [this.#out, value]
+    const out = this.#out
+    const { term, chunk } = value
     writeKey(out.bytes, term, chunk[0]!)
     out.length = keyBytes
     writeVarint(out, chunk[1]!)

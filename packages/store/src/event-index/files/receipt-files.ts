@@ -38,7 +38,8 @@ export class ReceiptFiles {
   }
 
   add(receipt: ReceiptEntry, postings: RecentPostings): void {
-    const [position, out] = [this.frames.end, this.frames.begin()]
+    const position = this.frames.end
+    const out = this.frames.begin()
     writeVarint(out, ++this.count)
     writeEntry(out, receipt)
     this.#list(postings, this.count, receipt, position, this.frames.finish(position))

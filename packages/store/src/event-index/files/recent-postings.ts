@@ -34,11 +34,14 @@ export class RecentPostings {
   add(term: number, number: number, position: number, length: number): void {
     if (2 * this.#termCount >= this.#heads.length) this.#growTable()
     if (2 * this.count === this.#links.length) this.#growPostings()
-    const [slot, postings, links] = [this.#slotOf(term), this.#postings, this.#links]
+    const slot = this.#slotOf(term)
+    const postings = this.#postings
+    const links = this.#links
     const previous = this.#heads[slot]!
     if (previous < 0) this.#termCount += 1
     else if (postings[postingWidth * previous] === number) return
-    const [posting, listLength] = [this.count++, previous < 0 ? 1 : links[2 * previous + 1]! + 1]
+    const posting = this.count++
+    const listLength = previous < 0 ? 1 : links[2 * previous + 1]! + 1
     postings[postingWidth * posting] = number
     postings[postingWidth * posting + 1] = position
     postings[postingWidth * posting + 2] = length
@@ -91,7 +94,8 @@ export class RecentPostings {
   }
 
   #chunkOf(list: readonly number[], start: number, end: number): Chunk {
-    const [postings, chunk] = [this.#postings, [] as number[]]
+    const postings = this.#postings
+    const chunk: number[] = []
     for (let index = end - 1; index >= start; index--) {
       const at = postingWidth * list[index]!
       chunk.push(postings[at]!, postings[at + 1]!, postings[at + 2]!)
@@ -108,7 +112,8 @@ export class RecentPostings {
   }
 
   #growTable(): void {
-    const [terms, heads] = [this.#terms, this.#heads]
+    const terms = this.#terms
+    const heads = this.#heads
     this.#terms = new Float64Array(4 * terms.length)
     this.#heads = new Int32Array(4 * heads.length).fill(-1)
     for (let old = 0; old < heads.length; old++) {
@@ -120,7 +125,8 @@ export class RecentPostings {
   }
 
   #growPostings(): void {
-    const [postings, links] = [this.#postings, this.#links]
+    const postings = this.#postings
+    const links = this.#links
     this.#postings = new Float64Array(4 * postings.length)
     this.#postings.set(postings)
     this.#links = new Int32Array(4 * links.length)

@@ -12,8 +12,11 @@ export interface SavedTerms {
 }
 
 /** The lists of all events and of all receipts. */
-export const [allEvents, allReceipts] = [0, 1]
-const [firstType, firstTag, firstKey] = [2, 2 ** 46, 2 ** 47]
+export const allEvents = 0
+export const allReceipts = 1
+const firstType = 2
+const firstTag = 2 ** 46
+const firstKey = 2 ** 47
 
 /** Whether the list of `term` refers to receipts, and not to events. */
 export function isOfReceipts(term: number): boolean {

@@ -37,7 +37,7 @@ export class FlushLog {
       ? (JSON.parse(text) as LastFlush)
       : { version, number: 0, verified: 0, progress: undefined }
     if (last.version > version) throw new IndexDamagedError(`it has version ${last.version}`)
-    for (let [number, bytes] = [last.number, 0]; number > last.verified && bytes < unverifiedBytes; number--)
+    for (let number = last.number, bytes = 0; number > last.verified && bytes < unverifiedBytes; number--)
       bytes += Number(Buffer.from(storage.require(`f${number}`)).toString())
     this.saved = last.progress
     this.#storage = storage

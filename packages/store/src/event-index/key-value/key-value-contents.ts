@@ -100,7 +100,8 @@ export class KeyValueContents implements IndexContents {
       type: (typeId) => listed(terms.type(typeId)),
     }
     const events: EventEntry[] = []
-    let [lastRead, bytes] = [Infinity, 0]
+    let lastRead = Infinity
+    let bytes = 0
     const add = (offset: number): void => {
       const { checksum, entry } = this.#get(keyOf('e', offset))
       const event = entry as EventEntry

@@ -42,7 +42,8 @@ export class ListCursor {
       [chunks, tail as readonly number[]],
       [this.#index, this.#chunk],
     ])
-    let [low, high] = [0, chunks + 1]
+    let low = 0
+    let high = chunks + 1
     // A reader usually continues in a neighbouring chunk, or starts at the beginning.
     const guesses = [this.#index, this.#index + 1, this.#index - 1, 0]
     while (low < high) {

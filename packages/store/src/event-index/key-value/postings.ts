@@ -76,7 +76,8 @@ export class Postings {
   }
 
   #load(term: string): Head {
-    const [stored, witness] = [this.#storage.get(`h${term}`), this.#storage.get(`w${term}`)]
+    const stored = this.#storage.get(`h${term}`)
+    const witness = this.#storage.get(`w${term}`)
     const head = stored === undefined ? { chunks: 0, tail: [] } : decode(stored)
     if (head.tail.at(-1) === (witness && new VarintReader(witness).varint())) return head
     throw new IndexDamagedError('the end of a list differs from its witness')

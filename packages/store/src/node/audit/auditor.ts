@@ -87,7 +87,8 @@ export class Auditor {
   }
 
   async #report(): Promise<void> {
-    const [leaderId, offset] = [this.#leaderId, this.#offset]
+    const leaderId = this.#leaderId
+    const offset = this.#offset
     if (leaderId === undefined) return
     // An unreachable leader is the backend's to report.
     const [response] = await this.#options.ordering.ask(leaderId, this.#audit.report()).catch(() => [])

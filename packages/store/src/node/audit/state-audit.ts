@@ -50,7 +50,10 @@ export class StateAudit {
   /** Records a committed state. @returns whether it is a checkpoint, which every node reports at once */
   reached({ offset, hash }: Checkpoint): boolean {
     this.#latest = { offset, hash }
-    if (this.#recent.size >= recentStates) [this.#older, this.#recent] = [this.#recent, new Map()]
+    if (this.#recent.size >= recentStates) {
+      this.#older = this.#recent
+      this.#recent = new Map()
+    }
     this.#recent.set(offset, hash)
     if (offset < this.#nextOffset) return false
     this.#nextOffset = (Math.floor(offset / intervalRecords) + 1) * intervalRecords
@@ -76,10 +79,12 @@ export class StateAudit {
   compare(report: Uint8Array): Comparison {
     const reader = new VarintReader(report, 1)
     const nodeId = reader.varint()
-    let [isOutvoted, isLeaderOutvoted] = [false, false]
+    let isOutvoted = false
+    let isLeaderOutvoted = false
     let firstMismatch: number | undefined
     for (let count = 0; reader.left > 0 && count < reportedCheckpoints; count++) {
-      const [offset, hash] = [reader.varint(), reader.varint()]
+      const offset = reader.varint()
+      const hash = reader.varint()
       const hashes = this.#reported.get(offset) ?? new Map<number, number>()
       this.#reported.set(offset, hashes.set(nodeId, hash))
       const own = this.#hashAt(offset)

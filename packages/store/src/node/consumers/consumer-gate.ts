@@ -95,7 +95,8 @@ function hasPurgedFailure({ replica: { folded, purge } }: Ports, name: string): 
 }
 
 function impossibleStart({ replica }: Ports, { name, request }: Input): StoreError | undefined {
-  const [{ history }, { state }] = [replica, replica.folded]
+  const { history } = replica
+  const { state } = replica.folded
   const exists = (): boolean =>
     new ConsumerRows(
       systemRowsOf(() => state.carried),

@@ -72,7 +72,8 @@ export class ConsumerSurvey implements Survey {
 
   async progress(name: string): Promise<ConsumerProgress> {
     await this.#options.barrier()
-    const [rows, { offset }] = [new ConsumerRows(this.#rows(), name), this.#options.replica.folded.state]
+    const rows = new ConsumerRows(this.#rows(), name)
+    const { offset } = this.#options.replica.folded.state
     if (rows.row === undefined) throw unknownConsumer(name)
     if (rows.queries.current === '') return { reached: rows.settled }
     const unread = (await this.#firstUnread(rows))?.offset
@@ -107,7 +108,8 @@ export class ConsumerSurvey implements Survey {
 
   /** Every consumer, by this node's image. It needs no leader. */
   async known(): Promise<ConsumerInfo[]> {
-    const [rows, all] = [this.#rows(), [] as ConsumerInfo[]]
+    const rows = this.#rows()
+    const all: ConsumerInfo[] = []
     for (const name of consumerNames(rows))
       if (all.push(await this.#infoOf(rows, name)) % namesPerPage === 0) await afterOthers()
     return all
@@ -136,11 +138,9 @@ export class ConsumerSurvey implements Survey {
   async #infoOf(all: SystemRows, name: string): Promise<ConsumerInfo> {
     const { engine, clock } = this.#options
     const rows = new ConsumerRows(all, name)
-    const [{ holder, nodeId }, { current }, { count, earliestMs }] = [
-      rows.row!,
-      rows.queries,
-      rows.pending.summary,
-    ]
+    const { holder, nodeId } = rows.row!
+    const { current } = rows.queries
+    const { count, earliestMs } = rows.pending.summary
     const info: ConsumerInfo = {
       name,
       state: holder === pausedHolder ? 'paused' : holder === 0 ? 'free' : 'held',
@@ -172,14 +172,16 @@ export class ConsumerSurvey implements Survey {
 
   async #firstUnread({ row, queries }: ConsumerRows): Promise<EventEntry | undefined> {
     const { engine, reader } = this.#options
-    const [query, isMissed] = [JSON.parse(queries.current) as Query, missedBy(queries.spans, engine.events)]
+    const query = JSON.parse(queries.current) as Query
+    const isMissed = missedBy(queries.spans, engine.events)
     const ranges = [catchUpOf(queries), { after: row!.position, until: Infinity }]
     for (let { after, until } of ranges.filter((range) => range !== undefined))
       for (let limit = 1; after < until; limit *= 2) {
         const page = await reader.page({ query, after, until, limit, waitMs: 0 }, undefined)
         const found = (page.entries as readonly EventEntry[]).find(isMissed)
         if (found !== undefined) return found
-        ;[after, until] = [page.reached, Math.min(until, page.end)]
+        after = page.reached
+        until = Math.min(until, page.end)
       }
     return undefined
   }

@@ -51,11 +51,13 @@ export class Editions {
    * undefined while the history is off, or the events of an erasure are not known. Each call looks up some more of them.
    */
   current(): object | undefined {
-    const [history, index] = [this.#history(), this.#indexer?.index]
+    const history = this.#history()
+    const index = this.#indexer?.index
     const erasure = history?.erasure?.offset ?? 0
     if (history?.phase !== 'complete' || index === undefined || this.#indexer!.offset < erasure)
       return undefined
-    const [{ gaps }, tagging] = [history, taggingOf(history)]
+    const { gaps } = history
+    const tagging = taggingOf(history)
     let edition = this.#edition
     // The new index lacks the erased events, so they must all be known.
     if (edition?.tagging === tagging && edition.erasure === erasure && isCopyOf(edition.index, index))
@@ -86,8 +88,10 @@ export class Editions {
       if (events[0] === undefined) return void (edition.erasure = reached)
       const { removed, masked } = decodeErasure(events[0].record)
       edition.next = { offset: events[0].offset, left: [...removed, ...masked].toSorted((a, b) => b - a) }
-    } else if (next.left.length === 0) [edition.erasure, edition.next] = [next.offset, undefined]
-    else {
+    } else if (next.left.length === 0) {
+      edition.erasure = next.offset
+      edition.next = undefined
+    } else {
       const after = next.left.at(-1)! - 1
       const range = { after, until: Math.min(after + eventsPerSearch, next.left[0]!), limit: eventsPerSearch }
       const { events, reached } = index.erased.originals(range)

@@ -78,7 +78,10 @@ export class HistoryExport {
 
   /** The receipts from offset `from` to offset `until` that have not expired. */
   async *receipts(until: number, from: number = 0): AsyncGenerator<readonly HistoryEntry[], void, undefined> {
-    let [after, end, earliest, last] = [await this.#receiptsBefore(from), Infinity, from, from]
+    let after = await this.#receiptsBefore(from)
+    let end = Infinity
+    let earliest = from
+    let last = from
     for (let generation = this.#generation; after < end;) {
       const page = await this.#receiptsAfter(after, Infinity)
       const isRenumbered = after > 0 && page.generation !== generation
@@ -122,7 +125,8 @@ export class HistoryExport {
 
   /** The number of a receipt after which every one from `offset` on follows. */
   async #receiptsBefore(offset: number): Promise<number> {
-    let [low, high] = [0, offset === 0 ? 0 : (await this.#receiptsAfter(0, 0)).end]
+    let low = 0
+    let high = offset === 0 ? 0 : (await this.#receiptsAfter(0, 0)).end
     while (low < high) {
       const middle = Math.floor((low + high) / 2)
       const { entries, reached } = await this.#receiptsAfter(middle, 1)

@@ -22,7 +22,8 @@ export function standingTags(
   { catalog, taggers, registry }: NodeTags,
 ): EventEntry['tags'] {
   const typeId = catalog.typeIdOf(record)
-  const [theirs, own] = [caller.get(typeId), taggers.get(typeId)]
+  const theirs = caller.get(typeId)
+  const own = taggers.get(typeId)
   if (theirs === undefined) return tags
   // The registry lacks an uncommitted event, which this node has tagged.
   const version = registry.versionAt(typeId, offset) ?? tagsVersionOf(own ?? theirs)

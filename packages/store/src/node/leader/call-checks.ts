@@ -120,7 +120,8 @@ export class CallChecks {
     const after = state.offset - count
     const events = count === 0 ? [] : (decision.events ?? catalog.written(records(), after))
     this.#uncommitted.retain(committed(), after)
-    const [timeMs, metadata] = [batch.now, options?.metadata ?? noBytes]
+    const timeMs = batch.now
+    const metadata = options?.metadata ?? noBytes
     for (const { offset, typeId, tags, record } of events)
       this.#uncommitted.add({ offset, timeMs, typeId, tags, record: Buffer.from(record), metadata })
     if (again) this.entities.ran(pending)

@@ -194,9 +194,11 @@ export class CommandExecutor {
     if (isInstance(verdict, Promise)) return this.#executeAfter(verdict, waiting)
     if (verdict !== undefined)
       return this.#holdUnwritten(waiting, { kind: 'answered', answer: verdict, offset: this.#newest.offset })
-    const [start, startMs] = [this.#records.length, this.#options.clock.now()]
+    const start = this.#records.length
+    const startMs = this.#options.clock.now()
     try {
-      const [{ now }, entities] = [batch, calls?.entities.sourceFor(waiting, this.#newest.offset)]
+      const { now } = batch
+      const entities = calls?.entities.sourceFor(waiting, this.#newest.offset)
       const leading = {
         now,
         up,
@@ -350,7 +352,8 @@ export class CommandExecutor {
   }
 
   #begin(): ExecutedBatch {
-    const [{ time, clock }, { now }] = [this.#options, this.#sent.last]
+    const { time, clock } = this.#options
+    const { now } = this.#sent.last
     return emptyBatch(this.#newest, time?.next(now) ?? Math.max(now, clock.wallTime()))
   }
 

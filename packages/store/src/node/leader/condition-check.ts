@@ -63,8 +63,10 @@ export class ConditionCheck {
     if (!index.storesTags || claim === undefined) this.#assertSameSamples(index, condition)
     const query = this.withLinks(index, condition)
     // A new generation has more tags, so what was searched in the old one proves nothing.
-    if (checked.generation !== index.generation)
-      [checked.generation, checked.after] = [index.generation, after]
+    if (checked.generation !== index.generation) {
+      checked.generation = index.generation
+      checked.after = after
+    }
     const until = committed()
     const {
       events: [found],
@@ -100,7 +102,8 @@ export class ConditionCheck {
   /** Whether the caller's reads leave the event out, because its `tags` no longer gives the stored tag. */
   hasLostTag(index: EventIndex, { record }: EventEntry, query: Query, claim: TagClaim | undefined): boolean {
     const { catalog, comparison } = this.#options
-    const [typeId, foreign] = [catalog.typeIdOf(record), this.#foreign(index, claim)]
+    const typeId = catalog.typeIdOf(record)
+    const foreign = this.#foreign(index, claim)
     if (foreign !== undefined && foreign.taggers.get(typeId) !== comparison.taggers.get(typeId)) return false
     const tags = catalog.tagsOf(record)
     return tags !== undefined && !query.some((filter) => matches(filter, { typeId, tags }))
@@ -110,7 +113,8 @@ export class ConditionCheck {
   #isUpToCaller(index: EventIndex, event: EventEntry, query: Query, claim: TagClaim | undefined): boolean {
     const foreign = this.#foreign(index, claim)
     if (foreign === undefined) return false
-    const [{ catalog, comparison }, { registry }] = [this.#options, index]
+    const { catalog, comparison } = this.#options
+    const { registry } = index
     const tags = standingTags(event, foreign.taggers, { catalog, taggers: comparison.taggers, registry })
     const typeId = catalog.typeIdOf(event.record)
     return (

@@ -100,7 +100,8 @@ export class Eraser {
    * @throws STORE_CONDITION_FAILED
    */
   checkAfter(index: EventIndex, condition: Condition, checked: CheckedOptions): Promise<unknown> | undefined {
-    const [{ history, clock, catalog }, { after }] = [this.#options, condition]
+    const { history, clock, catalog } = this.#options
+    const { after } = condition
     if (this.uncommitted !== undefined) return this.uncommitted
     const { offset: until = 0, newest = 0 } = history()?.erasure ?? {}
     if (after === 0 || after > newest) return undefined
@@ -127,7 +128,8 @@ export class Eraser {
     now: number,
   ): Promise<unknown> | undefined {
     const { history, committed, indexer, clock } = this.#options
-    const [erase, checked] = [pending.request.options?.erase as Erase, pending.checked as CheckedOptions]
+    const erase = pending.request.options?.erase as Erase
+    const checked = pending.checked as CheckedOptions
     const isLate = clock.now() >= checked.dueMs
     const other = this.#running?.pending
     if (other !== undefined && other !== pending && !other.isOver) {
@@ -173,11 +175,9 @@ export class Eraser {
       this.#running?.pending === pending,
       'the running erasure belongs to the call that writes it',
     )
-    const [{ draft, reached, firstKept }, sweep, { request }] = [
-      this.#running,
-      sweepOf(this.#running),
-      pending,
-    ]
+    const { draft, reached, firstKept } = this.#running
+    const sweep = sweepOf(this.#running)
+    const { request } = pending
     if (decision.again) {
       const message = `${request.command} returned again, so it is not atomic and cannot be called with \`erase\`; nothing was written`
       throw new StoreError('STORE_COMMAND_MISPLACED', message)
@@ -206,7 +206,8 @@ export class Eraser {
   }
 
   #runningFor(pending: PendingCommand, erase: Erase, index: EventIndex): Running {
-    const [{ generation, registry }, { after, removes, maskedTypeIds }] = [index, erase]
+    const { generation, registry } = index
+    const { after, removes, maskedTypeIds } = erase
     if (this.#running?.pending === pending && this.#running.generation === generation) return this.#running
     const { comparison, committed, recordedMasks } = this.#options
     const masked = new Set([...maskedTypeIds, ...recordedMasks()])

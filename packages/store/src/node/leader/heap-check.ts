@@ -74,7 +74,8 @@ export class HeapCheck {
   #measure(imageBytes: number): number {
     const startMs = this.#clock.now()
     this.heap.collect('all')
-    const [liveBytes, endMs] = [this.heap.usedBytes(), this.#clock.now()]
+    const liveBytes = this.heap.usedBytes()
+    const endMs = this.#clock.now()
     this.#last = { liveBytes, imageBytes, restsUntilMs: endMs + restFactor * (endMs - startMs) }
     return liveBytes
   }

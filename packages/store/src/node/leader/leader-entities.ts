@@ -70,7 +70,8 @@ export class LeaderEntities {
     const wait = this.#waits.get(pending)
     if (wait?.failure !== undefined) throw wait.failure.cause
     if (this.#eraser.uncommitted !== undefined) throw this.#pending(pending, this.#eraser.uncommitted)
-    const [entry, committed] = [cache.entryOf(plan, key, wait?.held), this.#options.committed()]
+    const entry = cache.entryOf(plan, key, wait?.held)
+    const committed = this.#options.committed()
     const { fold, ahead } = entry
     const isAhead = ahead?.epoch === this.#epoch && ahead.reached > entry.committed.reached
     if (isAhead && ahead.reached <= committed) entry.committed = ahead

@@ -91,7 +91,8 @@ export class MemoryGuard {
       this.#unweighedCommands = this.#unweighedBytes = 0
       return undefined
     }
-    const [earlier, growth] = [this.#growth(this.#weighed, before), this.#growth(before, after)]
+    const earlier = this.#growth(this.#weighed, before)
+    const growth = this.#growth(before, after)
     // A small event may add much, so the interval also follows the growth so far.
     const perCommand = Math.max(1, growth, earlier / this.#unweighedCommands)
     this.#commandsPerWeighing = Math.min(
@@ -105,7 +106,10 @@ export class MemoryGuard {
     this.#weighed = engine.heapPart(before)
     this.#checkHeap()
     const isRefused = !isExempt && growth > 0 && (this.#bytes + growth > this.#limit || this.#heapShare >= 1)
-    if (!isRefused) [this.#weighed, this.#bytes] = [engine.heapPart(after), this.#bytes + growth]
+    if (!isRefused) {
+      this.#weighed = engine.heapPart(after)
+      this.#bytes = this.#bytes + growth
+    }
     this.#report()
     if (!isRefused) return undefined
     const message = `${this.#usage}, and this command would add ${Math.ceil(growth)} bytes; ${remedy}`
@@ -168,7 +172,8 @@ export class MemoryGuard {
 
   #report(): void {
     const { clock, logger, meter } = this.#options
-    const [bytes, limitBytes] = [this.#bytes, this.#limit]
+    const bytes = this.#bytes
+    const limitBytes = this.#limit
     meter?.set('store_image_bytes', bytes)
     meter?.set('store_image_limit_bytes', limitBytes)
     const { trouble } = this

@@ -52,7 +52,8 @@ export class Sweep {
     for (const { record } of events) {
       const { swept } = decodeErasure(record)
       if (swept === undefined || !this.#isCoveredBy(swept, index)) continue
-      ;[this.from, this.#unsearched] = [swept.until, 0]
+      this.from = swept.until
+      this.#unsearched = 0
       break
     }
     return this.#unsearched === 0

@@ -25,7 +25,9 @@ export interface OpenTelemetryApi {
 type Ended = Pick<CommandTrace, 'nodeId' | 'refusal' | 'times'> & { readonly error?: unknown }
 
 /** The numbers of OpenTelemetry's `SpanKind` and `SpanStatusCode`. */
-const [client, consumer, failed] = [2, 4, 2]
+const client = 2
+const consumer = 4
+const failed = 2
 /** The default limit of the SDK. */
 const maxLinks = 128
 

@@ -96,7 +96,8 @@ export class Checkpoints implements ProjectionStorage {
   save(take: () => Taken): Promise<number | undefined> {
     const { indexer, engine, name, code } = this.#options
     return indexer.withCheckpoints(async () => {
-      const [{ index }, { state, offset, isChecked }] = [indexer, take()]
+      const { index } = indexer
+      const { state, offset, isChecked } = take()
       if (index === undefined || !isChecked) return undefined
       const pieces = this.#paced(engine.snapshot(state))
       await index.checkpoints.write(name, { ...code, offset }, pieces, () => indexer.flush(index))

@@ -80,19 +80,18 @@ export class DiskCheckpoints implements ProjectionStorage {
 
   async load(index: EventIndex | undefined): Promise<Checkpoint | undefined> {
     const { engine, name } = this.#options
-    const [disk, header, known, code] = [
-      this.#disk,
-      this.#stored,
-      index?.checkpoints.header(name),
-      this.#code,
-    ]
+    const disk = this.#disk
+    const header = this.#stored
+    const known = index?.checkpoints.header(name)
+    const code = this.#code
     if (disk === undefined || header === undefined) return undefined
     if (known?.fingerprint !== code.fingerprint || known.events !== code.events) return undefined
     const ids = await text(index!.checkpoints.read(name))
     if (!(JSON.parse(ids) as readonly unknown[]).includes(header.id)) return undefined
     const loader = engine.loader()
     for (const piece of disk.stack.pieces()) loader.add(piece)
-    ;[this.#savedId, this.#residue] = [header.id, header.residue]
+    this.#savedId = header.id
+    this.#residue = header.residue
     return { state: disk.attach(loader.finish(), header.tables), offset: header.offset }
   }
 
@@ -127,7 +126,8 @@ export class DiskCheckpoints implements ProjectionStorage {
   }
 
   async save(take: () => Taken, isForced: boolean = false): Promise<number | undefined> {
-    const [disk, { state, offset, isChecked }] = [this.#disk!, take()]
+    const disk = this.#disk!
+    const { state, offset, isChecked } = take()
     const header: ProjectionHeader = {
       id: randomId(this.#options.random),
       offset,
@@ -151,7 +151,8 @@ export class DiskCheckpoints implements ProjectionStorage {
   async purge(until: number, take: () => Taken): Promise<void> {
     await this.#dropReplaced()
     if ((this.#purging ?? this.#residue ?? Infinity) > until) return
-    ;[this.#purging, this.#residue] = [this.#purging ?? this.#residue, undefined]
+    this.#purging = this.#purging ?? this.#residue
+    this.#residue = undefined
     const { stack } = this.#disk!
     await this.save(take, true)
     if (stack.writeFailure !== undefined) throw stack.writeFailure

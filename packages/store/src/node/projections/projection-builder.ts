@@ -178,7 +178,8 @@ export class ProjectionBuilder {
     return async (page) => {
       const { events: read, unreadable } = decoded(decoder, page)
       open.push(...read)
-      const [before, events] = [this.draft.state, open.splice(0, wholeCommandsIn(open))]
+      const before = this.draft.state
+      const events = open.splice(0, wholeCommandsIn(open))
       const { state, failure } = machine.apply(before, forHandlers(events))
       assertIntact()
       if (failure !== undefined) {
@@ -195,8 +196,11 @@ export class ProjectionBuilder {
 
   #advance(draft: Checkpoint, events: number): Promise<void> {
     this.draft = draft
-    if (draft.offset >= this.#exactFrom)
-      [this.served, this.cleanUntil, this.#isStale] = [draft, this.#checked, false]
+    if (draft.offset >= this.#exactFrom) {
+      this.served = draft
+      this.cleanUntil = this.#checked
+      this.#isStale = false
+    }
     return this.#options.onAdvance(events)
   }
 }

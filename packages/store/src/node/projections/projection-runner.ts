@@ -235,7 +235,8 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
 
   async #openStorage(): Promise<ProjectionStorage> {
     const { indexer, directory, clock, random, logger } = this.#options
-    const [{ engine }, name] = [this.#machine, this.#name]
+    const { engine } = this.#machine
+    const name = this.#name
     const options = { engine, clock, name, code: this.#nameCode() }
     if (directory !== undefined && engine.diskTables.length > 0) {
       const onDamage = (err: StoreError): void => {

@@ -175,7 +175,8 @@ export class LocalPurge {
 
   #measure(): void {
     const { meter, replica } = this.#options
-    const [{ purge }, erasure] = [replica, replica.history?.erasure]
+    const { purge } = replica
+    const erasure = replica.history?.erasure
     if (meter === undefined || (purge ?? erasure) === undefined) return
     meter.set('store_unpurged_since_ms', erasure?.unpurgedSinceMs ?? 0)
     meter.set('store_purge_steps_remaining', this.stepsRemaining)

@@ -38,7 +38,8 @@ export class Purges {
   #snapshotBytes = 0
 
   constructor(options: PurgesOptions, indexer: Indexer | undefined) {
-    const [logger, isLeader] = [limitRepeats(options.logger, options.clock), () => this.#leader !== undefined]
+    const logger = limitRepeats(options.logger, options.clock)
+    const isLeader = () => this.#leader !== undefined
     this.#options = options
     this.local =
       indexer && new LocalPurge({ ...options, indexer, isLeader, logger, signal: this.#closed.signal })

@@ -9,15 +9,20 @@ export class LastImport {
 
   take({ kind, bytes }: HistoryMark): void {
     if (kind === 'import' || kind === 'import-part') this.#parts?.push(bytes)
-    if (kind === 'import') [this.#complete, this.#parts] = [this.#parts ?? [], []]
-    else if (kind === 'continue') this.#parts = []
-    else if (kind === 'rewrite' || kind === 'switch' || kind === 'end')
-      [this.#complete, this.#parts] = [[], []]
+    if (kind === 'import') {
+      this.#complete = this.#parts ?? []
+      this.#parts = []
+    } else if (kind === 'continue') this.#parts = []
+    else if (kind === 'rewrite' || kind === 'switch' || kind === 'end') {
+      this.#complete = []
+      this.#parts = []
+    }
   }
 
   /** A snapshot has replaced some batches. */
   forget(): void {
-    ;[this.#complete, this.#parts] = [[], undefined]
+    this.#complete = []
+    this.#parts = undefined
   }
 
   /** The receipts up to this one have been copied. */

@@ -65,7 +65,8 @@ export class Session<Answer> {
 
   /** Where `sequence` is, or would be. */
   #indexOf(sequence: number): number {
-    let [low, high] = [this.#first, this.#sequences.length]
+    let low = this.#first
+    let high = this.#sequences.length
     if (low === high || (this.#sequences[high - 1] as number) < sequence) return high
     while (low < high) {
       const middle = (low + high) >> 1

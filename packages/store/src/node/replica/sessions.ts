@@ -107,9 +107,13 @@ export class Sessions<Answer> {
 
   /** Of several that were used last at the same offset, the one that was first heard of goes. */
   #forgetOldest(): void {
-    let [oldestId, oldestAt] = [0, Infinity]
+    let oldestId = 0
+    let oldestAt = Infinity
     for (const [id, { lastUsedAt }] of this.#sessions)
-      if (lastUsedAt < oldestAt) [oldestId, oldestAt] = [id, lastUsedAt]
+      if (lastUsedAt < oldestAt) {
+        oldestId = id
+        oldestAt = lastUsedAt
+      }
     this.#sessions.delete(oldestId)
     this.#forgottenBefore = oldestAt
   }

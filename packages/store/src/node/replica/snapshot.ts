@@ -103,7 +103,10 @@ export async function offsetOfSnapshot(whole: AsyncIterable<Uint8Array>): Promis
   await fill(start)
   await fill(start + begun.bytes.readUInt32BE(start - lengthBytes))
   const first = new ByteReader().reset(begun.written(start))
-  const [, , offset] = [first.array(), first.number(), first.number()]
+  // The offset is the second element of the header.
+  first.array()
+  first.number()
+  const offset = first.number()
   async function* contents(): AsyncGenerator<Uint8Array, void, undefined> {
     yield begun.written()
     yield* { [Symbol.asyncIterator]: () => rest }
@@ -255,8 +258,10 @@ function decodeHead(bytes: Uint8Array): Omit<Replicated, 'state'> {
 }
 
 function decodeSession(reader: VarintReader): SessionEntry<Uint8Array> {
-  const [id, bornAt] = [reader.varint(), reader.varint()]
-  const [acknowledged, lastUsedAt] = [reader.varint(), reader.varint()]
+  const id = reader.varint()
+  const bornAt = reader.varint()
+  const acknowledged = reader.varint()
+  const lastUsedAt = reader.varint()
   const answers = reader.list(() => [reader.varint(), copied(reader)] as const)
   return { id, bornAt, acknowledged, lastUsedAt, answers }
 }

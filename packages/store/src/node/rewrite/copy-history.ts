@@ -89,11 +89,13 @@ async function* receiptsAfter(
 }
 
 function* piecesOf(events: readonly EventEntry[]): Generator<EventEntry[], void, undefined> {
-  let [first, bytes] = [0, 0]
+  let first = 0
+  let bytes = 0
   for (const [index, event] of events.entries()) {
     bytes += sizeOf(event)
     if (bytes < maxBytes && index + 1 - first < maxEntries && index + 1 < events.length) continue
     yield events.slice(first, index + 1)
-    ;[first, bytes] = [index + 1, 0]
+    first = index + 1
+    bytes = 0
   }
 }

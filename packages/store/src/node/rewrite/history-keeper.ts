@@ -142,7 +142,8 @@ export class HistoryKeeper {
       await this.#compare(indexer.index as EventIndex, marks, isFirst)
       step = nextUpkeep(this.#stateOf(purges))
     }
-    const [index, next] = [indexer.index as EventIndex, this.#history.generations?.next]
+    const index = indexer.index as EventIndex
+    const next = this.#history.generations?.next
     if (step !== 'convert' && step !== 'retag' && step !== 'shed') this.#waitsFor = undefined
     switch (step) {
       case 'wait':
@@ -191,7 +192,9 @@ export class HistoryKeeper {
 
   #stateOf(purges: TermPurges): UpkeepState {
     const { replica, indexer, comparison, clock } = this.#options
-    const [history, { index, isNewest }, progress] = [this.#history, indexer, this.#rewriteProgress]
+    const history = this.#history
+    const { index, isNewest } = indexer
+    const progress = this.#rewriteProgress
     const { next } = history.generations ?? {}
     if (this.#advanced?.progress !== progress) this.#advanced = { progress, atMs: clock.now() }
     return {
@@ -217,7 +220,8 @@ export class HistoryKeeper {
   }
 
   #retaggingOf(index: EventIndex): UpkeepState['retagging'] {
-    const [{ taggers }, surveyed] = [this.#options.comparison, this.#surveyed]
+    const { taggers } = this.#options.comparison
+    const surveyed = this.#surveyed
     if (![...taggers.keys()].some((typeId) => this.#isCandidate(index, typeId))) return 'no'
     const isSurveyed = surveyed?.key === this.#keyOf(index)
     return isSurveyed && planRetagging(index, taggers, surveyed).plan.size === 0 ? 'found-nothing' : 'maybe'

@@ -100,7 +100,8 @@ export class HistorySwitch {
   async #import(start: number, until: number): Promise<void> {
     const { catalog, taggers, replica, marks } = this.#options
     const registry = replica.history?.generations && new TypeRegistry()
-    let [events, bytes]: [EventEntry[], number] = [[], 0]
+    let events: EventEntry[] = []
+    let bytes = 0
     for await (const { after, now: timeMs, records } of readRecords(this.#options, {
       after: start,
       until,
@@ -108,7 +109,8 @@ export class HistorySwitch {
     })) {
       marks.signal.throwIfAborted()
       catalog.scan(records, (record, index) => {
-        const [offset, typeId] = [after + index + 1, catalog.typeIdOf(record)]
+        const offset = after + index + 1
+        const typeId = catalog.typeIdOf(record)
         const tags = registry && (catalog.tagsOf(record) ?? [unknownTag])
         registry?.written(typeId, taggers.get(typeId) ?? noTagger, offset)
         events.push({ offset, timeMs, record: Buffer.from(record), metadata: new Uint8Array(), tags })
@@ -116,7 +118,8 @@ export class HistorySwitch {
       })
       if (bytes < importBytes) continue
       await marks.import(events)
-      ;[events, bytes] = [[], 0]
+      events = []
+      bytes = 0
     }
     if (registry !== undefined) linkByName(registry, this.#options)
     await marks.import(

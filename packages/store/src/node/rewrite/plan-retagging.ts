@@ -30,7 +30,8 @@ export function planRetagging(
   { survey: { differences }, offset: until }: Surveyed,
 ): PlannedRetagging {
   const plan = new Map<TypeId, readonly [Retagging, Tagger]>()
-  const [exact, unreadable]: [TagReport['types'], EventEntry[]] = [[], []]
+  const exact: TagReport['types'] = []
+  const unreadable: EventEntry[] = []
   // A conversion also covers the record ids whose first events were written after the survey.
   if (!storesTags) for (const [typeId, tagger] of taggers) plan.set(typeId, ['replace', tagger])
   for (const [typeId, found] of differences) {

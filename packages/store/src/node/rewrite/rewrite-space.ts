@@ -19,7 +19,8 @@ export async function lackOfSpace(ports: SpacePorts, bytes: number): Promise<str
   const { place, replica, minFreeBytes = reserveBytes } = ports
   // A purge frees space, so it may use half of what commands must leave.
   const reserve = replica.purge?.next ? minFreeBytes / 2 : Math.max(reserveBytes, minFreeBytes)
-  const [free = Infinity, needed] = [await place.freeBytes?.(), bytes + reserve]
+  const free = (await place.freeBytes?.()) ?? Infinity
+  const needed = bytes + reserve
   const [has, needs] = [free, needed].map((each) => Math.ceil(each / 2 ** 20))
   return free < needed
     ? `the rewrite needs ${needs} MiB of free disk space, and this node has ${has} MiB`

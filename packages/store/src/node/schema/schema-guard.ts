@@ -81,7 +81,8 @@ export class SchemaGuard {
   }
 
   *#steps(): Generator<void, void, undefined> {
-    const [{ schema }, { state, memberSchemas }] = [this.#options.engine, this.#folded()]
+    const { schema } = this.#options.engine
+    const { state, memberSchemas } = this.#folded()
     schema.assertCompatible(memberSchemas.get(recordedSchemaId))
     if (this.#hasVerifiedRows || state.offset === 0) return
     const members = [...memberFactsOf(memberSchemas).values()]

@@ -46,7 +46,8 @@ export class MemberStatuses {
       const watched = this.#watched.get(id) ?? { nextMs: nowMs + watchMs, silentSinceMs: undefined }
       this.#watched.set(id, watched)
       if (nowMs < watched.nextMs) continue
-      ;[watched.nextMs, watched.silentSinceMs] = [Infinity, watched.silentSinceMs ?? nowMs]
+      watched.nextMs = Infinity
+      watched.silentSinceMs = watched.silentSinceMs ?? nowMs
       // Earlier releases know this request too.
       void this.#requestView(id).then((response) => {
         watched.nextMs = response === undefined ? 0 : this.#clock.now() + watchMs

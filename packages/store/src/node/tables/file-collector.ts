@@ -10,7 +10,8 @@ export interface FileCollectorOptions {
   readonly isDiskShort: () => boolean
 }
 
-const [minDelayMs, maxDelayMs] = [2_000, 60_000]
+const minDelayMs = 2_000
+const maxDelayMs = 60_000
 /** Collections take at most one part in this many of the time. */
 const restFactor = 50
 /** Up to this size, a collection is too short to disturb the node. */
@@ -51,7 +52,8 @@ export class FileCollector {
     const { heap, clock, releaseStates, isDiskShort } = this.#options
     this.#cancel = undefined
     this.held(this.#heldBytes)
-    const [startMs, isShort] = [clock.now(), isDiskShort()]
+    const startMs = clock.now()
+    const isShort = isDiskShort()
     // What earlier collections have left belongs to an image that a caller keeps.
     const delayMs = isShort ? 0 : Math.min(maxDelayMs, (minDelayMs / 2) * 2 ** this.#attempts)
     if (

@@ -99,7 +99,8 @@ export class StoreTables {
     } finally {
       this.#stored = undefined
     }
-    ;[this.#point, this.#purged] = [header.point, header.purged]
+    this.#point = header.point
+    this.#purged = header.purged
     return header.point
   }
 

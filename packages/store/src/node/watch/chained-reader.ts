@@ -36,7 +36,8 @@ export class ChainedReader {
   constructor(options: ChainedReaderOptions) {
     this.#options = options
     this.#dealt = options.start
-    const [details, what] = [{ reader: options.name }, `the subscriber ${options.name} keeps failing`]
+    const details = { reader: options.name }
+    const what = `the subscriber ${options.name} keeps failing`
     this.#retry = new Retry(options, {
       code: 'STORE_READER_STALLED',
       details,
@@ -81,10 +82,8 @@ export class ChainedReader {
     const { name, clock, logger, signal } = this.#options
     const { offset } = state
     const cancel = clock.setTimer(slowMs, () => {
-      const [code, message] = [
-        'STORE_READER_STALLED',
-        'a subscriber is slow and is blocking the subscribers after it',
-      ] as const
+      const code = 'STORE_READER_STALLED'
+      const message = 'a subscriber is slow and is blocking the subscribers after it'
       this.#slow = { code, message, details: { reader: name }, isLogged: true }
       logger.warn({ code, reader: name, offset }, message)
     })

@@ -125,7 +125,8 @@ export class ChangeFeed<D extends Definition> {
   async #folded(before: State, past: readonly PastRecords[]): Promise<State> {
     const { engine } = this.#options
     const disk = DiskState.of(engine, before)
-    let [state, bytes] = [before, 0]
+    let state = before
+    let bytes = 0
     for (const some of past) {
       state = engine.fold(state, some.records, some)
       bytes += some.records.length

@@ -91,7 +91,10 @@ export class Milestones {
     }
     const found: Milestone[] = []
     let next: Milestone | undefined
-    let [isEmpty, hasMet, count, bytesSince] = [true, false, 0, Infinity]
+    let isEmpty = true
+    let hasMet = false
+    let count = 0
+    let bytesSince = Infinity
     for await (const { position, previous, records, replaces } of pastChanges(batches())) {
       if (isEmpty) next = this.#forgetBefore(position)
       isEmpty = false

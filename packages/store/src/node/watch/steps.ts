@@ -86,7 +86,8 @@ export class Steps {
 
   /** Index of the first step that ends after `offset`. */
   #firstBehind(offset: number): number {
-    let [low, high] = [0, this.#steps.length]
+    let low = 0
+    let high = this.#steps.length
     while (low < high) {
       const middle = (low + high) >> 1
       if ((this.#steps[middle]?.offset ?? Infinity) > offset) high = middle

@@ -88,11 +88,13 @@ export class TransactionCaller {
     lastAttemptMs: number,
     signal: AbortSignal,
   ): Promise<Uint8Array> {
-    const [{ engine, history, time, clock, random }, { command, input }] = [this.#options, request]
+    const { engine, history, time, clock, random } = this.#options
+    const { command, input } = request
     const hashes = call && history.hashesOf(command, input, call)
     if (call !== undefined || engine.usesEntities(command)) await history.untilOn(signal)
     const remainingMs = (): number => lastAttemptMs - clock.now()
-    let [attempt, triedAfter] = [0, NaN]
+    let attempt = 0
+    let triedAfter = NaN
     while (remainingMs() > 0) {
       const before = await this.#current(remainingMs, signal)
       if (before.last.id === finalBatch)
@@ -102,7 +104,8 @@ export class TransactionCaller {
       if (first !== undefined) return first
       if (call?.condition !== undefined) await history.check(before, call.condition, signal)
       const decision = await this.#decide(before, request, call, now, signal)
-      const [after, { answer }] = [this.#write(before, decision, call, hashes, now), decision]
+      const after = this.#write(before, decision, call, hashes, now)
+      const { answer } = decision
       if (after === before) return answer
       const isAppended = await this.#append(command, signal)
       this.#remembered = isAppended && !this.isReusable ? after : undefined
@@ -154,7 +157,8 @@ export class TransactionCaller {
   ): Promise<Decision> {
     const { engine, history, random } = this.#options
     const leading = { now, up: () => 0, random, memories: new Map(), others: [] }
-    let [view, entities] = [before, history.entitiesOf(before, call, signal)]
+    let view = before
+    let entities = history.entitiesOf(before, call, signal)
     for (this.#records.length = 0; ;) {
       const start = this.#records.length
       try {
@@ -179,17 +183,16 @@ export class TransactionCaller {
     hashes: CallHashes | undefined,
     now: number,
   ): Viewed {
-    const [{ engine, random, taggers }, { state, answer }] = [this.#options, decision]
+    const { engine, random, taggers } = this.#options
+    const { state, answer } = decision
     const records = Buffer.from(this.#records.written())
     if (records.length === 0 && hashes === undefined) return before
     const update = schemaUpdate(engine, before.memberSchemas, state)
     const announced = update === undefined ? [] : [update]
     const tags = new TagWriter(engine.events, taggers)
     if (before.storesTags) tags.add(engine.events.written(records, before.state.offset), state.offset)
-    const [{ metadata }, receipts] = [
-      metadataOf(before, decision, call),
-      hashes ? receiptsOf(hashes, answer) : [],
-    ]
+    const { metadata } = metadataOf(before, decision, call)
+    const receipts = hashes ? receiptsOf(hashes, answer) : []
     const hasHistory = tags.length + metadata.length + receipts.length > 0
     const history = hasHistory
       ? { metadata, receipts, ...(tags.length > 0 && { tags: tags.take() }) }

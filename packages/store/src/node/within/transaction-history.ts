@@ -148,7 +148,8 @@ export class TransactionHistory {
   /** A stored tag that this definition no longer gives does not count, as in a read. */
   #stillMatches({ record }: EventEntry, query: Query): boolean {
     const { catalog } = this.#options
-    const [typeId, tags] = [catalog.typeIdOf(record), catalog.tagsOf(record)]
+    const typeId = catalog.typeIdOf(record)
+    const tags = catalog.tagsOf(record)
     return tags === undefined || query.some((filter) => matches(filter, { typeId, tags }))
   }
 }

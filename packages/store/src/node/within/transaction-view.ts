@@ -98,7 +98,8 @@ function eventsOf(
   const stored = new Map(readStoredTags(tags).map((each) => [each.offset, each]))
   const events: NonNullable<Later['events']>[number][] = []
   const add = (record: Uint8Array, index: number): void => {
-    const [offset, typeId] = [after + index + 1, catalog.typeIdOf(record)]
+    const offset = after + index + 1
+    const typeId = catalog.typeIdOf(record)
     const metadata =
       history?.metadata.find((range) => range.after < offset && offset <= range.until)?.bytes ?? noBytes
     const written = stored.get(offset)

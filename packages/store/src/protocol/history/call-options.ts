@@ -125,7 +125,10 @@ export function readCall(from: VarintReader): Call {
 }
 
 function readCondition(from: VarintReader): Condition {
-  const [after, query, sampleTags, claim] = [from.varint(), readQuery(from), from.bytes(), readClaim(from)]
+  const after = from.varint()
+  const query = readQuery(from)
+  const sampleTags = from.bytes()
+  const claim = readClaim(from)
   return { after, query, sampleTags, claim, wantsTurn: claim !== undefined && from.varint() === 1 }
 }
 

@@ -60,8 +60,13 @@ export function encodeErase(erase: Erase): Uint8Array {
 /** Reads and validates a peer's option. @throws RangeError, STORE_QUERY_INVALID */
 export function decodeErase(bytes: Uint8Array, removes: boolean): Erase {
   const from = new VarintReader(bytes)
-  const [after, until, olderThanMs, turn] = [from.varint(), from.varint(), from.varint(), from.varint()]
-  const [query, maskedTypeIds, claim] = [readQuery(from), readTexts(from), readClaim(from)]
+  const after = from.varint()
+  const until = from.varint()
+  const olderThanMs = from.varint()
+  const turn = from.varint()
+  const query = readQuery(from)
+  const maskedTypeIds = readTexts(from)
+  const claim = readClaim(from)
   return checked({ query, after, until, olderThanMs, removes, maskedTypeIds, claim, wantsTurn: turn === 1 })
 }
 

@@ -79,7 +79,8 @@ export function encodeErasure({
   swept,
   keptTags = [],
 }: Erasure): Uint8Array {
-  const [body, out] = [new ByteWriter(), new ByteWriter()]
+  const body = new ByteWriter()
+  const out = new ByteWriter()
   writeVarint(body, version)
   writeTexts(body, typeIds)
   writeOffsets(body, removed)

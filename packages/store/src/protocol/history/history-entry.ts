@@ -82,13 +82,17 @@ function kindOf(entry: HistoryEntry): number {
  * @throws RangeError
  */
 export function readEntry(from: VarintReader, omitsTags: boolean = false): HistoryEntry {
-  const [kind, timeMs, offset] = [from.varint(), from.varint(), from.varint()]
+  const kind = from.varint()
+  const timeMs = from.varint()
+  const offset = from.varint()
   if (kind === kinds.receipt)
     return { timeMs, offset, key: from.bytes(), input: from.bytes(), answer: from.bytes() }
   if (kind === kinds.registry) return { timeMs, offset, registry: from.bytes() }
   if (kind === kinds.event) return { timeMs, offset, record: from.bytes(), metadata: from.bytes() }
   if (kind !== kinds.taggedEvent) throw new RangeError(`unknown kind ${kind} of a history entry`)
-  const [record, metadata, left] = [from.bytes(), from.bytes(), from.varint()]
+  const record = from.bytes()
+  const metadata = from.bytes()
+  const left = from.varint()
   const commandEnd = left === 0 ? undefined : offset + left - 1
   return { timeMs, offset, record, metadata, commandEnd, tags: omitsTags ? undefined : readTexts(from) }
 }

@@ -186,7 +186,10 @@ export function writeHistoryState(out: ByteWriter, history: HistoryState): void 
 
 /** @throws RangeError */
 export function readHistoryState(from: VarintReader, hasGenerations: boolean): HistoryState {
-  const [id, position, phase, start] = [from.varint(), from.varint(), phases[from.varint()], from.varint()]
+  const id = from.varint()
+  const position = from.varint()
+  const phase = phases[from.varint()]
+  const start = from.varint()
   if (phase === undefined) throw new RangeError('unknown phase of the history')
   const gaps = from.list(() => [from.varint(), from.varint()] as const)
   return { id, position, phase, start, gaps, generations: hasGenerations ? readGenerations(from) : undefined }
@@ -207,7 +210,10 @@ function readGenerations(from: VarintReader): Generations {
     const id = from.varint()
     return id === 0 ? undefined : { id, position: from.varint() }
   }
-  const [recent, rewrittenAtMs, current, begun] = [from.varint(), from.varint(), generation(), generation()]
+  const recent = from.varint()
+  const rewrittenAtMs = from.varint()
+  const current = generation()
+  const begun = generation()
   const next = begun && { ...begun, offset: from.varint(), copied: from.varint(), plan: from.text() }
   return { current, next, recent, rewrittenAtMs }
 }

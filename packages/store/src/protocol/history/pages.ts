@@ -122,8 +122,10 @@ export function decodePage(bytes: Uint8Array): Page {
   const version = readVersion(from, versions.withTags)
   const range = { reached: from.varint(), end: from.varint() }
   if (version === versions.plain) return { ...range, entries: decodeEntries(from.take(from.left)) }
-  const [generation, doubt] = [from.varint() || undefined, from.varint() - 1]
-  const [names, registry] = [new Map(from.list(() => [from.text(), from.text()] as const)), from.bytes()]
+  const generation = from.varint() || undefined
+  const doubt = from.varint() - 1
+  const names = new Map(from.list(() => [from.text(), from.text()] as const))
+  const registry = from.bytes()
   return {
     ...range,
     generation,

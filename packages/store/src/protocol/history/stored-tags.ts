@@ -68,10 +68,12 @@ export class TagWriter {
 /** What a {@link TagWriter} wrote, in the order of the offsets. @throws RangeError */
 export function readStoredTags(bytes: Uint8Array): StoredTags[] {
   const from = new VarintReader(bytes)
-  const [types, events]: [WrittenType[], StoredTags[]] = [[], []]
+  const types: WrittenType[] = []
+  const events: StoredTags[] = []
   for (let offset = 0; from.left > 0;) {
     offset += from.varint()
-    const [commandEnd, number] = [offset + from.varint(), from.varint()]
+    const commandEnd = offset + from.varint()
+    const number = from.varint()
     if (number === types.length)
       types.push({ typeId: from.text(), tagger: from.text(), links: readTexts(from) })
     const type = types[number]

@@ -54,7 +54,9 @@ export function encodeSessionRequest({
 /** @throws RangeError */
 export function decodeSessionRequest(bytes: Uint8Array): SessionRequest {
   const from = readerOf(bytes)
-  const [session, poll, waitMs] = [from.varint(), from.varint(), from.varint()]
+  const session = from.varint()
+  const poll = from.varint()
+  const waitMs = from.varint()
   return {
     session,
     poll,

@@ -150,7 +150,8 @@ function wrapped(request: CommandRequest): Pick<CommandRequest, 'sequence' | 'co
 
 function unwrapped(request: CommandRequest): CommandRequest {
   const from = new VarintReader(request.input)
-  const [command, input] = [from.text(), from.bytes()]
+  const command = from.text()
+  const input = from.bytes()
   if (request.command === withOptions) return { ...request, command, input, options: readCall(from) }
   const erase = decodeErase(from.bytes(), request.command === withRemove)
   return { ...request, command, input, options: { ...readCall(from), erase } }

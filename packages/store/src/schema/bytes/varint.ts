@@ -90,7 +90,8 @@ export class VarintReader {
 
   /** @throws RangeError */
   text(): string {
-    const [bytes, count] = [this.#bytes, this.varint()]
+    const bytes = this.#bytes
+    const count = this.varint()
     this.#buffer ??= Buffer.isBuffer(bytes)
       ? bytes
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)

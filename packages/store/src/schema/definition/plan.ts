@@ -116,7 +116,8 @@ function earlierVersionsOf(event: Event<Any> & Indexed, name: string): (Event<An
 /** The slots that `uses` reaches, directly or through events and scopes. */
 export function slotsUsed(scope: ScopePlan, uses: Definition, found = new Set<Slot>()): Set<Slot> {
   for (const part of Object.values(uses)) {
-    const [slot, inner] = [scope.slots.get(part), scope.scopes.get(part)]
+    const slot = scope.slots.get(part)
+    const inner = scope.scopes.get(part)
     if (slot !== undefined) found.add(slot)
     if (inner !== undefined) slotsUsed(inner, inner.definition, found)
     else if (part.kind !== 'command' && part.kind !== 'entity' && 'uses' in part)

@@ -86,7 +86,8 @@ export function migrationAdvice(table: string, fields: FieldShapes): string {
 }
 
 function tableDifferences(name: string, was: TableShape, now: TableShape): string[] {
-  const [before, after] = [versionsOf(was), versionsOf(now)]
+  const before = versionsOf(was)
+  const after = versionsOf(now)
   const keyOf = ({ key, fields }: TableShape): FieldShapes =>
     fields.slice(0, key).map(([field, , former]) => [field, '', former ?? []])
   if (was.key !== now.key || fieldProblems(keyOf(was), keyOf(now)).length > 0) {

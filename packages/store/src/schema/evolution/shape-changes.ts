@@ -43,14 +43,16 @@ export function isReadable(was: Shape, now: Shape): boolean {
 /** Why values of the shape `was` cannot be read in the shape `now`; undefined if they can. */
 export function changeOf(was: Shape, now: Shape): string | undefined {
   if (isDeepStrictEqual(was, now)) return undefined
-  const [before, after] = [omittedAs(was), omittedAs(now)]
+  const before = omittedAs(was)
+  const after = omittedAs(now)
   // Records omit a value that equals its default, so the default is part of the data.
   if (before?.value !== undefined && !isDeepStrictEqual(before, after)) {
     const change = after?.value === undefined ? 'was removed' : `changed to ${JSON.stringify(after.value)}`
     return `had the default ${JSON.stringify(before.value)}, which ${change}`
   }
   if (before !== undefined && after === undefined) return 'was optional and is now required'
-  const [from, to] = [unwrapped(was), unwrapped(now)]
+  const from = unwrapped(was)
+  const to = unwrapped(now)
   if (from.isNullable && !to.isNullable && !fits({ one: [null] }, to.core)) return 'is no longer nullable'
   if (hasKey(from.core, 'fields') && hasKey(to.core, 'fields')) {
     const [problem] = fieldProblems(from.core.fields, to.core.fields)
@@ -102,7 +104,8 @@ function fits(was: Shape, now: Shape): boolean {
     const rest = was.rest === undefined || (now.rest !== undefined && isReadable(was.rest, now.rest))
     // A short tuple is read as it was written, without defaults.
     const addsDefault = was.tuple.some((item, i) => {
-      const [before, after] = [omittedAs(item), omittedAs(now.tuple[i] ?? item)]
+      const before = omittedAs(item)
+      const after = omittedAs(now.tuple[i] ?? item)
       return before !== undefined && !isDeepStrictEqual(before, after)
     })
     return rest && !addsDefault && was.tuple.length === now.tuple.length && startsWith(was.tuple, now.tuple)

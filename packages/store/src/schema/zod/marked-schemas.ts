@@ -71,7 +71,8 @@ const missing = 'it is missing; if its transform can return undefined, declare t
 
 function strictOutputsOf(schema: Schema): Schema {
   const outputs = outputsOf(schema, outputSchema)
-  const [given, def] = [defOf(schema), defOf(outputs)]
+  const given = defOf(schema)
+  const def = defOf(outputs)
   // A property name cannot be wrapped.
   if (given.type === 'record') return copy(outputs, { keyType: storedSchema(given.keyType) })
   return def.type === 'object' && def.catchall === undefined

@@ -28,9 +28,11 @@ export function isIdempotent(conversion: Schema, value: unknown): boolean {
  */
 export function compare({ value, conversion }: Output, target: Schema): 'same' | 'other' | 'unclear' {
   if (conversion === target) return 'same'
-  const [from, to] = [stepsOf(conversion), stepsOf(target)]
+  const from = stepsOf(conversion)
+  const to = stepsOf(target)
   if (from.text === to.text && from.functions.every((step, i) => step === to.functions[i])) return 'same'
-  const [again, next] = [attempt(conversion, value), attempt(target, value)]
+  const again = attempt(conversion, value)
+  const next = attempt(target, value)
   const agree = isSame(again?.data, next?.data)
   if (from.text === to.text) return agree ? 'same' : 'unclear'
   if (again === undefined || isSame(again.data, value)) return 'other'

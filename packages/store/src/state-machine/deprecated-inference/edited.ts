@@ -32,7 +32,8 @@ export class Edited {
 
   /** Whether an operator of the text leads from `before` to `value` with an input or a literal. */
   #hasOperand({ allInputs, texts }: Provenance): boolean {
-    const [before, value] = [Number(this.before), Number(this.value)]
+    const before = Number(this.before)
+    const value = Number(this.value)
     const operands = [
       1,
       ...[...allInputs, ...texts.map(({ literals }) => literals)].flatMap((some) => Array.from(some.keys())),

@@ -40,7 +40,8 @@ export function inferMigratedRow(
 
 /** A whole field that is passed on unchanged is validated and not parsed, even if its transform has changed. @throws ValueError */
 function isPassedOn(name: string, row: AnyRow, given: AnyRow, from: RowRecords, to: RowRecords): boolean {
-  const [before, after] = [from.fields.field(name), to.fields.field(name)]
+  const before = from.fields.field(name)
+  const after = to.fields.field(name)
   if (before?.codec.converts !== true || after?.codec.converts !== true || after.schema === undefined)
     return false
   if (given[name] === undefined || !Object.is(untracked(given[name]), row[name])) return false

@@ -55,7 +55,8 @@ function codeOf({ type, value }: Token): string {
 
 function literalsIn(tokens: readonly Token[]): Set<unknown> {
   const literals = new Set<unknown>()
-  let [last, beforeLast]: (Token | undefined)[] = []
+  let last: Token | undefined
+  let beforeLast: Token | undefined
   for (const [i, token] of tokens.entries()) {
     const { type, value } = token
     if (/Comment|WhiteSpace|LineTerminator/.test(type)) continue
@@ -66,7 +67,8 @@ function literalsIn(tokens: readonly Token[]): Set<unknown> {
       const isSign = tokens[i - 1] === last || /^([^\w$)\]'"`]+|return)$/.test(beforeLast?.value ?? '')
       literals.add(last?.value === '-' && isSign ? -number : number)
     }
-    ;[last, beforeLast] = [token, last]
+    beforeLast = last
+    last = token
   }
   return literals
 }

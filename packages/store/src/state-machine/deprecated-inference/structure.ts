@@ -104,7 +104,8 @@ class Scan implements Structure {
 
   #visit({ bracket, items }: Group): void {
     for (const [i, item] of items.entries()) {
-      const [before, after] = [items[i - 1], items[i + 1]]
+      const before = items[i - 1]
+      const after = items[i + 1]
       const isMember = before === '.' || before === '?.'
       const isAssigned =
         after === '=' || (typeof after === 'string' && /^([-+*/%]|\?\?|\|\||&&)=$/.test(after))

@@ -92,7 +92,8 @@ export class WatchedTableWriter extends TableWriter {
         tracker.keepIdentity(value instanceof Edited ? value.value : value, stored?.[field])
       const value = (this.#tracked(stored) ?? editor)[name as string]
       if (copied !== name) read.set(name, { value, site: isNumeric(value) ? callSite(get) : undefined })
-      ;[copied, isAssigned] = [undefined, false]
+      copied = undefined
+      isAssigned = false
       return value
     }
     const set = (_: object, name: string | symbol, value: unknown): boolean => {

@@ -51,7 +51,8 @@ export class EntityPlan {
     if (!Number.isSafeInteger(after) || after < 0) throw invalid('after must be an integer from 0')
     if (events.length === 0) throw invalid('an entity needs at least one event')
     for (const [alias, event] of events) {
-      const [slot, step] = [scope.slots.get(event), Reflect.get(evolve ?? {}, alias) as unknown]
+      const slot = scope.slots.get(event)
+      const step = Reflect.get(evolve ?? {}, alias) as unknown
       if (slot?.part.kind !== 'event') throw invalid(`${alias} is not an event of the store`)
       if (typeof step !== 'function') throw invalid(`evolve has no function for ${alias}`)
       if (this.#steps.has(slot.name)) throw invalid(`it has the event ${slot.name} twice`)

@@ -28,7 +28,8 @@ export function* differences<V>(
       if (is.height === height) is.open()
     } else if (was.isOver && is.isOver) return
     else {
-      const [oldKey, newKey] = [was.key, is.key]
+      const oldKey = was.key
+      const newKey = is.key
       const order = oldKey === undefined ? 1 : newKey === undefined ? -1 : compareKeys(oldKey, newKey)
       const before = order <= 0 ? (was.item as V) : undefined
       const after = order >= 0 ? (is.item as V) : undefined

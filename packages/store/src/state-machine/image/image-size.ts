@@ -33,7 +33,8 @@ export function sizeOf(value: unknown, ancestors: object[] = []): number {
 /** The bytes that a row takes in the trees of its table, without the row itself. */
 export function entrySize({ key, indexes }: Layout): number {
   // An entry with its share of the nodes. Only a key of one field is stored.
-  const [withKey, withoutKey] = [40, 32]
+  const withKey = 40
+  const withoutKey = 32
   return (typeof key === 'string' ? withKey : withoutKey) + indexes.length * withoutKey
 }
 

@@ -141,7 +141,10 @@ export abstract class TableRows implements Rows<Key, AnyRow>, Ordered<Key, AnyRo
       if (path === longest || fewest <= 1) continue
       const enough = path.isInKeyOrder && longest.isInKeyOrder ? fewest : 2
       const count = this.count(path.order, prefixOf(path), enough)
-      if (count < enough) [best, fewest] = [path, count]
+      if (count < enough) {
+        best = path
+        fewest = count
+      }
     }
     return this.scan(best.order, { prefix: prefixOf(best) })
   }
@@ -179,11 +182,13 @@ function* compared(
   older: TableRows,
   newer: TableRows,
 ): Generator<RowChange<Key, AnyRow>, void, undefined> {
-  const [was, is] = [older[Symbol.iterator](), newer[Symbol.iterator]()]
+  const was = older[Symbol.iterator]()
+  const is = newer[Symbol.iterator]()
   const next = (rows: Iterator<AnyRow, void>): AnyRow | undefined => rows.next().value ?? undefined
-  for (let [old, now] = [next(was), next(is)]; old !== undefined || now !== undefined;) {
+  for (let old = next(was), now = next(is); old !== undefined || now !== undefined;) {
     const order = old && now ? compareKeys(keyOf(layout, old), keyOf(layout, now)) : old ? -1 : 1
-    const [before, after] = [order <= 0 ? old : undefined, order >= 0 ? now : undefined]
+    const before = order <= 0 ? old : undefined
+    const after = order >= 0 ? now : undefined
     if (!isSame(before, after)) yield { key: Object.freeze(keyOf(layout, (before ?? after)!)), before, after }
     if (order <= 0) old = next(was)
     if (order >= 0) now = next(is)

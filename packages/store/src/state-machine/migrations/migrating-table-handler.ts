@@ -73,7 +73,8 @@ export class MigratingTableHandler extends TableHandler {
     } else if (itsAction === onlineAction)
       images[index] = rows.withStage({ hasBegun: true, isOnline: isLatest }, owner)
     else if (itsAction === records.setAction) {
-      const [{ version }, row] = [records, records.fields.read(from, count)]
+      const { version } = records
+      const row = records.fields.read(from, count)
       const entry: OldRow = this.isOnDisk
         ? { version, row, record: from.latin1(folding.recordStart) }
         : { version, row }

@@ -162,8 +162,10 @@ export class SchemaCheck {
     let unverified: string | undefined
     for (const { slot } of this.#compiled.handlers) {
       const id = slot.ids.join('.')
-      const [image, part] = [state.images[slot.index], outline[id]]
-      const [before, now] = [stored.rules[id], Object.entries(own.rules[id] ?? {})]
+      const image = state.images[slot.index]
+      const part = outline[id]
+      const before = stored.rules[id]
+      const now = Object.entries(own.rules[id] ?? {})
       const unchanged = now.filter(([rule, fingerprint]) => before?.[rule] === fingerprint)
       // A migration validates every row itself.
       if (
@@ -212,7 +214,8 @@ export class SchemaCheck {
   #changeOf({ slot }: PartHandler, { outline, rules, writers }: RecordedSchema): PartChange | undefined {
     const id = slot.ids.join('.')
     const own = this.#ownRules()
-    const [was, before] = [outline[id], rules[id]]
+    const was = outline[id]
+    const before = rules[id]
     const hasChanged = (rule: string): boolean =>
       before !== undefined && before[rule] !== own.rules[id]?.[rule]
     return was && { was, hasChanged, isRollback: writers.includes(own.checksum) }

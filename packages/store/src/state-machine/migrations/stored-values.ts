@@ -92,7 +92,8 @@ export function* violationsOf(
 /** What is wrong with the stored content of a `value`. Undefined for other parts. */
 export function valueProblem(handler: PartHandler, value: unknown, change: PartChange): string | undefined {
   const { name, part } = handler.slot
-  const [was, now] = [latestFields(change.was)[0]?.[1], latestFields(handler.shape)[0]?.[1]]
+  const was = latestFields(change.was)[0]?.[1]
+  const now = latestFields(handler.shape)[0]?.[1]
   if (part.kind !== 'value' || was === undefined || now === undefined) return undefined
   return prefixed(
     name,

@@ -136,7 +136,8 @@ export class TableWriter implements Ordered<Key, AnyRow> {
   #storedKeyOf(row: AnyRow): Key {
     const { fields, records } = this.table
     const key = records.keyNames.map((name) => {
-      const [value, schema] = [row[name], fields.field(name)?.schema]
+      const value = row[name]
+      const schema = fields.field(name)?.schema
       return [name, value instanceof Marked && schema ? z.safeParse(inputSchema(schema), value).data : value]
     })
     return this.table.keyOf(Object.fromEntries(key) as AnyRow)

@@ -80,7 +80,8 @@ export class Loader {
     const from = this.#reader.reset(bytes, start, end)
     try {
       if (this.#head === undefined) {
-        const [values, version] = [from.array(), from.number()]
+        const values = from.array()
+        const version = from.number()
         if (values !== 4 || version !== formatVersion)
           throw invalid(`version ${version} of its format is unknown`)
         this.#head = { offset: from.number(), recordsHash: from.number(), effectsHash: from.number() }

@@ -61,7 +61,8 @@ export const consumer = command(
       rows.changeParked(asked.kind, asked.offsets)
     else if (asked.kind === 'remove') lease.remove()
     if (asked.kind === 'acquire' || asked.kind === 'renew') lease.renew(asked.holder)
-    const [{ holder: current = 0, position = 0 } = {}, { parked, due }] = [rows.row, rows.parked]
+    const { holder: current = 0, position = 0 } = rows.row ?? {}
+    const { parked, due } = rows.parked
     return {
       holder: current,
       position,

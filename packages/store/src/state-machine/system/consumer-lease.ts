@@ -60,7 +60,8 @@ export class ConsumerLease {
 
   /** Does nothing unless `holder` has the name. */
   renew(holder: number): void {
-    const [{ row }, last] = [this.#rows, this.#heard.get(this.#name)]
+    const { row } = this.#rows
+    const last = this.#heard.get(this.#name)
     if (row?.holder !== holder) return
     if (last?.holder !== holder || !last.hasRenewed) this.#rows.set({ ...row, beat: (row.beat ?? 0) + 1 })
     this.#hear(holder, true)

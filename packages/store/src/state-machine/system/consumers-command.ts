@@ -149,7 +149,8 @@ function claimed(
   at: CommandAt,
 ): Claimed {
   const { holder: own, isRenewal, leaseMs, after, nodeId, coveredUntil = Infinity, seen } = asked
-  const [{ row }, query] = [rows, JSON.stringify(asked.query.map(({ tags, typeIds }) => ({ tags, typeIds })))]
+  const { row } = rows
+  const query = JSON.stringify(asked.query.map(({ tags, typeIds }) => ({ tags, typeIds })))
   const position = row?.position ?? (after === 'now' ? at.offset : after)
   const before = row === undefined ? queriesAt(position, query, at.offset) : rows.queries
   let queries = isRenewal ? before : afterAsking(before, query, Math.min(position, coveredUntil))
@@ -175,7 +176,8 @@ function claimed(
 
 /** Parks the event that has failed last, or else the oldest that is not handled. @returns its offset */
 function skipped(rows: ConsumerRows, { unread }: z.output<typeof skip>, name: string, nowMs: number): number {
-  const [{ pending }, failed] = [rows, rows.failure?.offset]
+  const { pending } = rows
+  const failed = rows.failure?.offset
   const isFailing = failed !== undefined && (failed === unread || pending.has(failed))
   // The caller means that event, and the position alone does not show that it has gone.
   if (!isFailing && (failed ?? 0) > rows.settled) {
@@ -203,7 +205,8 @@ function skipped(rows: ConsumerRows, { unread }: z.output<typeof skip>, name: st
 }
 
 function seek(rows: ConsumerRows, position: number, present: number): void {
-  const [{ current }, { parked }] = [rows.queries, rows.parked]
+  const { current } = rows.queries
+  const { parked } = rows.parked
   rows.forgetProgress()
   rows.setQueries(queriesAt(position, current, present))
   // They are delivered again anyway.

@@ -29,9 +29,12 @@ export class PendingEvents {
 
   /** It reads the head of every row. */
   get summary(): { readonly count: number; readonly earliestMs: number } {
-    let [count, earliestMs] = [0, Infinity]
-    for (const [, chunk] of this.#from(0))
-      [count, earliestMs] = [count + chunk[0], Math.min(earliestMs, chunk[1])]
+    let count = 0
+    let earliestMs = Infinity
+    for (const [, chunk] of this.#from(0)) {
+      count = count + chunk[0]
+      earliestMs = Math.min(earliestMs, chunk[1])
+    }
     return { count, earliestMs }
   }
 
@@ -99,7 +102,8 @@ export class PendingEvents {
 }
 
 function chunkOf(events: readonly PendingEvent[]): Chunk {
-  const [out, earliestMs] = [new ByteWriter(1_024), Math.min(...events.map(([, dueMs]) => dueMs))]
+  const out = new ByteWriter(1_024)
+  const earliestMs = Math.min(...events.map(([, dueMs]) => dueMs))
   for (const [index, [offset, dueMs]] of events.entries()) {
     out.number(offset - (events[index - 1]?.[0] ?? 0))
     out.number(dueMs - earliestMs)
@@ -108,7 +112,8 @@ function chunkOf(events: readonly PendingEvent[]): Chunk {
 }
 
 function eventsOf([count, earliestMs, bytes]: Chunk): PendingEvent[] {
-  const [from, events] = [new ByteReader().reset(bytes), [] as PendingEvent[]]
+  const from = new ByteReader().reset(bytes)
+  const events: PendingEvent[] = []
   for (let offset = 0; events.length < count;)
     events.push([(offset += from.number()), earliestMs + from.number()])
   return events

@@ -32,7 +32,8 @@ export function systemRowsOf(
       return record && rowOf(record)[1]
     },
     *range(first, last) {
-      const [from, to] = [carriedKey(first), carriedKey(last)]
+      const from = carriedKey(first)
+      const to = carriedKey(last)
       const span: Span = { start: (key) => (key as string) >= from, end: (key) => (key as string) > to }
       for (const record of carried().values(span)) yield rowOf(record)
     },

@@ -101,7 +101,8 @@ export class SubscriptionPages implements Pages {
       while (!this.#isOver) {
         try {
           const page = await source(this.#request(), this.#stop.signal)
-          ;[this.#after, this.#isIdle] = [page.reached, page.entries.length === 0]
+          this.#after = page.reached
+          this.#isIdle = page.entries.length === 0
           if (this.#backlog === 'unread' && page.reached >= page.end) this.#backlog = 'read'
           return page
         } catch (error) {

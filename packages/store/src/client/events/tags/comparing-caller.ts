@@ -34,7 +34,8 @@ export function comparingCaller(
     call(command, input, take, options, onBehalfOf) {
       if (options === undefined || (options.condition === undefined && options.erase === undefined))
         return caller.call(command, input, take, options, onBehalfOf)
-      const [{ erase }, dueMs] = [options, clock.now() + waitMs]
+      const { erase } = options
+      const dueMs = clock.now() + waitMs
       /** The leader has seen the erasures up to this offset whenever it gets the user's own condition. */
       let judged = 0
       const attempt = (

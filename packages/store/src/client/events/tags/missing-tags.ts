@@ -23,7 +23,8 @@ export class MissingTags {
   }
 
   #shorten(): void {
-    const [before, shortened] = [this.#offsets, new Map<string, number>()]
+    const before = this.#offsets
+    const shortened = new Map<string, number>()
     const longest = [...before.keys()].reduce((length, tag) => Math.max(length, tag.length), 0)
     this.#length = Math.max(1, Math.floor(0.75 * longest))
     for (const [tag, offset] of before) {
