@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:
 import { join } from 'node:path'
 import { freshClone } from '../../release/pack.ts'
 import { run } from '../../release/run.ts'
+import { withoutClosedEntryPoint } from './surface/closed.ts'
 import { exportSurface } from './surface/exports.ts'
 import { programSurface } from './surface/program.ts'
 import { formatSurface } from './surface/surface.ts'
@@ -24,4 +25,4 @@ if (!existsSync(testkit)) symlinkSync(join(import.meta.dirname, '..', '..', 'tes
 run(process.execPath, ['write-all.ts', target], writers)
 
 const surface = { ...exportSurface(release.root), ...(await programSurface(release.root)) }
-writeFileSync(join(target, 'surface.json'), formatSurface(surface))
+writeFileSync(join(target, 'surface.json'), formatSurface(withoutClosedEntryPoint(surface)))

@@ -1,7 +1,8 @@
 import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import t from 'tap'
 import { withoutCollisions } from './ef621f8/collisions.ts'
+import { closedEntryPoint } from './surface/closed.ts'
 import { exportSurface } from './surface/exports.ts'
 import { programSurface } from './surface/program.ts'
 import { removals } from './surface/surface.ts'
@@ -24,6 +25,18 @@ t.test('the internal entry points are not recorded', async (t) => {
     Object.keys(current).filter((name) => name.includes('/internal')),
     [],
   )
+})
+
+t.test('no release after 9bc87017 has recorded the parts of a node', async (t) => {
+  const recording = releases.filter((file) =>
+    readFileSync(join(import.meta.dirname, file), 'utf8').includes(`"${closedEntryPoint}`),
+  )
+  t.same(recording.map((file) => basename(dirname(file))).toSorted(), [
+    '9bc87017',
+    'bfdfcf1',
+    'c3848d5',
+    'ed1aa57',
+  ])
 })
 
 t.test('a removed export, option, flag, key or code is reported', async (t) => {
