@@ -1,3 +1,4 @@
+import { replicasInDoubt } from './data/doubt.ts'
 import { log, logSet, raft } from './data/logs.ts'
 import { node } from './data/node.ts'
 import { partitions } from './data/partitions.ts'
@@ -17,3 +18,4 @@ testFixture('node', node)
 testFixture('partitions', partitions)
 testFixture('transactions', transactions)
 testFixture('witness', witness)
+testFixture('replicas-in-doubt', replicasInDoubt)

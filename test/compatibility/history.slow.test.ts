@@ -1,11 +1,14 @@
 import { cpSync, globSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
+import { consumerOptions } from './data/consumer-options.ts'
 import { consumers } from './data/consumers.ts'
 import { diskTables } from './data/disk-tables.ts'
+import { keptOutcomes, residue, sweeps } from './data/erasures.ts'
 import { eventLines } from './data/event-lines.ts'
 import { continuedIndex, history, historyBackup, writesToCatchUp } from './data/histories.ts'
 import { afterPurge, beforePurge, duringPurge, shedding, storedTags } from './data/rewrites.ts'
+import { tableLayout } from './data/table-layout.ts'
 import { testFixture } from './data/test-fixture.ts'
 
 testFixture('history', history)
@@ -19,6 +22,11 @@ testFixture('shedding', shedding)
 testFixture('consumers', consumers)
 testFixture('disk-tables', diskTables)
 testFixture('event-lines', eventLines)
+testFixture('consumer-options', consumerOptions)
+testFixture('sweeps', sweeps)
+testFixture('kept-outcomes', keptOutcomes)
+testFixture('residue', residue)
+testFixture('table-layout', tableLayout)
 
 for (const recorded of globSync('releases/*/history/store', { cwd: import.meta.dirname })) {
   t.test(`a projection resumes from the checkpoint in ${recorded}`, async (t) => {

@@ -1,9 +1,13 @@
 /** Writes every fixture, and the contents that this checkout reads from it, to the directory given as the argument. */
 import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { archive, archiveLineages, encryptedArchive } from './archives.ts'
+import { consumerOptions } from './consumer-options.ts'
 import { consumers } from './consumers.ts'
 import { diskTables } from './disk-tables.ts'
+import { replicasInDoubt } from './doubt.ts'
 import { etcd, postgresql, postgresqlDiskTables, postgresqlHistory } from './engines.ts'
+import { keptOutcomes, residue, sweeps } from './erasures.ts'
 import { eventLines } from './event-lines.ts'
 import { toJson } from './fixture.ts'
 import { continuedIndex, history, historyBackup } from './histories.ts'
@@ -12,6 +16,7 @@ import { node } from './node.ts'
 import { partitions } from './partitions.ts'
 import { afterPurge, beforePurge, duringPurge, shedding, storedTags } from './rewrites.ts'
 import { backup, coordination, migrated, store } from './stores.ts'
+import { tableLayout } from './table-layout.ts'
 import { transactions } from './transactions.ts'
 import { witness } from './witness.ts'
 
@@ -42,6 +47,15 @@ const fixtures = {
   'postgresql-disk-tables': postgresqlDiskTables,
   'event-lines': eventLines,
   witness,
+  archive,
+  'encrypted-archive': encryptedArchive,
+  'archive-lineages': archiveLineages,
+  'consumer-options': consumerOptions,
+  sweeps,
+  'kept-outcomes': keptOutcomes,
+  residue,
+  'table-layout': tableLayout,
+  'replicas-in-doubt': replicasInDoubt,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {
