@@ -27,7 +27,9 @@ const ann = { tags: ['user:ann'] }
 const conditions = {
   otherType: { ...order, types: ['Refunded'] },
   onlyOtherType: { types: ['Refunded'] },
-  anyOfOtherTypes: { anyOf: [order, ann].map((filter) => ({ ...filter, types: ['Refunded'] as const })) },
+  anyOfOtherTypes: {
+    anyOf: [order, ann].map((filter) => ({ tags: filter.tags, types: ['Refunded'] as const })),
+  },
   otherTag: { tags: ['order:a', 'user:bob'] },
   order,
   ann,

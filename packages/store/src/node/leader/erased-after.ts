@@ -4,7 +4,7 @@ import type { Condition } from '../../protocol/history/call-options.ts'
 import { type Erasure, erasesAny } from '../../protocol/history/erasure.ts'
 import { everything, type Filter } from '../../protocol/history/query.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
-import { type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
+import { unknownTag } from '../../state-machine/events/taggers.ts'
 import { afterErased } from '../../client/calls/node-errors.ts'
 
 /**
@@ -25,10 +25,10 @@ export function assertAfterKept(
   const [mask] = index.search(everything, range).events
   // Of a removed event, only the record ids of its whole erasure outlast a purge.
   const written = mask === undefined ? erasure.typeIds : [catalog.typeIdOf(mask.record)]
-  const typeIds: readonly TypeId[] = written.flatMap((id) => index.registry.linkedWith(id))
+  const typeIds = new Set(written.flatMap((id) => index.registry.linkedWith(id)))
   const tags = mask && earlierTags(index, mask, erasure.offset)
   const mayHaveMatched = (filter: Filter): boolean =>
-    (filter.typeIds.length === 0 || filter.typeIds.some((id) => typeIds.includes(id))) &&
+    (filter.typeIds.length === 0 || filter.typeIds.some((id) => typeIds.has(id))) &&
     (tags === undefined || filter.tags.every((tag) => tags.includes(tag)))
   if (query.some(mayHaveMatched)) throw afterErased(after)
 }
