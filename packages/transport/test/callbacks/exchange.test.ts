@@ -1,0 +1,94 @@
+import { manualClock } from '@quorate/base/testing'
+import t from 'tap'
+import { fail, failure, hang, record, recordPort, reject } from '../../../base/test/support/recorder.ts'
+import {
+  AcceptedConnections,
+  backoffMs,
+  EarliestTimer,
+  IncomingRequests,
+  PendingRequests,
+} from '../../index.ts'
+import { pipe } from './pipes.ts'
+
+const frames = [Uint8Array.of(1), Uint8Array.of(2)]
+
+t.test('a request handler gets each frame once, its calls overlap, and onSettled follows each', async (t) => {
+  const onSettled = record(hang)
+  const handler = record(async (frame) => {
+    await handler.called(2)
+    t.ok(onSettled.calls.length < 2)
+    return frame
+  })
+  const { connection } = pipe(handler, onSettled)
+  t.strictSame(await Promise.all(frames.map((frame) => connection.request(frame))), frames)
+  t.strictSame([handler.arities, handler.mostAtOnce], [[2], 2])
+  t.strictSame(
+    handler.calls.map(([frame]) => frame),
+    frames,
+  )
+  const { peer, signal } = handler.calls[0]![1]
+  t.strictSame([peer.remoteAddress, signal.aborted], ['client', false])
+  t.strictSame(onSettled.calls, [[], []])
+})
+
+t.test('an exception or a rejection from a request handler closes the connection', async (t) => {
+  for (const handler of [fail, reject]) {
+    const { connection } = pipe(handler)
+    await t.rejects(connection.request(frames[0]!), { code: 'TRANSPORT_DISCONNECTED' })
+  }
+})
+
+t.test('the ports of a connection get the arguments that their interfaces declare', async (t) => {
+  const { connection, channel, link, receiver } = pipe(async (frame) => frame)
+  await connection.request(frames[0]!)
+  await connection.close()
+  t.has(channel.most, { send: 1, queuedBytes: 0, end: 0 })
+  t.has(link.most, { send: 3, close: 0 })
+  t.has(receiver.most, { receive: 3, lost: 1 })
+
+  const gone = Promise.withResolvers<void>()
+  const accepted = recordPort({ gone: gone.promise, drain() {}, close: async () => gone.resolve() })
+  const all = new AcceptedConnections()
+  all.add(accepted.port)
+  await Promise.all([all.drain(), all.close()])
+  t.strictSame(accepted.most, { drain: 0, close: 0 })
+})
+
+t.test('IncomingRequests calls respond or fail, and then settled, once for each request', async (t) => {
+  const options = {
+    handler: record(async (frame) => (frame[0] === 1 ? frame : fail())),
+    respond: record(),
+    fail: record(),
+    settled: record(),
+  }
+  const requests = new IncomingRequests({ remoteAddress: 'client', ...options })
+  for (const [id, frame] of frames.entries()) requests.accept(id, frame)
+  await options.settled.called(2)
+  t.strictSame([options.handler.arities, options.handler.mostAtOnce], [[2], 2])
+  t.strictSame(options.respond.calls, [[0, frames[0]]])
+  t.strictSame(options.fail.calls, [[failure]])
+  t.strictSame(options.settled.calls, [[], []])
+})
+
+t.test('PendingRequests calls send at once, and cancel after an abort', async (t) => {
+  const send = record()
+  const cancel = record()
+  const controller = new AbortController()
+  const requests = new PendingRequests(10)
+  const waiting = requests.wait(send, cancel, controller.signal)
+  t.strictSame([send.calls, cancel.calls], [[[1]], []])
+  controller.abort()
+  await t.rejects(waiting)
+  t.strictSame(cancel.calls, [[1]])
+  await t.rejects(requests.wait(fail, cancel), failure)
+})
+
+t.test('EarliestTimer and backoffMs call their functions once, without arguments', async (t) => {
+  const clock = manualClock()
+  const onDue = record()
+  new EarliestTimer(clock, onDue).arm(10)
+  await clock.advance(100)
+  const random = record(() => 0.5)
+  backoffMs(1, random, { minMs: 10, maxMs: 100 })
+  t.strictSame([onDue.calls, random.calls], [[[]], [[]]])
+})
