@@ -52,7 +52,7 @@ export interface Leadership {
 }
 
 /**
- * Consumes the committed log. Calls never overlap. `apply`, `leadership` and `snapshotMade` are synchronous and must not
+ * Consumes the committed log. Calls never overlap. `apply`, `leadership` and `canSnapshot` are synchronous and must not
  * throw: an exception stops the node (`RaftNode.failed`). Implement both `snapshot` and `load`, or neither.
  */
 export interface StateMachine {
@@ -73,7 +73,7 @@ export interface StateMachine {
    * states should give equal bytes, so that a transfer can resume from another leader.
    */
   snapshot?(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>
-  /** Called when the latest result of `snapshot` is durable. */
+  /** Called when the latest result of `snapshot` is durable. It is not awaited. An exception is reported as a failure of that snapshot. */
   snapshotMade?(snapshot: SnapshotId): void
   /**
    * Replaces the state with a snapshot of everything before `snapshot.endOffset`. `contents` yields verified chunks of any

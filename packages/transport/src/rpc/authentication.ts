@@ -38,7 +38,7 @@ export interface LoginCredentials {
 /** How a server authenticates clients. Requests of unauthenticated clients fail with RPC_NOT_AUTHENTICATED. */
 export interface Authentication {
   /**
-   * Maps a verified certificate to a principal; see `certificatePrincipals`. If it returns undefined, the client must log in.
+   * Maps a verified certificate to a principal; see `certificatePrincipals`. It must be synchronous: unless it returns a string, the client must log in.
    * A login replaces the certificate's principal.
    */
   readonly identify?: (identity: PeerIdentity) => Principal | undefined

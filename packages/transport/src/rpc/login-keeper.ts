@@ -51,12 +51,15 @@ export class LoginKeeper {
   }
 
   async #logIn(): Promise<void> {
-    const { mechanism, begin } = this.#credentials
-    const next = begin()
-    const step = (answer: Uint8Array | undefined): Promise<Uint8Array | undefined> =>
-      next(answer).catch((cause: unknown) => {
+    const { mechanism } = this.#credentials
+    const next = this.#credentials.begin()
+    const step = async (answer: Uint8Array | undefined): Promise<Uint8Array | undefined> => {
+      try {
+        return await next(answer)
+      } catch (cause) {
         throw new RpcError('RPC_LOGIN_FAILED', (cause as Error).message, {}, { cause })
-      })
+      }
+    }
     let message = await step(undefined)
     for (let count = 0; message !== undefined && count < mostMessages; count += 1) {
       const answer = await this.#ask({ mechanism, message })

@@ -19,6 +19,10 @@ interface Login {
 /** Delay before the response to a failed login, to slow down password guessing. */
 const failureDelayMs = 100
 
+/** A step that throws fails its login like one that rejects. */
+const attempt = async (next: NonNullable<Login['next']>, message: Uint8Array): Promise<LoginStep> =>
+  next(message)
+
 /** The principal of each connection. */
 export class Logins {
   readonly #authentication: Authentication
@@ -43,7 +47,7 @@ export class Logins {
     const next = login.next ?? this.#begin(mechanism, peer)
     // A client that sends two messages at once begins two logins, neither of which succeeds.
     login.next = undefined
-    const step = await next(message).catch((err: unknown) => this.#fail(err, mechanism, peer))
+    const step = await attempt(next, message).catch((err: unknown) => this.#fail(err, mechanism, peer))
     if (step.principal === undefined) {
       login.next = next
       return { message: step.message, isOver: false }
@@ -62,11 +66,23 @@ export class Logins {
   #loginOf(peer: Peer): Login {
     const known = this.#known.get(peer)
     if (known !== undefined) return known
-    const principal = peer.identity && this.#authentication.identify?.(peer.identity)
+    const principal = this.#identify(peer)
     const login: Login = { principal, expiresAtMs: Infinity, hasLoggedIn: false, next: undefined }
     this.#known.set(peer, login)
     if (principal !== undefined) peer.trust()
     return login
+  }
+
+  #identify({ identity, remoteAddress }: Peer): Principal | undefined {
+    const principal: unknown = identity && this.#authentication.identify?.(identity)
+    if (typeof principal === 'string') return principal
+    // A promise or `null` would otherwise authenticate every holder of a certificate.
+    if (principal !== undefined)
+      this.#logger.warn(
+        { remoteAddress },
+        'identify must return a string or undefined; the client must log in',
+      )
+    return undefined
   }
 
   #begin(name: string, { remoteAddress }: Peer): (message: Uint8Array) => Promise<LoginStep> {

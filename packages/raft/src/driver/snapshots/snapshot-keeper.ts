@@ -128,9 +128,15 @@ export class SnapshotKeeper {
   }
 
   #makeUnasked(): void {
-    const { delivery, options } = this.#options
+    const { delivery, loop, options } = this.#options
     if (this.#making !== undefined || delivery.appliedOffset === 0) return
-    if (options.stateMachine.canSnapshot?.() !== false) this.makeAtOnce()
+    try {
+      if (options.stateMachine.canSnapshot?.() === false) return
+    } catch (error) {
+      // The caller may be a timer, where an exception would end the process.
+      return loop.fail(error as Error)
+    }
+    this.makeAtOnce()
   }
 
   #existing({ offset, epoch }: Position): SnapshotInfo | undefined {

@@ -32,13 +32,18 @@ export class LeaderTerm {
   readonly executor: CommandExecutor
   readonly #own: PeriodicCommands
   #time: LeaderUptime | undefined
+  #hasEnded = false
 
   constructor(options: LeaderTermOptions, number: number, folded: Folded, calls?: CallChecks) {
     const { engine, ordering, clock, random, logger, limits, time, disk, tables, meter, tracer } = options
     this.number = number
     const couldAnswer = (): Promise<unknown> => Promise.all([ordering.confirm(), this.executor.drained()])
     // Most stores never use it, and confirming costs messages. Periodic commands run by this time.
-    const up = (): number => (this.#time ??= new LeaderUptime(clock, couldAnswer)).upMs
+    const up = (): number => {
+      // A command may keep its `at`, and a timer that starts after the term would never be cancelled.
+      if (!this.#hasEnded) this.#time ??= new LeaderUptime(clock, couldAnswer)
+      return this.#time?.upMs ?? 0
+    }
     if ([...engine.commands.values()].some(({ every }) => every !== undefined)) up()
     this.executor = new CommandExecutor(
       {
@@ -64,6 +69,7 @@ export class LeaderTerm {
   }
 
   end(): void {
+    this.#hasEnded = true
     this.#own.stop()
     this.#time?.stop()
     this.executor.end()
