@@ -40,11 +40,11 @@ function leaderBeside(
   return {
     runner,
     members,
-    announce(outline: string): void {
+    announce: (outline: string): void => {
       folded = { ...folded, memberSchemas: new Map([...memberSchemas, [third.id, outline]]) }
     },
     /** Lets time pass. @returns whether the leader has started the migration */
-    async hasMigrated(): Promise<boolean> {
+    hasMigrated: async (): Promise<boolean> => {
       await clock.advance(15_000)
       return commands.includes('.migrate')
     },
