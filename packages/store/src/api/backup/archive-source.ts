@@ -76,7 +76,7 @@ export async function describeArchive(
   const objects = new ArchiveObjects({ bucket, key, clock: systemClock, signal })
   const pointOf = ({ offset, timeMs }: ArchivePoint): ArchivePoint => ({ offset, timeMs })
   const described: ArchiveLineage[] = []
-  // The chunks say how far a lineage with a damaged head goes.
+  // A damaged head is ignored here, because the chunks also show where its lineage ends.
   for (const lineage of await lineagesIn(objects, () => undefined)) {
     const { id, bases } = lineage
     const { parent } = bases.length === 0 ? {} : await objects.manifest(bases.at(-1)!.name)

@@ -69,7 +69,7 @@ export async function openArchive<D extends Definition>(
         .catch((error: unknown) => backup[Symbol.asyncDispose]().then(() => Promise.reject(error)))
       return backup
     } catch (error) {
-      // An older base can stand in for a damaged one, but not for a chunk.
+      // Only damage to a segment of this base is worth trying an older base, which would need the same chunks.
       if (!(error instanceof StoreError)) throw error
       if (!segmentsOf(base).includes(error.details['object'] as string))
         throw error.code === 'STORE_ARCHIVE_GAP' ? (damage ?? error) : error
@@ -79,7 +79,10 @@ export async function openArchive<D extends Definition>(
   throw damage ?? (await whyNoBase(objects, destination))
 }
 
-/** The usual remedy for damage, an earlier point, would meet the same object. */
+/**
+ * Adds the remedy for later erasures that cannot be read. The usual one, an earlier restore point, would read
+ * the same objects and fail again.
+ */
 function explainUnknownErasures({ point }: Route): (error: unknown) => never {
   return (error) => {
     const code = errorCode(error)
@@ -166,7 +169,7 @@ async function replay<D extends Definition>(
       const message = `the replay does not give the state that the store had at offset ${offset}; restore with the definition that the store ran then`
       throw new StoreError('STORE_STATE_DIVERGED', message, { offset })
     }
-    // The results of commands may quote what is erased.
+    // Repeating erasures drops all stored results of commands, because they may quote the erased data.
     const purge = erasures === undefined ? route.purge : { position: 0, offset, timeMs: Infinity }
     if (purge !== undefined) node.replicated().sessions.replaceAnswers(purgedAnswer)
     await node.eventHistory.untilIndexed()
@@ -177,7 +180,7 @@ async function replay<D extends Definition>(
         : taken.history
     backup = await open({ ...taken, history }, options.onProgress)
   }).catch((error: unknown) => {
-    // The temporary store is not the caller's target.
+    // STORE_RESTORE_FAILED would blame the caller's target for a failure of the temporary store, so throw the cause.
     const { cause } = error as Error
     throw errorCode(error) === 'STORE_RESTORE_FAILED' && cause instanceof StoreError ? cause : error
   })
