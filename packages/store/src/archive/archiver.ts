@@ -29,7 +29,7 @@ export interface ArchiverOptions
 }
 
 const intervalMs = 1_000
-/** Milliseconds between a follower's looks at the bucket, while that may lack something. */
+/** Milliseconds between a follower's reads of the head, while the bucket may lack a batch or a base. */
 const followerIntervalMs = 4_000
 /** Milliseconds for which a closing node tries to make its last writes restorable. */
 const closeMs = 3_000
@@ -61,7 +61,7 @@ export class Archiver implements NodeArchiver {
   #leads = false
   #hasLeader = false
   #hasMoved = false
-  /** This node has led since it last read the head, and so wrote it last. */
+  /** This node has been the leader ever since it last read the head, so it need not read the head again. */
   #ownsHead = false
   #startedMs = -Infinity
   #lookedAtMs = -Infinity
@@ -86,6 +86,7 @@ export class Archiver implements NodeArchiver {
       (chunks?.hasBase === false ? chunks.head?.run.sinceMs : undefined) ?? unsentSinceMs ?? last.timeMs
     const { clock } = this.#options
     // A node that has just started has not read the head yet, which most likely covers its earlier writes.
+    // Without this cap, their age would show as lag.
     const upMs = clock.now() - this.#startedMs
     const mostMs = chunks === undefined && upMs < bounds.outageMs ? upMs : Infinity
     const lagMs =
@@ -229,7 +230,7 @@ export class Archiver implements NodeArchiver {
     const backlog = this.#backlog
     const { node, clock } = ports
     backlog.dropPurged()
-    // An empty store may yet be the target of a restore.
+    // An empty store begins no lineage, because it may still become the target of a restore.
     if (backlog.last.offset === 0) return
     if (this.#hasMoved) return this.#leads ? this.#writers?.chunks.send() : undefined
     const isTurn = (): boolean => this.#leads || (this.#hasLeader && this.#unsentMs > bounds.outageMs)
@@ -250,7 +251,8 @@ export class Archiver implements NodeArchiver {
     if (!isTurn()) return
     if (!this.#leads) this.#stoodInAtMs = clock.now()
     if (!chunks.continuesHead()) {
-      // A follower may have sent what this node has dropped. The head may then be ahead of a node that lags.
+      // Read the head again, because a follower may have sent the batches that this node has dropped. Without
+      // the barrier, a node that lags would take that head for another log's.
       await chunks.refresh()
       await node.barrier()
       if (chunks.isForked()) return this.#beginLineage(lineage, 'another log has written to its lineage')
@@ -258,7 +260,8 @@ export class Archiver implements NodeArchiver {
     }
     const hadBoundary = backlog.boundary !== undefined
     await chunks.send()
-    // Runs and bases begin between transactions. If the log ends in an abandoned one, only another write gives such a point.
+    // Runs and bases begin only between transactions. If the log ends in an abandoned transaction, write the
+    // lineage again to get such a point.
     if (!hadBoundary && backlog.boundary === undefined) await this.#recordLineage(lineage.id, lineage)
   }
 
@@ -275,7 +278,10 @@ export class Archiver implements NodeArchiver {
       )
   }
 
-  /** Nothing changes if another node has been faster. */
+  /**
+   * Stores the lineage `id`. The command changes nothing if another node has already replaced the lineage
+   * `replaced`.
+   */
   async #recordLineage(id: string, replaced: Lineage | undefined): Promise<void> {
     const { engine, restoredAt, commands } = this.#ports!.node
     const input = engine.encodeInput(lineageCommand, { id, restoredAt, replaces: replaced?.id })

@@ -5,9 +5,9 @@ import { syncDirectory } from '@quorate/base/durable-file'
 import type { Bucket } from './bucket.ts'
 
 const validName = /^[a-z0-9-]+(?:\/[a-z0-9-]+)*\/?$/
-/** Holds the files that are being written. Its name is not that of an object. */
+/** The folder of the files that are being written. No object can have this name, so `list` skips it. */
 const partialFolder = '.partial'
-/** Milliseconds after which a file in it is taken to be from a process that has died. */
+/** Milliseconds after which a partial file counts as left by a process that has died. */
 const abandonedMs = 3_600_000
 
 /**
@@ -65,7 +65,7 @@ async function makeDurable(directory: string): Promise<void> {
     await syncDirectory(dirname(made))
 }
 
-/** Such a file may hold data that has been erased since. */
+/** Deletes the partial files of dead processes. They would otherwise keep data that has been erased since. */
 async function removeAbandoned(partials: string): Promise<void> {
   for (const name of await readdir(partials)) {
     const { mtimeMs = Infinity } = (await stat(join(partials, name)).catch(ifMissing)) ?? {}

@@ -12,7 +12,7 @@ export interface Periods {
 export interface BaseFacts extends Pick<Periods, 'baseIntervalMs'> {
   readonly bases: readonly BaseName[]
   readonly run: number
-  /** Of the store. */
+  /** The store's offset. */
   readonly offset: number
   readonly lastPurge: PurgeStart | undefined
   readonly nowMs: number
@@ -26,7 +26,7 @@ export function whyBaseIsDue(facts: BaseFacts): 'gap' | 'purge' | 'interval' | u
   const { bases, run, offset, lastPurge, nowMs, baseIntervalMs } = facts
   const newest = bases.findLast((base) => base.run === run)
   if (newest === undefined) return 'gap'
-  // A clock that was ahead must not suspend the bases until that time comes.
+  // The absolute value keeps a base that was taken by a clock far ahead from suspending new bases until that time.
   const ageMs = Math.abs(nowMs - newest.takenAtMs)
   if (isAfter(lastPurge, newest) && ageMs >= Math.min(purgeIntervalMs, baseIntervalMs)) return 'purge'
   return offset > newest.offset && ageMs >= baseIntervalMs ? 'interval' : undefined
@@ -45,7 +45,10 @@ export function floorsOf(bases: readonly BaseName[], cutoffMs: number): BaseName
   return bases.filter(({ takenAtMs }) => takenAtMs <= cutoffMs).toReversed()
 }
 
-/** At the same offset, another run may continue in another log, as after a move, so only its own base can begin it. */
+/**
+ * Whether `floor` makes `base` unnecessary. A base of another run at the same offset stays: that run may
+ * continue in another log, as after a move, and only its own base can begin it.
+ */
 export function isBaseExpired(base: BaseName, floor: BaseName): boolean {
   return (
     base.offset < floor.offset ||
@@ -73,7 +76,10 @@ export function retentionIntervalMs({ retainMs, baseIntervalMs }: Periods): numb
   return Math.min(3_600_000, retainMs / 4, baseIntervalMs / 4)
 }
 
-/** When data that was erased at `erasedAtMs` must have left the bucket. The margin is for the base to be taken, and retention to run. */
+/**
+ * The time by which data that was erased at `erasedAtMs` must have left the bucket. It includes a margin for
+ * writing the next base and running retention.
+ */
 export function erasureDeadlineMs(erasedAtMs: number, periods: Periods): number {
   return erasedAtMs + periods.retainMs + periods.baseIntervalMs + 2 * retentionIntervalMs(periods)
 }
@@ -85,7 +91,10 @@ export function isBeyond(point: { readonly offset: number; readonly timeMs: numb
   return point.offset > (until.offset ?? Infinity) || point.timeMs > (until.timeMs ?? Infinity)
 }
 
-/** Where a restore can begin, best first, and the first base that is too late. The log's time can go back, so none after that one counts. */
+/**
+ * The bases at which a restore can begin, best first, and the first base beyond `until`. No base after that
+ * one is usable, even with an earlier time, because the log's time can go back.
+ */
 export function basesFor(
   bases: readonly BaseName[],
   until: Until,

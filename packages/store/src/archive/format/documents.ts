@@ -7,15 +7,18 @@ import type { Outline } from '../../schema/codecs/shape.ts'
 
 const count = z.number().nonnegative()
 
-/** In place of the hash of a node that has changed rows ahead of their migration. No other node, and no replay, has that hash. */
+/**
+ * Recorded instead of the state hash when a node has changed rows ahead of their migration. No replay gives
+ * that node's hash, so a restore would report a divergence.
+ */
 export const unknownHash = 0
 
 const pointSchema = z.object({
-  /** Of the batch. */
+  /** The id of the batch. */
   id: count,
   position: count,
   timeMs: count,
-  /** Of the image after it. */
+  /** The offset of the image after the batch. */
   offset: count,
   hash: count,
   /** The offset of the last erasure so far, or 0. */
@@ -42,7 +45,7 @@ export const manifestSchema = z.object({
   point: pointSchema,
   parent: z.string().optional(),
   previous: z.string().optional(),
-  /** No erasure or purge since the previous base is older than this. */
+  /** A lower bound on the times of the erasures and purges since the previous base. */
   erasedAtMs: count.optional(),
   header: z.object({
     offset: count,
@@ -63,7 +66,7 @@ export function segmentsOf({ start, records, history }: Manifest): string[] {
   return [start, ...records, ...(history?.segments ?? [])]
 }
 
-/** Says that some node was writing a base at that time. */
+/** Shows that the node `writer` was writing a base at `atMs`, so that other nodes do not begin one too. */
 export const busySchema = z.object({ atMs: count, writer: count })
 
 /** A committed batch, and the offset and the hash of the image after it. */

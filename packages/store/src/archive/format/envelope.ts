@@ -11,13 +11,13 @@ const headerBytes = magic.length + 2
 const saltBytes = 32
 const tagBytes = 16
 const checksumBytes = 32
-/** A chunk ends after 4 MiB, and a segment after 8, with one more batch or record. */
+/** Limits decompression. A valid chunk has at most 4 MiB and a segment 8 MiB, plus one batch or record. */
 const maxContentBytes = 1_073_741_824
 
 /** Compresses the contents of an object with Zstandard. */
 export type Compress = (contents: Uint8Array) => Promise<Uint8Array> | Uint8Array
 
-/** It runs outside the event loop. */
+/** Compresses outside the event loop. */
 export const compressInBackground: Compress = (contents) =>
   promisify(zlib.zstdCompress)(contents, { params: { [zlib.constants.ZSTD_c_compressionLevel]: 1 } })
 
@@ -26,7 +26,8 @@ export function seal(name: string, compressed: Uint8Array, key: Uint8Array | und
   const parts: Uint8Array[] = [magic, Uint8Array.of(version, Number(key !== undefined))]
   if (key === undefined) parts.push(compressed)
   else {
-    // The port for randomness is seeded in tests, and a repeated salt would reveal the contents.
+    // The salt does not come from the `Random` port: tests seed that port, and a repeated salt would reveal
+    // the contents.
     const salt = randomBytes(saltBytes)
     const cipher = createCipheriv('aes-256-gcm', ...secretsOf(key, salt)).setAAD(Buffer.from(name))
     parts.push(salt, cipher.update(compressed), cipher.final(), cipher.getAuthTag())
@@ -49,7 +50,10 @@ export function unseal(name: string, bytes: Uint8Array, key: Uint8Array | undefi
   return parsed(name, () => zlib.zstdDecompressSync(compressed, { maxOutputLength: maxContentBytes }))
 }
 
-/** Identifies the contents of a segment. With a key, it does not let anyone confirm a guess of them. */
+/**
+ * Identifies the contents of a segment. With a key, the digest is an HMAC, so that a reader of the names
+ * cannot confirm a guess of the contents.
+ */
 export function digestOf(contents: Uint8Array, key: Uint8Array | undefined): string {
   const hash =
     key === undefined
@@ -88,7 +92,10 @@ function decrypted(name: string, body: Uint8Array, key: Uint8Array): Uint8Array 
   }
 }
 
-/** Each object has a key of its own, so there is no limit on the number of objects. */
+/**
+ * Derives a key and a nonce for one object. With one key for all objects, the risk of a repeated nonce would
+ * limit their number.
+ */
 function secretsOf(key: Uint8Array, salt: Uint8Array): [key: Buffer, nonce: Buffer] {
   const secrets = derived(key, salt, 'object', 44)
   return [secrets.subarray(0, 32), secrets.subarray(32)]

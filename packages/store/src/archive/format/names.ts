@@ -57,7 +57,10 @@ export function beforeChunksAt(lineage: string, offset: number): string {
   return folderOf('chunks', lineage) + joined(offset)
 }
 
-/** No base writes a name that an earlier one has used, so a late deletion cannot remove a segment that is needed again. */
+/**
+ * The name includes the time at which the base began. If a later base could write the same name, a late
+ * deletion might remove a segment that is needed again.
+ */
 export function segmentName(lineage: string, begunAtMs: number, digest: string): string {
   return `${folderOf('segments', lineage)}${joined(begunAtMs)}-${digest}`
 }

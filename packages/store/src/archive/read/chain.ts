@@ -17,7 +17,10 @@ export class Chain {
   readonly #lineage: StoredLineage
   #id: number
   #offset: number
-  /** The first chunk that could not be read, and the first that begins too late, since the last that continued the chain. */
+  /**
+   * Since the chain last advanced: the error of the first unreadable chunk, and the first chunk that begins
+   * too late.
+   */
   #damage: StoreError | undefined
   #unconnected: ChunkName | undefined
 
@@ -28,7 +31,7 @@ export class Chain {
     this.#offset = base.offset
   }
 
-  /** Ends where no chunk continues. */
+  /** Yields the complete transactions after the base, until no chunk continues the chain. */
   async *transactions(): AsyncGenerator<Transaction, void, undefined> {
     let batches: Transaction['batches'][number][] = []
     for await (const name of chunksFrom(this.#objects, this.#lineage.id, this.#offset)) {
@@ -40,7 +43,7 @@ export class Chain {
         this.#offset = batch.offset
         this.#damage = undefined
         this.#unconnected = undefined
-        // A transaction whose end never came is as if it had not begun.
+        // A new transaction discards the batches of an earlier one that never ended.
         if (!decoded.continues) batches = []
         batches.push({ ...batch, decoded })
         if (!decoded.isContinued)
@@ -88,7 +91,7 @@ export async function missingBases(
   { bases, head }: StoredLineage,
 ): Promise<string[]> {
   const named = [head?.base]
-  // This only improves the message of another error.
+  // A damaged manifest is ignored, because the result only improves the message of another error.
   for (const { name } of bases)
     named.push((await objects.manifest(name).catch(ifDamaged(() => undefined)))?.previous)
   return named

@@ -24,7 +24,7 @@ export interface Destination {
 /** The batches from a base to a point. */
 export interface Route {
   readonly point: Pick<Point, 'offset' | 'hash' | 'timeMs'>
-  /** Each reads some complete transactions. */
+  /** Each step reads the batches of some complete transactions. */
   readonly steps: readonly (() => Promise<readonly ArchivedBatch[]>)[]
   /** The last purge on the way. */
   readonly purge: PurgeStart | undefined
@@ -65,7 +65,8 @@ export async function findRoute(
     for (const batch of batches) bytes += batch.bytes.length
     if (bytes >= stepBytes) await endStep()
   }
-  // Without a later transaction, only the offset of a later base, or the end, shows that no write is missing.
+  // Unless the chain has passed `until`, it must reach the requested offset, the next base or the end.
+  // Otherwise writes may be missing.
   const target = until.offset ?? basesFor(lineage.bases, until).next?.offset ?? end.offset
   if (!hasPassed && point.offset < target) throw await chain.whyEnded(target)
   if (step.length > 0) await endStep()

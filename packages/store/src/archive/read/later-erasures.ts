@@ -22,7 +22,7 @@ export class LaterErasures {
   readonly offsets = new Set<number>()
   /** By the offset of each event, the record of its mask, or undefined if it was removed. */
   readonly #events = new Map<number, Uint8Array | undefined>()
-  /** By the offset of each masked event, that of the last erasure that has masked it. */
+  /** By the offset of each masked event, the offset of the last erasure that has masked it. */
   readonly #maskedAt = new Map<number, number>()
   readonly #point: number
 
@@ -82,7 +82,7 @@ export class LaterErasures {
     const masked: (readonly [TypeId, number])[] = []
     const erased = (entry: HistoryEntry): HistoryEntry[] => {
       if ('registry' in entry) {
-        // It follows the events.
+        // The registry comes after the events, so `masked` is complete here.
         const registry = TypeRegistry.decode(entry.registry)
         for (const [typeId, offset] of masked) registry.masked(typeId, catalog.taggers.get(typeId)!, offset)
         return [{ ...entry, registry: registry.encode() }]
@@ -107,7 +107,7 @@ export class LaterErasures {
     let cause: unknown
     try {
       const decoded = catalog.decode(mask)
-      // A mask keeps the fields that it does not change, even if they break a rule.
+      // A mask may break a rule if its original does too, because it keeps the fields that it does not change.
       if (decoded !== undefined && (fits(decoded) || !fits(catalog.decode(record)))) return decoded
     } catch (error) {
       cause = error
@@ -118,7 +118,10 @@ export class LaterErasures {
     throw new StoreError('STORE_ARCHIVE_ERASURES', message, { offset: this.#point }, { cause })
   }
 
-  /** `other` is not an ancestor of a lineage that was merged before. */
+  /**
+   * Adds the erasures of another lineage. Ancestors must be merged first, or an earlier mask would be taken
+   * for a conflict.
+   */
   #merge(other: LaterErasures): void {
     for (const [offset, mask] of other.#events) {
       const own = this.#events.get(offset)
@@ -176,7 +179,7 @@ async function* eventsIn(
     for (const entry of decodeEntries(segment)) if ('record' in entry) yield entry
 }
 
-/** A view would retain its segment or chunk. */
+/** Copies a record, because a view of it would keep its whole segment or chunk in memory. */
 function copied({ record }: Pick<EventEntry, 'record'>): Uint8Array {
   return Uint8Array.from(record)
 }

@@ -25,7 +25,8 @@ export async function lineagesIn(
   objects: ArchiveObjects,
   onDamage: (error: StoreError) => void,
 ): Promise<StoredLineage[]> {
-  // The heads come first, so that a store that is still writing has no base in a head that the list lacks.
+  // Read the heads before the bases. Otherwise a running store could add a base in between, and its head
+  // would name a base that the list lacks.
   const heads = new Map<string, Head | undefined>()
   for await (const name of objects.list('heads/'))
     heads.set(lineageIn(name), await objects.head(lineageIn(name)).catch(ifDamaged(onDamage)))
@@ -53,7 +54,8 @@ export function chooseLineage(
   const oldest = all
     .toSorted((one, other) => (one.bases[0]?.timeMs ?? 0) - (other.bases[0]?.timeMs ?? 0))
     .slice(0, 1)
-  // After the last write of one lineage, a restored store may have run before it had a base.
+  // A time after the last write of the only lineage that has begun is ambiguous: a restored store may have
+  // run then, before its first base.
   const hasEnded = begun.length === 1 && (until.timeMs ?? 0) > (begun[0]!.head?.last.timeMs ?? 0)
   const unnamed = hasEnded ? all : begun.length > 0 ? begun : oldest
   const chosen = wanted === undefined ? unnamed : all.filter(({ id }) => id === wanted)

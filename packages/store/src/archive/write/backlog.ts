@@ -56,7 +56,8 @@ export class Backlog {
   }
 
   add(batch: Batch, { position, bytes }: OrderedBatch, applied: Applied): void {
-    // A restore cannot replay these, so a base must follow.
+    // A restore cannot replay a batch that replaces the state or changes the era, so the backlog starts over
+    // and a base must follow.
     if (batch.replaces === true || eraOf(applied) !== this.#era) return this.reset(applied, position)
     assertInvariant(batch.previous === this.last.id, 'the batches of a backlog are consecutive')
     const kind = batch.history?.mark?.kind
@@ -94,7 +95,10 @@ export class Backlog {
     return true
   }
 
-  /** Ends a chunk at the point of a base, so that no chunk outlives the base before it only for its last batches. */
+  /**
+   * Makes a chunk end at the point of a base. A chunk that spanned that point would keep its earlier batches
+   * in the bucket after they have expired.
+   */
   cutAt({ id }: Point): void {
     this.#cutId = id
   }
@@ -137,7 +141,7 @@ export class Backlog {
   }
 }
 
-/** Without the other fields that `point` may have. */
+/** Copies only the fields of a {@link Point}, without others such as the bytes of a batch. */
 export function pointIn({ id, position, timeMs, offset, hash, erasureOffset }: Point): Point {
   return { id, position, timeMs, offset, hash, erasureOffset }
 }
@@ -153,7 +157,7 @@ function eraOf({ history }: Applied): string {
       : `${phase} with tags`
 }
 
-/** Of a step of a rewrite or a purge, a restore needs only the ids, the time and the kind. */
+/** Encodes a step of a rewrite or a purge without its contents. A restore needs only its ids, its time and its kind. */
 function withoutContents(batch: Batch): Uint8Array {
   const out = new ByteWriter(64)
   const { kind, offset } = batch.history!.mark!

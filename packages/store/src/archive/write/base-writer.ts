@@ -10,7 +10,10 @@ import type { WriterPorts } from './ports.ts'
 import { cutIntoSegments, endsOfEntries, endsOfRecords } from '../format/segments.ts'
 import type { VerifiedSegments } from './verified-segments.ts'
 
-/** A node that writes a base says so this often, and the others leave it to that node for four times as long. */
+/**
+ * Milliseconds between updates of the busy marker. Other nodes begin no base until the marker is four times
+ * this old.
+ */
 const busyIntervalMs = 5_000
 const lengthBytes = 4
 
@@ -20,7 +23,7 @@ export class BaseWriter {
   readonly #chunks: ChunkWriter
   readonly #verified: VerifiedSegments
   readonly #id: number
-  /** A failed attempt leaves its segments, by digest, to the next. */
+  /** The current attempt, and the segments that it has written, by digest. A retry reuses them. */
   #attempt: { readonly begunAtMs: number; readonly written: Map<string, string> } | undefined
 
   constructor(ports: WriterPorts, chunks: ChunkWriter, verified: VerifiedSegments) {
@@ -30,10 +33,10 @@ export class BaseWriter {
     this.#id = Math.floor(ports.random() * 2 ** 52)
   }
 
-  /** This only saves work: two bases at once do no harm. */
+  /** Whether another node is writing a base. The check only saves work: two bases at once do no harm. */
   async isOtherNodeBusy(): Promise<boolean> {
     const { objects, clock } = this.#ports
-    // The next base replaces a damaged one.
+    // A damaged busy marker counts as absent. Writing the next base replaces it.
     const busy = await objects.findJson(this.#busyName, busySchema).catch(ifDamaged(() => undefined))
     return (
       busy !== undefined &&
@@ -50,7 +53,7 @@ export class BaseWriter {
     const done = new AbortController()
     const saying = (async () => {
       for (;;) await sleep(clock, busyIntervalMs, done.signal).then(sayBusy)
-      // If the bucket fails, so does the base, which reports that.
+      // This error can be ignored: if the bucket is failing, writing the base fails too and reports it.
     })().catch(() => undefined)
     try {
       await this.#write(parent)
@@ -108,7 +111,10 @@ export class BaseWriter {
     await this.#chunks.refreshBases()
   }
 
-  /** It runs in the same turn as the one that takes the image. */
+  /**
+   * The point and the name of the new base. It must run in the tick that takes the image, or the point could
+   * be that of a later batch.
+   */
   #moment(
     previous: BaseName | undefined,
   ): { point: Point; base: BaseName; erasedAtMs: number | undefined } | undefined {
@@ -126,7 +132,10 @@ export class BaseWriter {
     return { point, base, erasedAtMs: previous && erasedSince(previous, this.#ports) }
   }
 
-  /** The records of a snapshot, whose own pieces end at sizes that any change moves. */
+  /**
+   * Yields the records of a snapshot without the framing. Any change moves the ends of the snapshot's pieces,
+   * so framed segments could not be shared between bases.
+   */
   async *#unframed(pieces: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
     const { clock, signal } = this.#ports
     for await (const piece of { [Symbol.asyncIterator]: () => pieces }) {
@@ -151,7 +160,7 @@ export class BaseWriter {
   }
 }
 
-/** A time that no erasure or purge after `base` is older than, if there is one. */
+/** A lower bound on the times of the erasures and purges after `base`; undefined if there are none. */
 export function erasedSince(base: BaseName, { node }: Pick<WriterPorts, 'node'>): number | undefined {
   const { history: { erasure } = {}, purge: { last } = {} } = node.replicated()
   const times = isAfter(last, base) ? [last.timeMs] : []

@@ -7,7 +7,7 @@ import type { WriterPorts } from './ports.ts'
 /** Sends the backlog to one lineage, and keeps what this node knows of that lineage. Several nodes may do so at once. */
 export class ChunkWriter {
   readonly lineage: string
-  /** Undefined if the bucket has none, or has not been asked. */
+  /** The latest head that this node knows. Undefined if the bucket has none, or before the first `refresh`. */
   head: Head | undefined
   bases: readonly BaseName[] = []
   readonly #ports: WriterPorts
@@ -38,7 +38,7 @@ export class ChunkWriter {
     const onDamage = (err: Error): void =>
       logger.warn({ code: 'STORE_ARCHIVE_DAMAGED', err }, `${err.message}; replacing it`)
     this.#stored = await objects.head(this.lineage).catch(ifDamaged(onDamage))
-    // A request that arrived late may have put an older head back.
+    // Keep this node's head if the stored one is older: a delayed write may have put an old head back.
     const stored = this.#stored
     const own = this.head
     if (stored !== undefined && (backlog.sent(stored.last) || stored.last.offset >= (own?.last.offset ?? 0)))
@@ -49,7 +49,7 @@ export class ChunkWriter {
   async refreshBases(): Promise<void> {
     const known = this.bases.at(-1)
     const bases = await this.#ports.objects.bases(this.lineage)
-    // Retention deletes a base only after a later one.
+    // Retention deletes a base only if a later one exists, so something else has deleted this one.
     if (known !== undefined && bases.every(({ offset }) => offset < known.offset))
       this.distrustBases(`the object ${known.name}`)
     this.#distrusted = new Set(bases.map(({ name }) => name).filter((name) => this.#distrusted.has(name)))
@@ -106,7 +106,8 @@ export class ChunkWriter {
   async send(): Promise<void> {
     const { objects, backlog, retainMs } = this.#ports
     for (const { position } = backlog.last; ;) {
-      // The last request may have taken minutes.
+      // Check before each chunk: the last request may have taken minutes, in which a purge's grace period may
+      // have ended.
       backlog.dropPurged()
       if (!this.continuesHead()) break
       const before = this.head!

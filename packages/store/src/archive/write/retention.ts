@@ -19,7 +19,7 @@ export async function expire(lineage: string, ports: Ports): Promise<void> {
   const bases = await objects.bases(lineage)
   const floor = await firstIntact(floorsOf(bases, clock.wallTime() - retainMs), ports)
   if (floor === undefined) return
-  // First the manifests, so that no base is left without its chunks or segments.
+  // Delete the manifests first, so that an interruption leaves no base without its chunks or segments.
   for (const base of bases) if (isBaseExpired(base, floor)) await objects.delete(base.name)
   async function* chunks(): AsyncGenerator<string, void, undefined> {
     for await (const name of objects.list(folderOf('chunks', lineage))) {
@@ -47,14 +47,15 @@ export async function expireRelatives({ id, ancestors }: Lineage, ports: Ports):
   const family = new Set([id, ...ancestors])
   const parents = await parentsOf(family, ports)
   for (const member of family) for (const [other, parent] of parents) if (parent === member) family.add(other)
-  // Children come first. Only its parent shows that a lineage is a relative, so the parent must outlast it.
+  // Expire children before their parents. A lineage is known as a relative only through its parent, so it
+  // would stay forever if the parent went first.
   for (const member of [...family].slice(1).toReversed()) {
     const isNeeded = parents.has(member) && [...parents.values()].includes(member)
     if (await expireOther(member, isNeeded, ports)) parents.delete(member)
   }
 }
 
-/** By each lineage that is not `known`, its parent. */
+/** Maps each lineage that is not in `known` to its parent. */
 async function parentsOf(
   known: ReadonlySet<string>,
   { objects, logger }: Ports,
@@ -81,7 +82,7 @@ async function expireOther(lineage: string, isNeeded: boolean, given: Ports): Pr
   const { objects, clock } = given
   const head = await objects.head(lineage)
   const bases = await objects.bases(lineage)
-  // Its store may still run, as it does beside a drill.
+  // The store of that lineage may still run, as during a restore drill, so its own retention applies if that is longer.
   const ports = { ...given, retainMs: Math.max(given.retainMs, head?.retainMs ?? 0) }
   const newestMs = bases.reduce(
     (newest, { takenAtMs }) => Math.max(newest, takenAtMs),
@@ -89,13 +90,16 @@ async function expireOther(lineage: string, isNeeded: boolean, given: Ports): Pr
   )
   if (isNeeded || newestMs > clock.wallTime() - ports.retainMs)
     return expire(lineage, ports).then(() => false)
-  // After an interruption, only a base would show that it is a relative.
+  // Delete the bases last. After an interruption, only a base shows that the lineage is a relative.
   for (const kind of ['chunks', 'segments', 'busy', 'heads', 'bases'] as const)
     await deleteAll(objects.list(folderOf(kind, lineage)), ports)
   return true
 }
 
-/** An older base is deleted only when a newer one has been read back. */
+/**
+ * The first of `bases` that can be read back whole. Without this check, retention could delete the last
+ * intact base in favour of a damaged one.
+ */
 async function firstIntact(
   bases: readonly BaseName[],
   { objects, verified, logger }: Ports,

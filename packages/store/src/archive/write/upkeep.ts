@@ -33,7 +33,7 @@ export class Upkeep {
     this.#writer = new BaseWriter(ports, chunks, this.#verified)
   }
 
-  /** Erased data that the bucket should no longer have. */
+  /** Reports erased data that may still be in the bucket after its deadline. */
   get trouble(): Trouble | undefined {
     const { bases } = this.#chunks
     const newest = bases.at(-1)
@@ -54,7 +54,10 @@ export class Upkeep {
     if (this.#isBaseDue && chunks.continuesHead()) await this.#writer.write(this.#lineage.ancestors[0])
   }
 
-  /** Looks for the newest base often while the store writes, and for its segments and chunks as often as retention runs. */
+  /**
+   * Checks that the newest base exists, often while the store writes. Its segments and chunks are checked
+   * only as often as retention runs.
+   */
   async auditIfDue(): Promise<void> {
     const { objects, clock } = this.#ports
     const chunks = this.#chunks
@@ -94,7 +97,8 @@ export class Upkeep {
     const { node, clock, baseIntervalMs } = this.#ports
     const { head, bases } = this.#chunks
     const { state, purge, history } = node.replicated()
-    // The history that is being switched on ends the run when it is complete.
+    // No base is due while the history is being switched on: completing that ends the run, which then needs
+    // another base.
     if (head === undefined || (history !== undefined && history.phase !== 'complete')) return false
     const facts = { bases, run: head.run.id, offset: state.offset, lastPurge: purge?.last }
     return whyBaseIsDue({ ...facts, baseIntervalMs, nowMs: clock.wallTime() }) !== undefined
@@ -105,7 +109,7 @@ export class Upkeep {
     await this.#chunks.refreshBases()
     const times = new Map<string, number | undefined>()
     for (const { name } of this.#chunks.bases.slice(1)) {
-      // Retention reports a damaged manifest.
+      // A damaged manifest is ignored here, because retention reports it.
       const read = async (): Promise<number | undefined> =>
         (await objects.manifest(name).catch(ifDamaged(() => undefined)))?.erasedAtMs
       times.set(name, this.#erasedAtMs.has(name) ? this.#erasedAtMs.get(name) : await read())

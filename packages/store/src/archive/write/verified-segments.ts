@@ -1,7 +1,10 @@
 import type { Logger } from '@quorate/base'
 import { type ArchiveObjects, ifDamaged } from '../objects.ts'
 
-/** Reads a segment once in each process, before a base shares it or retention relies on it. */
+/**
+ * Verifies a segment before a base shares it or retention relies on it, and remembers the intact ones until
+ * `forget`.
+ */
 export class VerifiedSegments {
   readonly #objects: ArchiveObjects
   readonly #logger: Logger
@@ -20,7 +23,7 @@ export class VerifiedSegments {
     return true
   }
 
-  /** So that what has become damaged since is noticed, and the set stays small. */
+  /** Has every segment verified again. Otherwise later damage would go unnoticed, and the set would keep growing. */
   forget(): void {
     this.#intact = new Set()
   }
