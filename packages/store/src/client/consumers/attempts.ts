@@ -24,7 +24,7 @@ export interface Attempt extends Step {
   readonly check?: () => void
 }
 
-/** The events are handled, or the event is parked; or else the milliseconds until they are read and tried again. */
+/** The result of an attempt. A number is the delay in milliseconds before the events are read and tried again. */
 export type Outcome = 'handled' | 'parked' | number
 
 type Failure = { readonly cause: unknown }
@@ -35,7 +35,7 @@ interface Unhandled {
   failures: number
   /** The term in which it was last delivered. */
   term?: ConsumerTerm
-  /** When the leader last got its failure. */
+  /** When this process last reported the event's failure to the leader. */
   reportedMs?: number
   /** A call that had stalled has returned after all. */
   hasReturned: boolean
@@ -54,7 +54,7 @@ export class Attempts {
   readonly #unhandled = new Map<number, Unhandled>()
   readonly #timers = new Set<Cancel>()
   #size: number
-  /** So many of the next events are delivered one by one. */
+  /** The number of next events to deliver one by one, after a batch has stalled. */
   #singles = 0
 
   constructor(ports: ConsumerPorts, spec: ConsumerSpec) {
@@ -73,7 +73,10 @@ export class Attempts {
     return [...this.#unhandled.values()].reduce((most, { dueMs }) => Math.max(most, nowMs - dueMs), 0)
   }
 
-  /** An event keeps failing in this process. The store knows that too, unless its leader runs release 9bc87017. */
+  /**
+   * Reports an event that keeps failing in this process. The store records the failure too, unless its leader
+   * runs release 9bc87017.
+   */
   get trouble(): Trouble | undefined {
     const [offset] =
       [...this.#unhandled].find(([, { failures, term }]) => failures > 0 && term?.isActive) ?? []
@@ -112,7 +115,8 @@ export class Attempts {
     )
     const returned = this.#call(attempt, calls, term.signal)
     const result = await this.#within(this.#spec.stallMs, returned)
-    // The time may have gone into a command that waits for a leader.
+    // The handler may have timed out in a command that waits for a leader. That command may still commit, so
+    // wait for its outcome.
     if (result === timedOut) await calls.settled()
     const failure = result === timedOut ? this.#stalled(offset) : result
     if (calls.hasCommitted) {
@@ -124,13 +128,13 @@ export class Attempts {
     if (calls.outage !== undefined) throw calls.outage
     if (failure === undefined) return term.finish(attempt).then(() => this.#handled(offset))
     if (result !== timedOut) return term.isActive ? this.#failed(term, attempt, own, failure) : 0
-    // Halving would take `stallMs` for each step.
+    // Retry the events of a stalled batch one by one. Halving the batch would cost `stallMs` for each step.
     if (!isAlone) this.#singles = attempt.events.length
     void returned.then(
       (late) => (own.hasReturned ||= isAlone && late === undefined && calls.outage === undefined),
     )
     const outcome = await this.#failed(term, attempt, own, failure).finally(() => term.end())
-    // Another process may take over meanwhile. Until one does, the stalled call can still commit.
+    // Wait before the retry, so that another process can take over. Until one does, the stalled call can still commit.
     if (typeof outcome === 'number') await this.#within(1.5 * this.#spec.leaseMs, returned)
     return outcome
   }
@@ -214,7 +218,7 @@ export class Attempts {
     const failures = own.failures++
     if (failures < retries) {
       logger.warn(fields, 'the handler of a consumer has failed; retrying')
-      // Only the leader's memory has the message, so a new leader needs it again.
+      // Repeat the report now and then: the leader keeps the message only in memory, so a new leader lacks it.
       if (clock.now() - (own.reportedMs ?? -Infinity) >= bounds.stallMs) {
         own.reportedMs = clock.now()
         await term.report(offset, failure.cause)

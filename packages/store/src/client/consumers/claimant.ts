@@ -22,7 +22,7 @@ export class Claimant {
   #last: Claim | undefined
   #coveredUntil: number | undefined
   #hasWarned = false
-  /** What `'now'` stands for while the claims wait for an upgrade. */
+  /** The offset that `after: 'now'` stands for while claims fail with STORE_UPGRADE_PENDING. */
   #present: number | undefined
 
   constructor(ports: ConsumerPorts, spec: ConsumerSpec, signal: AbortSignal) {
@@ -32,12 +32,12 @@ export class Claimant {
     this.#spec = spec
   }
 
-  /** By the last response. */
+  /** Whether this process holds the name, according to the last response. */
   get isHolder(): boolean {
     return this.#last?.holder === this.holder
   }
 
-  /** Whether it is settled where a new name starts. */
+  /** Whether the start of a new name is fixed. With `after: 'now'`, that takes a response from the store. */
   get hasStart(): boolean {
     return this.#spec.after !== 'now' || this.#last !== undefined || this.#present !== undefined
   }
@@ -50,7 +50,8 @@ export class Claimant {
     const askedMs = clock.now()
     const needsAllMembers = isScheduled || onFailure === 'pause'
     const { silence, answeredMs = 0, leaseMs: othersMs = 0 } = this.#last ?? {}
-    // A longer interval is an outage, in which the holder could not renew either.
+    // The time since the last response counts as silence for at most a third of the lease. A longer interval
+    // is an outage, in which the holder could not renew either.
     const seen = silence && { ...silence, ms: silence.ms + Math.min(askedMs - answeredMs, othersMs / 3) }
     const known = { query: canonical(requested), nodeId, coveredUntil: this.#coveredUntil, seen }
     const after = this.#present ?? this.#spec.after
@@ -77,7 +78,10 @@ export class Claimant {
     this.#last &&= { ...this.#last, holder: 0 }
   }
 
-  /** Whether the nearest node knows of this holder. It is only a hint, so it never fails: the next claim reports an outage. */
+  /**
+   * Whether `holder` has the name according to the nearest node; undefined if that is unknown. Errors are
+   * ignored, because this is only a hint and the next claim reports an outage.
+   */
   async isHeldBy(holder: number): Promise<boolean | undefined> {
     if (this.#last?.queries === undefined) return undefined
     return this.#ports.survey.holder(this.#spec.name).then(

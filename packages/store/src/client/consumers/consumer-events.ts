@@ -37,7 +37,11 @@ export class ConsumerEvents {
     this.#term = term
   }
 
-  /** A page ends before an event that cannot be decoded, unless that is its first. @throws STORE_EVENT_UNREADABLE */
+  /**
+   * Decodes a page up to the first unreadable event, so that the events before it are delivered.
+   *
+   * @throws STORE_EVENT_UNREADABLE if no wanted event precedes it
+   */
   decode(page: Page, isWanted: (entry: EventEntry) => boolean = () => true): ReadPage {
     const decoder = new EventDecoder(this.#ports.engine.events, {
       query: this.#spec.query,

@@ -25,7 +25,11 @@ export function askConsumer(
   return ask(ports, consumerCommand, { name, request })
 }
 
-/** Sends it a newer request. @throws STORE_UPGRADE_PENDING from a leader of release 9bc87017 */
+/**
+ * Sends the leader a request that release 9bc87017 does not know.
+ *
+ * @throws STORE_UPGRADE_PENDING from a leader of that release
+ */
 export function askConsumers<Result = void>(
   ports: AskingPorts,
   name: string,

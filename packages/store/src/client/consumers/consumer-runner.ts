@@ -15,7 +15,10 @@ import { Scheduler } from './scheduler.ts'
 import { bounds } from '../../problems/problem.ts'
 import { Retry } from '../../problems/retry.ts'
 
-/** A waiting process asks its nearest node this often whether the name is free. That costs the leader nothing. */
+/**
+ * Milliseconds between a waiting process's checks whether the name is free. They go to its nearest node, and
+ * cost the leader nothing.
+ */
 const lookMs = 200
 
 /** Competes for one consumer, and runs a term whenever this process holds it. */
@@ -118,7 +121,8 @@ export class ConsumerRunner implements Consumer {
       what: `the consumer ${JSON.stringify(name)} cannot advance`,
       afterMs: Math.max(leaseMs, bounds.outageMs),
     })
-    // A process of the earlier release may hold the name meanwhile, so this wait is no stall of the consumer.
+    // Waiting for an upgrade is reported separately from a stall, because a process of the earlier release
+    // may be running the consumer meanwhile.
     using upgrade = new Retry(this.#ports, {
       ...policy,
       code: 'STORE_UPGRADE_PENDING',
@@ -137,12 +141,14 @@ export class ConsumerRunner implements Consumer {
         retry.succeeded()
         if (term === undefined) await this.#waitForName()
       } catch (err) {
-        // A restore that loses events also loses the positions after them, so the stored one is valid, unless it came from `after`.
+        // A restore that loses events also loses the positions after them, so the consumer can continue from
+        // the stored position. A position that came from `after` would fail again.
         const isAhead = errorCode(err) === 'STORE_HISTORY_LOST' && (this.#term?.handled ?? after) !== after
-        // `failed` reports an impossible `after`, as it does the other errors of `subscribe`.
+        // An impossible `after` does not reject `consume`. It resolves `failed`, like the other errors of `subscribe`.
         if (['STORE_HISTORY_LOST', 'STORE_HISTORY_GONE'].includes(errorCode(err) ?? '')) this.#started()
         if (!isOutage(err) && !isAhead) throw err
-        // With `after: 'now'`, the caller relies on getting each event that is written after `consume` has resolved.
+        // With `after: 'now'`, `consume` must not resolve before the start is fixed, or the caller could miss
+        // events that it writes next.
         if (this.#claimant.hasStart || signal.aborted) this.#started()
         if (signal.aborted) return
         logger.warn({ err, consumer: name }, 'a consumer continues from its stored position')
@@ -191,14 +197,17 @@ export class ConsumerRunner implements Consumer {
     }
   }
 
-  /** Retention may have erased events while no process handled them. Their tags are gone, so only their types tell. */
+  /**
+   * Warns if events were erased before the consumer handled them, as by retention. Their tags are gone, so
+   * the count goes by type and is an upper bound.
+   */
   async #warnIfOvertaken({ ports, spec, term, events }: TermParts): Promise<void> {
     const { position, queries } = term.first
     if (queries === undefined) return
     const found = await events
       .erasures(Math.max(position, queries.startedAt, this.#noticed), 0)
       .catch((error: unknown) => {
-        // The nearest node of a client runs release 9bc87017.
+        // Skip the check if a client's nearest node runs release 9bc87017, which cannot list erasures.
         if (errorCode(error) !== 'STORE_UPGRADE_PENDING') throw error
       })
     this.#noticed = found?.end ?? this.#noticed

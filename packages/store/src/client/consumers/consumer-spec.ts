@@ -101,7 +101,8 @@ export function specOf(
     engine.events,
     'consume',
   )
-  // A query by type also finds the unknown versions of that type, which are never skipped.
+  // To skip unknown types, a filter without types gets all the known ones. It still finds unknown versions of
+  // those, which are never skipped.
   const known = data.unknown === 'skip' ? [...engine.events.taggers.keys()] : []
   const query = filters.map(({ tags, typeIds }) => ({ tags, typeIds: typeIds.length > 0 ? typeIds : known }))
   const requested = data.erasures ? [...query, erasuresFilter] : query
@@ -141,7 +142,10 @@ const outages: ReadonlySet<string | undefined> = new Set([
   'STORE_UPGRADE_PENDING',
 ])
 
-/** Whether a consumer outlasts `error` of one of its own calls, by starting again from its stored position. */
+/**
+ * Whether `error`, from one of a consumer's own calls, is temporary. The consumer then starts again from its
+ * stored position.
+ */
 export function isOutage(error: unknown): boolean {
   return outages.has(errorCode(error))
 }

@@ -10,7 +10,10 @@ import type { Claim, Claimant } from './claimant.ts'
 import { askConsumer, askConsumers } from './consumer-requests.ts'
 import { type ConsumerPorts, type ConsumerSpec, isOutage } from './consumer-spec.ts'
 
-/** Events that are handled together, by where they come from. The last offset is the highest, unless they are pending. */
+/**
+ * Events that are handled together, and their source. The last offset is the highest, unless the source is
+ * `pending`.
+ */
 export interface Step {
   readonly source: 'log' | 'catch-up' | 'replay' | 'pending'
   readonly offsets: readonly number[]
@@ -20,7 +23,7 @@ export interface Step {
 
 /** The time for which a process holds a consumer and knows its stored progress. It renews the lease, and commits that progress. */
 export class ConsumerTerm {
-  /** The response that has begun it. */
+  /** The response to the claim that began the term. */
   readonly first: Claim
   /** Called when the term ends, and after each renewal. */
   onChange: (() => void) | undefined
@@ -35,7 +38,7 @@ export class ConsumerTerm {
   /** The offset of the last event that was handled. */
   #handled: number
   #catchUp: CatchUp | undefined
-  /** Replaced at each change. */
+  /** Each change replaces this object, so that `#renew` can detect a change during its request. */
   #parking: { readonly parked: ReadonlySet<number>; readonly due: readonly number[] }
 
   constructor(ports: ConsumerPorts, spec: ConsumerSpec, claimant: Claimant, claim: Claim) {
@@ -61,7 +64,7 @@ export class ConsumerTerm {
     return this.#handled
   }
 
-  /** What is left of it. */
+  /** The part of the catch-up that remains; undefined if there is none. */
   get catchUp(): CatchUp | undefined {
     return this.#catchUp
   }
@@ -75,7 +78,7 @@ export class ConsumerTerm {
     return this.#parking.due
   }
 
-  /** The leader's clock shows at least this time. */
+  /** A lower bound on the leader's current time. */
   get nowMs(): number {
     return (this.#last.nowMs ?? 0) + this.#ports.clock.now() - this.#last.answeredMs
   }
@@ -89,7 +92,7 @@ export class ConsumerTerm {
     }
   }
 
-  /** Renews it now. */
+  /** Renews the lease now. */
   refresh(): void {
     this.#alarm.ring()
   }
@@ -132,7 +135,7 @@ export class ConsumerTerm {
     if (this.#handled > this.#stored) await this.commit({ source: 'log', offsets: [this.#handled] })
   }
 
-  /** @param events - they become pending */
+  /** Stores the progress of `step`. @param events - the events that become pending in the same write */
   async commit(step: Step, parks: boolean = false, events: readonly PendingEvent[] = []): Promise<void> {
     const { name } = this.#spec
     const advance = this.advanceOf(step)
@@ -163,7 +166,8 @@ export class ConsumerTerm {
 
   /** Stores a failure for `consumers.list`. A leader of release 9bc87017 cannot. */
   async report(offset: number, cause: unknown, pauses: boolean = false): Promise<void> {
-    // `skip` takes the first event after the stored position.
+    // Store the position first. `skip` takes the first event after it, which would otherwise be one that is
+    // already handled.
     await this.flush()
     if (this.#isLeaderOlder) return
     const code = clipped(errorCode(cause) ?? 'STORE_CONSUMER_FAILED', failureLimits.code)
@@ -205,7 +209,8 @@ export class ConsumerTerm {
       if (this.#claimant.reads.hasFailed) return this.end()
       if (claim.askedMs < this.#last.askedMs) return
       this.#last = claim
-      // The response may be older than a change that this process has made meanwhile.
+      // If this process has changed the parked events during the request, the response may be stale and must
+      // not overwrite them.
       if (this.#parking === parking) this.#parking = { parked: new Set(claim.parked), due: claim.due }
       this.onChange?.()
     } catch (err) {

@@ -29,7 +29,10 @@ export interface ConsumerOptions {
 
 /** The options of `consume` that handle events out of order. Neither `key` nor `dueAt` goes with the other, or with `erasures`. */
 export interface ScheduleOptions<Event> {
-  /** Events with different keys are handled side by side, and those of one key in order, also behind a parked one. It must depend on the event alone. */
+  /**
+   * Events with different keys are handled concurrently. Those of one key are handled in order, and wait
+   * while an earlier one is parked. The key must depend on the event alone.
+   */
   readonly key?: (event: Event) => string | number | bigint
   /** When to deliver the event, in milliseconds since 1970 by the leader's clock. It must depend on the event alone. */
   readonly dueAt?: (event: Event) => number
@@ -41,7 +44,10 @@ export interface ScheduleOptions<Event> {
 
 /** The option of `consume` that passes arrays. It goes with `dueAt`, and not with `key` or `concurrency`. */
 export interface BatchOptions<Event> extends Pick<ScheduleOptions<Event>, 'dueAt' | 'maxPending'> {
-  /** The most events for one call. A batch has what is there, and at most 512. A failing one is split, until one event fails alone. */
+  /**
+   * The most events for one call. A batch has the events that are available, up to 512. A failing batch is
+   * split until one event fails alone.
+   */
   readonly batch: number
 }
 
@@ -155,7 +161,8 @@ export interface Consuming<D> {
     handler: (events: Matching<D, Type>[], delivery: Delivery<D>) => unknown,
     options: ConsumerOptions & BatchOptions<Matching<D, Type>>,
   ): Promise<Consumer>
-  // These come last, because TypeScript types a handler by the first overload whose required options are there.
+  // The overloads without `batch` come last, because TypeScript types a handler by the first overload whose
+  // required options are given.
   consume<Type extends EventType<D> = EventType<D>>(
     name: string,
     query: ConsumerQuery<Type>,

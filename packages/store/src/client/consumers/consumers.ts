@@ -36,7 +36,7 @@ export class Consumers {
     return runner
   }
 
-  /** Closes them all, and then calls `close`: at once if there are none. */
+  /** Closes every consumer, and then calls `close`. Without consumers, it calls `close` synchronously. */
   closeBefore(close: () => Promise<void>): Promise<void> {
     return this.#running.size === 0
       ? close()

@@ -14,7 +14,10 @@ export function failingAt(consumer: string, offset: number): Trouble {
  */
 export class FailingEvents {
   readonly #firstUnread: (rows: ConsumerRows) => Promise<number | undefined>
-  /** By name, the next event at the last look. The failed one may have been erased. */
+  /**
+   * By consumer, the offset of its next unread event at the last check. Without it, a failed event that has
+   * been erased would still be reported.
+   */
   #unread = new Map<string, number | undefined>()
   #isLooking = false
 

@@ -12,7 +12,7 @@ const maxPageAgeMs = 1_000
 /** Delivers events one call after the other, until the term ends. @throws STORE_CONSUMER_FAILED, and the errors of the store */
 export async function deliverInOrder(parts: TermParts): Promise<void> {
   const { term } = parts
-  // A holder with `key` or `dueAt` has left them.
+  // An earlier holder with `key` or `dueAt` may have left pending events, which come first.
   for await (const page of term.pending())
     for (const [offset] of page) await deliverOne(parts, 'pending', offset)
   while (term.isActive) {
@@ -31,7 +31,7 @@ async function deliverOne(parts: TermParts, source: 'replay' | 'pending', offset
     if (found === undefined) return finishMissing(parts, source, offset).then(() => undefined)
     if (await deliverAll(parts, source, [found], erasure)) return
   }
-  // A renewal must not revive a term that has passed over a pending event.
+  // End the term for good. If a late renewal revived it, later events would overtake this undelivered one.
   if (!term.isActive) term.end()
 }
 
@@ -84,7 +84,7 @@ async function follow(parts: TermParts): Promise<void> {
     await term.flush()
     if (!isDone || reached < page.reached) return
   }
-  // The store was closed.
+  // With no replay due, the pages end only if the store was closed or the term has ended.
   if (term.due.length === 0) term.end()
 }
 

@@ -20,7 +20,10 @@ export class ReadCheck {
     this.#signal = signal
   }
 
-  /** The process must give the name up, and not ask for it until `read` has succeeded. */
+  /**
+   * Whether the process has held the name for a whole lease without a successful read. It must then release
+   * the name, and not claim it until `read` succeeds.
+   */
   get hasFailed(): boolean {
     return this.#unreadMs > this.#spec.leaseMs
   }
@@ -31,7 +34,7 @@ export class ReadCheck {
     this.#unreadMs += ms
     if (this.#isReading || this.#unreadMs < 0.4 * this.#spec.leaseMs) return
     this.#isReading = true
-    // If the outage lasts, the runner calls `read` and reports its error.
+    // The error can be ignored here: if the outage lasts, the runner calls `read` and reports it.
     void this.read()
       .catch(() => undefined)
       .then(() => (this.#isReading = false))
@@ -42,13 +45,18 @@ export class ReadCheck {
     const request = { query: this.#spec.requested, after: 0, until: Infinity, limit: 1, waitMs: 0 }
     return this.#ports.reader.page({ ...request, backwards: true, isLinearizable: true }, this.#signal).then(
       ({ end }) => end,
-      // The history begins at the present.
+      // The history begins at the present offset, which the error carries.
       (error: StoreError) =>
         error.code === 'STORE_HISTORY_GONE' ? (error.details['offset'] as number) : Promise.reject(error),
     )
   }
 
-  /** @throws an outage. The consumer's own reads meet any other error, and stop it */
+  /**
+   * Tries one read. Errors other than outages are ignored, because the consumer's own reads meet them and
+   * stop it.
+   *
+   * @throws an outage
+   */
   async read(): Promise<void> {
     const request = { query: this.#spec.requested, after: this.#position, until: Infinity, limit: 1 }
     await this.#ports.reader

@@ -63,7 +63,7 @@ export class Schedule {
     return taken
   }
 
-  /** An event that was taken is finished, so the next of its key is due. */
+  /** Finishes an event that was taken, which makes the next event of its key due. */
   release(offset: number): void {
     const lane = this.#laneOf.get(offset)
     if (lane === undefined) return
@@ -74,7 +74,7 @@ export class Schedule {
     this.push((lane.head = lane.waiting.shift()!), 0)
   }
 
-  /** Removes those of `offsets` that were added and not taken. It visits every event. @returns them */
+  /** Removes those of `offsets` that were added and not taken. It visits every event. @returns the removed offsets */
   remove(offsets: ReadonlySet<number>): number[] {
     const removed: number[] = []
     for (const lane of new Set(Array.from(offsets, (offset) => this.#laneOf.get(offset))))

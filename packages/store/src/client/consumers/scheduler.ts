@@ -44,9 +44,9 @@ export class Scheduler {
   readonly #running = new Set<number>()
   /** The parked events. One that is held was taken from the schedule, and blocks its key. */
   readonly #parked = new Map<number, 'scheduled' | 'held'>()
-  /** Erased and masked events that the schedule may still have as they were. */
+  /** The erased and masked events whose places in the schedule may be out of date. */
   readonly #touched = new Set<number>()
-  /** The erasures up to this offset are known, and this is the last of them. */
+  /** The erasures up to this offset are known. `#lastErasure` is the offset of the last of them. */
   #noticed: number
   #lastErasure = 0
   #hasWarned = false
@@ -108,7 +108,8 @@ export class Scheduler {
       }
     attempts.forget((offset) => !begun.has(offset))
     unread.sort((a, b) => a - b)
-    // A lease that has run out may yet be renewed, and the schedule must then be whole.
+    // Keep loading even if the lease has run out. A renewal may revive the term, which would then lack the
+    // remaining events.
     while (unread.length > 0 && !term.signal.aborted) {
       const offsets = unread.splice(0, pageSize)
       const found = await this.#readable(offsets)
@@ -116,7 +117,10 @@ export class Scheduler {
     }
   }
 
-  /** An event that cannot be decoded has no key. Once it is parked, it must not stop the consumer again. */
+  /**
+   * Reads the events at `offsets`, without parked ones that cannot be decoded. Those would otherwise stop the
+   * consumer at every start.
+   */
   #readable(offsets: readonly number[]): Promise<Map<number, ReadEvent>> {
     return this.#parts.events.at(offsets).catch((error: unknown) => {
       const offset =
@@ -126,7 +130,12 @@ export class Scheduler {
     })
   }
 
-  /** An event that is missing, or whose `key` or `dueAt` fails, is due at once, and its attempt deals with that. @returns the time to store */
+  /**
+   * Schedules an event. If it is missing, or its `key` or `dueAt` throws, it is due at once, and its attempt
+   * deals with that.
+   *
+   * @returns the due time to store
+   */
   #add(offset: number, event: StoredEvent | undefined): number {
     const place = this.#placeOf(event)
     if (place?.key !== undefined) this.#schedule.addKeyed(offset, place.key)
@@ -138,7 +147,7 @@ export class Scheduler {
     try {
       return event && placeOf(this.#parts.spec, event)
     } catch {
-      // `check` throws it again.
+      // The attempt's `check` throws this error again, where it counts as a failure of the event.
       return undefined
     }
   }
@@ -175,7 +184,8 @@ export class Scheduler {
     if (page === undefined || page === 'reading') return
     this.#next = undefined
     if (page.events.length === 0 && term.catchUp === undefined) return
-    // The next holder looks for erasures only after the position.
+    // Apply the erasures before the position moves. The next holder looks for erasures only after the
+    // position, and would miss these.
     await this.#notice(page.readAt)
     await this.#applyErasures()
     const events = this.#lastErasure > page.readAt ? [] : page.events.slice(0, Math.max(0, this.#room))
@@ -242,10 +252,11 @@ export class Scheduler {
       groups.push(group)
     if (groups.length === 0) return
     const [found] = await Promise.all([events.at(groups.flat().map(([offset]) => offset)), term.verify()])
-    // A mask may have changed the key or the deadline of an event that was just read.
+    // Look for erasures after the read: a mask may have changed the key or the deadline of one of these events.
     await this.#notice([...found.values()].reduce((most, { readAt }) => Math.max(most, readAt), 0))
     for (const group of groups) {
-      // These events have left the schedule, so a renewal must not revive the term.
+      // End the term for good. These events have left the schedule, so a term that a renewal revived would
+      // never deliver them.
       if (!term.isActive) return term.end()
       const call: Promise<void> = this.#call(group, found)
         .catch(this.#fail)
@@ -314,7 +325,10 @@ export class Scheduler {
     this.#schedule.release(offset)
   }
 
-  /** The other calls fail with the term, and must not hide the error that stops the consumer. */
+  /**
+   * Ends the term with an error. The other calls then fail with outages, which must not hide the error that
+   * stops the consumer.
+   */
   readonly #fail = (cause: unknown): void => {
     const { term } = this.#parts
     if (this.#failure === undefined || (isOutage(this.#failure.cause) && !isOutage(cause)))
@@ -330,7 +344,7 @@ function fullOf({ name, maxPending }: ConsumerSpec): Trouble {
 
 interface Place {
   readonly key?: unknown
-  /** Never before the event, so that a deadline in the past adds nothing to the lag. */
+  /** Never before the event's own time, so that a deadline in the past adds nothing to the lag. */
   readonly dueMs: number
 }
 
