@@ -24,7 +24,7 @@ export class DiskRows extends TableRows {
   readonly size: number
   readonly #format: RowFormat
   readonly #map: LayeredMap
-  /** Of the rows' records. */
+  /** The total size of the rows' records. */
   readonly #bytes: number
   /** No key is above it. A snapshot's rows ascend, and so need no lookup. */
   readonly #highest: Bytes

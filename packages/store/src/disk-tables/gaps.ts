@@ -15,7 +15,7 @@ export type Gaps = OrderedMap<Gap>
 
 export const noGaps: Gaps = orderedMap()
 
-/** About 3 MB of heap. Above this many, all are forgotten. */
+/** The most gaps that are kept, which take about 3 MB of heap. At this limit, all are forgotten. */
 const maxGaps = 16_384
 
 /** The gap that covers `key`. */

@@ -36,7 +36,10 @@ export type Difference = readonly [key: Bytes, before: Bytes, after: Bytes]
 const noChanges: Layer = orderedMap()
 /** The heap bytes of an entry beside its key and value: the headers of two strings, and its share of the tree. */
 const entryBytes = 72
-/** A scan looks for a gap at every so many tombstones in a row, and remembers a run of twice as many. */
+/**
+ * A scan looks for a known gap once in this many consecutive tombstones. It remembers a run of twice as many
+ * as a gap.
+ */
 const tombstonesPerLook = 8
 /** Up to this many entries are counted, and more are estimated. */
 const maxCounted = 64
@@ -48,7 +51,10 @@ const maxCounted = 64
 export class LayeredMap {
   readonly lineage: Lineage
   #base: Base
-  /** It has no tombstone, and no entry of an index, that the base has too. */
+  /**
+   * The changes over the base. They repeat no tombstone and no index entry of the base, which lets `#write`
+   * recognize an undone change.
+   */
   #changes: Changes
   #unsavedBytes = 0
   #obsoleteBytes = 0
@@ -102,7 +108,10 @@ export class LayeredMap {
     return (this.lineage.newest = next)
   }
 
-  /** Yields one object, which it changes for each entry. It passes a long run of tombstones once, and afterwards seeks past it. */
+  /**
+   * Yields the entries in `range`, reusing one object. A long run of tombstones is read only once: later
+   * scans seek past it.
+   */
   *scan(range: KeyRange): Generator<Entry, void, undefined> {
     const { files } = this.#base.version
     const layers = this.#layers
@@ -171,7 +180,8 @@ export class LayeredMap {
       'the previous base is written before the next is sealed',
     )
     this.#catchUp()
-    // No version was derived from one with a run, because that would have turned it into a tree.
+    // If the changes are still a run, no later version has to catch up: deriving one would have turned the
+    // run into a tree.
     const sealed = this.#changes instanceof Run ? undefined : { from: this.#base.id, top: this.#changes }
     // Such a version was made before the previous commit, and may have undone a change of it.
     if (this.#base !== lineage.base)
@@ -204,11 +214,12 @@ export class LayeredMap {
     this.#changes = top
   }
 
-  /** No key exists between these two tombstones, which are in either order. */
+  /** Records a gap between two tombstones, which may be given in either order. */
   #remember(one: Bytes, other: Bytes): void {
     const gap: Gap = one < other ? { from: one, to: `${other}\0` } : { from: other, to: `${one}\0` }
     this.#gaps = withGap(this.#gaps, gap)
-    // Callers read the committed state, while a busy leader derives the next states from a later one.
+    // Give the gap to the newest version too. Callers scan the committed state, but a busy leader derives the
+    // next states from a later one, so the gap would be lost.
     const { newest } = this.lineage
     if (newest === undefined || newest === this) return
     for (const map of [this, newest]) map.#catchUp()
@@ -308,7 +319,10 @@ export class LayeredMap {
   }
 }
 
-/** What a merge saves once `value` has replaced `old` in the files: that entry, and a tombstone itself. */
+/**
+ * The bytes that a merge frees once `value` has replaced `old` in the files: the old entry, and `value` too
+ * if it is a tombstone.
+ */
 function obsoleteBytesOf(key: Bytes, old: Bytes, value: Bytes): number {
   return old === tombstone ? 0 : key.length + old.length + (value === tombstone ? key.length : 0)
 }

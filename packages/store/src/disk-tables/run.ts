@@ -13,7 +13,7 @@ export type Changes = Layer | Run
  * any, so it needs no tree: a commit sorts the run straight into a file. The first read turns a run into a tree.
  */
 export class Run {
-  /** Only it may add entries. See `OrderedMap`. */
+  /** Only this owner may add entries. See `OrderedMap`. */
   readonly owner: object
   readonly #out = new ByteWriter()
   /** Entry `i` has its key from `bounds[2 * i]`, and its value from `bounds[2 * i + 1]` to before `bounds[2 * i + 2]`. */
@@ -67,9 +67,9 @@ export function entriesOf(changes: Changes): Entries {
 
 /** Up to this many entries are sorted by insertion. */
 const maxInserted = 24
-/** One for a key that has ended, and one for each byte. */
+/** The digits of the radix sort: one for the end of a key, and one for each value of a byte. */
 const digits = 257
-/** `Infinity` would make the positions floating-point numbers. */
+/** Larger than any position in a key. `Infinity` would make the positions floating-point numbers. */
 const noLimit = 2 ** 29
 
 /** A radix sort from the first byte on. It sorts only as far as the entries are read, so it works in the reader's short steps. */
@@ -79,13 +79,16 @@ class SortedRun implements Entries {
   valueStart = 0
   end = 0
   readonly #bounds: readonly number[]
-  /** For each entry, the index of its first bound. It is final before `#sorted`. */
+  /** For each entry, the index of its first bound. The elements before index `#sorted` are in their final order. */
   readonly #order: Uint32Array
   readonly #spare: Uint32Array
-  /** Keys lie far apart, so each is read once for a split. */
+  /** Each entry's digit in the current split. Keys lie far apart in memory, so a split reads each digit only once. */
   readonly #digits: Uint16Array
   readonly #counts = new Uint32Array(digits)
-  /** The groups after `#sorted`, the next one last: where each ends, and how many bytes its keys are known to share. */
+  /**
+   * A stack of the unsorted groups, with the next on top. Each is two numbers: where it ends, and how many
+   * bytes its keys are known to share.
+   */
   readonly #groups: number[]
   #sorted = 0
   #at = 0

@@ -12,10 +12,10 @@ import type { Section } from './table-stack.ts'
 /** What a checkpoint records about the contents of a table, beside its entries. */
 export interface SavedTable {
   readonly size: number
-  /** Of the rows' records. It lacks the rows that release 9bc87017 wrote. */
+  /** The total size of the rows' records. It does not count the rows that release 9bc87017 wrote. */
   readonly bytes?: number
   readonly hasCarried: boolean
-  /** While its migration is not complete. */
+  /** Present while the table's migration is incomplete. */
   readonly pending?: Stage & { readonly oldSize: number }
 }
 
@@ -33,9 +33,12 @@ interface TableLayout {
 interface StoredLayout {
   readonly version: number
   readonly tables: readonly (TableLayout & { readonly first: number })[]
-  /** How many sections have ever been used. The files may still have entries of a table that is gone, so none is used again. */
+  /**
+   * How many sections have ever been used. No section is reused, because the files may still have entries of
+   * a removed table.
+   */
   readonly sections: number
-  /** By record id, every part: for an event with `changes`, the parts that those use. */
+  /** Every part, by record id. The value lists the parts that an event's `changes` use, and is otherwise null. */
   readonly parts: Readonly<Record<string, readonly string[] | null>>
   /** The checkpoint has records of parts that the definition did not know. */
   readonly hasUnknownRecords: boolean
@@ -43,16 +46,16 @@ interface StoredLayout {
 
 /** What the header of a checkpoint has about the tables. docs/formats/tables.md describes it. */
 export interface TablesHeader {
-  /** Release 9bc87017 resumes a checkpoint only if this is its own. */
+  /** Release 9bc87017 resumes a checkpoint only if this equals the fingerprint of its own definition. */
   readonly fingerprint?: string | undefined
-  /** Absent in the checkpoints of that release. */
+  /** Absent in the checkpoints of release 9bc87017. */
   readonly layout?: StoredLayout
   readonly tables: readonly SavedTable[]
 }
 
 /** Where the disk tables of a definition are in a stack. */
 export interface Placement {
-  /** The first section of each. */
+  /** The first section of each disk table. */
   readonly firsts: readonly number[]
   readonly sections: readonly Section[]
 }
@@ -74,7 +77,7 @@ export function placementOf({ diskTables }: Machine, stored?: StoredLayout): Pla
       map: first,
       filteredFields: isUnique ? fields.length : 0,
     }))
-    // A migration has two maps more.
+    // Each table reserves two more maps for a migration.
     const next = first + 1 + indexes.length
     const all = [{ map: first }, ...ofIndexes, { map: next }, { map: next + 1 }]
     sections.splice(first, all.length, ...all)
@@ -118,7 +121,8 @@ export function savedTablesFor(
   if (layout === undefined) return header.fingerprint === fingerprintOf(engine) ? tables : undefined
   if (layout.version !== version || placementOf(engine, layout).sections.length > maxSections)
     return undefined
-  // A replay from the snapshot would apply other `changes` to earlier events.
+  // If an event's `changes` use other parts now, the files could differ from a replay from the snapshot,
+  // which applies the new `changes` to earlier events.
   const hasOtherChanges = Object.entries(partsOf(engine)).some(
     ([id, uses]) => id in layout.parts && !isDeepStrictEqual(uses, layout.parts[id]),
   )
@@ -129,7 +133,8 @@ export function savedTablesFor(
     const was = layout.tables[at]
     const table = tables[at]
     if (was === undefined || table === undefined) {
-      // Its rows may be among the parts on the heap.
+      // The checkpoint may hold this table's rows among the parts on the heap. Starting it empty on disk
+      // would lose them.
       if (now.id in layout.parts || layout.hasUnknownRecords) return undefined
       saved.push(undefined)
     } else if (hasSameEntries(was, now)) {
@@ -149,7 +154,7 @@ export function leavingDisk(
   return layout.tables.flatMap(({ id, name }, i) => {
     const { size, bytes = 0, pending } = tables[i]!
     const rows = size + (pending?.oldSize ?? 0)
-    // A snapshot has a record for each completed migration, also of an empty table.
+    // A migrated table is never empty, even without rows: a snapshot has a record for each completed migration.
     const isEmpty = rows === 0 && layout.tables[i]!.shape.migrated === undefined
     if (isEmpty || diskTables.some(({ slot }) => slot.ids.join('.') === id)) return []
     return [{ name, heapBytes: rows * heapBytesPerRow + Math.max(0, bytes) }]
@@ -164,7 +169,8 @@ function hasSameEntries(was: TableLayout, now: TableLayout): boolean {
   if (!isDeepStrictEqual(was.indexes, now.indexes)) return false
   if (after.some((fields, i) => fieldProblems(before[i]!.slice(0, fields.length), fields).length > 0))
     return false
-  // A new default changes the value of the rows that omit the field.
+  // A key or index field must keep its default. A new one would change the rows that omit the field, but not
+  // their stored entries.
   const old = latestFields(was.shape)
   const fields = latestFields(now.shape)
   const ordered = [...Array(now.shape.key).keys(), ...now.indexes.flatMap((index) => index.fields)]

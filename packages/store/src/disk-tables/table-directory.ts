@@ -48,7 +48,7 @@ export interface TableDirectoryOptions extends Pick<RetryPorts, 'problems'> {
 /** The last checkpoint of an owner. */
 export interface Stored<Header> {
   readonly disk: DiskState
-  /** Its `tables` are those of the definition that has opened it. */
+  /** Its `tables` follow the definition that has opened the checkpoint, which may not be the one that wrote it. */
   readonly header: Header & { readonly tables: readonly (SavedTable | undefined)[] }
 }
 

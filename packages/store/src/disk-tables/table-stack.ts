@@ -183,13 +183,13 @@ export class TableStack {
 
   /** Whether a commit of the maps that were measured lets a merge free much space. Deletions are small, and may never fill the buffer. */
   get canReclaim(): boolean {
-    // Less is not worth the syncs, or another checkpoint.
+    // Freeing less space is not worth the syncs of a commit, or writing the checkpoint again.
     if (this.#obsoleteBytes < Math.max(this.#options.bufferBytes / 256, this.#checkpointBytes)) return false
     const layouts = this.#sorted.current.map(({ layout }) => layout)
     return isWasteful(layouts, this.#obsoleteBytes)
   }
 
-  /** Whether such a commit is due. */
+  /** Whether a commit is due only to free space. See {@link canReclaim}. */
   get isReclaimDue(): boolean {
     const isRested = this.#options.clock.now() >= this.#committedAtMs + reclaimAfterMs
     return this.writing === undefined && isRested && this.canReclaim
@@ -331,7 +331,7 @@ export class TableStack {
     this.#checkpointBytes = bytes
   }
 
-  /** An idle store has no next commit after which the merge would be tried again. */
+  /** Reports a failed merge, and retries it on a timer. An idle store has no next commit that would start it again. */
   #mergeFailed(cause: unknown): void {
     const error = unwritable(cause)
     this.#options.onError(error)

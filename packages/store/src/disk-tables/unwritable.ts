@@ -3,7 +3,7 @@ import { StoreError } from '../errors.ts'
 
 const permissions = 'Let the process write to the directory `table-files`'
 
-/** For the errors of the system that more room would not cure. */
+/** The remedies for the system errors that more disk space would not cure. */
 const remedies: ReadonlyMap<string | undefined, string> = new Map([
   ['EMFILE', "Raise the process's limit of open files, or close some"],
   ['ENFILE', "Raise the system's limit of open files, or close some"],
