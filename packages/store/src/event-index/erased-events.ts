@@ -25,7 +25,7 @@ const noBytes = new Uint8Array()
 export class ErasedEvents {
   /** The offset of the first such erasure; 0 if there is none. */
   first = 0
-  /** The offset of the last. */
+  /** The offset of the last such erasure. */
   last = 0
   /** Roughly what they take in memory. */
   bytes = 0

@@ -63,7 +63,7 @@ const policy: RetryPolicy = {
   afterMs: bounds.stallMs,
   isLoggedByLoop: true,
 }
-/** The next flush starts another merge. */
+/** The policy for failed merges. The next flush starts the merge again. */
 const mergePolicy: RetryPolicy = {
   code: 'STORE_MAINTENANCE_FAILED',
   details: { task: 'index-merge' },
@@ -240,7 +240,7 @@ export class IndexFollower {
         this.#probed()
       }
       await this.#closeIndex()
-      // Damage is usually repaired by the first attempt, and calls wait for that.
+      // The first retry has no delay, because it usually repairs the damage and calls are waiting for it.
       if (delayMs > 0 && retry.failures > 1) await sleep(clock, delayMs / 2, signal).catch(() => undefined)
     }
     if (this.#contents === 'useless') await this.#options.place.remove?.(this.#options.slot)

@@ -237,7 +237,7 @@ export class Indexer {
         'cannot copy the checkpoints of projections to the new index; they are built again',
       )
     }
-    // It may have fallen behind during the copy, and then takes over when it has caught up again.
+    // The newer index may have fallen behind during the copy. It then takes over once it has caught up again.
     if (!newer.isCurrent) return
     assertInvariant(
       newer.offset >= older.offset,

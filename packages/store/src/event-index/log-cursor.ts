@@ -111,7 +111,8 @@ export class LogCursor {
       this.#parts = []
       return false
     }
-    // The batches with the imports are read twice. Their headers do not count, or a copy in small batches would call for the next.
+    // Batches with imports are read twice, and counted only the second time. Their headers are not counted,
+    // or a rewrite in small batches would itself make the next one due.
     const isImport = mark?.kind === 'import' || mark?.kind === 'import-part'
     if (!isImporting)
       this.#index.sizes.logBytes += isImport ? mark.bytes.length : bytes.length + batchHeaderBytes
