@@ -72,7 +72,7 @@ export function screenConsumerRequest(ports: Ports, given: CommandRequest): Repl
 function olderProcess({ ordering, replica }: Ports): string | false | undefined {
   const { memberSchemas, state } = replica.folded
   if (ordering.members === undefined) {
-    // Asking a shared log pauses its writes, so only the first use does.
+    // Asking a shared log for older processes pauses its writes, so only the first use of the feature asks.
     if (ordering.hasOlderProcesses === undefined || systemRowsOf(() => state.carried).get(optionsKey))
       return false
     const isFound = ordering.hasOlderProcesses('consumer-options')
@@ -85,7 +85,10 @@ function olderProcess({ ordering, replica }: Ports): string | false | undefined 
   return older !== undefined && `node ${older.id}`
 }
 
-/** The message of a failure may quote what has been erased since. */
+/**
+ * Whether a purge has followed the consumer's last failure. Its message is then withheld, because it may
+ * quote erased data.
+ */
 function hasPurgedFailure({ replica: { folded, purge } }: Ports, name: string): boolean {
   const { failure } = new ConsumerRows(
     systemRowsOf(() => folded.state.carried),

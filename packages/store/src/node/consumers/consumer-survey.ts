@@ -59,7 +59,7 @@ export class ConsumerSurvey implements Survey {
 
   /** The consumers that are stuck at a failure, whichever process runs them. */
   troubles(): Iterable<Trouble> {
-    // Consumers need a permanent history.
+    // Without a permanent history, there are no consumers.
     return this.#options.replica.history === undefined ? [] : this.#failing.troubles(this.#rows())
   }
 

@@ -12,7 +12,7 @@ import { decodeStored, unknownEvent } from '../../client/events/event-decoder.ts
 export interface ErasureRules {
   readonly catalog: EventCatalog
   readonly taggers: Taggers
-  /** No event is masked. */
+  /** Every matching event is removed, and none is masked. */
   readonly removes: boolean
   /** Whether any definition masks the events of a record id. */
   readonly isMasked: (typeId: TypeId) => boolean
@@ -33,7 +33,7 @@ export class ErasureDraft implements Erasure {
   bytes = 0
   /** The matches that were masked before, and stay as they are. */
   unchanged = 0
-  /** Those, and the new masks that the query still matches. */
+  /** The events that still match the query afterwards: the `unchanged` ones, and the new masks that match. */
   lasting = 0
   readonly #rules: ErasureRules
 
@@ -79,7 +79,12 @@ export class ErasureDraft implements Erasure {
     this.masks.push({ ...mask, tagger: taggers.get(catalog.typeIdOf(mask.record)) ?? noTagger })
   }
 
-  /** A mask is a write, in the current version of its event. @throws STORE_UPGRADE_PENDING */
+  /**
+   * Checks that the other members can read every mask, because a mask is written in the current version of
+   * its event.
+   *
+   * @throws STORE_UPGRADE_PENDING
+   */
   assertReadableBy(others: readonly PeerSchema[]): void {
     const { catalog } = this.#rules
     for (const other of others) {

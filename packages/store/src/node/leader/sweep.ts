@@ -23,7 +23,10 @@ export class Sweep {
   /** The records of erasures up to this offset have yet to be searched, newest first. */
   #unsearched: number
 
-  /** Undefined for the erasure of a person, and for one that removes: a removed event is never found again. */
+  /**
+   * The sweep of an erasure. There is none for an erasure by tags without an age, as of a person, or for one
+   * that removes: a removed event is never found again.
+   */
   static of(erase: Erase, taggers: Taggers, committed: number): Sweep | undefined {
     const hasTags = erase.query.some(({ tags }) => tags.length > 0)
     if (erase.removes || (hasTags && erase.olderThanMs === 0)) return undefined
@@ -38,7 +41,7 @@ export class Sweep {
     this.#unsearched = committed
   }
 
-  /** Whether to use it, when the erasure has found `lasting` events that still match its query once they are masked. */
+  /** Whether to use the sweep, given that `lasting` events still match the query once they are masked. */
   isWorthwhile(lasting: number): boolean {
     return this.#hash === '' || lasting >= minLasting
   }
@@ -59,13 +62,19 @@ export class Sweep {
     return this.#unsearched === 0
   }
 
-  /** What to record for an erasure that has covered its events up to `until`. Nothing if its `after` has left some out. */
+  /**
+   * The record for an erasure that has covered its events up to `until`. Undefined if its `after` has skipped
+   * events, which the next sweep would then miss.
+   */
   swept(until: number): Swept | undefined {
     if (this.#after > this.from) return undefined
     return { typeIds: this.#typeIds, hash: this.#hash, until: Math.max(this.from, until) }
   }
 
-  /** A new version of an event has a new record id, and must not make retention without tags start over. */
+  /**
+   * Whether an earlier sweep covers this query. Linked record ids count, or each new version of an event
+   * would make retention without tags start over.
+   */
   #isCoveredBy(swept: Swept, index: EventIndex): boolean {
     if (swept.hash !== '' || this.#hash !== '') return swept.hash === this.#hash
     const isCovered = (id: TypeId): boolean =>
@@ -74,7 +83,10 @@ export class Sweep {
   }
 }
 
-/** Other taggers can give the tags to earlier events. */
+/**
+ * Identifies a query together with its taggers, because other taggers could give its tags to events that an
+ * earlier sweep has passed.
+ */
 function hashOf(query: Query, taggers: Taggers): string {
   const deciding = [...taggers].filter(([typeId]) => selectsByTag(query, typeId)).map(String)
   const filters = query.map(({ tags, typeIds }) => [tags, typeIds])

@@ -28,7 +28,7 @@ type Ended = Pick<CommandTrace, 'nodeId' | 'refusal' | 'times'> & { readonly err
 const client = 2
 const consumer = 4
 const failed = 2
-/** The default limit of the SDK. */
+/** The most links of a span, which is the default limit of the OpenTelemetry SDK. */
 const maxLinks = 128
 
 /**
@@ -89,7 +89,7 @@ function end(span: Span | undefined, message: Ended): void {
   const attributes: Attributes = { ...(nodeId !== undefined && { 'quorate.node_id': nodeId }) }
   for (const [name, ms] of Object.entries<number>(times))
     attributes[`quorate.${name.replace(/Ms$/, '_ms')}`] = ms
-  // A refusal is a result of the command, and no failure of the store.
+  // A refusal is a result of the command, so it does not mark the span as failed.
   if (refusal !== undefined) attributes['quorate.refusal'] = refusal
   else if ('error' in message) {
     attributes['error.type'] = errorCode(error) ?? '_OTHER'

@@ -42,7 +42,10 @@ export interface ProjectionStorage {
   save(take: () => Taken): Promise<number | undefined>
   /** The handler of the notice at this offset has changed the tables. */
   noticed?(offset: number): void
-  /** Removes from its files what the erasures up to offset `until` have taken. The latest state has none of it. No save runs meanwhile. */
+  /**
+   * Removes from the projection's files what the erasures up to offset `until` have erased. The caller
+   * ensures that the latest state has none of it, and that no save runs meanwhile.
+   */
   purge?(until: number, take: () => Taken): Promise<void>
   /** Lets a save that keeps failing end. */
   stopRetrying?(): Promise<void>

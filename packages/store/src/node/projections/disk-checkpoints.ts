@@ -59,9 +59,12 @@ export class DiskCheckpoints implements ProjectionStorage {
   readonly #stored: Stored<ProjectionHeader>['header'] | undefined
   /** The id of the last durable one. */
   #savedId: string | undefined
-  /** The tables before a rebuild, while they have that checkpoint. */
+  /** The tables from before a rebuild. They are kept while they hold the last durable checkpoint. */
   #replaced: DiskState | undefined
-  /** See `ProjectionHeader.residue`: of the notices that a purge is removing, and of the later ones. */
+  /**
+   * The `ProjectionHeader.residue` of the notices that a purge is removing. `#residue` is that of the later
+   * notices.
+   */
   #purging: number | undefined
   #residue: number | undefined
 

@@ -27,9 +27,9 @@ export interface ProjectionBuilderOptions {
   readonly reset: (use: (state: State) => void) => Promise<void>
   /** @throws if a read of the tables has failed, so that the result of the handlers is void */
   readonly assertIntact: () => void
-  /** The draft has lost rows to the notice at this offset. */
+  /** Called when the handler of the notice at this offset has been applied to the draft, and may have deleted rows. */
   readonly onNotice: (offset: number) => void
-  /** The draft has changed by this many events. The builder waits for the result. */
+  /** Called when the draft has advanced by this many events. The builder waits for the returned promise. */
   readonly onAdvance: (events: number) => Promise<void>
 }
 
@@ -55,7 +55,7 @@ const offsetsPerNotice = 512
 export class ProjectionBuilder {
   draft: Checkpoint
   served: Checkpoint
-  /** Neither state has an event that an erasure up to this offset has taken. */
+  /** Neither `draft` nor `served` reflects an event that an erasure up to this offset has erased. */
   cleanUntil: number
   /** How far the current rebuild has copied the events. */
   copied = 0
@@ -64,7 +64,7 @@ export class ProjectionBuilder {
   #checked: number
   /** The draft is served from this offset on. */
   #exactFrom = 0
-  /** An erasure has taken an event of the draft since that was last served. */
+  /** An event that the draft had folded has been erased since the draft was last served. */
   #isStale = false
   #isRebuildDue = false
 
@@ -99,7 +99,7 @@ export class ProjectionBuilder {
     const read = reader.reading(signal)
     const isFolded = (offset: number): boolean => offset > after && offset <= this.draft.offset
     let isOutdated = false
-    // A node without an index reads from the leader, which may know more erasures.
+    // A node without an index cannot rely on `lastErasure`: it reads from the leader, which may know more erasures.
     for (
       let before = -1;
       this.#checked > before && (reader.isRemote || reader.lastErasure() > this.#checked);
@@ -131,7 +131,8 @@ export class ProjectionBuilder {
   ): Promise<void> {
     const { catalog, selection, machine, clock, assertIntact, onNotice } = this.#options
     const decoder = new EventDecoder(catalog, { ...selection, marksCommandEnds: false })
-    // Every read comes first, because a read that fails is repeated, and a handler must not be.
+    // Read every mask before the first call of the handler. A failed read repeats this method, and the
+    // handler must not get a notice twice.
     const changes: (number | StoredEvent)[] = erasure.removed.filter(isFolded)
     for (const masked of erasure.masked.filter(isFolded)) {
       const { events, unreadable } = decoded(decoder, await pageAt(read, selection.query, masked))
@@ -223,7 +224,10 @@ function wholeCommandsIn(events: readonly StoredEvent[]): number {
   return events.findLastIndex(({ endsCommand }) => endsCommand) + 1
 }
 
-/** The notices among them have been taken already. A handler may store its event, so it gets no `endsCommand`. */
+/**
+ * The events as handlers get them: without notices, which `#takeErasures` has applied, and without
+ * `endsCommand`, because a handler may store its event.
+ */
 function forHandlers(events: readonly StoredEvent[]): StoredEvent[] {
   return events
     .filter(({ type }) => type !== noticeType)

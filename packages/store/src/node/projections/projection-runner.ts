@@ -123,7 +123,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     ;({ promise: this.failed, resolve: this.#resolveFailed } = Promise.withResolvers<Error>())
   }
 
-  /** Describes its tables. */
+  /** The engine of the projection's own tables. */
   get engine(): ProjectionMachine['engine'] {
     return this.#machine.engine
   }
@@ -166,7 +166,10 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     )
   }
 
-  /** Resolves when its files, and its image unless it has stopped, have nothing of the erasures up to offset `until`. */
+  /**
+   * Resolves when the projection's files hold nothing that the erasures up to offset `until` have erased. So
+   * does its image, unless the projection has stopped.
+   */
   async purge(until: number): Promise<void> {
     const isClean = (): boolean => this.#isLoaded && this.#builder.cleanUntil >= until
     for await (const _ of this.#current.read()) if (isClean()) break
@@ -174,7 +177,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
       if (this.#closing !== undefined) return undefined
       return this.#asSave(isClean() ? this.#purgeFiles(until) : this.#storage.discard?.())
     })
-    // The caller deletes the files of a closed projection.
+    // Wait for a close in progress, because the caller then deletes the files of closed projections.
     await this.#closing
   }
 
@@ -304,7 +307,7 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     this.#current.set(served)
     this.#unsavedEvents += events
     const isDue = this.#storage.isDue(draft.state, this.#unsavedEvents) || this.#isSaveOverdue
-    // A draft is no checkpoint, but its rows may have to leave the heap.
+    // A draft that is not served cannot become a checkpoint, so it is saved only if its rows must leave the heap.
     if (!isDue || (draft !== served && this.#storage.isFull !== true)) return
     if (this.#saving === undefined) void this.#asSave(this.#save())
     else await this.#untilRoom(this.#storage)
@@ -312,7 +315,8 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
 
   async #purgeFiles(until: number): Promise<void> {
     await this.#storage.purge?.(until, () => this.#take())
-    // The purge drops the last checkpoint, and the next start would have no image.
+    // The purge drops a checkpoint from before `until`. Without a new one, the next start would begin with
+    // empty tables.
     if (this.#savedOffset < until) await this.#save()
   }
 
@@ -334,7 +338,10 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     return { ...draft, isChecked: draft === served && cleanUntil >= this.#options.purgedUntil() }
   }
 
-  /** A checkpoint that has failed is tried again before it is a problem, however few events follow. */
+  /**
+   * Whether to retry a failed checkpoint now, however few events have followed. Otherwise one failure would
+   * last long enough to be reported as a problem.
+   */
   get #isSaveOverdue(): boolean {
     return this.#options.clock.now() - (this.#saveFailure?.atMs ?? Infinity) >= bounds.outageMs / 2
   }
@@ -380,7 +387,10 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
   }
 }
 
-/** A rebuild also waits until stored events have its tags, as a subscription does. */
+/**
+ * Whether the projection retries after `error`. Like a subscription, a rebuild also waits until the stored
+ * events have its tags.
+ */
 function isPassing(error: unknown): boolean {
   return (
     passing.has(errorCode(error)) ||

@@ -42,7 +42,10 @@ export interface RunningProjection<Tables extends Uses> extends AsyncDisposable 
    * it stays at an earlier offset, with the erased data, until the new tables have passed the erasure.
    */
   readonly image: Image<Tables>
-  /** It lags behind the store's offset, and far behind while the projection is being built, as it is again after an erasure. It goes back only if its files are damaged. */
+  /**
+   * The offset of `image`. It lags behind the store's offset, and far behind while the projection is built,
+   * or rebuilt after an erasure. It goes back only if the projection's files are damaged.
+   */
   readonly offset: number
   /**
    * Resolves with the image once it has every event up to `offset`.

@@ -30,12 +30,12 @@ export class Projections {
     this.#options = options
   }
 
-  /** How far each has got, by name. */
+  /** The name and the offset of each running projection. */
   get offsets(): { readonly name: string; readonly offset: number }[] {
     return Array.from(this.#running, ([name, { offset }]) => ({ name, offset }))
   }
 
-  /** By name. */
+  /** The running projections, by name. */
   get running(): ReadonlyMap<
     string,
     Pick<ProjectionRunner<Uses>, 'offset' | 'engine'> & { readonly image: object }

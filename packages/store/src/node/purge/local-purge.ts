@@ -71,7 +71,10 @@ export class LocalPurge {
     return this.#options.replica.purge?.next ? 2 : Number(this.#due !== undefined)
   }
 
-  /** Its part waits for the new index and for the projections, and may do so without any failure. */
+  /**
+   * Reports a purge that this node has not finished. The node may wait for the new index or the projections
+   * without any failure, which `Retry` would not report.
+   */
   get trouble(): Trouble | undefined {
     const { replica, indexer } = this.#options
     const { position } = this.#due ?? {}

@@ -61,7 +61,11 @@ export class Purges {
       .catch((error: unknown) => Promise.reject(ended() ?? error))
   }
 
-  /** `term` is given if this node leads. @returns what its keeper needs */
+  /**
+   * Call it when the leadership changes, with `term` if this node leads.
+   *
+   * @returns what the term's `HistoryKeeper` needs for purges
+   */
   leadership(
     term: { readonly marks: MarkWriter; readonly keeper: HistoryKeeper } | undefined,
   ): TermPurges | undefined {

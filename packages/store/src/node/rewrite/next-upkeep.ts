@@ -27,10 +27,10 @@ export interface UpkeepState {
   readonly snapshotBytes: number
   /** Every member that is not away has finished the last purge. */
   readonly isLastPurgeOver: boolean
-  /** Absent while it cannot be read. */
+  /** The state of this node's index; undefined while the index cannot be read. */
   readonly index:
     | {
-        /** It has everything that is applied, in the newest generation. */
+        /** The index has everything that is applied, and is of the newest generation. */
         readonly isNewest: boolean
         readonly storesTags: boolean
         readonly erasedBytes: number
@@ -47,7 +47,10 @@ export interface UpkeepState {
 }
 
 const maxQuietMs = 60_000
-/** On a shared log, the process that began a rewrite may only be waiting for its turn. */
+/**
+ * An open rewrite counts as stuck only after this many idle milliseconds. On a shared log, the process that
+ * began it may only be waiting to lead again.
+ */
 const minIdleMs = 2_000
 
 /** Chooses the leader's next step. */
@@ -61,7 +64,8 @@ export function nextUpkeep(state: UpkeepState): Upkeep {
   if (!index.storesTags) return 'convert'
   if (isPurgeOpen) return 'purge'
   if (!isRewriteOpen && isSheddingDue(state, index)) return 'shed'
-  // An open change of tags blocks erasures and shedding, and the version that began it may never lead again.
+  // A stuck retagging must be replaced or abandoned: it blocks erasures and shedding, and the version that
+  // began it may never lead again.
   const isStuck = isRewriteOpen && state.rewriteIdleMs >= Math.max(minIdleMs, quietMs(history, state.nowMs))
   if (isStuck && retagging !== 'maybe') return 'abandon'
   return retagging === 'no' ? 'wait' : 'retag'
@@ -80,7 +84,7 @@ export function quietMs({ generations }: HistoryState, nowMs: number): number {
 function isPurgeDue({ history, nowMs, purgeAfterMs, index }: UpkeepState): boolean {
   const sinceMs = history.erasure?.unpurgedSinceMs ?? 0
   if (sinceMs === 0) return false
-  // A time far ahead comes from a wrong clock.
+  // A time far in the future comes from a wrong clock. Without `abs`, it would postpone the purge until then.
   return Math.abs(nowMs - sinceMs) >= purgeAfterMs || (index?.erasedBytes ?? 0) > maxErasedBytes / 2
 }
 
@@ -91,7 +95,7 @@ function isSheddingDue(
 ): boolean {
   const { history, purge, shedAboveBytes, snapshotBytes, isLastPurgeOver } = state
   if (shedAboveBytes === Infinity || !isLastPurgeOver) return false
-  // A rewrite of the tags has left a whole copy behind.
+  // A retagging has left a whole copy of the events in the log, so shedding is due regardless of the sizes.
   if (currentGeneration(history).position > Math.max(history.position, purge?.ready?.keptFrom ?? 0))
     return true
   return logBytes - keptBytes > Math.max(shedAboveBytes, keptBytes, snapshotBytes)

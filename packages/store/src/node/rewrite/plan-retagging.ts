@@ -20,7 +20,7 @@ export interface PlannedRetagging {
   readonly plan: RewritePlan
   /** The record ids whose events already have exactly the leader's tags. */
   readonly exact: TagReport['types']
-  /** Each keeps every event of its record id as it is. */
+  /** For each record id with an unreadable event, the first such event. No event of that record id is retagged. */
   readonly unreadable: readonly EventEntry[]
 }
 

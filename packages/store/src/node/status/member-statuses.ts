@@ -16,7 +16,10 @@ const watchMs = 10_000
 export class MemberStatuses {
   readonly #ordering: Pick<Ordering, 'ask'>
   readonly #clock: Clock
-  /** By node id. A member that is silent gets one request at a time, however often the status is read. */
+  /**
+   * The requests in flight, by node id. An unresponsive member gets one at a time, however often the status
+   * is read.
+   */
   readonly #asking = new Map<number, Promise<Readiness | undefined>>()
   /** On the leader, by voter: when to ask it next, and since when it has not responded. */
   readonly #watched = new Map<number, { nextMs: number; silentSinceMs: number | undefined }>()
@@ -26,7 +29,10 @@ export class MemberStatuses {
     this.#clock = clock
   }
 
-  /** The voters that the leader has failed to reach for too long. One that still fetches shows no other sign of that, yet no voter could follow it. */
+  /**
+   * The voters that the leader has failed to reach for too long. Such a voter may still fetch and so look
+   * healthy, but no voter could follow it if it were elected.
+   */
   get unreachable(): number[] {
     const sinceMs = this.#clock.now() - bounds.stallMs
     return [...this.#watched]
@@ -48,7 +54,7 @@ export class MemberStatuses {
       if (nowMs < watched.nextMs) continue
       watched.nextMs = Infinity
       watched.silentSinceMs = watched.silentSinceMs ?? nowMs
-      // Earlier releases know this request too.
+      // Ask for the view rather than the readiness, because earlier releases know that request too.
       void this.#requestView(id).then((response) => {
         watched.nextMs = response === undefined ? 0 : this.#clock.now() + watchMs
         if (response !== undefined) watched.silentSinceMs = undefined
@@ -64,7 +70,8 @@ export class MemberStatuses {
     const isUnreachable = responses.some((response) => response?.unreachable?.includes(nodeId))
     return members.map(({ id, address, isVoter, isLeader, directoryId }, index) => {
       const response = id === nodeId ? own() : responses[index]
-      // A node on a new disk is listed beside the voter that it replaces, and does not speak for it.
+      // Use a response only if its directory id matches. A node on a new disk has the same id as the voter
+      // that it replaces, which would otherwise look ready.
       const isIt = response !== undefined && response.directoryId === (directoryId ?? response.directoryId)
       const known = isIt
         ? { offset: response.offset, ready: response.ready && !(id === nodeId && isUnreachable) }
@@ -84,7 +91,7 @@ export class MemberStatuses {
     try {
       return decodeReadiness(await this.#ordering.ask(id, encodeStatusQuestion('readiness')))
     } catch (error) {
-      // That is how an earlier release fails on a message that it does not know.
+      // An earlier release responds with RPC_INTERNAL to a request that it does not know, so ask for its view instead.
       return errorCode(error) === 'RPC_INTERNAL' ? this.#requestView(id) : undefined
     }
   }

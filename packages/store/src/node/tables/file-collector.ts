@@ -12,7 +12,7 @@ export interface FileCollectorOptions {
 
 const minDelayMs = 2_000
 const maxDelayMs = 60_000
-/** Collections take at most one part in this many of the time. */
+/** The time between collections is at least this multiple of the last one's pause. */
 const restFactor = 50
 /** Up to this size, a collection is too short to disturb the node. */
 const smallHeapBytes = 256 * 2 ** 20
@@ -35,7 +35,7 @@ export class FileCollector {
     this.#options = options
   }
 
-  /** Takes the bytes of the replaced files that are open. */
+  /** Sets the total size of the replaced files that are still open. */
   held(bytes: number): void {
     if (bytes > this.#heldBytes) this.#attempts = 0
     this.#heldBytes = bytes
@@ -54,7 +54,7 @@ export class FileCollector {
     this.held(this.#heldBytes)
     const startMs = clock.now()
     const isShort = isDiskShort()
-    // What earlier collections have left belongs to an image that a caller keeps.
+    // Back off after each collection: the files that it has left open belong to an image that a caller keeps.
     const delayMs = isShort ? 0 : Math.min(maxDelayMs, (minDelayMs / 2) * 2 ** this.#attempts)
     if (
       this.#heldBytes === 0 ||
@@ -62,7 +62,8 @@ export class FileCollector {
     )
       return
     if (!isShort && heap.usedBytes() > Math.max(smallHeapBytes, this.#heldBytes)) return
-    // A busy node drops those states by itself, and a subscriber that resumes at one would have to read the log.
+    // Release the earlier states only at the second attempt, or if the disk is short. A busy node drops them
+    // anyway, and without them a resuming subscriber has to read the log.
     if (this.#attempts++ === 1 || isShort) releaseStates()
     heap.collect('all')
     this.#collectedAtMs = clock.now()

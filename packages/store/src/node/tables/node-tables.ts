@@ -20,7 +20,7 @@ export interface NodeTablesOptions extends PartOptions {
   readonly purgeProjections: () => Promise<void>
   /** Releases the earlier states that the node keeps, and so the files that they hold. */
   readonly releaseStates: () => void
-  /** Of the disk that has the log. Undefined while it is unknown. */
+  /** The free bytes on the disk that has the log; undefined while that is unknown. */
   readonly freeBytes: () => number | undefined
   /** Stops the node. */
   readonly onFailure: (error: StoreError) => void

@@ -47,7 +47,7 @@ export class StoreTables {
   /** The point of the last commit. */
   #point: string | undefined
   #opening: Promise<void> | undefined
-  /** The checkpoint of a snapshot that was loaded. */
+  /** Pending while the checkpoint of a loaded snapshot is being written. */
   #savingLoaded: Promise<void> | undefined
   #cancelReclaim: Cancel | undefined
   #purged = 0
@@ -128,7 +128,8 @@ export class StoreTables {
     this.#discardStored()
     this.#point = undefined
     this.#purged = this.#options.replica.purge?.ready?.count ?? 0
-    // Its last rows are in a run, which the next read would turn into a tree in one long step.
+    // Take a checkpoint now. The snapshot's last rows are in a `Run`, which the next read would turn into a
+    // tree in one long step.
     const saving = (this.#savingLoaded = sleep(this.#options.clock, 0)
       .then(() => this.#checkpointed())
       .then(() => {
