@@ -29,7 +29,11 @@ export interface RetryPolicy extends Pick<Trouble, 'details'> {
   readonly backoff: BackoffLimits
   /** Milliseconds of failures after which they are a problem. @default bounds.outageMs */
   readonly afterMs?: number
-  /** For a loop whose attempts do not end when they succeed: one that runs this long has. @default only `succeeded` says so */
+  /**
+   * For a loop whose attempts keep running when they succeed: an attempt that lasts this many milliseconds
+   * counts as a success.
+   * @default only a call of `succeeded` does
+   */
   readonly steadyMs?: number
   /** The loop logs each failure itself, so only a problem is logged here. @default false */
   readonly isLoggedByLoop?: boolean
@@ -65,7 +69,10 @@ export class Retry implements Disposable {
     return this.#current?.count ?? 0
   }
 
-  /** For the problems of a node, if the ports do not have them. */
+  /**
+   * The current failures as a trouble, for an owner that reports them itself instead of passing `problems` in
+   * the ports.
+   */
   get trouble(): Trouble | undefined {
     const { code, details = {} } = this.#policy
     const failures = this.#current
@@ -88,7 +95,8 @@ export class Retry implements Disposable {
     const { count = 0, firstMs = clock.now(), isReported = false } = this.#current ?? {}
     const message = `${what}; retrying: ${isInstance(err, Error) ? err.message : String(err)}`
     const isProblem = clock.now() - firstMs >= afterMs
-    // A message can name the object or the offset of each attempt.
+    // A changed message is logged at most once in `stallMs`, because it may name another object or offset at
+    // each attempt.
     const isNews = message !== this.#warned.message && clock.now() - this.#warned.atMs >= bounds.stallMs
     if (isProblem && !(isLoggedByLoop && afterMs === 0) && (!isReported || (isNews && !isLoggedByLoop))) {
       this.#warned = { message, atMs: clock.now() }
