@@ -13,7 +13,10 @@ export function firstToMerge(sizes: readonly number[]): number | undefined {
   return first >= 0 && sizes.length - first >= minFiles ? first : undefined
 }
 
-/** Whether merging all files frees enough: a third. Such merges therefore write at most two bytes for each that has become obsolete. */
+/**
+ * Whether at least a third of the files' bytes is obsolete. A merge of all files then writes at most two
+ * bytes for each that it frees.
+ */
 export function isWasteful(files: readonly (FileLayout & Span)[], moreObsoleteBytes = 0): boolean {
   const obsolete = obsoleteBytesIn(files) + moreObsoleteBytes
   return obsolete > 0 && 3 * obsolete >= files.reduce((sum, { bytes }) => sum + bytes, 0)

@@ -55,7 +55,7 @@ export class PageBuilder {
     out.reserve(end - keyStart)
     const target = out.bytes
     const shift = out.length - keyStart
-    // A call into the runtime takes as long as this many bytes.
+    // For up to 24 bytes, a loop is faster than a call into the runtime.
     if (end - keyStart > 24) target.copy.call(bytes, target, out.length, keyStart, end)
     else for (let i = keyStart; i < end; i++) target[i + shift] = bytes[i]!
     this.#lastKey.start = out.length

@@ -21,7 +21,7 @@ const pageBytes = 2_000
 const pagesPerPartition = 256
 /** Bytes of entries that are handled in one turn of the event loop: a few milliseconds. */
 const stepBytes = 262_144
-/** An entry counts as at least this many, because `keeps` may look it up in other files. */
+/** An entry counts as at least this many bytes of a step, because `keeps` may look it up in other files. */
 const minEntryBytes = 48
 /** One sync of a whole large file would delay the syncs of the log. */
 const syncBytes = 16_777_216
