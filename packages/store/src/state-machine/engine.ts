@@ -253,7 +253,7 @@ export class Engine<D extends Definition = Definition> {
       from.array()
       const handler = this.#compiled.types.read(from)
       let itsAction = from.number()
-      // After a migration, the action follows the table's version.
+      // In a table with a migration, the action comes after the table's version.
       if (itsAction === action.fold && handler instanceof MigratingTableHandler) {
         from.skip()
         itsAction = from.number()

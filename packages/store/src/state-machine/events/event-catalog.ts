@@ -178,7 +178,7 @@ export class EventCatalog {
     }
   }
 
-  /** Whether a member may be given the record of an event, as for the write of a command. */
+  /** Whether `peer` can read the record of an event, by the same rule as for the writes of a command. */
   isReadableBy(peer: PeerSchema, record: Uint8Array): boolean {
     const { slot, mustBeKnown } = this.#handlerOf(record)!
     return peer.canFold(slot.ids, this.#reader.reset(record), mustBeKnown)

@@ -38,7 +38,7 @@ export function anyOfVersion(tagger: Tagger): Tagger {
   return `${tagsVersionOf(tagger)}:*`
 }
 
-/** Whether a caller that claims `claimed` takes the tags of `tagger` for its own. */
+/** Whether a caller that claims the tagger `claimed` accepts the tags that `tagger` gave. */
 export function accepts(claimed: Tagger, tagger: Tagger): boolean {
   return claimed === tagger || (claimed.endsWith('*') && claimed === anyOfVersion(tagger))
 }

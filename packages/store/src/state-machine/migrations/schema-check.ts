@@ -105,7 +105,7 @@ export class SchemaCheck {
   ): Generator<Violation | undefined, void, undefined> {
     if (recorded === undefined) return
     const stored = decodeRecordedSchema(recorded)
-    // No row has a value for a field that no writer has known.
+    // Skip the rules of fields that no writer has known, because no row has a value for them.
     const rules = Object.entries(stored.rules).map(([id, before]) => {
       const known = stored.outline[id] === undefined ? Infinity : latestFields(stored.outline[id]).length
       const added = Object.entries(this.#ownRules().rules[id] ?? {}).filter(([rule]) => Number(rule) >= known)

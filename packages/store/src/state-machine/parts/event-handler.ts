@@ -68,7 +68,12 @@ export class EventHandler extends DataHandler implements PartHandler {
     return problem && this.slot.name + problem
   }
 
-  /** The record of `data`, which replaces the stored `before`. Rules that `before` breaks may be newer than it. @throws ValueError */
+  /**
+   * Encodes `data` as the replacement of the stored `before`. It may break rules that `before` breaks too,
+   * since those may be newer than the event.
+   *
+   * @throws ValueError
+   */
   replacementOf(before: object, data: object): Uint8Array {
     const out = new ByteWriter(64)
     try {

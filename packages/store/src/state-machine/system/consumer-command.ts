@@ -50,7 +50,8 @@ export const consumer = command(
     const lease = new ConsumerLease(rows, name, tx.heard, at)
     const { row } = rows
     if (asked.kind === 'acquire') {
-      // Such a process would handle later events before the pending ones.
+      // A process that sends `acquire` does not get the name while events are pending: it would handle later
+      // events before them.
       if (lease.isFreeFor(asked.holder) && rows.pending.first === undefined)
         lease.grant({ position: row?.position ?? asked.after, holder: asked.holder, leaseMs: asked.leaseMs })
     } else if (asked.kind === 'release' && row?.holder === asked.holder) rows.set({ ...row, holder: 0 })

@@ -2,21 +2,21 @@ import { memory } from '../../schema/definition/define.ts'
 import type { CommandAt } from '../../schema/definition/parts.ts'
 import { type ConsumerRow, type ConsumerRows, pausedHolder } from './consumer-rows.ts'
 
-/** When this leader last heard the holder; or, unless `hasRenewed`, when it first looked for it. */
+/** When this leader last heard from the holder. If `hasRenewed` is false, when it first checked the holder's lease. */
 export interface Heard {
   readonly holder: number
   readonly upMs: number
   readonly hasRenewed: boolean
 }
 
-/** For how long a waiting process has seen one holder with one beat, also under earlier leaders. */
+/** For how long a waiting process has seen the same holder and beat, including the time under earlier leaders. */
 export interface Silence {
   readonly holder: number
   readonly beat: number
   readonly ms: number
 }
 
-/** By the name of the consumer. Only liveness depends on it. */
+/** The leader's record of each holder, by the name of the consumer. Only liveness depends on it. */
 export const heard = memory({}, () => new Map<string, Heard>())
 
 /**
@@ -36,7 +36,11 @@ export class ConsumerLease {
     this.#at = at
   }
 
-  /** @param seen - what the caller was told last, and the time since */
+  /**
+   * For how long the holder has not renewed its lease.
+   *
+   * @param seen - the silence that the caller was last told, plus the time since
+   */
   silence(seen?: Silence): Silence {
     const { holder = 0, beat = 0 } = this.#rows.row ?? {}
     if (holder <= 0) return { holder, beat, ms: 0 }

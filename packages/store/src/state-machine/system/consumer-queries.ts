@@ -10,12 +10,15 @@ export interface QuerySpan {
 
 /** Under which queries the position of a consumer has advanced. */
 export interface Queries {
-  /** That of the latest holder, which has covered the events after the offset `since`. */
+  /** The query of the latest holder, which has covered the events after the offset `since`. */
   readonly current: string
   readonly since: number
   /** Spans up to this offset were forgotten, so no catch-up begins before it. */
   readonly floor: number
-  /** The store's offset when the name was created or moved. Earlier erasures took nothing from it. */
+  /**
+   * The store's offset when the consumer was created, or at its last seek. Earlier erasures are not reported
+   * as overtaking it.
+   */
   readonly startedAt: number
   readonly spans: readonly QuerySpan[]
 }
@@ -28,7 +31,7 @@ export interface CatchUp {
 
 const maxSpans = 16
 
-/** For a consumer that starts at `position`. */
+/** The queries of a consumer that starts at `position`. */
 export function queriesAt(position: number, current: string, startedAt: number): Queries {
   return { current, since: position, floor: position, startedAt, spans: [] }
 }
@@ -43,7 +46,8 @@ export function afterAsking(queries: Queries, query: string, position: number): 
 /** A process with `query` gets the name at `position`. @returns the argument if nothing changes */
 export function afterTaking(queries: Queries, query: string, position: number): Queries {
   if (query === queries.current) return queries
-  // During a deployment, the query that loses the name may return after a restart. It continues a catch-up that it has begun.
+  // The query that loses the name stays wanted, because its process may return during a deployment. If it has
+  // a wanted span already, it continues that catch-up instead.
   const isWanted = queries.current !== '' && wantedBy(queries, queries.current) === undefined
   const ended = { query: queries.current, after: queries.since, until: position, isWanted }
   const next = { ...queries, current: query, since: position, spans: [...queries.spans, ended] }
@@ -72,7 +76,8 @@ function wantedBy({ spans }: Queries, query: string): QuerySpan | undefined {
 function withSpans(queries: Queries, all: readonly QuerySpan[]): Queries {
   const spans = all.filter(({ after, until, isWanted }) => isWanted || after < until)
   if (spans.length <= maxSpans) return { ...queries, spans }
-  // Queries that never return stay wanted, and must leave room for the spans that a catch-up needs.
+  // Forget a wanted span once those fill half of the limit. Queries that never return stay wanted, and would
+  // crowd out the spans that a catch-up needs.
   const hasManyWanted = spans.filter(({ isWanted }) => isWanted).length > maxSpans / 2
   const oldest = spans.find(({ isWanted }) => isWanted === hasManyWanted)!
   const floor = Math.max(queries.floor, oldest.until)

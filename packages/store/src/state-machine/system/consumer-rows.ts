@@ -18,13 +18,19 @@ export const advanceSchema = z.object({
   isReplay: z.boolean(),
   /** For the command of a handler: the store's offset when its event was read. */
   readAt: z.int().nonnegative().exactOptional(),
-  /** That command commits the advance only if it writes, and its result otherwise begins with {@link uncommitted}. */
+  /**
+   * The handler's command commits the advance only if it writes. Otherwise its result begins with
+   * {@link uncommitted}.
+   */
   needsWrite: z.boolean().exactOptional(),
   /** `from` and `offset` are positions of the catch-up. */
   isCatchUp: z.boolean().exactOptional(),
   /** These pending events were handled, and `offset` is the last. The position stays. */
   pending: z.array(z.int().nonnegative()).readonly().exactOptional(),
-  /** With `pending`: that of the consumer's queries. A call from before a seek must not overtake the events that are pending again. */
+  /**
+   * With `pending`: the `Queries.startedAt` that the holder knows. It fences a call from before a seek, which
+   * could otherwise overtake events that are pending again.
+   */
   startedAt: z.int().nonnegative().exactOptional(),
   /** The advance is refused before this time. */
   dueMs: z.number().exactOptional(),
@@ -118,7 +124,8 @@ export class ConsumerRows {
       const count = ((this.#rows.get('consumers') as number | undefined) ?? 0) + added
       if (count > maxConsumers) throw this.#full(`the store has ${maxConsumers} consumers; remove some`)
       this.#rows.set('consumers', count)
-      // Also for a new one: when release 9bc87017 removes a consumer, it leaves these rows.
+      // Clear these rows for a new consumer too: release 9bc87017 leaves them behind when it removes one of
+      // the same name.
       this.forgetProgress()
     }
     this.#rows.set(`consumer:${this.#name}`, row)

@@ -15,7 +15,7 @@ export const consumersCommand = '.consumers'
 /** The key of the row which shows that the store has used the feature `consumer-options`. */
 export const optionsKey = 'consumer-options'
 
-/** The characters that are kept of a failure. */
+/** The most characters that are kept of a failure's code and message. */
 export const failureLimits = { code: 64, message: 500 } as const
 const pendingPerPage = 8_192
 
@@ -34,7 +34,7 @@ const claim = z.object({
     .array(z.object({ tags: texts, typeIds: texts }))
     .min(1)
     .readonly(),
-  /** Its options need the feature `consumer-options`. */
+  /** The consumer's options need the feature `consumer-options` on every member. */
   needsAllMembers: z.boolean(),
   nodeId: z.int().optional(),
   /** The position at which the process last saw its own query recorded. */
@@ -132,7 +132,7 @@ export const consumers = command(
   },
 )
 
-/** Whether no process of release 9bc87017 may be left when the request runs. */
+/** Whether the request must be refused while any process runs release 9bc87017. */
 export function needsAllMembers(asked: ConsumerRequest | ConsumersRequest): boolean {
   return asked.kind === 'claim' ? asked.needsAllMembers && !asked.isRenewal : asked.kind === 'pause'
 }
@@ -179,13 +179,14 @@ function skipped(rows: ConsumerRows, { unread }: z.output<typeof skip>, name: st
   const { pending } = rows
   const failed = rows.failure?.offset
   const isFailing = failed !== undefined && (failed === unread || pending.has(failed))
-  // The caller means that event, and the position alone does not show that it has gone.
+  // The failed event no longer waits, although the position is unchanged. The caller means that event, so
+  // skipping another would be wrong.
   if (!isFailing && (failed ?? 0) > rows.settled) {
     const message = `the event at offset ${failed}, at which the consumer ${JSON.stringify(name)} has failed, is handled, parked or erased; nothing was changed`
     throw new StoreError('STORE_CONSUMER_MOVED', message)
   }
   const [first, dueMs = 0] = pending.page(0, 1)[0] ?? []
-  // A replay would deliver it before its deadline.
+  // Unless an event is failing, the oldest is skipped only if it is due.
   const chosen = isFailing ? failed : dueMs > nowMs ? undefined : (first ?? unread)
   const isPending = chosen !== undefined && pending.has(chosen)
   const isCatchUp = chosen !== undefined && chosen <= rows.row!.position
@@ -209,7 +210,7 @@ function seek(rows: ConsumerRows, position: number, present: number): void {
   const { parked } = rows.parked
   rows.forgetProgress()
   rows.setQueries(queriesAt(position, current, present))
-  // They are delivered again anyway.
+  // Discard the parked events after the new position, because they are delivered again anyway.
   rows.changeParked(
     'discard',
     parked.filter((each) => each > position),

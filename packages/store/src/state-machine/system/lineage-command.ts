@@ -23,7 +23,10 @@ export function lineageOf({ carried }: State): Lineage | undefined {
   return systemRowsOf(() => carried).get(key) as Lineage | undefined
 }
 
-/** Begins a lineage, unless the current one is no longer the one that it `replaces`. One that replaces itself is written again. */
+/**
+ * Begins a lineage, unless the current one is no longer `replaces`. If `id` equals `replaces`, it only writes
+ * the row again, which gives the archiver a complete transaction.
+ */
 export const beginLineage = command(
   {},
   {

@@ -8,7 +8,10 @@ export type PendingEvent = readonly [offset: number, dueMs: number]
 /** The number of events, their earliest time, and for each the distance from the previous offset and from that time. */
 type Chunk = readonly [count: number, earliestMs: number, events: Uint8Array]
 
-/** A row for each event would take about 300 bytes of heap, and a large row is slow to rewrite. */
+/**
+ * The number of events in a row. A row for each event would take about 300 bytes of heap, and a large row is
+ * slow to rewrite.
+ */
 const chunkSize = { min: 16, usual: 64, max: 96 }
 const lastBound = Number.MAX_SAFE_INTEGER
 
@@ -27,7 +30,7 @@ export class PendingEvents {
     return this.#chunkOf(0).events[0]?.[0]
   }
 
-  /** It reads the head of every row. */
+  /** The number of pending events, and their earliest due time. It visits every row, but decodes no event. */
   get summary(): { readonly count: number; readonly earliestMs: number } {
     let count = 0
     let earliestMs = Infinity
