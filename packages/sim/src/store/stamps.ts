@@ -41,8 +41,8 @@ export function migratedStamps(storage: 'memory' | 'disk') {
 /** What the rollout of the migration sees of a process. */
 export interface StampingProcess {
   readonly nodeId: NodeId
-  /** By the committed voter set. */
-  isVoter(): boolean
+  /** Whether the committed voter set has its directory id, which a leader records once it has heard from the node. */
+  isKnownVoter(): boolean
   /** Does nothing once the process has ended. */
   restart(): void
 }
@@ -77,7 +77,7 @@ export class StampMigration {
   }
 
   /**
-   * These definitions are committed. The leader cannot wait for an observer that is out of its reach and has no announcement, so
+   * These definitions are committed. The leader cannot wait for a node that is out of its reach and unknown to the log, so
    * the operator upgrades such a node when the migration begins. Any other node without the migration stops, which is a violation.
    */
   onAnnounced(announced: readonly { readonly nodeId: NodeId; readonly outline: string }[]): void {
@@ -86,7 +86,7 @@ export class StampMigration {
       else this.#announced.add(nodeId)
       if (nodeId !== recordedSchemaId || !hasMigration(outline)) continue
       for (const process of this.#unmigrated.values())
-        if (!process.isVoter() && !this.#announced.has(process.nodeId)) process.restart()
+        if (!process.isKnownVoter() && !this.#announced.has(process.nodeId)) process.restart()
     }
   }
 

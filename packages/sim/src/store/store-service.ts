@@ -3,7 +3,6 @@ import type { NodeId } from '@quorate/raft'
 import { type Change, type RecordOf, Refusal, StoreError, type StoreStatus } from '@quorate/store'
 import { engineOf, type StoreNode } from '@quorate/store/internal'
 import { check, Violation } from '../checks/violation.ts'
-import { isMember } from '../checks/voters.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
 import type { Archives } from './archives.ts'
 import type { CommandHistory, IssuedCommand } from './command-history.ts'
@@ -258,7 +257,8 @@ export class StoreService implements Service {
     if (migration === undefined) return 'absent'
     const isMigrated = migration.next({
       nodeId: node.id,
-      isVoter: () => isMember(monitor.safety.committed.voters, node.id, node.directoryId),
+      isKnownVoter: () =>
+        monitor.safety.committed.voters.some(({ directoryId }) => directoryId === node.directoryId),
       // A paused process restarts as soon as it resumes.
       restart: () => void clock.setTimer(0, () => node.restart()),
     })

@@ -17,7 +17,7 @@ const newer = engineOf({ users })
 
 /** Node 1 leads with the migration, which node 2 has announced too. `third` has announced nothing. */
 function leaderBeside(
-  third: { readonly id: number; readonly isVoter: boolean },
+  third: { readonly id: number; readonly isVoter: boolean; readonly directoryId?: string },
   recorded: string | undefined,
 ) {
   const clock = manualClock()
@@ -51,13 +51,14 @@ function leaderBeside(
   }
 }
 
+const directoryId = 'disk'
 const writtenByOlder = older.schema.update(undefined, older.empty, true)
 
 for (const isVoter of [true, false]) {
   const role = isVoter ? 'a voter' : 'an observer'
 
   t.test(`a migration waits for ${role} that has announced no definition yet`, async (t) => {
-    const { runner, announce, hasMigrated } = leaderBeside({ id: 3, isVoter }, writtenByOlder)
+    const { runner, announce, hasMigrated } = leaderBeside({ id: 3, isVoter, directoryId }, writtenByOlder)
     t.equal(await hasMigrated(), false)
     t.match(runner.trouble, { code: 'STORE_UPGRADE_PENDING', details: { table: 'users' } })
     announce(announcementOf(older))
@@ -67,7 +68,7 @@ for (const isVoter of [true, false]) {
   })
 
   t.test(`${role} without an announcement blocks a migration only while it is a member`, async (t) => {
-    const { members, hasMigrated } = leaderBeside({ id: 3, isVoter }, writtenByOlder)
+    const { members, hasMigrated } = leaderBeside({ id: 3, isVoter, directoryId }, writtenByOlder)
     t.equal(await hasMigrated(), false)
     members.pop()
     t.equal(await hasMigrated(), true)
@@ -75,24 +76,21 @@ for (const isVoter of [true, false]) {
 }
 
 t.test('an observer without an id never announces itself, and blocks nothing', async (t) => {
-  t.equal(await leaderBeside({ id: -1, isVoter: false }, writtenByOlder).hasMigrated(), true)
+  t.equal(await leaderBeside({ id: -1, isVoter: false, directoryId }, writtenByOlder).hasMigrated(), true)
 })
 
-t.test(
-  'a new store whose definition has migrations does not wait for a voter that has never run',
-  async (t) => {
-    const third = { id: 3, isVoter: true }
-    t.equal(await leaderBeside(third, undefined).hasMigrated(), true)
-    const writtenByNewer = newer.schema.update(undefined, newer.empty, true)
-    t.equal(
-      await leaderBeside(third, writtenByNewer).hasMigrated(),
-      true,
-      'also after a write to another part',
-    )
-  },
-)
+t.test('a new store whose definition has migrations does not wait for announcements', async (t) => {
+  const third = { id: 3, isVoter: true, directoryId }
+  t.equal(await leaderBeside(third, undefined).hasMigrated(), true)
+  const writtenByNewer = newer.schema.update(undefined, newer.empty, true)
+  t.equal(await leaderBeside(third, writtenByNewer).hasMigrated(), true, 'also after a write to another part')
+})
 
 t.test('a migration that has begun continues beside a member that has joined since', async (t) => {
   const begun = newer.schema.update(writtenByOlder, newer.migrated(newer.empty), true)
-  t.equal(await leaderBeside({ id: 3, isVoter: true }, begun).hasMigrated(), true)
+  t.equal(await leaderBeside({ id: 3, isVoter: true, directoryId }, begun).hasMigrated(), true)
+})
+
+t.test('a voter that has never reached a leader cannot be removed, and blocks nothing', async (t) => {
+  t.equal(await leaderBeside({ id: 3, isVoter: true }, writtenByOlder).hasMigrated(), true)
 })

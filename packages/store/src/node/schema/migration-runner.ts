@@ -168,8 +168,10 @@ export class MigrationRunner {
       this.#others = { memberSchemas, announced: peerSchemasOf(engine, others), presumed }
     }
     const { announced, presumed } = this.#others
+    // A voter without a directory id has never reached a leader. It cannot be removed, so it must not block.
     const isAnyUnannounced = (ordering.members?.view().members ?? []).some(
-      ({ id }) => id >= 0 && id !== ordering.nodeId && !memberSchemas.has(id),
+      ({ id, directoryId }) =>
+        id >= 0 && directoryId !== undefined && id !== ordering.nodeId && !memberSchemas.has(id),
     )
     return engine.migrations.blockedBy(isAnyUnannounced ? [...announced, ...presumed] : announced, state)
   }
@@ -257,7 +259,7 @@ export class MigrationRunner {
 
 /**
  * What a member may run that has not announced itself yet: the definition of the stored data, if another definition has written any.
- * A new store presumes nothing, because its tables would otherwise stay closed until every voter has started.
+ * A new store presumes nothing, because its tables would otherwise stay closed until every member has caught up.
  */
 function presumedSchemasOf({ schema }: Machine, recorded: string | undefined): readonly PeerSchema[] {
   const { outline, writers } = decodeRecordedSchema(recorded ?? '{}')
