@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
 import type { EventsReport } from '../events/campaign.ts'
 import { Process } from '../events/processes.ts'
-import { ownRoot } from '../events/task.ts'
+import { ownRoot, type Task } from '../events/task.ts'
 import { bytesBelow, mebibytes } from './disk-use.ts'
 import type { Operations } from './node.ts'
 
-type Node = Process<Operations>
+type Node = Process<Operations, Task>
 
 /** A period of writes. */
 interface Period {
@@ -48,7 +48,7 @@ export async function runPurging(
   )
   const paths = ids.map((id) => join(directory, `data-${id}`))
   const nodes = ids.map((id) => {
-    const node: Node = new Process('../erasure/node.ts', join(directory, `node-${id}`))
+    const node: Node = new Process(join(import.meta.dirname, 'node.ts'), join(directory, `node-${id}`))
     node.task = { root: ownRoot, place: { path: paths[id - 1]!, ...(nodeCount > 1 && { id, peers }) } }
     stack.defer(() => node.kill())
     return node

@@ -8,7 +8,9 @@ import { type PostgresqlServer, startPostgresql } from '@quorate/testkit/postgre
 import type { Pool } from 'pg'
 import { Process } from './processes.ts'
 import { accounts, load, ownRoot, type Place, poolOf } from './task.ts'
-import { Writers } from './writers.ts'
+import { type Node, Writers } from './writers.ts'
+
+const nodeFile = join(import.meta.dirname, 'node.ts')
 
 /** Options of {@link runEvents}. */
 export interface EventsOptions {
@@ -41,8 +43,8 @@ class Campaign {
   readonly #connection: PostgresqlServer['connection']
   readonly #pool: Pool
   readonly #random: SeededRandom
-  readonly #nodes: readonly Process[]
-  readonly #subscriber: Process
+  readonly #nodes: readonly Node[]
+  readonly #subscriber: Node
   readonly #writers: Writers
   readonly #violations: string[] = []
   readonly #kills = { nodes: 0, subscriber: 0 }
@@ -55,8 +57,12 @@ class Campaign {
     this.#connection = connection
     this.#pool = poolOf(connection)
     this.#random = seededRandom(seed)
-    this.#nodes = [1, 2, 3].map((id) => new Process('node.ts', join(directory, `node-${id}`)))
-    this.#subscriber = new Process('subscriber.ts', join(directory, 'subscriber'), JSON.stringify(connection))
+    this.#nodes = [1, 2, 3].map((id) => new Process(nodeFile, join(directory, `node-${id}`)))
+    this.#subscriber = new Process(
+      join(import.meta.dirname, 'subscriber.ts'),
+      join(directory, 'subscriber'),
+      JSON.stringify(connection),
+    )
     this.#writers = new Writers(this.#nodes, this.#random)
   }
 
@@ -143,7 +149,7 @@ class Campaign {
 
   /** On PostgreSQL, the history is switched on only when the last process of the old release has stopped. */
   async #switchOnBesideOld(): Promise<void> {
-    const [old, upgraded] = this.#nodes as [Process, Process]
+    const [old, upgraded] = this.#nodes as [Node, Node]
     const place = { connection: this.#connection, name: 'mixed' }
     await old.restart({ root: this.#options.oldRoot, place })
     await old.call('pay', 1)
@@ -153,7 +159,7 @@ class Campaign {
     await eventually('the history is on', async () => (await upgraded.call('read', [])).join() === '1:1')
   }
 
-  async #assertUpgradePending(node: Process): Promise<void> {
+  async #assertUpgradePending(node: Node): Promise<void> {
     await until(async () => {
       const code = await node.call('read', []).then(() => 'no error', errorCode)
       if (code === 'STORE_NO_LEADER' || code === 'STORE_INDEX_PENDING') return false
@@ -164,7 +170,7 @@ class Campaign {
   }
 
   async #assertRefusesOld(place: Place): Promise<void> {
-    const old = new Process('node.ts', join(this.#options.directory, 'old'))
+    const old: Node = new Process(nodeFile, join(this.#options.directory, 'old'))
     const run = async (): Promise<unknown> => {
       await old.restart({ root: this.#options.oldRoot, place })
       await old.call('barrier')
@@ -178,7 +184,7 @@ class Campaign {
   }
 
   /** The node is killed once more while it catches up. */
-  async #replaceDisk(node: Process, place: Place & { readonly path: string }): Promise<void> {
+  async #replaceDisk(node: Node, place: Place & { readonly path: string }): Promise<void> {
     await node.kill()
     await rm(place.path, { recursive: true, force: true })
     await node.restart({ place: { ...place, start: 'join' } })

@@ -1,12 +1,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { Program } from '@quorate/testkit'
-import type { Operations as NodeOperations } from './node.ts'
 import type { AnyOperations, Response } from './serve.ts'
-import type { Task as EventsTask } from './task.ts'
 
 /** A node or a subscriber, in a process that can be killed and started with another task. */
-export class Process<Operations extends AnyOperations = NodeOperations, Task = EventsTask> {
+export class Process<Operations extends AnyOperations, Task> {
   task: Task | undefined
   /** Why its store stopped, which it reports under the number 0. */
   readonly failures: string[] = []
@@ -22,7 +20,7 @@ export class Process<Operations extends AnyOperations = NodeOperations, Task = E
     mkdirSync(directory, { recursive: true })
     this.#taskFile = join(directory, 'task.json')
     this.#program = new Program({
-      file: resolve(import.meta.dirname, file),
+      file,
       args: [this.#taskFile, ...args],
       execArgv: this.execArgv,
       directory,

@@ -1,6 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCode, type Random } from '@quorate/base'
+import type { Operations } from './node.ts'
 import type { Process } from './processes.ts'
+import type { Task } from './task.ts'
+
+/** A node or a subscriber of the events campaign. */
+export type Node = Process<Operations, Task>
 
 const writerCount = 4
 /** What a write may fail with while nodes are killed, upgraded and moved. */
@@ -23,8 +28,8 @@ export class Writers {
   #lastId = 0
   #isStopped = false
 
-  constructor(nodes: readonly Process[], random: Random) {
-    const anyNode = (): Process => nodes[Math.floor(random() * nodes.length)]!
+  constructor(nodes: readonly Node[], random: Random) {
+    const anyNode = (): Node => nodes[Math.floor(random() * nodes.length)]!
     this.#running = Promise.all(Array.from({ length: writerCount }, () => this.#write(anyNode)))
   }
 
@@ -33,7 +38,7 @@ export class Writers {
     await this.#running
   }
 
-  async #write(anyNode: () => Process): Promise<void> {
+  async #write(anyNode: () => Node): Promise<void> {
     for (let [id, hasKey] = [0, false]; !this.#isStopped; await sleep(10)) {
       if (!hasKey) [id, hasKey] = [++this.#lastId, this.hasKeys]
       try {

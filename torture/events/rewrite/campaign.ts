@@ -21,7 +21,10 @@ export async function runRewrite(
   const random = seededRandom(seed)
   const peers = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() }
   const nodes = [1, 2, 3].map((id) => {
-    const node = new Process<Operations>('rewrite/node.ts', join(directory, `node-${id}`))
+    const node = new Process<Operations, Task>(
+      join(import.meta.dirname, 'node.ts'),
+      join(directory, `node-${id}`),
+    )
     node.task = { root: oldRoot, place: { id, peers, path: join(directory, `data-${id}`) } }
     stack.defer(() => node.kill())
     return node
@@ -42,7 +45,7 @@ export async function runRewrite(
     }
     return results.join()
   }
-  const digest = async (node: Process<Operations>, tags: readonly string[] = []) => {
+  const digest = async (node: Process<Operations, Task>, tags: readonly string[] = []) => {
     let found = { count: 0, hash: '' }
     await eventually(
       'the node serves the events',
@@ -74,7 +77,7 @@ export async function runRewrite(
     (await statuses()).every((each) => ![undefined, generation].includes(each.generation) && !each.remaining)
   /** Odd while a node restarts and catches up. */
   let restarts = 0
-  const restart = async (node: Process<Operations>, change?: Partial<Task>): Promise<void> => {
+  const restart = async (node: Process<Operations, Task>, change?: Partial<Task>): Promise<void> => {
     restarts += 1
     if (change !== undefined) await node.call('close')
     await node.restart(change)

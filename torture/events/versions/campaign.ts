@@ -6,7 +6,7 @@ import { eventually, startProxy } from '@quorate/testkit'
 import { type PostgresqlServer, startPostgresql } from '@quorate/testkit/postgresql'
 import type { EventsOptions, EventsReport } from '../campaign.ts'
 import { Process } from '../processes.ts'
-import { ownRoot, type Place, poolOf } from '../task.ts'
+import { ownRoot, type Place, poolOf, type Task } from '../task.ts'
 import { buildApplication } from './build.ts'
 import { judge } from './judge.ts'
 import type { Operations } from './process.ts'
@@ -38,7 +38,10 @@ export async function runVersions({
     ),
   )
   const members = ids.map((id): Member => {
-    const process = new Process<Operations>('versions/process.ts', join(directory, `process-${id}`))
+    const process = new Process<Operations, Task>(
+      join(import.meta.dirname, 'process.ts'),
+      join(directory, `process-${id}`),
+    )
     const path = join(directory, `data-${id}`)
     const place: Place = database
       ? {

@@ -2,12 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCode } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import type { Process } from '../processes.ts'
+import type { Task } from '../task.ts'
 import { balanceOf, type Filter, type Observations } from './judge.ts'
 import type { Operations } from './process.ts'
 
 /** A process, and the version of the application that it runs. */
 export interface Member {
-  readonly process: Process<Operations>
+  readonly process: Process<Operations, Task>
   version: number
 }
 
