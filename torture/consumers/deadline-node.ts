@@ -1,8 +1,8 @@
 /** A store of one node, whose consumer has a deadline for each event. */
 import { readFileSync } from 'node:fs'
 import { command, event, openStore } from '@quorate/store'
+import { serve } from '@quorate/testkit'
 import { z } from 'zod'
-import { serve } from '../events/serve.ts'
 
 const { path } = JSON.parse(readFileSync(process.argv[2]!, 'utf8')) as { readonly path: string }
 const Armed = event(1, { dueMs: z.int() })

@@ -1,9 +1,8 @@
 /** `pnpm torture deadlines`: see docs/reference/campaigns.md. */
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { until } from '@quorate/testkit'
+import { Process, until } from '@quorate/testkit'
 import { type CampaignOptions, runCommand, type Summary } from '../campaign/command.ts'
-import { Process } from '../events/processes.ts'
 import type { Operations } from './deadline-node.ts'
 
 const [count, perCommand] = [1_000_000, 1_000]

@@ -4,9 +4,9 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type * as Quorate from '@quorate/store'
 import type * as Postgresql from '@quorate/store-postgresql'
+import { serve } from '@quorate/testkit'
 import { Pool, type PoolConfig } from 'pg'
 import type * as Zod from 'zod'
-import { serve } from '../events/serve.ts'
 
 /** What a process runs, and where. */
 export interface UpgradeTask {

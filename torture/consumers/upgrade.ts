@@ -3,11 +3,10 @@ import { chmodSync, existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { errorCode } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
-import { eventually } from '@quorate/testkit'
+import { eventually, Process } from '@quorate/testkit'
 import { startPostgresql } from '@quorate/testkit/postgresql'
 import { freshClone } from '../../release/pack.ts'
 import { type CampaignOptions, runCommand, type Summary } from '../campaign/command.ts'
-import { Process } from '../events/processes.ts'
 import type { Operations, UpgradeTask } from './upgrade-node.ts'
 
 type Node = Process<Operations, UpgradeTask>

@@ -2,8 +2,8 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { command, event, openStore, type StoreOptions, table } from '@quorate/store'
+import { serve } from '@quorate/testkit'
 import { z } from 'zod'
-import { serve } from '../events/serve.ts'
 import { readTask } from '../events/task.ts'
 
 const fields = { id: z.int(), text: z.string() }

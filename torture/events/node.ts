@@ -1,5 +1,5 @@
 /** One node of the events campaign. */
-import { serve } from './serve.ts'
+import { serve } from '@quorate/testkit'
 import { load, type Place, readTask } from './task.ts'
 
 const { root, place, wantsHistory } = readTask()

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCode, type Random } from '@quorate/base'
+import type { Process } from '@quorate/testkit'
 import type { Operations } from './node.ts'
-import type { Process } from './processes.ts'
 import type { Task } from './task.ts'
 
 /** A node or a subscriber of the events campaign. */

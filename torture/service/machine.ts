@@ -1,9 +1,8 @@
 import { renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
-import { eventually, type FaultProxy, startProxy } from '@quorate/testkit'
+import { eventually, type FaultProxy, Process, startProxy } from '@quorate/testkit'
 import type { PostgresqlServer } from '@quorate/testkit/postgresql'
-import { Process } from '../events/processes.ts'
 import type { Operations } from './node.ts'
 import { peers, type ServiceTask } from './task.ts'
 

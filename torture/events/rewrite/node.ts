@@ -4,8 +4,8 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { StoreMetrics } from '@quorate/store'
 import type { StoreNode } from '@quorate/store/internal'
+import { serve } from '@quorate/testkit'
 import type * as Zod from 'zod'
-import { serve } from '../serve.ts'
 import { load, readTask } from '../task.ts'
 
 const { root, place, hasNewTag } = readTask()

@@ -1,7 +1,7 @@
 /** A node or a client that runs one build of the application. */
 import { errorCode } from '@quorate/base'
 import { connectStore, openStore, type Store, type StoreError } from '@quorate/store'
-import { serve } from '../serve.ts'
+import { serve } from '@quorate/testkit'
 import { load, ownRoot, readTask } from '../task.ts'
 import type { ledger } from './application.ts'
 import type { Entry, Filter } from './judge.ts'

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCode } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
-import type { Process } from '../processes.ts'
+import type { Process } from '@quorate/testkit'
 import type { Task } from '../task.ts'
 import { balanceOf, type Filter, type Observations } from './judge.ts'
 import type { Operations } from './process.ts'

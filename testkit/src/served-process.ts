@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Program } from '@quorate/testkit'
+import { Program } from './program.ts'
 import type { AnyOperations, Response } from './serve.ts'
 
 /** A node or a subscriber, in a process that can be killed and started with another task. */
