@@ -53,10 +53,15 @@ export function startChild(
   file: string,
   args: readonly string[] = [],
   execArgv: readonly string[] = [],
-  { env, stdio = ['ignore', 'inherit', 'inherit', 'ipc'] }: Pick<SpawnOptions, 'env' | 'stdio'> = {},
+  {
+    env,
+    serialization,
+    stdio = ['ignore', 'inherit', 'inherit', 'ipc'],
+  }: Pick<SpawnOptions, 'env' | 'serialization' | 'stdio'> = {},
 ): ChildProcess {
   return launch([process.execPath, ...execArgv, file, ...args], {
     stdio,
+    serialization,
     env: { ...process.env, NODE_OPTIONS: '', ...env },
   })
 }

@@ -1,6 +1,6 @@
-import type { ChildProcess, Serializable, StdioOptions } from 'node:child_process'
+import type { ChildProcess, Serializable, SerializationType, StdioOptions } from 'node:child_process'
 import { once } from 'node:events'
-import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, fstatSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { startChild } from './process.ts'
@@ -17,6 +17,10 @@ export interface ProgramOptions {
   readonly args: readonly string[]
   /** Options of Node.js itself, such as a heap limit. */
   readonly execArgv?: readonly string[]
+  /** Variables beside those of this process. */
+  readonly env?: Readonly<Record<string, string>>
+  /** How messages are encoded. JSON loses values such as `Infinity`. @default 'json' */
+  readonly serialization?: SerializationType
   /** Takes what it prints, as the file `output`. */
   readonly directory: string
   /** Where standard output goes instead: an open file, or a pipe to this process. */
@@ -27,6 +31,14 @@ export interface ProgramOptions {
   readonly onEnd?: (byItself: boolean) => void
 }
 
+/** How a process ended. */
+export interface Exit {
+  readonly code: number | null
+  readonly signal: NodeJS.Signals | null
+  /** The first line of its output that names an error, or else the last line. */
+  readonly said: string
+}
+
 /** A program in a process of its own, which can be started again after it ended. It says something once it works. */
 export class Program {
   /** What the next start runs. */
@@ -35,6 +47,8 @@ export class Program {
   #child: ChildProcess | undefined
   #running = Promise.withResolvers<void>()
   #isEnding = false
+  /** Where the output of the last process begins in the file, in bytes. */
+  #outputStart = 0
 
   constructor(options: ProgramOptions) {
     this.#options = options
@@ -62,15 +76,26 @@ export class Program {
     return this.#child?.stdout ?? null
   }
 
+  /** How the last process ended, if it has. */
+  get exit(): Exit | undefined {
+    if (this.#child === undefined || this.isThere) return undefined
+    const output = readFileSync(join(this.#options.directory, 'output')).subarray(this.#outputStart)
+    const lines = output.toString().trim().split('\n')
+    const said = lines.find((line) => /Error\b|assert/i.test(line)) ?? lines.at(-1)!
+    return { code: this.#child.exitCode, signal: this.#child.signalCode, said }
+  }
+
   /** @throws Error if it ends before it works */
   async start(): Promise<void> {
-    const { args, execArgv, directory, stdout, onMessage, onEnd } = this.#options
+    const { args, execArgv, serialization, directory, stdout, onMessage, onEnd } = this.#options
     mkdirSync(directory, { recursive: true })
     const outputPath = join(directory, 'output')
     const output = openSync(outputPath, 'a')
+    this.#outputStart = fstatSync(output).size
     const stdio: StdioOptions = ['ignore', stdout ?? output, output, 'ipc']
     // Compiling is half of the start-up time, and a killed process does not write the compile cache.
-    const child = startChild(this.file, args, execArgv, { stdio, env: { NODE_COMPILE_CACHE: compileCache } })
+    const env = { NODE_COMPILE_CACHE: compileCache, ...this.#options.env }
+    const child = startChild(this.file, args, execArgv, { stdio, env, serialization })
     closeSync(output)
     this.#child = child
     this.#isEnding = false

@@ -1,10 +1,9 @@
 /** A store of one node, whose consumer has a deadline for each event. */
-import { readFileSync } from 'node:fs'
 import { command, event, openStore } from '@quorate/store'
-import { serve } from '@quorate/testkit'
+import { readTask, reportFailure, serve } from '@quorate/testkit'
 import { z } from 'zod'
 
-const { path } = JSON.parse(readFileSync(process.argv[2]!, 'utf8')) as { readonly path: string }
+const { path } = readTask() as { readonly path: string }
 const Armed = event(1, { dueMs: z.int() })
 /** `times` has the deadline of each of `offsets`. */
 const Fired = event(2, { offsets: z.array(z.int()), times: z.array(z.int()) })
@@ -32,8 +31,7 @@ const consumer = await store.consume(
     }),
   { dueAt: ({ data }) => data.dueMs, batch: 500 },
 )
-for (const { failed } of [store, consumer])
-  void failed.then((error) => process.send?.({ number: 0, error: { message: String(error.stack) } }))
+for (const { failed } of [store, consumer]) void failed.then(reportFailure)
 
 const operations = {
   arm: (times: number[]) => store.execute.arm({ times }),

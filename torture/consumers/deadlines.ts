@@ -15,8 +15,8 @@ async function runDeadlines({ minutes, directory, report }: CampaignOptions): Pr
   const node = new Process<Operations, { path: string }>(
     join(import.meta.dirname, 'deadline-node.ts'),
     directory,
+    { execArgv: ['--max-old-space-size=256', '--expose-gc'] },
   )
-  node.execArgv.push('--max-old-space-size=256', '--expose-gc')
   const reach = (pending: number): Promise<unknown> =>
     until(async () => (await node.call('pending')) === pending, { timeoutMs: 4 * halfMs, maxPauseMs: 1_000 })
   try {

@@ -1,10 +1,9 @@
 /** One process of a store, which runs the code of the checkout that its task names. */
-import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type * as Quorate from '@quorate/store'
 import type * as Postgresql from '@quorate/store-postgresql'
-import { serve } from '@quorate/testkit'
+import { readTask, reportFailure, serve } from '@quorate/testkit'
 import { Pool, type PoolConfig } from 'pg'
 import type * as Zod from 'zod'
 
@@ -19,9 +18,7 @@ export interface UpgradeTask {
   readonly database?: PoolConfig | undefined
 }
 
-const { root, isNew, id, path, peers, database } = JSON.parse(
-  readFileSync(process.argv[2]!, 'utf8'),
-) as UpgradeTask
+const { root, isNew, id, path, peers, database } = readTask() as UpgradeTask
 const load = createRequire(join(root, 'torture', 'package.json'))
 const { command, event, openStore } = load('@quorate/store') as typeof Quorate
 const { postgresql } = load('@quorate/store-postgresql') as typeof Postgresql
@@ -39,8 +36,7 @@ const place = database
   ? { log: postgresql({ pool: new Pool(database), name: 'mail' }), indexPath: path }
   : { id, peers, path }
 const store = await openStore(definition, { ...place, history: 'permanent' })
-const fail = (error: Error): unknown => process.send?.({ number: 0, error: { message: String(error.stack) } })
-void store.failed.then(fail)
+void store.failed.then(reportFailure)
 
 async function start(name: string, options: object): Promise<Quorate.Consumer> {
   const consumer = await store.consume(
@@ -49,7 +45,7 @@ async function start(name: string, options: object): Promise<Quorate.Consumer> {
     ({ offset }, { execute }) => execute.handle({ consumer: name, of: offset, isNew }),
     { leaseMs: 2_000, ...options },
   )
-  void consumer.failed.then(fail)
+  void consumer.failed.then(reportFailure)
   return consumer
 }
 let shared: Quorate.Consumer | undefined

@@ -2,9 +2,9 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { command, event, openStore, type StoreOptions, table } from '@quorate/store'
-import { serve } from '@quorate/testkit'
+import { readTask, reportFailure, serve } from '@quorate/testkit'
 import { z } from 'zod'
-import { readTask } from '../events/task.ts'
+import type { Task } from '../events/task.ts'
 
 const fields = { id: z.int(), text: z.string() }
 const rows = table(1, fields, { key: 'id' })
@@ -24,11 +24,9 @@ const definition = {
   ),
   forget: command({}, {}, () => undefined),
 }
-const place = readTask().place as StoreOptions
+const place = (readTask() as Task).place as StoreOptions
 const store = await openStore(definition, { ...place, history: 'permanent', commandTimeoutMs: 60_000 })
-void store.failed.then((error) =>
-  process.send?.({ number: 0, error: { message: String(error) } }, () => process.exit(1)),
-)
+void store.failed.then(reportFailure).then(() => process.exit(1))
 
 setFlagsFromString('--expose-gc')
 const collect = runInNewContext('gc') as () => void

@@ -60,7 +60,7 @@ class Campaign {
     this.#subscriber = new Process(
       join(import.meta.dirname, 'subscriber.ts'),
       join(directory, 'subscriber'),
-      JSON.stringify(connection),
+      { args: [JSON.stringify(connection)] },
     )
     this.#writers = new Writers(this.#nodes, this.#random)
   }

@@ -1,8 +1,8 @@
 /** One node of the events campaign. */
-import { serve } from '@quorate/testkit'
-import { load, type Place, readTask } from './task.ts'
+import { readTask, serve } from '@quorate/testkit'
+import { load, type Place, type Task } from './task.ts'
 
-const { root, place, wantsHistory } = readTask()
+const { root, place, wantsHistory } = readTask() as Task
 const { api, definition, optionsOf } = load(root)
 const store = await api.openStore(definition, {
   ...optionsOf(place),

@@ -1,9 +1,10 @@
 /** Copies each event into a table of PostgreSQL, together with its offset. Its second argument is the connection, as JSON. */
 import { errorCode } from '@quorate/base'
+import { readTask } from '@quorate/testkit'
 import type { PoolConfig } from 'pg'
-import { load, poolOf, readTask } from './task.ts'
+import { load, poolOf, type Task } from './task.ts'
 
-const { root, place } = readTask()
+const { root, place } = readTask() as Task
 const { api, definition, optionsOf } = load(root)
 const pool = poolOf(JSON.parse(process.argv[3] ?? '') as PoolConfig)
 const client = await pool.connect()

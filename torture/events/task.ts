@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type * as StorePackage from '@quorate/store'
@@ -42,11 +41,6 @@ export const accounts = 20
 /** A pool that survives the loss of an idle connection. The next query reports an outage. */
 export function poolOf(connection: PoolConfig): Pool {
   return new Pool(connection).on('error', () => undefined)
-}
-
-/** The task in the file that the first argument names. */
-export function readTask(): Task {
-  return JSON.parse(readFileSync(process.argv[2] ?? '', 'utf8')) as Task
 }
 
 /** The store's package of a checkout, and the definition on it. A release without permanent history has no tags. */

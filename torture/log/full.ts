@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { CallError } from '@quorate/testkit'
 import { Tally } from './campaign.ts'
 import type { Campaign, Row } from './campaign.ts'
 import type { Fault } from './faults.ts'
@@ -10,7 +11,7 @@ import { apply, emptyState } from './model.ts'
 import type { LogState, Step } from './model.ts'
 import { makeOrigin } from './origin.ts'
 import type { Origin } from './origin.ts'
-import { Reader, startWriter } from './processes.ts'
+import { failureOf, Reader, startWriter } from './processes.ts'
 import type { Writer } from './processes.ts'
 import { seededRandom } from '../random.ts'
 import type { Random } from '../random.ts'
@@ -25,7 +26,6 @@ import {
 import type { KnownHistory } from './scenario.ts'
 import { smallDisks } from './small-disk.ts'
 import type { SmallDisk } from './small-disk.ts'
-import { WorkerExit } from './worker.ts'
 
 const roundsWithSameLogs = 4
 const mostFreeBytes = 2 * 1024 * 1024
@@ -98,10 +98,9 @@ async function fillOnce(round: Round, fault: Fault | undefined): Promise<Outcome
     mkdirSync(join(path, '..'))
   }
   writeFileSync(journal, '')
-  await using writer = startWriter(fault)
+  await using writer = await startWriter(dirname(journal), fault)
   try {
-    if (create && origin === undefined)
-      await writer.request({ do: 'create', path, journal, logs: states.length })
+    if (create && origin === undefined) await writer.call('create', { path, journal, logs: states.length })
     else if (create) origin?.copyTo(path)
     if (create && origin?.isFormat1 === true) {
       const verdict = await fillWhileMigrating(writer, round, origin)
@@ -109,8 +108,8 @@ async function fillOnce(round: Round, fault: Fault | undefined): Promise<Outcome
     }
     return await fillWhileRunning(writer, round)
   } catch (error) {
-    // A writer that ends by itself is a verdict on the log, not on the campaign.
-    if (error instanceof WorkerExit) return refused(error.message)
+    // A writer that throws or ends by itself is a verdict on the log, not on the campaign.
+    if (error instanceof CallError) return refused(await failureOf(writer, error))
     throw error
   } finally {
     disk.free(writer.pid)
@@ -122,8 +121,8 @@ async function fillWhileMigrating(writer: Writer, round: Round, { ballast }: Ori
   const { disk, path, states, reader, random } = round
   disk.fill(writer.pid, random.between(0, (2 * ballast + 2 * states.length) * 256 * 1024))
   const limits = { minFreeBytes: random.pick([0, 1]) }
-  const { failure } = await writer.request({ do: 'open', path, limits, logs: states.length })
-  if (failure === undefined) await writer.request({ do: 'close' })
+  const { failure } = await writer.call('open', { path, limits, logs: states.length })
+  if (failure === undefined) await writer.call('close')
   disk.free(writer.pid)
   if (failure !== undefined && failure !== 'LOG_IO' && failure !== 'LOG_DISK_FULL')
     return refused(`migrating on a full disk: ${failure}`).verdict
@@ -137,14 +136,14 @@ async function fillWhileRunning(writer: Writer, round: Round): Promise<Outcome> 
   const minFreeBytes = keepsFree ? keptFreeBytes : 0
   const callers = keepsFree ? 1 : random.between(1, 8)
   const limits = { ...randomLimits(random), minFreeBytes }
-  const opened = await writer.request({ do: 'open', path, limits, logs: states.length })
+  const opened = await writer.call('open', { path, limits, logs: states.length })
   if (opened.failure !== undefined) return refused(`opening: ${opened.failure}`)
   disk.fill(writer.pid, minFreeBytes + random.between(0, mostFreeBytes))
   // A log measures the free space once a second. Until then it would write into its reserve.
   if (keepsFree) await delay(1_100)
   const tasks = tasksFor(states, random)
-  const run = { do: 'run', journal, tasks, callers, answerAfter: Infinity } as const
-  const { failure } = await writer.request({
+  const run = { journal, tasks, callers, answerAfter: Infinity }
+  const { failure } = await writer.call('run', {
     ...run,
     maxSteps: mostSteps,
     compactEvery: keepsFree ? undefined : randomCompactions(random),
@@ -158,12 +157,12 @@ async function fillWhileRunning(writer: Writer, round: Round): Promise<Outcome> 
   // The logs must not believe the space that comes back.
   if (random.chance(50)) disk.free(writer.pid)
   const insistingTasks = tasks.map(({ seed }, log) => ({ seed, start: expected[log]! }))
-  const insisting = await writer.request({ ...run, tasks: insistingTasks, maxSteps: 3 })
+  const insisting = await writer.call('run', { ...run, tasks: insistingTasks, maxSteps: 3 })
   if (insisting.acknowledged > 0)
     return { acknowledged, verdict: { violation: 'lost', what: 'a failed log acknowledges requests' } }
   const killed = random.chance(50)
   if (killed) await writer.kill()
-  else await writer.request({ do: 'close' })
+  else await writer.call('close')
   // Opening may fail while the disk is full, and must do no harm.
   if (random.chance(50)) await reader.read(path, expected)
   disk.free(writer.pid)
@@ -179,13 +178,13 @@ async function voteAndClose(
   before: readonly KnownHistory[],
 ): Promise<Outcome> {
   const histories = before.map(withVote)
-  const { failure } = await writer.request({
-    do: 'perform',
-    steps: histories.map(({ steps }) => steps.at(-1)!),
-  })
+  const { failure } = await writer.call(
+    'perform',
+    histories.map(({ steps }) => steps.at(-1)!),
+  )
   if (failure !== undefined) return refused(`a vote beside a full disk: ${failure}`)
   if (random.chance(50)) await writer.kill()
-  else await writer.request({ do: 'close' })
+  else await writer.call('close')
   disk.free(writer.pid)
   const expected = histories.map(({ after }) => after)
   const verdict = judgeCrashOfAll(await reader.read(path, expected), histories)
@@ -208,12 +207,12 @@ async function goOn(
   before: number,
 ): Promise<Outcome> {
   const limits = { ...randomLimits(random), minFreeBytes: 0 }
-  const reopened = await writer.request({ do: 'open', path, limits, logs: states.length })
+  const reopened = await writer.call('open', { path, limits, logs: states.length })
   if (reopened.failure !== undefined) return refused(`opening once more: ${reopened.failure}`)
   writeFileSync(journal, '')
   const tasks = tasksFor(states, random)
   const run = { journal, tasks, callers: 4, answerAfter: Infinity }
-  const { failure } = await writer.request({ do: 'run', ...run, maxSteps: stepsAfterwards })
+  const { failure } = await writer.call('run', { ...run, maxSteps: stepsAfterwards })
   if (failure !== undefined) return refused(`writing once more: ${failure}`)
   await writer.kill()
   const histories = historiesOf(tasks, readJournal(journal), 0)

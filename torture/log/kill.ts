@@ -9,7 +9,7 @@ import { emptyState } from './model.ts'
 import type { LogState } from './model.ts'
 import { makeOrigin } from './origin.ts'
 import type { Origin } from './origin.ts'
-import { Reader, startWriter } from './processes.ts'
+import { failureOf, Reader, startWriter } from './processes.ts'
 import type { Writer } from './processes.ts'
 import { seededRandom } from '../random.ts'
 import type { Random } from '../random.ts'
@@ -34,12 +34,12 @@ export const kill: Campaign = async (options) => {
   const tally = new Tally(report)
   await using reader = new Reader(directory, origin)
   // Half of a round is the time that a process needs to start: the next one does while this one works.
-  let standby = startWriter(fault)
+  let standby = startWriter(directory, fault)
   try {
     let tested: TestedLogs | undefined
     for (let round = 0; round < rounds; round += 1) {
-      await using writer = standby
-      standby = startWriter(fault)
+      await using writer = await standby
+      standby = startWriter(directory, fault)
       if (tested === undefined || round % (origin?.isFormat1 === true ? 2 : roundsWithSameLogs) === 0)
         tested = await makeLogs(writer, directory, round, origin ?? logs, tested)
       const verdict = await killOnce(writer, reader, tested, random, tally)
@@ -47,7 +47,7 @@ export const kill: Campaign = async (options) => {
       tested = 'states' in verdict ? { ...tested, states: verdict.states, openingMs: undefined } : undefined
     }
   } finally {
-    await standby.kill()
+    await (await standby).kill()
   }
   return [tally.row('kill', 'process')]
 }
@@ -78,7 +78,7 @@ async function makeLogs(
     const openingMs = logs.isFormat1 ? await migrationMs(writer, logs, folder) : undefined
     return { path, journal, states: logs.states, openingMs }
   }
-  await writer.request({ do: 'create', path, journal, logs })
+  await writer.call('create', { path, journal, logs })
   return { path, journal, states: Array.from({ length: logs }, () => emptyState) }
 }
 
@@ -90,11 +90,10 @@ async function migrationMs(writer: Writer, origin: Origin, folder: string): Prom
   if (known !== undefined) return known
   const path = join(folder, 'trial')
   origin.copyTo(path)
-  await writer.ready()
   const startMs = performance.now()
-  await writer.request({ do: 'open', path, limits: {}, logs: origin.states.length })
+  await writer.call('open', { path, limits: {}, logs: origin.states.length })
   const ms = Math.ceil(performance.now() - startMs)
-  await writer.request({ do: 'close' })
+  await writer.call('close')
   migrations.set(origin, ms)
   return ms
 }
@@ -130,14 +129,13 @@ async function killWhileRunning(
   const answerAfter = random.between(1, mostAnswers)
   const [openingMs, runningMs] = [random.between(0, longestMs ?? 15), random.between(0, 4)]
   try {
-    const opening = writer.request({ do: 'open', path, limits, logs: run.tasks.length })
+    const opening = writer.call('open', { path, limits, logs: run.tasks.length })
     opening.catch(() => undefined)
     if (whileOpening) await delay(openingMs)
     else {
       const opened = await opening
       if (opened.failure !== undefined) return `opening: ${opened.failure}`
-      const answer = await writer.request({
-        do: 'run',
+      const answer = await writer.call('run', {
         ...run,
         maxSteps: Infinity,
         answerAfter,
@@ -147,8 +145,9 @@ async function killWhileRunning(
       await delay(runningMs)
     }
   } catch (error) {
-    return String(error)
+    return failureOf(writer, error)
   }
-  const { signal, said } = await writer.kill()
+  await writer.kill()
+  const { signal, said } = writer.exit!
   return signal === 'SIGKILL' ? undefined : `the process ended by itself: ${said}`
 }

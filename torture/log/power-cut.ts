@@ -125,12 +125,11 @@ async function record(
   const tasks = tasksFor(states, random)
   const [callers, answerAfter] = [random.between(1, 8), random.between(1, mostSteps)]
 
-  await using writer = startWriter(fault, recorded(library, { under, journal, graves }))
-  if (create) await writer.request({ do: 'create', path, journal, logs })
-  const opened = await writer.request({ do: 'open', path, limits: randomLimits(random), logs })
+  await using writer = await startWriter(folder, fault, recorded(library, { under, journal, graves }))
+  if (create) await writer.call('create', { path, journal, logs })
+  const opened = await writer.call('open', { path, limits: randomLimits(random), logs })
   if (opened.failure !== undefined) throw new Error(`the writer could not open the logs: ${opened.failure}`)
-  await writer.request({
-    do: 'run',
+  await writer.call('run', {
     journal,
     tasks,
     callers,

@@ -1,28 +1,40 @@
-import type { Offset } from '@quorate/base'
+import { join } from 'node:path'
+import { errorCode, type Offset } from '@quorate/base'
+import { CallError, Process } from '@quorate/testkit'
 import type { Fault } from './faults.ts'
 import type { Observation, ReadRequest } from './observation.ts'
 import type { LogLimits } from './logs.ts'
 import { endOffset } from './model.ts'
 import type { LogState } from './model.ts'
-import { Worker, WorkerExit } from './worker.ts'
-import type { WriterReply, WriterRequest } from './writer-protocol.ts'
+import type { Operations as ReaderOperations } from './reader.ts'
+import type { Operations as WriterOperations } from './writer.ts'
 
-const scripts = {
-  writer: new URL('writer.ts', import.meta.url),
-  reader: new URL('reader.ts', import.meta.url),
-}
+/** Requests carry `Infinity`, which JSON loses. */
+const common = { serialization: 'advanced', callTimeoutMs: 300_000 } as const
 
-export type Writer = Worker<WriterRequest, WriterReply>
+export type Writer = Process<WriterOperations>
 
-/** Starts a process that writes, with `fault` planted in it. */
-export function startWriter(
+/** Starts a process that writes, with `fault` planted in it. Its output goes below `directory`. */
+export async function startWriter(
+  directory: string,
   fault: Fault | undefined,
   environment: Readonly<Record<string, string>> = {},
-): Writer {
-  return new Worker(
-    scripts.writer,
-    fault === undefined ? environment : { ...environment, TORTURE_FAULT: fault },
-  )
+): Promise<Writer> {
+  const env = fault === undefined ? environment : { ...environment, TORTURE_FAULT: fault }
+  const writer: Writer = new Process(join(import.meta.dirname, 'writer.ts'), join(directory, 'writer'), {
+    ...common,
+    env,
+  })
+  await writer.start()
+  return writer
+}
+
+/** Kills the writer after one of its calls failed. @returns why the call failed */
+export async function failureOf(writer: Writer, error: unknown): Promise<string> {
+  await writer.kill()
+  if (errorCode(error) !== 'PROCESS_ENDED') return String(error)
+  const { signal, code, said } = writer.exit!
+  return `the process ended (${signal ?? code}) before it responded: ${said}`
 }
 
 /** How to read logs: as a caller with these limits does. */
@@ -30,14 +42,16 @@ export type ReadOptions = LogLimits & Partial<Pick<ReadRequest, 'create' | 'maxR
 
 /** Reads logs in a process of its own, and in a new one after LevelDB ended that. */
 export class Reader {
-  readonly #directory: string
   readonly #ballast: number
-  #process: Worker<ReadRequest, readonly Observation[]> | undefined
+  readonly #process: Process<ReaderOperations>
 
   /** @param directory for what the log puts aside: a process that LevelDB ends cleans nothing up */
   constructor(directory: string, origin?: { readonly ballast: number }) {
     this.#ballast = origin?.ballast ?? 0
-    this.#directory = directory
+    this.#process = new Process(join(import.meta.dirname, 'reader.ts'), join(directory, 'reader'), {
+      ...common,
+      env: { TMPDIR: directory },
+    })
   }
 
   /** Opens the logs in `path`, reads all of them and closes them. `expected` is what each should hold. */
@@ -46,10 +60,10 @@ export class Reader {
     expected: readonly LogState[],
     { create = false, maxReadBytes = 1024 * 1024, only, ...limits }: ReadOptions = {},
   ): Promise<readonly Observation[]> {
-    this.#process ??= new Worker(scripts.reader, { TMPDIR: this.#directory })
+    if (!this.#process.isOpen) await this.#process.start()
     const probes = expected.map(probesOf)
     try {
-      return await this.#process.request({
+      return await this.#process.call('observeAll', {
         path,
         create,
         probes,
@@ -60,15 +74,19 @@ export class Reader {
       })
     } catch (error) {
       await this.close()
-      if (!(error instanceof WorkerExit)) throw error
-      const { signal, code, said } = error.exit
-      return (only ?? expected).map(() => ({ opened: false, code: signal ?? `exit ${code}`, message: said }))
+      if (!(error instanceof CallError)) throw error
+      // The signal of our own kill must not pass for one with which LevelDB reported damage.
+      const { signal, code, said } = this.#process.exit!
+      const refusal =
+        error.code === 'PROCESS_ENDED'
+          ? { code: signal ?? `exit ${code}`, message: said }
+          : { code: 'no code', message: error.message }
+      return (only ?? expected).map(() => ({ opened: false, ...refusal }))
     }
   }
 
   async close(): Promise<void> {
-    await this.#process?.kill()
-    this.#process = undefined
+    await this.#process.kill()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

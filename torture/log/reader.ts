@@ -2,6 +2,7 @@
 import { LogError } from '@quorate/log'
 import type { Batch, Offset } from '@quorate/base'
 import type { Log } from '@quorate/log'
+import { serve } from '@quorate/testkit'
 import type { Observation, ReadRequest, ServedBatch } from './observation.ts'
 import { createLogs, openLogs } from './logs.ts'
 import type { Logs } from './logs.ts'
@@ -87,7 +88,9 @@ function describe(error: unknown): { code: string; message: string } {
   return { code: error instanceof LogError ? error.code : 'no code', message }
 }
 
-process.on('message', (request: ReadRequest) => {
-  void observeAll(request).then((observations) => process.send?.(observations))
-})
-process.send?.('ready')
+const operations = { observeAll }
+
+/** What the reader can be asked to do. */
+export type Operations = typeof operations
+
+serve(operations)

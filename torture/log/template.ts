@@ -1,5 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { statesOf } from './judge.ts'
 import { emptyState } from './model.ts'
 import type { LogState } from './model.ts'
@@ -41,17 +41,17 @@ export async function makeTemplate(
       states.map((own) => own.at(-1)!),
       random,
     )
-    await using writer = startWriter(undefined)
+    await using writer = await startWriter(dirname(folder), undefined)
     writeFileSync(journal, '')
-    if (session === 0 && origin === undefined) await writer.request({ do: 'create', path, journal, logs })
-    await writer.request({ do: 'open', path, limits: randomLimits(random), logs })
+    if (session === 0 && origin === undefined) await writer.call('create', { path, journal, logs })
+    await writer.call('open', { path, limits: randomLimits(random), logs })
     const run = { journal, tasks, callers: 1, maxSteps: steps, answerAfter: Infinity } as const
-    const { failure } = await writer.request({ do: 'run', ...run })
+    const { failure } = await writer.call('run', run)
     const histories = historiesOf(tasks, readJournal(journal), 0)
     const taken = acknowledgedIn(histories)
     if (failure !== undefined || taken !== active * steps)
       throw new Error(`healthy logs took ${taken} of ${active * steps} requests: ${failure}`)
-    if (closed || session < sessions.length - 1) await writer.request({ do: 'close' })
+    if (closed || session < sessions.length - 1) await writer.call('close')
     for (const [log, history] of histories.entries()) states[log]!.push(...statesOf(history).slice(1))
   }
   return { folder, closed, states }

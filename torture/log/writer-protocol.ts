@@ -1,15 +1,19 @@
 import type { LogLimits } from './logs.ts'
-import type { LogState, Step } from './model.ts'
+import type { LogState } from './model.ts'
 
-/** What the writing process is asked to do. */
-export type WriterRequest =
-  /** Makes so many logs, then notes `created` in the journal. */
-  | { readonly do: 'create'; readonly path: string; readonly journal: string; readonly logs: number }
-  | { readonly do: 'open'; readonly path: string; readonly limits: LogLimits; readonly logs: number }
-  | RunRequest
-  /** Performs one request, in every log. */
-  | { readonly do: 'perform'; readonly steps: readonly Step[] }
-  | { readonly do: 'close' }
+/** Asks for so many new logs. The writer then notes `created` in the journal. */
+export interface CreateRequest {
+  readonly path: string
+  readonly journal: string
+  readonly logs: number
+}
+
+/** Asks to open so many logs. */
+export interface OpenRequest {
+  readonly path: string
+  readonly limits: LogLimits
+  readonly logs: number
+}
 
 /** What is asked of one log. */
 export interface Task {
@@ -24,7 +28,6 @@ export interface Task {
  * `begins OFFSET LOG` where the request said where the log begins now.
  */
 export interface RunRequest {
-  readonly do: 'run'
   readonly journal: string
   /** One for each log. They are carried out at the same time. */
   readonly tasks: readonly Task[]

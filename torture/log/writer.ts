@@ -4,35 +4,56 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { LogError } from '@quorate/log'
 import type { Offset } from '@quorate/base'
 import type { Log } from '@quorate/log'
+import { serve } from '@quorate/testkit'
 import { plantFault } from './faults.ts'
 import { createLogs, openLogs } from './logs.ts'
 import type { Logs } from './logs.ts'
 import type { Step } from './model.ts'
 import { withPayload } from './payload.ts'
 import { Workload } from './workload.ts'
-import type { RunRequest, Task, WriterReply, WriterRequest } from './writer-protocol.ts'
+import type { CreateRequest, OpenRequest, RunRequest, Task, WriterReply } from './writer-protocol.ts'
 
 const acknowledgesEarly = plantFault(process.env['TORTURE_FAULT'])
 let shared: Logs | undefined
 let logs: Log[] = []
 
-async function handle(request: WriterRequest): Promise<WriterReply> {
-  if (request.do === 'create') {
+const operations = {
+  create: replying(async (request: CreateRequest) => {
     await createLogs(request.path, request.logs)
     note(request.journal, 'created\n')
-  } else if (request.do === 'open') {
+  }),
+  open: replying(async (request: OpenRequest) => {
     const opening = await openLogs(request.path, request.logs, request.limits)
     logs = await Promise.all(Array.from({ length: request.logs }, (_, log) => opening.open(log)))
     shared = opening
-  } else if (request.do === 'close') {
+  }),
+  /** Performs one request in each log. */
+  perform: replying(async (steps: readonly Step[]) => {
+    for (const [log, step] of steps.entries()) await perform(logs[log]!, step, () => undefined)
+  }),
+  close: replying(async () => {
     for (const log of logs) await log.close()
     await shared?.close()
-  } else if (request.do === 'perform') {
-    for (const [log, step] of request.steps.entries()) await perform(logs[log]!, step, () => undefined)
-  } else {
-    return run(request)
+  }),
+  run,
+}
+
+/** What the writer can be asked to do. */
+export type Operations = typeof operations
+
+/** An error of the log is a result, which the campaign judges. Any other error fails the call. */
+function replying<Arguments extends unknown[]>(
+  operation: (...args: Arguments) => Promise<void>,
+): (...args: Arguments) => Promise<WriterReply> {
+  return async (...args) => {
+    try {
+      await operation(...args)
+      return { acknowledged: 0 }
+    } catch (error) {
+      if (error instanceof LogError) return { acknowledged: 0, failure: error.code }
+      throw error
+    }
   }
-  return { acknowledged: 0 }
 }
 
 /** Appends `line` to the journal, in one piece: the recorder of syncs writes to it too. */
@@ -124,13 +145,4 @@ async function readUntil(stop: AbortSignal, log: Log): Promise<void> {
 
 // A file that may grow no more is an error of the write, not the end of the process.
 process.on('SIGXFSZ', () => undefined)
-process.on('message', (request: WriterRequest) => {
-  handle(request).then(
-    (reply) => process.send?.(reply),
-    (error: unknown) => {
-      if (error instanceof LogError) process.send?.({ acknowledged: 0, failure: error.code })
-      else throw error
-    },
-  )
-})
-process.send?.('ready')
+serve(operations)

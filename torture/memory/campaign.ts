@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import { connectStore } from '@quorate/store'
-import { Voters } from '../migration/voters.ts'
+import { makeQuorum } from '../migration/voters.ts'
 import { definition } from './definition.ts'
-import type { VoterReport } from './voter.ts'
+import type { Operations, VoterReport } from './voter.ts'
 
 /** The outcome of {@link fillHeaps}. */
 export interface MemoryReport {
@@ -21,8 +21,9 @@ export async function fillHeaps(
   flags: readonly string[] = [],
 ): Promise<MemoryReport> {
   const execArgv = [`--max-old-space-size=${heapMb}`, '--expose-gc', ...flags]
-  await using voters = await Voters.create(join(import.meta.dirname, 'voter.ts'), path, execArgv)
-  await using client = connectStore(definition, { peers: voters.peers, commandTimeoutMs: 60_000 })
+  await using quorum = await makeQuorum<Operations>(join(import.meta.dirname, 'voter.ts'), path, execArgv)
+  const { peers, voters } = quorum
+  await using client = connectStore(definition, { peers, commandTimeoutMs: 60_000 })
   const stages: MemoryReport['stages'][number][] = []
   const violations: string[] = []
   let [first, end] = [0, 0]
@@ -42,8 +43,11 @@ export async function fillHeaps(
     for (const last = first + count; first < last; first += rowsPerCommand)
       await client.execute.remove({ from: first, to: first + rowsPerCommand })
   }
-  const check = async (name: string, request = 'report'): Promise<readonly VoterReport[]> => {
-    const reports = await Promise.all(voters.ids.map((id) => voters.ask<VoterReport>(id, request)))
+  const check = async (
+    name: string,
+    operation: keyof Operations = 'report',
+  ): Promise<readonly VoterReport[]> => {
+    const reports = await Promise.all(voters.map((voter) => voter.call(operation)))
     const counts = [await client.execute.count(), ...reports.map(({ rows }) => rows)]
     if (counts.some((count) => count !== end - first))
       violations.push(`${name}: ${counts.join(', ')} rows of ${end - first}`)
@@ -51,8 +55,8 @@ export async function fillHeaps(
     return reports
   }
   const restartAll = async (): Promise<void> => {
-    await Promise.all(voters.ids.map((id) => voters.stop(id, 'SIGKILL')))
-    await Promise.all(voters.ids.map((id) => voters.start(id)))
+    await Promise.all(voters.map((voter) => voter.kill()))
+    await Promise.all(voters.map((voter) => voter.start()))
   }
 
   await restartAll()
@@ -69,13 +73,14 @@ export async function fillHeaps(
   await check('half deleted, and full again')
 
   // The worst case: a full voter loads a snapshot of other rows while it still holds its own.
-  await voters.stop(1, 'SIGKILL')
+  const [lagging, ...others] = voters
+  await lagging!.kill()
   for (let round = 0; round < 3; round++) {
     await remove(capacity / 3)
     await fill()
-    await Promise.all([2, 3].map((id) => voters.ask(id, 'snapshot')))
+    await Promise.all(others.map((voter) => voter.call('snapshot')))
   }
-  await voters.start(1)
+  await lagging!.start()
   await check('one voter caught up')
   return { stages, violations }
 }

@@ -1,6 +1,7 @@
-/** One voter with a small heap. It responds to every message with a {@link VoterReport}. */
+/** One voter with a small heap. */
 import { silentLogger } from '@quorate/base'
 import { openStore } from '@quorate/store'
+import { readTask, serve } from '@quorate/testkit'
 import type { VoterTask } from '../migration/voters.ts'
 import { definition } from './definition.ts'
 
@@ -19,7 +20,7 @@ function liveBytes(): number {
   return process.memoryUsage().heapUsed
 }
 
-const { id, path, peers } = JSON.parse(process.argv[2] ?? '') as VoterTask
+const { id, path, peers } = readTask() as VoterTask
 const baseline = liveBytes()
 let [estimatedBytes, hasWarned] = [0, false]
 const store = await openStore(definition, {
@@ -37,17 +38,21 @@ const store = await openStore(definition, {
     record() {},
   },
 })
-process.on('message', (request) => void respond(request))
-process.send?.('open')
 
-async function respond(request: unknown): Promise<void> {
-  await store.barrier()
-  if (request === 'snapshot') await store.snapshot()
-  const report = {
-    rows: store.image.users.size,
-    heapBytes: liveBytes() - baseline,
-    estimatedBytes,
-    hasWarned,
-  }
-  process.send?.(report satisfies VoterReport)
+const operations = {
+  async report(): Promise<VoterReport> {
+    await store.barrier()
+    return { rows: store.image.users.size, heapBytes: liveBytes() - baseline, estimatedBytes, hasWarned }
+  },
+  /** Takes a snapshot, and then reports. */
+  async snapshot(): Promise<VoterReport> {
+    await store.barrier()
+    await store.snapshot()
+    return operations.report()
+  },
 }
+
+/** What a voter can be asked to do. */
+export type Operations = typeof operations
+
+serve(operations)

@@ -3,10 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCode } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
 import { connectStore, type StoreClient } from '@quorate/store'
-import { until } from '@quorate/testkit'
+import { type Process, until } from '@quorate/testkit'
 import { previous } from './rolling-definitions.ts'
-import type { Expected, Status } from './rolling-voter.ts'
-import { Voters } from './voters.ts'
+import type { Operations, Status } from './rolling-voter.ts'
+import { makeQuorum, type VoterTask } from './voters.ts'
+
+type Voter = Process<Operations, VoterTask>
 
 /** One stage of the upgrade, as the writers saw it. */
 interface Stage {
@@ -34,48 +36,48 @@ const patience = { timeoutMs: 600_000 }
 
 /** Upgrades three voters one at a time under writes, and kills the leader while it rewrites the rows. */
 export async function rollingMigration(path: string, rows: number): Promise<RollingReport> {
-  await using voters = await Voters.create(join(import.meta.dirname, 'rolling-voter.ts'), path)
-  await Promise.all(voters.ids.map((id) => voters.start(id)))
-  await using filler = connectStore(previous, { peers: voters.peers, commandTimeoutMs: 60_000 })
+  await using quorum = await makeQuorum<Operations>(join(import.meta.dirname, 'rolling-voter.ts'), path)
+  const { peers, voters } = quorum
+  await Promise.all(voters.map((voter) => voter.start()))
+  await using filler = connectStore(previous, { peers, commandTimeoutMs: 60_000 })
   for (let from = 0; from < rows; from += 5000)
     await filler.execute.add({ from, to: Math.min(rows, from + 5000) })
-  const status = (id: number): Promise<Status | undefined> =>
-    voters.ask<Status>(id, 'status').catch(() => undefined)
-  const leader = async (among = voters.ids): Promise<number> => {
-    for (; ; await sleep(20)) for (const id of among) if ((await status(id))?.isLeader === true) return id
-  }
-  const restart = async (id: number, signal: 'SIGTERM' | 'SIGKILL', version: number): Promise<void> => {
-    await voters.stop(id, signal)
-    await voters.start(id, version)
+  const status = (voter: Voter): Promise<Status | undefined> => voter.call('status').catch(() => undefined)
+  const leader = async (among = voters): Promise<Voter> => {
+    for (; ; await sleep(20))
+      for (const voter of among) if ((await status(voter))?.isLeader === true) return voter
   }
 
-  await using client = connectStore(previous, { peers: voters.peers })
+  await using client = connectStore(previous, { peers })
   await using load = new Load(client, rows)
-  await load.stage('failover before the upgrade', async () => restart(await leader(), 'SIGKILL', 1))
+  await load.stage('failover before the upgrade', async () => (await leader()).restart())
   const last = await leader()
-  for (const id of voters.ids.filter((other) => other !== last))
-    await load.stage(`follower ${id} is upgraded`, () => restart(id, 'SIGTERM', 2))
-  const startOffset = ((await status(last)) as Status).offset - load.writes
+  const others = voters.filter((voter) => voter !== last)
+  for (const voter of others)
+    await load.stage(`follower ${voter.task!.id} is upgraded`, async () => {
+      await voter.kill('SIGTERM')
+      await voter.restart({ version: 2 })
+    })
+  const startOffset = (await last.call('status')).offset - load.writes
   /** Each write adds at most one record, and the others are the migration's. */
-  const rewritten = async (id: number): Promise<number> =>
-    (((await status(id))?.offset ?? 0) - startOffset - load.writes) / rows
+  const rewritten = async (voter: Voter): Promise<number> =>
+    (((await status(voter))?.offset ?? 0) - startOffset - load.writes) / rows
   let killedAt = 0
-  await load.stage(`leader ${last} is upgraded`, () => voters.stop(last, 'SIGTERM'))
+  await load.stage(`leader ${last.task!.id} is upgraded`, () => last.kill('SIGTERM'))
   // The rewrite begins as soon as that voter has announced itself, while it is still opening.
-  const opening = voters.start(last, 2)
-  const others = voters.ids.filter((id) => id !== last)
+  const opening = last.restart({ version: 2 })
   await load.stage('the rewrite begins', () =>
     until(async () => (killedAt = await rewritten(await leader(others))) > 0.2, patience),
   )
   await load.stage('the leader is killed', async () => {
-    await Promise.all([opening, restart(await leader(others), 'SIGKILL', 2)])
+    await Promise.all([opening, (await leader(others)).restart()])
   })
   await load.stage('the rewrite ends', async () => {
-    for (const id of voters.ids) await until(async () => (await status(id))?.isMigrated, patience)
+    for (const voter of voters) await until(async () => (await status(voter))?.isMigrated, patience)
   })
   await load.stop()
-  const expected: Expected = { rows, ages: [...load.ages] }
-  const wrong = await Promise.all(voters.ids.map((id) => voters.ask<number>(id, expected)))
+  const expected = { rows, ages: [...load.ages] }
+  const wrong = await Promise.all(voters.map((voter) => voter.call('countWrong', expected)))
   return { stages: load.stages, errors: load.errors, killedAt, wrong }
 }
 

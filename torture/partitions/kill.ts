@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { Worker } from '../log/worker.ts'
+import { Process } from '@quorate/testkit'
 import { type Campaign, newSlots, oldStorage, openStorage, optionsFor, smallTuning } from './scenario.ts'
 import { verifySlots } from './verify.ts'
 import type { Slot } from './workload.ts'
-import type { WriterTask } from './writer.ts'
+import type { Operations } from './writer.ts'
 
 /** A process is killed while it opens, migrates or changes a storage on the real disk. */
 export const kill: Campaign = async ({ rounds, random, directory }, outcomes) => {
@@ -24,9 +24,14 @@ export const kill: Campaign = async ({ rounds, random, directory }, outcomes) =>
       progress,
       Uint32Array.from(slots, ({ steps }) => steps),
     )
-    await using writer = new Worker<WriterTask, object>(new URL('writer.ts', import.meta.url))
+    await using writer = new Process<Operations>(
+      join(import.meta.dirname, 'writer.ts'),
+      join(directory, 'writer'),
+      { serialization: 'advanced', callTimeoutMs: 300_000 },
+    )
+    await writer.start()
     const respondsEarly = isMigration || random.chance(15)
-    await writer.request({
+    await writer.call('write', {
       path,
       tuning,
       progress,
@@ -34,7 +39,8 @@ export const kill: Campaign = async ({ rounds, random, directory }, outcomes) =>
       slots: slots.map(({ seed, steps }) => ({ seed, steps })),
     })
     await setTimeout(random.between(0, 250))
-    const { signal, said } = await writer.kill()
+    await writer.kill()
+    const { signal, said } = writer.exit!
     assert.equal(signal, 'SIGKILL', `the writer failed: ${said}`)
     const acknowledged = new Uint32Array(Uint8Array.from(readFileSync(progress)).buffer)
     for (const [index, slot] of slots.entries()) {

@@ -1,10 +1,11 @@
 /** Opens a storage and changes it until it is killed. It notes each acknowledgement in a file. */
 import { openSync, writeSync } from 'node:fs'
+import { serve } from '@quorate/testkit'
 import type { Tuning } from '../../packages/broker/src/storage/files/tuning.ts'
 import { openStorage, optionsFor } from './scenario.ts'
 import { Slot } from './workload.ts'
 
-export interface WriterTask {
+interface WriterTask {
   readonly path: string
   readonly tuning: Tuning
   readonly slots: readonly Pick<Slot, 'seed' | 'steps'>[]
@@ -14,12 +15,15 @@ export interface WriterTask {
   readonly respondsEarly: boolean
 }
 
-async function write({ path, tuning, slots: starts, progress, respondsEarly }: WriterTask): Promise<void> {
+async function write(
+  { path, tuning, slots: starts, progress, respondsEarly }: WriterTask,
+  respond: () => void,
+): Promise<void> {
   const file = openSync(progress, 'r+')
   const slots = starts.map(({ seed, steps }) => new Slot(seed, steps))
-  if (respondsEarly) process.send!({})
+  if (respondsEarly) respond()
   const { storage } = await openStorage(optionsFor(path, tuning))
-  if (!respondsEarly) process.send!({})
+  if (!respondsEarly) respond()
   await Promise.all(
     slots.map((slot, index) =>
       slot.run(storage, () => writeSync(file, Uint32Array.of(slot.steps), 0, 4, 4 * index) < 0),
@@ -27,6 +31,12 @@ async function write({ path, tuning, slots: starts, progress, respondsEarly }: W
   )
 }
 
-process.once('message', (task: WriterTask) => void write(task))
-process.on('disconnect', () => process.exit(1))
-process.send!('ready')
+const operations = {
+  /** The writes continue after the response. If one fails, its unhandled rejection ends the process. */
+  write: (task: WriterTask) => new Promise<void>((respond) => void write(task, respond)),
+}
+
+/** What the writer can be asked to do. */
+export type Operations = typeof operations
+
+serve(operations)

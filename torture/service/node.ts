@@ -5,7 +5,7 @@ import { s3Bucket } from '@quorate/archive-s3'
 import { sales } from '@quorate/example-shop/shop'
 import { backupStore, openStore, verifyBackup } from '@quorate/store'
 import { postgresql } from '@quorate/store-postgresql'
-import { serve } from '@quorate/testkit'
+import { readTask, reportFailure, serve } from '@quorate/testkit'
 import type { Transport } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { Pool } from 'pg'
@@ -14,7 +14,7 @@ import { remindAt, serviceOf } from './definition.ts'
 import { peers, type ServiceTask } from './task.ts'
 
 const read = (file: string): unknown => JSON.parse(readFileSync(file, 'utf8'))
-const { id, version, path, listen, hosts, bucket, database } = read(process.argv[2]!) as ServiceTask
+const { id, version, path, listen, hosts, bucket, database } = readTask() as ServiceTask
 
 const sockets = tcp()
 const transport: Transport = {
@@ -33,8 +33,7 @@ const store = await openStore(serviceOf(version), {
   shed: true,
   archive: { bucket: s3Bucket(bucket) },
 })
-const fail = (error: Error): unknown => process.send?.({ number: 0, error: { message: String(error.stack) } })
-void store.failed.then(fail)
+void store.failed.then(reportFailure)
 
 /** These wait for a leader, which a process that starts first does not have. */
 async function startReaders() {
@@ -62,7 +61,7 @@ async function startReaders() {
       { batch: 50 },
     ),
   ]
-  for (const { failed } of [view, ...consumers]) void failed.then(fail)
+  for (const { failed } of [view, ...consumers]) void failed.then(reportFailure)
   return { view }
 }
 let readers: ReturnType<typeof startReaders> | undefined

@@ -2,13 +2,14 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { freeAddresses } from '@quorate/example-raft-kv/cluster'
+import { Process } from '@quorate/testkit'
 import type { CampaignOptions } from '../campaign/command.ts'
 import { type Cluster, type FaultCounts, injectFaults } from '../campaign/faults.ts'
 import { seededRandom } from '../random.ts'
 import { type Call, runClients } from './clients.ts'
 import { judge, type Violation } from './judge.ts'
 import { type EngineAddress, failAgain, startEngine } from './engines.ts'
-import { NodeProcess } from './node-process.ts'
+import { callNode, type NodeProcess } from './node-process.ts'
 import type { Everything } from './protocol.ts'
 
 /** Milliseconds in which every call must be settled: the default of stores, for the default times of a quorum. */
@@ -60,22 +61,22 @@ async function makeNodes(
 ): Promise<readonly NodeProcess[]> {
   const ids = Array.from({ length: count }, (_, index) => index + 1)
   const peers = Object.fromEntries([...(await freeAddresses(ids))].map(([id, { raft }]) => [id, raft]))
-  return ids.map((id) => {
+  return ids.map((id): NodeProcess => {
     const home = join(directory, `node-${id}`)
     const place = engine === undefined ? { path: join(home, 'store'), id, peers } : { engine }
-    return new NodeProcess({ id, directory: home, place, commandTimeoutMs })
+    return new Process(join(import.meta.dirname, 'node.ts'), home, { task: { id, place, commandTimeoutMs } })
   })
 }
 
 function clusterOf(nodes: readonly NodeProcess[], isQuorum: boolean): Cluster<NodeProcess> {
   const transfer = async (leader: NodeProcess): Promise<void> => {
-    await leader.call('transfer', {})
+    await callNode(leader, 'transfer')
   }
   return {
     nodes,
     async findLeader() {
       for (;;) {
-        const replies = await Promise.all(nodes.map((node) => node.call('leads', {})))
+        const replies = await Promise.all(nodes.map((node) => callNode(node, 'leads')))
         const leader = nodes[replies.findIndex((reply) => reply?.answer === true)]
         if (leader !== undefined) return leader
         await delay(20)
@@ -87,8 +88,8 @@ function clusterOf(nodes: readonly NodeProcess[], isQuorum: boolean): Cluster<No
 
 /** Reads everything once all nodes run again. @throws if it cannot be read */
 async function readAll(node: NodeProcess): Promise<Everything> {
-  const reply = await node.call('everything', {})
+  const reply = await callNode(node, 'everything')
   if (reply?.outcome !== 'done')
-    throw new Error(`the store is running, but node ${node.id} cannot read: ${reply?.code}`)
+    throw new Error(`the store is running, but node ${node.task!.id} cannot read: ${reply?.code}`)
   return reply.answer as Everything
 }

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Random, seededRandom } from '../random.ts'
-import type { NodeProcess } from './node-process.ts'
+import { callNode, type NodeProcess } from './node-process.ts'
 import type { CommandName, Reply } from './protocol.ts'
 
 /** A command that a client called, and what it learned of it. Times in milliseconds on one clock that never goes back. */
@@ -47,10 +47,11 @@ async function runClient(
   signal: AbortSignal,
   calls: Call[],
 ): Promise<void> {
+  const nodeId = node.task!.id
   /** Revision of the newest value it saw; `null`: there was none. */
   let expected: number | null = null
   for (let turn = 0; !signal.aborted; turn += 1) {
-    const id = `${node.id}-${key}-${turn}`
+    const id = `${nodeId}-${key}-${turn}`
     const kind = random.between(1, 100)
     if (kind <= 20) expected = revisionOf(await call('read', { id, key }))
     else if (kind <= 40) expected = revisionOf(await call('look', { id, key }))
@@ -68,9 +69,9 @@ async function runClient(
   ): Promise<unknown> {
     await node.running
     const invokedMs = performance.now()
-    const reply = await node.call(command, input)
+    const reply = await callNode(node, command, input)
     const returnedMs = performance.now()
-    calls.push({ id: input.id, node: node.id, command, input, invokedMs, returnedMs, reply })
+    calls.push({ id: input.id, node: nodeId, command, input, invokedMs, returnedMs, reply })
     return reply?.answer
   }
 }

@@ -1,16 +1,14 @@
-/** One node of the store, in a process of its own. Started with its options as JSON. */
+/** One node of the store, in a process of its own. */
 import { subscribe } from 'node:diagnostics_channel'
 import { setTimeout as delay } from 'node:timers/promises'
 import { openStore, Refusal, type Store, StoreError } from '@quorate/store'
+import { readTask, serve } from '@quorate/testkit'
 import { awakeMs } from './awake-time.ts'
 import { definition } from './definition.ts'
 import { type EngineAddress, openEngine } from './engines.ts'
-import type { Everything, NodePlace, Reply, Request } from './protocol.ts'
+import type { Everything, NodePlace, NodeTask, Reply, Request } from './protocol.ts'
 
-const { place, commandTimeoutMs } = JSON.parse(process.argv[2] ?? '') as {
-  place: NodePlace
-  commandTimeoutMs: number
-}
+const { place, commandTimeoutMs } = readTask() as NodeTask
 let leads = false
 subscribe('quorate:store:leadership-began', () => (leads = true))
 subscribe('quorate:store:leadership-ended', () => (leads = false))
@@ -27,17 +25,21 @@ void store.failed.then((error) => {
 const writing: ReadonlySet<string> = new Set(['write', 'remove', 'swap', 'add', 'spread'])
 let isClosing = false
 
-process.on('message', (request: Request) => void answer(request).then((reply) => process.send?.(reply)))
 process.once('SIGTERM', () => {
   isClosing = true
   void store.close().then(() => process.exit(0))
 })
-process.once('disconnect', () => process.exit(0))
-process.send?.('serving')
 
-async function answer({ number, command, input }: Request): Promise<Reply> {
+const operations = { answer }
+
+/** What a node can be asked to do. */
+export type Operations = typeof operations
+
+serve(operations)
+
+async function answer({ command, input }: Request): Promise<Reply> {
   const startedMs = awakeMs()
-  const took = (): { number: number; tookMs: number } => ({ number, tookMs: awakeMs() - startedMs })
+  const took = (): { tookMs: number } => ({ tookMs: awakeMs() - startedMs })
   try {
     const answer = await run(command, input)
     if (answer instanceof Refusal)

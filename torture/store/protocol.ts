@@ -8,10 +8,15 @@ export type NodePlace =
   | { readonly path: string; readonly id: number; readonly peers: Readonly<Record<number, string>> }
   | { readonly engine: EngineAddress }
 
+/** What a node's process is started with. */
+export interface NodeTask {
+  readonly id: number
+  readonly place: NodePlace
+  readonly commandTimeoutMs: number
+}
+
 /** A message to a node's process. */
 export interface Request {
-  /** Names the reply. */
-  readonly number: number
   /** `leads`: whether it does. `transfer`: have another one lead. `everything`: all that the node has, after a barrier. */
   readonly command: CommandName | 'leads' | 'transfer' | 'everything'
   readonly input: Readonly<Record<string, unknown>>
@@ -19,7 +24,6 @@ export interface Request {
 
 /** What came of it. */
 export interface Reply {
-  readonly number: number
   /** `refused`: by the command. `failed`: by an error that says that nothing was done. */
   readonly outcome: 'done' | 'refused' | 'failed' | 'unknown'
   /** What it answered, or the details of its refusal. */

@@ -4,11 +4,11 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { StoreMetrics } from '@quorate/store'
 import type { StoreNode } from '@quorate/store/internal'
-import { serve } from '@quorate/testkit'
+import { readTask, reportFailure, serve } from '@quorate/testkit'
 import type * as Zod from 'zod'
-import { load, readTask } from '../task.ts'
+import { load, type Task } from '../task.ts'
 
-const { root, place, hasNewTag } = readTask()
+const { root, place, hasNewTag } = readTask() as Task
 const { api, optionsOf } = load(root)
 const { z } = createRequire(join(root, 'torture', 'package.json'))('zod') as typeof Zod
 type Data = { readonly id: number }
@@ -24,9 +24,7 @@ const definition = { Paid, pay }
 const gauges = new Map<string, number>()
 const metrics: StoreMetrics = { set: (name, value) => gauges.set(name, value), add() {}, record() {} }
 const store = await api.openStore(definition, { ...optionsOf(place), history: 'permanent', metrics })
-void store.failed.then((error) =>
-  process.send?.({ number: 0, error: { message: String(error) } }, () => process.exit(1)),
-)
+void store.failed.then(reportFailure).then(() => process.exit(1))
 
 const operations = {
   /** Runs a command of `count` events for each id, under a key. @returns their results */

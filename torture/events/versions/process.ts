@@ -1,12 +1,12 @@
 /** A node or a client that runs one build of the application. */
 import { errorCode } from '@quorate/base'
 import { connectStore, openStore, type Store, type StoreError } from '@quorate/store'
-import { serve } from '@quorate/testkit'
-import { load, ownRoot, readTask } from '../task.ts'
+import { readTask, reportFailure, serve } from '@quorate/testkit'
+import { load, ownRoot, type Task } from '../task.ts'
 import type { ledger } from './application.ts'
 import type { Entry, Filter } from './judge.ts'
 
-const { place, build, isClient } = readTask()
+const { place, build, isClient } = readTask() as Task
 const definition = ((await import(build!)) as { ledger: Required<typeof ledger> }).ledger
 const store = (
   isClient === true && 'path' in place
@@ -18,7 +18,7 @@ if ('failed' in store)
     console.error(error)
     // A process must stop if a promotion has lost what it had applied.
     if (errorCode(error) === 'STORE_HISTORY_REPLACED') process.exit(0)
-    process.send?.({ number: 0, error: { message: String(error) } }, () => process.exit(1))
+    return reportFailure(error).then(() => process.exit(1))
   })
 
 type Stored = {

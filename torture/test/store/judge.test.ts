@@ -9,7 +9,7 @@ const marked = (id: string, times = 1): Everything => ({ ...nothing, marks: [{ i
 
 /** A call of `command` that ended with `reply`. */
 function called(command: Call['command'], reply: Partial<Reply> | undefined, more: Partial<Call> = {}): Call {
-  const whole = reply && ({ number: 1, tookMs: 1, isSeen: true, outcome: 'done', ...reply } as const)
+  const whole = reply && ({ tookMs: 1, isSeen: true, outcome: 'done', ...reply } as const)
   const call = {
     id: 'a',
     node: 1,
