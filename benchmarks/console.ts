@@ -3,14 +3,14 @@
  *
  * The records and groups pages are left out. They need brokers with data, and do not depend on the number of partitions.
  */
-import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { type ClientRequest, get, type IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { Action } from './console/node.ts'
+import { Process } from '@quorate/testkit'
+import type { Operations, Task } from './console/node.ts'
 import { type Benchmark, median, type Row } from './table.ts'
 
 type Node = Awaited<ReturnType<typeof startNode>>
@@ -48,27 +48,17 @@ export const benchmark: Benchmark = async function* ({ runs, seconds, partitions
   }
 }
 
-async function startNode(path: string, partitions: number) {
-  const child = fork(join(import.meta.dirname, 'console', 'node.ts'), [path, String(partitions)], {
+async function startNode(directory: string, partitions: number) {
+  const process = new Process<Operations, Task>(join(import.meta.dirname, 'console', 'node.ts'), directory, {
+    task: { path: join(directory, 'data'), partitions },
     execArgv: ['--expose-gc'],
   })
-  const exited = once(child, 'exit')
-  const reply = async (): Promise<unknown> => {
-    const [message] = await Promise.race([once(child, 'message'), exited.then(() => [])])
-    if (message === undefined) throw new Error('the node exited')
-    return message
-  }
+  await process.start()
   return {
     label: `${partitions.toLocaleString('en')} partitions`,
-    url: `http://${String(await reply())}`,
-    ask(action: Action, argument = 0): Promise<number> {
-      child.send([action, argument])
-      return reply() as Promise<number>
-    },
-    async [Symbol.asyncDispose](): Promise<void> {
-      child.kill('SIGKILL')
-      await exited
-    },
+    url: `http://${await process.call('address')}`,
+    process,
+    [Symbol.asyncDispose]: () => process.kill(),
   }
 }
 
@@ -77,7 +67,7 @@ async function* sizeRows(large: Node, small: Node, rounds: number): AsyncIterabl
   const times = new Map(Object.keys(requests).map((name) => [name, [[], []] as number[][]]))
   for (let round = 0; round < rounds; round += 1)
     for (const [at, node] of [large, small].entries()) {
-      const offset = await node.ask('commit', 300)
+      const offset = await node.process.call('commit', 300)
       for (const [name, pathOf] of Object.entries(requests)) {
         const beganMs = performance.now()
         while ((await fetchText(node.url + pathOf(offset))).includes('"isPending":true'));
@@ -141,13 +131,13 @@ async function openConsoles(
 /** Runs with and without consoles alternate, and so does the order within each pair. */
 async function commitRow(node: Node, pairs: number, seconds: number): Promise<Row> {
   const rates: Record<'with' | 'without', number[]> = { with: [], without: [] }
-  await node.ask('load', seconds)
+  await node.process.call('load', seconds)
   for (let pair = 0; pair < pairs; pair += 1)
     for (const kind of pair % 2 === 0 ? (['with', 'without'] as const) : (['without', 'with'] as const)) {
       using _ = kind === 'with' ? await openConsoles(node, mixedPath, true) : undefined
       // Lets the node notice the consoles that were closed.
       await sleep(1_100)
-      rates[kind].push(await node.ask('load', seconds))
+      rates[kind].push(await node.process.call('load', seconds))
     }
   const peer = { peer: 'no console', peerValue: median(rates.without) }
   return {
@@ -161,13 +151,13 @@ async function commitRow(node: Node, pairs: number, seconds: number): Promise<Ro
 
 /** The log page changes in every update, so a node that queued updates would grow by a page a second for each browser. */
 async function stalledRow(node: Node): Promise<Row> {
-  const before = await node.ask('memory')
+  const before = await node.process.call('memory')
   using _ = await openConsoles(node, () => 'log', false)
   let peak = before
   for (let second = 0; second < stalledSeconds; second += 1) {
-    await node.ask('commit', 1)
+    await node.process.call('commit', 1)
     await sleep(1_000)
-    if (second % 5 === 4) peak = Math.max(peak, await node.ask('memory'))
+    if (second % 5 === 4) peak = Math.max(peak, await node.process.call('memory'))
   }
   const value = (peak - before) / consoles / 1_024
   return {

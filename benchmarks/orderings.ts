@@ -1,12 +1,13 @@
 /** What a store does on each of the places that can keep its log: one file, a quorum, PostgreSQL, etcd. */
 import { chmod, mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { Process } from '@quorate/testkit'
 import { findEtcd } from '@quorate/testkit/etcd'
 import { findPostgresql } from '@quorate/testkit/postgresql'
 import { type EngineAddress, openEngine, startEngine } from '../torture/store/engines.ts'
 import { measureInserts } from './orderings/inserts.ts'
 import { measureMoves, type Place } from './orderings/moving.ts'
-import { startProcesses } from './orderings/processes.ts'
+import type { Operations } from './orderings/node.ts'
 import { freeAddresses } from './quorum/go-peer.ts'
 import type { Load } from './quorum/protocol.ts'
 import type { Benchmark, Row } from './table.ts'
@@ -26,10 +27,18 @@ export const benchmark: Benchmark = async function* ({ runs, seconds }) {
   const loadOf = (inFlight: number): Load => ({ inFlight, valueBytes: 100, seconds, warmUpSeconds: 2 })
   /** Commands a second of as many processes as there are places, all together. */
   const measure = async (places: readonly unknown[], inFlight: number): Promise<number> => {
-    const processes = await startProcesses(places)
+    await using stack = new AsyncDisposableStack()
+    const program = join(import.meta.dirname, 'orderings', 'node.ts')
+    const nodes = places.map((task, index) =>
+      stack.use(new Process<Operations, unknown>(program, join(directory, `process-${index}`), { task })),
+    )
+    await Promise.all(nodes.map((node) => node.start()))
     const each: number[] = []
-    for (let run = 0; run < runs; run += 1) each.push(await processes.load(loadOf(inFlight)))
-    await processes.close()
+    for (let run = 0; run < runs; run += 1) {
+      const rates = await Promise.all(nodes.map((node) => node.call('load', loadOf(inFlight))))
+      each.push(rates.reduce((sum, rate) => sum + rate, 0))
+    }
+    await Promise.all(nodes.map((node) => node.call('close')))
     return median(each)
   }
   const engineRows = async function* (

@@ -1,12 +1,19 @@
-/** A controller with an HTTP listener, in a process of its own. Arguments: its directory and its number of partitions. */
+/** A controller with an HTTP listener, in a process of its own. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCode } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { openNode } from '@quorate/server'
+import { readTask, serve } from '@quorate/testkit'
 import { beginCluster } from '../metadata/cluster.ts'
 
-const [path = '', partitions] = process.argv.slice(2)
-const topics = Number(partitions) / 10
+/** What the process is started with. */
+export interface Task {
+  readonly path: string
+  readonly partitions: number
+}
+
+const { path, partitions } = readTask() as Task
+const topics = partitions / 10
 const node = await openNode({
   path,
   id: 0,
@@ -30,7 +37,7 @@ for (let first = 0; first < topics; first += 100) {
   }))
   await store.execute.createTopics({ topics: some })
 }
-if (store.image.partitions.size !== Number(partitions)) throw new Error('some topics were not created')
+if (store.image.partitions.size !== partitions) throw new Error('some topics were not created')
 await store.execute.heartbeat({ ...broker!, wantFence: true }).catch((error: unknown) => {
   // Moving this many leaders can take longer than a command may, and continues regardless.
   if (errorCode(error) !== 'STORE_OUTCOME_UNKNOWN') throw error
@@ -50,7 +57,8 @@ async function commitWhile(inFlight: number, continues: () => boolean): Promise<
   await Promise.all(Array.from({ length: inFlight }, commit))
 }
 
-const actions = {
+const operations = {
+  address: async (): Promise<string> => node.httpAddress!,
   /** Commits `count` records. @returns the offset */
   async commit(count: number): Promise<number> {
     const last = commits + count
@@ -73,10 +81,6 @@ const actions = {
 }
 
 /** What the parent process can ask for. */
-export type Action = keyof typeof actions
+export type Operations = typeof operations
 
-process.on('message', ([action, argument]: [Action, number]) => {
-  void actions[action](argument).then((result) => process.send!(result))
-})
-process.on('disconnect', () => process.exit())
-process.send!(node.httpAddress!)
+serve(operations)

@@ -1,11 +1,12 @@
-/** One process of a store. Started with where its log is, as JSON; says `listening` when it takes commands. */
+/** One process of a store. Its task says where its log is. */
 import { openStore, type StoreOptions } from '@quorate/store'
+import { readTask, serve } from '@quorate/testkit'
 import { type EngineAddress, openEngine } from '../../torture/store/engines.ts'
 import { closedLoop } from '../quorum/closed-loop.ts'
-import { type Command, report } from '../quorum/protocol.ts'
+import type { Load } from '../quorum/protocol.ts'
 import { definition } from '../store/definition.ts'
 
-const place = JSON.parse(process.argv[2] ?? '') as
+const place = readTask() as
   | (StoreOptions & { readonly path: string })
   | { readonly engine: EngineAddress; readonly listen?: string }
 const options =
@@ -15,12 +16,19 @@ const options =
 const store = await openStore(definition, options)
 
 let key = 0
-process.on('message', (command: Command) => {
-  if (command.type === 'stop') void store.close().then(() => process.exit(0))
-  if (command.type !== 'load') return
-  const value = 'v'.repeat(command.valueBytes)
-  void closedLoop(command, () => store.execute.set({ key: key++ % 1_000, value })).then(report)
-})
+const operations = {
+  /** @returns commands a second */
+  async load(load: Load): Promise<number> {
+    const value = 'v'.repeat(load.valueBytes)
+    const result = await closedLoop(load, () => store.execute.set({ key: key++ % 1_000, value }))
+    return result.commitsPerSecond
+  },
+  close: () => store.close(),
+}
+
+/** What the benchmark can ask for. */
+export type Operations = typeof operations
+
 // The first command finds who decides.
 await store.execute.set({ key: 0, value: '' })
-report({ type: 'listening', address: '' })
+serve(operations)

@@ -5,7 +5,7 @@ import type { Load, Report } from './protocol.ts'
 export async function closedLoop(
   load: Load,
   submit: (value: Uint8Array) => Promise<unknown>,
-): Promise<Report> {
+): Promise<Extract<Report, { type: 'result' }>> {
   const value = Buffer.alloc(load.valueBytes, 7)
   const meter = new Meter(load)
   const caller = async (): Promise<void> => {

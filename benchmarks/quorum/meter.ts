@@ -23,7 +23,7 @@ export class Meter {
     return nowMs < this.#endMs
   }
 
-  result(): Report {
+  result(): Extract<Report, { type: 'result' }> {
     return {
       type: 'result',
       commitsPerSecond: (this.#commits * 1_000) / (this.#endMs - this.#beginMs),
