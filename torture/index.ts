@@ -1,34 +1,61 @@
-/** `pnpm torture log`, `quorum`, `store`, `coordination`, `cluster` or `net`: breaks what runs under a package and counts what was lost. docs/testing.md describes each. */
-const target = process.argv[2]
-if (target === 'log') await import('./log/command.ts')
-else if (target === 'partitions') await import('./partitions/command.ts')
-else if (target === 'quorum') await import('./quorum/command.ts')
-else if (target === 'store') await import('./store/command.ts')
-else if (target === 'coordination') await import('./coordination/command.ts')
-else if (target === 'cluster') await import('./cluster/command.ts')
-else if (target === 'net') await import('./net/command.ts')
-else if (target === 'upgrade') await import('./upgrade/command.ts')
-else if (target === 'events') await import('./events/command.ts')
-else if (target === 'service') await import('./service/command.ts')
-else if (target === 'deadlines') await import('./consumers/deadlines.ts')
-else if (target === 'consumer-upgrade') await import('./consumers/upgrade.ts')
-else if (target === 'erasure') await import('./erasure/command.ts')
-else if (target === 'tables') await import('./tables/command.ts')
-else if (target === 'backup') await import('./backup/command.ts')
-else if (target === 'migration') await import('./migration/command.ts')
-else if (target === 'kafka' && process.argv.includes('--overload'))
-  await import('./kafka/overload/command.ts')
-else if (target === 'kafka' && process.argv.includes('--compacted'))
-  await import('./kafka/compacted/command.ts')
-else if (target === 'kafka' && process.argv.includes('--many-partitions'))
-  await import('./kafka/many-partitions/command.ts')
-else if (target === 'kafka' && process.argv.includes('--many-ids')) await import('./kafka/many-ids.ts')
-else if (target === 'rolling-migration') await import('./migration/rolling-command.ts')
-else if (target === 'memory') await import('./memory/command.ts')
-else if (target === 'kafka') await import('./kafka/command.ts')
-else {
-  process.stderr.write(
-    'missing or unknown campaign; choose one of: log, partitions, quorum, store, coordination, cluster, net, upgrade, events, service, deadlines, consumer-upgrade, erasure, tables, backup, kafka, migration, rolling-migration, memory\n',
-  )
-  process.exitCode = 1
-}
+/** `pnpm torture NAME`: injects faults under a package, and counts what was lost. docs/testing.md describes each campaign. */
+import { backup } from './backup/command.ts'
+import { cluster } from './cluster/command.ts'
+import { clusterScenarios } from './cluster/scenarios/command.ts'
+import { deadlines } from './consumers/deadlines.ts'
+import { consumerUpgrade } from './consumers/upgrade.ts'
+import { coordination } from './coordination/command.ts'
+import { erasure, shedding } from './erasure/command.ts'
+import { events, eventsRewrite, eventsTransfer, eventsVersions } from './events/command.ts'
+import { kafka, kafkaDamagedJournal, kafkaPowerCuts, kafkaTransactions } from './kafka/command.ts'
+import { kafkaCompacted } from './kafka/compacted/command.ts'
+import { kafkaManyIds } from './kafka/many-ids.ts'
+import { kafkaManyPartitions } from './kafka/many-partitions/command.ts'
+import { kafkaOverload } from './kafka/overload/command.ts'
+import { log } from './log/command.ts'
+import { memory } from './memory/command.ts'
+import { migration } from './migration/command.ts'
+import { migrationRolling } from './migration/rolling-command.ts'
+import { net } from './net/command.ts'
+import { partitions } from './partitions/command.ts'
+import { quorum } from './quorum/command.ts'
+import { main } from './runner/run.ts'
+import { service } from './service/command.ts'
+import { store } from './store/command.ts'
+import { tables, tablesLarge } from './tables/command.ts'
+import { upgrade } from './upgrade/command.ts'
+
+await main('pnpm torture', [
+  log,
+  partitions,
+  quorum,
+  store,
+  service,
+  deadlines,
+  consumerUpgrade,
+  coordination,
+  cluster,
+  clusterScenarios,
+  upgrade,
+  net,
+  kafka,
+  kafkaTransactions,
+  kafkaOverload,
+  kafkaCompacted,
+  kafkaManyPartitions,
+  kafkaManyIds,
+  kafkaDamagedJournal,
+  kafkaPowerCuts,
+  events,
+  eventsVersions,
+  eventsRewrite,
+  eventsTransfer,
+  erasure,
+  shedding,
+  tables,
+  tablesLarge,
+  backup,
+  migration,
+  migrationRolling,
+  memory,
+])

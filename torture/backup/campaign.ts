@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { seededRandom } from '@quorate/base/testing'
 import { verifyBackup } from '@quorate/store'
 import { startChild } from '@quorate/testkit'
+import type { Outcome } from '../runner/campaign.ts'
 import type { Contents, Report } from './worker.ts'
 
 /** Options of {@link runCampaign}. */
@@ -15,21 +16,10 @@ export interface BackupCampaignOptions {
   readonly directory: string
 }
 
-/** The figures to print, and a line for each broken rule. */
-export interface BackupCampaignResult {
-  readonly figures: Readonly<Record<string, number>>
-  readonly violations: readonly string[]
-}
-
 const maxGrowth = 3
 
 /** Backs up a store under writes, kills backups and a restore midway, and checks what is left. */
-export async function runCampaign({
-  rows,
-  kills,
-  seed,
-  directory,
-}: BackupCampaignOptions): Promise<BackupCampaignResult> {
+export async function runCampaign({ rows, kills, seed, directory }: BackupCampaignOptions): Promise<Outcome> {
   const random = seededRandom(seed)
   const [source, target, backups] = [
     join(directory, 'source'),
@@ -38,7 +28,7 @@ export async function runCampaign({
   ]
   await mkdir(backups)
   const file = join(backups, 'bank.backup')
-  const run = (task: string, path: string, isDue?: () => Promise<boolean>): Promise<Outcome> =>
+  const run = (task: string, path: string, isDue?: () => Promise<boolean>): Promise<WorkerOutcome> =>
     runWorker([task, path, file, String(rows)], isDue)
   const violations: string[] = []
   const check = (what: string, contents: Contents | undefined, transfers: number): void => {
@@ -105,10 +95,10 @@ export async function runCampaign({
   return { figures, violations }
 }
 
-type Outcome = Report & { readonly wasKilled: boolean }
+type WorkerOutcome = Report & { readonly wasKilled: boolean }
 
 /** Runs a worker to its end, or sends it SIGKILL once `isDue`. @returns its last report of each kind */
-async function runWorker(args: readonly string[], isDue?: () => Promise<boolean>): Promise<Outcome> {
+async function runWorker(args: readonly string[], isDue?: () => Promise<boolean>): Promise<WorkerOutcome> {
   const child = startChild(join(import.meta.dirname, 'worker.ts'), args, ['--expose-gc'])
   const reports: Report = {}
   child.on('message', (message) => Object.assign(reports, message))

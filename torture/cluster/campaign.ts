@@ -1,6 +1,4 @@
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import type { CampaignOptions } from '../campaign/command.ts'
+import type { CampaignOptions } from '../campaign/options.ts'
 import { seededRandom } from '../random.ts'
 import { runClients, stateOf } from './clients.ts'
 import { Cluster } from './cluster.ts'
@@ -49,7 +47,7 @@ export async function runUnderWrites<Counts>(
   },
   disturb: (target: Omit<BreakOptions, 'signal'>) => Promise<Counts>,
 ): Promise<Result & Counts> {
-  const { nodes, seed, directory, bin, hasKafka = false, clients = 8, report } = options
+  const { nodes, seed, directory, bin, hasKafka = false, clients = 8 } = options
   const random = seededRandom(seed)
   const violations: Violation[] = []
   await using cluster = await Cluster.start({
@@ -82,11 +80,6 @@ export async function runUnderWrites<Counts>(
   for (const topic of topics) topic.check(stateOf(found.get(topic.name)))
   violations.push(...images.violations, ...topics.flatMap((topic) => topic.violations))
 
-  for (const [index, { rule, what, calls = [] }] of violations.entries()) {
-    const file = join(directory, `violation-${index}.jsonl`)
-    writeFileSync(file, calls.map((call) => `${JSON.stringify(call)}\n`).join(''))
-    report(`${rule.toUpperCase()}: ${what} (seed ${seed}, ${file})`)
-  }
   return {
     ...faults,
     topics,

@@ -1,22 +1,19 @@
-/**
- * Breaks controllers and brokers, and the links between them, and judges what clients of the cluster were told; or has one thing go
- * wrong, or all that have a name, and measures how long that takes:
- *
- *     pnpm torture cluster [--minutes M] [--nodes N] [--seed S] [--json] [--directory DIR]
- *     pnpm torture cluster --scenario NAME | all [--json] [--directory DIR]
- *
- * Ends with exit code 1 when any row that must be 0 is not, or a scenario took longer than it may.
- */
-import { runCommand } from '../campaign/command.ts'
+import { clusterFlags } from '../campaign/options.ts'
+import { saveViolations } from '../campaign/violations.ts'
+import { defineCampaign } from '../runner/campaign.ts'
+import { integer } from '../runner/flags.ts'
 import { runCampaign } from './campaign.ts'
 
-if (process.argv.some((word) => word.startsWith('--scenario'))) await import('./scenarios/command.ts')
-else
-  await runCommand('cluster', async (options) => {
+export const cluster = defineCampaign({
+  name: 'cluster',
+  help: `Breaks controllers, brokers and the links between them, and judges what clients were told.
+Fails if a topic change is lost or repeated, images differ, or the cluster does not recover.`,
+  flags: { ...clusterFlags, nodes: integer(3, 'controllers, and as many brokers') },
+  async run(options) {
     const { calls, topics, violations, ...result } = await runCampaign(options)
     const outcomes = (outcome: string): number => calls.filter((call) => call.outcome === outcome).length
     const broken = (rule: string): number => violations.filter((violation) => violation.rule === rule).length
-    const rows = {
+    const figures = {
       topics: topics.length,
       calls: calls.length,
       done: outcomes('done'),
@@ -38,5 +35,9 @@ else
       'not well again after 5 minutes': broken('not settled'),
       'ended by itself': broken('ended by itself'),
     }
-    return { rows, hasViolations: violations.length > 0 }
-  })
+    return {
+      figures,
+      violations: saveViolations(options.directory, violations, (violation) => violation.calls ?? []),
+    }
+  },
+})

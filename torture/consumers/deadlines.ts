@@ -1,16 +1,24 @@
-/** `pnpm torture deadlines`: see docs/reference/campaigns.md. */
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Process, until } from '@quorate/testkit'
-import { type CampaignOptions, runCommand, type Summary } from '../campaign/command.ts'
+import { clusterFlags } from '../campaign/options.ts'
+import { type Context, defineCampaign, type Outcome, violationsAmong } from '../runner/campaign.ts'
+import { ignored, integer, positive, UsageError } from '../runner/flags.ts'
 import type { Operations } from './deadline-node.ts'
 
-const [count, perCommand] = [1_000_000, 1_000]
+const perCommand = 1_000
 /** Neighbours in groups of this size share a deadline. The groups become due in another order than they were written. */
 const [groupSize, stride] = [50, 7_919]
 
 /** Writes the events in the first half of the time, and their deadlines fall into the second. */
-async function runDeadlines({ minutes, directory, report }: CampaignOptions): Promise<Summary> {
+async function runDeadlines({
+  events: count,
+  minutes,
+  directory,
+  report,
+}: Context & { readonly events: number; readonly minutes: number }): Promise<Outcome> {
+  if (count % perCommand !== 0)
+    throw new UsageError(`--events must be a multiple of ${perCommand}, not '${count}'`)
   const [halfMs, groups] = [minutes * 30_000, count / groupSize]
   const node = new Process<Operations, { path: string }>(
     join(import.meta.dirname, 'deadline-node.ts'),
@@ -41,8 +49,7 @@ async function runDeadlines({ minutes, directory, report }: CampaignOptions): Pr
     await node.restart()
     await reach(0)
     const { missed, repeated, early, latestMs } = await node.call('tally', killMs - 1_000)
-    for (const failure of node.failures) report(failure)
-    const rows = {
+    const figures = {
       'pending at the first kill': count,
       'heap with all pending (MiB)': heapMib,
       missed,
@@ -50,14 +57,29 @@ async function runDeadlines({ minutes, directory, report }: CampaignOptions): Pr
       early,
       'latest before the second kill (ms)': latestMs,
     }
-    return {
-      rows,
-      hasViolations: missed + repeated + early + node.failures.length > 0,
-      isPoor: latestMs > 1_000,
-    }
+    const violations = violationsAmong([
+      missed > 0 && `${missed} deadlines were missed`,
+      repeated > 0 && `${repeated} deadlines were repeated`,
+      early > 0 && `${early} deadlines came early`,
+      latestMs > 1_000 && `a deadline came ${latestMs} ms late`,
+      ...node.failures,
+    ])
+    return { figures, violations }
   } finally {
     await node.kill()
   }
 }
 
-await runCommand('deadlines', runDeadlines, ['quorum'], 12)
+export const deadlines = defineCampaign({
+  name: 'deadlines',
+  help: `Keeps a million deadlines pending under a heap of 256 MiB, with two kills.
+Fails if a deadline is missed, repeated, early, or more than a second late.`,
+  flags: {
+    ...clusterFlags,
+    seed: ignored(0),
+    nodes: ignored(3),
+    events: integer(1_000_000, `events, each with a deadline; a multiple of ${perCommand}`),
+    minutes: positive(12, 'how long it runs; the events must be written in the first half'),
+  },
+  run: runDeadlines,
+})

@@ -1,12 +1,12 @@
-/** `pnpm torture consumer-upgrade`: see docs/reference/campaigns.md. */
-import { chmodSync, existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { chmodSync } from 'node:fs'
+import { join } from 'node:path'
 import { errorCode } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { eventually, Process } from '@quorate/testkit'
 import { startPostgresql } from '@quorate/testkit/postgresql'
-import { freshClone } from '../../release/pack.ts'
-import { type CampaignOptions, runCommand, type Summary } from '../campaign/command.ts'
+import { checkoutOf, fromFlag } from '../campaign/checkout.ts'
+import { type Context, defineCampaign, type Outcome } from '../runner/campaign.ts'
+import { choice, ignored } from '../runner/flags.ts'
 import type { Operations, UpgradeTask } from './upgrade-node.ts'
 
 type Node = Process<Operations, UpgradeTask>
@@ -14,8 +14,12 @@ type Node = Process<Operations, UpgradeTask>
 const head = join(import.meta.dirname, '..', '..')
 
 /** Upgrades three processes that share a consumer. While they are mixed, each holds it in turn, under each leader. */
-async function runUpgrade({ from = '9bc87017', log, directory, report }: CampaignOptions): Promise<Summary> {
-  using clone = existsSync(join(from, 'torture')) ? undefined : freshClone(head, from)
+async function runUpgrade({
+  from,
+  log,
+  directory,
+}: Context & { readonly from: string; readonly log: string }): Promise<Outcome> {
+  using old = checkoutOf(from)
   // PostgreSQL does not run as root.
   chmodSync(directory, 0o755)
   await using server = log === 'quorum' ? undefined : await startPostgresql(directory, [])
@@ -25,7 +29,7 @@ async function runUpgrade({ from = '9bc87017', log, directory, report }: Campaig
   const violations: string[] = []
   let handovers = 0
   try {
-    const common = { root: resolve(clone?.root ?? from), isNew: false, peers, database: server?.connection }
+    const common = { root: old.root, isNew: false, peers, database: server?.connection }
     await Promise.all(
       nodes.map((node, index) =>
         node.restart({ ...common, id: index + 1, path: join(directory, `data-${index}`) }),
@@ -65,14 +69,12 @@ async function runUpgrade({ from = '9bc87017', log, directory, report }: Campaig
       )
         violations.push(`the consumer ${name} has not handled each event once and in order`)
     violations.push(...nodes.flatMap(({ failures }) => failures))
-    for (const violation of violations) report(violation)
-    const rows = {
+    const figures = {
       events: placed.length,
       'handled by the old release': handled.filter(({ isNew }) => !isNew).length,
       'handovers while mixed': handovers,
-      violations: violations.length,
     }
-    return { rows, hasViolations: violations.length > 0 }
+    return { figures, violations }
   } finally {
     await Promise.all(nodes.map((node) => node.kill()))
   }
@@ -108,4 +110,16 @@ async function persist<Name extends keyof Operations>(
   return result as Awaited<ReturnType<Operations[Name]>>
 }
 
-await runCommand('consumer-upgrade', runUpgrade, ['quorum', 'postgresql'], 1)
+export const consumerUpgrade = defineCampaign({
+  name: 'consumer-upgrade',
+  help: `Upgrades three processes that share a consumer, one at a time.
+Fails if an event is missed, repeated or out of order, or if a key or a pause works beside an older process.`,
+  flags: {
+    from: fromFlag('9bc87017'),
+    log: choice(['quorum', 'postgresql'], 'what keeps the log'),
+    nodes: ignored(3),
+    minutes: ignored(1),
+    seed: ignored(0),
+  },
+  run: runUpgrade,
+})

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freeAddresses } from '@quorate/example-raft-kv/cluster'
 import { Program } from '@quorate/testkit'
-import type { CampaignOptions } from '../campaign/command.ts'
+import type { CampaignOptions } from '../campaign/options.ts'
 import { type FaultCounts, injectFaults } from '../campaign/faults.ts'
 import { notLinearizable, outOfOrder } from '../campaign/order.ts'
 import { seededRandom } from '../random.ts'
@@ -27,7 +27,7 @@ export interface Result extends FaultCounts {
 
 /** Runs a service of several instances on this machine, breaks them while they work, and judges what they did. */
 export async function runCampaign(options: CampaignOptions): Promise<Result> {
-  const { nodes: voters, minutes, seed, directory, report } = options
+  const { nodes: voters, minutes, seed, directory } = options
   const file = new SharedFile()
   const runs = new RunLog()
   const settings: SettingCall[] = []
@@ -71,7 +71,6 @@ export async function runCampaign(options: CampaignOptions): Promise<Result> {
         join(directory, 'settings.jsonl'),
         history.map((call) => `${JSON.stringify(call)}\n`).join(''),
       )
-    for (const violation of violations) report(`${violation} (seed ${seed})`)
     return { ...faults, file, runs: counted, settings, violations }
   } finally {
     await Promise.all(programs.map((program) => program.kill('SIGKILL')))

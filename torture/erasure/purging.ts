@@ -2,8 +2,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freeAddress } from '@quorate/base/testing'
 import { Process } from '@quorate/testkit'
-import type { EventsReport } from '../events/campaign.ts'
 import { ownRoot, type Task } from '../events/task.ts'
+import type { Outcome } from '../runner/campaign.ts'
 import { bytesBelow, mebibytes } from './disk-use.ts'
 import type { Operations } from './node.ts'
 
@@ -40,7 +40,7 @@ export async function runPurging(
     nodeCount,
     report,
   }: { readonly events: number; readonly nodeCount: number; readonly report: (line: string) => void },
-): Promise<EventsReport> {
+): Promise<Outcome> {
   await using stack = new AsyncDisposableStack()
   const ids = Array.from({ length: nodeCount }, (_, index) => index + 1)
   const peers = Object.fromEntries(

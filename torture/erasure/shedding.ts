@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { command, event, openStore, table } from '@quorate/store'
 import { z } from 'zod'
-import type { EventsReport } from '../events/campaign.ts'
+import type { Outcome } from '../runner/campaign.ts'
 import { bytesBelow, mebibytes } from './disk-use.ts'
 
 const rows = table(1, { id: z.int(), text: z.string() }, { key: 'id' })
@@ -20,7 +20,7 @@ const callers = 100
 const constantBytes = 256 * 2 ** 20
 
 /** Updates 100 rows again and again on one node, writes events between the updates, and watches the size of its directory. */
-export async function runShedding(directory: string, updates: number, events: number): Promise<EventsReport> {
+export async function runShedding(directory: string, updates: number, events: number): Promise<Outcome> {
   const path = join(directory, 'store')
   await using store = await openStore(definition, {
     path,

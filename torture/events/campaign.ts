@@ -6,6 +6,7 @@ import { freeAddress, type SeededRandom, seededRandom } from '@quorate/base/test
 import { eventually, Process, until } from '@quorate/testkit'
 import { type PostgresqlServer, startPostgresql } from '@quorate/testkit/postgresql'
 import type { Pool } from 'pg'
+import type { Outcome } from '../runner/campaign.ts'
 import { accounts, load, ownRoot, type Place, poolOf } from './task.ts'
 import { type Node, Writers } from './writers.ts'
 
@@ -20,14 +21,8 @@ export interface EventsOptions {
   readonly report: (line: string) => void
 }
 
-/** What happened, and what must not have. */
-export interface EventsReport {
-  readonly figures: Readonly<Record<string, number>>
-  readonly violations: readonly string[]
-}
-
 /** Takes one store through its whole life under writes and kills, and checks its events after each stage. */
-export async function runEvents(options: EventsOptions): Promise<EventsReport> {
+export async function runEvents(options: EventsOptions): Promise<Outcome> {
   await using database = await startPostgresql()
   const campaign = new Campaign(options, database)
   try {
@@ -65,7 +60,7 @@ class Campaign {
     this.#writers = new Writers(this.#nodes, this.#random)
   }
 
-  async run(): Promise<EventsReport> {
+  async run(): Promise<Outcome> {
     const { directory } = this.#options
     await this.#pool.query('CREATE TABLE seen (n serial, "offset" int, id int)')
     const first = await this.#quorum('first')

@@ -1,78 +1,63 @@
-/**
- * Upgrades three nodes from a release without permanent history and switches it on, replaces every disk, and moves the store to
- * PostgreSQL and back, under writes and kills. Needs PostgreSQL:
- *
- *     pnpm torture events [--from COMMIT | CHECKOUT] [--seed N] [--json]
- *
- * Exits with 1 if a node, a restored backup or a subscriber that is killed repeatedly lacks or repeats an event.
- *
- *     pnpm torture events --versions [--log quorum | postgresql] [--minutes M]
- *
- * Upgrades and rolls back three minified versions of one application at random, under kills, and with replaced disks or the
- * promotion of a standby that is behind. Exits with 1 if an account is overdrawn, or a read, condition or subscriber misses an event.
- *
- *     pnpm torture events --rewrite [--from COMMIT | CHECKOUT] [--events N]
- *
- * Upgrades a history that bfdfcf1 wrote, gives it a new tag, and reports time, disk space and pauses. Exits with 1 if an event or the
- * result of a key changes.
- *
- *     pnpm torture events --transfer [--events N]
- *
- * Exports a history and imports it into another store, with a heap of 256 MiB and one kill. Exits with 1 if an event differs.
- */
-import { randomInt } from 'node:crypto'
-import { existsSync } from 'node:fs'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
-import { parseArgs } from 'node:util'
-import { freshClone } from '../../release/pack.ts'
-import { printRows } from '../rows.ts'
+import { checkoutOf, fromFlag } from '../campaign/checkout.ts'
+import { defineCampaign } from '../runner/campaign.ts'
+import { choice, ignored, integer, positive, seedFlag, UsageError } from '../runner/flags.ts'
 import { runEvents } from './campaign.ts'
 import { runRewrite } from './rewrite/campaign.ts'
-import { ownRoot } from './task.ts'
 import { runTransfer } from './transfer.ts'
 import { runVersions } from './versions/campaign.ts'
 
-const { values } = parseArgs({
-  allowPositionals: true,
-  options: {
-    from: { type: 'string' },
-    versions: { type: 'boolean', default: false },
-    log: { type: 'string', default: 'quorum' },
-    minutes: { type: 'string', default: '10' },
-    rewrite: { type: 'boolean', default: false },
-    transfer: { type: 'boolean', default: false },
-    events: { type: 'string', default: '1000000' },
-    seed: { type: 'string', default: String(randomInt(1, 2 ** 31)) },
-    json: { type: 'boolean', default: false },
+/** Every variant accepts the flags of the others. */
+const common = { from: ignored(), log: ignored(), minutes: ignored(), events: ignored(), seed: seedFlag }
+const eventsFlag = integer(1_000_000, 'events, a multiple of 10')
+
+export const events = defineCampaign({
+  name: 'events',
+  help: `Takes three nodes through an upgrade, permanent history, new disks, and a move to PostgreSQL and back.
+The release must lack permanent history. Needs PostgreSQL. Fails if a node, a restored backup or a subscriber that is
+killed repeatedly lacks or repeats an event.`,
+  flags: { ...common, from: fromFlag('c3848d5') },
+  async run(options) {
+    using old = checkoutOf(options.from)
+    return await runEvents({ ...options, oldRoot: old.root })
   },
 })
-const report = (line: string): void => void process.stderr.write(`${line}\n`)
-const seed = Number(values.seed)
-if (!Number.isSafeInteger(seed) || seed < 1)
-  throw new TypeError(`--seed must be a positive integer, not ${values.seed}`)
-const { log, versions, rewrite, transfer, from = rewrite ? 'bfdfcf1' : 'c3848d5' } = values
-const [minutes, events] = [Number(values.minutes), Number(values.events)]
-if (log !== 'quorum' && log !== 'postgresql')
-  throw new TypeError(`--log must be quorum or postgresql, not ${log}`)
-if (!(minutes > 0)) throw new TypeError(`--minutes must be above 0, not ${values.minutes}`)
-if (!(events > 0 && events % 10 === 0))
-  throw new TypeError(`--events must be a multiple of 10, not ${values.events}`)
 
-using clone =
-  versions || transfer || existsSync(join(from, 'packages')) ? undefined : freshClone(ownRoot, from)
-const directory = await mkdtemp(join(tmpdir(), 'quorate-torture-'))
-report(`events: seed ${seed}; after a failure, the data and logs remain in ${directory}`)
-const options = { oldRoot: resolve(clone?.root ?? from), directory, seed, report }
-const { figures, violations } = await (versions
-  ? runVersions({ ...options, log, minutes })
-  : rewrite
-    ? runRewrite(options, events)
-    : transfer
-      ? runTransfer(options, events)
-      : runEvents(options))
-printRows({ ...figures, violations: violations.length }, values.json ? { seed } : undefined)
-for (const violation of violations.slice(0, 20)) report(violation)
-if (violations.length === 0) await rm(directory, { recursive: true })
-else process.exitCode = 1
+export const eventsVersions = defineCampaign({
+  name: 'events --versions',
+  help: `Upgrades and rolls back three minified versions of one application at random, under kills.
+It also replaces disks, or promotes a standby of PostgreSQL that lags. Fails if an account is overdrawn, or if a read, a
+condition or a subscriber misses an event.`,
+  flags: {
+    ...common,
+    log: choice(['quorum', 'postgresql'], 'what keeps the log'),
+    minutes: positive(10, 'how long faults are injected'),
+  },
+  run: runVersions,
+})
+
+export const eventsRewrite = defineCampaign({
+  name: 'events --rewrite',
+  help: `Upgrades a history that a release wrote, gives it a new tag, and reports time, disk space and pauses.
+Fails if an event or the result of a key changes.`,
+  flags: { ...common, from: fromFlag('bfdfcf1'), events: eventsFlag },
+  async run(options) {
+    checkEvents(options.events)
+    using old = checkoutOf(options.from)
+    return await runRewrite({ ...options, oldRoot: old.root }, options.events)
+  },
+})
+
+export const eventsTransfer = defineCampaign({
+  name: 'events --transfer',
+  help: `Exports a history and imports it into another store, with a heap of 256 MiB and one kill.
+Fails if an event differs.`,
+  flags: { ...common, events: eventsFlag },
+  async run(options) {
+    checkEvents(options.events)
+    return runTransfer(options, options.events)
+  },
+})
+
+function checkEvents(count: number): void {
+  if (count % 10 !== 0) throw new UsageError(`--events must be a multiple of 10, not '${count}'`)
+}

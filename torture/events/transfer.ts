@@ -4,15 +4,16 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { seededRandom } from '@quorate/base/testing'
-import type { EventsOptions, EventsReport } from './campaign.ts'
+import type { Outcome } from '../runner/campaign.ts'
+import type { EventsOptions } from './campaign.ts'
 
 const heapMebibytes = 256
 
 /** Exports a history and imports it into another store, with a small heap and one kill, and compares every event. */
 export async function runTransfer(
-  { directory, seed, report }: EventsOptions,
+  { directory, seed, report }: Omit<EventsOptions, 'oldRoot'>,
   events: number,
-): Promise<EventsReport> {
+): Promise<Outcome> {
   const figures: Record<string, number> = {}
   /** Runs one step in a process of its own. @returns its last line */
   async function run(step: string, killAt = Infinity): Promise<Readonly<Record<string, unknown>>> {

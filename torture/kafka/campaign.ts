@@ -1,14 +1,13 @@
 import type { ChildProcess } from 'node:child_process'
 import { eventually, terminate } from '@quorate/testkit'
+import type { Outcome } from '../runner/campaign.ts'
 import { Clients, topic } from './clients.ts'
 import { ProcessCluster, quorate, withAdmin } from './cluster.ts'
 import { type CampaignOptions, faults, injectFaults, quickFailover } from './faults.ts'
 import { checkHistory, type Placed } from './history.ts'
 
 /** Injects faults into four brokers under two producers and a group of two consumers. @throws Error if the cluster does not recover */
-export async function runCampaign(
-  options: CampaignOptions,
-): Promise<{ readonly figures: Record<string, number>; readonly violations: readonly string[] }> {
+export async function runCampaign(options: CampaignOptions): Promise<Outcome> {
   const { directory } = options
   await using cluster = await ProcessCluster.format({
     server: quorate(),

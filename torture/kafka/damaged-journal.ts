@@ -8,6 +8,7 @@ import { eventually, outputOf, terminate } from '@quorate/testkit'
 import { Partitioners } from 'kafkajs'
 import { wireClient } from '../../packages/server/test/kafka/support/wire-client.ts'
 import { seededRandom } from '../random.ts'
+import type { Outcome } from '../runner/campaign.ts'
 import { clientOf, ProcessCluster, quorate, withAdmin } from './cluster.ts'
 import { type CampaignOptions, quickFailover } from './faults.ts'
 import type { Placed } from './history.ts'
@@ -38,10 +39,11 @@ const damages: Record<string, (bytes: Buffer, at: number) => Buffer | undefined>
  * Kills three nodes at once, damages the journal of one, and restarts them, once in every order. A replicated partition must lose
  * nothing. The one without another replica is salvaged, and must have every record that the salvage does not name.
  */
-export async function runDamagedJournals({ directory, seed, report }: CampaignOptions): Promise<{
-  readonly figures: Record<string, number>
-  readonly violations: readonly string[]
-}> {
+export async function runDamagedJournals({
+  directory,
+  seed,
+  report,
+}: Omit<CampaignOptions, 'seconds'>): Promise<Outcome> {
   const random = seededRandom(seed)
   await using cluster = await ProcessCluster.format({
     server: quorate(),

@@ -3,6 +3,7 @@ import { hash } from 'node:crypto'
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
+import { UsageError } from '../runner/flags.ts'
 
 const cache = join(homedir(), '.cache', 'quorate', 'kafka-tools')
 const pom = join(import.meta.dirname, 'java', 'pom.xml')
@@ -26,6 +27,11 @@ export function prepareKafkaJars(): boolean {
   execFileSync('mvn', goal, { cwd: cache, stdio: ['ignore', 2, 2] })
   renameSync(join(cache, 'incomplete'), jars)
   return true
+}
+
+/** Like {@link prepareKafkaJars}, for a campaign that cannot run without them. @throws UsageError */
+export function requireKafkaJars(): void {
+  if (!prepareKafkaJars()) throw new UsageError('this campaign needs JDK 17 or newer and Maven')
 }
 
 /** The arguments of `java` that precede a class of Kafka. */

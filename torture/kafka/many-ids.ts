@@ -1,34 +1,17 @@
-/**
- * Takes a new transactional id for every transaction, beside a steady producer, on one broker with a heap of 256 MiB:
- *
- *     pnpm torture kafka --many-ids [--ids N] [--partitions N]
- *
- * Exits with 1 if a new producer is refused, the steady one is fenced, or the broker ends. The broker restarts at the end.
- */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { parseArgs } from 'node:util'
 import { KafkaCode, kafkaCodeName } from '@quorate/kafka-protocol'
 import { AddPartitionsToTxn, EndTxn, InitProducerId } from '@quorate/kafka-protocol/messages'
 import { eventually, terminate } from '@quorate/testkit'
 import { transactionalProducer } from '../../packages/server/test/kafka/support/requests.ts'
 import { type WireClient, wireClient } from '../../packages/server/test/kafka/support/wire-client.ts'
-import { printRows } from '../rows.ts'
+import { defineCampaign, type Outcome } from '../runner/campaign.ts'
+import { integer } from '../runner/flags.ts'
 import { ProcessCluster, quorate, withAdmin } from './cluster.ts'
 
 type Producer = Awaited<ReturnType<typeof transactionalProducer>>
 
-const { values } = parseArgs({
-  allowPositionals: true,
-  options: {
-    'many-ids': { type: 'boolean' },
-    ids: { type: 'string', default: '1000000' },
-    partitions: { type: 'string', default: '50' },
-  },
-})
-const [ids, connections, topic] = [Number(values.ids), 400, 'ids']
+const connections = 400
+const topic = 'ids'
 /** A transaction costs three times as much as its id, and leaves the same state. */
 const idsPerTransaction = 20
 
@@ -62,15 +45,15 @@ async function transact(client: WireClient, producer: Producer): Promise<void> {
   )
 }
 
-const directory = await mkdtemp(join(tmpdir(), 'quorate-torture-'))
-{
+/** @throws Error at the first violation */
+async function runManyIds(directory: string, ids: number, partitions: number): Promise<Outcome> {
   const plain = quorate()
   const server = {
     ...plain,
     start: (file: string) => plain.start(file).toSpliced(1, 0, '--max-old-space-size=256'),
   }
   const properties = {
-    'transaction.state.log.num.partitions': values.partitions,
+    'transaction.state.log.num.partitions': partitions,
     'transaction.state.log.replication.factor': 1,
     'transaction.state.log.min.isr': 1,
   }
@@ -109,14 +92,22 @@ const directory = await mkdtemp(join(tmpdir(), 'quorate-torture-'))
     await transact(client, steady)
     return await transactionalProducer(client, 'last')
   })
-  printRows(
-    {
-      'ids accepted': ids,
-      'transactions of the steady producer': steadyTransactions + 1,
-      seconds,
-      violations: 0,
-    },
-    undefined,
-  )
+  const figures = {
+    'ids accepted': ids,
+    'transactions of the steady producer': steadyTransactions + 1,
+    seconds,
+  }
+  return { figures, violations: [] }
 }
-await rm(directory, { recursive: true })
+
+export const kafkaManyIds = defineCampaign({
+  name: 'kafka --many-ids',
+  help: `Takes a new transactional id for every transaction, on one broker with a heap of 256 MiB.
+A steady producer runs beside them, and the broker restarts at the end. Fails if a new producer is refused, the steady
+one is fenced, or the broker ends.`,
+  flags: {
+    ids: integer(1_000_000, 'transactional ids'),
+    partitions: integer(50, "partitions of the transactions' topic"),
+  },
+  run: ({ directory, ids, partitions }) => runManyIds(directory, ids, partitions),
+})

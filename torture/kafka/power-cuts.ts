@@ -5,6 +5,7 @@ import { eventually } from '@quorate/testkit'
 import { Partitioners } from 'kafkajs'
 import { wireClient } from '../../packages/server/test/kafka/support/wire-client.ts'
 import { seededRandom } from '../random.ts'
+import type { Outcome } from '../runner/campaign.ts'
 import { clientOf, ProcessCluster, quorate, withAdmin } from './cluster.ts'
 import { type CampaignOptions, quickFailover } from './faults.ts'
 
@@ -29,7 +30,7 @@ const nameOf = ({ topic, partition }: Model): string => `<${topic}-${partition}>
 export async function runPowerCuts(
   { directory, seconds, seed, report }: CampaignOptions,
   previous?: string,
-): Promise<{ readonly figures: Record<string, number>; readonly violations: readonly string[] }> {
+): Promise<Outcome> {
   const random = seededRandom(seed)
   const server = quorate(previous)
   await using cluster = await ProcessCluster.format({

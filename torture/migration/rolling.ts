@@ -35,7 +35,7 @@ const writers = 4
 const patience = { timeoutMs: 600_000 }
 
 /** Upgrades three voters one at a time under writes, and kills the leader while it rewrites the rows. */
-export async function rollingMigration(path: string, rows: number): Promise<RollingReport> {
+export async function rollingMigration(path: string, rows: number, seed: number): Promise<RollingReport> {
   await using quorum = await makeQuorum<Operations>(join(import.meta.dirname, 'rolling-voter.ts'), path)
   const { peers, voters } = quorum
   await Promise.all(voters.map((voter) => voter.start()))
@@ -49,7 +49,7 @@ export async function rollingMigration(path: string, rows: number): Promise<Roll
   }
 
   await using client = connectStore(previous, { peers })
-  await using load = new Load(client, rows)
+  await using load = new Load(client, rows, seed)
   await load.stage('failover before the upgrade', async () => (await leader()).restart())
   const last = await leader()
   const others = voters.filter((voter) => voter !== last)
@@ -92,9 +92,9 @@ class Load implements AsyncDisposable {
   #pauseMs = 0
   #isStopped = false
 
-  constructor(client: StoreClient<typeof previous>, rows: number) {
+  constructor(client: StoreClient<typeof previous>, rows: number, seed: number) {
     this.#running = Promise.all(
-      Array.from({ length: writers }, (_, writer) => this.#write(client, rows, writer)),
+      Array.from({ length: writers }, (_, writer) => this.#write(client, rows, writer, seed)),
     )
   }
 
@@ -119,8 +119,13 @@ class Load implements AsyncDisposable {
     this.#isStopped = true
   }
 
-  async #write(client: StoreClient<typeof previous>, rows: number, writer: number): Promise<void> {
-    const random = seededRandom(writer + 1)
+  async #write(
+    client: StoreClient<typeof previous>,
+    rows: number,
+    writer: number,
+    seed: number,
+  ): Promise<void> {
+    const random = seededRandom(seed + writer)
     while (!this.#isStopped) {
       const id = writers * Math.floor((random() * rows * 1.1) / writers) + writer
       const age = random() < 0.1 ? null : Math.floor(random() * 1000)

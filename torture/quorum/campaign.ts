@@ -1,8 +1,6 @@
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { KeyValueClient } from '@quorate/example-raft-kv/client'
 import { findLeader, makeNodes, type NodeProcess } from '@quorate/example-raft-kv/cluster'
-import type { CampaignOptions } from '../campaign/command.ts'
+import type { CampaignOptions } from '../campaign/options.ts'
 import { type Cluster, type FaultCounts, injectFaults } from '../campaign/faults.ts'
 import { countOutcomes, type Operation } from '../campaign/history.ts'
 import { seededRandom } from '../random.ts'
@@ -26,7 +24,7 @@ export interface Result extends FaultCounts {
 
 /** Runs nodes as processes on this machine's disk, breaks them while clients work, and judges what the clients saw. */
 export async function runCampaign(options: QuorumOptions): Promise<Result> {
-  const { nodes: count, minutes, seed, directory, keys = 6, clientsPerKey = 3, report } = options
+  const { nodes: count, minutes, seed, directory, keys = 6, clientsPerKey = 3 } = options
   const random = seededRandom(seed)
   const nodes = await makeNodes(count, directory)
   try {
@@ -40,11 +38,6 @@ export async function runCampaign(options: QuorumOptions): Promise<Result> {
     ])
     const final = await readAll(addresses, new Set(history.map(({ key }) => key)))
     const violations = judge(history, final)
-    for (const [index, violation] of violations.entries()) {
-      const file = join(directory, `violation-${index}.jsonl`)
-      writeFileSync(file, violation.operations.map((operation) => `${JSON.stringify(operation)}\n`).join(''))
-      report(`${violation.rule.toUpperCase()}: ${violation.what} (seed ${seed}, ${file})`)
-    }
     return {
       ...faults,
       operations: history.length,

@@ -5,8 +5,9 @@ import { restoreStore } from '@quorate/store'
 import { startProxy } from '@quorate/testkit'
 import { startPostgresql } from '@quorate/testkit/postgresql'
 import { startSeaweedFs } from '@quorate/testkit/seaweedfs'
-import type { CampaignOptions, Summary } from '../campaign/command.ts'
+import type { CampaignOptions } from '../campaign/options.ts'
 import { seededRandom } from '../random.ts'
+import type { Context, Outcome } from '../runner/campaign.ts'
 import { booksOf } from './books.ts'
 import { Customers } from './customers.ts'
 import { serviceOf } from './definition.ts'
@@ -22,13 +23,13 @@ export async function runService({
   seed,
   directory,
   report,
-}: CampaignOptions): Promise<Summary> {
+}: Omit<CampaignOptions, 'nodes'> & Context): Promise<Outcome> {
   const [startMs, random, isQuorum] = [performance.now(), seededRandom(seed), log === 'quorum']
   const tell = (what: string): void =>
     report(`${Math.round((performance.now() - startMs) / 1_000)} s: ${what}`)
-  let violations = 0
+  const violations: string[] = []
   const violate = (what: string): void => {
-    violations += 1
+    violations.push(what)
     tell(`violation: ${what}`)
   }
   // PostgreSQL does not run as root.
@@ -79,16 +80,15 @@ export async function runService({
   }
   for (const { id, process } of machines)
     for (const failure of process.failures) violate(`node ${id}: ${failure}`)
-  const rows = {
+  const figures = {
     ...counts,
     ...customers.counts,
     'purges and sheddings seen': monitor.copies,
     'longest pause of writes (ms)': customers.longestPauseMs,
     'longest recovery (ms)': monitor.longestRecoveryMs,
     'writes lost with the site (ms)': lostMs,
-    violations,
   }
-  return { rows, hasViolations: violations > 0 }
+  return { figures, violations }
 }
 
 async function checkBackup(

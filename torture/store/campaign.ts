@@ -1,9 +1,8 @@
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { freeAddresses } from '@quorate/example-raft-kv/cluster'
 import { Process } from '@quorate/testkit'
-import type { CampaignOptions } from '../campaign/command.ts'
+import type { CampaignOptions } from '../campaign/options.ts'
 import { type Cluster, type FaultCounts, injectFaults } from '../campaign/faults.ts'
 import { seededRandom } from '../random.ts'
 import { type Call, runClients } from './clients.ts'
@@ -28,7 +27,7 @@ export interface Result extends FaultCounts {
  * keeps the log, that is broken too.
  */
 export async function runCampaign(options: CampaignOptions & { readonly keys?: number }): Promise<Result> {
-  const { nodes: count, minutes, seed, directory, keys = 6, log = 'quorum', report } = options
+  const { nodes: count, minutes, seed, directory, keys = 6, log = 'quorum' } = options
   const random = seededRandom(seed)
   await using engine =
     log === 'quorum' ? undefined : await startEngine(log as EngineAddress['kind'], directory)
@@ -43,11 +42,6 @@ export async function runCampaign(options: CampaignOptions & { readonly keys?: n
     ])
     const final = await Promise.all(nodes.map(readAll))
     const violations = judge(calls, final, commandTimeoutMs)
-    for (const [index, violation] of violations.entries()) {
-      const file = join(directory, `violation-${index}.jsonl`)
-      writeFileSync(file, violation.calls.map((call) => `${JSON.stringify(call)}\n`).join(''))
-      report(`${violation.rule.toUpperCase()}: ${violation.what} (seed ${seed}, ${file})`)
-    }
     return { ...faults, engineFailures, calls, violations }
   } finally {
     await Promise.all(nodes.map((node) => node.kill('SIGKILL')))

@@ -1,21 +1,20 @@
-/**
- * Breaks the processes of a store and judges what clients at every node saw:
- *
- *     pnpm torture store [--log quorum | postgresql | etcd] [--minutes M] [--nodes N] [--seed S] [--json] [--directory DIR]
- *
- * Ends with exit code 1 when any row that must be 0 is not.
- */
-import { runCommand } from '../campaign/command.ts'
+import { clusterFlags } from '../campaign/options.ts'
+import { saveViolations } from '../campaign/violations.ts'
+import { defineCampaign } from '../runner/campaign.ts'
+import { choice } from '../runner/flags.ts'
 import { runCampaign } from './campaign.ts'
 
-await runCommand(
-  'store',
-  async (options) => {
+export const store = defineCampaign({
+  name: 'store',
+  help: `Breaks the processes of a store, and judges what clients at every node saw.
+It also kills PostgreSQL or etcd, if one keeps the log. Fails if a command is lost, repeated, late or not linearizable.`,
+  flags: { ...clusterFlags, log: choice(['quorum', 'postgresql', 'etcd'], 'what keeps the log') },
+  async run(options) {
     const { calls, violations, ...faults } = await runCampaign(options)
     const outcomes = (outcome: string | undefined): number =>
       calls.filter(({ reply }) => reply?.outcome === outcome).length
     const broken = (rule: string): number => violations.filter((violation) => violation.rule === rule).length
-    const rows = {
+    const figures = {
       calls: calls.length,
       done: outcomes('done'),
       'refused by the command': outcomes('refused'),
@@ -40,7 +39,9 @@ await runCommand(
       'out of order': broken('out of order'),
       'not linearizable': broken('not linearizable'),
     }
-    return { rows, hasViolations: violations.length > 0 }
+    return {
+      figures,
+      violations: saveViolations(options.directory, violations, (violation) => violation.calls),
+    }
   },
-  ['quorum', 'postgresql', 'etcd'],
-)
+})

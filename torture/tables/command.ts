@@ -1,51 +1,34 @@
-/**
- * Breaks and stretches tables with `storage: 'disk'`:
- *
- *     pnpm torture tables [--kills N] [--corruptions N] [--seed N] [--json]
- *
- * Kills a writing node 300 times, and one that builds its tables 100 times, and damages table files 1,000 times.
- * Exits with 1 if a row is wrong or missing.
- *
- *     pnpm torture tables --large [--rows N] [--json]
- *
- * With a heap of 256 MiB, loads ten million rows, updates a tenth, deletes a tenth, is killed, reopens, backs up, restores, and lets a
- * second node join. Exits with 1 if a step fails or a row is wrong.
- */
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { parseArgs } from 'node:util'
-import { printRows } from '../rows.ts'
+import { defineCampaign } from '../runner/campaign.ts'
+import { ignored, integer, seedFlag } from '../runner/flags.ts'
 import { runFaults } from './faults.ts'
 import { runLarge } from './large.ts'
 
-const { values } = parseArgs({
-  allowPositionals: true,
-  options: {
-    large: { type: 'boolean', default: false },
-    rows: { type: 'string', default: '10000000' },
-    kills: { type: 'string', default: '300' },
-    corruptions: { type: 'string', default: '1000' },
-    seed: { type: 'string', default: '1' },
-    json: { type: 'boolean', default: false },
+export const tables = defineCampaign({
+  name: 'tables',
+  help: `Kills a node while it writes and builds disk tables, and damages their files.
+Fails at the first row that is wrong or missing.`,
+  flags: {
+    kills: integer(300, 'kills of a writing node; a third as many hit a bulk build', { least: 0 }),
+    corruptions: integer(1_000, 'corruptions of a table file', { least: 0 }),
+    seed: seedFlag,
+    rows: ignored(),
   },
+  run: async (options) => ({ figures: await runFaults(options.directory, options), violations: [] }),
 })
-const report = (line: string): void => void process.stderr.write(`${line}\n`)
 
-function countOf(name: 'rows' | 'kills' | 'corruptions' | 'seed'): number {
-  const count = Number(values[name])
-  if (Number.isSafeInteger(count) && count >= 0) return count
-  throw new TypeError(`--${name} must be a whole number, not ${values[name]}`)
-}
-
-const directory = await mkdtemp(join(tmpdir(), 'quorate-torture-'))
-report(`tables: after a failure, the data remains in ${directory}`)
-const figures = await (values.large
-  ? runLarge(directory, countOf('rows'), report)
-  : runFaults(directory, {
-      kills: countOf('kills'),
-      corruptions: countOf('corruptions'),
-      seed: countOf('seed'),
-    }))
-printRows(figures, values.json ? {} : undefined)
-await rm(directory, { recursive: true })
+export const tablesLarge = defineCampaign({
+  name: 'tables --large',
+  help: `Takes a large disk table through its life, with a heap of 256 MiB.
+A node loads the rows, updates a tenth, deletes a tenth, is killed, reopens, backs up, restores, and lets a second node
+join. Fails if a step fails or a row is wrong.`,
+  flags: {
+    rows: integer(10_000_000, 'rows in the table', { least: 0 }),
+    kills: ignored(),
+    corruptions: ignored(),
+    seed: ignored(),
+  },
+  run: async ({ directory, rows, report }) => ({
+    figures: await runLarge(directory, rows, report),
+    violations: [],
+  }),
+})

@@ -1,37 +1,34 @@
-/**
- * Upgrades three controllers and three brokers from a release to this checkout, one process at a time, under metadata writes and,
- * if the release serves Kafka clients, under a producer and a consumer group:
- *
- *     pnpm torture upgrade --from COMMIT | CHECKOUT [--minutes M] [--seed S] [--json] [--directory DIR]
- *
- * Transactions and KIP-848 groups must be refused while a broker without them is registered, and must work afterwards.
- * Exits with code 1 after any violation, or if one of the two versions never led the mixed quorum.
- */
 import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
-import { freshClone } from '../../release/pack.ts'
-import { runCommand } from '../campaign/command.ts'
+import { join } from 'node:path'
+import { checkoutOf, fromFlag } from '../campaign/checkout.ts'
+import { clusterFlags } from '../campaign/options.ts'
+import { saveViolations } from '../campaign/violations.ts'
 import { runUnderWrites } from '../cluster/campaign.ts'
 import type { Node } from '../cluster/node.ts'
+import { defineCampaign } from '../runner/campaign.ts'
+import { integer, positive, UsageError } from '../runner/flags.ts'
 import { hasNewFeatures, offeredTooEarly, useNewFeatures } from './new-features.ts'
 import { produceAndConsume } from './records.ts'
 import { rollingUpgrade } from './rolling-upgrade.ts'
 
-const binPath = 'packages/server/src/bin.ts'
-
-await runCommand(
-  'upgrade',
-  async (options) => {
-    const { from, minutes } = options
-    if (from === undefined) {
-      process.stderr.write('--from must name the commit of a release, such as ed1aa57\n')
-      process.exit(1)
-    }
-    using clone = existsSync(join(from, binPath))
-      ? undefined
-      : freshClone(join(import.meta.dirname, '..', '..'), from)
-    const bin = resolve(clone?.root ?? from, binPath)
-    const hasKafka = existsSync(resolve(clone?.root ?? from, 'packages/kafka'))
+export const upgrade = defineCampaign({
+  name: 'upgrade',
+  help: `Upgrades three controllers and three brokers from a release to this checkout, one process at a time.
+Clients write metadata and, if the release serves Kafka clients, produce and consume. Transactions and KIP-848 groups
+must be refused while a broker without them is registered, and must work afterwards. It also fails if one of the two
+versions never led the mixed quorum.`,
+  flags: {
+    ...clusterFlags,
+    nodes: integer(3, 'controllers, and as many brokers'),
+    minutes: positive(1, 'how long the upgrade takes'),
+    from: fromFlag(undefined),
+  },
+  async run(options) {
+    const { from, minutes, directory } = options
+    if (from === undefined) throw new UsageError('--from must name the commit of a release, such as ed1aa57')
+    using old = checkoutOf(from)
+    const bin = join(old.root, 'packages/server/src/bin.ts')
+    const hasKafka = existsSync(join(old.root, 'packages/kafka'))
     const result = await runUnderWrites({ ...options, bin, hasKafka }, async (target) => {
       const done = new AbortController()
       const brokers = target.cluster.brokers.flatMap(({ kafkaAddress }) => kafkaAddress ?? [])
@@ -51,10 +48,9 @@ await runCommand(
     const { calls, violations, upgraded, oldLeaders, newLeaders, records, refusals } = result
     const tooEarly = refusals.flat()
     const recordViolations = records?.violations ?? []
-    for (const violation of [...tooEarly, ...recordViolations.slice(0, 50)]) options.report(violation)
     const outcomes = (outcome: string): number => calls.filter((call) => call.outcome === outcome).length
     const lost = violations.filter(({ rule }) => rule === 'lost').length
-    const rows = {
+    const figures = {
       'processes upgraded': upgraded,
       'mixed quorum led by an old voter': oldLeaders,
       'mixed quorum led by a new voter': newLeaders,
@@ -72,12 +68,12 @@ await runCommand(
         'new features offered too early': tooEarly.length,
       }),
     }
-    return {
-      rows,
-      hasViolations: violations.length + recordViolations.length + tooEarly.length > 0,
-      isPoor: oldLeaders === 0 || newLeaders === 0,
-    }
+    const lines = [
+      ...saveViolations(directory, violations, (violation) => violation.calls ?? []),
+      ...tooEarly,
+      ...recordViolations,
+    ]
+    if (oldLeaders === 0 || newLeaders === 0) lines.push('one of the two versions never led the mixed quorum')
+    return { figures, violations: lines }
   },
-  ['quorum'],
-  1,
-)
+})

@@ -1,16 +1,14 @@
-/** Runs one scenario, or all in a row, and prints what they measured. Sets the exit code 1 if anything is more than it may be. */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
-import { parseArgs } from 'node:util'
-import Table from 'cli-table3'
+import { mkdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { defineCampaign } from '../../runner/campaign.ts'
+import { choice } from '../../runner/flags.ts'
 import { Cluster } from '../cluster.ts'
 import { deadBroker } from './dead-broker.ts'
 import { fullOutput } from './full-output.ts'
 import { oneOfThirty } from './one-of-thirty.ts'
 import { powerCut } from './power-cut.ts'
 import { rollingRestarts } from './rolling-restarts.ts'
-import { isKept, type Measurement, type Scenario } from './scenario.ts'
+import { isKept, type Scenario } from './scenario.ts'
 import { selfFencing } from './self-fencing.ts'
 import { silentController } from './silent-controller.ts'
 import { stopAll } from './stop-all.ts'
@@ -26,60 +24,40 @@ const scenarios: readonly Scenario[] = [
   fullOutput,
 ]
 
-const { values } = parseArgs({
-  allowPositionals: true,
-  options: {
-    scenario: { type: 'string', default: 'all' },
-    json: { type: 'boolean', default: false },
-    directory: { type: 'string', default: tmpdir() },
+export const clusterScenarios = defineCampaign({
+  name: 'cluster --scenario',
+  help: `Injects single failures into a cluster, and measures how long their effects last.
+Fails if a measurement exceeds its limit. The time that a process waited for a CPU ("starved ms") does not count.`,
+  flags: {
+    scenario: choice(['all', ...scenarios.map(({ name }) => name)], 'what to run'),
+  },
+  async run({ scenario: wanted, directory, report, addRow }) {
+    await keepCompiled(join(directory, 'warm-up'))
+    const violations: string[] = []
+    for (const scenario of scenarios.filter(({ name }) => wanted === 'all' || wanted === name)) {
+      report(scenario.name)
+      const home = join(directory, scenario.name)
+      mkdirSync(home)
+      const measured = await scenario.run(home)
+      for (const measurement of measured) {
+        const { what, most } = measurement
+        const value = Math.round(measurement.value)
+        const starvedMs = measurement.starvedMs === undefined ? undefined : Math.round(measurement.starvedMs)
+        addRow({ scenario: scenario.name, what, value, starvedMs, most, isKept: isKept(measurement) })
+        if (!isKept(measurement)) violations.push(`${scenario.name}: ${what}: ${value} exceeds ${most}`)
+      }
+      if (measured.every(isKept)) rmSync(home, { recursive: true })
+    }
+    return { violations }
   },
 })
-const chosen = scenarios.filter(({ name }) => values.scenario === 'all' || values.scenario === name)
-if (chosen.length === 0) {
-  process.stderr.write(`--scenario must be all, or one of: ${scenarios.map(({ name }) => name).join(', ')}\n`)
-  process.exit(1)
-}
-
-const table = new Table({
-  head: ['scenario', 'measured', 'value', 'at most', 'waited for a processor, ms', ''],
-  colAligns: ['left', 'left', 'right', 'right', 'right', 'left'],
-  style: { head: [], border: [] },
-})
-mkdirSync(resolve(values.directory), { recursive: true })
-await keepCompiled()
-for (const scenario of chosen) {
-  const { name } = scenario
-  process.stderr.write(`${name}\n`)
-  const directory = mkdtempSync(join(resolve(values.directory), `quorate-${name}-`))
-  const measured = await scenario.run(directory)
-  for (const one of measured) print(name, one)
-  if (measured.every(isKept)) rmSync(directory, { recursive: true })
-  else {
-    process.exitCode = 1
-    process.stderr.write(`the files of this run are in ${directory}\n`)
-  }
-}
-if (!values.json) process.stdout.write(`${table.toString()}\n`)
 
 /** A process whose code is new writes what it has compiled to the disk when it ends in order, and ends later. That is not measured. */
-async function keepCompiled(): Promise<void> {
-  const directory = mkdtempSync(join(resolve(values.directory), 'quorate-'))
+async function keepCompiled(directory: string): Promise<void> {
+  mkdirSync(directory)
   {
     await using cluster = await Cluster.start({ directory, controllers: 1, brokers: 1 })
     await Promise.all(cluster.nodes.map((node) => node.kill('SIGTERM')))
   }
   rmSync(directory, { recursive: true })
-}
-
-function print(scenario: string, measurement: Measurement): void {
-  const { what, value, most, starvedMs } = measurement
-  const rounded = {
-    value: Math.round(value),
-    ...(starvedMs === undefined ? {} : { starvedMs: Math.round(starvedMs) }),
-  }
-  const kept = isKept(measurement)
-  if (values.json)
-    process.stdout.write(`${JSON.stringify({ scenario, what, ...rounded, most, isKept: kept })}\n`)
-  const figures = [rounded.value, most, rounded.starvedMs].map((figure) => figure?.toLocaleString('en') ?? '')
-  table.push([scenario, what, ...figures, kept ? '' : 'TOO MUCH'])
 }

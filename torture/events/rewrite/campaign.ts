@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { freeAddress, seededRandom } from '@quorate/base/testing'
 import { eventually, Process } from '@quorate/testkit'
-import type { EventsOptions, EventsReport } from '../campaign.ts'
+import type { Outcome } from '../../runner/campaign.ts'
+import type { EventsOptions } from '../campaign.ts'
 import { ownRoot, type Task } from '../task.ts'
 import type { Operations } from './node.ts'
 
@@ -15,7 +16,7 @@ const often = { ...patient, maxPauseMs: 100 }
 export async function runRewrite(
   { oldRoot, directory, seed, report }: EventsOptions,
   events: number,
-): Promise<EventsReport> {
+): Promise<Outcome> {
   await using stack = new AsyncDisposableStack()
   const random = seededRandom(seed)
   const peers = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() }

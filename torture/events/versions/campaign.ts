@@ -4,7 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { freeAddress, seededRandom } from '@quorate/base/testing'
 import { eventually, Process, startProxy } from '@quorate/testkit'
 import { type PostgresqlServer, startPostgresql } from '@quorate/testkit/postgresql'
-import type { EventsOptions, EventsReport } from '../campaign.ts'
+import type { Outcome } from '../../runner/campaign.ts'
+import type { EventsOptions } from '../campaign.ts'
 import { ownRoot, type Place, poolOf, type Task } from '../task.ts'
 import { buildApplication } from './build.ts'
 import { judge } from './judge.ts'
@@ -26,7 +27,7 @@ export async function runVersions({
   report,
   log,
   minutes,
-}: VersionsOptions): Promise<EventsReport> {
+}: VersionsOptions): Promise<Outcome> {
   await using stack = new AsyncDisposableStack()
   const random = seededRandom(seed)
   const database = log === 'postgresql' ? await startDatabase(stack) : undefined

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ApiVersions } from '@quorate/kafka-protocol/messages'
+import type { Outcome } from '../../runner/campaign.ts'
 import { ProcessCluster, quorate, withAdmin } from '../cluster.ts'
 import { Connection } from './connection.ts'
 import { Batches, consume, firstPositions, partitions } from './healthy.ts'
@@ -27,9 +28,7 @@ const connectionBytes = 256 * 1024
 const requestTimeoutMs = 30_000
 
 /** Runs all clients at once against one broker. */
-export async function runOverload(
-  options: OverloadOptions,
-): Promise<{ figures: Record<string, number>; violations: string[] }> {
+export async function runOverload(options: OverloadOptions): Promise<Outcome> {
   const { directory, report, scale } = options
   const server = quorate()
   await using cluster = await ProcessCluster.format({

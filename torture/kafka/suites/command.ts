@@ -1,18 +1,9 @@
-/**
- * Runs the test suites of librdkafka, node-rdkafka and franz-go against Apache Kafka and Quorate, and lists the tests that only
- * Kafka passes:
- *
- *     pnpm interop --suites [SUITE...] [--system kafka|quorate] [--only REGEX]
- *
- * The suites are built once, in ~/.cache/quorate. Kafka's results are kept there too, and `--system quorate` compares with them.
- * Needs Linux, JDK 17, Maven, Go, npm, a C++ compiler, and RapidJSON's headers for librdkafka's test 0098. Exits with 1 after a miss.
- */
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseArgs } from 'node:util'
+import { type Context, defineCampaign } from '../../runner/campaign.ts'
+import { choice, text } from '../../runner/flags.ts'
 import { apacheKafkaForTests, quorate } from '../cluster.ts'
-import { prepareKafkaJars } from '../java.ts'
+import { requireKafkaJars } from '../java.ts'
 import { franzGo } from './franz-go.ts'
 import { librdkafka } from './librdkafka.ts'
 import { nodeRdkafka } from './node-rdkafka.ts'
@@ -27,56 +18,60 @@ const suites: Readonly<Record<string, Suite>> = {
   'librdkafka-noautocreate': librdkafka('classic', 'noautocreate'),
   'librdkafka-consumer-noautocreate': librdkafka('consumer', 'noautocreate'),
 }
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: { suites: { type: 'boolean' }, system: { type: 'string' }, only: { type: 'string', default: '' } },
-})
-const print = (line: string): void => void process.stdout.write(`${line}\n`)
-const names = positionals.length > 0 ? positionals : Object.keys(suites)
-if (!names.every((name) => name in suites) || ![undefined, 'kafka', 'quorate'].includes(values.system)) {
-  process.stderr.write(
-    `the suites are ${Object.keys(suites).join(', ')}; the systems are kafka and quorate\n`,
-  )
-  process.exit(2)
-}
-if (!prepareKafkaJars()) process.exit(1)
 
-const directory = mkdtempSync(join(tmpdir(), 'quorate-suites-'))
-process.stderr.write(`the output of the tests and the brokers is in ${directory}\n`)
-let unmatched = 0
-for (const name of names) {
-  suites[name]!.install()
-  const file = join(cache, `${name}-on-kafka.json`)
-  const baseline = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Results) : {}
-  if (values.system !== 'quorate')
-    writeFileSync(file, JSON.stringify(Object.assign(baseline, await run(name, 'kafka'))))
-  if (values.system === 'kafka') continue
-  for (const [job, ours] of Object.entries(await run(name, 'quorate'))) {
-    if (!(job in baseline)) unmatched += 1
-    for (const [test, theirs] of Object.entries(baseline[job] ?? {})) {
-      if (test === 'exit' || !isPass(theirs) || isPass(ours[test])) continue
-      print(`  MISS    ${job}: ${test} (${ours[test] ?? 'not reached'})`)
-      process.exitCode = 1
+export const interopSuites = defineCampaign({
+  name: 'interop --suites',
+  help: `Runs the test suites of librdkafka, node-rdkafka and franz-go against Apache Kafka and Quorate.
+The suites are built once, in ~/.cache/quorate. Kafka's results are kept there too, and --system quorate compares with
+them. Needs Linux, JDK 17, Maven, Go, npm, a C++ compiler, and RapidJSON's headers for librdkafka's test 0098. Fails if
+only Kafka passes a test.`,
+  flags: {
+    system: choice(['both', 'kafka', 'quorate'], 'the brokers to test'),
+    only: text('REGEX', undefined, 'the tests to run'),
+  },
+  operands: Object.keys(suites),
+  keepsDirectory: true,
+  async run(options) {
+    requireKafkaJars()
+    const violations: string[] = []
+    let unmatched = 0
+    for (const name of options.operands) {
+      suites[name]!.install()
+      const file = join(cache, `${name}-on-kafka.json`)
+      const baseline = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Results) : {}
+      if (options.system !== 'quorate')
+        writeFileSync(file, JSON.stringify(Object.assign(baseline, await runOn('kafka', name, options))))
+      if (options.system === 'kafka') continue
+      for (const [job, ours] of Object.entries(await runOn('quorate', name, options))) {
+        if (!(job in baseline)) unmatched += 1
+        for (const [test, theirs] of Object.entries(baseline[job] ?? {})) {
+          if (test === 'exit' || !isPass(theirs) || isPass(ours[test])) continue
+          violations.push(`MISS ${job}: ${test} (${ours[test] ?? 'not reached'})`)
+        }
+      }
     }
-  }
-}
-if (unmatched > 0) {
-  print(`${unmatched} jobs were not compared; run them with --system kafka first`)
-  process.exitCode = 1
-}
+    if (unmatched > 0)
+      violations.push(`${unmatched} jobs were not compared; run them with --system kafka first`)
+    return { violations }
+  },
+})
 
-async function run(name: string, system: 'kafka' | 'quorate'): Promise<Results> {
+async function runOn(
+  system: 'kafka' | 'quorate',
+  name: string,
+  { only = '', directory, report, addRow }: Context & { readonly only: string | undefined },
+): Promise<Results> {
   const startMs = Date.now()
   const server = system === 'kafka' ? apacheKafkaForTests : quorate()
-  const results = await runSuite(suites[name]!, server, join(directory, name, system), RegExp(values.only))
+  const results = await runSuite(suites[name]!, server, join(directory, name, system), RegExp(only))
   const tests = Object.entries(results).flatMap(([job, outcomes]) =>
     Object.entries(outcomes).map(([test, outcome]) => ({ name: `${job}: ${test}`, outcome })),
   )
   const groups = Object.groupBy(tests, ({ outcome }) => outcome)
-  const counts = Object.entries(groups).map(([outcome, { length }]) => `${length} ${outcome}`)
-  print(`${name} on ${system}: ${counts.join(', ')} in ${Math.round((Date.now() - startMs) / 1000)} s`)
+  const counts = Object.fromEntries(Object.entries(groups).map(([outcome, { length }]) => [outcome, length]))
+  addRow({ suite: name, system, ...counts, seconds: Math.round((Date.now() - startMs) / 1000) })
   for (const test of [...(groups.failed ?? []), ...(groups.flaky ?? [])])
-    print(`  ${test.outcome.padEnd(8)}${test.name}`)
+    report(`${test.outcome} on ${system}: ${test.name}`)
   return results
 }
 

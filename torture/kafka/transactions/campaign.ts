@@ -3,6 +3,7 @@ import { appendFileSync, closeSync, openSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, launch, terminate } from '@quorate/testkit'
 import { seededRandom } from '../../random.ts'
+import type { Outcome } from '../../runner/campaign.ts'
 import { apacheKafkaForTests, ProcessCluster, quorate, withAdmin } from '../cluster.ts'
 import { type CampaignOptions, faults, injectFaults, quickFailover } from '../faults.ts'
 import { compileJava } from '../java.ts'
@@ -34,10 +35,7 @@ const compaction = {
  *
  * @throws Error if the cluster does not recover
  */
-export async function runTransactions(
-  options: CampaignOptions,
-  isApacheKafka: boolean,
-): Promise<{ readonly figures: Record<string, number>; readonly violations: readonly string[] }> {
+export async function runTransactions(options: CampaignOptions, isApacheKafka: boolean): Promise<Outcome> {
   const { directory } = options
   const server = isApacheKafka ? apacheKafkaForTests : quorate()
   await using cluster = await ProcessCluster.format({ server, directory, nodes: 4, properties })

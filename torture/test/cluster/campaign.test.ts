@@ -8,7 +8,6 @@ t.test('a cluster that is broken loses nothing, does nothing twice, and recovers
     seed: 863,
     directory: t.testdir(),
     clients: 2,
-    report: (line) => t.comment(line),
   })
   t.ok(kills > 0 && cuts > 0, 'a process was killed, and a link cut')
   t.ok(calls.some(({ outcome }) => outcome === 'done') && images > 0, 'something was done')

@@ -7,7 +7,6 @@ t.test('instances that are broken lose no write, no setting, and run nothing twi
     minutes: 0.2,
     seed: 3,
     directory: t.testdir(),
-    report: (line) => t.comment(line),
   })
   t.ok(kills + stops + restarts > 0, 'something was broken')
   t.ok(file.holders > 0 && runs.runs > 0 && settings.length > 0, 'something was done')

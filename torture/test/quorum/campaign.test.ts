@@ -9,7 +9,6 @@ t.test('three processes that are killed and stopped lose nothing that they ackno
     seed: 2,
     directory,
     keys: 4,
-    report: (line) => t.comment(line),
   })
   t.ok(kills + stops + transfers > 0, 'something was broken')
   t.ok(outcomes.done > operations / 2, 'most calls were carried out all the same')

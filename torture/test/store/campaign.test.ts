@@ -8,7 +8,6 @@ t.test('commands called at every node of a store that is broken are carried out 
     seed: 2,
     directory: t.testdir(),
     keys: 3,
-    report: (line) => t.comment(line),
   })
   t.ok(kills + stops + restarts > 0, 'something was broken')
   t.ok(
