@@ -164,3 +164,28 @@ t.test('a client gets the state of the key as it was at the call', async (t) => 
   const loads = [1, 2].map((second) => client.load(spent, Object.assign(key, keyAt(second))))
   t.match(await Promise.all(loads), [{ state: 1 }, { state: 2 }])
 })
+
+t.test('keys that differ in a field that evolve reads share no state, whatever its type', async (t) => {
+  class Id {
+    text: string
+    self = this
+    constructor(text: string) {
+      this.text = text
+    }
+  }
+  const values = [
+    ...['a', 'b'].flatMap((text) => [new Set([text]), new Map([[text, 1]]), Buffer.from(text), new Id(text)]),
+    ...[undefined, null, NaN, Infinity, -Infinity, 1, 1n, '1n', new Date(1), [], {}, [[]], [{}]],
+  ]
+  const { definition, spent } = shopWith((_state, _event, key) => inspect(key.value), {
+    tags: ({ account, value }: Any) => (void value, [`account:${account}`]),
+  })
+  await using store = await open(t, definition)
+  await store.execute.add(spending(1))
+  const states: string[] = []
+  for (const value of values) states.push((await store.load(spent, { account: 'ann', value })).state)
+  t.same(
+    states,
+    values.map((value) => inspect(value)),
+  )
+})

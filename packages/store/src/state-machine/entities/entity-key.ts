@@ -8,7 +8,7 @@
  */
 import { inspect } from 'node:util'
 import { isPlainObject } from '../../schema/codecs/plain-value.ts'
-import { type Copy, snapshotOf, watch } from './key-reads.ts'
+import { type Copy, type Fields, snapshotOf, watchKey } from './key-reads.ts'
 
 /** `evolve` may compute the name of a field, and each new one loads every state again. With more, all fields count. */
 const maxFields = 16
@@ -52,7 +52,7 @@ export class EntityKey {
     this.#given = given
     this.#tagsOf = tagsOf
     this.#used = used
-    const watching = isPlainObject(given) && used.version === 0 ? undefined : watch(given, 'key')
+    const watching = isPlainObject(given) && used.version === 0 ? undefined : watchKey(given)
     this.tags = [...tagsOf(watching === undefined ? given : watching.watched)]
     this.#copy = watching?.read()
   }
@@ -79,14 +79,14 @@ export class EntityKey {
     const isArray = Array.isArray(this.#given)
     // Nothing shows whether a function has read a string, a number or a date.
     if (!isArray && !isPlainObject(this.#given)) return JSON.stringify([this.tags, this.#read()[1]])
-    const fields = version === 0 ? [] : (this.#read()[1] as [field: string, identity: unknown][])
+    const fields = version === 0 ? [] : Object.values(this.#read()[1] as Fields)[0]!
     const length = isArray ? (this.#read()[0] as unknown[]).length : null
     return JSON.stringify([this.tags, version, length, fields.filter(([field]) => this.#used.has(field))])
   }
 
   #read(): Copy {
     if (this.#copy !== undefined) return this.#copy
-    const { watched, read } = watch(this.#given, 'key')
+    const { watched, read } = watchKey(this.#given)
     this.#tagsOf(watched)
     return (this.#copy = read())
   }

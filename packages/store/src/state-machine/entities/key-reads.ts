@@ -4,17 +4,27 @@ import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 /** A copy of a value, and what tells it from other values in JSON. */
 export type Copy = readonly [value: unknown, identity: unknown]
 
+/** The identity of an object or an array: its kind, with each field and the identity of its value. */
+export type Fields = Readonly<Record<string, readonly (readonly [field: string, identity: unknown])[]>>
+
 /** Notes which fields of a value are read. */
 interface Watch {
   /** Stands for the value. It has getters, because `structuredClone` refuses a proxy. */
   readonly watched: unknown
-  /** What has been read. The identity of an object is a list of its fields, each with its own identity. */
+  /** What has been read. */
   readonly read: () => Copy
 }
 
+/** Watches a whole key. One that is an instance of a class may be a command's whole input, so only its tags tell it from another. */
+export function watchKey(given: unknown): Watch {
+  const isOpaque =
+    typeof given === 'object' && !isPlainObject(given) && !Array.isArray(given) && !isInstance(given, Date)
+  return isOpaque ? { watched: given, read: () => [given, null] } : watch(given, 'key')
+}
+
 /** @param path - of `given`, for the error at a field that the copy lacks */
-export function watch(given: unknown, path: string): Watch {
-  if (!isPlainObject(given)) return { watched: given, read: () => copyOf(given) }
+function watch(given: unknown, path: string): Watch {
+  if (!isPlainObject(given)) return { watched: given, read: () => [copyOf(given), identityOf(given)] }
   const own = { ...given }
   const all = Object.keys(own)
   const watched = { ...own }
@@ -37,22 +47,33 @@ export function watch(given: unknown, path: string): Watch {
   const read = (): Copy => {
     const copies = Array.from(fields, ([field, inner]) => [field, inner.read()] as const)
     const copy = Object.fromEntries(copies.map(([field, [value]]) => [field, value]))
-    return [new Proxy(Object.freeze(copy), { get }), copies.map(([field, [, identity]]) => [field, identity])]
+    const identities = copies.map(([field, [, identity]]) => [field, identity])
+    return [new Proxy(Object.freeze(copy), { get }), { Object: identities }]
   }
   return { watched, read }
 }
 
-/** An instance of a class is passed on as it is, and only its tags tell it from another. */
-function copyOf(given: unknown): Copy {
-  if (typeof given === 'bigint') return [given, `${given}n`]
-  if (isInstance(given, Date)) return [new Date(given), given.getTime()]
-  const isPlain = isPlainObject(given)
-  if (!isPlain && !Array.isArray(given)) return [given, typeof given === 'object' ? null : given]
-  const fields = Object.entries(given).map(([field, item]) => [field, copyOf(item)] as const)
-  const copy = isPlain
-    ? Object.fromEntries(fields.map(([field, [value]]) => [field, value]))
-    : fields.map(([, [value]]) => value)
-  return [Object.freeze(copy), fields.map(([field, [, identity]]) => [field, identity])]
+/** An instance of a class is passed on as it is. */
+function copyOf(given: unknown): unknown {
+  if (isInstance(given, Date)) return new Date(given)
+  if (Array.isArray(given)) return Object.freeze(given.map(copyOf))
+  if (!isPlainObject(given)) return given
+  return Object.freeze(
+    Object.fromEntries(Object.entries(given).map(([field, item]) => [field, copyOf(item)])),
+  )
+}
+
+/** JSON alone would confuse `NaN` with `null`, and every set with every other. It cannot see the private fields of an instance. */
+function identityOf(given: unknown, seen: Map<unknown, number> = new Map()): unknown {
+  if (typeof given === 'string' || given === null) return given
+  if (typeof given === 'function') return ['function']
+  if (typeof given !== 'object') return [typeof given, String(given as number | undefined)]
+  if (seen.has(given)) return ['same', seen.get(given)]
+  seen.set(given, seen.size)
+  if (isInstance(given, Date)) return ['Date', given.getTime()]
+  const items = isInstance(given, Set) || isInstance(given, Map) ? [...given] : given
+  const fields = Object.entries(items).map(([field, item]) => [field, identityOf(item, seen)])
+  return { [Object.prototype.toString.call(given).slice(8, -1)]: fields }
 }
 
 /** A copy that later changes of `given` do not reach. Fields that `tags` does not read may have cycles. */
