@@ -30,7 +30,7 @@ import type { SmallDisk } from './small-disk.ts'
 const roundsWithSameLogs = 4
 const mostFreeBytes = 2 * 1024 * 1024
 const keptFreeBytes = 1024 * 1024
-/** More than any of the disks takes. */
+/** More than any of the disks takes without compactions. */
 const mostSteps = 5000
 const stepsAfterwards = 20
 
@@ -143,15 +143,18 @@ async function fillWhileRunning(writer: Writer, round: Round): Promise<Outcome> 
   if (keepsFree) await delay(1_100)
   const tasks = tasksFor(states, random)
   const run = { journal, tasks, callers, answerAfter: Infinity }
-  const { failure } = await writer.call('run', {
-    ...run,
-    maxSteps: mostSteps,
-    compactEvery: keepsFree ? undefined : randomCompactions(random),
-  })
+  const compactEvery = keepsFree ? undefined : randomCompactions(random)
+  const { failure } = await writer.call('run', { ...run, maxSteps: mostSteps, compactEvery })
   const histories = historiesOf(tasks, readJournal(journal), callers)
   const acknowledged = acknowledgedIn(histories)
   const expected = histories.map(({ after }) => after)
   if (failure === 'LOG_DISK_FULL') return voteAndClose(writer, round, histories)
+  // Compactions replace files, so a run can end before any file reaches the limit. Its writes must then be whole.
+  if (failure === undefined && compactEvery !== undefined) {
+    await writer.kill()
+    disk.free(writer.pid)
+    return { acknowledged, verdict: judgeCrashOfAll(await reader.read(path, expected), histories) }
+  }
   if (failure !== 'LOG_FAILED') return refused(`the full disk ended the run with ${failure}`)
 
   // The logs must not believe the space that comes back.
