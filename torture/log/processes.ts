@@ -77,11 +77,11 @@ export class Reader {
       if (!(error instanceof CallError)) throw error
       // The signal of our own kill must not pass for one with which LevelDB reported damage.
       const { signal, code, said } = this.#process.exit!
-      const refusal =
+      const refusal: Observation =
         error.code === 'PROCESS_ENDED'
-          ? { code: signal ?? `exit ${code}`, message: said }
-          : { code: 'no code', message: error.message }
-      return (only ?? expected).map(() => ({ opened: false, ...refusal }))
+          ? { opened: false, code: signal ?? `exit ${code}`, message: said }
+          : { opened: false, code: 'no code', message: error.message }
+      return (only ?? expected).map(() => refusal)
     }
   }
 

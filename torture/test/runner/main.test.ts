@@ -1,8 +1,10 @@
 import { spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import t from 'tap'
 
+const program = fileURLToPath(new URL('ending.ts', import.meta.url))
 const env = { ...process.env, NODE_OPTIONS: '' }
 const node = (...args: readonly string[]) =>
   spawnSync(process.execPath, args, { encoding: 'utf8', env, timeout: 60_000 })
@@ -11,14 +13,7 @@ const node = (...args: readonly string[]) =>
 for (const [end, code] of Object.entries({ pass: 0, violate: 1, 'throw-later': 1, stall: 13 }))
   t.test(`the process exits with ${code} after "${end}"`, async (t) => {
     const parent = t.testdir()
-    const { status, stderr } = node(
-      join(import.meta.dirname, 'ending.ts'),
-      'ending',
-      '--end',
-      end,
-      '--directory',
-      parent,
-    )
+    const { status, stderr } = node(program, 'ending', '--end', end, '--directory', parent)
     t.equal(status, code)
     const kept = readdirSync(parent)
     t.equal(kept.length, code === 0 ? 0 : 1)
