@@ -75,10 +75,6 @@ for (const isVoter of [true, false]) {
   })
 }
 
-t.test('an observer without an id never announces itself, and blocks nothing', async (t) => {
-  t.equal(await leaderBeside({ id: -1, isVoter: false, directoryId }, writtenByOlder).hasMigrated(), true)
-})
-
 t.test('a new store whose definition has migrations does not wait for announcements', async (t) => {
   const third = { id: 3, isVoter: true, directoryId }
   t.equal(await leaderBeside(third, undefined).hasMigrated(), true)

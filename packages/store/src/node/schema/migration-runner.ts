@@ -170,8 +170,7 @@ export class MigrationRunner {
     const { announced, presumed } = this.#others
     // A voter without a directory id has never reached a leader. It cannot be removed, so it must not block.
     const isAnyUnannounced = (ordering.members?.view().members ?? []).some(
-      ({ id, directoryId }) =>
-        id >= 0 && directoryId !== undefined && id !== ordering.nodeId && !memberSchemas.has(id),
+      ({ id, directoryId }) => directoryId !== undefined && id !== ordering.nodeId && !memberSchemas.has(id),
     )
     return engine.migrations.blockedBy(isAnyUnannounced ? [...announced, ...presumed] : announced, state)
   }
