@@ -173,12 +173,15 @@ t.test('keys that differ in a field that evolve reads share no state, whatever i
       this.text = text
     }
   }
-  const values = [
-    ...['a', 'b'].flatMap((text) => [new Set([text]), new Map([[text, 1]]), Buffer.from(text), new Id(text)]),
-    ...[undefined, null, NaN, Infinity, -Infinity, 1, 1n, '1n', new Date(1), [], {}, [[]], [{}]],
-  ]
+  const values: unknown[] = ['a', 'b'].flatMap((text) => [
+    new Set([text]),
+    new Map([[text, 1]]),
+    Buffer.from(text),
+    new Id(text),
+  ])
+  values.push(undefined, null, NaN, Infinity, -Infinity, 1, 1n, '1n', new Date(1), [], {}, [[]], [{}])
   const { definition, spent } = shopWith((_state, _event, key) => inspect(key.value), {
-    tags: ({ account, value }: Any) => (void value, [`account:${account}`]),
+    tags: ({ account, value }: Any) => (value === 'none' ? [] : [`account:${account}`]),
   })
   await using store = await open(t, definition)
   await store.execute.add(spending(1))

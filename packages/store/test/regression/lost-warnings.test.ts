@@ -15,7 +15,7 @@ const rows = table(2, { n: z.int() }, { key: 'n' })
 const fail = () => {
   throw new Error('a bug')
 }
-const codesOf = (list) => list.map(({ code }) => code)
+const codesOf = (list: readonly { code: string | undefined }[]) => list.map(({ code }) => code)
 
 t.test('a projection that fails after many parked events warns', async (t) => {
   const warnings = captureWarnings(t)

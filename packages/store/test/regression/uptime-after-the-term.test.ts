@@ -7,17 +7,17 @@ t.test('reading at.up after the store has closed starts no timer', async (t) => 
   const clock = {
     now: () => systemClock.now(),
     wallTime: () => systemClock.wallTime(),
-    setTimer(delayMs, callback) {
+    setTimer(delayMs: number, callback: () => void) {
       timers += 1
       return systemClock.setTimer(delayMs, callback)
     },
   }
-  let kept
+  let kept: { readonly up: number } | undefined
   const keep = command({}, {}, (_tx, _input, at) => void (kept = at))
   const store = await openStore({ keep }, { path: t.testdir(), clock })
   await store.execute.keep({})
   await store.close()
   timers = 0
-  t.equal(kept.up, 0)
+  t.equal(kept?.up, 0)
   t.equal(timers, 0)
 })

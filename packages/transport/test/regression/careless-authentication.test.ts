@@ -5,7 +5,7 @@ const fail = () => {
   throw new Error('a bug')
 }
 const accepting = { name: 'X', begin: () => async () => ({ message: new Uint8Array(), principal: 'User:a' }) }
-const greet = async (answer) => (answer === undefined ? Uint8Array.of(1) : undefined)
+const greet = async (answer?: Uint8Array) => (answer === undefined ? Uint8Array.of(1) : undefined)
 
 t.test('a certificate authenticates only if identify returns a string', async (t) => {
   for (const identify of [async () => undefined, async () => 'User:a', () => null, () => false]) {

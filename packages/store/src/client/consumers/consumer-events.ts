@@ -109,10 +109,11 @@ export class ConsumerEvents {
   async erasures(after: number, atLeast: number): Promise<ErasuresPage> {
     const { survey } = this.#ports
     const first = await survey.erasures(this.#spec.name, after, atLeast)
-    let { erasures, reached } = first
+    const erasures = [...first.erasures]
+    let { reached } = first
     while (reached < first.end) {
       const next = await survey.erasures(this.#spec.name, reached, first.end)
-      erasures = [...erasures, ...next.erasures]
+      for (const erasure of next.erasures) erasures.push(erasure)
       reached = next.reached
     }
     return { erasures, reached, end: reached }

@@ -67,7 +67,7 @@ function copyOf(given: unknown): unknown {
 function identityOf(given: unknown, seen: Map<unknown, number> = new Map()): unknown {
   if (typeof given === 'string' || given === null) return given
   if (typeof given === 'function') return ['function']
-  if (typeof given !== 'object') return [typeof given, String(given as number | undefined)]
+  if (typeof given !== 'object') return [typeof given, String(given)]
   if (seen.has(given)) return ['same', seen.get(given)]
   seen.set(given, seen.size)
   if (isInstance(given, Date)) return ['Date', given.getTime()]

@@ -19,6 +19,7 @@ import {
 import { encodeInspection } from '../../../src/protocol/inspection.ts'
 import { decodeReplies, encodeRequests } from '../../../src/protocol/messages/command-messages.ts'
 import { decodeRead, encodeRead } from '../../../src/protocol/messages/read-message.ts'
+import type { Any } from '../../../src/schema/definition/any.ts'
 import { encodeResult } from '../../../src/state-machine/commands/result.ts'
 import { engineOf } from '../../../src/state-machine/engine.ts'
 
@@ -56,9 +57,10 @@ await store.execute.note({ text: 'secret' })
 const { offset } = store
 
 let sequence = 0
-const ask = (message) => connections.ask('one', message)
-const read = async (name, input) => decodeRead(await ask(encodeRead({ command: name, input })))
-async function call(name, input, options?) {
+const ask = (message: Uint8Array) => connections.ask('one', message)
+const read = async (name: string, input: Uint8Array): Promise<Any> =>
+  decodeRead(await ask(encodeRead({ command: name, input })))
+async function call(name: string, input: Uint8Array, options?: Any): Promise<Any> {
   const { term } = store.members.view()
   const request = { term, session: { id: 7, bornAt: offset }, sequence: sequence++, acknowledged: 0 }
   return decodeReplies(await ask(encodeRequests([{ ...request, command: name, input, options }])))[0]
@@ -68,7 +70,7 @@ const page = { query: everything, after: 0, until: offset, limit: 10, waitMs: 0 
 const pages = [{}, { isFromNode: true }, { isOfReceipts: true }, { isComparison: true }].map((flags) =>
   encodePageRequest({ ...page, ...flags }),
 )
-const inspections = [
+const inspections: Any[] = [
   { kind: 'tables' },
   { kind: 'rows', table: 'notes', key: [], limit: 1, allowStale: true },
   { kind: 'begin-backup', allowStale: true },
@@ -84,7 +86,7 @@ const reads = {
     encodeResult({ kind: 'progress', name: 'mail' }),
   ],
 }
-const packed = (name, input) => [engine.encodeInput(name, input)]
+const packed = (name: string, input: object) => [engine.encodeInput(name, input)]
 const commands = {
   '.announce': [encodeAnnouncement({ nodeId: 2, outline: '{}' })],
   '.end': [new Uint8Array()],
@@ -101,7 +103,7 @@ const unknown = { kind: 'failed', code: 'STORE_UPGRADE_PENDING', message: /does 
 
 t.test('this file tries every name of a built-in request', async (t) => {
   const names = globSync(join(import.meta.dirname, '../../../src/**/*.ts')).flatMap((file) =>
-    Array.from(readFileSync(file, 'utf8').matchAll(/Command = '(\.[a-z-]+)'/g), (match) => match[1]),
+    Array.from(readFileSync(file, 'utf8').matchAll(/Command = '(\.[a-z-]+)'/g), (match) => match[1]!),
   )
   t.same(names.toSorted(), [...Object.keys({ ...reads, ...commands }), '.subscriptions'].toSorted())
 })
@@ -126,9 +128,9 @@ for (const [name, inputs] of Object.entries(commands)) {
 }
 
 t.test('a principal without rights gets no page in a session of subscriptions', async (t) => {
-  const request = { session: 0, poll: 1, waitMs: 10_000, cancelled: [], added: [[1, pages[0]]] }
+  const request: Any = { session: 0, poll: 1, waitMs: 10_000, cancelled: [], added: [[1, pages[0]]] }
   const reply = await read('.subscriptions', encodeSessionRequest(request))
-  const [[, response]] = decodeSessionResponse(reply.answer).responses
+  const [, response] = decodeSessionResponse(reply.answer).responses[0]!
   t.match(decodeReplies(response), [refused])
 })
 
