@@ -92,7 +92,7 @@ export interface StateMachine {
   resume?(isUsable: (point: string) => Promise<boolean>): Promise<string | undefined>
   /**
    * Backpressure. Raft asks before each `apply`, and while a returned promise is pending it applies nothing. A method that has
-   * ever returned `undefined` is then asked again, until it returns that or the same promise. After a promise of any other, Raft
+   * ever returned `undefined` is then asked again, until it returns that or a promise that resolves at once. After a promise of any other, Raft
    * calls `apply` once before it asks again, so the method may be `async`. The node still stores,
    * acknowledges and commits batches, so a leader should also hold back its proposals. A rejection stops the node.
    *

@@ -38,6 +38,16 @@ t.test('a `ready` that has returned undefined is asked until it does so again', 
 const promising: Record<string, Parameters<typeof nodeWith>[1]> = {
   'is async': (sleep) => async () => await sleep(50),
   'always returns a promise': (sleep) => () => sleep(50),
+  'returns a new promise for its last write each time': (sleep) => {
+    let calls = 0
+    let lastWrite: Promise<void> | undefined
+    return () => {
+      if (++calls > 100) throw new Error('Raft asks without applying')
+      const written = lastWrite?.then(() => undefined)
+      lastWrite ??= sleep(1_500)
+      return written
+    }
+  },
   'keeps returning a promise that has resolved': (sleep) => {
     let calls = 0
     let last: Promise<void> | undefined

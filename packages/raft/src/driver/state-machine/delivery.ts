@@ -69,8 +69,8 @@ export class Delivery {
   #isPaused = false
   /** `ready` has returned `undefined`. Until then it may be `async`, and would never do so. */
   #isReadySynchronous = false
-  /** The last result of `ready`, unless the state has changed since. */
-  #pause: Promise<void> | undefined
+  /** Set while the last result of `ready` was a promise, unless the state has changed since. */
+  #pause: { isImmediate: boolean } | undefined
   /** An offset that was committed at `sinceMs`, and that the state machine had not reached then. */
   #behind: { readonly offset: Offset; readonly sinceMs: number } | undefined
   /** The number of pending state replacements; the last of them settles this promise. */
@@ -193,11 +193,14 @@ export class Delivery {
   /** What to wait for before the next piece. Any earlier pause is over. */
   #nextPause(): Promise<void> | undefined {
     const last = this.#pause
-    if (last !== undefined && !this.#isReadySynchronous) return undefined
-    const pause = this.#options.stateMachine.ready?.()
-    this.#isReadySynchronous ||= pause === undefined
-    this.#pause = pause
-    return pause === last ? undefined : pause
+    if (last !== undefined && (!this.#isReadySynchronous || last.isImmediate)) return undefined
+    // A repeated promise that resolves before the event loop turns has waited for nothing. Asking again would never end.
+    const pause = { isImmediate: last !== undefined }
+    if (last !== undefined) void afterOthers().then(() => (pause.isImmediate = false))
+    const ready = this.#options.stateMachine.ready?.()
+    this.#isReadySynchronous ||= ready === undefined
+    this.#pause = ready && pause
+    return ready
   }
 
   #resumeAfter(pause: Promise<void>, sliceStartMs?: number): void {

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util'
 import { isInstance } from '@quorate/base/internal'
 import { isPlainObject } from '../../schema/codecs/plain-value.ts'
 
@@ -65,9 +66,9 @@ function copyOf(given: unknown): unknown {
 
 /** JSON alone would confuse `NaN` with `null`, and every set with every other. It cannot see the private fields of an instance. */
 function identityOf(given: unknown, seen: Map<unknown, number> = new Map()): unknown {
-  if (typeof given === 'string' || given === null) return given
+  if (typeof given === 'string' || given === null || Number.isFinite(given)) return given
   if (typeof given === 'function') return ['function']
-  if (typeof given !== 'object') return [typeof given, String(given)]
+  if (typeof given !== 'object') return [inspect(given)]
   if (seen.has(given)) return ['same', seen.get(given)]
   seen.set(given, seen.size)
   if (isInstance(given, Date)) return ['Date', given.getTime()]
