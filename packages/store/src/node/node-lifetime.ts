@@ -46,7 +46,11 @@ export class NodeLifetime {
   /** Stops the store after an unrecoverable error. */
   fail(reason: Error): void {
     if (this.#closing !== undefined) return
-    this.#options.logger.error({ err: reason, code: errorCode(reason) }, `the store stops: ${reason.message}`)
+    const { logger } = this.#options
+    const code = errorCode(reason)
+    logger.error({ err: reason, code }, `the store stops: ${reason.message}`)
+    // The default logger drops other codes, and the store must not stop in silence.
+    if (code?.startsWith('STORE_') !== true) logger.warn({ code: 'STORE_FAILED' }, stopped(reason).message)
     this.#end(stopped(reason))
     this.#options.onFailure(reason)
     this.#failed.resolve(reason)

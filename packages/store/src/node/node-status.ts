@@ -99,7 +99,6 @@ export class NodeStatus {
     const sinceMs = Math.floor(this.#options.clock.wallTime())
     this.#failure = { code: 'STORE_FAILED', sinceMs, message, details: {} }
     this.#options.meter?.set('store_problems', 1)
-    this.#options.logger.warn({ code: 'STORE_FAILED' }, message)
   }
 
   /** See `Follower.shouldLead`. */
