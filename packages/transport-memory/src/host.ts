@@ -37,6 +37,10 @@ export class Host implements Transport {
     this.#network = network
   }
 
+  get maxFrameBytes(): number {
+    return this.#network.maxFrameBytes
+  }
+
   async listen(address: Address, handler: RequestHandler, options: ListenOptions = {}): Promise<Listener> {
     this.throwIfKilled()
     const onClose = (): void => void this.#listeners.delete(listener)

@@ -19,6 +19,7 @@ export function tcp(options: TcpOptions = {}): Transport {
   const resolved = checkedOptions('tcp', tcpOptions, options)
   const secure = resolved.tls && new SecureConnector(resolved.tls, resolved.logger)
   return {
+    maxFrameBytes: resolved.maxFrameBytes,
     async listen(address, handler, listenOptions = {}) {
       const buffered = new BufferedBytes(resolved.flowControl ? Infinity : resolved.maxBufferedBytes)
       return openListener(address, { handler, options: resolved, listenOptions, buffered })

@@ -96,6 +96,12 @@ export interface Connection extends AsyncDisposable {
 /** A request-response transport for frames of bytes. Test an implementation with `@quorate/transport/conformance`. */
 export interface Transport {
   /**
+   * The largest frame in bytes that a request or a response may have. Raft, stores and brokers fit their messages to a limit of
+   * 256 KiB or more, so every process of a cluster must state the same one.
+   * @default no limit is known, and frames of up to 16 MiB may be sent
+   */
+  readonly maxFrameBytes?: number | undefined
+  /**
    * @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID
    */
   listen(address: Address, handler: RequestHandler, options?: ListenOptions): Promise<Listener>
