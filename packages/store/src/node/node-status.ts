@@ -6,6 +6,7 @@ import type { Leadership } from '../protocol/ordering.ts'
 import type { Readiness, StoreStatus } from '../protocol/status.ts'
 import type { DiskGuard } from './disk-guard.ts'
 import type { EventHistory } from './event-history.ts'
+import { PeriodicHealth } from './leader/periodic-health.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
 import type { PartOptions } from './node-options.ts'
 import type { Projections } from './projections/projections.ts'
@@ -36,6 +37,7 @@ const maxLagMs = 2_000
 
 /** Decides whether a node is ready and fit to lead, checks its problems every second, and assembles its status. */
 export class NodeStatus {
+  readonly periodic: PeriodicHealth
   readonly #options: NodeStatusOptions
   readonly #members: MemberStatuses
   readonly #indexLag: Lag
@@ -53,6 +55,7 @@ export class NodeStatus {
 
   constructor(options: NodeStatusOptions) {
     this.#options = options
+    this.periodic = new PeriodicHealth(options, options.meter)
     this.#members = new MemberStatuses(options)
     this.#indexLag = new Lag(options.clock)
     this.#rebuilding = new Lag(options.clock)
@@ -80,6 +83,7 @@ export class NodeStatus {
 
   leadership(leadership: Leadership): void {
     this.#leadership = leadership
+    this.periodic.leadership(leadership)
   }
 
   /** The process is about to stop, so the node is no longer ready, also for the count of spare voters. */
@@ -221,6 +225,7 @@ export class NodeStatus {
       yield { code: 'STORE_VOTER_AWAY', message, details: { nodeId } }
     }
     yield* history.troubles()
+    yield* this.periodic.troubles()
     yield migrations.trouble
     yield disk?.trouble
   }

@@ -466,6 +466,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       meter: this.#meter,
       tracer: this.#tracer,
       time: this.#time,
+      periodic: this.#status.periodic,
       disk: this.#disk,
       tables: this.#tables.store,
     }

@@ -10,6 +10,7 @@ import type { Folded } from '../replica/folded.ts'
 import { LeaderUptime } from './leader-uptime.ts'
 import type { LogTime } from './log-time.ts'
 import { PeriodicCommands } from './periodic-commands.ts'
+import type { PeriodicHealth } from './periodic-health.ts'
 
 /** Dependencies of a term. */
 export interface LeaderTermOptions {
@@ -20,6 +21,7 @@ export interface LeaderTermOptions {
   readonly logger: Logger
   readonly limits: ExecutorLimits
   readonly time: LogTime
+  readonly periodic: PeriodicHealth
   readonly disk?: DiskGuard | undefined
   readonly tables?: CommandExecutorOptions['tables']
   readonly meter?: StoreMeter | undefined
@@ -63,9 +65,7 @@ export class LeaderTerm {
       },
       folded,
     )
-    this.#own = new PeriodicCommands(engine, clock, this.executor, (command, code, message) =>
-      logger.error({ command, code }, `a periodic command failed: ${message}`),
-    )
+    this.#own = new PeriodicCommands(engine, clock, this.executor, options.periodic)
   }
 
   end(): void {

@@ -1,24 +1,20 @@
 import type { Cancel, Clock } from '@quorate/base'
 import type { Machine } from '../../state-machine/machine.ts'
 import type { CommandExecutor } from './command-executor.ts'
+import type { PeriodicHealth } from './periodic-health.ts'
 
 /** Runs the periodic commands of one term. */
 export class PeriodicCommands {
   readonly #clock: Clock
   readonly #executor: CommandExecutor
   readonly #cancels = new Map<string, Cancel>()
-  readonly #onFailure: (command: string, code: string, message: string) => void
+  readonly #health: PeriodicHealth
   #isStopped = false
 
-  constructor(
-    engine: Machine,
-    clock: Clock,
-    executor: CommandExecutor,
-    onFailure: (command: string, code: string, message: string) => void,
-  ) {
+  constructor(engine: Machine, clock: Clock, executor: CommandExecutor, health: PeriodicHealth) {
     this.#clock = clock
     this.#executor = executor
-    this.#onFailure = onFailure
+    this.#health = health
     for (const [command, { every }] of engine.commands) {
       if (every !== undefined) this.#runLater(command, engine.encodeInput(command, {}), every)
     }
@@ -34,10 +30,8 @@ export class PeriodicCommands {
     if (this.#isStopped) return
     const cancel = this.#clock.setTimer(everyMs, () => {
       // A copy, so that each run gets its own computed defaults.
-      void this.#executor.run({ command, input: new Uint8Array(input) }).then((reply) => {
-        if (reply.kind === 'failed') this.#onFailure(command, reply.code, reply.message)
-        this.#runLater(command, input, everyMs)
-      })
+      const run = this.#executor.run({ command, input: new Uint8Array(input) })
+      void this.#health.watch(command, run).then(() => this.#runLater(command, input, everyMs))
     })
     this.#cancels.set(command, cancel)
   }
