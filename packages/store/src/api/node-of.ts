@@ -1,9 +1,12 @@
 import { StoreNode } from '../node/store-node.ts'
 import type { Store } from '../node/store.ts'
 import type { Definition } from '../schema/definition/parts.ts'
+import { shownNodeOf } from './observer/resetting-store.ts'
 
 /** The implementation of a store that `openStore` returned. @throws TypeError that names the function `caller` */
 export function nodeOf<D extends Definition>(store: Store<D>, caller: string): StoreNode<D> {
   if (store instanceof StoreNode) return store as StoreNode<D>
+  const shown = shownNodeOf(store)
+  if (shown !== undefined) return shown
   throw new TypeError(`${caller}: the first argument must be a store that openStore returned`)
 }

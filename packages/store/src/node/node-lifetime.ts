@@ -9,6 +9,8 @@ export interface NodeLifetimeOptions {
   readonly onEnd: (why: StoreError) => void
   /** Called after `onEnd`, if an error ends the node. */
   readonly onFailure: (reason: Error) => void
+  /** Called after `onEnd`, in place of `onFailure`, for STORE_OBSERVER_RESET. */
+  readonly onReset: (why: StoreError) => void
   /** Releases the node's resources, after `onEnd`. */
   readonly release: () => Promise<void>
 }
@@ -46,6 +48,12 @@ export class NodeLifetime {
   /** Stops the store after an unrecoverable error. */
   fail(reason: Error): void {
     if (this.#closing !== undefined) return
+    // Another node takes the place of this one, so the store has not failed. Its owner awaits `close`.
+    if (errorCode(reason) === 'STORE_OBSERVER_RESET') {
+      this.#end(reason as StoreError)
+      this.#options.onReset(reason as StoreError)
+      return void this.close().catch(() => undefined)
+    }
     const { logger } = this.#options
     const code = errorCode(reason)
     logger.error({ err: reason, code }, `the store stops: ${reason.message}`)

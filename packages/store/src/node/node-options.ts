@@ -41,6 +41,8 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly tableCacheBytes?: number
   /** Switches permanent history on. @default false */
   readonly wantsHistory?: boolean
+  /** Readers get a reset when the image passes a restore or recovery. @default false */
+  readonly resetsReaders?: boolean
   /** Milliseconds after an erasure at which this node, as the leader, begins a purge. @default a day */
   readonly purgeAfterMs?: number
   /** Bytes of log other than events above which this node, as the leader, may shed them. @default it never does */

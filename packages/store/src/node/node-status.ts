@@ -119,12 +119,14 @@ export class NodeStatus {
 
   get readiness(): Readiness {
     const { ordering, replica } = this.#options
-    const directoryId = ordering.members?.view().directoryId ?? ''
+    const { directoryId = '', quorumId } = ordering.members?.view() ?? {}
     return {
       directoryId,
       offset: replica.folded.state.offset,
       ready: this.isReady,
       unreachable: this.#members.unreachable,
+      quorumId,
+      restoredAt: replica.sessions.restoredAt,
     }
   }
 

@@ -118,6 +118,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
         this.#status.failed(this.#lifetime.ended!)
         this.#observer.stopped(reason)
       },
+      onReset: (why) => [this.#consumers, this.projections].forEach((part) => part.abandon(why)),
       release: () => this.#release(),
     })
     const meter = metrics && new StoreMeter(metrics, clock, logger)

@@ -64,6 +64,9 @@ export interface StoreStatus {
 /** What a node tells another for its status. */
 export interface Readiness extends Pick<StoreStatus, 'offset' | 'ready'> {
   readonly directoryId: string
+  /** These two are sent only in version 2. */
+  readonly quorumId?: string | undefined
+  readonly restoredAt?: number | undefined
   /** From the leader: the voters that have long not responded at their addresses. */
   readonly unreachable?: readonly number[] | undefined
 }

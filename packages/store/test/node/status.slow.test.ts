@@ -15,7 +15,14 @@ import {
   table,
 } from '../../src/index.ts'
 import { MemberStatuses, spareVoters } from '../../src/node/status/member-statuses.ts'
-import { decodeReadiness, decodeStatus, encodeStatus } from '../../src/protocol/messages/status-message.ts'
+import {
+  decodeReadiness,
+  decodeStatus,
+  encodeOriginQuestion,
+  encodeReadiness,
+  encodeStatus,
+  encodeStatusQuestion,
+} from '../../src/protocol/messages/status-message.ts'
 import { messageType } from '../../src/protocol/messages/message-type.ts'
 import { encodeView } from '../../src/protocol/messages/view-message.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
@@ -264,6 +271,19 @@ t.test('version 1 of the status keeps its bytes, and passes on what a later rele
     ready: true,
   })
   t.throws(() => decodeStatus(Buffer.from(text.replace('"version":1', '"version":2'))))
+})
+
+t.test('a readiness has version 2 only on request', async (t) => {
+  const readiness = { directoryId: 'd', offset: 3, ready: true, quorumId: 'q', restoredAt: 2 }
+  const encoded = (question: Uint8Array) => Buffer.from(encodeReadiness(readiness, question)).toString()
+  const second = '{"version":2,"directoryId":"d","offset":3,"ready":true,"quorumId":"q","restoredAt":2}'
+  t.same([...encodeOriginQuestion()], [0x88, 2])
+  t.equal(encoded(encodeOriginQuestion()), second)
+  t.equal(
+    encoded(encodeStatusQuestion('readiness')),
+    '{"version":1,"directoryId":"d","offset":3,"ready":true}',
+  )
+  t.match(decodeReadiness(Buffer.from(second)), readiness)
 })
 
 t.test(

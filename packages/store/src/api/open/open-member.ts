@@ -5,9 +5,10 @@ import { pacedTransport, type PacingOptions } from '../../backends/raft/paced-tr
 import { type CommandLink, isObserver, RaftOrdering } from '../../backends/raft/raft-ordering.ts'
 import { tcp } from '@quorate/transport-tcp'
 import { openLink } from '../../backends/raft/link.ts'
+import { RestoreWatch } from '../../backends/raft/restore-watch.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { openDisk, openMemory } from './disk.ts'
-import type { ValidOptions } from './options.ts'
+import { resetsOnRestore, type ValidOptions } from './options.ts'
 import { hasVoted, noteVoting } from './voted.ts'
 import { bothMetrics } from './monitor.ts'
 
@@ -51,6 +52,12 @@ export async function openMember(
       options.monitor,
       options.logger,
     )
+    const couldVote = listen !== undefined || !disk.joins
+    const restoreWatch = resetsOnRestore(options) ? new RestoreWatch(couldVote) : undefined
+    if (restoreWatch === undefined && options.onRestore === 'reset') {
+      const message = `node ${disk.id} is meant to vote, so it ignores \`onRestore: 'reset'\`: a voter never gives up its directory`
+      logger.warn({ code: 'STORE_OPTION_IGNORED', option: 'onRestore' }, message)
+    }
     const node = {
       waitForAllVoters: options.waitForPeers,
       skipsRetainedLog: path !== undefined,
@@ -58,7 +65,7 @@ export async function openMember(
       ...(metrics && { metrics }),
       ...disk,
       voters,
-      transport: quorum,
+      transport: restoreWatch?.guard(quorum) ?? quorum,
       clock,
       random,
       logger,
@@ -71,6 +78,7 @@ export async function openMember(
       link: commands,
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),
+      restoreWatch,
       peerCheckIntervalMs: options.auditIntervalMs,
       isUnlisted: id === undefined || !(id in peers),
       timeoutMs: options.commandTimeoutMs,

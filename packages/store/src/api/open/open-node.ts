@@ -16,7 +16,7 @@ import { openSingleNode } from './open-single-node.ts'
 import { scratchPlace } from './scratch-file.ts'
 import { temporaryTablePlace } from './temporary-tables.ts'
 import { openMember } from './open-member.ts'
-import type { ValidOptions } from './options.ts'
+import { resetsOnRestore, type ValidOptions } from './options.ts'
 import { Archiver } from '../../archive/archiver.ts'
 import { NodeInspector } from '../inspect/node-inspector.ts'
 import { bothMetrics, handedOver, monitored, type MonitoredStore, monitorPort } from './monitor.ts'
@@ -64,6 +64,7 @@ export async function openNode<D extends Definition>(
     scratchPlace: scratchPlace(),
     tableCacheBytes: options.tableCacheBytes,
     wantsHistory: options.history !== undefined,
+    resetsReaders: resetsOnRestore(options),
     purgeAfterMs: options.purgeAfterMs,
     minFreeBytes: options.kind === 'ordered' ? undefined : options.minFreeBytes,
     shedAboveBytes: options.shed,

@@ -3,8 +3,11 @@ import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { warnOfInference } from '../../state-machine/deprecated-inference/inferred-parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import type { Store } from '../../node/store.ts'
+import type { StoreNode } from '../../node/store-node.ts'
+import { openSuccession } from '../observer/node-succession.ts'
+import { resettingStore } from '../observer/resetting-store.ts'
 import { migrated, openNode, openOrdering } from './open-node.ts'
-import { parseStoreOptions, type StoreOptions } from './options.ts'
+import { parseStoreOptions, resetsOnRestore, type StoreOptions } from './options.ts'
 import { hasRecoveryMarker, openRecovered } from './recovery-marker.ts'
 
 /**
@@ -28,17 +31,21 @@ export async function openStore<D extends Definition>(
   const engine = engineOf<D>(definition)
   warnOfInference(engine.slots, valid.logger)
   const path = valid.kind === 'ordered' ? undefined : valid.path
-  const open = async (): Promise<Store<D>> => {
+  const attempt = async (): Promise<StoreNode<D>> => {
     const node =
       path !== undefined && (await hasRecoveryMarker(path))
         ? await openRecovered(engine, valid, path)
         : await openNode(engine, await openOrdering(valid, engine.outline), valid)
     return migrated(node, valid.kind !== 'member')
   }
-  return open().catch((err: unknown) => {
-    // The first attempt has deleted the files, and has closed a backend that the caller gave.
-    if (errorCode(err) !== 'STORE_TABLE_DAMAGED' || valid.kind === 'ordered') throw err
-    valid.logger.warn({ code: 'STORE_TABLE_DAMAGED', err }, (err as Error).message)
-    return open()
-  })
+  const open = (): Promise<StoreNode<D>> =>
+    attempt().catch((err: unknown) => {
+      // The first attempt has deleted the files, and has closed a backend that the caller gave.
+      if (errorCode(err) !== 'STORE_TABLE_DAMAGED' || valid.kind === 'ordered') throw err
+      valid.logger.warn({ code: 'STORE_TABLE_DAMAGED', err }, (err as Error).message)
+      return attempt()
+    })
+  return resetsOnRestore(valid)
+    ? resettingStore(await openSuccession({ open, path, logger: valid.logger }))
+    : open()
 }

@@ -171,6 +171,13 @@ export interface MemberOptions extends Partial<DirectoryOptions> {
    * @default 0
    */
   readonly observerFetchIntervalMs?: number
+  /**
+   * What an observer does when a restore or recovery of its quorum has left its copy behind. With `'reset'` it renames its directory
+   * to `PATH.before-OFFSET`, and starts again. `changes` and `follow` get a reset; subscriptions, projections and consumers end with
+   * STORE_OBSERVER_RESET. A voter never resets. A node that `peers` lists, or that has `autoJoin`, warns and ignores the option.
+   * @default 'stop': it fails with RAFT_COMMITTED_LOST, or waits with STORE_CLUSTER_SPLIT
+   */
+  readonly onRestore?: 'stop' | 'reset'
   /** How nodes reach each other. `tcp({ tls })` encrypts. @default TCP */
   readonly transport?: Transport
   /** This node's login, such as `scramLogin`. @default anonymous, or the subject of its certificate */
@@ -256,6 +263,7 @@ const member = z
     autoJoin: z.boolean().default(false),
     waitForPeers: z.boolean().default(false),
     observerFetchIntervalMs: z.number().min(0).max(100).default(0),
+    onRestore: z.enum(['stop', 'reset']).default('stop'),
     transport: port<Transport>('listen', 'connect').exactOptional(),
     credentials: credentials.exactOptional(),
     authentication: z.custom<Authentication>((given) => typeof given === 'object').exactOptional(),
@@ -288,6 +296,12 @@ export type ValidOptions =
   | ({ readonly kind: 'alone' } & z.output<typeof alone>)
   | ({ readonly kind: 'member' } & z.output<typeof member>)
   | ({ readonly kind: 'ordered' } & z.output<typeof ordered>)
+
+/** Whether `onRestore: 'reset'` applies. It does not to a node that is meant to vote. */
+export function resetsOnRestore(options: ValidOptions): boolean {
+  if (options.kind !== 'member' || options.onRestore !== 'reset') return false
+  return options.id === undefined || !(options.id in options.peers || options.autoJoin)
+}
 
 /** @throws TypeError that names every option that is wrong */
 export function parseStoreOptions(options: StoreOptions): ValidOptions {

@@ -13,6 +13,8 @@ export interface CheckPeersOptions {
   /** The node requests its promotion to voter by itself. */
   readonly joinsAutomatically: boolean
   readonly intervalMs: number
+  /** Ends the message of a split while this node is an observer that `peers` does not list. */
+  readonly advice?: () => string | undefined
   /** Gets the message for each peer that belongs to another quorum, for as long as it does. */
   readonly splits: Map<NodeId, string>
   readonly clock: Clock
@@ -77,7 +79,7 @@ async function checkVoter({ raft, logger, signal }: CheckPeersOptions): Promise<
 
 async function checkQuorum(
   peer: NodeId,
-  { raft, peers, ask, splits, logger }: CheckPeersOptions,
+  { raft, peers, ask, splits, logger, advice }: CheckPeersOptions,
 ): Promise<boolean> {
   const own = raft.status().quorumId
   if (own === undefined) return false
@@ -86,9 +88,11 @@ async function checkQuorum(
   // A node of an older release has records and names no quorum.
   if (quorumId === undefined) return offset > 0
   if (quorumId === own) return true
+  const ending = advice?.()
   const message =
     `the cluster is split: node ${raft.id} belongs to quorum ${own} and node ${peer} (${peers[peer]}) to quorum ${quorumId}. ` +
-    "Both may accept writes. Keep one side, and reopen the other nodes on empty directories with `start: 'join'`"
+    "Both may accept writes. Keep one side, and reopen the other nodes on empty directories with `start: 'join'`" +
+    (ending === undefined ? '' : `. ${ending}`)
   splits.set(peer, message)
   logger.error(
     { code: 'STORE_CLUSTER_SPLIT', nodeId: raft.id, peer, quorumId: own, peerQuorumId: quorumId },

@@ -37,6 +37,7 @@ import type {
 import { answerClient, type LeaderAccess } from './client-requests.ts'
 import { orderedIn, readRaftLog } from './read-raft-log.ts'
 import { replay } from './replay.ts'
+import { isCommittedLost, resetAdvice, type RestoreWatch, withResetAdvice } from './restore-watch.ts'
 import { mayHaveMajority, mayRun } from './running-voters.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import type { Trouble } from '../../problems/problem.ts'
@@ -86,6 +87,8 @@ export interface RaftOrderingOptions {
   readonly peerCheckIntervalMs?: number
   /** `peers` does not list this node, so it need not vote. @default false */
   readonly isUnlisted?: boolean
+  /** If set, `failed` resolves with STORE_OBSERVER_RESET when a restore or recovery has left this observer behind. @default it does not */
+  readonly restoreWatch?: RestoreWatch | undefined
   /** Milliseconds that a membership request may wait for a leader. */
   readonly timeoutMs: number
   /** Called after the node is closed, to release its ports. */
@@ -104,6 +107,7 @@ export class RaftOrdering implements Ordering {
   /** A purge overrides the option `keepHistoryBytes`. */
   #isPurging = false
   #loading: Promise<void> | undefined
+  #hasStopped = false
   #loadedPieces = 0
   #loadedEnd = 0
   readonly #splits = new Map<NodeId, string>()
@@ -175,8 +179,19 @@ export class RaftOrdering implements Ordering {
     // A principal that may fetch may read everything. Each command is authorized separately, and membership requests do not use
     // this path.
     if (this.#answer !== undefined) raft.attachments.serve(inAttachments(this.#answer))
-    void raft.failed.then(this.#fail)
-    const { onVoting, peerCheckIntervalMs: intervalMs, peers = {}, link, timeoutMs } = this.#options
+    void raft.failed.then((error) => {
+      this.#hasStopped = true
+      if (this.#options.restoreWatch === undefined || !isCommittedLost(error))
+        this.#fail(withResetAdvice(error, raft))
+    })
+    const {
+      restoreWatch,
+      onVoting,
+      peerCheckIntervalMs: intervalMs,
+      peers = {},
+      link,
+      timeoutMs,
+    } = this.#options
     const { clock = systemClock, logger = silentLogger } = this.#options.raft
     const background = { clock, logger, signal: this.#closing.signal }
     if (onVoting !== undefined) void autoJoin(this.members, { ...background, onVoting })
@@ -184,10 +199,30 @@ export class RaftOrdering implements Ordering {
       const ask = this.ask.bind(this)
       const joinsAutomatically = onVoting !== undefined
       const check = this.#options.isUnlisted === true ? watchPeers : checkPeers
-      void check({ ...background, raft, peers, ask, joinsAutomatically, intervalMs, splits: this.#splits })
+      const advice = () => (check === watchPeers && isObserver(raft) ? resetAdvice : undefined)
+      void check({
+        ...background,
+        raft,
+        peers,
+        ask,
+        joinsAutomatically,
+        intervalMs,
+        advice,
+        splits: this.#splits,
+      })
     }
     const knowsOthers = Object.keys(peers).some((id) => Number(id) !== this.nodeId)
     await replay(raft, { leads, hasPeers: link !== undefined, knowsOthers, clock, timeoutMs })
+      .catch((error: unknown) => Promise.reject(withResetAdvice(error as Error, raft)))
+      .finally(() =>
+        restoreWatch?.start({
+          ...background,
+          raft,
+          peerIds: Object.keys(peers).map(Number),
+          ask: (to, request) => (to === raft.id ? this.#answer!(request) : this.ask(to, request)),
+          onEnd: this.#fail,
+        }),
+      )
   }
 
   append(bytes: Uint8Array): boolean {
@@ -302,7 +337,7 @@ export class RaftOrdering implements Ordering {
   }
 
   get #isReady(): boolean {
-    const status = this.#raft?.status()
+    const status = this.#hasStopped ? undefined : this.#raft?.status()
     if (status?.leaderId === undefined || status.isSkipping === true || this.#loading !== undefined)
       return false
     return !this.#facts.isListed || votes(status)

@@ -34,6 +34,7 @@ export class ConsumerRunner implements Consumer {
   readonly #onEnd: () => void
   readonly #stop = new AbortController()
   readonly #first = Promise.withResolvers<void>()
+  readonly #failure = Promise.withResolvers<Error>()
   readonly #running: Promise<void>
   #term: ConsumerTerm | undefined
   /** Erasures up to this offset were checked for unhandled events. */
@@ -42,7 +43,6 @@ export class ConsumerRunner implements Consumer {
   #closing: Promise<void> | undefined
 
   constructor(ports: ConsumerPorts, spec: ConsumerSpec, onEnd: () => void) {
-    const failure = Promise.withResolvers<Error>()
     this.#ports = ports
     this.#spec = spec
     this.#claimant = new Claimant(ports, spec, this.#stop.signal)
@@ -53,14 +53,14 @@ export class ConsumerRunner implements Consumer {
       unwatch?.()
       onEnd()
     }
-    this.failed = failure.promise
+    this.failed = this.#failure.promise
     this.started = this.#first.promise
     spec.signal?.addEventListener('abort', this.#onAbort)
     this.#running = this.#run().catch((error: unknown) => {
       if (!this.#hasStarted) this.#first.reject(error)
       else if (this.#stop.signal.aborted || errorCode(error) === 'STORE_CLOSED') return void this.close()
       else this.#report(error as Error)
-      void this.close().then(() => failure.resolve(error as Error))
+      this.abandon(error as Error)
     })
   }
 
@@ -96,6 +96,11 @@ export class ConsumerRunner implements Consumer {
   refresh(): void {
     this.#term?.refresh()
     this.#alarm.ring()
+  }
+
+  /** Closes it, and then resolves `failed` with `why`. */
+  abandon(why: Error): void {
+    void this.close().then(() => this.#failure.resolve(why))
   }
 
   close(): Promise<void> {

@@ -36,6 +36,11 @@ export class Consumers {
     return runner
   }
 
+  /** Makes them all fail with `why`. */
+  abandon(why: Error): void {
+    for (const runner of this.#running.keys()) runner.abandon(why)
+  }
+
   /** Closes every consumer, and then calls `close`. Without consumers, it calls `close` synchronously. */
   closeBefore(close: () => Promise<void>): Promise<void> {
     return this.#running.size === 0

@@ -181,6 +181,11 @@ export class ProjectionRunner<Tables extends Uses> implements RunningProjection<
     await this.#closing
   }
 
+  /** Its node is about to close it, and its owner must learn `why`. */
+  abandon(why: StoreError): void {
+    this.#resolveFailed((this.#failure ??= why))
+  }
+
   close(): Promise<void> {
     return (this.#closing ??= this.#close())
   }

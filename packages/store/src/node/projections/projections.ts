@@ -19,11 +19,14 @@ export class Projections {
   readonly #options: ProjectionsOptions
   readonly #running = new Map<
     string,
-    Pick<ProjectionRunner<Uses>, 'close' | 'purge' | 'offset' | 'engine'> & { readonly image: object }
+    Pick<ProjectionRunner<Uses>, 'abandon' | 'close' | 'purge' | 'offset' | 'engine'> & {
+      readonly image: object
+    }
   >()
   /** Settles when no files of stopped projections are being deleted. */
   #sweeping: Promise<unknown> = Promise.resolve()
   #isClosed = false
+  #abandoned: StoreError | undefined
 
   constructor(history: ProjectedHistory, options: ProjectionsOptions) {
     this.#history = history
@@ -58,7 +61,7 @@ export class Projections {
       onClosed,
     })
     await this.#history.untilOn()
-    if (this.#isClosed) throw closed()
+    if (this.#isClosed) throw this.#abandoned ?? closed()
     if (this.#running.has(name))
       throw new StoreError(
         'STORE_DEFINITION_INVALID',
@@ -88,6 +91,12 @@ export class Projections {
       if (!owner.startsWith(projectionOwnerPrefix) || running.has(owner)) continue
       await directory?.retain(owner, (header: ProjectionHeader) => isPurged(header, until))
     }
+  }
+
+  /** Makes them all fail with `why`. Call `close` next. */
+  abandon(why: StoreError): void {
+    this.#abandoned = why
+    for (const running of this.#running.values()) running.abandon(why)
   }
 
   async close(): Promise<void> {

@@ -3,7 +3,7 @@ import type { CommandRequest, Reply } from '../../protocol/reply.ts'
 import { answerForwarded } from '../../client/calls/forwarder.ts'
 import { answerRead } from '../../protocol/messages/read-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
-import { encodeStatus } from '../../protocol/messages/status-message.ts'
+import { encodeReadiness, encodeStatus } from '../../protocol/messages/status-message.ts'
 import type { Readiness, StoreStatus } from '../../protocol/status.ts'
 
 /** The handlers of a node's requests, other than those of the log backend. */
@@ -31,7 +31,7 @@ export async function dispatchMessage(message: Uint8Array, answers: MessageHandl
     case messageType.status:
       return encodeStatus(await answers.status())
     case messageType.readiness:
-      return encodeStatus(answers.readiness())
+      return encodeReadiness(answers.readiness(), message)
     default:
       return answerForwarded(message, (request) => answers.command(request))
   }

@@ -14,6 +14,8 @@ export interface ChangeFeedOptions<D extends Definition> extends EarlierStateSou
   readonly steps: Steps
   readonly newest: NewestValue<State>
   readonly restoredAt: () => number
+  /** See `StoreNodeOptions`. */
+  readonly resetsReaders?: boolean
   /** The offset of the newest erased event. The records up to it count as compacted. */
   readonly newestErased: () => number
   /** Why the store has ended, if it has. */
@@ -73,10 +75,13 @@ export class ChangeFeed<D extends Definition> {
   next(last: Progress, newest: State, options: ChangesOptions): NextChange<D> | Promise<NextChange<D>> {
     if (last === undefined) return this.#change(undefined, newest, undefined)
     const [before, after] = typeof last === 'number' ? [undefined, last] : [last, last.offset]
+    const restoredAt = this.#options.restoredAt()
+    if (this.#options.resetsReaders === true && after < restoredAt && restoredAt <= newest.offset)
+      return this.#change(undefined, newest, undefined)
     if (after < this.#options.newestErased()) return this.#change(before, newest, undefined)
     const isApart = options.readLog !== false && this.#isApart(before)
     const recent = before && !isApart ? this.#options.steps.recordsBetween(after, newest.offset) : undefined
-    const isInLog = Number.isInteger(after) && after >= this.#options.restoredAt() && after < newest.offset
+    const isInLog = Number.isInteger(after) && after >= restoredAt && after < newest.offset
     if (recent !== undefined || !isInLog || options.readLog === false)
       return this.#change(before, newest, recent)
     return this.#fromLog(before, after, newest, options.signal)

@@ -19,7 +19,9 @@ const nodeFailures: ReadonlySet<string> = new Set([
  * Encodes an error in place of a result. Unlike a failed reply, it keeps its details, and the caller's image catches up before
  * the call rejects, so that a retry reads the event that it conflicted with.
  */
-export function encodeRejection({ code, message, details }: StoreError): Uint8Array {
+export function encodeRejection({ code: own, message, details }: StoreError): Uint8Array {
+  // Another process turns to the next node, as it does when one closes.
+  const code = own === 'STORE_OBSERVER_RESET' ? 'STORE_CLOSED' : own
   return Buffer.concat([Uint8Array.of(marker), Buffer.from(JSON.stringify({ code, message, details }))])
 }
 

@@ -5,12 +5,17 @@ import { messageType } from './message-type.ts'
 const version = z.literal(1)
 const count = z.number().nonnegative()
 
+/** The version of a readiness that also says where the node's log comes from. */
+const originVersion = 2
+
 const readiness = z.object({
-  version,
+  version: version.or(z.literal(originVersion)),
   directoryId: z.string(),
   offset: count,
   ready: z.boolean(),
   unreachable: z.array(z.int()).optional(),
+  quorumId: z.string().optional(),
+  restoredAt: count.optional(),
 })
 
 /** It passes on the fields and the codes that a later release adds. */
@@ -52,7 +57,21 @@ export function encodeStatusQuestion(kind: 'status' | 'readiness'): Uint8Array {
   return Uint8Array.of(messageType[kind])
 }
 
-/** Encodes the response to either question. */
+/** Requests the readiness with `quorumId` and `restoredAt`. An older release responds without them. */
+export function encodeOriginQuestion(): Uint8Array {
+  return Uint8Array.of(messageType.readiness, originVersion)
+}
+
+/** Encodes a readiness in the version that `question` asks for. */
+export function encodeReadiness(
+  { quorumId, restoredAt, ...rest }: Readiness,
+  question: Uint8Array,
+): Uint8Array {
+  if ((question[1] ?? 0) < originVersion) return encodeStatus(rest)
+  return Buffer.from(JSON.stringify({ version: originVersion, ...rest, quorumId, restoredAt }))
+}
+
+/** Encodes version 1 of the response to either question. */
 export function encodeStatus(response: StoreStatus | Readiness): Uint8Array {
   return Buffer.from(JSON.stringify({ version: version.value, ...response }))
 }
