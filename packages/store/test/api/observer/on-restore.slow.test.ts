@@ -60,6 +60,7 @@ async function setUp(t: Test, common: object = {}) {
   const voter = (id: number, more: object = {}) => open(`voter ${id}`, { id, path: `${root}/${id}`, ...more })
   const alone = { id: 1, peers: { 1: peers[1] } }
   let voters = await Promise.all([voter(1), voter(2)])
+  if ('history' in common) await until(() => voters[0].historyStart !== undefined)
   await voters[0].execute.raise({ name: 'kept' })
   await backupStore(voters[0], `${root}/backup`)
   const stop = () => Promise.all(voters.map((each) => each.close()))
