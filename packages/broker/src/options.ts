@@ -18,6 +18,7 @@ import {
   withMethods,
 } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
+import { noPort } from '@quorate/controller/internal'
 import type { ChangeReader, Store } from '@quorate/store'
 import type { ControllerChannel } from './controller-channel.ts'
 import type { BrokerMetrics } from './observing/metrics.ts'
@@ -32,7 +33,9 @@ import {
 export interface EndPoint {
   /** The listener's name, unique within the broker. */
   readonly name: string
+  /** Up to 255 characters. With the port -1 it is a whole address in the transport's own format, of up to 4,096. */
   readonly host: string
+  /** 0 to 65,535, or -1 for an address that is not `host:port`. */
   readonly port: number
   /** Kafka's number: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL. @default 0 */
   readonly securityProtocol?: number
@@ -84,12 +87,16 @@ export interface BrokerOptions<Channel extends ControllerChannel = Store<Control
 }
 
 const milliseconds = number({ above: 0 })
-const endPoint = onlyFields({
-  name: text(249),
-  host: text(255),
-  port: integer(0, 65_535),
-  securityProtocol: withDefault(integer(0, 3), 0),
-})
+const endPoint = refined(
+  onlyFields({
+    name: text(249),
+    host: text(4_096),
+    port: integer(noPort, 65_535),
+    securityProtocol: withDefault(integer(0, 3), 0),
+  }),
+  ({ host, port }) => port === noPort || host.length <= 255,
+  'host must have at most 255 characters',
+)
 
 const optionsCheck = refined(
   refined(

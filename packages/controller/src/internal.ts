@@ -4,6 +4,7 @@
  * @packageDocumentation
  */
 export { waitingOf } from './operations/partitions/waiting.ts'
+export { addressOfEndPoint, endPointOfAddress, noPort } from './state/address.ts'
 export {
   comparisonLevel,
   doubtedReplicas,

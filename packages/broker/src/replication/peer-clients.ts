@@ -1,7 +1,7 @@
 import type { Logger } from '@quorate/base'
 import type { RpcClient } from '@quorate/transport'
 
-/** The host and port of a broker's listener. */
+/** The host and port of a broker's listener. With the port -1, `host` is the whole address. */
 export interface PeerAddress {
   readonly host: string
   readonly port: number

@@ -5,7 +5,7 @@ import { ConsoleError } from '@quorate/monitor/internal'
 import type { Api, RpcClient } from '@quorate/transport'
 import type { Addressed } from './apis.ts'
 
-/** Creates a client with this node's transport and credentials. */
+/** Creates a client with this node's transport and credentials. With the port -1, `host` is the whole address. */
 export type Connect = (address: { readonly host: string; readonly port: number }) => RpcClient
 
 /** Short, so that a page with an unreachable broker still updates. */

@@ -1,5 +1,6 @@
 import type { ReplicasHealth } from '@quorate/broker'
 import type { ControllerImage } from '@quorate/controller'
+import { addressOfEndPoint } from '@quorate/controller/internal'
 import { onCluster } from '@quorate/monitor/internal'
 import { z } from 'zod'
 import type { NodeSample } from '../metadata/quorum-sampler.ts'
@@ -60,7 +61,7 @@ function nodeRow(
     roles: [...(isController ? ['controller' as const] : []), ...(broker ? ['broker' as const] : [])],
     quorum: sample?.isLeader ? 'leader' : voters.has(id) ? 'voter' : 'observer',
     status: status(),
-    address: endPoint === undefined ? (voters.get(id) ?? null) : `${endPoint.host}:${endPoint.port}`,
+    address: endPoint === undefined ? (voters.get(id) ?? null) : addressOfEndPoint(endPoint),
     rack: broker?.rack ?? null,
     leaders: broker === undefined ? null : image.partitions.rows.leaderships(id),
     lagOffsets: sample?.lagOffsets ?? null,

@@ -65,7 +65,11 @@ export function translateDelta(
 
 function brokerRecord(broker: Broker): MetadataRecordOf<'BrokerRecord'> {
   const { brokerId, brokerEpoch, incarnationId, endPoints, rack, fenced, inControlledShutdown } = broker
-  const endpoints = endPoints.map(({ name, host, port }) => ({ name, host, port }))
+  const endpoints = endPoints.map(({ name, host, port }) => ({
+    name,
+    host: host.slice(0, 255),
+    port: Math.max(port, 0),
+  }))
   const fields = { brokerId, brokerEpoch, incarnationId, endpoints, fenced, inControlledShutdown }
   return { type: 'BrokerRecord', ...fields, ...(rack !== null && { rack }) }
 }

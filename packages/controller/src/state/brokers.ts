@@ -2,7 +2,7 @@ import { event, table } from '@quorate/store/core'
 import type { Row } from '@quorate/store'
 import { z } from 'zod'
 
-/** A node's address for one listener. */
+/** A node's address for one listener. With the port -1, `host` is the whole address. */
 export const endPoint = z.object({
   name: z.string(),
   host: z.string(),

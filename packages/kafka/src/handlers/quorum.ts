@@ -1,4 +1,5 @@
 import { UpgradeType } from '@quorate/controller'
+import { addressOfEndPoint, endPointOfAddress, noPort } from '@quorate/controller/internal'
 import { KafkaCode } from '@quorate/kafka-protocol'
 import { zeroUuid } from '@quorate/kafka-protocol/codec'
 import {
@@ -20,9 +21,10 @@ function directoryUuid({ directoryId = '' }: Member): string {
   return /^[\da-f]{32}$/.test(directoryId) ? Buffer.from(directoryId, 'hex').toString('base64url') : zeroUuid
 }
 
+/** Kafka's protocol can express only `host:port`. */
 function listenersOf({ address = '' }: Member) {
-  const [, host, port] = /^\[?(.*?)]?:(\d+)$/.exec(address) ?? []
-  return host === undefined ? [] : [{ name: 'CONTROLLER', host, port: Number(port) }]
+  const endPoint = endPointOfAddress(address)
+  return endPoint.port === noPort ? [] : [{ name: 'CONTROLLER', ...endPoint }]
 }
 
 export const describeQuorum = serve(DescribeQuorum, async (request, { access }, services) => {
@@ -98,9 +100,7 @@ export const addRaftVoter = serve(AddRaftVoter, async (request, call, services) 
     const message = `node ${voterId} with directory ${voterDirectoryId} is not fetching from the leader; start it first`
     return statusOf(failure('INVALID_REQUEST', message))
   }
-  const { host, port } = listener
-  const address = host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
-  return statusOf(await settle(() => services.store.members.add(voterId, address)))
+  return statusOf(await settle(() => services.store.members.add(voterId, addressOfEndPoint(listener))))
 })
 
 export const removeRaftVoter = serve(RemoveRaftVoter, async (request, call, services) => {

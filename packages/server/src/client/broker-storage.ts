@@ -1,8 +1,8 @@
 import { errorCode, systemClock as clock, systemRandom as random } from '@quorate/base'
 import type { ReplicasHealth, storageApis } from '@quorate/broker'
+import { addressOfEndPoint } from '@quorate/controller/internal'
 import { type Api, rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
-import { joinAddress } from '../config/address.ts'
 import type { ClusterAccess } from './cluster-access.ts'
 import type { Answer } from './pages.ts'
 
@@ -25,7 +25,7 @@ export async function askBroker<Request, Response>(
 ): Promise<Response> {
   // Commands that do not contact brokers start sooner without this code.
   const api = select((await import('@quorate/broker')).storageApis)
-  const address = joinAddress(endPoints[0] ?? { host: '', port: 0 })
+  const address = addressOfEndPoint(endPoints[0] ?? { host: '', port: 0 })
   await using client = rpcClient({ ...access, transport: access.transport ?? tcp(), address, clock, random })
   return await client.request(api, body, { timeoutMs })
 }

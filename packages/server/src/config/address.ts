@@ -6,7 +6,7 @@ export interface HostAndPort {
   readonly port: number
 }
 
-/** Takes `host:port` apart. An address of another transport is a host with the port 0. */
+/** Takes a TCP address apart. A host alone gets the port 0. Not for a node's address, which may belong to any transport. */
 export function splitAddress(address: Address): HostAndPort {
   const at = address.lastIndexOf(':')
   if (at === -1) return { host: address, port: 0 }

@@ -64,6 +64,7 @@ function actionOf({ operation, resourceType }: Pick<Access, 'operation' | 'resou
 }
 
 function callerOf({ principal, remoteAddress }: Pick<Access, 'principal' | 'remoteAddress'>) {
+  const host = /:\d+$/.test(remoteAddress) ? splitAddress(remoteAddress).host : remoteAddress
   // A dual-stack socket reports IPv4 clients as IPv4-mapped IPv6 addresses; ACLs have the plain form.
-  return { principal, host: splitAddress(remoteAddress).host.replace(/^::ffff:(?=\d+\.)/, '') }
+  return { principal, host: host.replace(/^::ffff:(?=\d+\.)/, '') }
 }

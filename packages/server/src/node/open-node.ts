@@ -2,9 +2,10 @@ import { closers, raceSignal, randomId, silentLogger, systemClock, systemRandom 
 import { type Broker, type EndPoint, metadataFetchIntervalMs, replicationHandlers } from '@quorate/broker'
 import { type BrokerSource, consoleHandlers } from '@quorate/console'
 import { type Controller, defineController } from '@quorate/controller'
+import { endPointOfAddress } from '@quorate/controller/internal'
 import { openStore, type Store } from '@quorate/store'
 import type { Address } from '@quorate/transport'
-import { joinAddress, splitAddress } from '../config/address.ts'
+import { joinAddress } from '../config/address.ts'
 import { ServerError } from '../errors.ts'
 import { AclAuthorization } from './acl-authorization.ts'
 import { findControllers } from './find-controllers.ts'
@@ -252,7 +253,7 @@ function sourceOf(
 }
 
 function plaintextAt(address: Address): readonly EndPoint[] {
-  return [{ name: 'PLAINTEXT', ...splitAddress(address) }]
+  return [{ name: 'PLAINTEXT', ...endPointOfAddress(address) }]
 }
 
 /** Resolves with the error if `part` fails before `signal` aborts. */

@@ -1,8 +1,8 @@
 import type { Clock, Logger, Random } from '@quorate/base'
 import type { PeerAddress } from '@quorate/broker'
+import { addressOfEndPoint } from '@quorate/controller/internal'
 import { type RpcClient, rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
-import { joinAddress } from '../config/address.ts'
 import type { NodeOptions } from './options.ts'
 
 /** Creates clients of other brokers, with this node's transport and credentials. */
@@ -16,5 +16,5 @@ export function peerConnector(
     transport: transport ?? tcp({ clock, logger }),
     ...(credentials && { credentials }),
   }
-  return (address) => rpcClient({ ...peers, address: joinAddress(address) })
+  return (address) => rpcClient({ ...peers, address: addressOfEndPoint(address) })
 }

@@ -1,4 +1,5 @@
 import { OfflineDirectory } from '@quorate/controller'
+import { addressOfEndPoint } from '@quorate/controller/internal'
 import type { BrokerDescription, ClusterDescription, QuorumDescription } from '../client/describe.ts'
 import type { PartitionDescription, TopicDescription } from '../client/pages.ts'
 import type { Column } from './growing-table.ts'
@@ -123,7 +124,7 @@ export function brokersView({ brokers }: ClusterDescription): string {
   const rows = brokers.map((broker) => [
     broker.brokerId,
     stateOf(broker),
-    broker.endPoints.map(({ host, port }) => `${host}:${port}`).join(' '),
+    broker.endPoints.map(addressOfEndPoint).join(' '),
     broker.rack ?? '',
     broker.brokerEpoch,
     broker.replicas,

@@ -4,6 +4,7 @@ import { z } from 'zod'
 import { type Cluster, cluster } from '../../state/cluster.ts'
 import type { Settings } from '../settings.ts'
 import { isActive } from '../../state/activity.ts'
+import { addressOfEndPoint } from '../../state/address.ts'
 import { type Broker, endPoint, supportedFeature } from '../../state/brokers.ts'
 import { heartbeats } from '../../state/heartbeats.ts'
 import { goOn, sweep } from './sweep.ts'
@@ -86,7 +87,7 @@ export const registerBroker = ({ sessionTimeoutMs, partitionsInTurn }: Settings)
   })
 
 function runningAt({ endPoints: [place] }: Broker): string {
-  const where = place === undefined ? 'runs' : `runs at ${place.host}:${place.port}`
+  const where = place === undefined ? 'runs' : `runs at ${addressOfEndPoint(place)}`
   return `${where}, or its session has not expired yet; each broker needs a unique id`
 }
 
