@@ -68,6 +68,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} has {{ $value }} damaged replicas. Check its disk. If a partition stays offline, run quorate salvage.'
+      - alert: QuorateStalledReplicas
+        expr: quorate_broker_stalled_replicas{job="quorate"} > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot fetch {{ $value }} replicas from their leaders. Run quorate describe for the cause.'
       - alert: QuorateKeptLogs
         expr: quorate_broker_kept_logs{job="quorate"} > 0
         for: 10m

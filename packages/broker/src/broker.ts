@@ -243,7 +243,9 @@ class ClusterBroker implements Broker {
     if (replication === undefined) return undefined
     return new ReplicaManager({
       onOldestTransaction: (ageMs) => this.#gauges.set('broker_oldest_transaction_ms', ageMs),
+      onStalledReplicas: (count) => this.#gauges.set('broker_stalled_replicas', count),
       ...replication,
+      maxFrameBytes: replication.maxFrameBytes,
       listenerName: replication.listenerName ?? endPoints[0]!.name,
       brokerId: this.id,
       brokerEpoch: () => this.#driver.brokerEpoch,

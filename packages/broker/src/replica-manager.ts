@@ -7,6 +7,7 @@ import {
   type Random,
   sleep,
 } from '@quorate/base'
+import { maxPayloadBytes } from '@quorate/base/internal'
 import { clusterConfig, type Controller } from '@quorate/controller'
 import type { ChangeReader } from '@quorate/store'
 import { Maintenance } from './cleanup/maintenance.ts'
@@ -22,6 +23,7 @@ import { Throttle, throttledRate } from './replication/throttle.ts'
 import { memoryBudget } from './memory/memory-budget.ts'
 import { OrderedPool } from './memory/memory-pool.ts'
 import { RecordWork } from './memory/record-work.ts'
+import { largestBatchBytes } from './partition/topic-config.ts'
 import { clientRequests } from './replicas/client-requests.ts'
 import { LeaderReviews } from './replicas/leader-reviews.ts'
 import { LeadershipWatches } from './replicas/leadership-watches.ts'
@@ -53,6 +55,8 @@ export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions
   readonly onProposal: (partition: PartitionName) => void
   /** Receives `oldestTransactionMs` once in each checkpoint interval. */
   readonly onOldestTransaction: (ageMs: number) => void
+  /** Receives `stalledReplicas` every second. */
+  readonly onStalledReplicas: (count: number) => void
   /** The broker must stop. */
   readonly onFailure: (error: Error) => void
   readonly retryBackoff: BackoffLimits
@@ -65,6 +69,7 @@ export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions
 const reviewIntervalMs = 250
 /** Enough to keep the thread pool busy. */
 const concurrentReads = 4
+const stallCheckIntervalMs = 1_000
 
 /** Connects the parts that hold a broker's records: replicas, client requests, both sides of replication, and cleanup. */
 export class ReplicaManager {
@@ -84,6 +89,8 @@ export class ReplicaManager {
 
   constructor(options: ReplicaManagerOptions) {
     const { brokerId, clock, isServing, replicaFetchWaitMs, replicaLagTimeMaxMs: maxLagMs } = options
+    const { maxFrameBytes } = options
+    const maxBatchBytes = Math.min(largestBatchBytes, maxPayloadBytes(maxFrameBytes))
     const logger = limitProblems(options.logger, clock)
     const storage = withIndexLogs(options.storage)
     const buffer = new WriteBuffer(options.maxBufferedBytes)
@@ -133,7 +140,7 @@ export class ReplicaManager {
     this.#waits = new Waits(clock, options.maxWaitingRequests)
     this.#watches = new LeadershipWatches(isServing, fail)
     this.sessions = new FetchSessions(
-      { clock, logger, throttle: throttle('leader'), find: (key) => set.get(key) },
+      { clock, logger, maxFrameBytes, throttle: throttle('leader'), find: (key) => set.get(key) },
       (id) => set.image.brokers.get(id)?.brokerEpoch,
     )
     this.#fetchers = new ReplicaFetchers({
@@ -143,14 +150,25 @@ export class ReplicaManager {
       keep: (key, pieces) => failures.aside.keep(key, pieces),
       maxWaitMs: replicaFetchWaitMs,
       // A follower must be able to replace a dead connection before it leaves the ISR.
-      requestTimeoutMs: replicaFetchWaitMs + maxLagMs / 3,
+      transferTimeoutMs: maxLagMs / 3,
       addressOf: (id) => this.#addressOf(id),
     })
-    this.#coordinators = new Coordinators({ ...options, logger, addressOf: (id) => this.#addressOf(id) })
+    this.#coordinators = new Coordinators(
+      { ...options, logger, addressOf: (id) => this.#addressOf(id) },
+      maxBatchBytes,
+    )
     const producerExpirationMs = (): number => Number(clusterConfig(set.image, 'producer.id.expiration.ms'))
     const onCompacted = (replica: Replica): void => this.#fetchers.compacted(replica)
     this.#maintenance = new Maintenance(
-      { ...options, logger, work, replicas: () => set.values(), producerExpirationMs, onCompacted },
+      {
+        ...options,
+        logger,
+        work,
+        maxBatchBytes,
+        replicas: () => set.values(),
+        producerExpirationMs,
+        onCompacted,
+      },
       this.#closing.signal,
     )
     const requests: RequestContext = {
@@ -160,6 +178,8 @@ export class ReplicaManager {
       memory,
       readSlots: new OrderedPool(concurrentReads),
       work,
+      maxBatchBytes,
+      stallReasonOf: (replica) => this.#fetchers.stallReasonOf(replica),
       waits: this.#waits,
       isDiskFull: () => failures.disk.isFull,
       find: (partition) => this.#find(partition),
@@ -214,6 +234,7 @@ export class ReplicaManager {
       ...this.#maintenance.run(),
       this.failures.disk.run(signal),
       this.#measureTransactions(),
+      this.#measureStalls(),
       reportWaitingPartitions(this.#options, signal),
     ]
     const report = (error: unknown): void => {
@@ -273,6 +294,7 @@ export class ReplicaManager {
       if (isIncomplete && leader?.isUnderMinIsr(replica.config.minInsyncReplicas)) underMinIsrPartitions++
     }
     const { aside, disk, held, repairs } = this.failures
+    const { count: stalledReplicas, reason: stallReason } = this.#fetchers.stalls
     return {
       underMinIsrPartitions,
       isDiskFull: disk.isFull,
@@ -281,6 +303,8 @@ export class ReplicaManager {
       heldReplicas: held.size,
       keptLogs: aside.kept().length,
       oldestTransactionMs: this.#oldestTransactionMs(),
+      stalledReplicas,
+      ...(stallReason !== undefined && { stallReason }),
       ...(disk.space?.totalBytes !== undefined && { totalBytes: disk.space.totalBytes }),
       ...(disk.space && { freeBytes: disk.space.freeBytes }),
     }
@@ -302,6 +326,18 @@ export class ReplicaManager {
     for (;;) {
       onOldestTransaction(this.#oldestTransactionMs())
       await sleep(clock, checkpointIntervalMs, this.#closing.signal)
+    }
+  }
+
+  async #measureStalls(): Promise<never> {
+    const { clock, logger, onStalledReplicas } = this.#options
+    for (let wasStalled = false; ;) {
+      const { count, reason } = this.#fetchers.stalls
+      onStalledReplicas(count)
+      if (count > 0 && !wasStalled) logger.warn({ count, reason }, 'followed replicas are stalled')
+      if (count === 0 && wasStalled) logger.info({}, 'no followed replica is stalled any more')
+      wasStalled = count > 0
+      await sleep(clock, stallCheckIntervalMs, this.#closing.signal)
     }
   }
 

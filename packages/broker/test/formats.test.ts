@@ -107,7 +107,7 @@ t.test('a replica fetch keeps its bytes', async (t) => {
     divergingEndOffset: 9,
     records: Buffer.from('batch'),
   }
-  for (const [version, replicatedOffset] of [-1, 15].entries()) {
+  for (const [version, replicatedOffset] of [-1, 15, 15].entries()) {
     const offsets = { replicatedOffset, compactedOffset: version === 0 ? -1 : 16 }
     const state = version === 0 ? { producers, transactions: [] } : transactional
     const bodies = {
@@ -117,11 +117,16 @@ t.test('a replica fetch keeps its bytes', async (t) => {
         sessionId: 13,
         sequence: 14,
         maxWaitMs: 500,
+        maxBytes: version < 2 ? -1 : 32_768,
         positions: [
           { ...subscription, lastFetchedEpoch: -1, ...offsets, cleanOffset: version === 0 ? -1 : 17 },
         ],
       },
-      response: { answers: [{ ...subscription, ...answer, ...offsets, ...state }] },
+      response: {
+        answers: [{ ...subscription, ...answer, ...offsets, ...state, oversizedBytes: version < 2 ? 0 : 18 }],
+        pieces: version < 2 ? [] : [{ answerId: 19, totalBytes: 21, start: 16, bytes: Buffer.from('piece') }],
+        heldMs: version < 2 ? -1 : 20,
+      },
     }
     for (const side of ['request', 'response'] as const) {
       const codec = replicaFetchApi.versions[version]![side] as BodyCodec<unknown>

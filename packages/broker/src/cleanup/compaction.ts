@@ -8,7 +8,6 @@ import {
   type RecordCursor,
 } from '@quorate/kafka-protocol'
 import type { RecordWork } from '../memory/record-work.ts'
-import { largestBatchBytes } from '../partition/topic-config.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { payloadBytes } from '../storage/batch-list.ts'
 import { compactableEnd } from './compactable.ts'
@@ -20,6 +19,8 @@ export interface CompactionContext {
   readonly logger: Logger
   readonly signal: AbortSignal
   readonly work: RecordWork
+  /** The largest batch that can be replicated. */
+  readonly maxBatchBytes: number
   /** Time between two checks of one log. */
   readonly intervalMs: number
 }
@@ -158,14 +159,14 @@ class Pass {
   }
 
   async #rewrite({ payload, baseOffset }: Batch): Promise<Uint8Array> {
-    const { work, logger, signal } = this.#context
+    const { work, logger, signal, maxBatchBytes } = this.#context
     signal.throwIfAborted()
     const header = readBatchHeader(payload)
     if (header.isControl) return this.#keepsMarker(header) ? payload : gapFor(header)
     try {
       const rewritten = await work.rewrite(payload, this.#keep)
       // Our compressor can be weaker than the producer's.
-      return rewritten.length > largestBatchBytes ? payload : rewritten
+      return rewritten.length > Math.max(maxBatchBytes, payload.length) ? payload : rewritten
     } catch (err) {
       ignoreUnreadable(err)
       logger.warn(

@@ -18,6 +18,8 @@ export interface MaintenanceOptions {
   /** A replica has compacted more of its log. */
   readonly onCompacted: (replica: Replica) => void
   readonly work: RecordWork
+  /** The largest batch that can be replicated. */
+  readonly maxBatchBytes: number
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -33,9 +35,9 @@ export class Maintenance {
   readonly #passes = new Serial()
 
   constructor(options: MaintenanceOptions, signal: AbortSignal) {
-    const { clock, logger, work, compactionIntervalMs: intervalMs } = options
+    const { clock, logger, work, maxBatchBytes, compactionIntervalMs: intervalMs } = options
     this.#options = options
-    this.#compaction = { clock, logger, work, signal, intervalMs }
+    this.#compaction = { clock, logger, work, maxBatchBytes, signal, intervalMs }
   }
 
   /** Starts the loops. Each rejects with the signal's reason, or with an unexpected error. */

@@ -5,12 +5,26 @@ import type { KeptLogs, PartitionId, Replicas, ReplicasHealth } from '../replica
 
 type KeptLog = ReturnType<KeptLogs['list']>[number]
 
-/** The limit for the kept logs of a response, and for the partitions of a request. */
+/** The limit for the partitions of a request. */
 const maxItems = 10_000
+/** A page fits a frame of 256 KiB. */
+const keptLogsInPage = 500
 
 const count = z.int().nonnegative()
 const logName = z.string().max(300)
 const partitionId = { topicId: z.string().max(100), partitionId: count }
+const health = z.object({
+  brokerId: count,
+  underMinIsrPartitions: count,
+  isDiskFull: z.boolean(),
+  failedWrites: count,
+  damagedReplicas: count,
+  heldReplicas: count,
+  keptLogs: count,
+  oldestTransactionMs: count,
+  totalBytes: z.number().optional(),
+  freeBytes: z.number().optional(),
+})
 
 /**
  * The requests with which tools inspect the storage of one broker. `replicationHandlers` serves them.
@@ -19,7 +33,7 @@ const partitionId = { topicId: z.string().max(100), partitionId: count }
  */
 export const storageApis: {
   readonly health: Api<object, ReplicasHealth & { readonly brokerId: number }>
-  /** Up to 10,000 kept logs in the order of their names, after the name `after`. */
+  /** A page of kept logs in the order of their names, after the name `after`. Only an empty page is the last. */
   readonly listKeptLogs: Api<{ readonly after: string }, readonly KeptLog[]>
   /** Moves a kept log to the topic `topicId`, or removes it if that is null. */
   readonly changeKeptLog: Api<{ readonly name: string; readonly topicId: string | null }, null>
@@ -30,18 +44,8 @@ export const storageApis: {
     1_031,
     'storage-health',
     z.object({}),
-    z.object({
-      brokerId: count,
-      underMinIsrPartitions: count,
-      isDiskFull: z.boolean(),
-      failedWrites: count,
-      damagedReplicas: count,
-      heldReplicas: count,
-      keptLogs: count,
-      oldestTransactionMs: count,
-      totalBytes: z.number().optional(),
-      freeBytes: z.number().optional(),
-    }),
+    health,
+    health.extend({ stalledReplicas: count.optional(), stallReason: z.string().optional() }),
   ),
   listKeptLogs: api(
     1_032,
@@ -69,13 +73,14 @@ export const storageApis: {
   ),
 }
 
+/** @param responses - one for each version */
 function api<Request, Response>(
   key: number,
   name: string,
   request: z.ZodType<Request>,
-  response: z.ZodType<Response>,
+  ...responses: readonly z.ZodType<Response>[]
 ): Api<Request, Response> {
-  return defineApi({ key, name, versions: [{ request, response }] })
+  return defineApi({ key, name, versions: responses.map((response) => ({ request, response })) })
 }
 
 /** The handlers of {@link storageApis}. */
@@ -99,7 +104,7 @@ export function storageHandlers(
         .keptLogs.list()
         .filter(({ name }) => name > after)
         .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-        .slice(0, maxItems),
+        .slice(0, keptLogsInPage),
     ),
     handle(storageApis.changeKeptLog, async ({ name, topicId }) => {
       const { keptLogs } = replicas()

@@ -30,6 +30,11 @@ export const brokerMetrics = [
     help: 'Age of the oldest open transaction in a led partition, which holds back its last stable offset; 0 if there is none',
   },
   {
+    name: 'broker_stalled_replicas',
+    kind: 'gauge',
+    help: 'Followed partitions that cannot fetch from their leader, or that fetch without advancing',
+  },
+  {
     name: 'broker_isr_shrinks',
     kind: 'counter',
     help: 'Times that the ISR of a led partition became smaller',

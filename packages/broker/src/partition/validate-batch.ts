@@ -13,6 +13,8 @@ import type { TopicConfig } from './topic-config.ts'
 /** What a produced batch is checked against. */
 export interface BatchRules {
   readonly config: TopicConfig
+  /** The largest batch that can be replicated. */
+  readonly maxBatchBytes: number
   readonly wallTimeMs: number
   readonly work: RecordWork
   readonly isTransactional: boolean
@@ -33,9 +35,7 @@ export async function validateBatch(
 ): Promise<PartitionResult<ValidBatch>> {
   try {
     return (
-      sizeFailure(bytes, rules.config) ??
-      headerFailure(verifyBatch(bytes), rules) ??
-      (await prepare(bytes, rules))
+      sizeFailure(bytes, rules) ?? headerFailure(verifyBatch(bytes), rules) ?? (await prepare(bytes, rules))
     )
   } catch (error) {
     if (error instanceof KafkaProtocolError) return failure(error.code, error.message)
@@ -43,9 +43,16 @@ export async function validateBatch(
   }
 }
 
-function sizeFailure({ length }: Uint8Array, { maxBatchBytes }: TopicConfig): PartitionFailure | undefined {
-  if (length <= maxBatchBytes) return undefined
-  return failure('MESSAGE_TOO_LARGE', `the batch has ${length} bytes; the topic's limit is ${maxBatchBytes}`)
+function sizeFailure(
+  { length }: Uint8Array,
+  { config, maxBatchBytes }: BatchRules,
+): PartitionFailure | undefined {
+  if (length <= Math.min(config.maxBatchBytes, maxBatchBytes)) return undefined
+  const limit =
+    config.maxBatchBytes <= maxBatchBytes
+      ? `the topic's limit is ${config.maxBatchBytes}`
+      : `the transport between the brokers can replicate ${maxBatchBytes}`
+  return failure('MESSAGE_TOO_LARGE', `the batch has ${length} bytes; ${limit}`)
 }
 
 function headerFailure(header: BatchHeader, rules: BatchRules): PartitionFailure | undefined {
@@ -80,7 +87,7 @@ async function prepare(batch: Uint8Array, rules: BatchRules): Promise<PartitionR
   if (check.failure !== undefined) return check.failure
   if (config.isLogAppendTime) stampTimestamp(bytes, wallTimeMs, true)
   else if (check.maxTimestamp !== header.maxTimestamp) stampTimestamp(bytes, check.maxTimestamp, false)
-  return sizeFailure(bytes, config) ?? { bytes, header: readBatchHeader(bytes) }
+  return sizeFailure(bytes, rules) ?? { bytes, header: readBatchHeader(bytes) }
 }
 
 /** Finds the largest timestamp of a batch, and the records that the topic does not accept. */

@@ -122,10 +122,11 @@ async function enqueueBatch(
   led: LedReplica,
   { batch, acks, transaction, usesReserve }: AppendRequest,
 ): Promise<Position | PartitionFailure> {
-  const { clock, work } = context
+  const { clock, work, maxBatchBytes } = context
   const { log, config } = led.replica
   const isTransactional = transaction !== undefined
-  const valid = await validateBatch(batch, { config, wallTimeMs: clock.wallTime(), work, isTransactional })
+  const rules = { config, maxBatchBytes, wallTimeMs: clock.wallTime(), work, isTransactional }
+  const valid = await validateBatch(batch, rules)
   const rejection =
     leadershipLost(context, led) ?? (acks === -1 ? underMinIsr(led, 'NOT_ENOUGH_REPLICAS') : undefined)
   if (rejection !== undefined) return rejection

@@ -31,8 +31,10 @@ export function clientRequests(
       return led.error === undefined ? { producers: led.replica.log.producers.describe() } : led
     },
     status(partition) {
-      const log = context.find(partition)?.log
-      if (log === undefined) return undefined
+      const replica = context.find(partition)
+      if (replica === undefined) return undefined
+      const { log } = replica
+      const stallReason = context.stallReasonOf(replica)
       const { startOffset: logStartOffset, highWatermark, lastStableOffset, endOffset: logEndOffset } = log
       return {
         sizeBytes: log.stored?.sizeBytes ?? 0,
@@ -41,6 +43,7 @@ export function clientRequests(
         lastStableOffset,
         logEndOffset,
         ...(context.isDiskFull() && { isDiskFull: true }),
+        ...(stallReason !== undefined && { stallReason }),
       }
     },
   }

@@ -6,6 +6,8 @@ import type { Cancel } from '@quorate/base'
  * @internal
  */
 export interface CoordinatorLink {
+  /** The largest batch that the brokers can replicate, and the largest request that they can send. At most 8 MiB. */
+  readonly maxBatchBytes: number
   /** Sets the handler of the requests that this broker receives. @returns a function that removes it */
   serve(handler: (request: Uint8Array) => Promise<Uint8Array>): Cancel
   /**

@@ -22,6 +22,9 @@ export interface RequestContext {
   /** Counts the fetches that are reading. */
   readonly readSlots: MemoryPool
   readonly work: RecordWork
+  /** The largest batch that can be replicated. */
+  readonly maxBatchBytes: number
+  readonly stallReasonOf: (replica: Replica) => string | undefined
   readonly isServing: () => boolean
   readonly find: (request: LeaderRequest) => Replica | undefined
   /** Whether the metadata has the partition, on any broker. */

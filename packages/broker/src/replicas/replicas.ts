@@ -155,6 +155,8 @@ export interface ReplicaStatus {
   readonly logEndOffset: Offset
   /** Present while the broker refuses appends for lack of space. */
   readonly isDiskFull?: true
+  /** Present while the replica counts among {@link ReplicasHealth.stalledReplicas}. The text is for people, and may change. */
+  readonly stallReason?: string
 }
 
 /** Conditions under which a broker rejects writes, or needs its operator. */
@@ -176,6 +178,13 @@ export interface ReplicasHealth {
    * has not passed it since.
    */
   readonly oldestTransactionMs: number
+  /**
+   * Followed replicas that have been unable to fetch, or have fetched without advancing, for 15 s, and those whose next batch exceeds
+   * the transport's frame limit. Absent only in the response of an older broker.
+   */
+  readonly stalledReplicas?: number | undefined
+  /** Names one stalled replica and the cause, if there is any. The text is for people, and may change. */
+  readonly stallReason?: string | undefined
   /** The size of the disk and its free space, about a second ago; absent if the storage does not report them. */
   readonly totalBytes?: number | undefined
   readonly freeBytes?: number | undefined

@@ -20,11 +20,13 @@ export const coordinatorApi: Api<Uint8Array, Uint8Array> = defineApi({
 
 /** Has its own connections, so that a marker never waits for a replica fetch of several megabytes. */
 export class Coordinators implements CoordinatorLink {
+  readonly maxBatchBytes: number
   readonly #clients: PeerClients
   #handler: Handler | undefined
   #isClosed = false
 
-  constructor(options: PeerClientsOptions) {
+  constructor(options: PeerClientsOptions, maxBatchBytes: number) {
+    this.maxBatchBytes = maxBatchBytes
     this.#clients = new PeerClients(options)
   }
 

@@ -4,11 +4,12 @@ import { divergence, type EpochEnding } from '../partition/divergence.ts'
 import type { LeaderState } from '../partition/leader-state.ts'
 import { endOfTurn } from '../replicas/replica-log.ts'
 import type { Replica } from '../replicas/replica.ts'
-import { payloadBytes } from '../storage/batch-list.ts'
+import { payloadBytes, sliceBatches } from '../storage/batch-list.ts'
+import { AnswerQueue, type SizedAnswer } from './answer-queue.ts'
 import {
   AnswerKind,
-  maxPartitionsPerMessage,
-  type NewAnswer,
+  encodeAnswer,
+  type NewResponse,
   type Position,
   type ReplicaFetchRequest,
 } from './replica-fetch-api.ts'
@@ -19,6 +20,7 @@ export interface SessionContext {
   readonly clock: Clock
   readonly logger: Logger
   readonly throttle: Throttle
+  readonly maxFrameBytes: number | undefined
   readonly find: (key: string) => Replica | undefined
 }
 
@@ -31,9 +33,9 @@ interface Subscription {
   readonly watcher: () => void
 }
 
-/** Bytes of a response, which its last answer may exceed by one batch. With the largest batch it fits a frame of 16 MiB. */
-const responseBytes = 4 * 1024 * 1024
 const longestWaitMs = 30_000
+/** A position that is still not accepted after this time gets an answer, so that the follower can tell its partition from an idle one. */
+const longestEarlyMs = 5_000
 
 /**
  * A leader's session with one follower. The follower sends a partition's position once and the leader answers it once, in any later
@@ -47,8 +49,9 @@ export class FetchSession {
   readonly #brokerId: number
   readonly #context: SessionContext
   readonly #subscriptions = new Map<string, Subscription>()
-  /** Positions in a leader epoch that this broker has not reached yet. */
-  readonly #early = new Map<string, Position>()
+  /** Positions in an epoch in which this broker does not lead, oldest first. Usually its metadata is about to arrive. */
+  readonly #early = new Map<string, { readonly position: Position; readonly sinceMs: number }>()
+  readonly #queue: AnswerQueue
   /** Subscriptions to answer now, oldest first. */
   readonly #ready = new Set<Subscription>()
   /** Subscriptions whose only news is the high watermark or an offset for cleanup. They are answered once per wait time. */
@@ -62,6 +65,7 @@ export class FetchSession {
     this.brokerEpoch = brokerEpoch
     this.#brokerId = brokerId
     this.#context = context
+    this.#queue = new AnswerQueue(context.maxFrameBytes)
     this.#refreshedMs = context.clock.now()
   }
 
@@ -69,25 +73,28 @@ export class FetchSession {
     return this.#early.size
   }
 
-  async fetch({ positions, maxWaitMs }: ReplicaFetchRequest): Promise<NewAnswer[]> {
+  async fetch({ positions, maxWaitMs, maxBytes }: ReplicaFetchRequest): Promise<NewResponse> {
+    const { clock } = this.#context
+    const arrivedMs = clock.now()
+    const heldMs = (): number => Math.floor(clock.now() - arrivedMs)
     const sequence = ++this.nextSequence
     this.#release?.()
     for (const position of positions) this.#accept(position)
-    if (this.#ready.size === 0) await this.#hold(Math.min(maxWaitMs, longestWaitMs))
+    if (this.#ready.size === 0 && this.#queue.isEmpty) await this.#hold(Math.min(maxWaitMs, longestWaitMs))
     await endOfTurn()
-    if (sequence !== this.nextSequence) return []
-    const nowMs = this.#context.clock.now()
+    if (sequence !== this.nextSequence) return { answers: [], pieces: [], heldMs: heldMs() }
+    const nowMs = clock.now()
     if (this.#ready.size === 0 || nowMs - this.#refreshedMs >= maxWaitMs) {
       this.#refreshedMs = nowMs
       for (const subscription of this.#stale) this.#ready.add(subscription)
     }
-    return this.#respond()
+    return { ...(await this.#respond(maxBytes)), heldMs: heldMs() }
   }
 
   /** Accepts a position that arrived before the metadata which it belongs to. */
   replicaChanged({ key }: Replica): void {
-    const position = this.#early.get(key)
-    if (position !== undefined) this.#accept(position)
+    const early = this.#early.get(key)
+    if (early !== undefined) this.#accept(early.position)
   }
 
   close(): void {
@@ -102,15 +109,13 @@ export class FetchSession {
     if (previous !== undefined) this.#remove(previous)
     this.#early.delete(key)
     const replica = this.#context.find(key)
-    // The follower sends another position when it learns of the new epoch.
-    if (replica !== undefined && position.leaderEpoch < replica.partition.leaderEpoch) return
     const leader = replica?.leader
     if (
       replica === undefined ||
       leader?.leaderEpoch !== position.leaderEpoch ||
       !leader.hasFollower(this.#brokerId)
     )
-      return void this.#early.set(key, position)
+      return this.#postpone(key, position)
     const diverging = divergence(replica.log, leader.epochStartOffset, position)
     const subscription = { position, replica, leader, diverging, watcher: () => this.#classify(subscription) }
     this.#subscriptions.set(key, subscription)
@@ -129,10 +134,17 @@ export class FetchSession {
     replica.review()
   }
 
+  #postpone(key: string, position: Position): void {
+    this.#early.set(key, { position, sinceMs: this.#context.clock.now() })
+  }
+
   #classify(subscription: Subscription): void {
     const { position, replica, leader, diverging } = subscription
     const { log } = replica
-    if (replica.leader !== leader) return this.#remove(subscription)
+    if (replica.leader !== leader) {
+      this.#remove(subscription)
+      return this.#postpone(replica.key, position)
+    }
     const hasRecords = position.fetchOffset < log.endOffset
     if (hasRecords && diverging === undefined && this.#isThrottled(replica)) this.#throttle(subscription)
     else if (hasRecords || diverging !== undefined || position.logStartOffset < log.startOffset)
@@ -183,29 +195,38 @@ export class FetchSession {
     })
   }
 
-  async #respond(): Promise<NewAnswer[]> {
-    const answers: NewAnswer[] = []
-    let room = responseBytes
+  async #respond(maxBytes: number): Promise<Omit<NewResponse, 'heldMs'>> {
+    const response = this.#queue.begin(maxBytes)
+    const overdueMs = this.#context.clock.now() - longestEarlyMs
+    for (const [key, { position, sinceMs }] of this.#early) {
+      if (sinceMs > overdueMs || response.room <= 0) break
+      this.#early.delete(key)
+      const { topicId, partitionId, leaderEpoch, fetchOffset } = position
+      response.add({
+        answer: { topicId, partitionId, leaderEpoch, fetchOffset, kind: AnswerKind.retry },
+        bytes: 0,
+      })
+    }
     for (const subscription of this.#ready) {
-      if (room <= 0 || answers.length === maxPartitionsPerMessage) break
+      const { room } = response
+      if (room <= 0) break
       this.#remove(subscription)
       const throttle = this.#isThrottled(subscription.replica) ? this.#context.throttle : undefined
-      const { answer, bytes } = await this.#answer(
-        subscription,
-        Math.min(room, throttle?.bytesPerTurn ?? room),
-      )
-      throttle?.record(bytes)
+      const sized = await this.#answer(subscription, Math.min(room, throttle?.bytesPerTurn ?? room), maxBytes)
+      throttle?.record(sized.bytes)
       // What was read after the leadership ended may belong to another leader's log.
-      if (subscription.replica.leader === subscription.leader) answers.push(answer)
-      room -= bytes
+      if (subscription.replica.leader === subscription.leader) response.add(sized)
     }
-    return answers
+    // A request that arrived during a read is being held, and can take what did not fit.
+    if (!this.#queue.isEmpty) this.#release?.()
+    return { answers: response.answers, pieces: response.pieces }
   }
 
   async #answer(
     { position, replica, diverging }: Subscription,
     room: number,
-  ): Promise<{ readonly answer: NewAnswer; readonly bytes: number }> {
+    maxBytes: number,
+  ): Promise<SizedAnswer> {
     const { log } = replica
     const { topicId, partitionId, leaderEpoch, fetchOffset } = position
     const { highWatermark, startOffset: logStartOffset, replicatedOffset, compactedOffset } = log
@@ -219,21 +240,32 @@ export class FetchSession {
       replicatedOffset,
       compactedOffset,
     }
+    const oversized = (oversizedBytes: number): SizedAnswer => {
+      const { logger, maxFrameBytes } = this.#context
+      logger.error(
+        { partition: replica.name, offset: fetchOffset, bytes: oversizedBytes, maxFrameBytes },
+        "cannot replicate a partition, because its next batch or its producer state exceeds the transport's frame limit",
+      )
+      return { answer: { ...common, kind: AnswerKind.oversized, oversizedBytes }, bytes: 0 }
+    }
     if (diverging === 'reset' || fetchOffset < logStartOffset) {
       const { producers, transactions } = log.producers.before(logStartOffset)
-      const bytes = producers.length * 400 + transactions.length * 40
-      return { answer: { ...common, kind: AnswerKind.reset, producers, transactions }, bytes }
+      const answer = { ...common, kind: AnswerKind.reset, producers, transactions }
+      const bytes = encodeAnswer(answer).length
+      return this.#queue.canCarry(bytes, maxBytes) ? { answer, bytes } : oversized(bytes)
     }
     if (diverging !== undefined) {
       const ending = { divergingEpoch: diverging.epoch, divergingEndOffset: diverging.endOffset }
       return { answer: { ...common, kind: AnswerKind.truncate, ...ending }, bytes: 0 }
     }
     try {
-      const batches = await log.read(fetchOffset, room)
+      const batches = sliceBatches(await log.read(fetchOffset, room), fetchOffset, room)
+      const bytes = payloadBytes(batches)
+      if (!this.#queue.fitsFrame(bytes)) return oversized(bytes)
       const records = batches.map(({ payload }) => payload)
       // Retention may have passed the position during the read.
       const kind = fetchOffset < log.startOffset ? AnswerKind.retry : AnswerKind.records
-      return { answer: { ...common, kind, records }, bytes: payloadBytes(batches) }
+      return { answer: { ...common, kind, records }, bytes }
     } catch (err) {
       if (replica.leader !== undefined && fetchOffset >= log.startOffset)
         this.#context.logger.error({ err, partition: replica.name }, 'cannot read the log of a partition')

@@ -2,9 +2,9 @@ import { RpcError } from '@quorate/transport'
 import type { BrokerErrorCode } from '../errors.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { FetchSession, type SessionContext } from './fetch-session.ts'
-import type { NewAnswer, ReplicaFetchRequest } from './replica-fetch-api.ts'
+import type { NewResponse, ReplicaFetchRequest } from './replica-fetch-api.ts'
 
-/** Positions of deleted partitions are never answered. A new session clears them. */
+/** Positions that the leader cannot accept wait for its metadata. A new session clears them. */
 const maxEarlyPositions = 1_000_000
 
 /** The error that makes a follower start a new session. */
@@ -26,7 +26,7 @@ export class FetchSessions {
   }
 
   /** @throws RpcError BROKER_FETCH_REJECTED */
-  async fetch(request: ReplicaFetchRequest): Promise<{ readonly answers: readonly NewAnswer[] }> {
+  async fetch(request: ReplicaFetchRequest): Promise<NewResponse> {
     const { brokerId, brokerEpoch, sessionId, sequence } = request
     if (this.#isClosed) throw fetchRejected('the leader is stopping')
     let session = this.#sessions.get(brokerId)
@@ -43,7 +43,7 @@ export class FetchSessions {
       this.#sessions.delete(brokerId)
       throw fetchRejected(`session ${sessionId} ended at sequence ${session.nextSequence}`)
     }
-    return { answers: await session.fetch(request) }
+    return session.fetch(request)
   }
 
   replicaChanged(replica: Replica): void {

@@ -19,6 +19,11 @@ export interface ReplicationOptions {
   readonly connect: (address: PeerAddress) => PeerClient
   /** The name of the end point at which brokers reach each other. @default that of this broker's first end point */
   readonly listenerName?: string
+  /**
+   * The `maxFrameBytes` of the transport between the brokers; 256 KiB or more. Their messages then fit it, and a batch that is not
+   * 16 KiB smaller is refused with MESSAGE_TOO_LARGE. @default frames of up to 16 MiB may be sent
+   */
+  readonly maxFrameBytes?: number | undefined
   /** A follower that has not caught up for this long leaves the ISR. @default 30_000 */
   readonly replicaLagTimeMaxMs?: number
   /** How long a leader holds a follower's fetch. Idle followers learn the high watermark this often. @default 500 */
@@ -43,8 +48,8 @@ export interface ReplicationOptions {
 }
 
 /** Options with every default filled in. */
-export type ParsedReplicationOptions = Required<Omit<ReplicationOptions, 'listenerName'>> &
-  Pick<ReplicationOptions, 'listenerName'>
+export type ParsedReplicationOptions = Required<Omit<ReplicationOptions, 'listenerName' | 'maxFrameBytes'>> &
+  Pick<ReplicationOptions, 'listenerName' | 'maxFrameBytes'>
 
 const milliseconds = number({ above: 0 })
 const mebibyte = 1024 * 1024
@@ -53,6 +58,7 @@ export const replicationOptionsCheck = onlyFields({
   storage: withMethods<PartitionStorage>('names', 'open', 'delete'),
   connect: callable<ReplicationOptions['connect']>(),
   listenerName: optional(text(249)),
+  maxFrameBytes: optional(integer(1)),
   replicaLagTimeMaxMs: withDefault(milliseconds, 30_000),
   replicaFetchWaitMs: withDefault(integer(1, 30_000), 500),
   checkpointIntervalMs: withDefault(milliseconds, 5_000),

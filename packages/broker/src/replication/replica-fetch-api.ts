@@ -1,4 +1,5 @@
 import {
+  array,
   type Decoded,
   type Encodable,
   type Field,
@@ -21,8 +22,10 @@ export const AnswerKind = {
   truncate: 1,
   /** Discard the log, and continue at `logStartOffset` with `producers` and `transactions`. */
   reset: 2,
-  /** The leader cannot read its log. Ask again later. */
+  /** The leader cannot read its log, or does not lead in this epoch. Ask again later. */
   retry: 3,
+  /** The answer has `oversizedBytes`, which no frame can carry. Report that, and ask again later. */
+  oversized: 4,
 } as const
 
 const subscription = { topicId: string, partitionId: int32, leaderEpoch: int32, fetchOffset: int64 }
@@ -36,6 +39,8 @@ const request = struct({
   sessionId: int32,
   sequence: int64,
   maxWaitMs: int32,
+  /** -1 from a broker that cannot join pieces. */
+  maxBytes: int32.since(2).default(-1),
   positions: structs({
     ...subscription,
     lastFetchedEpoch: int32,
@@ -47,29 +52,61 @@ const request = struct({
   }),
 })
 
+const answer = struct({
+  ...subscription,
+  kind: int8,
+  highWatermark: int64,
+  logStartOffset: int64,
+  replicatedOffset: cleanupOffset,
+  compactedOffset: cleanupOffset,
+  divergingEpoch: int32,
+  divergingEndOffset: int64,
+  oversizedBytes: int32.since(2),
+  ...producerFields(1),
+  records,
+})
+
 const response = struct({
-  answers: structs({
-    ...subscription,
-    kind: int8,
-    highWatermark: int64,
-    logStartOffset: int64,
-    replicatedOffset: cleanupOffset,
-    compactedOffset: cleanupOffset,
-    divergingEpoch: int32,
-    divergingEndOffset: int64,
-    ...producerFields(1),
-    records,
-  }),
+  answers: array(answer),
+  pieces: structs({ answerId: int64, totalBytes: int32, start: int32, bytes: records }).since(2),
+  /** -1 from a broker that does not measure it. */
+  heldMs: int32.since(2).default(-1),
 })
 
 export type ReplicaFetchRequest = Decoded<typeof request>
+export type ReplicaFetchResponse = Decoded<typeof response>
 /** Where a follower's log ends. The leader answers each position once, when it has something new for it. */
 export type Position = ReplicaFetchRequest['positions'][number]
 export type Answer = Decoded<typeof response>['answers'][number]
 export type NewAnswer = NonNullable<Encodable<typeof response>['answers']>[number]
+/** A part of an encoded answer that is too large for one response. */
+export type Piece = ReplicaFetchResponse['pieces'][number]
+
+/** A response as the leader writes it. */
+export interface NewResponse {
+  readonly answers: readonly NewAnswer[]
+  readonly pieces: readonly Piece[]
+  /** Milliseconds between the request's arrival and the response. */
+  readonly heldMs: number
+}
 
 /** The limit for the positions of a request and for the answers of a response. */
 export const maxPartitionsPerMessage = 5_000
+/** Bytes of a response on a fast link, which its last answer may exceed by one batch. With the largest batch it fits a frame of 16 MiB. */
+export const responseBytes = 4 * 1024 * 1024
+/** An upper bound for a position, and for an answer without its records, producers and transactions. */
+export const partitionBytes = 128
+
+const pieceDialect = { version: 2, isFlexible: false }
+
+/** The bytes that the pieces of an answer add up to. */
+export function encodeAnswer(whole: NewAnswer): Uint8Array {
+  return answer.encode(whole, pieceDialect)
+}
+
+export function decodeAnswer(bytes: Uint8Array): Answer {
+  return answer.decode(bytes, pieceDialect)
+}
 
 /** Record batches stay separate pieces, so a response never copies them. */
 function codecOf<Format extends Field>(format: Format, version: number): BodyCodec<Encodable<Format>> {
@@ -89,12 +126,11 @@ function codecOf<Format extends Field>(format: Format, version: number): BodyCod
 }
 
 /** The request with which a follower replicates all partitions of one leader. A received response has every field. */
-export const replicaFetchApi: Api<ReplicaFetchRequest, { readonly answers: readonly NewAnswer[] }> =
-  defineApi({
-    key: 1_030,
-    name: 'replica-fetch',
-    versions: [0, 1].map((version) => ({
-      request: codecOf(request, version) as BodyCodec<ReplicaFetchRequest>,
-      response: codecOf(response, version) as BodyCodec<{ readonly answers: readonly NewAnswer[] }>,
-    })),
-  })
+export const replicaFetchApi: Api<ReplicaFetchRequest, NewResponse> = defineApi({
+  key: 1_030,
+  name: 'replica-fetch',
+  versions: [0, 1, 2].map((version) => ({
+    request: codecOf(request, version) as BodyCodec<ReplicaFetchRequest>,
+    response: codecOf(response, version) as BodyCodec<NewResponse>,
+  })),
+})

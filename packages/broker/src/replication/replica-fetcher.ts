@@ -1,9 +1,22 @@
 import { type BackoffLimits, backoffMs, type Cancel, type Clock, errorCode, type Random } from '@quorate/base'
+import { maxPayloadBytes, TransferPace } from '@quorate/base/internal'
 import { partitionKey } from '../delta-applier/local-partitions.ts'
+import { errorMessage } from '../errors.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { type AnswerContext, applyAnswer, positionOf } from './apply-answer.ts'
+import { FetchProgress, type Stalls } from './fetch-progress.ts'
+import { JoinedAnswers } from './joined-answers.ts'
 import type { PeerClient } from './peer-clients.ts'
-import { type Answer, maxPartitionsPerMessage, type Position, replicaFetchApi } from './replica-fetch-api.ts'
+import {
+  type Answer,
+  AnswerKind,
+  maxPartitionsPerMessage,
+  partitionBytes,
+  type Position,
+  replicaFetchApi,
+  type ReplicaFetchResponse,
+  responseBytes,
+} from './replica-fetch-api.ts'
 import type { Throttle } from './throttle.ts'
 
 /** What the fetchers of one broker share. */
@@ -14,7 +27,9 @@ export interface FetcherContext extends AnswerContext {
   readonly clientOf: (leaderId: number) => PeerClient
   readonly throttle: Throttle
   readonly maxWaitMs: number
-  readonly requestTimeoutMs: number
+  /** How long a request waits for its response on a healthy link, beyond `maxWaitMs`. */
+  readonly transferTimeoutMs: number
+  readonly maxFrameBytes: number | undefined
   readonly retryBackoff: BackoffLimits
   readonly clock: Clock
   readonly random: Random
@@ -23,9 +38,15 @@ export interface FetcherContext extends AnswerContext {
 interface Session {
   readonly id: number
   readonly brokerEpoch: number
+  readonly joined: JoinedAnswers
   sequence: number
   inFlight: number
 }
+
+/** A response then occupies a slow link for about a second, which the metadata quorum on the same link can tolerate. */
+const longestPaceMs = 4_000
+/** Each fetch of an oversized batch makes the leader read it. */
+const oversizedPauseMs = 10_000
 
 /**
  * Replicates all partitions that this broker follows from one leader. One request is held by the leader at all times; a second
@@ -39,8 +60,10 @@ export class ReplicaFetcher {
   readonly #unsent = new Set<Replica>()
   /** Replicas that are applying an answer. */
   readonly #applying = new Set<Replica>()
-  /** Replicas that pause after an answer that could not be applied. */
-  readonly #paused = new Set<Replica>()
+  /** Replicas that pause after an answer that could not be applied, each with the earliest time for its next fetch. */
+  readonly #paused = new Map<Replica, number>()
+  readonly #pace: TransferPace
+  readonly #progress: FetchProgress
   #session: Session | undefined
   #failures = 0
   /** While set, no request is sent. */
@@ -51,10 +74,23 @@ export class ReplicaFetcher {
   constructor(leaderId: number, context: FetcherContext) {
     this.#leaderId = leaderId
     this.#context = context
+    this.#pace = new TransferPace({
+      maxBytes: Math.min(responseBytes, maxPayloadBytes(context.maxFrameBytes)),
+      timeoutMs: Math.min(context.transferTimeoutMs, longestPaceMs),
+    })
+    this.#progress = new FetchProgress(leaderId, context.maxWaitMs, context.clock.now())
   }
 
   get isEmpty(): boolean {
     return this.#replicas.size === 0
+  }
+
+  get stalls(): Stalls {
+    return this.#progress.stalls(this.#replicas, this.#context.clock.now())
+  }
+
+  stallReasonOf(replica: Replica): string | undefined {
+    return this.#progress.reasonOf(replica, this.#context.clock.now())
   }
 
   add(replica: Replica): void {
@@ -75,6 +111,7 @@ export class ReplicaFetcher {
     this.#replicas.delete(replica.key)
     this.#unsent.delete(replica)
     this.#paused.delete(replica)
+    this.#progress.clear(replica)
     this.#context.throttle.remove(replica)
   }
 
@@ -115,7 +152,8 @@ export class ReplicaFetcher {
     const brokerEpoch = currentEpoch()
     if (brokerEpoch === undefined) return this.#delay(retryBackoff.minMs)
     if (this.#session?.brokerEpoch !== brokerEpoch) {
-      this.#session = { id: Math.floor(random() * 2 ** 31), brokerEpoch, sequence: 0, inFlight: 0 }
+      const id = Math.floor(random() * 2 ** 31)
+      this.#session = { id, brokerEpoch, joined: new JoinedAnswers(), sequence: 0, inFlight: 0 }
       for (const replica of this.#replicas.values()) this.#enqueue(replica)
     }
     const session = this.#session
@@ -125,29 +163,52 @@ export class ReplicaFetcher {
   }
 
   async #fetch(session: Session): Promise<void> {
-    const { brokerId, clientOf, maxWaitMs, requestTimeoutMs: timeoutMs } = this.#context
+    const { brokerId, clientOf, clock, maxWaitMs, transferTimeoutMs } = this.#context
     const { id: sessionId, brokerEpoch } = session
-    const positions = this.#takePositions()
-    const request = { brokerId, brokerEpoch, sessionId, sequence: session.sequence++, maxWaitMs, positions }
+    const { maxBytes } = this.#pace
+    const timeoutMs = maxWaitMs + Math.max(transferTimeoutMs, this.#pace.timeoutMs)
+    const positions = this.#takePositions(
+      Math.min(Math.ceil(maxBytes / partitionBytes), maxPartitionsPerMessage),
+    )
+    const sequence = session.sequence++
+    const request = { brokerId, brokerEpoch, sessionId, sequence, maxWaitMs, maxBytes, positions }
+    const sentMs = clock.now()
     session.inFlight++
     try {
-      const { answers } = await clientOf(this.#leaderId).request(replicaFetchApi, request, { timeoutMs })
+      const client = clientOf(this.#leaderId)
+      const response = (await client.request(replicaFetchApi, request, { timeoutMs })) as ReplicaFetchResponse
       if (this.#session !== session) return
       session.inFlight--
+      const joined = response.pieces.flatMap((piece) => session.joined.add(piece) ?? [])
       this.#failures = 0
-      for (const answer of answers) void this.#apply(answer as Answer)
+      this.#measure(session, positions.length, response, sentMs)
+      for (const answer of [...joined, ...response.answers]) void this.#apply(answer)
       this.#pump()
     } catch (error) {
       if (this.#session === session) this.#backOff(error)
     }
   }
 
-  #takePositions(): Position[] {
+  #measure(session: Session, positions: number, response: ReplicaFetchResponse, sentMs: number): void {
+    const { clock, maxWaitMs } = this.#context
+    const { answers, pieces, heldMs } = response
+    const nowMs = clock.now()
+    let dataBytes = 0
+    for (const { records } of answers) dataBytes += records.length
+    for (const { bytes } of pieces) dataBytes += bytes.length
+    const transferMs = Math.max(0, nowMs - sentMs - (heldMs < 0 ? maxWaitMs : heldMs))
+    this.#pace.received(dataBytes + (positions + answers.length) * partitionBytes, transferMs)
+    this.#progress.responded(dataBytes > 0 || positions + session.inFlight === 0, nowMs)
+  }
+
+  #takePositions(limit: number): Position[] {
     const positions: Position[] = []
     for (const replica of this.#unsent) {
-      if (positions.length === maxPartitionsPerMessage) break
+      if (positions.length === limit) break
       this.#unsent.delete(replica)
-      positions.push(positionOf(replica))
+      const position = positionOf(replica)
+      // The leader answers an outdated high watermark even if it has no records. Only an answer ends a replica's trouble.
+      positions.push(this.#progress.isTroubled(replica) ? { ...position, highWatermark: -1 } : position)
     }
     return positions
   }
@@ -163,16 +224,39 @@ export class ReplicaFetcher {
     this.#applying.delete(replica)
     if (this.#isClosed) return
     const isFetched = this.#replicas.get(replica.key) === replica
+    if (isFetched) this.#track(replica, answer, isApplied)
     if (isFetched && isApplied) this.#enqueue(replica)
-    else if (isFetched) this.#paused.add(replica)
+    else if (isFetched)
+      this.#paused.set(
+        replica,
+        answer.kind === AnswerKind.oversized ? clock.now() + oversizedPauseMs : -Infinity,
+      )
     if (!isApplied) this.#cancelPause ??= clock.setTimer(retryBackoff.maxMs, () => this.#resume())
     this.#pump()
   }
 
+  #track(replica: Replica, answer: Answer, isApplied: boolean): void {
+    const { kind, fetchOffset, highWatermark } = answer
+    const isWithheld =
+      kind === AnswerKind.records && answer.records.length === 0 && highWatermark > fetchOffset
+    if (isApplied && !isWithheld) return this.#progress.clear(replica)
+    this.#progress.troubled(
+      replica,
+      causeOf(answer),
+      kind === AnswerKind.oversized,
+      this.#context.clock.now(),
+    )
+  }
+
   #resume(): void {
     this.#cancelPause = undefined
-    for (const replica of this.#paused) this.#enqueue(replica)
-    this.#paused.clear()
+    const { clock, retryBackoff } = this.#context
+    for (const [replica, untilMs] of this.#paused) {
+      if (untilMs > clock.now()) continue
+      this.#paused.delete(replica)
+      this.#enqueue(replica)
+    }
+    if (this.#paused.size > 0) this.#cancelPause = clock.setTimer(retryBackoff.maxMs, () => this.#resume())
     this.#pump()
   }
 
@@ -182,7 +266,18 @@ export class ReplicaFetcher {
     // One failure is normal when a leader stops or restarts.
     const fields = { leader: this.#leaderId, code: errorCode(err), err }
     logger[this.#failures < 2 ? 'debug' : 'warn'](fields, 'cannot fetch from a leader, retrying')
+    if (fields.code === 'RPC_TIMEOUT') this.#pace.timedOut()
+    this.#progress.failed(errorMessage(err))
     this.#session = undefined
     this.#delay(backoffMs(this.#failures++ - 1, random, retryBackoff))
   }
+}
+
+/** Why an answer has not advanced its replica. */
+function causeOf({ kind, fetchOffset, oversizedBytes }: Answer): string {
+  if (kind === AnswerKind.retry)
+    return `the leader cannot serve offset ${fetchOffset} in this epoch; see its log`
+  if (kind !== AnswerKind.oversized)
+    return `the response for offset ${fetchOffset} was not applied; see this broker's log`
+  return `the batch at offset ${fetchOffset} has ${oversizedBytes} bytes, which exceeds the transport's frame limit`
 }

@@ -1,4 +1,5 @@
 import type { Replica } from '../replicas/replica.ts'
+import type { Stalls } from './fetch-progress.ts'
 import { PeerClients, type PeerClientsOptions } from './peer-clients.ts'
 import { type FetcherContext, ReplicaFetcher } from './replica-fetcher.ts'
 
@@ -15,6 +16,19 @@ export class ReplicaFetchers {
   constructor(options: ReplicaFetchersOptions) {
     this.#options = options
     this.#clients = new PeerClients(options)
+  }
+
+  get stalls(): Stalls {
+    const all = Array.from(this.#fetchers.values(), ({ stalls }) => stalls)
+    return {
+      count: all.reduce((sum, { count }) => sum + count, 0),
+      reason: all.find(({ count }) => count > 0)?.reason,
+    }
+  }
+
+  /** Why a replica does not advance, if it is a stalled follower. */
+  stallReasonOf(replica: Replica): string | undefined {
+    return this.#fetchers.get(this.#leaders.get(replica) ?? -1)?.stallReasonOf(replica)
   }
 
   /** Starts or stops fetching for a replica, as its role demands. */

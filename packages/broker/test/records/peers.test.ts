@@ -19,7 +19,15 @@ t.test(
     t.teardown(() => clock.settle(client.close()))
     const brokerEpoch = cluster.broker(12).brokerEpoch!
     const fetch = (request: Partial<ReplicaFetchRequest>) => {
-      const defaults = { brokerId: 12, brokerEpoch, sessionId: 1, sequence: 0, maxWaitMs: 10, positions: [] }
+      const defaults = {
+        brokerId: 12,
+        brokerEpoch,
+        sessionId: 1,
+        sequence: 0,
+        maxWaitMs: 10,
+        maxBytes: -1,
+        positions: [],
+      }
       return clock.settle(client.request(replicaFetchApi, { ...defaults, ...request }))
     }
     for (const request of [{ brokerEpoch: brokerEpoch - 1 }, { brokerId: 99 }, { sequence: 1 }])

@@ -2,6 +2,7 @@ import { silentLogger } from '@quorate/base'
 import { ConfigOperation, ConfigResource } from '@quorate/controller'
 import { encodeBatch, type NewBatchHeader, readRecords } from '@quorate/kafka-protocol'
 import { rpcClient, type RpcServer, serveRpc } from '@quorate/transport'
+import type { MemoryNetwork } from '@quorate/transport-memory'
 import type { Test } from 'tap'
 import {
   type Appended,
@@ -16,6 +17,7 @@ import {
   replicationHandlers,
   type ReplicationOptions,
 } from '../../src/index.ts'
+import { replicaFetchApi } from '../../src/replication/replica-fetch-api.ts'
 import { TestCluster } from './cluster.ts'
 import { StorageFaults } from './faults.ts'
 
@@ -57,6 +59,11 @@ export class RecordCluster extends TestCluster {
   readonly warned: string[] = []
   readonly #faults = new WeakMap<PartitionStorage, StorageFaults>()
   readonly #servers = new Map<number, RpcServer>()
+  /** The network between the brokers, from their next start. */
+  peerNetwork: MemoryNetwork = this.network
+  /** The version of the replica fetch that a broker knows, from its next start, if that is not the newest. */
+  readonly fetchVersions = new Map<number, number>()
+  readonly gauges = new Map<string, number>()
   #tuning: Tuning = {}
 
   /** A cluster without brokers and topics. */
@@ -123,18 +130,35 @@ export class RecordCluster extends TestCluster {
     const { clock, random } = this
     const storage = this.storages.get(id) ?? this.#tuning.storage ?? this.#newStorage()
     this.storages.set(id, storage)
-    const transport = this.network.transport(`broker-${id}`)
+    const transport = this.peerNetwork.transport(`broker-${id}`)
     await clock.settle(Promise.resolve(this.#servers.get(id)?.close()))
-    const handlers = replicationHandlers(() => this.processes.get(id)?.broker)
+    const known = <Known extends { key: number; versions: readonly unknown[] }>(api: Known): Known =>
+      api.key === replicaFetchApi.key
+        ? { ...api, versions: api.versions.slice(0, (this.fetchVersions.get(id) ?? Infinity) + 1) }
+        : api
+    const handlers = replicationHandlers(() => this.processes.get(id)?.broker).map((each) => ({
+      ...each,
+      api: known(each.api),
+    }))
     this.#servers.set(id, await serveRpc({ transport, address: `broker-${id}:9092`, handlers, clock }))
-    const connect: ReplicationOptions['connect'] = ({ host, port }) =>
-      rpcClient({ transport, address: `${host}:${port}`, clock, random })
+    const connect: ReplicationOptions['connect'] = ({ host, port }) => {
+      const client = rpcClient({ transport, address: `${host}:${port}`, clock, random })
+      return {
+        request: (api, body, options) => client.request(known(api), body, options),
+        close: () => client.close(),
+      }
+    }
+    const metrics = { set: (name: string, value: number) => void this.gauges.set(`${id} ${name}`, value) }
     const logger = {
       ...silentLogger,
       error: (_: object, message: string) => void this.logged.push(message),
       warn: (_: object, message: string) => void this.warned.push(message),
     }
-    await this.start(id, { logger, replication: { ...this.#tuning, storage, connect } })
+    await this.start(id, {
+      logger,
+      metrics,
+      replication: { maxFrameBytes: transport.maxFrameBytes, ...this.#tuning, storage, connect },
+    })
     return this.broker(id)
   }
 

@@ -72,6 +72,7 @@ function nodeRow(
 function storageProblems(id: number, health: ReplicasHealth | undefined): Problem[] {
   if (health === undefined) return []
   const { isDiskFull, failedWrites, underMinIsrPartitions, damagedReplicas, heldReplicas, keptLogs } = health
+  const { stalledReplicas = 0 } = health
   const counted = (count: number, noun: string): string =>
     `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`
   const all: readonly (readonly [boolean, Problem['severity'], string])[] = [
@@ -82,6 +83,12 @@ function storageProblems(id: number, health: ReplicasHealth | undefined): Proble
       `leads ${counted(underMinIsrPartitions, 'partition')} under the minimum ISR.`,
     ],
     [damagedReplicas > 0, 'warning', `has ${counted(damagedReplicas, 'damaged replica')}.`],
+    // The reason names a topic, which the viewer may not be allowed to see.
+    [
+      stalledReplicas > 0,
+      'warning',
+      `cannot fetch ${counted(stalledReplicas, 'replica')}. Run quorate describe for the cause.`,
+    ],
     [
       heldReplicas > 0,
       'warning',

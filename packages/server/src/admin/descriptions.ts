@@ -40,6 +40,10 @@ const broker = z.strictObject({
       oldestTransactionMs: z.int(),
       /** Among the partitions that it leads. */
       underMinIsrPartitions: z.int(),
+      /** Followed replicas that cannot fetch, or do not advance. Absent if the broker runs 84fcca8f or an earlier release. */
+      stalledReplicas: z.int().optional(),
+      /** Names one of them, and the cause. */
+      stallReason: z.string().optional(),
       totalBytes: z.number().optional(),
       freeBytes: z.number().optional(),
     })

@@ -56,6 +56,7 @@ export async function openBrokerRole(
     ...brokerOptions,
     endPoints: [...brokerOptions.endPoints, ...kafka.endPoints],
     replication: {
+      maxFrameBytes: network.transport?.maxFrameBytes,
       ...replication,
       storage,
       connect: peerConnector(network, ports),

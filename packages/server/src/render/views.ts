@@ -26,6 +26,7 @@ const storageCounts = [
   ['under minimum ISR', 'underMinIsrPartitions'],
   ['damaged replicas', 'damagedReplicas'],
   ['held replicas', 'heldReplicas'],
+  ['stalled replicas', 'stalledReplicas'],
   ['failed writes', 'failedWrites'],
   ['kept logs', 'keptLogs'],
 ] as const
@@ -41,6 +42,9 @@ function storageRows(brokers: readonly BrokerDescription[]): [string, string][] 
   return [
     ...row('full disks', ({ storage }) => Number(storage?.isDiskFull === true)),
     ...storageCounts.flatMap(([title, key]) => row(title, ({ storage }) => storage?.[key] ?? 0)),
+    ...brokers.flatMap(({ brokerId, storage }): [string, string][] =>
+      storage?.stallReason === undefined ? [] : [[`stalled on broker ${brokerId}`, storage.stallReason]],
+    ),
     ...row('storage not reported', ({ storageFailure }) => Number(storageFailure !== undefined)),
   ]
 }
@@ -49,7 +53,7 @@ function storageText({ storage, storageFailure }: BrokerDescription): string {
   if (storage === undefined) return storageFailure === undefined ? '' : `unknown (${storageFailure})`
   const free = storage.freeBytes === undefined ? [] : [`${(storage.freeBytes / 2 ** 30).toFixed(1)} GiB free`]
   const counts = storageCounts.flatMap(([title, key]) =>
-    storage[key] > 0 ? [`${title}: ${storage[key]}`] : [],
+    (storage[key] ?? 0) > 0 ? [`${title}: ${storage[key]}`] : [],
   )
   return [...(storage.isDiskFull ? ['disk full'] : []), ...free, ...counts].join(', ')
 }
