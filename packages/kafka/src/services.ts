@@ -18,10 +18,12 @@ type Started =
 
 /** Starts what the handlers of a broker share. None of it needs a socket. */
 export function startServices(given: Omit<Services, Started>): Services {
-  const { broker, store, settings, clock, logger } = given
+  const { broker, store, clock, logger } = given
+  const settings = { ...given.settings, maxBatchBytes: given.replicas.coordinators.maxBatchBytes }
   const controller = new ControllerLink(store, clock)
   const shared = {
     ...given,
+    settings,
     brokerId: broker.id,
     controller,
     producerIds: new ProducerIds(controller, broker),

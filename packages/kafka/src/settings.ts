@@ -66,7 +66,14 @@ export interface KafkaSettings {
 }
 
 /** {@link KafkaSettings} with every default filled in. */
-export type Settings = Required<Omit<KafkaSettings, ConnectionLimit>> & Pick<KafkaSettings, ConnectionLimit>
+export type Settings = Required<Omit<KafkaSettings, ConnectionLimit>> &
+  Pick<KafkaSettings, ConnectionLimit> & {
+    /** The largest batch that the broker can replicate. It comes from the broker, not from the user. @default 8 MiB */
+    readonly maxBatchBytes?: number
+  }
+
+/** The record of such a transaction fits a batch of 8 MiB, even if each partition has a topic of its own with the longest name. */
+export const mostPartitionsPerTransaction = 25_000
 
 type ConnectionLimit = Extract<keyof KafkaSettings, `maxConnection${string}`>
 
@@ -101,7 +108,7 @@ export const kafkaSettings = z
     transactionMaxTimeoutMs: milliseconds.min(1).default(900_000),
     transactionalIdExpirationMs: z.int().min(1).default(604_800_000),
     maxTransactionalIdsPerPartition: z.int().min(1).default(10_000),
-    maxPartitionsPerTransaction: z.int().min(1).max(25_000).default(10_000),
+    maxPartitionsPerTransaction: z.int().min(1).max(mostPartitionsPerTransaction).default(10_000),
     maxConnections: z.int().min(0).optional(),
     maxConnectionsPerIp: z.int().min(0).optional(),
     maxConnectionsPerIpOverrides: z

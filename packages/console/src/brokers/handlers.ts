@@ -1,3 +1,4 @@
+import { maxPayloadBytes } from '@quorate/base/internal'
 import type { Replicas } from '@quorate/broker'
 import { type ControllerImage, topicNamed } from '@quorate/controller'
 import { type Api, handle, type HandledApi, RpcError } from '@quorate/transport'
@@ -8,6 +9,7 @@ import {
   endOffsetsApi,
   listGroupsApi,
   maxListedGroups,
+  maxPartitionsInRequest,
   newestRecordsApi,
 } from './apis.ts'
 import { newestRecords } from './newest-records.ts'
@@ -41,9 +43,11 @@ export interface BrokerSource {
   readonly image: ControllerImage
   readonly replicas: Pick<Replicas, 'fetch' | 'listOffset'>
   readonly groups: GroupSource
+  /** The frame limit of the transport. Responses then have fewer records, members and partitions, so that they fit. @default none */
+  readonly maxFrameBytes?: number | undefined
 }
 
-const maxMembers = 200
+const maxShownMembers = 200
 const maxIdLength = 300
 const latest = -1
 
@@ -64,7 +68,10 @@ export function consoleHandlers(sourceOf: () => BrokerSource | undefined): Handl
       throw new RpcError('CONSOLE_UNAVAILABLE', 'it is starting, or belongs to another cluster')
     })
   return [
-    serve(newestRecordsApi, (request, { replicas }) => newestRecords(replicas, request)),
+    serve(newestRecordsApi, async (request, { replicas, maxFrameBytes }) => {
+      const { rows, ...offsets } = await newestRecords(replicas, request)
+      return fitting(maxFrameBytes, (share) => ({ ...offsets, rows: rows.slice(0, share(rows.length)) }))
+    }),
     serve(endOffsetsApi, ({ partitions }, { replicas }) =>
       Promise.all(
         partitions.map(async ([topicId, partitionId]) => {
@@ -79,19 +86,41 @@ export function consoleHandlers(sourceOf: () => BrokerSource | undefined): Handl
         (after === null || id > after) && id.toLowerCase().includes(wanted)
       return (await groups.list()).filter(isWanted).toSorted().slice(0, maxListedGroups)
     }),
-    serve(describeGroupsApi, async ({ groupIds, maxPartitions }, { groups, image }) => {
+    serve(describeGroupsApi, async ({ groupIds, maxPartitions }, { groups, image, maxFrameBytes }) => {
       const found = await Promise.all(groupIds.map((id) => groups.describe(id)))
-      return found.flatMap((group, at) =>
-        group ? [{ groupId: groupIds[at]!, ...describe(group, image, maxPartitions) }] : [],
+      return fitting(maxFrameBytes, (share) =>
+        found.flatMap((group, at) =>
+          group
+            ? [
+                {
+                  groupId: groupIds[at]!,
+                  ...describe(group, image, share(maxPartitions), share(maxShownMembers)),
+                },
+              ]
+            : [],
+        ),
       )
     }),
   ]
+}
+
+/** Builds a response with half as many items, again and again, until it fits a frame. */
+function fitting<Response>(
+  maxFrameBytes: number | undefined,
+  build: (share: (count: number) => number) => Response,
+): Response {
+  for (let divisor = 1; ; divisor *= 2) {
+    const response = build((count) => Math.ceil(count / divisor))
+    const fits = Buffer.byteLength(JSON.stringify(response)) <= maxPayloadBytes(maxFrameBytes)
+    if (fits || divisor > maxPartitionsInRequest) return response
+  }
 }
 
 function describe(
   group: Group,
   image: ControllerImage,
   maxPartitions: number,
+  maxMembers: number,
 ): Omit<DescribedGroup, 'groupId'> {
   const rows = new Map<string, DescribedGroup['partitions'][number]>()
   let isPartial = false

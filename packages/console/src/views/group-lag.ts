@@ -6,6 +6,9 @@ import { onTopic } from '../permissions.ts'
 
 type PartitionKey = [topicId: string, partition: number]
 
+/** A request fits a frame of 256 KiB. */
+const partitionsInRequest = 5_000
+
 interface GroupWithLag {
   readonly summary: GroupRow
   readonly members: DescribedGroup['members']
@@ -71,11 +74,17 @@ async function endOffsets(
   const distinct = new Map(keys.map((key) => [String(key), key])).values()
   const byLeader = Map.groupBy(distinct, (key) => image.partitions.get(key)?.leader ?? -1)
   byLeader.delete(-1)
-  const request = (id: number) => ({ partitions: byLeader.get(id)! })
-  const responses = await brokers.requestEach(byLeader.keys(), endOffsetsApi, request, warnings)
-  return new Map(
-    responses.flatMap(([id, ends]) => byLeader.get(id)!.map((key, at) => [String(key), ends[at]])),
-  )
+  const ends = new Map<string, number | null | undefined>()
+  const ask = async (id: number, led: readonly PartitionKey[]): Promise<void> => {
+    for (let from = 0; from < led.length; from += partitionsInRequest) {
+      const partitions = led.slice(from, from + partitionsInRequest)
+      const [response] = await brokers.requestEach([id], endOffsetsApi, () => ({ partitions }), warnings)
+      if (response === undefined) return
+      for (const [at, key] of partitions.entries()) ends.set(String(key), response[1][at])
+    }
+  }
+  await Promise.all(Array.from(byLeader, ([id, led]) => ask(id, led)))
+  return ends
 }
 
 function totalLag(rows: readonly OffsetRow[]): number | null {

@@ -1,6 +1,7 @@
 // The checks of a heartbeat. None of them changes the group, so a refused heartbeat leaves nothing behind.
 import { isSameList } from '../assignors/assignor.ts'
 import { type Failure, failure, isFailure } from '../failure.ts'
+import { fitted } from '../machine/batch-limit.ts'
 import { type ConsumerGroup, keyBytesOf, profileBytesOf } from './consumer-group.ts'
 import type { ConsumerStep } from './context.ts'
 import type { HeartbeatRequest, MatchResult } from './heartbeat-request.ts'
@@ -56,8 +57,9 @@ export function sizeFault(
   if (before === undefined && members.size >= settings.groupConsumerMaxSize)
     return full(`${settings.groupConsumerMaxSize} members`)
   const freedKeyBytes = before === undefined ? 0 : keyBytesOf(groupId, before.memberId)
-  if (group.keyBytes - freedKeyBytes + keyBytesOf(groupId, memberId) > limits.keyBytes)
-    return full(`${limits.keyBytes} bytes of ids`)
+  const maxKeyBytes = fitted(limits.keyBytes, settings)
+  if (group.keyBytes - freedKeyBytes + keyBytesOf(groupId, memberId) > maxKeyBytes)
+    return full(`${maxKeyBytes} bytes of ids`)
   const freedBytes = before === undefined ? 0 : profileBytesOf(before.profile)
   if (group.profileBytes - freedBytes + profileBytesOf(profile) > limits.profileBytes)
     return full(`${limits.profileBytes} bytes of subscriptions`)
@@ -77,7 +79,7 @@ export function topicsAfter(
   before: Member | undefined,
   profile: Profile,
   matched: MatchResult | undefined,
-  { cluster }: ConsumerStep,
+  { cluster, settings }: ConsumerStep,
 ): Failure | SubscribedTopics {
   const changed = before?.profile === profile ? undefined : group.subscriptions.ifChanged(before, profile)
   if (changed === undefined && group.topics?.version === cluster.version && !isNewMatch(group, matched))
@@ -87,7 +89,7 @@ export function topicsAfter(
     return full(`${limits.regexes} regular expressions`)
   const namesOf = (each: Subscription): readonly string[] =>
     group.namesOf(each, each.regex === matched?.regex ? matched.topicNames : undefined)
-  return lookUpTopics(subscriptions, namesOf, cluster)
+  return lookUpTopics(subscriptions, namesOf, cluster, fitted(limits.partitions, settings))
 }
 
 function full(limit: string): Failure {

@@ -2,6 +2,7 @@ import type { KafkaRequest } from '@quorate/kafka-protocol/codec'
 import type { ConsumerGroupHeartbeat } from '@quorate/kafka-protocol/messages'
 import { isSameList } from '../assignors/assignor.ts'
 import { type Failure, failure } from '../failure.ts'
+import { fitted } from '../machine/batch-limit.ts'
 import type { Settings } from '../settings.ts'
 import { bytesOfNames, limits } from './limits.ts'
 import { Epoch, type Profile } from './member.ts'
@@ -27,7 +28,7 @@ const firstVersionWithOwnMemberId = 1
 
 /** Checks what does not depend on the group. */
 export function requestFault(request: WireRequest, version: number, settings: Settings): Failure | undefined {
-  const reason = whyInvalid(request, version)
+  const reason = whyInvalid(request, version, fitted(limits.nameBytes, settings))
   if (reason !== undefined) return failure('INVALID_REQUEST', reason)
   const supported: readonly string[] = settings.groupConsumerAssignors
   if (request.serverAssignor === null || supported.includes(request.serverAssignor)) return undefined
@@ -37,7 +38,7 @@ export function requestFault(request: WireRequest, version: number, settings: Se
   )
 }
 
-function whyInvalid(request: WireRequest, version: number): string | undefined {
+function whyInvalid(request: WireRequest, version: number, maxNameBytes: number): string | undefined {
   const { groupId, memberId, memberEpoch, instanceId, rackId, subscribedTopicNames: names } = request
   const needsNoId = version < firstVersionWithOwnMemberId && memberEpoch === Epoch.join && memberId === ''
   if (groupId.trim() === '') return 'the group id is empty'
@@ -48,8 +49,8 @@ function whyInvalid(request: WireRequest, version: number): string | undefined {
   }))
     if (id !== null && (id.trim() === '' || id.length > limits.idLength))
       return `the ${name} id must have 1 to ${limits.idLength} characters`
-  if (names !== null && (names.length > limits.topics || bytesOfNames(names) > limits.nameBytes))
-    return `a member may subscribe to ${limits.topics} topics, with ${limits.nameBytes} bytes of names`
+  if (names !== null && (names.length > limits.topics || bytesOfNames(names) > maxNameBytes))
+    return `a member may subscribe to ${limits.topics} topics, with ${maxNameBytes} bytes of names`
   if (request.rebalanceTimeoutMs < -1) return 'the rebalance timeout is negative'
   if (memberEpoch < Epoch.staticLeave) return `${memberEpoch} is not a member epoch`
   if (memberEpoch === Epoch.staticLeave && instanceId === null)

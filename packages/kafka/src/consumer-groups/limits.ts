@@ -2,7 +2,8 @@ const mebibyte = 1024 * 1024
 
 /**
  * The limits of a KIP-848 group. They keep the records of one heartbeat within a batch of 7 MiB. At worst these are all targets
- * (22 bytes for each partition, and `keyBytes`), one current assignment (1.3 MB), and two lists of names.
+ * (22 bytes for each partition, and `keyBytes`), one current assignment (1.3 MB), and two lists of names. With smaller batches,
+ * `nameBytes`, `partitions` and `keyBytes` are `fitted`.
  */
 export const limits = {
   /** Characters of a member id, instance id or rack id. */

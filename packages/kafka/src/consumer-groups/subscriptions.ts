@@ -65,6 +65,7 @@ export function lookUpTopics(
   subscriptions: readonly Subscription[],
   namesOf: (subscription: Subscription) => readonly string[],
   cluster: ClusterView,
+  maxPartitions: number,
 ): Failure | SubscribedTopics {
   const byName = new Map<string, Topic | undefined>()
   const facts: string[] = []
@@ -82,7 +83,7 @@ export function lookUpTopics(
       facts.push(`${topic.topicId} ${topic.partitionCount}`)
     }
   }
-  if (partitionCount > limits.partitions) return tooMany(`${limits.partitions} partitions`)
+  if (partitionCount > maxPartitions) return tooMany(`${maxPartitions} partitions`)
   const digest = hash('sha256', facts.toSorted().join(), 'buffer')
   return { version: cluster.version, byName, partitionCount, hash: digest.readUIntBE(0, 6) }
 }

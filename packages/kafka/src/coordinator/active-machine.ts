@@ -9,6 +9,7 @@ import type {
   TransactionalWrite,
 } from '../machine/machine.ts'
 import type { EncodedRecord } from '../machine/record-layout.ts'
+import type { Settings } from '../settings.ts'
 import type { CoordinatorLog } from './coordinator-log.ts'
 
 type Response = Effects<unknown>['responses'][number]
@@ -40,6 +41,7 @@ export class ActiveMachine<Event, Record> {
   readonly #kind: MachineKind<Event, Record>
   readonly #log: Log
   readonly #clock: Clock
+  readonly #batchBytes: number
   readonly #timer: EarliestTimer
   readonly #waiting = new Map<Ticket, (response: unknown) => void>()
   /** The first one is in flight. */
@@ -49,7 +51,12 @@ export class ActiveMachine<Event, Record> {
   #isWriting = false
   #isStopped = false
 
-  constructor(kind: MachineKind<Event, Record>, machine: Machine<Event, Record>, log: Log, clock: Clock) {
+  constructor(
+    kind: MachineKind<Event, Record>,
+    machine: Machine<Event, Record>,
+    log: Log,
+    { clock, settings }: { readonly clock: Clock; readonly settings: Settings },
+  ) {
     const { promise, resolve } = Promise.withResolvers<unknown>()
     this.stopped = promise
     this.#stop = resolve
@@ -57,6 +64,8 @@ export class ActiveMachine<Event, Record> {
     this.machine = machine
     this.#log = log
     this.#clock = clock
+    // The framing of the smallest records is as large as their keys and values.
+    this.#batchBytes = Math.min(batchBytes, (settings.maxBatchBytes ?? Infinity) / 3)
     this.#timer = new EarliestTimer(clock, () => this.#step({ type: 'tick' }, false))
     this.#step({ type: 'loaded' }, false)
   }
@@ -132,7 +141,7 @@ export class ActiveMachine<Event, Record> {
   #add(records: EncodedRecord[]): void {
     const bytes = bytesOf(records)
     const last = this.#isWriting && this.#writes.length === 1 ? undefined : this.#writes.at(-1)
-    if (last === undefined || last.transactional !== undefined || last.bytes + bytes > batchBytes) {
+    if (last === undefined || last.transactional !== undefined || last.bytes + bytes > this.#batchBytes) {
       this.#writes.push({ records, responses: [], bytes })
     } else {
       for (const record of records) last.records.push(record)

@@ -4,10 +4,12 @@ import type { Store } from '@quorate/store'
 import { StoreView } from '../cluster/cluster-view.ts'
 import { offsetsTopic } from '../cluster/internal-topics.ts'
 import type { MatchResult } from '../consumer-groups/heartbeat-request.ts'
+import { limits } from '../consumer-groups/limits.ts'
 import { type Failure, failure, isFailure } from '../failure.ts'
 import type { GroupEvent, ListedGroup, RequestOf, RequestType, ResponseOf } from '../groups/events.ts'
 import { GroupMachine } from '../groups/group-machine.ts'
 import { decodeRecord, encodeRecord, type GroupRecord } from '../groups/records.ts'
+import { fitted } from '../machine/batch-limit.ts'
 import type { MachineKind, Marker } from '../machine/machine.ts'
 import { notCoordinator } from './active-machine.ts'
 import { type CoordinatorOptions, Shards } from './shards.ts'
@@ -38,7 +40,7 @@ export class GroupCoordinator {
     const { settings, store, clock } = options
     this.#store = store
     this.#cluster = new StoreView(store)
-    this.#matcher = new TopicMatcher(clock)
+    this.#matcher = new TopicMatcher(clock, fitted(limits.nameBytes, settings))
     const kind = { ...groupKind, create: () => new GroupMachine(settings, this.#cluster) }
     const topicExists = (topicId: string): boolean => store.image.topics.get(topicId) !== undefined
     this.#shards = new Shards(kind, options, {

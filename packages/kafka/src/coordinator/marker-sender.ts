@@ -89,7 +89,7 @@ export class MarkerSender {
   async #send(leader: number, wanted: readonly TopicPartition[], marker: Marker): Promise<readonly number[]> {
     const { id: brokerId, brokerEpoch = -1 } = this.#options.broker
     if (leader < 0) return wanted.map(() => KafkaCode.LEADER_NOT_AVAILABLE)
-    const partitions = wanted.map((each) => {
+    const partitions = wanted.slice(0, this.#peers.maxPartitions).map((each) => {
       const { topicId, partitionId, leaderEpoch: currentLeaderEpoch } = this.#find(each)!
       return { topicId, partitionId, currentLeaderEpoch }
     })

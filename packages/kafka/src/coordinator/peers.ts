@@ -16,6 +16,8 @@ export type PeerHandlers = {
 }
 
 const timeoutMs = maxHoldMs + 2_000
+/** Twice the size of a partition in a request, which leaves room for the longest transactional id. */
+const partitionBytes = 64
 
 /** Sends requests to any broker, this one included, and serves those of the others. */
 export class Peers {
@@ -34,6 +36,11 @@ export class Peers {
       const { name, body } = decodePeerRequest(bytes)
       return encodePeerResponse(name, await handlers[name](body as never))
     })
+  }
+
+  /** The partitions that fit one request. The others get no result, so the caller asks for them when it retries. */
+  get maxPartitions(): number {
+    return Math.ceil(this.#link.maxBatchBytes / partitionBytes)
   }
 
   /** @returns undefined if no valid response arrived. The outcome is unknown then */

@@ -78,7 +78,7 @@ export class Shard<Event, Record> {
   }
 
   async #load(): Promise<ActiveMachine<Event, Record>> {
-    const { settings, clock } = this.#context
+    const { settings } = this.#context
     const { signal } = this.#closing
     const kind = this.#kind
     // Once the barrier is committed, every earlier write of this broker is in the log or lost.
@@ -91,7 +91,7 @@ export class Shard<Event, Record> {
     }, signal)
     signal.throwIfAborted()
     this.isDirty = false
-    return (this.active = new ActiveMachine(kind, machine, this.#log, clock))
+    return (this.active = new ActiveMachine(kind, machine, this.#log, this.#context))
   }
 
   #unload(): void {

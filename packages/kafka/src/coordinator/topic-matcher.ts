@@ -14,10 +14,12 @@ const busy = failure('COORDINATOR_LOAD_IN_PROGRESS', 'too many regular expressio
 /** Matches the regular expressions of subscriptions. All searches together get one short turn in each round of the event loop. */
 export class TopicMatcher {
   readonly #clock: Clock
+  readonly #maxNameBytes: number
   #lastTurn = Promise.resolve()
   #longSearches = 0
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, maxNameBytes: number = limits.nameBytes) {
+    this.#maxNameBytes = maxNameBytes
     this.#clock = clock
   }
 
@@ -56,10 +58,10 @@ export class TopicMatcher {
     for (const { name } of topics) {
       if (
         matches(name) &&
-        (found.push(name) > limits.topics || (bytes += bytesOfNames([name])) > limits.nameBytes)
+        (found.push(name) > limits.topics || (bytes += bytesOfNames([name])) > this.#maxNameBytes)
       )
         return invalidPattern(
-          `it matches more than ${limits.topics} topics, or ${limits.nameBytes} bytes of names`,
+          `it matches more than ${limits.topics} topics, or ${this.#maxNameBytes} bytes of names`,
         )
       const elapsedMs = this.#clock.now() - beganMs
       if (elapsedMs < turnMs) continue

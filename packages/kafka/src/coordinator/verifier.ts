@@ -71,7 +71,12 @@ export class Verifier {
       asked.length === 0
         ? -1
         : (partitionOfKey(store.image, transactionsTopic, transactionalId)?.leader ?? -1)
-    const request = { transactionalId, ...producer, shouldAdd: version === 2, partitions: asked }
+    const request = {
+      transactionalId,
+      ...producer,
+      shouldAdd: version === 2,
+      partitions: asked.slice(0, this.#peers.maxPartitions),
+    }
     const response = coordinator < 0 ? undefined : await this.#peers.request(coordinator, 'verify', request)
     let next = 0
     return Array.from(checks, (check) => {

@@ -2,6 +2,7 @@ import { KafkaCode } from '@quorate/kafka-protocol'
 import { type Failure, failure, isFailure } from '../failure.ts'
 import type { Ticket } from '../machine/machine.ts'
 import type { JoinRequest } from './events.ts'
+import { fitted } from '../machine/batch-limit.ts'
 import { type Group, maxGroupBytes, noBytes } from './group.ts'
 import { fencedInstance, type Member, type Profile, type Protocol, sizeOf } from './members.ts'
 import {
@@ -91,8 +92,9 @@ function faultOf(
   const needsPlace = before === undefined && request.memberId === ''
   if (needsPlace && members.size + members.pending.size >= groupMaxSize)
     return failure('GROUP_MAX_SIZE_REACHED', `the group has reached its limit of ${groupMaxSize} members`)
-  if (members.bytes + sizeOf(profile) - (before === undefined ? 0 : sizeOf(before)) > maxGroupBytes)
-    return failure('GROUP_MAX_SIZE_REACHED', `the group's subscriptions would exceed ${maxGroupBytes} bytes`)
+  const maxBytes = fitted(maxGroupBytes, settings)
+  if (members.bytes + sizeOf(profile) - (before === undefined ? 0 : sizeOf(before)) > maxBytes)
+    return failure('GROUP_MAX_SIZE_REACHED', `the group's subscriptions would exceed ${maxBytes} bytes`)
   return undefined
 }
 

@@ -1,6 +1,7 @@
 import { type Failure, failure, isFailure } from '../failure.ts'
 import type { Ticket } from '../machine/machine.ts'
 import type { MemberIdentity, RequestOf, ResponseOf } from './events.ts'
+import { fitted } from '../machine/batch-limit.ts'
 import { type Group, maxGroupBytes } from './group.ts'
 import { type Member, unknownMember } from './members.ts'
 import {
@@ -43,11 +44,9 @@ export function sync(group: Group, request: RequestOf<'sync'>, ticket: Ticket, s
   if (group.state === 'Stable') return step.respond(ticket, syncResponse(group, member))
 
   const isLeader = member.memberId === group.leaderId
-  if (
-    isLeader &&
-    request.assignments.reduce((sum, each) => sum + each.assignment.length, 0) > maxGroupBytes
-  ) {
-    step.respond(ticket, failure('GROUP_MAX_SIZE_REACHED', `the assignments exceed ${maxGroupBytes} bytes`))
+  const maxBytes = fitted(maxGroupBytes, step.settings)
+  if (isLeader && request.assignments.reduce((sum, each) => sum + each.assignment.length, 0) > maxBytes) {
+    step.respond(ticket, failure('GROUP_MAX_SIZE_REACHED', `the assignments exceed ${maxBytes} bytes`))
     return rebalance(group, step)
   }
   step.respond(members.syncing.get(member.memberId), rebalancing)

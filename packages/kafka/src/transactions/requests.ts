@@ -1,3 +1,5 @@
+import { mostPartitionsPerTransaction } from '../settings.ts'
+import { fitted } from '../machine/batch-limit.ts'
 import { type Failure, failure } from '../failure.ts'
 import type { Producer } from '../machine/machine.ts'
 import {
@@ -53,7 +55,10 @@ export function add(
   const rejected = transaction.isEnding ? concurrent : rejection(transaction, request)
   if (rejected !== undefined) return rejected
   const added = request.partitions.filter((partition) => !transaction.includes(partition))
-  const limit = step.settings.maxPartitionsPerTransaction
+  const limit = Math.min(
+    step.settings.maxPartitionsPerTransaction,
+    fitted(mostPartitionsPerTransaction, step.settings),
+  )
   if (transaction.partitionCount + added.length > limit)
     return failure('POLICY_VIOLATION', `a transaction may have ${limit} partitions`)
   if (added.length > room) return failure('COORDINATOR_NOT_AVAILABLE', 'too many transactions are open')

@@ -40,10 +40,10 @@ class ManualPartition {
     await afterOthers()
   }
 
-  open(t: Test) {
+  open(t: Test, limit: { readonly maxBatchBytes?: number } = {}) {
     const log = new CoordinatorLog(this.replicas, { topicId: 'id', partitionId: 0 }, clock)
     const shard = new Shard(groupKind, log, false, {
-      settings: kafkaSettings.parse({}),
+      settings: { ...kafkaSettings.parse({}), ...limit },
       clock,
       random: () => 0,
       logger: silentLogger,
@@ -112,4 +112,29 @@ t.test('a new coordinator waits until the records of its predecessor are committ
   t.equal(shard.active, undefined)
   partition.highWatermark = partition.logEndOffset
   t.match(await (await loaded(shard)).fetch(), [{ offset: 1 }])
+})
+
+t.test('the records of a large commit go into batches that the brokers can replicate', async (t) => {
+  const maxBatchBytes = 245_760
+  const partition = new ManualPartition()
+  const shard = partition.open(t, { maxBatchBytes })
+  await loaded(shard)
+  const entry = {
+    topic: 't',
+    topicId: 'A'.repeat(22),
+    offset: 1,
+    leaderEpoch: -1,
+    metadata: 'x'.repeat(1_000),
+  }
+  const offsets = Array.from({ length: 600 }, (_, index) => ({ ...entry, partition: index }))
+  void shard.active!.submit('commit', {
+    groupId: 'g',
+    memberId: '',
+    groupInstanceId: null,
+    generationId: -1,
+    offsets,
+  })
+  while (partition.appends.length > 0) await partition.settle()
+  t.equal(partition.logEndOffset, 600)
+  t.ok(partition.batches.every(({ length }) => length <= maxBatchBytes))
 })

@@ -238,3 +238,11 @@ t.test('members that join a large group together share an assignment', async (t)
   group.advance(10)
   t.equal(group.request('d', 5).memberEpoch, 6)
 })
+
+t.test('a group has fewer partitions if the brokers can replicate only small batches', async (t) => {
+  const group = new ConsumerHarness({ maxBatchBytes: 245_760 })
+  group.cluster.set('t', 70_000)
+  t.equal(group.request('a', 0).status, 'GROUP_MAX_SIZE_REACHED')
+  group.cluster.set('t', 2_900)
+  t.equal(group.request('a', 0).status, 'NONE')
+})

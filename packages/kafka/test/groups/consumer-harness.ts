@@ -2,7 +2,7 @@ import type { Topic } from '../../src/assignors/assignor.ts'
 import type { ClusterView } from '../../src/consumer-groups/context.ts'
 import type { HeartbeatRequest } from '../../src/consumer-groups/heartbeat-request.ts'
 import type { PartitionList } from '../../src/consumer-groups/member.ts'
-import type { KafkaSettings } from '../../src/settings.ts'
+import type { Settings } from '../../src/settings.ts'
 import { Harness } from './harness.ts'
 
 /** Topics whose ids start with their names. */
@@ -40,7 +40,7 @@ export class ConsumerHarness extends Harness {
   readonly cluster: FakeCluster
   searches = 0
 
-  constructor(settings: KafkaSettings = {}) {
+  constructor(settings: Partial<Settings> = {}) {
     const cluster = new FakeCluster()
     cluster.set('t', 2)
     super(settings, cluster)

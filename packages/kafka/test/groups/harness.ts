@@ -35,9 +35,12 @@ export class Harness {
   #wakeAtMs = Infinity
   #count = 0
 
-  constructor(settings: KafkaSettings = {}, cluster?: ClusterView) {
+  constructor({ maxBatchBytes, ...settings }: Partial<Settings> = {}, cluster?: ClusterView) {
     this.#cluster = cluster
-    this.#settings = kafkaSettings.parse({ groupInitialRebalanceDelayMs: 0, ...settings })
+    this.#settings = {
+      ...kafkaSettings.parse({ groupInitialRebalanceDelayMs: 0, ...settings }),
+      ...(maxBatchBytes && { maxBatchBytes }),
+    }
     this.#machine = new GroupMachine(this.#settings, cluster)
   }
 

@@ -167,3 +167,11 @@ t.test('groups have limits', async (t) => {
   t.equal(group.join('c', { groupId: 'another' }).status, 'POLICY_VIOLATION')
   t.equal(group.describe(), 'Stable a-1 b-1')
 })
+
+t.test('a group is refused before its record exceeds what the brokers can replicate', async (t) => {
+  const group = new Harness({ maxBatchBytes: 245_760 })
+  const joining = (bytes: number) => ({ protocols: [{ name: 'range', metadata: Buffer.alloc(bytes) }] })
+  t.equal(group.join('a', joining(250_000)).status, 'GROUP_MAX_SIZE_REACHED')
+  t.equal(group.join('a', joining(90_000)).status, 'NONE')
+  t.equal(group.sync('a-1', 1, { 'a-1': 'x'.repeat(160_000) }).status, 'GROUP_MAX_SIZE_REACHED')
+})

@@ -3,7 +3,7 @@ import t from 'tap'
 import { isFailure } from '../../src/failure.ts'
 import type { DriverEvent } from '../../src/machine/machine.ts'
 import type { EncodedRecord } from '../../src/machine/record-layout.ts'
-import { type KafkaSettings, kafkaSettings } from '../../src/settings.ts'
+import { kafkaSettings, type Settings } from '../../src/settings.ts'
 import { type Decision, needsProducerId, type TransactionEvent } from '../../src/transactions/events.ts'
 import { states, transactionCodec } from '../../src/transactions/records.ts'
 import { maxHoldMs, TransactionMachine } from '../../src/transactions/transaction-machine.ts'
@@ -24,8 +24,8 @@ class Coordinator {
   #nextTicket = 0
   #nextProducerId = 7
 
-  constructor(settings: KafkaSettings = {}) {
-    this.#settings = kafkaSettings.parse(settings)
+  constructor({ maxBatchBytes, ...settings }: Partial<Settings> = {}) {
+    this.#settings = { ...kafkaSettings.parse(settings), ...(maxBatchBytes && { maxBatchBytes }) }
     this.failOver()
   }
 
@@ -126,7 +126,7 @@ function show(response: unknown): string {
 }
 
 /** Producer 7/0 has a transaction on partitions 0 and 1. */
-function ongoing(settings?: KafkaSettings): Coordinator {
+function ongoing(settings?: Partial<Settings>): Coordinator {
   const coordinator = new Coordinator(settings)
   coordinator.init()
   coordinator.add('7/0', 0, 1)
@@ -427,4 +427,12 @@ t.test('a timeout does not help its producer once the id has moved on', async (t
     const earlier = `7/${Number(before.split('/')[1]) - 1}`
     t.equal(coordinator.init(earlier).result, 'PRODUCER_FENCED', before)
   }
+})
+
+t.test('a transaction has fewer partitions if the brokers can replicate only small batches', async (t) => {
+  const coordinator = ongoing({ maxBatchBytes: 245_760 })
+  const add = (length: number) =>
+    coordinator.add('7/0', ...Array.from({ length }, (_, index) => index)).result
+  t.equal(add(733), 'POLICY_VIOLATION')
+  t.not(add(732), 'POLICY_VIOLATION')
 })

@@ -94,7 +94,7 @@ async function openParts(options: NodeOptions, parts: ReturnType<typeof closers>
   let role: BrokerRole | undefined
   const brokerHandlers = [
     ...replicationHandlers(() => role?.broker),
-    ...consoleHandlers(() => sourceOf(opened, role)),
+    ...consoleHandlers(() => sourceOf(opened, role, options.transport?.maxFrameBytes)),
   ]
   const handlers = [...(options.handlers ?? []), ...(options.kafka ? brokerHandlers : [])]
   const asked = (part: Parameters<typeof authenticationOf>[0]) => {
@@ -247,9 +247,10 @@ function isWholeCluster(
 function sourceOf(
   store: Store<Controller> | undefined,
   role: BrokerRole | undefined,
+  maxFrameBytes: number | undefined,
 ): BrokerSource | undefined {
   const [replicas, groups] = [role?.broker.replicas, role?.kafka?.groups]
-  return store && replicas && groups && { image: store.image, replicas, groups }
+  return store && replicas && groups && { image: store.image, replicas, groups, maxFrameBytes }
 }
 
 function plaintextAt(address: Address): readonly EndPoint[] {

@@ -128,10 +128,15 @@ async function intoTopic(
     ({ partitionId }) => partitionId,
   )
   const asked = Array.from(existing.keys(), (partitionId) => ({ topicId, partitionId }))
-  for (const broker of brokers.values()) {
-    const ends = await askBroker(client.access, broker, (apis) => apis.logEndOffsets, asked)
-    for (const [index, { partitionId }] of asked.entries()) if (ends[index]! > 0) existing.delete(partitionId)
-  }
+  // A request fits a frame of 256 KiB.
+  const inRequest = 2_000
+  for (const broker of brokers.values())
+    for (let from = 0; from < asked.length; from += inRequest) {
+      const some = asked.slice(from, from + inRequest)
+      const ends = await askBroker(client.access, broker, (apis) => apis.logEndOffsets, some)
+      for (const [index, { partitionId }] of some.entries())
+        if (ends[index]! > 0) existing.delete(partitionId)
+    }
   const assignments = [
     ...Array.from(existing, ([partitionIndex, same]) => ({ partitionIndex, brokerIds: holdersOf(same) })),
     ...assignmentsFor(logs, [...brokers.keys()], {
