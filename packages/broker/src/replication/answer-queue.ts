@@ -19,7 +19,7 @@ export interface OpenResponse {
   readonly answers: readonly NewAnswer[]
   readonly pieces: readonly Piece[]
   /** The bytes of records that the next answer should have at most. The response is full if this is not positive. */
-  readonly room: number
+  room(): number
   /** Adds an answer, or queues it for later responses if it does not fit. */
   add(answer: SizedAnswer): void
 }
@@ -89,9 +89,7 @@ export class AnswerQueue {
     return {
       answers,
       pieces,
-      get room() {
-        return isFull || answers.length >= maxPartitionsPerMessage ? 0 : target - used - partitionBytes
-      },
+      room: () => (isFull || answers.length >= maxPartitionsPerMessage ? 0 : target - used - partitionBytes),
       add: (answer) => {
         if (place(answer)) return
         this.#waiting.push(answer)

@@ -5,7 +5,7 @@ import type { LeaderState } from '../partition/leader-state.ts'
 import { endOfTurn } from '../replicas/replica-log.ts'
 import type { Replica } from '../replicas/replica.ts'
 import { payloadBytes, sliceBatches } from '../storage/batch-list.ts'
-import { AnswerQueue, type SizedAnswer } from './answer-queue.ts'
+import { AnswerQueue, type OpenResponse, type SizedAnswer } from './answer-queue.ts'
 import {
   AnswerKind,
   encodeAnswer,
@@ -88,7 +88,8 @@ export class FetchSession {
       this.#refreshedMs = nowMs
       for (const subscription of this.#stale) this.#ready.add(subscription)
     }
-    return { ...(await this.#respond(maxBytes)), heldMs: heldMs() }
+    const { answers, pieces } = await this.#respond(maxBytes)
+    return { answers, pieces, heldMs: heldMs() }
   }
 
   /** Accepts a position that arrived before the metadata which it belongs to. */
@@ -195,11 +196,11 @@ export class FetchSession {
     })
   }
 
-  async #respond(maxBytes: number): Promise<Omit<NewResponse, 'heldMs'>> {
+  async #respond(maxBytes: number): Promise<OpenResponse> {
     const response = this.#queue.begin(maxBytes)
     const overdueMs = this.#context.clock.now() - longestEarlyMs
     for (const [key, { position, sinceMs }] of this.#early) {
-      if (sinceMs > overdueMs || response.room <= 0) break
+      if (sinceMs > overdueMs || response.room() <= 0) break
       this.#early.delete(key)
       const { topicId, partitionId, leaderEpoch, fetchOffset } = position
       response.add({
@@ -208,7 +209,7 @@ export class FetchSession {
       })
     }
     for (const subscription of this.#ready) {
-      const { room } = response
+      const room = response.room()
       if (room <= 0) break
       this.#remove(subscription)
       const throttle = this.#isThrottled(subscription.replica) ? this.#context.throttle : undefined
@@ -219,7 +220,7 @@ export class FetchSession {
     }
     // A request that arrived during a read is being held, and can take what did not fit.
     if (!this.#queue.isEmpty) this.#release?.()
-    return { answers: response.answers, pieces: response.pieces }
+    return response
   }
 
   async #answer(

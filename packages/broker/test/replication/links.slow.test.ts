@@ -193,7 +193,7 @@ t.test('a follower that fetches without advancing reports that until it advances
   const log = await cluster.storages.get(11)!.open(`${cluster.id.topicId}-0`)
   const read = log.read.bind(log)
   log.read = async (from, maxBytes) =>
-    (await read(from, maxBytes)).map((batch) => ({ ...batch, payload: batchOf(['misplaced']) }))
+    Array.from(await read(from, maxBytes), (batch) => ({ ...batch, payload: batchOf(['misplaced']) }))
   ok(await cluster.append(['b'], { acks: 1 }))
   await cluster.clock.advance(20_000)
   t.same(stalls(cluster), [1, 1])

@@ -136,10 +136,13 @@ export class RecordCluster extends TestCluster {
       api.key === replicaFetchApi.key
         ? { ...api, versions: api.versions.slice(0, (this.fetchVersions.get(id) ?? Infinity) + 1) }
         : api
-    const handlers = replicationHandlers(() => this.processes.get(id)?.broker).map((each) => ({
-      ...each,
-      api: known(each.api),
-    }))
+    const handlers = Array.from(
+      replicationHandlers(() => this.processes.get(id)?.broker),
+      (each) => ({
+        ...each,
+        api: known(each.api),
+      }),
+    )
     this.#servers.set(id, await serveRpc({ transport, address: `broker-${id}:9092`, handlers, clock }))
     const connect: ReplicationOptions['connect'] = ({ host, port }) => {
       const client = rpcClient({ transport, address: `${host}:${port}`, clock, random })

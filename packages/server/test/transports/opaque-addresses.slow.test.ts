@@ -79,7 +79,7 @@ t.test('brokers and tools reach a broker at exactly the address at which it list
       ({ broker }) => broker!.replicas!.status(partition)?.logEndOffset === 1,
     ).length
     const { storage } = await storageOf(
-      { transport: network.transport('tool') } as never,
+      { transport: network.transport('tool') },
       node.store.image.brokers.get(node.id)!,
     )
     t.same(
