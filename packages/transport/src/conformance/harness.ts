@@ -15,7 +15,7 @@ export interface Faults {
 /** A transport under test, new for each scenario. */
 export interface TransportUnderTest {
   readonly transport: Transport
-  /** Its frame limit. A small one, such as 1 MiB, keeps the suite quick. */
+  /** The frame limit that it enforces, whether or not it states one. A small one, such as 1 MiB, keeps the suite quick. */
   readonly maxFrameBytes: number
   /** Returns an unused address, a different one on each call. */
   readonly address: () => Address | Promise<Address>

@@ -14,6 +14,7 @@ import { requestScenarios } from './requests.ts'
 import { rpcScenarios } from './rpc.ts'
 import { runRpcScenario } from './rpc-harness.ts'
 import { securityScenarios } from './security.ts'
+import { statedLimitScenarios } from './stated-limit.ts'
 
 export { clockConformance, randomConformance } from './clock.ts'
 export type { ClockConformanceOptions, ClockUnderTest, RandomConformanceOptions } from './clock.ts'
@@ -30,7 +31,10 @@ export interface TransportConformanceOptions {
 }
 
 /**
- * Registers one test for each rule of the port. A transport that passes them all can be used as any `Transport`.
+ * Registers one test for each rule of the port, including the frame limit that the transport states, if any.
+ *
+ * The suite accepts a limit of any size. A store or a broker also needs frames of 256 KiB or more, and of 16 MiB if the transport
+ * states no limit in `maxFrameBytes`.
  *
  * @returns the names of the scenarios that were skipped because they need an unsupported feature
  */
@@ -43,6 +47,7 @@ export function transportConformance({
   for (const scenario of [
     ...requestScenarios,
     ...limitScenarios,
+    ...statedLimitScenarios,
     ...cancellationScenarios,
     ...lifecycleScenarios,
     ...peerScenarios,

@@ -61,6 +61,7 @@ export function counted(transport: Transport): { transport: Transport; connects:
   return {
     connects: () => count,
     transport: {
+      maxFrameBytes: transport.maxFrameBytes,
       listen: (...given) => transport.listen(...given),
       connect(address, options) {
         count++
