@@ -108,7 +108,10 @@ export async function openNatsTransport({
       })
       if (reply === 'refused') throw new TransportError('TRANSPORT_REFUSED', `no listener is at ${address}`)
       if (reply !== 'accepted')
-        throw new TransportError('TRANSPORT_PROTOCOL', `another program responds on ${subject}`)
+        throw new TransportError(
+          'TRANSPORT_PROTOCOL',
+          `${subject} responds "${reply.slice(0, 100)}" to a connect`,
+        )
       const link = openLink({ remoteAddress: address, own: `${inbox}.client`, other: `${inbox}.listener` })
       const end = new RequestingEnd(link, 65_536)
       link.connect(end)
@@ -136,7 +139,8 @@ export async function openNatsTransport({
   }
 
   function respond(request: Msg): void {
-    const [, inbox = '', address = ''] = /^([\w.-]{1,200}) (.*)$/s.exec(request.string()) ?? []
+    const [, inbox, address] = /^([\w.-]{1,200}) (.*)$/s.exec(request.string()) ?? []
+    if (inbox === undefined || address === undefined) return void request.respond('malformed')
     const accept = listeners.get(address)
     accept?.(inbox)
     request.respond(accept === undefined ? 'refused' : 'accepted')

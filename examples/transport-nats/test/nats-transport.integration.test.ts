@@ -144,6 +144,14 @@ t.test('a name has one owner, which alone listens at its addresses', { skip }, a
     await t.rejects(open(server.address, name), { code: 'TRANSPORT_ADDRESS_INVALID' }, `"${name}"`)
 })
 
+t.test('a connect that the listener cannot parse is not reported as a refusal', { skip }, async (t) => {
+  await using server = await startNats()
+  await using one = await open(server.address, 'one')
+  await one.listen('one', echo)
+  await using client = await openNatsTransport({ servers: server.address, inboxPrefix: 'odd:prefix' })
+  await t.rejects(client.connect('one'), { code: 'TRANSPORT_PROTOCOL' })
+})
+
 t.test('the example program keeps a store on three nodes', { skip }, async (t) => {
   await using server = await startNats()
   const command = [process.execPath, join(import.meta.dirname, '../src/main.ts'), server.address]
