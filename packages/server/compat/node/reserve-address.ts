@@ -30,6 +30,7 @@ export async function reserveAddress(transport: Transport, address: Address): Pr
   return {
     address: listener.address,
     transport: {
+      maxFrameBytes: transport.maxFrameBytes,
       connect: (to, options) => transport.connect(to, options),
       listen: (_address, handle) => {
         handler.resolve(handle)

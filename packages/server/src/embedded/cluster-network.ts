@@ -21,6 +21,7 @@ export class ClusterNetwork {
     const transport = this.#network.transport(hostOf(id))
     this.#nodes.add(id)
     return {
+      maxFrameBytes: transport.maxFrameBytes,
       listen: (...args) => transport.listen(...args),
       connect: async (...args) => {
         const connection = await transport.connect(...args)

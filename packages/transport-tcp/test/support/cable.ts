@@ -17,6 +17,7 @@ export function cabled(transport: Transport): Cabled {
   const unplug = (): void => proxies.forEach((proxy) => proxy.close())
   return {
     transport: {
+      maxFrameBytes: transport.maxFrameBytes,
       listen: (...given) => transport.listen(...given),
       async connect(address, options) {
         const port = Number(address.split(':').at(-1))
