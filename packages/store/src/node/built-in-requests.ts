@@ -22,12 +22,18 @@ import type { StoreNodeOptions } from './node-options.ts'
 import type { Purges } from './purge/purges.ts'
 import type { Replica } from './replica/replica.ts'
 import type { CommandGuard, Guarded } from './rpc/command-guard.ts'
+import type { ResponseRoom } from '../protocol/frame-limit.ts'
+import type { ServePage } from './events/subscription-sessions.ts'
 
 /** A built-in request that any node serves from what it has. */
 interface BuiltInRead extends Guarded {
   readonly name: string
   readonly runsOn: 'any'
-  readonly serve: (request: CommandRequest, asker: Asker | undefined) => Reply | Promise<Reply>
+  readonly serve: (
+    request: CommandRequest,
+    asker: Asker | undefined,
+    room: ResponseRoom,
+  ) => Reply | Promise<Reply>
 }
 
 /** A built-in request to the leader. Without `serve` it goes to the executor, in order with the other commands. */
@@ -89,16 +95,21 @@ export function builtInRequests(
   // The caller may have lost its rights while the page waited for events.
   const page = (
     request: CommandRequest,
-    asker?: Asker,
+    asker: Asker | undefined,
+    { pageBytes }: ResponseRoom,
     signal?: AbortSignal,
     pace?: ReadPace,
   ): Promise<Reply> =>
-    history.serve(request.input, signal, pace).then((reply) => pageRefusal(request, asker) ?? reply)
-  const session: BuiltInRead['serve'] = (request, asker) =>
-    history.sessions.handle(request.input, asker, (input, signal, pace) => {
+    history
+      .serve(request.input, signal, pace, pageBytes)
+      .then((reply) => pageRefusal(request, asker) ?? reply)
+  const session: BuiltInRead['serve'] = (request, asker, room) => {
+    const serve: ServePage = (input, signal, pace) => {
       const added = { ...request, input }
-      return pageRefusal(added, asker) ?? page(added, asker, signal, pace)
-    })
+      return pageRefusal(added, asker) ?? page(added, asker, room, signal, pace)
+    }
+    return history.sessions.handle(request.input, asker, serve, room.pageBytes)
+  }
   const schema = (): Reply => {
     const text = replica.folded.memberSchemas.get(recordedSchemaId) ?? '{}'
     return { kind: 'answered', answer: Buffer.from(text), offset: 0 }
@@ -113,7 +124,7 @@ export function builtInRequests(
       name: consumerReadCommand,
       runsOn: 'any',
       needs: surveyNeeds,
-      serve: ({ input }) => survey.serve(input),
+      serve: ({ input }, _, { pageBytes }) => survey.serve(input, pageBytes),
     },
     { name: purgeCommand, runsOn: 'leader', needs: purgeNeeds, serve: ({ input }) => purges.answer(input) },
     { name: historyCommand, runsOn: 'leader', needs: nodesOnly, serve: ({ input }) => history.answer(input) },
@@ -130,7 +141,7 @@ export function builtInRequests(
       name: inspectCommand,
       runsOn: 'any',
       needs: inspectionNeeds,
-      serve: ({ input }) => inspector.serve(input),
+      serve: ({ input }, _, room) => inspector.serve(input, room),
     })
   return new Map(requests.map((request) => [request.name, request]))
 }

@@ -10,7 +10,6 @@ import {
 } from '../protocol/history/history-state.ts'
 import {
   decodePageRequest,
-  encodePage,
   historyCommand,
   historyRequests,
   type Page,
@@ -47,6 +46,8 @@ import { SubscriptionSessions } from './events/subscription-sessions.ts'
 import type { TagComparison } from '../client/events/tags/tag-comparison.ts'
 import { withStandingTags } from './events/standing-tags.ts'
 import { bounds, type Trouble, troubleOf } from '../problems/problem.ts'
+import { payloadBytes } from '../protocol/frame-limit.ts'
+import { encodeFitting } from './events/fit-page.ts'
 
 /** Dependencies of an {@link EventHistory}. */
 export interface EventHistoryOptions extends PartOptions {
@@ -234,7 +235,7 @@ export class EventHistory {
 
   /** The checks for a new term of this node. */
   newChecks(): CallChecks | undefined {
-    const { engine, replica, clock, commandTimeoutMs, authorization } = this.#options
+    const { engine, replica, clock, commandTimeoutMs, authorization, limits } = this.#options
     const { indexer, comparison } = this
     const history = () => replica.history
     const committed = () => replica.folded.state.offset
@@ -242,8 +243,10 @@ export class EventHistory {
     const hasAuthorization = authorization !== undefined
     const parts = { catalog: engine.events, comparison, history, committed, clock, waitMs, hasAuthorization }
     const recorded = { recordedNames: () => this.recordedNames, recordedMasks: () => this.#recorded.masked }
+    const maxEventBytes = payloadBytes(limits.maxFrameBytes)
     return (this.#checks =
-      indexer && new CallChecks({ ...parts, ...recorded, engine, indexer, cache: this.entities }))
+      indexer &&
+      new CallChecks({ ...parts, ...recorded, engine, indexer, maxEventBytes, cache: this.entities }))
   }
 
   /** `executor` is given if this node leads. */
@@ -309,12 +312,12 @@ export class EventHistory {
   }
 
   /** Responds to another process's request for a page. @param pace - that of its session, if it has one */
-  async serve(input: Uint8Array, signal?: AbortSignal, pace?: ReadPace): Promise<Reply> {
+  async serve(input: Uint8Array, signal?: AbortSignal, pace?: ReadPace, maxBytes = Infinity): Promise<Reply> {
     const request = { ...decodePageRequest(input), isOfSubscription: pace !== undefined }
     // A process of an earlier release counts as having the tags of this one.
     const page = request.claim ? this.#pages.page(request, signal, pace) : this.reader.page(request, signal)
     const answer = await page.then(
-      (found) => encodePage(this.#forOtherProcess(found, request), request),
+      (found) => encodeFitting(this.#forOtherProcess(found, request), request, maxBytes),
       (error: unknown) => {
         if (error instanceof StoreError) return encodeRejection(error)
         throw error

@@ -20,7 +20,7 @@ export interface CallingParts {
 
 /** Sends the commands of a node to itself or to the leader. */
 export function nodeCaller(
-  { engine, ordering, clock, random, commandTimeoutMs }: StoreNodeOptions<any>,
+  { engine, ordering, clock, random, commandTimeoutMs, limits }: StoreNodeOptions<any>,
   { meter, tracer, migrations, offset, answer, beforeSending }: CallingParts,
 ): Caller {
   const forward = forwardThrough(
@@ -28,6 +28,7 @@ export function nodeCaller(
     engine,
     () => meter?.add('store_forwarded_commands', 1),
     () => tracer.wantsTimes,
+    limits.maxFrameBytes,
   )
   return new Caller({
     clock,

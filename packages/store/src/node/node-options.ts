@@ -15,6 +15,7 @@ import type { ArchiveStatus } from '../protocol/status.ts'
 import type { Replica } from './replica/replica.ts'
 import type { CallMetrics } from '../client/calls/tracer.ts'
 import type { Reply } from '../protocol/reply.ts'
+import type { ResponseRoom } from '../protocol/frame-limit.ts'
 
 /** Dependencies of a `StoreNode`. */
 export interface StoreNodeOptions<D extends Definition> {
@@ -58,7 +59,7 @@ export interface StoreNodeOptions<D extends Definition> {
   /** See the option of `openStore`. */
   readonly slowCommandMs?: number | undefined
   /** Responds to the requests of tools, once they are authorized. @default they fail as unknown commands */
-  readonly inspector?: { serve(input: Uint8Array): Promise<Reply> }
+  readonly inspector?: { serve(input: Uint8Array, room: ResponseRoom): Promise<Reply> }
   /** Closes what serves this node to others, before the node releases its files. */
   readonly release?: () => Promise<void>
 }

@@ -10,6 +10,7 @@ import { CommandGuard } from './rpc/command-guard.ts'
 import { readLocally } from './rpc/local-read.ts'
 import { DefaultCheck } from './schema/default-check.ts'
 import type { MigrationRunner } from './schema/migration-runner.ts'
+import type { ResponseRoom } from '../protocol/frame-limit.ts'
 
 /** Dependencies of a {@link RequestHandler}. */
 export interface RequestHandlerOptions extends BuiltInParts {
@@ -40,11 +41,16 @@ export class RequestHandler {
   }
 
   /** Handles a read of `state` or of the events, on any node. */
-  read(request: CommandRequest, state: State, asker: Asker | undefined): Reply | Promise<Reply> {
+  read(
+    request: CommandRequest,
+    state: State,
+    asker: Asker | undefined,
+    room: ResponseRoom,
+  ): Reply | Promise<Reply> {
     const builtIn = this.#builtIn.get(request.command)
     const refusal = this.#guard?.refusal(request, asker, builtIn)
     if (refusal !== undefined) return refusal
-    if (builtIn?.runsOn === 'any') return builtIn.serve(request, asker)
+    if (builtIn?.runsOn === 'any') return builtIn.serve(request, asker, room)
     return readLocally(this.#options.engine, state, askedBy(request, asker), this.#readPorts)
   }
 

@@ -55,6 +55,8 @@ import { NodeStatus } from './node-status.ts'
 import { Purges } from './purge/purges.ts'
 import { Tracer } from '../client/calls/tracer.ts'
 import { anonymous } from '@quorate/transport'
+import { payloadBytes } from '../protocol/frame-limit.ts'
+import { fitResponse } from '../protocol/messages/fit-response.ts'
 
 /**
  * One node of a store. It connects the stages that a command passes through:
@@ -280,18 +282,24 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   /** Handles a message of another node or a client. @param asker - undefined if it may do everything */
-  answer(message: Uint8Array, asker: Asker | undefined): Promise<Uint8Array> {
-    return dispatchMessage(message, {
+  async answer(message: Uint8Array, asker: Asker | undefined): Promise<Uint8Array> {
+    const maxFrameBytes = asker?.maxFrameBytes ?? this.#options.limits.maxFrameBytes
+    const maxBytes = payloadBytes(maxFrameBytes)
+    const response = await dispatchMessage(message, {
       command: (request) => this.#requests.answer(request, asker),
       read: (request) => {
         this.#lifetime.assertOpen()
-        return this.#requests.read(request, this.#published.newest.current, asker)
+        return this.#requests.read(request, this.#published.newest.current, asker, {
+          maxBytes,
+          pageBytes: maxBytes,
+        })
       },
       view: () => ({ ...this.members.view(), offset: this.offset, stateHash: this.stateHash }),
       status: () => this.status(),
       readiness: () => this.#status.readiness,
       audit: (report) => this.#auditor.answer(report),
     })
+    return fitResponse(message, response, maxFrameBytes)
   }
 
   /** The last that the backend has told. */

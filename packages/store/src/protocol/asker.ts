@@ -10,6 +10,8 @@ export interface Asker {
    * forwards its commands to the leader.
    */
   readonly reachedAt?: Address
+  /** The frame limit of that listener, which may differ from the one between the nodes. */
+  readonly maxFrameBytes?: number
 }
 
 /** `request` with its caller: the sender, unless the sender forwards it for another principal. */

@@ -137,6 +137,12 @@ export interface Ordering extends AsyncDisposable {
   readonly nodeId: number
   /** Bytes of records, and separately of results, that end a batch. @default 1_048_576 */
   readonly maxBatchBytes?: number
+  /**
+   * The `maxFrameBytes` of the transport behind `ask` and `append`. The store fits its messages and batches to a limit of 256 KiB
+   * or more.
+   * @default none
+   */
+  readonly maxFrameBytes?: number | undefined
   /** Why appends currently fail, if the backend knows. A command that times out reports it as its cause. */
   readonly appendFailure?: Error | undefined
   /**

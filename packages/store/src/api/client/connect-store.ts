@@ -114,10 +114,14 @@ export function connectStore<D extends Definition>(
       caller.leadership({ ...found, isOwn: false })
     },
   })
-  const forwarder = new Forwarder((leaderId, request) => {
-    if (leader?.leaderId !== leaderId) throw new Error(`the address of node ${leaderId} is unknown`)
-    return ask(leader.address, request)
-  })
+  const forwarder = new Forwarder(
+    (leaderId, request) => {
+      if (leader?.leaderId !== leaderId) throw new Error(`the address of node ${leaderId} is unknown`)
+      return ask(leader.address, request)
+    },
+    undefined,
+    transport.maxFrameBytes,
+  )
   const send = async (leaderId: number, request: CommandRequest): Promise<Reply> => {
     // A silent leader may have been replaced. Asking it again is harmless.
     const late = repeat(clock, lateAnswerMs, () => finder.search())

@@ -1,6 +1,7 @@
 import { errorCode } from '@quorate/base'
 import { assertAuthorized } from '../../protocol/assert-authorized.ts'
 import { StoreError } from '../../errors.ts'
+import { assertFitted } from '../../protocol/frame-limit.ts'
 
 /**
  * Uses one node for as long as it responds, so that reads do not jump back and forth, and then the next.
@@ -17,7 +18,7 @@ export class SteadyNode<Place extends string> {
     this.#ask = ask
   }
 
-  /** Tries each node at most once. @throws STORE_NOT_AUTHORIZED; STORE_UNREACHABLE, whose `cause` is a refused login if there was one */
+  /** Tries each node at most once. @throws STORE_NOT_AUTHORIZED, STORE_INPUT_TOO_LARGE, STORE_RESULT_TOO_LARGE; STORE_UNREACHABLE, whose `cause` is a refused login if there was one */
   async ask(request: Uint8Array): Promise<Uint8Array> {
     const failures: string[] = []
     let cause: unknown
@@ -32,6 +33,7 @@ export class SteadyNode<Place extends string> {
         return answer
       } catch (error) {
         assertAuthorized(error)
+        assertFitted(error)
         if (['RPC_LOGIN_FAILED', 'RPC_NOT_AUTHENTICATED'].includes(errorCode(error) ?? '')) cause = error
         if (errorCode(error) === 'RPC_INTERNAL') internal = error
         failures.push(`${place}: ${(error as Error).message}`)

@@ -10,8 +10,14 @@ export interface BackupSessionsOptions {
   readonly logger: Logger
 }
 
-interface Session {
+interface Source {
   readonly pieces: AsyncGenerator<Uint8Array, unknown, undefined>
+  /** What the last page has left of a piece. */
+  rest: Uint8Array
+}
+
+interface Session {
+  readonly source: Source
   readonly stop: AbortController
   /** The number of `page`, which is kept until the client asks for the next. */
   number: number
@@ -24,7 +30,7 @@ export const pageKinds = { notReady: 0, more: 1, last: 2 } as const
 
 /** Each holds an image, and perhaps a temporary file with all events. */
 const maxSessions = 2
-const pageBytes = 524_288
+const maxPageBytes = 524_288
 /** Well below a client's timeout. Collecting the events of a large store takes minutes. */
 const waitMs = 1_000
 const idleMs = 60_000
@@ -38,24 +44,25 @@ export class BackupSessions {
     this.#options = options
   }
 
-  /** @returns its id @throws STORE_OVERLOADED */
-  begin(): string {
+  /** @param maxBytes - of the first page @returns its id @throws STORE_OVERLOADED */
+  begin(maxBytes: number = Infinity): string {
     if (this.#sessions.size >= maxSessions) {
       const message = `this node is sending ${maxSessions} backups already; one that nobody reads ends after a minute`
       throw new StoreError('STORE_OVERLOADED', message)
     }
     const id = randomId(this.#options.random)
     const stop = new AbortController()
-    const pieces = sliced(this.#options.take(stop.signal))
-    this.#sessions.set(id, { pieces, stop, number: 0, page: nextPage(pieces) })
+    const source: Source = { pieces: this.#options.take(stop.signal), rest: new Uint8Array() }
+    this.#sessions.set(id, { source, stop, number: 0, page: nextPage(source, maxBytes) })
     this.#used(id)
     return id
   }
 
   /** @throws STORE_BACKUP_EXPIRED, and what `backupStore` throws */
-  async read(id: string, number: number): Promise<Uint8Array> {
+  async read(id: string, number: number, maxBytes: number = Infinity): Promise<Uint8Array> {
     const session = this.#used(id)
-    if (number === session.number + 1) Object.assign(session, { number, page: nextPage(session.pieces) })
+    if (number === session.number + 1)
+      Object.assign(session, { number, page: nextPage(session.source, maxBytes) })
     if (number !== session.number) throw expired()
     return within(this.#options.clock, waitMs, session.page, Uint8Array.of(pageKinds.notReady))
   }
@@ -66,7 +73,7 @@ export class BackupSessions {
     this.#sessions.delete(id)
     session?.cancelExpiry?.()
     session?.stop.abort(expired())
-    await session?.pieces
+    await session?.source.pieces
       .return(undefined)
       .catch((err: unknown) => this.#options.logger.warn({ err }, 'cannot release a backup'))
   }
@@ -84,27 +91,25 @@ export class BackupSessions {
   }
 }
 
-/** One piece can have 16 MiB, which is more than a transport may carry. */
-async function* sliced(pieces: Session['pieces']): Session['pieces'] {
-  for await (const piece of pieces)
-    for (let at = 0; at < piece.length; at += pageBytes) yield piece.subarray(at, at + pageBytes)
-  return undefined
-}
-
-function nextPage(pieces: Session['pieces']): Promise<Uint8Array> {
-  const page = collect(pieces)
+function nextPage(source: Source, maxBytes: number): Promise<Uint8Array> {
+  const page = collect(source, Math.min(maxBytes, maxPageBytes))
   // The client's next read gets the failure.
   page.catch(() => undefined)
   return page
 }
 
-async function collect(pieces: Session['pieces']): Promise<Uint8Array> {
+async function collect(source: Source, maxBytes: number): Promise<Uint8Array> {
   const all: Uint8Array[] = []
-  for (let bytes = 0; bytes < pageBytes; await afterOthers()) {
-    const next = await pieces.next()
-    if (next.done === true) return Buffer.concat([Uint8Array.of(pageKinds.last), ...all])
-    all.push(next.value)
-    bytes += next.value.length
+  for (let left = maxBytes; left > 0; await afterOthers()) {
+    if (source.rest.length === 0) {
+      const next = await source.pieces.next()
+      if (next.done === true) return Buffer.concat([Uint8Array.of(pageKinds.last), ...all])
+      source.rest = next.value
+    }
+    const part = source.rest.subarray(0, left)
+    source.rest = source.rest.subarray(part.length)
+    all.push(part)
+    left -= part.length
   }
   return Buffer.concat([Uint8Array.of(pageKinds.more), ...all])
 }

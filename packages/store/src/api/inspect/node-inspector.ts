@@ -5,6 +5,7 @@ import { failure, type Reply } from '../../protocol/reply.ts'
 import { backupOf } from '../backup/backup-store.ts'
 import { BackupSessions } from './backup-sessions.ts'
 import { rowsOf, tablesOf } from './node-rows.ts'
+import type { ResponseRoom } from '../../protocol/frame-limit.ts'
 
 /** Responds to the requests of tools, which have no definition, with what this node's definition decodes. */
 export class NodeInspector {
@@ -16,9 +17,9 @@ export class NodeInspector {
     this.#backups = new BackupSessions({ ...ports, take: (signal) => backupOf(node(), undefined, signal) })
   }
 
-  async serve(input: Uint8Array): Promise<Reply> {
+  async serve(input: Uint8Array, room: ResponseRoom): Promise<Reply> {
     try {
-      const result = await this.#resultOf(decodeInspection(input))
+      const result = await this.#resultOf(decodeInspection(input), room)
       const answer = result instanceof Uint8Array ? result : Buffer.from(JSON.stringify(result))
       return { kind: 'answered', answer, offset: 0 }
     } catch (error) {
@@ -30,20 +31,20 @@ export class NodeInspector {
     return this.#backups.close()
   }
 
-  async #resultOf(request: Inspection): Promise<object> {
+  async #resultOf(request: Inspection, { maxBytes, pageBytes }: ResponseRoom): Promise<object> {
     const node = this.#node()
     if ('allowStale' in request && !request.allowStale) await node.barrier()
     switch (request.kind) {
       case 'tables':
         return tablesOf(node)
       case 'rows':
-        return rowsOf(node, request)
+        return rowsOf(node, request, maxBytes)
       case 'begin-backup':
         // It throws if the node has closed during the barrier.
         node.replicated()
-        return { id: this.#backups.begin() }
+        return { id: this.#backups.begin(pageBytes) }
       case 'read-backup':
-        return this.#backups.read(request.id, request.page)
+        return this.#backups.read(request.id, request.page, pageBytes)
       case 'end-backup':
         return this.#backups.end(request.id).then(() => ({}))
     }

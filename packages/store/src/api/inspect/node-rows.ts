@@ -18,8 +18,8 @@ interface Owner {
 type TableView = Iterable<AnyRow> &
   Partial<Ordered<Key, AnyRow>> & { readonly size: number; get(key: Key): AnyRow | undefined }
 
-/** A page ends with the row that passes this many characters of JSON. */
-const maxPageLength = 1_048_576
+/** A page ends with the row that passes this many bytes of JSON. */
+const maxPageBytes = 1_048_576
 
 /** The tables and values of a node, and those of the projections that run on it. */
 export function tablesOf(node: StoreNode<any>): TableDescription[] {
@@ -43,8 +43,8 @@ function descriptionOf(owner: Owner, slot: Slot, projection: string | undefined)
   }
 }
 
-/** Some rows in the order of their keys. @throws STORE_TABLE_UNKNOWN, STORE_QUERY_INVALID */
-export function rowsOf(node: StoreNode<any>, request: InspectionOf<'rows'>): RowsPage {
+/** Some rows in the order of their keys: one, and as many more as fit into `maxBytes`. @throws STORE_TABLE_UNKNOWN, STORE_QUERY_INVALID */
+export function rowsOf(node: StoreNode<any>, request: InspectionOf<'rows'>, maxBytes: number): RowsPage {
   const { table: name, projection, key: texts, after, limit } = request
   const owner = projection === undefined ? node : node.projections.running.get(projection)
   const slot = owner && shownSlots(owner).find((each) => each.name === name)
@@ -66,19 +66,25 @@ export function rowsOf(node: StoreNode<any>, request: InspectionOf<'rows'>): Row
     )
   if (table === undefined) return { offset, fields, rows: [{ value: toJson(view) }], hasMore: false }
   const rows: RowsPage['rows'] = []
-  let length = 0
-  let last = undefined as AnyRow | undefined
+  const keyOf = (row: AnyRow): KeyPart[] => key.map((field) => row[field] as KeyPart)
+  let bytes = jsonBytes(fields)
+  let last: AnyRow | undefined
   for (const row of matching(view as TableView, table, request)) {
-    if (rows.length >= limit || length >= maxPageLength) {
-      const next = table.rows === undefined && { next: key.map((field) => last![field] as KeyPart) }
-      return { offset, fields, rows, hasMore: true, ...next }
-    }
     // A row is no value of its own, so a field may be called `$date`.
-    const present = Object.entries((last = row)).filter(([, value]) => value !== undefined)
-    rows.push(Object.fromEntries(present.map(([field, value]) => [field, toJson(value)])))
-    length += JSON.stringify(rows.at(-1)).length
+    const present = Object.entries(row).filter(([, value]) => value !== undefined)
+    const json = Object.fromEntries(present.map(([field, value]) => [field, toJson(value)]))
+    const isFull = rows.length >= limit || bytes >= maxPageBytes
+    bytes += jsonBytes(json) + 1
+    if (last !== undefined && (isFull || bytes + jsonBytes(keyOf(row)) > maxBytes))
+      return { offset, fields, rows, hasMore: true, ...(table.rows === undefined && { next: keyOf(last) }) }
+    rows.push(json)
+    last = row
   }
   return { offset, fields, rows, hasMore: false }
+}
+
+function jsonBytes(value: unknown): number {
+  return Buffer.byteLength(JSON.stringify(value))
 }
 
 function* matching(

@@ -42,6 +42,7 @@ export function guardRollback(
       failed: ordering.failed,
       append: (bytes: Uint8Array) => ordering.append(bytes),
       follow: async (given: Follower) => void (copying = given),
+      maxFrameBytes: ordering.maxFrameBytes,
       ...(ordering.maxBatchBytes !== undefined && { maxBatchBytes: ordering.maxBatchBytes }),
     }
     const copy = new StoreCopy({ ordering: target, clock, random, code: 'STORE_RESTORE_FAILED' })

@@ -98,5 +98,8 @@ function paced(
   const quorum = pacedTransport(link.quorum, pacing)
   // A command completes when its writes have been fetched.
   const ask: CommandLink['ask'] = (to, message) => link.ask(to, message).finally(() => quorum.hurry())
-  return { quorum, commands: { ask, serve: (answer) => link.serve(answer) } }
+  return {
+    quorum,
+    commands: { maxFrameBytes: link.maxFrameBytes, ask, serve: (answer) => link.serve(answer) },
+  }
 }

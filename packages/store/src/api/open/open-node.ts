@@ -21,6 +21,7 @@ import { Archiver } from '../../archive/archiver.ts'
 import { NodeInspector } from '../inspect/node-inspector.ts'
 import { bothMetrics, handedOver, monitored, type MonitoredStore, monitorPort } from './monitor.ts'
 import { serveClients } from './serve-clients.ts'
+import { minFrameBytes } from '../../protocol/frame-limit.ts'
 
 /** How far back subscribers can resume. */
 const stepLimits = { maxSteps: 1_024, maxBytes: 16_777_216, maxStateBytes: 65_536 }
@@ -39,12 +40,14 @@ export async function openNode<D extends Definition>(
     ...stepLimits,
     maxPendingCommands,
     maxImageBytes: options.maxImageBytes,
+    maxFrameBytes: ordering.maxFrameBytes,
     heap: processHeap(),
     // A shared log may lower its limit while the store runs.
     get maxBatchBytes(): number {
       return ordering.maxBatchBytes ?? maxBatchBytes
     },
   }
+  warnOfSmallFrames(ordering, options)
   const ports = { clock, random, logger, ...(metrics === undefined ? {} : { metrics }) }
   const served = closers()
   const indexPlace = indexPlaceOf(options)
@@ -97,6 +100,14 @@ export async function openNode<D extends Definition>(
     const cause = isInstance(error, Error) ? error.cause : undefined
     throw errorCode(cause) === 'STORE_DEFINITION_CHANGED' ? cause : error
   }
+}
+
+function warnOfSmallFrames(ordering: Ordering, { clientListeners, logger }: ValidOptions): void {
+  const stated = [ordering, ...clientListeners.map(({ transport }) => transport)]
+  const maxFrameBytes = Math.min(...stated.map((each) => each?.maxFrameBytes ?? Infinity))
+  if (maxFrameBytes >= minFrameBytes) return
+  const message = `a transport limits frames to ${maxFrameBytes} bytes, so large commands and reads may stall; raise its maxFrameBytes to ${minFrameBytes}`
+  logger.warn({ code: 'STORE_FRAME_LIMIT_LOW', maxFrameBytes }, message)
 }
 
 function listenersOf(options: ValidOptions): Pick<MonitoredStore, 'authentications' | 'address'> {

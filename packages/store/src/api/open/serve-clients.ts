@@ -34,7 +34,11 @@ export async function serveClients(
     link.serve(async (message, asker) => {
       if (message[0] === messageType.members) return noMembers
       const leadership = node.leadership ?? { term: 0, leaderId: undefined, isOwn: false }
-      const leader = { ...leadership, ask: ordering.ask.bind(ordering) }
+      const leader = {
+        ...leadership,
+        maxFrameBytes: ordering.maxFrameBytes,
+        ask: ordering.ask.bind(ordering),
+      }
       return (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker)
     })
 }

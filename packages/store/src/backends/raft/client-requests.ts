@@ -1,6 +1,16 @@
 import { RpcError } from '@quorate/transport'
 import type { Asker } from '../../protocol/asker.ts'
-import { handedOn } from '../../protocol/messages/command-messages.ts'
+import { inputTooLarge, payloadBytes } from '../../protocol/frame-limit.ts'
+import { failure } from '../../protocol/reply.ts'
+import {
+  bundledBytes,
+  type BundledReply,
+  decodeReplies,
+  decodeRequests,
+  encodeReplies,
+  encodeRequests,
+  handedOn,
+} from '../../protocol/messages/command-messages.ts'
 import { encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 
@@ -10,6 +20,8 @@ export interface LeaderAccess {
   readonly leaderId: number | undefined
   /** Whether it is this node. */
   readonly isOwn: boolean
+  /** The frame limit of `ask`. */
+  readonly maxFrameBytes: number | undefined
   readonly ask: (leaderId: number, message: Uint8Array) => Promise<Uint8Array>
 }
 
@@ -38,10 +50,40 @@ export function answerClient(
     case messageType.members:
       return isOwn || leaderId === undefined ? undefined : requestFromLeader(leader, leaderId, message)
     default:
-      return isOwn || leaderId === undefined
-        ? undefined
-        : requestFromLeader(leader, leaderId, handedOn(message, asker))
+      return isOwn || leaderId === undefined ? undefined : handOn(leader, leaderId, message, asker)
   }
+}
+
+/** A client listener may accept larger frames than the leader. The client asks again for the commands that did not fit. */
+async function handOn(
+  leader: LeaderAccess,
+  leaderId: number,
+  bundle: Uint8Array,
+  asker: Asker,
+): Promise<Uint8Array> {
+  const maxBytes = payloadBytes(leader.maxFrameBytes)
+  if (bundle.length <= maxBytes) return requestFromLeader(leader, leaderId, handedOn(bundle, asker))
+  const requests = decodeRequests(bundle)
+  const replies: BundledReply[] = requests.map(() => ({ kind: 'pending' }))
+  const sent: number[] = []
+  let left = maxBytes
+  for (const [index, request] of requests.entries()) {
+    const { command } = request
+    const bytes = bundledBytes(request)
+    if (bytes > maxBytes)
+      replies[index] = failure(command, inputTooLarge(`the input of ${command}`, bytes, maxBytes))
+    else if ((left -= bytes) >= 0) sent.push(index)
+  }
+  const wantsTimes = requests[0]?.wantsTimes
+  if (sent.length > 0) {
+    const part = encodeRequests(
+      sent.map((index) => requests[index]!),
+      wantsTimes,
+    )
+    const response = await requestFromLeader(leader, leaderId, handedOn(part, asker))
+    for (const [at, reply] of decodeReplies(response).entries()) replies[sent[at]!] = reply
+  }
+  return encodeReplies(replies, wantsTimes)
 }
 
 async function requestFromLeader(

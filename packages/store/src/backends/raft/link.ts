@@ -22,6 +22,7 @@ import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { CommandLink } from './raft-ordering.ts'
 import type { ClientListener } from './client-listener.ts'
 import { type Delivery, executeApi } from '../../protocol/command-api.ts'
+import { fitResponse } from '../../protocol/messages/fit-response.ts'
 
 /** Options of {@link openLink}. */
 export interface LinkOptions {
@@ -79,13 +80,19 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
   const quorum = parts.add(rpcTransport({ peers: addresses, connect, ...(nodeOf && { nodeOf }) }))
   let answer: ((request: Uint8Array, asker: Asker) => Promise<Uint8Array>) | undefined
   /** `reachedAt`: see `Asker`. */
-  const execute = (reachedAt: () => Address | undefined): HandledApi =>
-    handle(executeApi, (request, { principal, peer: { remoteAddress } }) => {
+  const execute = (reachedAt: () => Address | undefined, own?: Transport): HandledApi =>
+    handle(executeApi, async (request, { principal, peer: { remoteAddress } }) => {
       assertMeant(request, clusterId)
       if (answer === undefined)
         throw new RpcError('NODE_NOT_READY', 'the node is starting', {}, { retriable: true })
       const address = reachedAt()
-      return answer(request.message, { principal, remoteAddress, ...(address && { reachedAt: address }) })
+      const response = await answer(request.message, {
+        principal,
+        remoteAddress,
+        ...(address && { reachedAt: address }),
+        ...(own && { maxFrameBytes: own.maxFrameBytes ?? Infinity }),
+      })
+      return fitResponse(request.message, response, (own ?? transport).maxFrameBytes)
     })
   const serve = async (
     at: Pick<RpcServerOptions, 'address' | 'handlers' | 'transport'>,
@@ -114,13 +121,14 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
         )
   for (const own of clientListeners) {
     let address = own.advertised ?? own.listen
-    const handled = [execute(() => address), ...handlers]
+    const handled = [execute(() => address, own.transport ?? transport), ...handlers]
     const at = { transport: own.transport ?? transport, address: own.listen, handlers: handled }
     const { address: chosen } = await serve(at, own.authentication)
     address = own.advertised ?? chosen
   }
   return {
     quorum,
+    maxFrameBytes: transport.maxFrameBytes,
     address: server?.address,
     ask: (to, message) =>
       quorum.client(to).request(executeApi, { clusterId, message }, { timeoutMs: commandTimeoutMs }),

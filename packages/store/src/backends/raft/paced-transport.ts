@@ -15,6 +15,7 @@ export interface PacingOptions {
 
 /** A transport whose fetches may wait. */
 export interface PacedTransport extends RaftTransport {
+  readonly maxFrameBytes?: number | undefined
   /** A local caller is waiting for a commit, so the next fetches are not delayed. */
   hurry(): void
 }
@@ -24,7 +25,7 @@ export interface PacedTransport extends RaftTransport {
  * responses. Single changes, reads and a lagging node are not delayed. To Raft it looks like a slower network.
  */
 export function pacedTransport(
-  transport: RaftTransport,
+  transport: Omit<PacedTransport, 'hurry'>,
   { clock, intervalMs, isObserver }: PacingOptions,
 ): PacedTransport {
   /** When the next fetch would go if there were no bursts. */
@@ -50,6 +51,7 @@ export function pacedTransport(
     if (isClosed) throw new DeliveryError('unreachable', 'this node was closed')
   }
   return {
+    maxFrameBytes: transport.maxFrameBytes,
     hurry,
     serve(handler) {
       const stop = transport.serve(handler)

@@ -46,6 +46,8 @@ import { type QuorumFacts, quorumTroubles } from './quorum-health.ts'
 
 /** Carries commands between the nodes of a store, beside Raft's messages. */
 export interface CommandLink {
+  /** The limit that its transport states. */
+  readonly maxFrameBytes?: number | undefined
   /** Sends `request` to another node, at most once. @throws if no response arrived */
   ask(to: NodeId, request: Uint8Array): Promise<Uint8Array>
   /** Sets the handler of other nodes' requests; see `Ordering`. */
@@ -99,6 +101,7 @@ export interface RaftOrderingOptions {
 export class RaftOrdering implements Ordering {
   readonly nodeId: NodeId
   readonly retainsHistory = true
+  readonly maxFrameBytes: number | undefined
   readonly failed: Promise<Error>
   readonly #options: RaftOrderingOptions
   readonly #fail: (error: Error) => void
@@ -116,6 +119,7 @@ export class RaftOrdering implements Ordering {
   constructor(options: RaftOrderingOptions) {
     this.#options = options
     this.nodeId = options.raft.id
+    this.maxFrameBytes = options.link?.maxFrameBytes
     const failed = Promise.withResolvers<Error>()
     this.failed = failed.promise
     reportHealth(this, { troubles: () => this.#troubles(), isReady: () => this.#isReady })
@@ -361,7 +365,13 @@ export class RaftOrdering implements Ordering {
 
   get #leader(): LeaderAccess {
     const { term, leaderId, isOwn } = this.#told(this.raft.leadership)
-    return { term, leaderId, isOwn, ask: (to, message) => this.ask(to, message) }
+    return {
+      term,
+      leaderId,
+      isOwn,
+      maxFrameBytes: this.maxFrameBytes,
+      ask: (to, message) => this.ask(to, message),
+    }
   }
 
   #told({ epoch, leaderId }: RaftLeadership): Leadership {

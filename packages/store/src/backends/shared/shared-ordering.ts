@@ -62,6 +62,7 @@ export function sharedOrdering(
 
 class SharedOrdering implements Ordering {
   readonly nodeId: number
+  readonly maxFrameBytes: number | undefined
   readonly within?: (transaction: object) => OrderingTransaction
   readonly failed: Promise<Error>
   readonly #fail: (error: Error) => void
@@ -101,6 +102,7 @@ class SharedOrdering implements Ordering {
 
   constructor(log: SharedLog | PagedSharedLog, settings: SharedOrderingSettings, hasOwnLogger: boolean) {
     const { clock, random, logger, transport = tcp({ clock, logger }) } = settings
+    this.maxFrameBytes = transport.maxFrameBytes
     this.#log = log
     this.#settings = settings
     this.nodeId = 1 + Math.floor(random() * 2 ** 52)

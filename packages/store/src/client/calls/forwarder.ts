@@ -1,6 +1,8 @@
 import { errorCode, Turn } from '@quorate/base'
-import type { CommandRequest, Reply } from '../../protocol/reply.ts'
+import { inputTooLarge, payloadBytes } from '../../protocol/frame-limit.ts'
+import { type CommandRequest, failure, type Reply } from '../../protocol/reply.ts'
 import {
+  bundledBytes,
   type BundledReply,
   decodeReplies,
   decodeRequests,
@@ -10,33 +12,43 @@ import {
 
 interface PendingCommand {
   readonly request: CommandRequest
+  readonly bytes: number
   readonly resolve: (reply: Reply) => void
   readonly reject: (error: Error) => void
 }
 
-/** Forwards commands to the leader. Those of one event-loop tick, session and caller share a message. */
+/** Forwards commands to the leader. Those of one event-loop tick, session and caller share a message, as far as they fit a frame. */
 export class Forwarder {
   readonly #ask: (leaderId: number, request: Uint8Array) => Promise<Uint8Array>
   readonly #turn = new Turn(() => this.#send())
   #waiting = new Map<number, PendingCommand[]>()
 
   readonly #wantsTimes: () => boolean
+  readonly #maxBytes: number
   /** The term of a leader whose release does not understand a request for times. */
   #plainTerm: number | undefined
 
   constructor(
     ask: (leaderId: number, request: Uint8Array) => Promise<Uint8Array>,
     wantsTimes = (): boolean => false,
+    maxFrameBytes?: number,
   ) {
     this.#ask = ask
     this.#wantsTimes = wantsTimes
+    this.#maxBytes = payloadBytes(maxFrameBytes)
   }
 
   /** @throws the error that prevented a response; the command may still have been executed */
   forward(leaderId: number, request: CommandRequest): Promise<Reply> {
+    const { command } = request
+    const bytes = bundledBytes(request)
+    if (bytes > this.#maxBytes)
+      return Promise.resolve(
+        failure(command, inputTooLarge(`the input of ${command}`, bytes, this.#maxBytes)),
+      )
     return new Promise((resolve, reject) => {
       const others = this.#waiting.get(leaderId)
-      const waiting = { request, resolve, reject }
+      const waiting = { request, bytes, resolve, reject }
       if (others === undefined) this.#waiting.set(leaderId, [waiting])
       else others.push(waiting)
       this.#turn.touch()
@@ -59,8 +71,21 @@ export class Forwarder {
       const sessions = Map.groupBy(waiting, ({ request }) => request.session)
       for (const session of sessions.values())
         for (const bundle of Map.groupBy(session, ({ request }) => request.onBehalfOf).values())
-          void this.#exchange(leaderId, bundle)
+          this.#sendInFrames(leaderId, bundle)
     }
+  }
+
+  #sendInFrames(leaderId: number, commands: readonly PendingCommand[]): void {
+    let first = 0
+    let bytes = 0
+    for (const [index, command] of commands.entries()) {
+      bytes += command.bytes
+      if (bytes <= this.#maxBytes) continue
+      void this.#exchange(leaderId, commands.slice(first, index))
+      first = index
+      bytes = command.bytes
+    }
+    void this.#exchange(leaderId, first === 0 ? commands : commands.slice(first))
   }
 
   async #exchange(leaderId: number, bundle: readonly PendingCommand[]): Promise<void> {

@@ -115,12 +115,12 @@ export class ConsumerSurvey implements Survey {
     return all
   }
 
-  /** Responds to the read of a client. */
-  async serve(input: Uint8Array): Promise<Reply> {
+  /** Responds to the read of a client. A list or a page ends before it exceeds `maxBytes`. */
+  async serve(input: Uint8Array, maxBytes: number = Infinity): Promise<Reply> {
     try {
       return {
         kind: 'answered',
-        answer: encodeResult(await this.#read(decodeConsumerRead(input))),
+        answer: encodeResult(await this.#read(decodeConsumerRead(input), maxBytes)),
         offset: 0,
       }
     } catch (error) {
@@ -128,11 +128,12 @@ export class ConsumerSurvey implements Survey {
     }
   }
 
-  #read(read: ConsumerRead): Promise<unknown> {
-    if (read.kind === 'list') return this.list(read.after)
-    return read.kind === 'erasures'
-      ? this.erasures(read.name, read.after, read.atLeast)
-      : this[read.kind](read.name)
+  async #read(read: ConsumerRead, maxBytes: number): Promise<unknown> {
+    if (read.kind === 'list') return fitting(await this.list(read.after), maxBytes)
+    if (read.kind !== 'erasures') return this[read.kind](read.name)
+    const page = await this.erasures(read.name, read.after, read.atLeast)
+    const erasures = fitting(page.erasures, maxBytes)
+    return erasures === page.erasures ? page : { ...page, erasures, reached: erasures.at(-1)!.offset }
   }
 
   async #infoOf(all: SystemRows, name: string): Promise<ConsumerInfo> {
@@ -191,4 +192,11 @@ export class ConsumerSurvey implements Survey {
     const { carried } = this.#options.replica.folded.state
     return systemRowsOf(() => carried)
   }
+}
+
+/** The first item, and as many more as fit into `maxBytes`. */
+function fitting<Item>(items: readonly Item[], maxBytes: number): readonly Item[] {
+  let bytes = 0
+  const end = items.findIndex((item, index) => (bytes += encodeResult(item).length) > maxBytes && index > 0)
+  return end < 0 ? items : items.slice(0, end)
 }

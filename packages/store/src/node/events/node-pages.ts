@@ -6,6 +6,7 @@ import { localPage, localPageNow, type LocalPagesSource, noProgress } from './lo
 import { ReadPace, Renewals } from './read-pace.ts'
 import { type Ask, remotePage } from '../../client/events/remote-pages.ts'
 import { SubscriptionChannel } from '../../client/events/subscriptions/subscription-channel.ts'
+import { assertFitted } from '../../protocol/frame-limit.ts'
 
 /** Dependencies of {@link NodePages}. */
 export interface NodePagesOptions extends Omit<LocalPagesSource, 'indexer'> {
@@ -71,6 +72,7 @@ export class NodePages {
     const { ordering, leaderId, assertOpen } = this.#options
     return ordering.ask(leaderId() ?? -1, message).catch((cause: unknown) => {
       assertOpen()
+      assertFitted(cause)
       throw noLeaderError(cause)
     })
   }

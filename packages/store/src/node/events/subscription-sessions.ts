@@ -28,6 +28,8 @@ export interface SubscriptionSessionsOptions {
 const overheadBytes = 6_144
 /** A session reads no further page while this much has not been polled. */
 const responseBytes = 1_048_576
+/** The most bytes of the id and the length of one response. */
+const numberingBytes = 12
 /** A session that has this many responses and is not polled ends. Only refusals can pile up, because they need no read. */
 const maxUnpolled = 65_536
 
@@ -52,17 +54,22 @@ export class SubscriptionSessions {
     this.#room = { bytes: options.maxBytes ?? 268_435_456 }
   }
 
-  /** @throws RangeError for a malformed request; what `serve` throws */
-  handle(input: Uint8Array, asker: Asker | undefined, serve: ServePage): Reply | Promise<Reply> {
+  /** @param maxBytes - of a response with several pages @throws RangeError for a malformed request; what `serve` throws */
+  handle(
+    input: Uint8Array,
+    asker: Asker | undefined,
+    serve: ServePage,
+    maxBytes = Infinity,
+  ): Reply | Promise<Reply> {
     const { clock, random } = this.#options
     const request = decodeSessionRequest(input)
     const id = request.session || 1 + Math.floor(random() * 2 ** 52)
     const key = `${id} ${asker?.remoteAddress} ${asker?.principal}`
-    if (request.session !== 0) return this.#sessions.get(key)?.handle(request, serve) ?? noSession
+    if (request.session !== 0) return this.#sessions.get(key)?.handle(request, serve, maxBytes) ?? noSession
     if (this.#isClosed || this.#room.bytes < overheadBytes || this.#sessions.has(key)) return noSession
     const session = new Session(id, clock, this.#room, () => this.#sessions.delete(key))
     this.#sessions.set(key, session)
-    return session.handle(request, serve)
+    return session.handle(request, serve, maxBytes)
   }
 
   close(): void {
@@ -87,6 +94,7 @@ class Session {
   #ready: Numbered[] = []
   #readyBytes = 0
   #polls = 0
+  #pollBytes = responseBytes
   #poll: PromiseWithResolvers<Reply> | undefined
   /** When the poll ends, or without one the session. */
   #dueMs = Infinity
@@ -105,7 +113,11 @@ class Session {
     this.#dueIn(abandonedMs)
   }
 
-  handle({ poll, waitMs, cancelled, added }: SessionRequest, serve: ServePage): Reply | Promise<Reply> {
+  handle(
+    { poll, waitMs, cancelled, added }: SessionRequest,
+    serve: ServePage,
+    maxBytes: number,
+  ): Reply | Promise<Reply> {
     // A response may have been lost, and its pages with it.
     if (poll !== 0 && (poll !== ++this.#polls || this.#poll !== undefined)) {
       this.end()
@@ -115,6 +127,7 @@ class Session {
     for (const [id, input] of added) if (!this.#waiting.has(id)) this.#add(id, input, serve)
     if (poll === 0) return answered(this.#id, [])
     const { promise } = (this.#poll = Promise.withResolvers<Reply>())
+    this.#pollBytes = Math.min(maxBytes, responseBytes)
     this.#dueIn(Math.min(waitMs, maxWaitMs))
     if (this.#ready.length > 0 || this.#failure !== undefined) this.#respondSoon()
     return promise
@@ -180,7 +193,7 @@ class Session {
 
   #respond(): void {
     if (this.#failure !== undefined && this.#ready.length === 0) return this.end()
-    this.#poll?.resolve(answered(this.#id, this.#take(responseBytes)))
+    this.#poll?.resolve(answered(this.#id, this.#take(this.#pollBytes)))
     this.#poll = undefined
     this.#dueIn(abandonedMs)
   }
@@ -188,7 +201,9 @@ class Session {
   /** The oldest responses: one, and as many more as fit into `maxBytes`. */
   #take(maxBytes: number): Numbered[] {
     let bytes = 0
-    const end = this.#ready.findIndex(([, { length }], index) => (bytes += length) > maxBytes && index > 0)
+    const end = this.#ready.findIndex(
+      ([, { length }], index) => (bytes += length + numberingBytes) > maxBytes && index > 0,
+    )
     const taken = this.#ready.splice(0, end < 0 ? Infinity : end)
     for (const [, { length }] of taken) this.#readyBytes -= length
     this.#pace.resume()

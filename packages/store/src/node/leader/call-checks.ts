@@ -11,6 +11,7 @@ import { LeaderEntities, type LeaderEntitiesOptions } from './leader-entities.ts
 import type { CheckedOptions, PendingCommand } from './pending-command.ts'
 import { assertKeepable, firstResult, hashBytes, hashesOf, receiptsOf } from './receipts.ts'
 import { UncommittedEvents } from './uncommitted-events.ts'
+import type { WrittenEvent } from '../../state-machine/events/event-catalog.ts'
 
 /** Dependencies of {@link CallChecks}. */
 export interface CallChecksOptions extends EraserOptions, LeaderEntitiesOptions {
@@ -103,7 +104,7 @@ export class CallChecks {
    * Notes the events of a command, and adds its metadata and its receipt to `batch`.
    *
    * @returns whether it added a receipt, which must be committed even if the command wrote nothing
-   * @throws STORE_COMMAND_MISPLACED, STORE_ANSWER_INVALID; nothing was added
+   * @throws STORE_COMMAND_MISPLACED, STORE_ANSWER_INVALID, STORE_EVENT_TOO_LARGE; nothing was added
    */
   executed(
     pending: PendingCommand,
@@ -119,9 +120,10 @@ export class CallChecks {
     assertKeepable(command, options, decision)
     const after = state.offset - count
     const events = count === 0 ? [] : (decision.events ?? catalog.written(records(), after))
-    this.#uncommitted.retain(committed(), after)
     const timeMs = batch.now
     const metadata = options?.metadata ?? noBytes
+    for (const event of events) this.#assertFitsPage(event, metadata)
+    this.#uncommitted.retain(committed(), after)
     for (const { offset, typeId, tags, record } of events)
       this.#uncommitted.add({ offset, timeMs, typeId, tags, record: Buffer.from(record), metadata })
     if (again) this.entities.ran(pending)
@@ -134,6 +136,19 @@ export class CallChecks {
     if (hashes !== undefined) batch.history.receipts.push(...receiptsOf(hashes, answer))
     batch.answerBytes += (bytes?.length ?? 0) + (hashes === undefined ? 0 : answer.length + 4 * hashBytes)
     return hashes !== undefined
+  }
+
+  /** No page could carry the event to a process of an earlier release. */
+  #assertFitsPage({ typeId, record, tags }: WrittenEvent, metadata: Uint8Array): void {
+    const { catalog, maxEventBytes } = this.#options
+    let bytes = record.length + metadata.length
+    // Tags are short, and counting their bytes takes time.
+    if (bytes < maxEventBytes / 2) return
+    for (const tag of tags) bytes += Buffer.byteLength(tag) + 2
+    if (bytes <= maxEventBytes) return
+    const type = catalog.nameOf(typeId)
+    const message = `an event ${type} has ${bytes} bytes, and the transport's maxFrameBytes allows ${maxEventBytes}; nothing was written`
+    throw new StoreError('STORE_EVENT_TOO_LARGE', message, { type, bytes })
   }
 
   #begin({ request: { command, input, onBehalfOf, options } }: PendingCommand): CheckedOptions {

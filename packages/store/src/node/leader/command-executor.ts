@@ -1,11 +1,11 @@
 import { isInstance, silentLogger, Turn } from '@quorate/base'
-import { type BatchId, finalBatch } from '../../protocol/batch-codec.ts'
+import { type Announcement, type BatchId, finalBatch } from '../../protocol/batch-codec.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Request } from '../../state-machine/engine.ts'
 import { EntityPending } from '../../state-machine/entities/entity-reads.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Memories } from '../../state-machine/commands/transaction.ts'
-import { StoreError } from '../../errors.ts'
+import type { StoreError } from '../../errors.ts'
 import { migrateCommand } from '../../state-machine/migrations/migrations.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
@@ -18,14 +18,23 @@ import {
   schemaUpdate,
   withAnnouncements,
 } from '../../protocol/announcements.ts'
-import { type CommandRequest, notLeader, outcomeUnknown, moved, type Reply } from '../../protocol/reply.ts'
+import {
+  type CommandRequest,
+  failure,
+  notLeader,
+  outcomeUnknown,
+  moved,
+  type Reply,
+} from '../../protocol/reply.ts'
 import { logCommandError } from '../../client/calls/node-errors.ts'
 import { Confirmations } from './confirmations.ts'
 import type { CommandExecutorOptions } from './executor-options.ts'
 import type { Folded } from '../replica/folded.ts'
 import type { OwnBatch } from '../replica/replica.ts'
 import { Sessions } from '../replica/sessions.ts'
-import { emptyBatch, type ExecutedBatch, type Piece, piecesOf } from './executed-batch.ts'
+import { type Piece, piecesOf } from '../../protocol/batch-pieces.ts'
+import { BatchRoom } from './batch-room.ts'
+import { emptyBatch, type ExecutedBatch } from './executed-batch.ts'
 import { InFlight } from '../../client/calls/in-flight.ts'
 import { MemoryGuard, smallestLimit } from './memory-guard.ts'
 import { RuleCheck } from './rule-check.ts'
@@ -45,6 +54,7 @@ export class CommandExecutor {
   readonly #replies = new Sessions<Promise<Reply>>()
   readonly #waiting = new InFlight<PendingCommand>()
   readonly #sent: SentBatches
+  readonly #room: BatchRoom
   /** The state after every appended batch. */
   #sentState: State
   #sentSchemas: Folded['memberSchemas']
@@ -72,6 +82,7 @@ export class CommandExecutor {
     this.#sentState = state
     this.#sentSchemas = memberSchemas
     this.#sent = new SentBatches(options, last)
+    this.#room = new BatchRoom(options.limits)
     const ports = { ...options, logger: options.logger ?? silentLogger }
     const latest = () => ({ state: this.#newest, recorded: this.#memberSchemas.get(recordedSchemaId) })
     this.#rules = new RuleCheck({ ...ports, latest })
@@ -180,7 +191,7 @@ export class CommandExecutor {
 
   #execute(waiting: PendingCommand): void {
     const { request } = waiting
-    const { engine, up, random, limits, calls, disk, tables } = this.#options
+    const { engine, up, random, calls, disk, tables } = this.#options
     if (this.#sent.last.id === finalBatch)
       return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
@@ -213,9 +224,10 @@ export class CommandExecutor {
         decision = calls.eraser.write(waiting, decision, batch, this.#records, this.#others)
       this.#options.tracer?.executed(waiting, startMs)
       const { state, count, answer, again } = decision
-      // The log keeps it beside the records, in case the command is repeated.
-      const maxBytes = limits.maxResultBytes ?? limits.maxBatchBytes
-      if (count > 0 && answer.length > maxBytes) throw tooLarge(request.command, answer.length, maxBytes)
+      const writes = count > 0 || (request.options?.idempotencyKey !== undefined && !again)
+      const schema = writes ? this.#schemaUpdate(state) : undefined
+      if (count > 0 || schema !== undefined)
+        this.#room.assertResultFits(request.command, answer, request.options, schema)
       if (request.options?.erase) disk?.admitToReserve()
       else if (count > 0 || request.options?.idempotencyKey)
         disk?.admit(this.#records.length - start + answer.length, () =>
@@ -234,7 +246,7 @@ export class CommandExecutor {
       this.#newest = state
       batch.state = state
       batch.commands.push(waiting)
-      this.#recordSchema(batch)
+      if (schema !== undefined) this.#record(schema, batch)
       if (!again && isOfSession(request)) {
         const { session, sequence, acknowledged } = request
         batch.answered.push({ session, sequence, acknowledged, answer })
@@ -246,10 +258,7 @@ export class CommandExecutor {
       logCommandError(this.#options.logger ?? silentLogger, request.command, error)
       return this.#holdUnwritten(waiting, waiting.failedWith(error, this.#newest.offset))
     }
-    if (
-      Math.max(this.#records.length + (calls?.tags?.length ?? 0), batch.answerBytes) >= limits.maxBatchBytes
-    )
-      this.#send()
+    this.#sendIfFull(batch)
   }
 
   /** @param loadingSinceMs - if it waits for an entity */
@@ -275,6 +284,8 @@ export class CommandExecutor {
 
   /** Appends a batch of its own with a mark of the history. */
   #mark(waiting: PendingCommand, mark: HistoryMark): void {
+    const refusal = this.#room.refusalOf(`the mark ${mark.kind}`, mark.bytes.length)
+    if (refusal !== undefined) return this.#refuse(waiting, refusal)
     this.#sendIfUsed()
     const batch = (this.#open = this.#begin())
     const { offset } = batch.state
@@ -297,11 +308,17 @@ export class CommandExecutor {
     if (refusal !== undefined) throw refusal
   }
 
-  #recordSchema({ state, announced }: ExecutedBatch): void {
+  #schemaUpdate(state: State): Announcement | undefined {
     const update = schemaUpdate(this.#options.engine, this.#memberSchemas, state, this.#rules.hasPassed)
-    if (update === undefined) return
-    announced.push(update)
-    this.#know(withAnnouncements(this.#memberSchemas, [update]))
+    const refusal = update && this.#room.refusalOf('the definition', Buffer.byteLength(update.outline))
+    if (refusal !== undefined) throw refusal
+    return update
+  }
+
+  /** It takes effect before it is committed: that version folds everything that follows in the log. */
+  #record(announcement: Announcement, { announced }: ExecutedBatch): void {
+    announced.push(announcement)
+    this.#know(withAnnouncements(this.#memberSchemas, [announcement]))
   }
 
   #know(memberSchemas: Folded['memberSchemas']): void {
@@ -310,16 +327,21 @@ export class CommandExecutor {
     this.#others = peerSchemasOf(this.#options.engine, memberSchemas)
   }
 
-  #announce(waiting: PendingCommand, { announced, commands }: ExecutedBatch): void {
-    const announcement = decodeAnnouncement(waiting.request.input)
-    announced.push(announcement)
-    // Effective before it is committed: that version folds everything that follows in the log.
-    this.#know(withAnnouncements(this.#memberSchemas, [announcement]))
+  #announce(waiting: PendingCommand, batch: ExecutedBatch): void {
+    const { input } = waiting.request
+    const refusal = this.#room.refusalOf('the definition', input.length)
+    if (refusal !== undefined) return this.#refuse(waiting, refusal)
+    this.#record(decodeAnnouncement(input), batch)
     this.memory.refresh()
     const { offset } = this.#newest
     waiting.unsettled += 1
     waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset }
-    commands.push(waiting)
+    batch.commands.push(waiting)
+    this.#sendIfFull(batch)
+  }
+
+  #refuse(waiting: PendingCommand, error: StoreError): void {
+    this.#reply(waiting, failure(waiting.request.command, error))
   }
 
   /** Appends the final batch of a store that has moved. */
@@ -370,6 +392,11 @@ export class CommandExecutor {
     else base.unwritten.push(...unwritten)
   }
 
+  #sendIfFull(batch: ExecutedBatch): void {
+    if (this.#room.isFull(batch, this.#records.length + (this.#options.calls?.tags?.length ?? 0)))
+      this.#send()
+  }
+
   #sendIfUsed(): void {
     if (this.#records.length > 0 || this.#open?.announced.length || this.#open?.history) this.#send()
   }
@@ -379,10 +406,11 @@ export class CommandExecutor {
     const executed = this.#open
     this.#open = undefined
     if (executed === undefined) return
-    const { limits, calls } = this.#options
+    const tags = this.#options.calls?.tags?.take()
+    const room = this.#room
     const records = this.#records.written()
     this.#records.length = 0
-    for (const piece of piecesOf(executed, records, calls?.tags?.take(), limits.maxBatchBytes))
+    for (const piece of piecesOf(executed, records, tags, room.recordBytes, room.lastRecordBytes(executed)))
       if (!this.#sent.append(piece, executed)) return this.#rollBack(executed)
     this.#sentState = executed.state
     this.#sentSchemas = withAnnouncements(this.#sentSchemas, executed.announced)
@@ -401,11 +429,6 @@ export class CommandExecutor {
   #requestRetry(executed: readonly PendingCommand[]): void {
     for (const waiting of executed) this.#reply(waiting, notLeader)
   }
-}
-
-function tooLarge(command: string, bytes: number, most: number): StoreError {
-  const message = `the result of ${command} is ${bytes} bytes; the limit for a command that writes is ${most}`
-  return new StoreError('STORE_ANSWER_INVALID', message, { bytes })
 }
 
 function isOfSession(request: Request & Partial<CommandRequest>): request is CommandRequest {

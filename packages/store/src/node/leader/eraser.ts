@@ -26,6 +26,8 @@ import type { UncommittedEvents } from './uncommitted-events.ts'
 export interface EraserOptions extends ConditionCheckOptions {
   readonly engine: Pick<Machine, 'fold'>
   readonly recordedNames: () => ReadonlyMap<TypeId, string>
+  /** The bytes of an event or an erasure that a page can carry. */
+  readonly maxEventBytes: number
   /** The record ids that the recorded schema says are masked. */
   readonly recordedMasks: () => readonly TypeId[]
 }

@@ -17,6 +17,8 @@ export interface ErasureRules {
   /** Whether any definition masks the events of a record id. */
   readonly isMasked: (typeId: TypeId) => boolean
   readonly recordedNames: () => ReadonlyMap<TypeId, string>
+  /** The bytes of an erasure that a page can carry. */
+  readonly maxEventBytes: number
 }
 
 /** As much as the records of a command may have: 131,072 events without masks. */
@@ -48,7 +50,7 @@ export class ErasureDraft implements Erasure {
 
   /** Adds the next matching event. @throws STORE_EVENT_UNREADABLE, STORE_UPGRADE_PENDING, STORE_ERASURE_FAILED, STORE_ERASURE_TOO_LARGE */
   add(event: EventEntry, query: Query): void {
-    const { catalog, taggers, removes, isMasked, recordedNames } = this.#rules
+    const { catalog, taggers, removes, isMasked, recordedNames, maxEventBytes } = this.#rules
     const { offset } = event
     const decoded = decodeStored(catalog, event)
     if (decoded === undefined) throw unknownEvent(catalog, event, recordedNames())
@@ -69,7 +71,7 @@ export class ErasureDraft implements Erasure {
     }
     if (mask !== undefined) this.#assertSettles(mask.record, offset, query)
     this.bytes += mask === undefined ? bytesPerErased : bytesOfMask(mask)
-    if (this.bytes > maxErasureBytes && this.last > 0)
+    if (this.bytes > Math.min(maxErasureBytes, maxEventBytes) && this.last > 0)
       throw tooLarge('more events match than one erasure can hold', offset - 1)
     if (!this.typeIds.includes(typeId)) this.typeIds.push(typeId)
     if (mask === undefined) return void this.removed.push(offset)

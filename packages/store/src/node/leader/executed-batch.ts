@@ -1,4 +1,4 @@
-import type { Announcement, Answered, Batch } from '../../protocol/batch-codec.ts'
+import type { Announcement, Answered } from '../../protocol/batch-codec.ts'
 import type { Receipt } from '../../protocol/history/history-entry.ts'
 import type { HistoryMark, MetadataRange } from '../../protocol/history/batch-history.ts'
 import type { State } from '../../state-machine/image/state.ts'
@@ -31,42 +31,5 @@ export function emptyBatch(state: State, now: number): ExecutedBatch {
     commands: [],
     unwritten: [],
     history: undefined,
-  }
-}
-
-/** A batch without its place in the log. */
-export type Piece = Omit<Batch, 'id' | 'previous' | 'now'>
-
-const noHistory = { metadata: [], receipts: [] } as const
-
-/**
- * Splits a transaction into batches with at most `maxBytes` of records and tags. The last one has everything else.
- *
- * @param tags - undefined if the log stores none
- */
-export function* piecesOf(
-  { answered, announced, history }: ExecutedBatch,
-  records: Uint8Array,
-  tags: Uint8Array | undefined,
-  maxBytes: number,
-): Generator<Piece, void, undefined> {
-  const total = records.length + (tags?.length ?? 0)
-  for (let from = 0; from === 0 || from < total; from += maxBytes) {
-    const isContinued = from + maxBytes < total
-    const part = tags?.subarray(
-      Math.max(0, from - records.length),
-      Math.max(0, from + maxBytes - records.length),
-    )
-    const rest = isContinued
-      ? { answered: [], announced: [], history: undefined }
-      : { answered, announced, history }
-    const hasTags = part !== undefined && (part.length > 0 || rest.history?.mark !== undefined)
-    const piece = {
-      continues: from > 0,
-      isContinued,
-      records: records.subarray(from, from + maxBytes),
-      ...rest,
-    }
-    yield hasTags ? { ...piece, history: { ...(rest.history ?? noHistory), tags: part } } : piece
   }
 }

@@ -16,6 +16,8 @@ export interface ExecutorLimits {
   readonly maxBatchBytes: number
   /** Bytes in the result of a command that writes. @default maxBatchBytes */
   readonly maxResultBytes?: number
+  /** The frame limit of the transport between the nodes, which batches and messages then fit. @default none */
+  readonly maxFrameBytes?: number | undefined
   /** Estimated heap bytes of the image that this node can hold. @default no limit */
   readonly maxImageBytes?: number
   /** The bytes in use in this process's heap, if `heap` is not given. @default unknown */

@@ -1,6 +1,7 @@
 import { type BatchId, writeBatch } from '../../protocol/batch-codec.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import type { ExecutedBatch, Piece } from './executed-batch.ts'
+import type { Piece } from '../../protocol/batch-pieces.ts'
+import type { ExecutedBatch } from './executed-batch.ts'
 import type { CommandExecutorOptions } from './executor-options.ts'
 import type { Folded } from '../replica/folded.ts'
 

@@ -16,11 +16,16 @@ import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { type Replicated, writeReplicated } from './snapshot.ts'
 import { recordedSchemaId } from '../../protocol/announcements.ts'
+import { batchOverheadBytes, piecesOf } from '../../protocol/batch-pieces.ts'
+import { batchBytes, payloadBytes } from '../../protocol/frame-limit.ts'
 
 /** Dependencies of a {@link StoreCopy}. */
 export interface StoreCopyOptions {
   /** The target. No other node may write to it. */
-  readonly ordering: Pick<Ordering, 'follow' | 'append' | 'failed' | 'maxBatchBytes' | 'retainsHistory'>
+  readonly ordering: Pick<
+    Ordering,
+    'follow' | 'append' | 'failed' | 'maxBatchBytes' | 'maxFrameBytes' | 'retainsHistory'
+  >
   readonly clock: Clock
   readonly random: Random
   /** The code of every failure. */
@@ -134,7 +139,8 @@ export class StoreCopy {
     this.#waitingBytes += bytes
     if (this.#waitingBytes > maxWaitingBytes) this.#fail('it cannot keep up with the writes to the source')
     this.#enqueue(async () => {
-      for (const batch of batches.map((each) => readBatch(each.bytes))) {
+      for (const each of batches) {
+        const batch = readBatch(each.bytes)
         const { kind } = batch.history?.mark ?? {}
         if (kind === 'begin' || kind === 'resume')
           this.#fail(
@@ -142,10 +148,10 @@ export class StoreCopy {
           )
         // The target has its own members, and rewrites its own history.
         if (batch.id !== finalBatch && (kind === undefined || kind === 'erase'))
-          await this.#write({
-            ...batch,
-            announced: batch.announced.filter(({ nodeId }) => nodeId === recordedSchemaId),
-          })
+          await this.#writeInPieces(
+            { ...batch, announced: batch.announced.filter(({ nodeId }) => nodeId === recordedSchemaId) },
+            each.bytes.length,
+          )
       }
       this.#waitingBytes -= bytes
     })
@@ -193,7 +199,7 @@ export class StoreCopy {
   }
 
   get #maxBatchBytes(): number {
-    return this.#options.ordering.maxBatchBytes ?? 1_048_576
+    return batchBytes(this.#options.ordering)
   }
 
   #writeMark(mark: HistoryMark, tags?: Uint8Array): Promise<void> {
@@ -221,6 +227,23 @@ export class StoreCopy {
     }
     const history = mark && { mark, metadata: [], receipts: [] }
     await this.#write({ ...header, continues, isContinued: false, records: new Uint8Array(), history })
+  }
+
+  /** The source's batch of `bytes` may exceed a frame of the target. */
+  async #writeInPieces(batch: Batch, bytes: number): Promise<void> {
+    const excess = bytes + batchOverheadBytes - payloadBytes(this.#options.ordering.maxFrameBytes)
+    if (excess <= 0) return this.#write(batch)
+    const { records, history } = batch
+    const lastBytes = records.length + (history?.tags?.length ?? 0) - excess
+    for (const piece of piecesOf(batch, records, history?.tags, this.#maxBatchBytes, lastBytes)) {
+      const continues = batch.continues || piece.continues
+      await this.#write({
+        ...batch,
+        ...piece,
+        continues,
+        isContinued: batch.isContinued || piece.isContinued,
+      })
+    }
   }
 
   /** Appends a batch after the last one, under a new id. */

@@ -9,6 +9,8 @@ import type { CallChecks } from '../leader/call-checks.ts'
 import type { CommandExecutor } from '../leader/command-executor.ts'
 import type { DiskGuard } from '../disk-guard.ts'
 import type { Replica } from '../replica/replica.ts'
+import { batchBytes } from '../../protocol/frame-limit.ts'
+import type { ExecutorLimits } from '../leader/executor-options.ts'
 
 /** Dependencies of a {@link MarkWriter}. */
 export interface MarkWriterOptions {
@@ -17,7 +19,7 @@ export interface MarkWriterOptions {
   readonly executor: CommandExecutor
   readonly checks: Pick<CallChecks, 'storeTags'>
   readonly disk: Pick<DiskGuard, 'admitToReserve'> | undefined
-  readonly limits: { readonly maxBatchBytes: number }
+  readonly limits: Pick<ExecutorLimits, 'maxBatchBytes' | 'maxFrameBytes'>
   readonly clock: Clock
   readonly commandTimeoutMs: number
 }
@@ -76,7 +78,7 @@ export class MarkWriter {
 
   /** @param copied - see `HistoryMark` */
   async import(entries: readonly HistoryEntry[], copied: number = 0): Promise<void> {
-    for (const mark of importMarks(encodeEntries(entries), this.#options.limits.maxBatchBytes, copied))
+    for (const mark of importMarks(encodeEntries(entries), batchBytes(this.#options.limits), copied))
       await this.append(mark)
   }
 

@@ -8,9 +8,16 @@ export function forwardThrough(
   { commands }: Pick<Machine, 'commands'>,
   onForwarded: () => void,
   wantsTimes: () => boolean,
+  maxFrameBytes: number | undefined,
 ): Forwarder['forward'] {
-  const usual = new Forwarder((leaderId, message) => ordering.ask(leaderId, message), wantsTimes)
-  const withFetch = ordering.askWithFetch ? new Forwarder(ordering.askWithFetch.bind(ordering)) : usual
+  const usual = new Forwarder(
+    (leaderId, message) => ordering.ask(leaderId, message),
+    wantsTimes,
+    maxFrameBytes,
+  )
+  const withFetch = ordering.askWithFetch
+    ? new Forwarder(ordering.askWithFetch.bind(ordering), undefined, maxFrameBytes)
+    : usual
   return (leaderId, request) => {
     onForwarded()
     const forwarder = commands.get(request.command)?.withFetch === true ? withFetch : usual

@@ -42,6 +42,12 @@ export function encodeRequests(requests: readonly CommandRequest[], wantsTimes =
   return out.written()
 }
 
+/** At least the bytes that `request` adds to a bundle. */
+export function bundledBytes(request: CommandRequest): number {
+  const { command, input } = wrapped(request)
+  return input.length + Buffer.byteLength(command) + 16
+}
+
 /** Re-encodes a received bundle of commands for forwarding to the leader. */
 export function handedOn(bundle: Uint8Array, asker: Asker): Uint8Array {
   const out = new ByteWriter(256)
@@ -84,14 +90,14 @@ export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
 }
 
 /** Packs one reply a command, in their order. */
-export function encodeReplies(replies: readonly BundledReply[], hasTimes = false): Uint8Array {
+export function encodeReplies(replies: readonly BundledReply[], isWithTimes = false): Uint8Array {
   const out = new ByteWriter(256)
-  writeVarint(out, hasTimes ? versions.timed : versions.plain)
+  writeVarint(out, isWithTimes ? versions.timed : versions.plain)
   for (const reply of replies) {
     writeVarint(out, kinds.indexOf(reply.kind))
     if (reply.kind === 'answered') writeBytes(out, reply.answer)
     if (reply.kind === 'answered' || reply.kind === 'session-expired') writeVarint(out, reply.offset)
-    if (reply.kind === 'answered' && hasTimes) {
+    if (reply.kind === 'answered' && isWithTimes) {
       const { loadingMs = 0, executingMs = 0, committingMs = 0 } = reply.times ?? {}
       for (const ms of [loadingMs, executingMs, committingMs]) writeVarint(out, Math.round(1_000 * ms))
     }
@@ -104,20 +110,25 @@ export function encodeReplies(replies: readonly BundledReply[], hasTimes = false
 /** @throws RangeError */
 export function decodeReplies(bytes: Uint8Array): BundledReply[] {
   const reader = new VarintReader(bytes)
-  const hasTimes = isTimed(reader.varint())
+  const isWithTimes = isTimed(reader.varint())
   const replies: BundledReply[] = []
-  while (reader.left > 0) replies.push(decodeReply(reader, hasTimes))
+  while (reader.left > 0) replies.push(decodeReply(reader, isWithTimes))
   return replies
 }
 
-function decodeReply(reader: VarintReader, hasTimes: boolean): BundledReply {
+/** Whether encoded replies have the leader's times. */
+export function hasTimes(replies: Uint8Array): boolean {
+  return replies[0] === versions.timed
+}
+
+function decodeReply(reader: VarintReader, isWithTimes: boolean): BundledReply {
   const number = reader.varint()
   const kind = kinds[number]
   switch (kind) {
     case 'answered': {
       const reply = { kind, answer: reader.take(reader.varint()), offset: reader.varint() }
       const ms = (): number => reader.varint() / 1_000
-      return hasTimes
+      return isWithTimes
         ? { ...reply, times: { loadingMs: ms(), executingMs: ms(), committingMs: ms() } }
         : reply
     }

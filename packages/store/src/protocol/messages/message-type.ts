@@ -20,3 +20,8 @@ export const messageType = {
   /** A node asks another how far it has applied, and whether it is ready. */
   readiness: 0x88,
 } as const
+
+/** Whether `message` is a bundle of commands. */
+export function isBundle([type = 0]: Uint8Array): boolean {
+  return type < 0x80 || type === messageType.onBehalf
+}

@@ -16,6 +16,7 @@ import { SinglePolls } from './single-polls.ts'
 /** A page request that has no response yet. */
 interface Pending {
   readonly request: PageRequest
+  readonly input: Uint8Array
   readonly signal: AbortSignal | undefined
   /** Settles it as `page` does. */
   readonly settle: (page: () => Page | Promise<Page>) => void
@@ -35,7 +36,8 @@ interface Session {
   readonly cancelled: number[]
 }
 
-const maxAddedBytes = 262_144
+/** A message adds requests up to this size, and one more of at most this size, so that it fits the smallest frame. */
+const maxAddedBytes = 98_304
 const maxCancelled = 4_096
 /** Milliseconds after which a node that had no session to offer is asked again. */
 const singlyMs = 60_000
@@ -65,7 +67,9 @@ export class SubscriptionChannel {
 
   /** As `remotePage`, but the node may wait longer than the request says. */
   page(request: PageRequest, signal: AbortSignal | undefined): Promise<Page> {
-    if (this.#clock.now() < this.#singlyUntilMs) return this.#singly.page(request, signal)
+    const input = encodePageRequest(request)
+    if (this.#clock.now() < this.#singlyUntilMs || input.length > maxAddedBytes)
+      return this.#singly.page(request, signal)
     return new Promise((resolve) => {
       signal?.throwIfAborted()
       const id = ++this.#lastId
@@ -80,7 +84,7 @@ export class SubscriptionChannel {
         this.#schedule()
       }
       signal?.addEventListener('abort', cancel)
-      this.#pending.set(id, { request, signal, settle })
+      this.#pending.set(id, { request, input, signal, settle })
       this.#session?.unsent.add(id)
       this.#waitMs = request.waitMs
       this.#schedule()
@@ -133,7 +137,7 @@ export class SubscriptionChannel {
     const added: Numbered[] = []
     let bytes = 0
     for (const id of unsent) {
-      const input = encodePageRequest(this.#pending.get(id)!.request)
+      const { input } = this.#pending.get(id)!
       unsent.delete(id)
       if (added.push([id, input]) === maxAdded || (bytes += input.length) >= maxAddedBytes) break
     }
