@@ -7,6 +7,8 @@ export interface SearchRange {
   readonly after: number
   readonly until: number
   readonly limit: number
+  /** The search ends at this many bytes, if they are less than {@link pageBytes}. */
+  readonly maxBytes?: number | undefined
   readonly backwards?: boolean | undefined
   /** The events may lack their `tags`. */
   readonly omitsTags?: boolean | undefined

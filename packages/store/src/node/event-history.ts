@@ -139,6 +139,7 @@ export class EventHistory {
     this.#requester = new HistoryRequester({ ...options, ...state, isWanted: () => this.#isWanted, logger })
     this.#pages = new NodePages({
       ...options,
+      logger,
       indexer,
       leaderId: () => this.#leaderId,
       ...state,
@@ -313,7 +314,7 @@ export class EventHistory {
 
   /** Responds to another process's request for a page. @param pace - that of its session, if it has one */
   async serve(input: Uint8Array, signal?: AbortSignal, pace?: ReadPace, maxBytes = Infinity): Promise<Reply> {
-    const request = { ...decodePageRequest(input), isOfSubscription: pace !== undefined }
+    const request = { ...decodePageRequest(input), isOfSubscription: pace !== undefined, maxBytes }
     // A process of an earlier release counts as having the tags of this one.
     const page = request.claim ? this.#pages.page(request, signal, pace) : this.reader.page(request, signal)
     const answer = await page.then(

@@ -57,6 +57,7 @@ import { Tracer } from '../client/calls/tracer.ts'
 import { anonymous } from '@quorate/transport'
 import { payloadBytes } from '../protocol/frame-limit.ts'
 import { fitResponse } from '../protocol/messages/fit-response.ts'
+import { SizedReads } from './rpc/sized-reads.ts'
 
 /**
  * One node of a store. It connects the stages that a command passes through:
@@ -91,6 +92,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #tables: NodeTables
   readonly #caller: Caller
   readonly #requests: RequestHandler
+  readonly #reads: SizedReads
   readonly #mover: Mover
   readonly #auditor: Auditor
   readonly #schema: SchemaGuard
@@ -191,6 +193,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const parts = { replica: this.#replica, history, purges, migrations: this.#migrations, meter }
     const survey = (this.survey = new ConsumerSurvey({ ...shared, reader: history.reader }))
     this.#requests = new RequestHandler({ ...options, ...parts, survey, term: () => this.#term })
+    this.#reads = new SizedReads(options)
     this.#mover = new Mover(this, this.#caller)
     const onFailure = (): void => meter?.add('store_projection_failures', 1)
     this.projections = new Projections(this.eventHistory, {
@@ -284,16 +287,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
   /** Handles a message of another node or a client. @param asker - undefined if it may do everything */
   async answer(message: Uint8Array, asker: Asker | undefined): Promise<Uint8Array> {
     const maxFrameBytes = asker?.maxFrameBytes ?? this.#options.limits.maxFrameBytes
-    const maxBytes = payloadBytes(maxFrameBytes)
     const response = await dispatchMessage(message, {
       command: (request) => this.#requests.answer(request, asker),
-      read: (request) => {
-        this.#lifetime.assertOpen()
-        return this.#requests.read(request, this.#published.newest.current, asker, {
-          maxBytes,
-          pageBytes: maxBytes,
-        })
-      },
+      read: (read) =>
+        this.#reads.answer(read, asker, payloadBytes(maxFrameBytes), (request, room) => {
+          this.#lifetime.assertOpen()
+          return this.#requests.read(request, this.#published.newest.current, asker, room)
+        }),
       view: () => ({ ...this.members.view(), offset: this.offset, stateHash: this.stateHash }),
       status: () => this.status(),
       readiness: () => this.#status.readiness,

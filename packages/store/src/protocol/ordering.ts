@@ -176,9 +176,11 @@ export interface Ordering extends AsyncDisposable {
   /**
    * Sends `request` to the leader, which passes it at most once to its `serve` handler.
    *
-   * @throws if no response arrives. The request may have been handled regardless
+   * @param options - `timeoutMs` is how long to wait for the response. A backend may ignore it
+   * @throws if no response arrives. The request may have been handled regardless, unless the error is a `TransportError` or an
+   *   `RpcError` that says otherwise
    */
-  ask(leaderId: number, request: Uint8Array): Promise<Uint8Array>
+  ask(leaderId: number, request: Uint8Array, options?: { readonly timeoutMs: number }): Promise<Uint8Array>
   /** Like `ask`, but attached to this node's next fetch, if the backend has one. @default `ask` */
   askWithFetch?(leaderId: number, request: Uint8Array): Promise<Uint8Array>
   /**

@@ -16,7 +16,7 @@ export interface ClientOptions extends Pick<
   CommonOptions,
   'commandTimeoutMs' | 'logger' | 'clock' | 'random'
 > {
-  /** The addresses of some nodes, in the order in which they are tried. */
+  /** The addresses of some nodes, in the order in which they are tried. The client then also tries the voters that they name. */
   readonly peers: readonly Address[] | Readonly<Record<number, Address>>
   /** The expected cluster; nodes of another one refuse. @default that of the first node that responds */
   readonly clusterId?: string

@@ -1,32 +1,45 @@
-import type { Clock } from '@quorate/base'
 import type { Address } from '@quorate/transport'
-import { type Ask, remotePage } from '../../client/events/remote-pages.ts'
+import { remotePage } from '../../client/events/remote-pages.ts'
 import { SubscriptionChannel } from '../../client/events/subscriptions/subscription-channel.ts'
+import { Transfer, type TransferOptions } from '../../client/events/transfer.ts'
 import type { PageSource } from '../../protocol/history/pages.ts'
 import { assertNotRejected, isNodeFailure } from '../../protocol/history/rejection.ts'
 import { decodeRead } from '../../protocol/messages/read-message.ts'
-import { SteadyNode } from './steady-node.ts'
+import { decodeSlice } from '../../protocol/messages/sized-read.ts'
+import { type AskAt, SteadyNode } from './steady-node.ts'
 
 /** Reads events from one node for as long as it can serve them, and then from the next. */
 export function clientPages(
   places: readonly Address[],
-  ask: (address: Address, message: Uint8Array) => Promise<Uint8Array>,
-  clock: Clock,
+  ask: AskAt<Address>,
+  ports: Omit<TransferOptions, 'ask'>,
   closed: AbortSignal,
 ): PageSource {
-  const node = new SteadyNode(places, async (address, message) => {
+  const node = new SteadyNode(places, async (address, message, timeoutMs) => {
     closed.throwIfAborted()
-    const response = await ask(address, message)
-    const reply = decodeRead(response)
-    if (reply.kind === 'answered' && isNodeFailure(reply.answer)) assertNotRejected(reply.answer)
+    const response = await ask(address, message, timeoutMs)
+    assertServed(response)
     return response
   })
-  const askNode: Ask = (message) =>
-    node.ask(message).catch((error: unknown) => {
-      closed.throwIfAborted()
-      throw error
-    })
-  const channel = new SubscriptionChannel(askNode, clock)
+  const transfer = new Transfer({
+    ...ports,
+    ask: (message, timeoutMs) =>
+      node.ask(message, timeoutMs).catch((error: unknown) => {
+        closed.throwIfAborted()
+        throw error
+      }),
+  })
+  const channel = new SubscriptionChannel(transfer.once, ports.clock)
   return (request, signal) =>
-    request.isOfSubscription === true ? channel.page(request, signal) : remotePage(askNode, request, signal)
+    request.isOfSubscription === true
+      ? channel.page(request, signal)
+      : remotePage(transfer.read, request, signal)
+}
+
+/** @throws the failure of the node itself, which is short enough for one slice */
+function assertServed(response: Uint8Array): void {
+  const slice = decodeSlice(response)
+  if (slice !== undefined && (slice.totalBytes === 0 || slice.bytes.length < slice.totalBytes)) return
+  const reply = decodeRead(slice?.bytes ?? response)
+  if (reply.kind === 'answered' && isNodeFailure(reply.answer)) assertNotRejected(reply.answer)
 }

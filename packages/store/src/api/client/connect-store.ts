@@ -1,5 +1,5 @@
 import { type Cancel, type Clock, limitRepeats } from '@quorate/base'
-import { type Address, rpcClient } from '@quorate/transport'
+import { type Address, rpcClient, TransportError } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { Caller } from '../../client/calls/caller.ts'
 import { type Commands, commandsOf } from '../../client/calls/commands-of.ts'
@@ -22,17 +22,16 @@ import { type ClientOptions, parseClientOptions } from './client-options.ts'
 import { type ClientMembers, clientMembers } from './client-members.ts'
 import { clientPages } from './client-pages.ts'
 import { LeaderFinder } from './leader-finder.ts'
-import {
-  decodeLeader,
-  encodeLeaderQuestion,
-  type KnownLeader,
-} from '../../protocol/messages/leader-message.ts'
+import type { KnownLeader } from '../../protocol/messages/leader-message.ts'
+import { KnownNodes } from './known-nodes.ts'
 import { NodeConnections } from './node-connections.ts'
 import { SteadyNode } from './steady-node.ts'
 import { decodeView, encodeViewQuestion, type NodeView } from '../../protocol/messages/view-message.ts'
 import type { StoreStatus } from '../../protocol/status.ts'
 import { statusOf } from './status-of.ts'
 import { Tracer } from '../../client/calls/tracer.ts'
+import type { Ask } from '../../client/events/remote-pages.ts'
+import { Transfer } from '../../client/events/transfer.ts'
 
 /** Milliseconds without a response after which the client asks the other nodes for the leader. */
 const lateAnswerMs = 500
@@ -42,7 +41,7 @@ export interface StoreClient<D extends Definition>
   extends Commands<D>, EventStreams<D>, Consuming<D>, AsyncDisposable {
   /**
    * Runs read-only commands on one node's image. It needs no leader, and may be stale. It stays with the first of
-   * `peers` that responds.
+   * `peers` that responds, or else with a voter that it has learned from them.
    *
    * @throws the command's `Refusal`; STORE_READ_ONLY: the command writes; STORE_UNREACHABLE; STORE_INPUT_INVALID,
    *   STORE_COMMAND_FAILED
@@ -93,7 +92,6 @@ export function connectStore<D extends Definition>(
     transport = tcp({ clock, logger }),
     credentials,
   } = parseClientOptions(options)
-  const places: readonly Address[] = Object.values(peers)
   const engine = engineOf<D>(definition)
   const connections = new NodeConnections({
     connect: (address) =>
@@ -101,14 +99,14 @@ export function connectStore<D extends Definition>(
     clusterId,
     timeoutMs: commandTimeoutMs,
   })
-  const ask = (address: Address, message: Uint8Array): Promise<Uint8Array> =>
-    connections.ask(address, message)
+  const nodes = new KnownNodes({ peers: Object.values(peers), connections, clock, logger })
+  const { places, ask } = nodes
 
   let leader: KnownLeader | undefined
   const finder = new LeaderFinder({
     places,
     clock,
-    ask: async (address) => decodeLeader(await ask(address, encodeLeaderQuestion())),
+    ask: (address) => nodes.leaderAt(address),
     onFound: (found) => {
       leader = found
       caller.leadership({ ...found, isOwn: false })
@@ -116,7 +114,8 @@ export function connectStore<D extends Definition>(
   })
   const forwarder = new Forwarder(
     (leaderId, request) => {
-      if (leader?.leaderId !== leaderId) throw new Error(`the address of node ${leaderId} is unknown`)
+      if (leader?.leaderId !== leaderId)
+        throw new TransportError('TRANSPORT_UNREACHABLE', `the address of node ${leaderId} is unknown`)
       return ask(leader.address, request)
     },
     undefined,
@@ -125,12 +124,18 @@ export function connectStore<D extends Definition>(
   const send = async (leaderId: number, request: CommandRequest): Promise<Reply> => {
     // A silent leader may have been replaced. Asking it again is harmless.
     const late = repeat(clock, lateAnswerMs, () => finder.search())
+    const addressed = leader
     try {
       const reply = await forwarder.forward(leaderId, request)
       if (reply.kind === 'not-leader') finder.search()
       // A client has no image that must catch up before the result is returned.
       return reply.kind === 'answered' ? { ...reply, offset: 0 } : reply
     } catch (error) {
+      // Until a node names a leader again, nothing is sent, so that a call that times out was certainly not executed.
+      if (leader === addressed) {
+        leader = undefined
+        caller.leadership({ term: request.term, leaderId: undefined, isOwn: false })
+      }
       finder.search()
       throw error
     } finally {
@@ -140,7 +145,7 @@ export function connectStore<D extends Definition>(
   const caller = new Caller({ clock, random, timeoutMs: commandTimeoutMs, offset: () => 0, send })
 
   const steady = new SteadyNode(places, ask)
-  const reader = {
+  const readerOn = (askNode: Ask) => ({
     call: async <Answer>(
       command: string,
       input: Uint8Array,
@@ -152,11 +157,14 @@ export function connectStore<D extends Definition>(
           'STORE_INPUT_INVALID',
           `${command}: a read takes no options; call it with \`execute\``,
         )
-      const reply = decodeRead(await steady.ask(encodeRead({ command, input })))
+      const reply = decodeRead(await askNode(encodeRead({ command, input })))
       if (reply.kind === 'answered') return take(reply.answer)
       throw errorOf(command, reply)
     },
-  }
+  })
+  const reader = readerOn((message) => steady.ask(message))
+  const pacing = { clock, logger: limitRepeats(logger, clock), timeoutMs: commandTimeoutMs }
+  const surveys = new Transfer({ ...pacing, ask: steady.ask.bind(steady) })
   const nodeAt = (address?: Address): SteadyNode<Address> =>
     address === undefined ? steady : new SteadyNode([address], ask)
 
@@ -170,7 +178,7 @@ export function connectStore<D extends Definition>(
     send: ask,
   })
 
-  const source = clientPages(places, ask, clock, closed.signal)
+  const source = clientPages(places, ask, pacing, closed.signal)
   const isClosed = (): boolean => closed.signal.aborted
   const found = <Result>(call: Promise<Result>): Promise<Result> => {
     if (leader === undefined) finder.search()
@@ -183,7 +191,7 @@ export function connectStore<D extends Definition>(
     waitMs: commandTimeoutMs / 2,
     clock,
     random,
-    logger: limitRepeats(logger, clock),
+    logger: pacing.logger,
   }
   const finding: Pick<Caller, 'call'> = { call: (...request) => found(caller.call(...request)) }
   let erasures = 0
@@ -206,7 +214,7 @@ export function connectStore<D extends Definition>(
     engine,
     reader: events,
     caller: { call },
-    survey: remoteSurvey(reader.call),
+    survey: remoteSurvey(readerOn(surveys.once).call),
     isFromNode: false,
     logger,
     tracer,

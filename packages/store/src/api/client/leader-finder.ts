@@ -4,7 +4,7 @@ import type { KnownLeader } from '../../protocol/messages/leader-message.ts'
 
 /** Dependencies of a finder. */
 export interface LeaderFinderOptions<Place> {
-  /** The nodes to ask, cyclically in this order. */
+  /** The nodes to ask, cyclically in this order. Its owner may change the list. */
   readonly places: readonly Place[]
   readonly clock: Clock
   /** @returns the leader that the node there knows, if any @throws if it does not respond */
@@ -23,7 +23,8 @@ export class LeaderFinder<Place> {
   readonly #options: LeaderFinderOptions<Place>
   readonly #closed = new AbortController()
   #next = 0
-  #isSearching = false
+  /** Identifies the search in progress. */
+  #current: object | undefined
 
   constructor(options: LeaderFinderOptions<Place>) {
     this.#options = options
@@ -31,26 +32,36 @@ export class LeaderFinder<Place> {
 
   /** Looks for the current leader, unless a search is in progress. */
   search(): void {
-    if (this.#isSearching || this.#closed.signal.aborted) return
-    this.#isSearching = true
-    void this.#search().finally(() => (this.#isSearching = false))
+    if (this.#current !== undefined || this.#closed.signal.aborted) return
+    this.#current = {}
+    void this.#search(this.#current)
   }
 
   close(): void {
     this.#closed.abort()
   }
 
-  async #search(): Promise<void> {
+  async #search(search: object): Promise<void> {
     const { places, clock, ask, onFound } = this.#options
     const { signal } = this.#closed
-    for (;;) {
+    const isOver = (): boolean => signal.aborted || this.#current !== search
+    const take = (leader: KnownLeader | undefined): void => {
+      if (leader === undefined || isOver()) return
+      this.#current = undefined
+      onFound(leader)
+    }
+    while (!isOver()) {
       if (this.#next > 0) await sleep(clock, askAgainMs, signal).catch(() => undefined)
-      if (signal.aborted) return
+      if (isOver()) return
       const place = places[this.#next % places.length] as Place
       this.#next += 1
-      // A node that fails or is late is skipped. The caller's deadline reports that no leader was found.
-      const leader = await within(clock, answerTimeoutMs, ask(place)).catch(() => undefined)
-      if (leader !== undefined && !signal.aborted) return onFound(leader)
+      // A node that fails is skipped, and the caller's deadline reports that no leader was found. A late response still counts,
+      // because on a slow link every one is late.
+      await within(
+        clock,
+        answerTimeoutMs,
+        ask(place).then(take, () => undefined),
+      )
     }
   }
 }

@@ -22,24 +22,30 @@ export class NodeConnections {
   }
 
   /** Sends a message of the store. @throws INCONSISTENT_CLUSTER_ID, and what `RpcClient.request` throws */
-  async ask(address: Address, message: Uint8Array): Promise<Uint8Array> {
+  async ask(address: Address, message: Uint8Array, timeoutMs = this.#options.timeoutMs): Promise<Uint8Array> {
     try {
-      return await this.#send(address, message)
+      return await this.#send(address, message, timeoutMs)
     } catch (error) {
       const told =
         error instanceof RpcError && error.code === 'CLUSTER_ID_REQUIRED' && error.details['clusterId']
       if (typeof told !== 'string') throw error
       if (this.#clusterId === unknownCluster) this.#clusterId = Buffer.from(told)
-      return this.#send(address, message)
+      return this.#send(address, message, timeoutMs)
     }
+  }
+
+  /** Closes the connection to a node that the client no longer tries. */
+  forget(address: Address): void {
+    void this.#clients.get(address)?.close()
+    this.#clients.delete(address)
   }
 
   async close(): Promise<void> {
     await Promise.all(Array.from(this.#clients.values(), (client) => client.close()))
   }
 
-  #send(address: Address, message: Uint8Array): Promise<Uint8Array> {
-    const { connect, timeoutMs } = this.#options
+  #send(address: Address, message: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+    const { connect } = this.#options
     const client = this.#clients.get(address) ?? connect(address)
     this.#clients.set(address, client)
     return client.request(executeApi, { clusterId: this.#clusterId, message }, { timeoutMs })

@@ -1,7 +1,7 @@
 import { errorCode } from '@quorate/base'
 import type { z } from 'zod'
 import { upgradePending } from '../../errors.ts'
-import type { Ask } from '../../client/events/remote-pages.ts'
+import type { Transfer } from '../../client/events/transfer.ts'
 import { encodePageRequest, type PageRequest, schemaCommand } from '../../protocol/history/pages.ts'
 import {
   backupResponse,
@@ -19,10 +19,10 @@ import { pageKinds } from './backup-sessions.ts'
 
 /** What a tool reads from a running node. Each method throws what the node responds with, and STORE_UPGRADE_PENDING for an earlier release. */
 export class NodeReads {
-  readonly #ask: Ask
+  readonly #transfer: Transfer
 
-  constructor(ask: Ask) {
-    this.#ask = ask
+  constructor(transfer: Transfer) {
+    this.#transfer = transfer
   }
 
   /** The text of the recorded schema. It needs the rights of `request`. */
@@ -61,7 +61,9 @@ export class NodeReads {
   }
 
   #inspect(request: Parameters<typeof encodeInspection>[0]): Promise<Uint8Array> {
-    return this.#read(inspectCommand, encodeInspection(request)).catch((error: unknown) => {
+    // Only a page of a backup is worth a repetition. A second `begin-backup` would hold a second backup on the node.
+    const ask = request.kind === 'read-backup' ? this.#transfer.read : this.#transfer.once
+    return this.#read(inspectCommand, encodeInspection(request), ask).catch((error: unknown) => {
       const isUnknown =
         errorCode(error) === 'STORE_UPGRADE_PENDING' && (error as Error).message.includes(inspectCommand)
       throw isUnknown
@@ -70,8 +72,8 @@ export class NodeReads {
     })
   }
 
-  async #read(command: string, input: Uint8Array): Promise<Uint8Array> {
-    const reply = decodeRead(await this.#ask(encodeRead({ command, input })))
+  async #read(command: string, input: Uint8Array, ask = this.#transfer.once): Promise<Uint8Array> {
+    const reply = decodeRead(await ask(encodeRead({ command, input })))
     if (reply.kind !== 'answered') throw errorOf(command, reply)
     return reply.answer
   }

@@ -1,3 +1,4 @@
+import { limitRepeats } from '@quorate/base'
 import { rpcClient } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { clientPages } from '../client/client-pages.ts'
@@ -6,6 +7,7 @@ import { SteadyNode } from '../client/steady-node.ts'
 import { type ClientOptions, parseClientOptions } from '../client/client-options.ts'
 import type { EventSource } from './event-source.ts'
 import { NodeReads } from './node-reads.ts'
+import { Transfer } from '../../client/events/transfer.ts'
 
 /** The events and rows of a running store. It connects at the first request. */
 export function runningSource(options: ClientOptions): EventSource & { readonly reads: NodeReads } {
@@ -28,9 +30,10 @@ export function runningSource(options: ClientOptions): EventSource & { readonly 
   })
   const ask = connections.ask.bind(connections)
   const node = new SteadyNode(places, ask)
-  const reads = new NodeReads((message) => node.ask(message))
+  const ports = { clock, logger: limitRepeats(logger, clock), timeoutMs }
+  const reads = new NodeReads(new Transfer({ ...ports, ask: node.ask.bind(node) }))
   return {
-    page: clientPages(places, ask, clock, closed.signal),
+    page: clientPages(places, ask, ports, closed.signal),
     schema: (request) => reads.schema(request),
     reads,
     [Symbol.asyncDispose]() {

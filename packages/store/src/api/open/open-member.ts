@@ -97,7 +97,7 @@ function paced(
   if (pacing.intervalMs === 0) return { quorum: link.quorum, commands: link }
   const quorum = pacedTransport(link.quorum, pacing)
   // A command completes when its writes have been fetched.
-  const ask: CommandLink['ask'] = (to, message) => link.ask(to, message).finally(() => quorum.hurry())
+  const ask: CommandLink['ask'] = (...request) => link.ask(...request).finally(() => quorum.hurry())
   return {
     quorum,
     commands: { maxFrameBytes: link.maxFrameBytes, ask, serve: (answer) => link.serve(answer) },

@@ -8,6 +8,7 @@ import {
   type MembersReply,
   type MembersRequest,
 } from '../../protocol/messages/members-message.ts'
+import { wasNotExecuted } from '../../protocol/not-executed.ts'
 
 /** Milliseconds between two checks for a leader. */
 const retryMs = 50
@@ -85,7 +86,9 @@ export async function exchange(
     return decodeMembersReply(await send(encodeMembersRequest(request)))
   } catch (error) {
     assertAuthorized(error)
-    return mayRepeat(request) ? { elsewhere: true } : { refused: (error as Error).message, isUnknown: true }
+    return mayRepeat(request) || wasNotExecuted(error)
+      ? { elsewhere: true }
+      : { refused: (error as Error).message, isUnknown: true }
   }
 }
 

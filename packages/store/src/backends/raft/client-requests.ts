@@ -1,4 +1,3 @@
-import { RpcError } from '@quorate/transport'
 import type { Asker } from '../../protocol/asker.ts'
 import { inputTooLarge, payloadBytes } from '../../protocol/frame-limit.ts'
 import { failure } from '../../protocol/reply.ts'
@@ -13,6 +12,7 @@ import {
 } from '../../protocol/messages/command-messages.ts'
 import { encodeLeader } from '../../protocol/messages/leader-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
+import { nodeNotReady } from '../../protocol/not-executed.ts'
 
 /** The known leader, and how to reach it. */
 export interface LeaderAccess {
@@ -95,6 +95,6 @@ async function requestFromLeader(
     return await ask(leaderId, message)
   } catch (cause) {
     const why = `the leader, node ${leaderId}, does not respond: ${(cause as Error).message}`
-    throw new RpcError('NODE_NOT_READY', why, {}, { retriable: true, cause })
+    throw nodeNotReady(why, cause)
   }
 }

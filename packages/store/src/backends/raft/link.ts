@@ -23,6 +23,7 @@ import type { CommandLink } from './raft-ordering.ts'
 import type { ClientListener } from './client-listener.ts'
 import { type Delivery, executeApi } from '../../protocol/command-api.ts'
 import { fitResponse } from '../../protocol/messages/fit-response.ts'
+import { nodeNotReady } from '../../protocol/not-executed.ts'
 
 /** Options of {@link openLink}. */
 export interface LinkOptions {
@@ -77,14 +78,14 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
   const addresses = new Map(Object.entries(peers).map(([id, address]) => [Number(id), address]))
   const connect = (address: Address): RpcClient =>
     rpcClient({ transport, address, ...ports, ...(credentials && { credentials }) })
-  const quorum = parts.add(rpcTransport({ peers: addresses, connect, ...(nodeOf && { nodeOf }) }))
+  const limit = { maxFrameBytes: transport.maxFrameBytes }
+  const quorum = parts.add(rpcTransport({ peers: addresses, connect, ...limit, ...(nodeOf && { nodeOf }) }))
   let answer: ((request: Uint8Array, asker: Asker) => Promise<Uint8Array>) | undefined
   /** `reachedAt`: see `Asker`. */
   const execute = (reachedAt: () => Address | undefined, own?: Transport): HandledApi =>
     handle(executeApi, async (request, { principal, peer: { remoteAddress } }) => {
       assertMeant(request, clusterId)
-      if (answer === undefined)
-        throw new RpcError('NODE_NOT_READY', 'the node is starting', {}, { retriable: true })
+      if (answer === undefined) throw nodeNotReady('the node is starting')
       const address = reachedAt()
       const response = await answer(request.message, {
         principal,
@@ -128,10 +129,10 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
   }
   return {
     quorum,
-    maxFrameBytes: transport.maxFrameBytes,
+    ...limit,
     address: server?.address,
-    ask: (to, message) =>
-      quorum.client(to).request(executeApi, { clusterId, message }, { timeoutMs: commandTimeoutMs }),
+    ask: (to, message, { timeoutMs } = { timeoutMs: commandTimeoutMs }) =>
+      quorum.client(to).request(executeApi, { clusterId, message }, { timeoutMs }),
     serve: (given) => {
       answer = given
     },

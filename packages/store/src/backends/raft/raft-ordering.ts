@@ -11,9 +11,11 @@ import {
 } from '@quorate/raft'
 import type { Asker } from '../../protocol/asker.ts'
 import {
+  asksForVoters,
   encodeLeader,
   encodeLeaderQuestion,
   type KnownLeader,
+  maxVoters,
 } from '../../protocol/messages/leader-message.ts'
 import { StoreError } from '../../errors.ts'
 import { beginsPurge, continuesTransaction } from '../../protocol/batch-codec.ts'
@@ -43,13 +45,14 @@ import { messageType } from '../../protocol/messages/message-type.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import { reportHealth } from '../../problems/backend-health.ts'
 import { type QuorumFacts, quorumTroubles } from './quorum-health.ts'
+import { afterExecution } from '../../protocol/not-executed.ts'
 
 /** Carries commands between the nodes of a store, beside Raft's messages. */
 export interface CommandLink {
   /** The limit that its transport states. */
   readonly maxFrameBytes?: number | undefined
   /** Sends `request` to another node, at most once. @throws if no response arrived */
-  ask(to: NodeId, request: Uint8Array): Promise<Uint8Array>
+  ask(to: NodeId, request: Uint8Array, options?: { readonly timeoutMs: number }): Promise<Uint8Array>
   /** Sets the handler of other nodes' requests; see `Ordering`. */
   serve(answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>): void
 }
@@ -250,16 +253,20 @@ export class RaftOrdering implements Ordering {
     return mayHaveMajority(voters.map(async ({ id }) => id === raft.id || mayRun(ask(id))))
   }
 
-  async ask(leaderId: NodeId, request: Uint8Array): Promise<Uint8Array> {
+  async ask(
+    leaderId: NodeId,
+    request: Uint8Array,
+    options?: { readonly timeoutMs: number },
+  ): Promise<Uint8Array> {
     const { link } = this.#options
     if (link === undefined) throw new Error('a single node has no peers')
-    return link.ask(leaderId, request)
+    return link.ask(leaderId, request, options)
   }
 
   async askWithFetch(leaderId: NodeId, request: Uint8Array): Promise<Uint8Array> {
     if (!isObserver(this.raft) || request.length > maxAttachmentBytes) return this.ask(leaderId, request)
     const answer = await this.raft.attachments.send(leaderId, request)
-    return answer.length > 0 ? answer : this.ask(leaderId, request)
+    return answer.length > 0 ? answer : this.ask(leaderId, request).catch(afterExecution)
   }
 
   serve(answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>): void {
@@ -271,7 +278,7 @@ export class RaftOrdering implements Ordering {
       if (answered !== undefined) return answered
       switch (request[0]) {
         case messageType.leader:
-          return encodeLeader(leaderOf(this.raft, peers))
+          return encodeLeader(leaderOf(this.raft, peers, asksForVoters(request)))
         case messageType.members:
           return encodeMembersReply(await answerOnLeader(this.raft, peers, decodeMembersRequest(request)))
         default:
@@ -385,10 +392,17 @@ export function isObserver(raft: RaftNode): boolean {
 }
 
 /** Also undefined if its address is unknown. */
-function leaderOf(raft: RaftNode, peers: Readonly<Record<NodeId, Address>>): KnownLeader | undefined {
+function leaderOf(
+  raft: RaftNode,
+  peers: Readonly<Record<NodeId, Address>>,
+  withVoters: boolean,
+): KnownLeader | undefined {
   const { term, members } = viewOf(raft, peers)
   const { id: leaderId, address } = members.find(({ isLeader }) => isLeader) ?? {}
-  return leaderId === undefined || address === undefined ? undefined : { term, leaderId, address }
+  if (leaderId === undefined || address === undefined) return undefined
+  if (!withVoters) return { term, leaderId, address }
+  const voters = members.flatMap((member) => (member.isVoter ? (member.address ?? []) : []))
+  return { term, leaderId, address, voters: voters.slice(0, maxVoters) }
 }
 
 function apply(follower: Follower, batches: readonly Batch[]): void {

@@ -11,6 +11,7 @@ import {
   TransportError,
 } from '@quorate/transport'
 import { executeApi } from '../../protocol/command-api.ts'
+import { nodeNotReady } from '../../protocol/not-executed.ts'
 
 /** Dependencies of a {@link LeaderLink}. */
 export interface LeaderLinkOptions {
@@ -57,8 +58,7 @@ export class LeaderLink {
           'INCONSISTENT_CLUSTER_ID',
           `this address belongs to node ${nodeId} of store '${store}'`,
         )
-      if (this.#answer === undefined)
-        throw new RpcError('NODE_NOT_READY', 'the node is starting', {}, { retriable: true })
+      if (this.#answer === undefined) throw nodeNotReady('the node is starting')
       return this.#answer(message)
     })
     // Any peer can send malformed requests at any rate.

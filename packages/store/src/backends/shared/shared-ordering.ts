@@ -194,7 +194,8 @@ class SharedOrdering implements Ordering {
   async ask(leaderId: number, request: Uint8Array): Promise<Uint8Array> {
     const reader = this.#opened
     const { leader } = reader
-    if (leader?.nodeId !== leaderId) throw new Error(`node ${leaderId} is no longer the leader`)
+    if (leader?.nodeId !== leaderId)
+      throw new TransportError('TRANSPORT_UNREACHABLE', `node ${leaderId} is no longer the leader`)
     try {
       if (leader.address === undefined)
         throw new TransportError('TRANSPORT_UNREACHABLE', 'the leader was opened without the `listen` option')

@@ -7,6 +7,7 @@ import { type Ending, InFlight } from './in-flight.ts'
 import { StoreError } from '../../errors.ts'
 import type { Leadership } from '../../protocol/ordering.ts'
 import type { Trouble } from '../../problems/problem.ts'
+import { wasNotExecuted } from '../../protocol/not-executed.ts'
 
 /** Dependencies of a caller. */
 export interface CallerOptions {
@@ -18,7 +19,7 @@ export interface CallerOptions {
   readonly offset: () => number
   /** Why the log backend currently cannot append, if it knows. */
   readonly appendFailure?: () => Error | undefined
-  /** Sends a command to the leader. Rejects if no response arrived. */
+  /** Sends a command to the leader. Rejects if no response arrived; see `wasNotExecuted`. */
   readonly send: (leaderId: number, request: CommandRequest) => Promise<Reply>
 }
 
@@ -37,8 +38,10 @@ interface Call extends Ending {
   readonly sequence: number
   /** The try whose reply counts. Replies to earlier ones may be out of date. */
   attempt: number
-  /** An earlier attempt may have been executed. */
-  isUncertain: boolean
+  /** The attempts that may have been executed, including those in flight. */
+  doubts: number
+  /** The last attempt that ended did not reach the leader. */
+  wasUnsent: boolean
   /** It has its result, and waits until this node has folded its writes. */
   answered: Answered | undefined
   /** Attempts that the current leader has refused. */
@@ -56,6 +59,8 @@ const retryMs = 20
 /** The wait doubles after this many refusals by one leader, up to {@link maxRetryMs}. */
 const promptRetries = 5
 const maxRetryMs = 640
+/** A call that has reached no leader makes no attempt in its last milliseconds. */
+const maxQuietMs = 250
 /** The wait of a call whose node keeps losing its leadership. */
 const whileContested = { minMs: 20, maxMs: 1_000 }
 
@@ -111,7 +116,8 @@ export class Caller {
         session,
         sequence,
         attempt: 0,
-        isUncertain: false,
+        doubts: 0,
+        wasUnsent: false,
         answered: undefined,
         refusals: 0,
         wasLocal: false,
@@ -167,7 +173,7 @@ export class Caller {
     this.#timer.cancel()
     for (const call of this.#calls) {
       if (call.answered !== undefined) this.#resolve(call)
-      else this.#settle(call).reject(call.isUncertain ? unknown(call, why.message) : why)
+      else this.#settle(call).reject(call.doubts > 0 ? unknown(call, why.message) : why)
     }
   }
 
@@ -179,6 +185,7 @@ export class Caller {
   #send(call: Call): void {
     const { leaderId, term } = this.#leadership ?? {}
     if (leaderId === undefined || term === undefined) return
+    if (call.wasUnsent && call.doubts === 0 && this.#isAboutToExpire(call)) return
     const attempt = ++call.attempt
     const holdMs = this.#holdMs(call)
     if (holdMs > 0) return this.#sendLater(call, holdMs)
@@ -195,18 +202,31 @@ export class Caller {
       onBehalfOf,
       wantsTimes: this.#leadership?.isOwn,
     }
-    const wasUncertain = call.isUncertain
-    call.isUncertain = true
+    call.doubts += 1
     this.#options.send(leaderId, request).then(
       (reply) => {
+        const isRefused = reply.kind === 'failed' && reply.code === 'STORE_INPUT_TOO_LARGE'
+        if (isRefused) call.doubts -= 1
         if (call.attempt !== attempt || call.isOver) return
-        if (reply.kind === 'not-leader') call.isUncertain = wasUncertain
+        call.wasUnsent = false
+        if (isRefused && call.doubts > 0)
+          return this.#settle(call).reject(unknown(call, 'its input is too large to be sent again'))
+        const wasUncertain = call.doubts > 1
+        if (reply.kind === 'not-leader') call.doubts -= 1
         this.#take(call, reply, wasUncertain)
       },
-      () => {
+      (error: unknown) => {
+        call.wasUnsent = wasNotExecuted(error)
+        if (call.wasUnsent) call.doubts -= 1
         if (call.attempt === attempt && !call.isOver) this.#sendLater(call)
       },
     )
+  }
+
+  /** An attempt that is still in flight at the deadline would turn a certain failure into an unknown outcome. */
+  #isAboutToExpire({ dueMs }: Call): boolean {
+    const { clock, timeoutMs } = this.#options
+    return dueMs - clock.now() < Math.min(timeoutMs / 4, maxQuietMs)
   }
 
   /**
@@ -271,7 +291,7 @@ export class Caller {
       ...this.#settle(call),
       session,
       sequence: this.#sequence++,
-      isUncertain: false,
+      doubts: 0,
       isOver: false,
     }
     this.#calls.add(moved)
@@ -301,9 +321,8 @@ export class Caller {
       else if (call.answered !== undefined) this.#resolve(call)
       else {
         this.#expiredMs = nowMs
-        const error = call.isUncertain
-          ? unknown(call, 'no response arrived within commandTimeoutMs')
-          : noLeaderError(call)
+        const error =
+          call.doubts > 0 ? unknown(call, 'no response arrived within commandTimeoutMs') : noLeaderError(call)
         this.#settle(call).reject(withCause(error, this.#options.appendFailure?.()))
       }
     }

@@ -9,6 +9,7 @@ import {
   encodeReplies,
   encodeRequests,
 } from '../../protocol/messages/command-messages.ts'
+import { afterExecution } from '../../protocol/not-executed.ts'
 
 interface PendingCommand {
   readonly request: CommandRequest
@@ -38,7 +39,7 @@ export class Forwarder {
     this.#maxBytes = payloadBytes(maxFrameBytes)
   }
 
-  /** @throws the error that prevented a response; the command may still have been executed */
+  /** @throws the error that prevented a response; the command may still have been executed, unless `wasNotExecuted` holds */
   forward(leaderId: number, request: CommandRequest): Promise<Reply> {
     const { command } = request
     const bytes = bundledBytes(request)
@@ -60,7 +61,7 @@ export class Forwarder {
    * before that node resigned or crashed.
    */
   async #forwardAgain(leaderId: number, request: CommandRequest): Promise<Reply> {
-    const reply = await this.forward(leaderId, request)
+    const reply = await this.forward(leaderId, request).catch(afterExecution)
     return reply.kind === 'not-leader' ? { kind: 'outcome-unknown' } : reply
   }
 

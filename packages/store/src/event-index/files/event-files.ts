@@ -122,7 +122,8 @@ export class EventFiles {
       bytes += length
       candidates.push({ offset, position, length })
     }
-    const goesOn = (): boolean => candidates.length < limit && bytes < pageBytes && blocks.reads <= lastRead
+    const maxBytes = Math.min(pageBytes, range.maxBytes ?? pageBytes)
+    const goesOn = (): boolean => candidates.length < limit && bytes < maxBytes && blocks.reads <= lastRead
     const reached = walk(lists, listed, range, add, goesOn)
     const events = this.#read(
       backwards ? candidates.toReversed() : candidates,

@@ -111,7 +111,11 @@ export class KeyValueContents implements IndexContents {
     const goesOn = (): boolean => {
       // Opening the lists does not count, so that a query of many terms makes progress.
       lastRead = Math.min(lastRead, this.#storage.reads + maxReads)
-      return events.length < range.limit && bytes < pageBytes && this.#storage.reads <= lastRead
+      return (
+        events.length < range.limit &&
+        bytes < Math.min(pageBytes, range.maxBytes ?? pageBytes) &&
+        this.#storage.reads <= lastRead
+      )
     }
     return { events, reached: walk(lists, query, range, add, goesOn) }
   }

@@ -151,6 +151,7 @@ function eventsIn(source: LocalPagesSource, request: PageRequest): Page | undefi
     until,
     backwards,
     limit: Math.min(request.limit, maxEvents),
+    maxBytes: request.maxBytes,
     omitsTags: index.storesTags && request.omitsTags,
   })
   const unknown =

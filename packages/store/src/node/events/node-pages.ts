@@ -1,17 +1,21 @@
+import type { Logger } from '@quorate/base'
 import type { Indexer } from '../../event-index/indexer.ts'
 import type { Page, PageRequest } from '../../protocol/history/pages.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { noLeaderError } from '../../client/calls/node-errors.ts'
 import { localPage, localPageNow, type LocalPagesSource, noProgress } from './local-pages.ts'
 import { ReadPace, Renewals } from './read-pace.ts'
-import { type Ask, remotePage } from '../../client/events/remote-pages.ts'
+import { remotePage } from '../../client/events/remote-pages.ts'
 import { SubscriptionChannel } from '../../client/events/subscriptions/subscription-channel.ts'
 import { assertFitted } from '../../protocol/frame-limit.ts'
+import { Transfer, type TransferOptions } from '../../client/events/transfer.ts'
 
 /** Dependencies of {@link NodePages}. */
 export interface NodePagesOptions extends Omit<LocalPagesSource, 'indexer'> {
   readonly indexer: Indexer | undefined
   readonly ordering: Pick<Ordering, 'ask'>
+  readonly commandTimeoutMs: number
+  readonly logger: Logger
   readonly leaderId: () => number | undefined
   readonly isOn: () => boolean
   /** Waits briefly for the history to be switched on. @returns whether it is */
@@ -25,15 +29,17 @@ export class NodePages {
   /** Reads do not queue behind subscriptions. */
   readonly #reads: ReadPace
   readonly #subscriptions: ReadPace
+  readonly #transfer: Transfer
   readonly #channel: SubscriptionChannel
 
   constructor(options: NodePagesOptions) {
-    const { indexer, clock } = options
+    const { indexer, clock, logger, commandTimeoutMs: timeoutMs } = options
     this.#options = options
     this.#local = indexer && { ...options, indexer }
     this.#reads = new ReadPace(clock)
     this.#subscriptions = new ReadPace(new Renewals(clock))
-    this.#channel = new SubscriptionChannel(this.#askLeader, clock)
+    this.#transfer = new Transfer({ ask: this.#askLeader, clock, logger, timeoutMs })
+    this.#channel = new SubscriptionChannel(this.#transfer.once, clock)
   }
 
   /** A `PageSource`. @param pace - that of the request's session, if it has one */
@@ -65,12 +71,12 @@ export class NodePages {
     const request = { ...given, isFromNode: true }
     return given.isOfSubscription === true
       ? this.#channel.page(request, signal)
-      : remotePage(this.#askLeader, request, signal)
+      : remotePage(this.#transfer.read, request, signal)
   }
 
-  readonly #askLeader: Ask = (message) => {
+  readonly #askLeader: TransferOptions['ask'] = (message, timeoutMs) => {
     const { ordering, leaderId, assertOpen } = this.#options
-    return ordering.ask(leaderId() ?? -1, message).catch((cause: unknown) => {
+    return ordering.ask(leaderId() ?? -1, message, { timeoutMs }).catch((cause: unknown) => {
       assertOpen()
       assertFitted(cause)
       throw noLeaderError(cause)

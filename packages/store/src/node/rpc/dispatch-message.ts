@@ -1,7 +1,6 @@
 import { encodeView, type NodeView } from '../../protocol/messages/view-message.ts'
 import type { CommandRequest, Reply } from '../../protocol/reply.ts'
 import { answerForwarded } from '../../client/calls/forwarder.ts'
-import { answerRead } from '../../protocol/messages/read-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import { encodeReadiness, encodeStatus } from '../../protocol/messages/status-message.ts'
 import type { Readiness, StoreStatus } from '../../protocol/status.ts'
@@ -11,7 +10,7 @@ export interface MessageHandlers {
   /** Executes a command, if this node is the leader. */
   command(request: CommandRequest): Promise<Reply>
   /** Runs a command on what this node has. */
-  read(request: CommandRequest): Reply | Promise<Reply>
+  read(message: Uint8Array): Promise<Uint8Array>
   view(): NodeView
   status(): Promise<StoreStatus>
   readiness(): Readiness
@@ -25,7 +24,7 @@ export async function dispatchMessage(message: Uint8Array, answers: MessageHandl
     case messageType.audit:
       return answers.audit(message)
     case messageType.read:
-      return answerRead(message, (request) => answers.read(request))
+      return answers.read(message)
     case messageType.view:
       return encodeView(answers.view())
     case messageType.status:

@@ -43,6 +43,8 @@ export interface PageRequest {
   readonly isOfSubscription?: boolean
   /** The events may lack their stored tags, because the reader derives its own. It is not sent. */
   readonly omitsTags?: boolean
+  /** The search may end when it has found this many bytes. It is not sent. */
+  readonly maxBytes?: number
   /** Absent in the request of an earlier release, which gets a page of version 1. */
   readonly claim?: TagClaim | undefined
 }

@@ -1,0 +1,118 @@
+import { silentLogger } from '@quorate/base'
+import { manualClock, seededRandom } from '@quorate/base/testing'
+import { RpcError } from '@quorate/transport'
+import { readFileSync } from 'node:fs'
+import t from 'tap'
+import { Transfer } from '../../../src/client/events/transfer.ts'
+import { SizedReads } from '../../../src/node/rpc/sized-reads.ts'
+import { decodeLeader, encodeVotersQuestion } from '../../../src/protocol/messages/leader-message.ts'
+import { answerRead, decodeRead, encodeRead } from '../../../src/protocol/messages/read-message.ts'
+import { decodeSlice, encodeRest, encodeSlice, withSize } from '../../../src/protocol/messages/sized-read.ts'
+import type { Reply } from '../../../src/protocol/reply.ts'
+
+const page = encodeRead({ command: '.events', input: Uint8Array.of(7) })
+const answered = (bytes: number): Reply => ({
+  kind: 'answered',
+  answer: Buffer.alloc(bytes, 'abc'),
+  offset: 0,
+})
+
+/** A node and a client, on a link whose responses queue behind each other. */
+function linked(bytesPerSecond: number) {
+  const clock = manualClock()
+  const link = { bytesPerSecond, freeMs: 0, eventBytes: 0, holdMs: 0, sentBytes: 0 }
+  const reads = new SizedReads({ clock, random: seededRandom(1) })
+  const ask = (message: Uint8Array, timeoutMs: number): Promise<Uint8Array> =>
+    new Promise((resolve, reject) => {
+      clock.setTimer(timeoutMs, () => reject(new Error('late', { cause: new RpcError('RPC_TIMEOUT', '') })))
+      void reads
+        .answer(message, undefined, 1_000_000, async (_, { pageBytes }) => {
+          if (link.holdMs > 0) await new Promise<void>((wake) => clock.setTimer(link.holdMs, wake))
+          return answered(link.eventBytes || pageBytes)
+        })
+        .then((response) => {
+          link.sentBytes += response.length
+          link.freeMs = Math.max(link.freeMs, clock.now()) + (1_000 * response.length) / link.bytesPerSecond
+          clock.setTimer(link.freeMs - clock.now(), () => resolve(response))
+        })
+    })
+  const transfer = new Transfer({ ask, clock, logger: silentLogger, timeoutMs: 4_000 })
+  /** The size of the last of `count` pages. */
+  const pull = async (count: number, send = transfer.read): Promise<number> => {
+    let response: Uint8Array = new Uint8Array()
+    for (let left = count; left > 0; left--) response = await send(page)
+    return (decodeRead(response) as { answer: Uint8Array }).answer.length
+  }
+  const run = async <Result>(work: Promise<Result>): Promise<Result> => {
+    const state = { isOver: false }
+    void work.catch(() => undefined).then(() => (state.isOver = true))
+    while (!state.isOver) await clock.advance(500)
+    return work
+  }
+  return { link, transfer, pull, run }
+}
+
+t.test('pages shrink on a slow link, and grow again when it recovers', async (t) => {
+  const { link, pull, run } = linked(5_000)
+  t.ok((await run(pull(5))) < 10_000)
+  link.bytesPerSecond = 1e9
+  t.equal(await run(pull(8)), 1_000_000)
+})
+
+t.test('the wait of a long poll does not shrink its pages', async (t) => {
+  const { link, transfer, pull, run } = linked(1e9)
+  link.holdMs = 2_000
+  t.equal(await run(pull(6, transfer.once)), 1_000_000)
+})
+
+t.test('a response above the frame limit crosses a slow link once', async (t) => {
+  const { link, pull, run } = linked(20_000)
+  link.eventBytes = 1_500_000
+  t.equal(await run(pull(1)), 1_500_000)
+  t.ok(link.sentBytes < 1_520_000)
+})
+
+t.test('a hundred concurrent reads share a slow link', async (t) => {
+  const { pull, run } = linked(20_000)
+  const sizes = await run(Promise.all(Array.from({ length: 100 }, () => pull(2))))
+  t.ok(sizes.every((bytes) => bytes >= 2_048))
+})
+
+t.test('a read fails when nothing arrives', async (t) => {
+  const { pull, run } = linked(1)
+  await t.rejects(run(pull(1)), { message: 'late' })
+})
+
+t.test('a node of an earlier release ignores the size', async (t) => {
+  const ask = (message: Uint8Array) => answerRead(message, () => answered(100_000))
+  const transfer = new Transfer({ ask, clock: manualClock(), logger: silentLogger, timeoutMs: 4_000 })
+  t.same(await transfer.read(page), await ask(page))
+})
+
+t.test('only the same principal gets the rest of a response, and only for a minute', async (t) => {
+  const clock = manualClock()
+  const reads = new SizedReads({ clock, random: seededRandom(1) })
+  const ask = async (principal: string, message: Uint8Array) =>
+    decodeSlice(
+      await reads.answer(withSize(message, 2_048), { principal, remoteAddress: '' }, Infinity, () =>
+        answered(9_000),
+      ),
+    )!
+  const { id, totalBytes } = await ask('User:a', page)
+  t.equal((await ask('User:b', encodeRest(id, 10))).totalBytes, 0)
+  t.equal((await ask('User:a', encodeRest(id, 10))).totalBytes, totalBytes)
+  await clock.advance(60_000)
+  t.equal((await ask('User:a', encodeRest(id, 10))).totalBytes, 0)
+})
+
+t.test('the messages have the bytes of their fixtures', async (t) => {
+  const fixture = (name: string): Buffer =>
+    readFileSync(new URL(`../../fixtures/messages-2/${name}`, import.meta.url))
+  const slice = { heldMs: 5, id: 9, totalBytes: 300, bytes: Buffer.of(1, 0) }
+  t.same(Buffer.from(withSize(page, 2_048)), fixture('sized-read'))
+  t.same(Buffer.from(withSize(encodeRest(9, 2), 2_048)), fixture('rest'))
+  t.same(encodeSlice(slice), fixture('slice'))
+  t.same(decodeSlice(fixture('slice')), slice)
+  t.same(Buffer.from(encodeVotersQuestion()), fixture('voters-question'))
+  t.same(decodeLeader(fixture('voters')), { term: 3, leaderId: 1, address: 'a', voters: ['a', 'b'] })
+})
