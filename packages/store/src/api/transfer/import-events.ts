@@ -27,6 +27,7 @@ const maxWindowBytes = 1_048_576
 const noBytes = new Uint8Array()
 const eventFaults: ReadonlySet<string | undefined> = new Set([
   'STORE_COMMAND_FAILED',
+  'STORE_EVENT_TOO_LARGE',
   'STORE_ROW_MISSING',
   'STORE_RECORD_INVALID',
   'STORE_TRANSACTION_TOO_LARGE',
@@ -94,7 +95,8 @@ class ImportWriter {
     let group = this.#groups.at(-1)
     if (
       group?.timeMs !== timeMs ||
-      group.bytes >= maxGroupBytes ||
+      // An event that nearly fills a frame must be sent alone.
+      Math.max(group.bytes, record.length) >= maxGroupBytes ||
       Buffer.compare(group.metadata, metadata) !== 0
     )
       this.#groups.push(

@@ -78,8 +78,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
   const addresses = new Map(Object.entries(peers).map(([id, address]) => [Number(id), address]))
   const connect = (address: Address): RpcClient =>
     rpcClient({ transport, address, ...ports, ...(credentials && { credentials }) })
-  const limit = { maxFrameBytes: transport.maxFrameBytes }
-  const quorum = parts.add(rpcTransport({ peers: addresses, connect, ...limit, ...(nodeOf && { nodeOf }) }))
+  const quorum = parts.add(rpcTransport({ peers: addresses, connect, ...(nodeOf && { nodeOf }) }))
   let answer: ((request: Uint8Array, asker: Asker) => Promise<Uint8Array>) | undefined
   /** `reachedAt`: see `Asker`. */
   const execute = (reachedAt: () => Address | undefined, own?: Transport): HandledApi =>
@@ -129,7 +128,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
   }
   return {
     quorum,
-    ...limit,
+    maxFrameBytes: transport.maxFrameBytes,
     address: server?.address,
     ask: (to, message, { timeoutMs } = { timeoutMs: commandTimeoutMs }) =>
       quorum.client(to).request(executeApi, { clusterId, message }, { timeoutMs }),
