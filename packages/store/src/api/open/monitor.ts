@@ -1,6 +1,7 @@
 import { guardedMetrics, type Logger, type MetricsPort } from '@quorate/base'
 import type { Address, Authentication } from '@quorate/transport'
 import { withMessage } from '../../client/consumers/consumer-management.ts'
+import { Transfer } from '../../client/events/transfer.ts'
 import { remotePage } from '../../client/events/remote-pages.ts'
 import type { CallMetrics } from '../../client/calls/tracer.ts'
 import type { Caller } from '../../client/calls/caller.ts'
@@ -60,8 +61,11 @@ export interface MonitoredStore extends MonitoredOptions {
 export const handedOver = new WeakSet<object>()
 
 export function monitored(node: StoreNode<any>, options: MonitoredOptions): MonitoredStore {
-  const reads = (asker: Asker | undefined): NodeReads =>
-    new NodeReads((message) => node.answer(message, asker))
+  const { clock, logger, commandTimeoutMs: timeoutMs } = node.parts
+  // The node fits its responses to a frame, so a larger row or event comes in slices here too.
+  const transfer = (asker: Asker | undefined): Transfer =>
+    new Transfer({ ask: (message) => node.answer(message, asker), clock, logger, timeoutMs })
+  const reads = (asker: Asker | undefined): NodeReads => new NodeReads(transfer(asker))
   return {
     ...options,
     nodeId: node.parts.ordering.nodeId,
@@ -76,11 +80,14 @@ export function monitored(node: StoreNode<any>, options: MonitoredOptions): Moni
       return withMessage({ engine: node.engine, caller: { call }, isFromNode: asker === undefined }, consumer)
     },
     reads,
-    events: (asker) => ({
-      page: (request, signal) => remotePage((message) => node.answer(message, asker), request, signal),
-      schema: (request) => reads(asker).schema(request),
-      [Symbol.asyncDispose]: () => Promise.resolve(),
-    }),
+    events(asker) {
+      const { once } = transfer(asker)
+      return {
+        page: (request, signal) => remotePage(once, request, signal),
+        schema: (request) => reads(asker).schema(request),
+        [Symbol.asyncDispose]: () => Promise.resolve(),
+      }
+    },
   }
 }
 
