@@ -8,6 +8,7 @@ import { Forwarder } from '../../../src/client/calls/forwarder.ts'
 import { connectStore, openStore } from '../../../src/index.ts'
 import { encodeReplies } from '../../../src/protocol/messages/command-messages.ts'
 import { nodeNotReady } from '../../../src/protocol/not-executed.ts'
+import type { Any } from '../../../src/schema/definition/any.ts'
 import { idsOf, sizable } from '../../support/notes.ts'
 
 t.test('a command that reached nobody fails with STORE_NO_LEADER', async (t) => {
@@ -71,7 +72,7 @@ t.test('a client follows the voters as they are replaced, unless it uses a clien
       transport: network.transport(`n${id}`),
       history: 'permanent',
       ...more,
-    } as any)
+    } as Any)
   await using first = await open(1, { peers: { 1: 'n1' }, clientListeners: [{ listen: 'front' }] })
   const transport = network.transport('client')
   await using client = connectStore(sizable, { peers: ['n1'], transport })

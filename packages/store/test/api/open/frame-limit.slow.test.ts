@@ -1,8 +1,10 @@
+import { sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { backupStore, connectStore, moveStore, openStore, restoreStore } from '../../../src/index.ts'
 import { copyBackup, runningSource } from '../../../src/internal.ts'
+import type { Any } from '../../../src/schema/definition/any.ts'
 import { idsOf, range, sizable } from '../../support/notes.ts'
 
 const maxFrameBytes = 262_144
@@ -38,7 +40,7 @@ async function cluster(t: Test) {
 
 t.test('batches, bundles of commands and bundles of replies fit the frames', async (t) => {
   const { leader, observer, client, wideClient, assertUndisturbed } = await cluster(t)
-  const large = await client.execute.fill({ count: 3, bytes: 400_000, result: 200_000 })
+  const large = await client.execute.generate({ count: 3, bytes: 400_000, result: 200_000 })
   t.equal(large.length, 200_000)
   const metadata = { note: 'm'.repeat(4_000) }
   await Promise.all(range(200).map((from) => leader.execute.say({ from, bytes: 9 }, { metadata })))
@@ -46,7 +48,7 @@ t.test('batches, bundles of commands and bundles of replies fit the frames', asy
     await Promise.all(range(9).map((id) => execute.put({ id, text: 'y'.repeat(100_000) })))
     const results = await Promise.all([
       ...range(6).map((id) =>
-        execute.fill({ bytes: 1, result: 60_000 }, { idempotencyKey: `${index} ${id}` }),
+        execute.generate({ bytes: 1, result: 60_000 }, { idempotencyKey: `${index} ${id}` }),
       ),
       ...range(6).map(() => execute.echo({ bytes: 60_000 })),
     ])
@@ -61,7 +63,7 @@ t.test('what cannot be split is refused with a code', async (t) => {
   const bytes = 300_000
   for (const { execute } of [observer, client, wideClient]) {
     await t.rejects(execute.put({ id: 1, text: 'x'.repeat(bytes) }), { code: 'STORE_INPUT_TOO_LARGE' })
-    await t.rejects(execute.fill({ bytes: 1, result: bytes }), { code: 'STORE_ANSWER_INVALID' })
+    await t.rejects(execute.generate({ bytes: 1, result: bytes }), { code: 'STORE_ANSWER_INVALID' })
     await t.rejects(execute.say({ bytes }), { code: 'STORE_EVENT_TOO_LARGE' })
     await t.rejects(execute.echo({ bytes }), { code: 'STORE_RESULT_TOO_LARGE' })
   }
@@ -75,7 +77,7 @@ t.test('what cannot be split is refused with a code', async (t) => {
 t.test('pages of events, rows and backups fit the frames, and so does a purge', async (t) => {
   const { path, on, leader, diskless, client, assertUndisturbed } = await cluster(t)
   await leader.execute.say({ count: 40, bytes: 20_000 })
-  await leader.execute.fill({ count: 40, bytes: 20_000 })
+  await leader.execute.generate({ count: 40, bytes: 20_000 })
   for (const reader of [client, diskless]) {
     t.same(await idsOf(reader.events()), range(40))
     t.same(await idsOf(reader.events({ backwards: true })), range(40).toReversed())
@@ -97,16 +99,17 @@ t.test('a restore and a move write batches that an observer can fetch', async (t
   const path = t.testdir()
   await using source = await openStore(sizable, { path: `${path}/source`, history })
   await source.execute.say({ count: 40, bytes: 20_000 })
-  await source.execute.fill({ count: 2, bytes: 400_000 })
+  await source.execute.generate({ count: 2, bytes: 400_000 })
   await backupStore(source, `${path}/backup`)
   for (const way of ['restore', 'move']) {
     const network = memoryNetwork({ maxFrameBytes })
     const to = { path: `${path}/${way}`, id: 1, peers, transport: network.transport('one') }
     const opening = way === 'move' ? moveStore(source, to) : restoreStore(sizable, `${path}/backup`, to)
     // The move copies the batches of these commands from the source's log.
-    const write = (): Promise<unknown> =>
-      source.execute.fill({ bytes: 400_000 }).then(write, (error) => error)
-    if (way === 'move') t.match(await write(), { code: 'STORE_MOVED' })
+    for (let left = way === 'move' ? 20 : 0; left > 0; left--) {
+      await source.execute.generate({ bytes: 300_000 }).catch(({ code }) => t.equal(code, 'STORE_MOVED'))
+      await sleep(systemClock, 20)
+    }
     await using target = await opening
     const transport = network.transport('two')
     await using observer = await openStore(sizable, { path: `${path}/${way}-2`, peers, transport })
@@ -117,9 +120,9 @@ t.test('a restore and a move write batches that an observer can fetch', async (t
 
 t.test('a store opens on a transport with smaller frames, and warns', async (t) => {
   const codes: unknown[] = []
-  const logger = { debug() {}, info() {}, warn: ({ code }: any) => void codes.push(code), error() {} }
+  const logger = { debug() {}, info() {}, warn: ({ code }: Any) => void codes.push(code), error() {} }
   const transport = memoryNetwork({ maxFrameBytes: 65_536 }).transport()
   await using store = await openStore(sizable, { path: t.testdir(), id: 1, peers, transport, logger })
-  t.equal(await store.execute.fill({ bytes: 100_000, result: 1 }), 'x')
+  t.equal(await store.execute.generate({ bytes: 100_000, result: 1 }), 'x')
   t.ok(codes.includes('STORE_FRAME_LIMIT_LOW'))
 })

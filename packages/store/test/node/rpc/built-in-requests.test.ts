@@ -105,7 +105,9 @@ t.test('this file tries every name of a built-in request', async (t) => {
   const names = globSync(join(import.meta.dirname, '../../../src/**/*.ts')).flatMap((file) =>
     Array.from(readFileSync(file, 'utf8').matchAll(/Command = '(\.[a-z-]+)'/g), (match) => match[1]!),
   )
-  t.same(names.toSorted(), [...Object.keys({ ...reads, ...commands }), '.subscriptions'].toSorted())
+  // These carry other requests. sized-reads.test.ts checks who gets the rest of a response.
+  const carriers = ['.subscriptions', '.size', '.rest']
+  t.same(names.toSorted(), [...Object.keys({ ...reads, ...commands }), ...carriers].toSorted())
 })
 
 for (const [name, inputs] of Object.entries(reads)) {
