@@ -12,7 +12,7 @@ const sized = { from: z.int().default(0), count: z.int().default(1), bytes: z.in
 export const sizable = {
   notes,
   Said,
-  put: command({ notes }, { id: z.int(), text: z.string() }, (tx, note) => void tx.notes.set(note)),
+  put: command({ notes }, { id: z.int(), text: z.string() }, (tx, note) => tx.notes.set(note)),
   generate: command(
     { notes },
     { ...sized, result: z.int().default(0) },
