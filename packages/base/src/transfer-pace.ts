@@ -7,10 +7,12 @@ export interface TransferLimits {
 }
 
 /** The first request must also fit a link that a whole fleet shares. */
-const firstBytes = 32_768
-const minBytes = 2_048
-/** The factor by which one response or timeout changes the size, at most. */
-const maxStep = 8
+const firstBytes = 16_384
+const minBytes = 1_024
+/** The factor by which one response raises the size, at most. A fleet that grows faster overshoots its link together. */
+const maxGrowth = 4
+/** The factor by which one response or timeout lowers the size, at most. */
+const maxDecline = 8
 /** The factor by which the timeout grows, at most. */
 const maxStretch = 64
 
@@ -26,7 +28,7 @@ export class TransferPace {
   #bytes = firstBytes
   #stretch = 1
   #hasTimedOut = false
-  /** The shortest time that a small response has taken. No size can reduce that part. */
+  /** The time that a response takes however small it is. No size can reduce that part. */
   #latencyMs: number | undefined
 
   constructor(limits: TransferLimits) {
@@ -49,13 +51,17 @@ export class TransferPace {
     const asked = this.maxBytes
     this.#hasTimedOut = false
     this.#stretch = clamp(Math.max(this.#stretch / 2, (2 * elapsedMs) / timeoutMs), 1, maxStretch)
-    if (bytes < minBytes / 2) this.#latencyMs = Math.min(this.#latencyMs ?? Infinity, elapsedMs)
+    // A latency that has risen would otherwise keep the size at its minimum for good.
+    if (this.#bytes === minBytes && bytes <= 2 * minBytes) this.#latencyMs = elapsedMs
+    else if (bytes < minBytes) this.#latencyMs = Math.min(this.#latencyMs ?? Infinity, elapsedMs)
+    // A queue looks like latency. Without the cap, the transfers that share it would fill it up to the timeout.
     const latencyMs = Math.min(this.#latencyMs ?? 0, timeoutMs / 2)
     const targetMs = (timeoutMs - latencyMs) / 4
     const affordable = (bytes * targetMs) / Math.max(elapsedMs - latencyMs, 1e-3)
-    // A small response says nothing about the rate.
-    if (bytes < asked / 4) return
-    this.#resize(clamp(affordable, asked / maxStep, asked * maxStep))
+    // A response that is far below the size cannot show that the link affords more, and a tiny one says nothing about the rate.
+    const isTooSlow = affordable < bytes && bytes >= minBytes
+    if (isTooSlow || bytes >= asked / maxGrowth)
+      this.#resize(clamp(affordable, Math.min(bytes, asked) / maxDecline, bytes * maxGrowth))
   }
 
   /** A request got no response in time. */
@@ -63,7 +69,7 @@ export class TransferPace {
     // One timeout is more often a lost message or a dead peer, which a longer timeout would only hide.
     if (this.#hasTimedOut) this.#stretch = Math.min(2 * this.#stretch, maxStretch)
     this.#hasTimedOut = true
-    this.#resize(Math.min(this.maxBytes / maxStep, firstBytes))
+    this.#resize(Math.min(this.maxBytes / maxDecline, firstBytes))
   }
 
   #resize(bytes: number): void {

@@ -1,0 +1,77 @@
+import t from 'tap'
+import { TransferPace } from '../src/transfer-pace.ts'
+
+const limits = { maxBytes: 1_048_576, timeoutMs: 1_000 }
+
+/** Pulls `count` pieces over a link. @returns the number of timeouts */
+function pull(pace: TransferPace, count: number, bytesPerMs: number, latencyMs = 0): number {
+  let timeouts = 0
+  for (let piece = 0; piece < count; piece += 1) {
+    const elapsedMs = latencyMs + pace.maxBytes / bytesPerMs
+    if (elapsedMs <= pace.timeoutMs) pace.received(pace.maxBytes, elapsedMs)
+    else {
+      pace.timedOut()
+      timeouts += 1
+    }
+  }
+  return timeouts
+}
+
+t.test('on a fast link, the fourth piece has the largest size', async (t) => {
+  const pace = new TransferPace(limits)
+  pull(pace, 3, 100_000)
+  t.equal(pace.maxBytes, limits.maxBytes)
+  t.equal(pace.timeoutMs, limits.timeoutMs)
+})
+
+t.test('on a slow link, a piece takes a quarter of the timeout, and none times out', async (t) => {
+  const pace = new TransferPace(limits)
+  t.equal(pull(pace, 10, 20), 0)
+  t.equal(pace.maxBytes, 5_000)
+})
+
+t.test('the size falls after one timeout, and grows again when the link recovers', async (t) => {
+  const pace = new TransferPace(limits)
+  pull(pace, 5, 100_000)
+  t.equal(pull(pace, 10, 20), 1)
+  pull(pace, 4, 100_000)
+  t.equal(pace.maxBytes, limits.maxBytes)
+})
+
+t.test('a high latency does not keep the size small, even if it rises later', async (t) => {
+  const pace = new TransferPace(limits)
+  pace.received(100, 1)
+  t.equal(pull(pace, 30, 100_000, 400), 0)
+  t.equal(pace.maxBytes, limits.maxBytes)
+})
+
+t.test('small responses leave the size as it is', async (t) => {
+  const pace = new TransferPace(limits)
+  const { maxBytes } = pace
+  for (const elapsedMs of [0, 900, 3]) pace.received(100, elapsedMs)
+  t.equal(pace.maxBytes, maxBytes)
+})
+
+t.test('a slow response lowers the size, even if it was far below it', async (t) => {
+  const pace = new TransferPace(limits)
+  pull(pace, 5, 100_000)
+  pace.received(100_000, 500)
+  t.equal(pace.maxBytes, 50_000)
+})
+
+t.test('the timeout grows until an item that cannot be divided arrives, and then returns', async (t) => {
+  const pace = new TransferPace(limits)
+  const timeouts = Array.from({ length: 9 }, () => {
+    pace.timedOut()
+    return pace.timeoutMs / 1_000
+  })
+  t.same(timeouts, [1, 2, 4, 8, 16, 32, 64, 64, 64])
+  pull(pace, 6, 100_000)
+  t.equal(pace.timeoutMs, limits.timeoutMs)
+})
+
+t.test('a limit below the smallest size is kept', async (t) => {
+  const pace = new TransferPace({ ...limits, maxBytes: 20 })
+  pace.timedOut()
+  t.equal(pace.maxBytes, 20)
+})
