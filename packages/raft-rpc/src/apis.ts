@@ -18,7 +18,12 @@ import type {
 } from '@quorate/raft'
 import { fetchRequestCodec } from './fetch-request-codec.ts'
 import { fetchResponseCodec } from './fetch-response-codec.ts'
-import { fetchRequestCodecV1, fetchRequestCodecV3, prefixedResponseCodec } from './fetch-v1-codecs.ts'
+import {
+  fetchRequestCodecV1,
+  fetchRequestCodecV3,
+  fetchRequestCodecV4,
+  prefixedResponseCodec,
+} from './fetch-v1-codecs.ts'
 import { refusals } from './refusals.ts'
 
 /** Above the size of any request here; the largest lists all voters. */
@@ -121,7 +126,7 @@ export const readIndexApi = defineApi<ReadIndexRequest, ReadIndexResponse>({
 const snapshotId = z.object({ endOffset: offset, epoch })
 const byteCount = z.int().nonnegative()
 
-/** Batches for a follower or an observer; Kafka's key. Version 2 adds the leader's latest snapshot, and version 3 the sender's applied offset and fitness. */
+/** Batches for a follower or an observer; Kafka's key. Version 2 adds the leader's latest snapshot, version 3 the sender's applied offset and fitness, and version 4 sizes and parts of batches. */
 export const fetchApi = defineApi<FetchRequest, FetchResponse>({
   key: 1,
   name: 'Fetch',
@@ -130,6 +135,7 @@ export const fetchApi = defineApi<FetchRequest, FetchResponse>({
     { request: fetchRequestCodecV1, response: prefixedResponseCodec(1) },
     { request: fetchRequestCodecV1, response: prefixedResponseCodec(2) },
     { request: fetchRequestCodecV3, response: prefixedResponseCodec(2) },
+    { request: fetchRequestCodecV4, response: prefixedResponseCodec(4) },
   ],
 })
 

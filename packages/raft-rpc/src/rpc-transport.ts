@@ -40,6 +40,8 @@ export interface RpcTransportOptions {
    * @default any authorized peer may speak for any node
    */
   readonly nodeOf?: (principal: Principal) => NodeId | undefined
+  /** The `maxFrameBytes` of the `Transport` that the clients and the server use. Raft fits its messages to it. @default no limit is known */
+  readonly maxFrameBytes?: number | undefined
   /** Creates the client for one peer, usually with `rpcClient`. It is called once per peer. */
   readonly connect: (address: Address) => RpcClient
 }
@@ -63,6 +65,8 @@ export function rpcTransport(options: RpcTransportOptions): RpcRaftTransport {
 }
 
 class Rpc implements RpcRaftTransport {
+  readonly maxFrameBytes: number | undefined
+  readonly carriesBatchParts = true
   readonly handlers: readonly HandledApi[]
   readonly #options: RpcTransportOptions
   readonly #clients = new Map<NodeId, { readonly address: Address; readonly client: RpcClient }>()
@@ -73,6 +77,7 @@ class Rpc implements RpcRaftTransport {
 
   constructor(options: RpcTransportOptions) {
     this.#options = options
+    this.maxFrameBytes = options.maxFrameBytes
     this.#senders = new Senders(options.nodeOf)
     this.handlers = [
       this.#plain(voteApi),

@@ -96,6 +96,10 @@ export interface FetchRequest extends Envelope {
   readonly appliedOffset?: Offset
   /** The sender could not serve if it led: see `RaftOptions.shouldLead`. Absent before Fetch version 3. */
   readonly isUnfit?: true
+  /** The most bytes of batches that the sender wants in the response. A single larger batch is still sent, whole or in parts. Absent before Fetch version 4. */
+  readonly maxBytes?: number
+  /** The sender accepts a {@link BatchPart}, and has this many bytes of the payload at `fetchOffset`. Absent before Fetch version 4. */
+  readonly batchPosition?: number
   /** An application message: see `Attachments`. */
   readonly attachment?: Uint8Array
 }
@@ -180,6 +184,16 @@ export interface DivergingEpoch {
   readonly endOffset: Offset
 }
 
+/** A part of a batch that is too large for one response. */
+export interface BatchPart {
+  /** The batch, with only this part of its payload. */
+  readonly batch: Batch
+  /** Where the part begins in the whole payload. */
+  readonly position: number
+  /** Bytes of the whole payload. */
+  readonly totalBytes: number
+}
+
 /** The response to {@link FetchRequest}. */
 export interface FetchResponse extends ResponseEnvelope {
   readonly type: 'fetch'
@@ -193,6 +207,10 @@ export interface FetchResponse extends ResponseEnvelope {
   /** The leader's latest snapshot, if it retains log before that. Absent before Fetch version 2. */
   readonly latestSnapshot?: SnapshotId
   readonly batches: readonly Batch[]
+  /** Instead of batches, and only if the request has a `batchPosition`. */
+  readonly batchPart?: BatchPart
+  /** Milliseconds between the arrival of the request and this response, if the request has `maxBytes`. */
+  readonly heldMs?: number
   /** The response to the request's attachment. */
   readonly attachment?: Uint8Array
 }

@@ -22,6 +22,7 @@ import {
   withDefault,
   withMethods,
 } from '@quorate/base'
+import { maxPayloadBytes } from '@quorate/base/internal'
 import { RaftError } from './errors.ts'
 import type { CoreConfig } from './core/config.ts'
 import { nameSchema, votersSchema } from './core/voters/voter-schema.ts'
@@ -83,9 +84,9 @@ export interface RaftTuning {
   readonly waitForAllVoters?: boolean
   /** Reads by lease. @default none: a majority confirms every read */
   readonly readLease?: ReadLeaseOptions
-  /** Payload bytes of one fetch response; a single larger batch is still sent. @default 1_048_576 */
+  /** Payload bytes of one fetch response, at most; a single larger batch is still sent. Followers ask for less on a slow link. @default 1_048_576 */
   readonly fetchMaxBytes?: number
-  /** Payload bytes of one proposal. @default 8_388_608 */
+  /** Payload bytes of one proposal. The transport's `maxFrameBytes` may lower it. @default 8_388_608 */
   readonly maxBatchBytes?: number
   /** Proposals from one event-loop tick are written as one batch of up to this many bytes. @default 262_144 */
   readonly maxBundleBytes?: number
@@ -101,7 +102,7 @@ export interface RaftTuning {
   readonly snapshotIntervalMs?: number
   /** Number of snapshots to retain. The log is retained from the end of the oldest. @default 2 */
   readonly snapshotRetainCount?: number
-  /** Bytes of a snapshot that a follower requests at once. @default 1_048_576 */
+  /** The most bytes of a snapshot that a follower requests at once. It requests less on a slow link. @default 1_048_576 */
   readonly snapshotFetchMaxBytes?: number
   /** Average rate at which a follower fetches a snapshot. @default no limit */
   readonly snapshotFetchBytesPerSecond?: number
@@ -249,11 +250,16 @@ const nodeOptions = {
 const optionsSchema = fields(nodeOptions)
 
 /** The validated options of a node, with defaults. */
-export type NodeOptions = Checked<typeof optionsSchema> & CoreConfig
+export type NodeOptions = Checked<typeof optionsSchema> &
+  CoreConfig & {
+    /** The most bytes of batches or of a snapshot that fit a frame of the transport. */
+    readonly maxPayloadBytes: number
+  }
 
 /** Warnings that reach stderr even without a logger. */
 const alwaysReported = [
   'RAFT_OPTIONS_INVALID',
+  'BATCH_EXCEEDS_FRAME',
   'DUPLICATE_PROCESS',
   'HISTORY_UNREADABLE',
   'VOTER_ROLLED_BACK',
@@ -267,11 +273,19 @@ export function checkOptions(given: RaftOptions): NodeOptions {
   const { snapshots, stateMachine } = options
   if (snapshots !== undefined && (stateMachine.snapshot === undefined || stateMachine.load === undefined))
     throw invalid('with `snapshots`, the state machine needs `snapshot` and `load`')
+  const { maxFrameBytes = Infinity } = options.transport
+  if (maxFrameBytes !== Infinity && !(Number.isInteger(maxFrameBytes) && maxFrameBytes > 0))
+    throw invalid(`transport.maxFrameBytes must be a positive integer, not ${maxFrameBytes}`)
+  const payloadBytes = maxPayloadBytes(maxFrameBytes)
+  const limits = {
+    maxPayloadBytes: payloadBytes,
+    maxBundleBytes: Math.min(options.maxBundleBytes, payloadBytes),
+  }
   const config = configOf(options)
   warnOfMistakes(given, options)
   // The time keeps two processes apart even if they were given the same seed.
   const incarnation = 1 + Math.floor(options.random() * 2 ** 48 + Math.abs(options.clock.wallTime()))
-  return { ...options, ...config, incarnation, hasSnapshots: snapshots !== undefined }
+  return { ...options, ...config, ...limits, incarnation, hasSnapshots: snapshots !== undefined }
 }
 
 /** These are warnings, not errors, because earlier releases accepted them. */

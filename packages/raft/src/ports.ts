@@ -37,6 +37,18 @@ export type RaftRequestHandler = (request: RaftRequest, sender?: Sender) => Prom
  * altered. `rpcTransport` in `@quorate/raft-rpc` implements it.
  */
 export interface RaftTransport {
+  /**
+   * The size limit of an encoded message in bytes. Raft fits its messages to a limit of 256 KiB or more, and leaves 16 KiB of it for
+   * headers. A proposal that is larger than the rest is refused with RAFT_BATCH_TOO_LARGE.
+   * @default no limit is known
+   */
+  readonly maxFrameBytes?: number | undefined
+  /**
+   * Whether it carries `FetchRequest.batchPosition` and `FetchResponse.batchPart`. Otherwise every batch is sent whole, and must
+   * cross the link within `requestTimeoutMs`.
+   * @default false
+   */
+  readonly carriesBatchParts?: boolean | undefined
   /** Sends `request` to `to` and resolves with the response. @throws DeliveryError, and nothing else */
   request(to: NodeId, request: RaftRequest, options: { readonly timeoutMs: number }): Promise<RaftResponse>
   /** Serves incoming requests with `handler` until the returned function is called. */

@@ -71,6 +71,13 @@ export interface RaftStatus {
   readonly isSkipping?: true
   /** Present once the node could not read its log or an old snapshot for a follower. It then votes, and avoids leading. */
   readonly isDamaged?: true
+  /**
+   * Present while the node fetches a snapshot, a batch in parts, or the log that it skips. It grows with each byte that the node had
+   * not received before, so a value that stays the same shows a stall.
+   */
+  readonly catchUpBytes?: number
+  /** Present on the leader while a follower needs this batch, which exceeds the frame limit, and cannot receive it in parts. */
+  readonly oversizedBatch?: { readonly offset: Offset; readonly bytes: number }
   /** Voters and observers as the leader sees them; empty elsewhere. */
   readonly replicas: readonly ReplicaStatus[]
 }

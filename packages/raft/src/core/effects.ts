@@ -115,6 +115,7 @@ export type Effect =
 
 /** Codes of a node's warnings; docs/reference/errors/raft.md says what to do about each. */
 export type WarningCode =
+  | 'BATCH_EXCEEDS_FRAME'
   | 'DUPLICATE_NODE_ID'
   | 'DUPLICATE_PROCESS'
   | 'FETCH_WITHOUT_PROGRESS'

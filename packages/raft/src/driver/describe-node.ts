@@ -10,12 +10,22 @@ export interface NodeParts {
   readonly options: NodeOptions
   readonly appliedOffset: Offset
   readonly isDamaged: boolean
+  readonly catchUpBytes: number | undefined
+  readonly oversizedBatch: RaftStatus['oversizedBatch']
   /** Milliseconds on the node's clock. */
   readonly nowMs: number
 }
 
 /** The status of a node. */
-export function describeNode({ core, options, appliedOffset, isDamaged, nowMs }: NodeParts): RaftStatus {
+export function describeNode({
+  core,
+  options,
+  appliedOffset,
+  isDamaged,
+  catchUpBytes,
+  oversizedBatch,
+  nowMs,
+}: NodeParts): RaftStatus {
   const { id, directoryId, clusterId } = options
   const { voters, offset } = core.voterHistory
   const { voterChange } = core
@@ -44,6 +54,8 @@ export function describeNode({ core, options, appliedOffset, isDamaged, nowMs }:
     appliedOffset,
     ...(core.isSkipping && { isSkipping: true }),
     ...(isDamaged && { isDamaged }),
+    ...(catchUpBytes !== undefined && core.role !== 'leader' && { catchUpBytes }),
+    ...(oversizedBatch !== undefined && core.role === 'leader' && { oversizedBatch }),
     replicas: core.progress.map((replica) => ({
       id: replica.id,
       directoryId: replica.directoryId,

@@ -58,7 +58,7 @@ export function makeParts(options: NodeOptions, start: StartPoint, onFailed: (er
   })
   const fitness = new Fitness(options, loop, delivery)
   const handOver = new HandOver(options, loop, transfer, fitness)
-  const requests = new IncomingRequests(loop, storage, warnings, handOver)
+  const requests = new IncomingRequests(options, loop, storage, warnings, handOver)
   const snapshots: NodeSnapshots = new NodeSnapshots({
     options,
     loop,

@@ -119,13 +119,15 @@ export class RaftDriver implements RaftNode {
   }
 
   status(): RaftStatus {
-    const { core, delivery, fitness } = this.#parts
+    const { core, delivery, fitness, peers, requests } = this.#parts
     const nowMs = this.#options.clock.now()
     return describeNode({
       core,
       options: this.#options,
       appliedOffset: delivery.appliedOffset,
       isDamaged: fitness.isDamaged,
+      catchUpBytes: peers.fetches.catchUpBytes,
+      oversizedBatch: requests.oversizedBatch,
       nowMs,
     })
   }

@@ -143,7 +143,8 @@ function paceFetches(replica: Replica, role: Follower, response: FetchResponse):
     response.batches.length > 0 ||
     response.highWatermark > replica.highWatermark ||
     (response.readRound ?? 0) > role.readRound ||
-    (response.divergingEpoch ?? response.snapshotId ?? response.attachment) !== undefined
+    (response.divergingEpoch ?? response.snapshotId ?? response.attachment ?? response.batchPart) !==
+      undefined
   const isEarly = now - replica.leaderHeardMs < config.fetchMaxWaitMs / 2
   role.emptyResponses = hasNews || !isEarly ? 0 : role.emptyResponses + 1
   if (role.emptyResponses <= maxEmptyResponses) return

@@ -1,13 +1,16 @@
-import type { Cancel } from '@quorate/base'
+import { type Cancel, encodedBytes } from '@quorate/base'
 import { within } from '@quorate/base/internal'
 import { type AttachmentHandler, type Attachments, maxAttachmentBytes } from '../../attachments.ts'
 import { RaftError } from '../../errors.ts'
-import type { FetchRequest, NodeId, RaftResponse } from '../../messages.ts'
+import type { FetchRequest, FetchResponse, NodeId, RaftResponse } from '../../messages.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { RaftRequestHandler, Sender } from '../../ports.ts'
 
 /** Attachments that may wait for a fetch; each takes one. */
 const maxWaiting = 64
+
+/** An attachment of this size fits the part of a frame that is left for headers. */
+const headroomBytes = 4_096
 
 interface Waiting {
   readonly to: NodeId
@@ -29,14 +32,14 @@ interface Fetch {
 
 /** Adds attachments to fetches and their responses. To the core this looks like a network that duplicates and delays messages. */
 export class FetchAttachments implements Attachments {
-  readonly #options: Pick<NodeOptions, 'clock' | 'fetchTimeoutMs' | 'logger'>
+  readonly #options: Pick<NodeOptions, 'clock' | 'fetchTimeoutMs' | 'logger' | 'maxPayloadBytes'>
   readonly #waiting = new Set<Waiting>()
   /** The latest fetch, until its response arrives. */
   #open: Fetch | undefined
   #handler: AttachmentHandler | undefined
   #stopError: Error | undefined
 
-  constructor(options: Pick<NodeOptions, 'clock' | 'fetchTimeoutMs' | 'logger'>) {
+  constructor(options: Pick<NodeOptions, 'clock' | 'fetchTimeoutMs' | 'logger' | 'maxPayloadBytes'>) {
     this.#options = options
   }
 
@@ -87,7 +90,7 @@ export class FetchAttachments implements Attachments {
       const answer = await within(clock, request.maxWaitMs / 2, this.#handler?.(attachment, sender))
       return answer === undefined || answer.length > maxAttachmentBytes
         ? response
-        : { ...response, attachment: answer }
+        : { ...this.#withRoomFor(answer, request, response), attachment: answer }
     } catch (err) {
       logger.debug({ err, replicaId: request.replicaId }, 'it does not accept attachments')
       return response
@@ -98,6 +101,15 @@ export class FetchAttachments implements Attachments {
     this.#stopError = error
     this.#open?.carried?.reject(error)
     for (const waiting of this.#waiting) this.#take(waiting).reject(error)
+  }
+
+  /** If a large attachment and the batches do not fit one frame, the batches wait for the next fetch. */
+  #withRoomFor(answer: Uint8Array, { fetchOffset }: FetchRequest, response: FetchResponse): FetchResponse {
+    const { batchPart, ...rest } = response
+    const bytes = encodedBytes(batchPart === undefined ? response.batches : [batchPart.batch])
+    if (answer.length <= headroomBytes || bytes + answer.length <= this.#options.maxPayloadBytes)
+      return response
+    return { ...rest, batches: [], highWatermark: Math.min(response.highWatermark, fetchOffset) }
   }
 
   #transmit(fetch: Fetch): void {

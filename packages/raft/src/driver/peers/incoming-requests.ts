@@ -1,22 +1,29 @@
-import { type Batch, errorCode, isInstance } from '@quorate/base'
+import { type Batch, type Cancel, errorCode, isInstance } from '@quorate/base'
 import type { Effect } from '../../core/effects.ts'
 import { refusal } from '../../core/refusals.ts'
-import type { FetchResponse, RaftRequest, RaftResponse } from '../../messages.ts'
+import type { FetchRequest, FetchResponse, RaftRequest, RaftResponse } from '../../messages.ts'
+import type { NodeOptions } from '../../options.ts'
+import type { RaftStatus } from '../../status.ts'
 import type { HandOver } from '../calls/hand-over.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import type { LogStorage } from '../storage/log-storage.ts'
 import type { WarningLog } from '../warning-log.ts'
+import { FittedBatches } from './fitted-batches.ts'
 import { malformedRequest } from './message-shape.ts'
 
 type ReplyBatches = Effect & { readonly type: 'reply-batches' }
 
 interface Pending {
   readonly request: RaftRequest
+  readonly receivedMs: number
   readonly resolve: (response: RaftResponse) => void
+  cancelTimer?: Cancel
 }
 
 /** Passes requests from other nodes to the core, and sends its responses. */
 export class IncomingRequests {
+  readonly #options: NodeOptions
+  readonly #fitted: FittedBatches
   readonly #loop: CoreLoop
   readonly #storage: LogStorage
   readonly #warnings: WarningLog
@@ -26,7 +33,15 @@ export class IncomingRequests {
   /** Fetches that are completed at the end of the tick, so that they include every batch appended until then. */
   #fetches: ReplyBatches[] = []
 
-  constructor(loop: CoreLoop, storage: LogStorage, warnings: WarningLog, handOver: HandOver) {
+  constructor(
+    options: NodeOptions,
+    loop: CoreLoop,
+    storage: LogStorage,
+    warnings: WarningLog,
+    handOver: HandOver,
+  ) {
+    this.#options = options
+    this.#fitted = new FittedBatches(options)
     this.#handOver = handOver
     this.#warnings = warnings
     this.#loop = loop
@@ -36,6 +51,10 @@ export class IncomingRequests {
   /** Whether {@link sendBatches} has work. */
   get hasFetches(): boolean {
     return this.#fetches.length > 0
+  }
+
+  get oversizedBatch(): RaftStatus['oversizedBatch'] {
+    return this.#fitted.oversized
   }
 
   /** Resolves with the response to `request`. Never rejects. */
@@ -50,14 +69,20 @@ export class IncomingRequests {
     const requestId = this.#nextId
     this.#nextId += 1
     const { promise, resolve } = Promise.withResolvers<RaftResponse>()
-    this.#pending.set(requestId, { request, resolve })
+    this.#pending.set(requestId, { request, receivedMs: this.#options.clock.now(), resolve })
     this.#loop.step({ type: 'request', requestId, request })
     return promise
   }
 
   answer(requestId: number, response: RaftResponse): void {
-    this.#pending.get(requestId)?.resolve(response)
+    const pending = this.#pending.get(requestId)
+    if (pending === undefined) return
     this.#pending.delete(requestId)
+    const { request, receivedMs, resolve } = pending
+    // The follower must not take the wait of a long poll for the slowness of its link.
+    if (request.type === 'fetch' && request.maxBytes !== undefined && response.error === undefined)
+      (response as { heldMs?: number }).heldMs = this.#options.clock.now() - receivedMs
+    resolve(response)
   }
 
   /** Queues a fetch for the next {@link sendBatches}. */
@@ -76,12 +101,18 @@ export class IncomingRequests {
 
   /** The node stopped: refuses all pending requests. */
   refuseAll(): void {
-    for (const { request, resolve } of this.#pending.values()) resolve(this.#shuttingDown(request))
+    for (const { request, resolve, cancelTimer } of this.#pending.values()) {
+      cancelTimer?.()
+      resolve(this.#shuttingDown(request))
+    }
     this.#pending.clear()
   }
 
   #read({ requestId, response, from }: ReplyBatches): void {
-    const batches = this.#storage.read(from, Infinity)
+    const request = this.#pending.get(requestId)?.request
+    if (request?.type !== 'fetch') return
+    const batches =
+      this.#fitted.continued(request) ?? this.#storage.read(from, Infinity, this.#fitted.maxBytesFor(request))
     if (!isInstance(batches, Promise)) return this.#send(requestId, response, batches)
     batches.then(
       (read) => this.#send(requestId, response, read),
@@ -104,9 +135,27 @@ export class IncomingRequests {
     // The node may have lost its epoch since, and with it the suffix that it read. The response then names the lost epoch,
     // which is durable; the current one may not be yet.
     const stillLeads = role === 'leader' && epoch === decided.epoch
-    if (stillLeads) return this.answer(requestId, { ...decided, highWatermark, batches })
-    const lost = { error: 'NOT_LEADER', epoch: decided.epoch } as const
-    this.answer(requestId, refusal('fetch', lost, decided.highWatermark))
+    if (!stillLeads) {
+      const lost = { error: 'NOT_LEADER', epoch: decided.epoch } as const
+      return this.answer(requestId, refusal('fetch', lost, decided.highWatermark))
+    }
+    const pending = this.#pending.get(requestId)
+    if (pending?.request.type !== 'fetch') return
+    const fitted = this.#fitted.fit(pending.request, batches)
+    if (fitted === undefined) return this.#withhold(requestId, pending, pending.request, decided)
+    const response = { ...decided, highWatermark, batches: fitted.batches }
+    this.answer(requestId, fitted.batchPart === undefined ? response : { ...response, ...fitted })
+  }
+
+  /** The next batch cannot be sent. The fetch is held like one that waits for data, so the follower keeps its leader and does not spin. */
+  #withhold(requestId: number, pending: Pending, request: FetchRequest, decided: FetchResponse): void {
+    const { clock, transport, fetchMaxWaitMs } = this.#options
+    const { replicaId: peer, fetchOffset, maxWaitMs } = request
+    const what = `the batch at offset ${fetchOffset} has ${this.oversizedBatch?.bytes} bytes, and does not fit the transport's maxFrameBytes, ${transport.maxFrameBytes}`
+    const message = `${what}; node ${peer} cannot receive it in parts: upgrade that node, or raise the limit`
+    this.#warnings.add({ code: 'BATCH_EXCEEDS_FRAME', peer, message })
+    const waitMs = Math.max(0, pending.receivedMs + Math.min(maxWaitMs, fetchMaxWaitMs) - clock.now())
+    pending.cancelTimer = clock.setTimer(waitMs, () => this.#send(requestId, decided, [], fetchOffset))
   }
 
   #shuttingDown(request: RaftRequest): RaftResponse {

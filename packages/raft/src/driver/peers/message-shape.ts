@@ -1,5 +1,5 @@
 import { type Batch, BatchAttribute } from '@quorate/base'
-import { maxNodeId, type RaftRequest, type RaftResponse } from '../../messages.ts'
+import { type BatchPart, maxNodeId, type RaftRequest, type RaftResponse } from '../../messages.ts'
 import { bundled, isWholeBundle } from '../proposals/bundle.ts'
 import { hasWholeHeader, inSession } from '../sessions/session-header.ts'
 
@@ -36,6 +36,8 @@ function hasValidFields(request: RaftRequest): boolean {
         isCount(request.highWatermark) &&
         isCount(request.readRound) &&
         isCount(request.appliedOffset ?? 0) &&
+        isCount(request.batchPosition ?? 0) &&
+        isCount((request.maxBytes ?? 1) - 1) &&
         isDuration(request.maxWaitMs) &&
         isDuration(request.leaseMs ?? 0)
       )
@@ -67,6 +69,8 @@ export function malformedResponse(response: RaftResponse): string | undefined {
     (divergingEpoch === undefined || isPosition(divergingEpoch)) &&
     (snapshotId === undefined || isPosition(snapshotId)) &&
     (latestSnapshot === undefined || isPosition(latestSnapshot)) &&
+    isDuration(response.heldMs ?? 0) &&
+    (response.batchPart === undefined || isPart(response.batchPart)) &&
     Array.isArray(batches)
   if (!isValid) return 'a field of the fetch response is out of range'
   const index = response.batches.findIndex(isMalformed)
@@ -89,6 +93,17 @@ function isMalformed(batch: Batch): boolean {
     default:
       return true
   }
+}
+
+/** The batch itself is checked once it is whole. */
+function isPart(part: BatchPart): boolean {
+  const payload = part?.batch?.payload
+  if (!(payload instanceof Uint8Array) || !isCount(part.position) || !isCount(part.totalBytes)) return false
+  return (
+    payload.byteLength > 0 &&
+    part.position + payload.byteLength <= part.totalBytes &&
+    part.totalBytes < 2 ** 32
+  )
 }
 
 function isPosition(position: { readonly epoch: number; readonly endOffset: number }): boolean {

@@ -5,12 +5,14 @@ import { DeliveryError, type RaftRequestHandler } from '../../ports.ts'
 import type { CoreLoop } from '../core-loop.ts'
 import { FetchAttachments } from './fetch-attachments.ts'
 import { malformedResponse } from './message-shape.ts'
+import { PacedFetches } from './paced-fetches.ts'
 import type { WarningLog } from '../warning-log.ts'
 import type { QuorumLog } from './quorum-log.ts'
 
 /** Sends the core's requests to other nodes, reports each response or failure, and tracks their addresses. */
 export class Peers {
   readonly attachments: FetchAttachments
+  readonly fetches: PacedFetches
   readonly #options: NodeOptions
   readonly #loop: CoreLoop
   readonly #quorumLog: QuorumLog
@@ -22,6 +24,7 @@ export class Peers {
     this.#warnings = warnings
     this.#options = options
     this.attachments = new FetchAttachments(options)
+    this.fetches = new PacedFetches(options, loop.core)
     this.#loop = loop
     this.#quorumLog = quorumLog
     for (const voter of options.voters) this.meet(voter)
@@ -29,9 +32,7 @@ export class Peers {
 
   /** Sends a request; a `response` or `failure` event follows. */
   request({ correlationId, to, request, timeoutMs }: Effect & { readonly type: 'request' }): void {
-    const send = (sent: RaftRequest): Promise<RaftResponse> => this.ask(to, sent, timeoutMs)
-    const asked = request.type === 'fetch' ? this.attachments.fetch(to, request, send) : send(request)
-    const answered = asked.then(
+    const answered = this.#send(to, request, timeoutMs).then(
       (response) => {
         this.#meetLeader(response)
         this.#loop.step({ type: 'response', correlationId, response })
@@ -88,6 +89,14 @@ export class Peers {
   stop(error: Error): void {
     this.attachments.stop(error)
     this.#stopServing()
+  }
+
+  #send(to: NodeId, request: RaftRequest, timeoutMs: number): Promise<RaftResponse> {
+    const send = (sent: RaftRequest): Promise<RaftResponse> => this.ask(to, sent, timeoutMs)
+    if (request.type === 'fetch-snapshot') return this.fetches.fetchChunk(request, send)
+    if (request.type !== 'fetch') return send(request)
+    const check = (joined: RaftResponse): RaftResponse => this.#wellFormed(to, joined)
+    return this.attachments.fetch(to, request, (sent) => this.fetches.fetch(sent, send, check))
   }
 
   #wellFormed(peer: NodeId, response: RaftResponse): RaftResponse {

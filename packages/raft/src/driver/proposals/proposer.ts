@@ -32,7 +32,7 @@ export class Proposer {
 
   propose(payload: Uint8Array, proposed: ProposeOptions): Proposal {
     const { options, loop, delivery, outcomes, sessions } = this.#options
-    checkProposal(payload, proposed, options.maxBatchBytes)
+    checkProposal(payload, proposed, options)
     loop.assertLeads()
     const { session } = proposed
     if (session === undefined) return this.#add(payload, 0, proposed)
@@ -88,7 +88,7 @@ export class Proposer {
 function checkProposal(
   payload: Uint8Array,
   { count = 1, timestampMs = 0 }: ProposeOptions,
-  maxBatchBytes: number,
+  { maxBatchBytes, maxPayloadBytes, transport }: NodeOptions,
 ): void {
   const flaw =
     (!(payload instanceof Uint8Array) && 'the payload must be a Uint8Array') ||
@@ -98,6 +98,15 @@ function checkProposal(
       'timestampMs must be whole milliseconds since 1970')
   if (flaw !== false) throw new RaftError('RAFT_OPTIONS_INVALID', `a proposal is invalid: ${flaw}`)
   const bytes = payload.byteLength
+  if (bytes > maxPayloadBytes && maxPayloadBytes < maxBatchBytes) {
+    const { maxFrameBytes } = transport
+    const message = `a batch of ${bytes} bytes is over the ${maxPayloadBytes} that fit the transport's maxFrameBytes, ${maxFrameBytes}`
+    throw new RaftError('RAFT_BATCH_TOO_LARGE', message, {
+      bytes,
+      maxBatchBytes: maxPayloadBytes,
+      maxFrameBytes,
+    })
+  }
   if (bytes <= maxBatchBytes) return
   const message = `a batch of ${bytes} bytes is over maxBatchBytes, ${maxBatchBytes}`
   throw new RaftError('RAFT_BATCH_TOO_LARGE', message, { bytes, maxBatchBytes })

@@ -5,14 +5,14 @@ import type { SessionSequence } from '../../proposal.ts'
 export const inSession = 4
 
 /** Bytes of the header. */
-const headerBytes = 16
+export const sessionHeaderBytes = 16
 
 /** Prefixes the payload with its session id and sequence. */
 export function withHeader({ id, sequence }: SessionSequence, payload: Uint8Array): Uint8Array {
-  const bytes = Buffer.allocUnsafe(headerBytes + payload.byteLength)
+  const bytes = Buffer.allocUnsafe(sessionHeaderBytes + payload.byteLength)
   bytes.writeBigUInt64BE(BigInt(id), 0)
   bytes.writeBigUInt64BE(BigInt(sequence), 8)
-  bytes.set(payload, headerBytes)
+  bytes.set(payload, sessionHeaderBytes)
   return bytes
 }
 
@@ -36,7 +36,7 @@ export function headerOf({ payload }: Batch): SessionHeader {
 
 /** Whether a payload of `bytes` bytes is long enough for the header that `attributes` announce, if any. */
 export function hasWholeHeader(attributes: number, bytes: number): boolean {
-  return (attributes & inSession) === 0 || bytes >= headerBytes
+  return (attributes & inSession) === 0 || bytes >= sessionHeaderBytes
 }
 
 /** Whether `batch` has a session header. */
@@ -48,5 +48,5 @@ export function hasHeader({ attributes }: Batch): boolean {
 export function withoutHeader(batch: Batch): Batch {
   if (!hasHeader(batch)) return batch
   const attributes = (batch.attributes & ~inSession) | (headerOf(batch).opens ? BatchAttribute.control : 0)
-  return { ...batch, attributes, payload: batch.payload.subarray(headerBytes) }
+  return { ...batch, attributes, payload: batch.payload.subarray(sessionHeaderBytes) }
 }

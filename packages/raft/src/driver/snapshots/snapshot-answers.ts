@@ -46,7 +46,8 @@ export class SnapshotAnswers {
     if (snapshots === undefined || info === undefined)
       return this.#requests.answer(requestId, { ...response, error: 'SNAPSHOT_NOT_FOUND' })
     this.#askedMs.set(info.endOffset, clock.now())
-    const { position, maxBytes } = part
+    const { position } = part
+    const maxBytes = Math.min(part.maxBytes, this.#options.maxPayloadBytes)
     const { timestampMs, bytes: totalBytes, checksum } = info
     snapshots.read(info, { position, maxBytes }).then(
       (bytes) => {

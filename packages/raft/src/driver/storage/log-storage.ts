@@ -115,9 +115,13 @@ export class LogStorage {
     }
   }
 
-  /** Whole batches from `from` on, none beyond `to`; at least one if there is one, else within `fetchMaxBytes`. */
-  read(from: Offset, to: Offset): readonly Batch[] | Promise<readonly Batch[]> {
-    return this.#cache.read(from, to, this.#options.fetchMaxBytes) ?? this.#readDisk(from, to)
+  /** Whole batches from `from` on, none beyond `to`; at least one if there is one, else within `maxBytes`. */
+  read(
+    from: Offset,
+    to: Offset,
+    maxBytes = this.#options.fetchMaxBytes,
+  ): readonly Batch[] | Promise<readonly Batch[]> {
+    return this.#cache.read(from, to, maxBytes) ?? this.#readDisk(from, to, maxBytes)
   }
 
   /** Evicts old durable batches from the cache, but nothing from `needed` on. */
@@ -135,8 +139,8 @@ export class LogStorage {
     this.#inheritedEnd = endOffset
   }
 
-  async #readDisk(from: Offset, to: Offset): Promise<readonly Batch[]> {
-    const batches = await this.#log.read(from, { maxBytes: this.#options.fetchMaxBytes })
+  async #readDisk(from: Offset, to: Offset, maxBytes: number): Promise<readonly Batch[]> {
+    const batches = await this.#log.read(from, { maxBytes })
     return batches.filter((batch) => nextOffset(batch) <= to)
   }
 
