@@ -26,6 +26,8 @@ export interface ChannelSettings {
   readonly chunksAreReused?: boolean
   /** Largest frame that arrives before {@link Channel.trust}. @default maxFrameBytes */
   readonly maxStrangerFrameBytes?: number | undefined
+  /** Every byte of a frame counts as progress. A server does not allow this, because a peer could hold its memory for good. */
+  readonly allowsSlowFrames?: boolean
   /** Set under flow control. It must pause the channel when it returns 0. */
   readonly allowance?: Allowance | undefined
 }
@@ -55,12 +57,19 @@ export class Channel implements FrameLink {
   #unread: Uint8Array[] = []
   #hasPeerEnded = false
   #resumes = 0
+  #chunks = 0
   #trusted = false
   #flushes = 0
 
   constructor(
     socket: Socket,
-    { remoteAddress, chunksAreReused = false, maxStrangerFrameBytes = Infinity, allowance }: ChannelSettings,
+    {
+      remoteAddress,
+      chunksAreReused = false,
+      maxStrangerFrameBytes = Infinity,
+      allowsSlowFrames,
+      allowance,
+    }: ChannelSettings,
     options: ResolvedTcpOptions,
     events: ChannelEvents,
   ) {
@@ -86,7 +95,7 @@ export class Channel implements FrameLink {
     this.#reading = new ProgressWatch(clock, {
       timeoutMs: frameTimeoutMs,
       pending: () => this.#parser.partial && !this.#paused,
-      progress: () => this.#parser.completed + this.#resumes,
+      progress: () => (allowsSlowFrames === true ? this.#chunks : this.#parser.completed) + this.#resumes,
       onStall: () => this.#failProtocol(`a frame did not arrive in full within ${frameTimeoutMs} ms`),
     })
     this.#writing = new ProgressWatch(clock, {
@@ -218,6 +227,7 @@ export class Channel implements FrameLink {
   receive(chunk: Uint8Array): void {
     if (this.#ended) return
     if (this.#paused) return this.#keep(chunk)
+    this.#chunks++
     try {
       const frames = this.#preamble === undefined ? chunk : this.#readPreamble(chunk)
       if (frames === undefined) return

@@ -42,7 +42,8 @@ export async function openConnection(
   }
   const target: TcpNetConnectOpts = { ...to, onread: { buffer, callback } }
   const socket: Socket = secure === undefined ? connect(target) : secure.connect(target)
-  const channel = new Channel(socket, { remoteAddress: address, chunksAreReused: true }, options, {
+  const settings = { remoteAddress: address, chunksAreReused: true, allowsSlowFrames: true }
+  const channel = new Channel(socket, settings, options, {
     onReady: ready.resolve,
     onFrame: (kind, id, payload) => end.receive(kind, id, payload),
     onEnd: (reason) => {

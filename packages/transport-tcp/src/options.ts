@@ -45,7 +45,7 @@ export interface TcpOptions {
    * @default 10_000
    */
   readonly strangerTimeoutMs?: number
-  /** Milliseconds in which a partly received frame must arrive in full before its connection is closed. @default 30_000 */
+  /** Milliseconds in which a partly received request must arrive in full, or more of a response must arrive, before its connection is closed. @default 30_000 */
   readonly frameTimeoutMs?: number
   /** Milliseconds in which the peer must read sent data before its connection is closed. @default 120_000 */
   readonly writeTimeoutMs?: number

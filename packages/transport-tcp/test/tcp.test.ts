@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import type { AddressInfo, Socket } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { silentLogger } from '@quorate/base'
 import type { Connection, Listener, RequestHandler } from '@quorate/transport'
 import type { Logger } from '@quorate/base'
@@ -142,6 +143,41 @@ t.test('a silent client is closed after handshakeTimeoutMs', async (t) => {
   await gone
   t.strictSame(codes, ['TRANSPORT_PROTOCOL'])
 })
+
+t.test(
+  'a response that keeps arriving may take longer than frameTimeoutMs, and one that stops may not',
+  async (t) => {
+    const clock = manualClock()
+    const accepted = Promise.withResolvers<Socket>()
+    const server = createServer((socket) => {
+      socket
+        .on('error', () => undefined)
+        .setNoDelay(true)
+        .write(PREAMBLE)
+      accepted.resolve(socket.resume())
+    })
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    t.teardown(() => void server.close())
+    const { port } = server.address() as AddressInfo
+    await using connection = await tcp({ clock, frameTimeoutMs: 200 }).connect(`127.0.0.1:${port}`)
+    let isClosed = false
+    void connection.closed.then(() => (isClosed = true))
+    const socket = await accepted.promise
+    const frame = request(1, new Uint8Array(500))
+
+    for (let at = 0; at < 100; at += 20) {
+      socket.write(frame.subarray(at, at + 20))
+      // The second turn of the event loop has read it.
+      await sleep(10)
+      await sleep(10)
+      await clock.advance(150)
+    }
+    t.equal(isClosed, false)
+
+    await clock.advance(400)
+    t.match(await connection.closed, { code: 'TRANSPORT_PROTOCOL' })
+  },
+)
 
 t.test('a stalled frame closes its connection after frameTimeoutMs', async (t) => {
   const clock = manualClock()
