@@ -9,6 +9,7 @@ import {
 } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Direction } from './direction.ts'
+import type { SharedLink } from './shared-link.ts'
 
 /** A TCP proxy on 127.0.0.1 that can hold, drop, throttle and reset its connections. */
 export class FaultProxy implements AsyncDisposable {
@@ -16,6 +17,8 @@ export class FaultProxy implements AsyncDisposable {
   target: NetConnectOpts
   /** Limits each connection from the server to the client. */
   bytesPerSecond = Infinity
+  /** Limits all connections together, from the server to the client. */
+  link: SharedLink | undefined
   /** The next connection whose client sends this text is silenced, and the field is cleared. */
   silenceAt: string | undefined
   readonly toServer: Direction
@@ -101,8 +104,11 @@ export class FaultProxy implements AsyncDisposable {
         }
         await direction.whole()
         if (this.#silenced.has(from)) continue
-        if (to.destroyed) return void from.destroy()
-        if (!to.write(chunk)) await drained(to)
+        const link = direction === this.toClient ? this.link : undefined
+        for await (const slice of link?.carry(chunk) ?? [chunk]) {
+          if (to.destroyed) return void from.destroy()
+          if (!to.write(slice)) await drained(to)
+        }
         const delayMs = (1_000 * chunk.length) / this.bytesPerSecond
         if (direction === this.toClient && delayMs >= 1) await sleep(delayMs)
       }

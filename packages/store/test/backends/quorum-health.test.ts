@@ -21,3 +21,19 @@ for (const [title, status, lacksLeader] of [
       lacksLeader,
     )
   })
+
+t.test('a transfer is a problem once it has not advanced for 20 s', async (t) => {
+  const status: Any = { id: 4, voters, leaderId: 2, leaderHeardAgoMs: 5, catchUpBytes: 700 }
+  const troubles = [...quorumTroubles(status, facts)]
+  t.equal(troubles.length, 1)
+  t.match(troubles[0], { code: 'STORE_NODE_BEHIND', afterMs: 20_000, progress: 700 })
+})
+
+t.test('a batch that exceeds the frame limit is a problem that names its offset and size', async (t) => {
+  const oversizedBatch = { offset: 12, bytes: 300_000 }
+  const status: Any = { id: 1, voters: [{ id: 1 }], leaderId: 1, replicas: [], oversizedBatch }
+  t.match(
+    [...quorumTroubles(status, facts)],
+    [{ code: 'STORE_BATCH_EXCEEDS_FRAME', message: /offset 12 has 300000 bytes/, details: oversizedBatch }],
+  )
+})

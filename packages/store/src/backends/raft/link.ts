@@ -78,7 +78,14 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
   const addresses = new Map(Object.entries(peers).map(([id, address]) => [Number(id), address]))
   const connect = (address: Address): RpcClient =>
     rpcClient({ transport, address, ...ports, ...(credentials && { credentials }) })
-  const quorum = parts.add(rpcTransport({ peers: addresses, connect, ...(nodeOf && { nodeOf }) }))
+  const quorum = parts.add(
+    rpcTransport({
+      peers: addresses,
+      connect,
+      maxFrameBytes: transport.maxFrameBytes,
+      ...(nodeOf && { nodeOf }),
+    }),
+  )
   let answer: ((request: Uint8Array, asker: Asker) => Promise<Uint8Array>) | undefined
   /** `reachedAt`: see `Asker`. */
   const execute = (reachedAt: () => Address | undefined, own?: Transport): HandledApi =>

@@ -61,6 +61,8 @@ export function pacedTransport(
         stop()
       }
     },
+    maxFrameBytes: transport.maxFrameBytes,
+    carriesBatchParts: transport.carriesBatchParts,
     meet: (id, endpoints) => transport.meet?.(id, endpoints),
     async request(to, request, options) {
       if (request.type === 'fetch' && request.attachment !== undefined) hurry()
@@ -68,7 +70,7 @@ export function pacedTransport(
         await pause()
       const response = await transport.request(to, request, options)
       if (response.type === 'fetch') committedOffset = response.highWatermark
-      else hurry()
+      if (response.type !== 'fetch' || response.batchPart !== undefined) hurry()
       return response
     },
   }

@@ -15,6 +15,9 @@ export interface QuorumFacts {
 /** Milliseconds without a fetch after which a follower is not merely idle. */
 const silentMs = 2_000
 
+/** Milliseconds without a new byte after which a transfer has stalled. */
+const transferStallMs = 20_000
+
 /** What is wrong with a quorum, as one node sees it. Only the leader knows about the other voters. */
 export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generator<Trouble, void, undefined> {
   const { id, leaderId, appliedOffset, highWatermark } = status
@@ -33,6 +36,22 @@ export function* quorumTroubles(status: RaftStatus, facts: QuorumFacts): Generat
     const message = `node ${id} has stopped applying the log, so its image is stale; check its disk`
     const progress = `${appliedOffset} ${facts.loadedPieces}`
     yield { code: 'STORE_NODE_BEHIND', message, details: { nodeId: id }, afterMs: bounds.stallMs, progress }
+  }
+  if (status.catchUpBytes !== undefined) {
+    const message = `node ${id} fetches a snapshot or the log, but does not advance; check its network and its disk, and that all nodes have the same frame limit`
+    const details = { nodeId: id, task: 'fetch' }
+    yield {
+      code: 'STORE_NODE_BEHIND',
+      message,
+      details,
+      afterMs: transferStallMs,
+      progress: status.catchUpBytes,
+    }
+  }
+  if (status.oversizedBatch !== undefined) {
+    const { offset, bytes } = status.oversizedBatch
+    const message = `the batch at offset ${offset} has ${bytes} bytes, which exceeds the transport's frame limit, and a node that needs it cannot receive it in parts; upgrade that node, or raise the limit`
+    yield { code: 'STORE_BATCH_EXCEEDS_FRAME', message, details: { offset, bytes } }
   }
   if (leaderId !== id) return
   for (const voter of status.voters) {
