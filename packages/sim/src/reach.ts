@@ -58,6 +58,9 @@ const commonReachNames = [
   'diskStallResignations',
 ] as const
 
+/** What happens only on links with a capacity or a frame limit. */
+const linkReachNames = ['messagesQueued', 'slowLinks', 'largeFrames', 'batchParts'] as const
+
 /** What happens only where most disks are lost in the end. */
 const lossReachNames = ['majoritiesLost', 'secondQuorums'] as const
 
@@ -238,11 +241,23 @@ const liarReachNames = [
 
 /** What can happen in a campaign, by what runs on its nodes. */
 export const reachNames = {
-  registers: [...commonReachNames, ...lossReachNames, ...registerReachNames, ...lastingReachNames],
-  stores: [...commonReachNames, ...lossReachNames, ...storeReachNames, ...signalReachNames],
+  registers: [
+    ...commonReachNames,
+    ...lossReachNames,
+    ...registerReachNames,
+    ...lastingReachNames,
+    ...linkReachNames,
+  ],
+  stores: [
+    ...commonReachNames,
+    ...lossReachNames,
+    ...storeReachNames,
+    ...signalReachNames,
+    ...linkReachNames,
+  ],
   'shared-log': ['commandsAnswered', 'purgesCompleted', ...signalReachNames],
   instances: [...commonReachNames, ...instanceReachNames],
-  brokers: [...commonReachNames, ...brokerReachNames, ...signalReachNames],
+  brokers: [...commonReachNames, ...brokerReachNames, ...signalReachNames, ...linkReachNames],
   records: [...commonReachNames, ...recordReachNames],
   transactions: [...commonReachNames, ...transactionReachNames],
   liar: [

@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib'
 import { type Batch, type Epoch, nextOffset, type Offset } from '@quorate/base'
 import { proposalsIn, type Voter } from '@quorate/raft'
 import { mix } from '../trace.ts'
@@ -135,6 +136,7 @@ export class ExpectedLog {
 function chainHash(chain: number, batch: Batch): number {
   let hash = mix(mix(mix(chain, batch.baseOffset), batch.count), batch.epoch)
   hash = mix(hash, batch.attributes)
+  if (batch.payload.byteLength > 256) return mix(hash, crc32(batch.payload))
   for (const byte of batch.payload) hash = mix(hash, byte)
   return hash
 }

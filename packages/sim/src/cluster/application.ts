@@ -75,6 +75,8 @@ export interface ApplicationOptions {
   readonly fetchTimeoutMs: number
   /** Padding added to each snapshot. A snapshot of a few bytes would complete before any fault could hit it. */
   readonly snapshotPaddingBytes: number
+  /** The size of an occasional large write. @default all are small */
+  readonly largeWriteBytes?: number | undefined
   /** How slow the slowest clock runs; the fastest is as much faster. */
   readonly minClockRate: number
   /** Milliseconds that a message takes at most. */

@@ -1,5 +1,6 @@
 import type { RaftTuning } from '@quorate/raft'
 import type { DiskSpeed } from '../machine/disk-speed.ts'
+import type { LinkOptions } from '../machine/links.ts'
 import type { MessageFaults } from '../machine/network.ts'
 import type { ApplicationFactory } from './application.ts'
 
@@ -14,6 +15,12 @@ export interface ClusterOptions {
   readonly namesDirectories: boolean
   readonly tuning: RaftTuning & { readonly fetchTimeoutMs: number }
   readonly network: MessageFaults
+  /** @default links have no capacity limit */
+  readonly links?: LinkOptions
+  /** The frame limit that the transport states. @default none */
+  readonly maxFrameBytes?: number | undefined
+  /** The size of the few large writes of registers. @default all are small */
+  readonly largeWriteBytes?: number
   readonly disk: DiskSpeed
   /** Every clock runs at a rate of its own between this and its inverse, or at one of the two. */
   readonly minClockRate: number

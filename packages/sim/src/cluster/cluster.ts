@@ -41,10 +41,13 @@ export class Cluster implements ClusterContext {
       reach: monitor.reach,
       faults: options.network,
       onLost: (from, to) => monitor.onLost(from, to),
+      links: options.links,
+      onFrame: (from, to, bytes) => monitor.onFrame(from, to, bytes, options.maxFrameBytes),
+      onCongested: (from, to, isOver) => monitor.onCongested(from, to, isOver),
     })
     const { longestDelayMs: maxDelayMs } = options.network
     const environment = { monitor, random, fetchTimeoutMs, snapshotPaddingBytes, minClockRate, maxDelayMs }
-    this.application = options.application(environment)
+    this.application = options.application({ ...environment, largeWriteBytes: options.largeWriteBytes })
     const observerIds = Array.from({ length: options.observers }, (_, index) => 101 + index)
     this.nodes = [...voterIds, ...observerIds].map(
       (id) => new SimulatedNode(this, id, clockRate(options, random)),

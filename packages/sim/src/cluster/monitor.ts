@@ -71,6 +71,8 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
   readonly reach: Reach = noReach()
   /** Requests for a snapshot chunk so far. */
   chunkRequests = 0
+  /** Payload bytes that leaders have appended so far. */
+  appendedBytes = 0
   readonly events: Trace
   readonly safety: SafetyChecker
   listener: Listener | undefined
@@ -81,6 +83,8 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
   readonly #memories = new Map<NodeId, Memory>()
   readonly #touched = new Set<MonitoredNode>()
   readonly #lostMs = new Map<NodeId, number>()
+  /** The messages from or to each node that are waiting for a link. */
+  readonly #waiting = new Map<NodeId, number>()
   #violation: Violation | undefined
   #hasEnded = false
 
@@ -176,6 +180,7 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
 
   onAppended(node: MonitoredNode, batch: Batch): void {
     this.trace(node.id, 'write', -1, batch.epoch, batch.baseOffset)
+    if (this.#memory(node.id).status?.role === 'leader') this.appendedBytes += batch.payload.byteLength
     // A leader names voters when it has seen a commit, which may be news here.
     if (isControlBatch(batch)) this.look(node)
     this.check(() => this.safety.onAppended(node, batch))
@@ -239,8 +244,24 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
     for (const id of [from, to]) this.#lostMs.set(id, this.nowMs)
   }
 
-  /** True time since which no message from or to the node `id` was lost, in milliseconds. */
+  onFrame(from: NodeId, to: NodeId, bytes: number, maxFrameBytes = Infinity): void {
+    if (bytes <= maxFrameBytes / 4) return
+    this.reach.largeFrames += 1
+    const what = `node ${from} sends ${bytes} bytes to node ${to}, and the limit is ${maxFrameBytes}`
+    if (bytes > maxFrameBytes) this.report(new Violation('every message fits the frame limit', what))
+  }
+
+  /** A message waits for a link, or with `isOver` has crossed it. */
+  onCongested(from: NodeId, to: NodeId, isOver: boolean): void {
+    for (const id of [from, to]) {
+      this.#waiting.set(id, (this.#waiting.get(id) ?? 0) + (isOver ? -1 : 1))
+      this.#lostMs.set(id, this.nowMs)
+    }
+  }
+
+  /** True time since which no message from or to the node `id` was lost or has waited for a link, in milliseconds. */
   heardSinceMs(id: NodeId): number {
+    if ((this.#waiting.get(id) ?? 0) > 0) return this.nowMs
     return this.#lostMs.get(id) ?? 0
   }
 
@@ -281,6 +302,7 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
       offset = response.highWatermark
       if (response.error === 'FENCED_LEADER_EPOCH') reach.fencedFetches += 1
       if (response.divergingEpoch !== undefined) reach.divergences += 1
+      if (response.batchPart !== undefined) reach.batchParts += 1
       if (response.snapshotId !== undefined) reach.snapshotsNamed += 1
     }
     this.trace(from, 'answer', to, response.epoch, offset, detail)

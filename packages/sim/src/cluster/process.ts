@@ -123,9 +123,15 @@ export class SimulatedProcess implements Host {
   }
 
   #transport(): RaftTransport {
-    const { network, monitor } = this.#cluster
+    const {
+      network,
+      monitor,
+      options: { maxFrameBytes },
+    } = this.#cluster
     const channel = network.channel<RaftRequest, RaftResponse>(this.node.id, this.clock, 'raft', monitor)
     return {
+      maxFrameBytes,
+      carriesBatchParts: true,
       request: (to, request, options) => channel.request(to, request, options),
       serve: (handler) => {
         this.#isServing = true

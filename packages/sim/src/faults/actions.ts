@@ -90,6 +90,17 @@ function slowDisk({ cluster, random, electionTimeoutMs }: FaultContext): void {
   })
 }
 
+/** A link loses most of its capacity for a while. */
+function slowLink({ cluster, random, electionTimeoutMs }: FaultContext): void {
+  const { links } = cluster.network
+  const node = random.chance(0.5) ? cluster.leader : random.pick(cluster.nodes)
+  if (links === undefined || node === undefined) return
+  cluster.traceFault(node.id, 'link slow')
+  cluster.reach.slowLinks += 1
+  links.throttle(node.id, random.pick([0.05, 0.25]))
+  cluster.time.setTimer(random.between(1, 20) * electionTimeoutMs, () => links.throttle(node.id, 1))
+}
+
 /** Stalls the leader's disk for longer than its timeout. */
 function stallDisk({ cluster, random, electionTimeoutMs }: FaultContext): void {
   const { leader } = cluster
@@ -185,6 +196,7 @@ export const faultActions = {
   fillDisk,
   misdirect,
   slowDisk,
+  slowLink,
   stallDisk,
   electRival,
   damage,

@@ -10,6 +10,7 @@ import type { Reach } from '../reach.ts'
 import type { NodeClock } from './node-clock.ts'
 import type { VirtualTime } from './virtual-time.ts'
 import type { Connections } from './connections.ts'
+import { frameBytes, type LinkOptions, Links } from './links.ts'
 
 /** Decides the fate of each message. */
 export interface MessageFaults {
@@ -57,6 +58,12 @@ export interface NetworkOptions {
   readonly reach: Reach
   readonly faults: MessageFaults
   readonly onLost: (from: NodeId, to: NodeId) => void
+  /** @default links have no capacity limit */
+  readonly links?: LinkOptions | undefined
+  /** A message of `bytes` is sent. */
+  readonly onFrame?: (from: NodeId, to: NodeId, bytes: number) => void
+  /** A message has to wait for a link, or with `isOver` has crossed it. */
+  readonly onCongested?: (from: NodeId, to: NodeId, isOver: boolean) => void
 }
 
 type Handler = (request: unknown) => Promise<unknown>
@@ -86,6 +93,7 @@ export class SimulatedNetwork {
   tampering: Tampering | undefined
   /** Without them, every request has a working connection. */
   connections: Connections | undefined
+  readonly links: Links | undefined
   readonly #options: NetworkOptions
   /** The process that runs on each node; what an earlier one still tries to send goes nowhere. */
   readonly #processes = new Map<NodeId, Process>()
@@ -97,6 +105,7 @@ export class SimulatedNetwork {
   constructor(options: NetworkOptions) {
     this.#options = options
     this.faults = options.faults
+    this.links = options.links && new Links(options.time, options.links, options.reach)
   }
 
   /** The channel `name` of the process of `self` that has this clock. */
@@ -198,12 +207,13 @@ export class SimulatedNetwork {
       const isDuplicated = this.faults.isDuplicated(random)
       if (isDuplicated) reach.messagesDuplicated += 1
       const send = (): void =>
-        this.#carry(from, to, () => {
+        this.#carry(from, to, request, () => {
           if (process.isForgotten) return
           const receiver = this.#processes.get(to)
           const handler = receiver?.handlers.get(channel)
           if (receiver === undefined || handler === undefined) {
-            if (!this.#machinesDown.has(to)) this.#carry(to, from, () => settle(() => fail('refused')))
+            if (!this.#machinesDown.has(to))
+              this.#carry(to, from, undefined, () => settle(() => fail('refused')))
             return
           }
           receiver.clock.enter(() => {
@@ -222,7 +232,7 @@ export class SimulatedNetwork {
   #serve(delivery: Delivery, receiver: Process, answer: (response: unknown) => void): void {
     const { from, to, channel, request, watch } = delivery
     const { random, reach } = this.#options
-    const breakOff = (): void => this.#carry(to, from, () => answer(undefined))
+    const breakOff = (): void => this.#carry(to, from, undefined, () => answer(undefined))
     receiver.unanswered.add(breakOff)
     void receiver.handlers
       .get(channel)?.(request)
@@ -234,20 +244,36 @@ export class SimulatedNetwork {
         if (received !== response) reach.corruptChunks += 1
         const tampering = channel === 'raft' ? this.tampering : undefined
         const altered = tampering?.alter(to, from, request as RaftRequest, received as RaftResponse)
-        this.#carry(to, from, () => answer(altered ?? received))
+        this.#carry(to, from, response, () => answer(altered ?? received))
       })
   }
 
   #forge({ from, to, channel, request }: Delivery): void {
     const forged = this.tampering?.forge(from, to, request as RaftRequest)
     if (forged === undefined) return
-    this.#carry(from, to, () => {
+    this.#carry(from, to, forged, () => {
       const receiver = this.#processes.get(to)
       receiver?.clock.enter(() => void receiver.handlers.get(channel)?.(forged))
     })
   }
 
-  #carry(from: NodeId, to: NodeId, arrive: () => void): void {
+  #carry(from: NodeId, to: NodeId, message: unknown, arrive: () => void): void {
+    const { onFrame, onCongested } = this.#options
+    const bytes = frameBytes(message)
+    onFrame?.(from, to, bytes)
+    if (this.links === undefined) return this.#propagate(from, to, arrive)
+    let state: 'sending' | 'waiting' | 'crossed' = 'sending'
+    this.links.carry(from, to, bytes, () => {
+      if (state === 'waiting') onCongested?.(from, to, true)
+      state = 'crossed'
+      this.#propagate(from, to, arrive)
+    })
+    if (state !== 'sending') return
+    state = 'waiting'
+    onCongested?.(from, to, false)
+  }
+
+  #propagate(from: NodeId, to: NodeId, arrive: () => void): void {
     const { time, random, reach, onLost } = this.#options
     const delayMs = this.faults.delayMs(random)
     if (delayMs === undefined) {

@@ -8,9 +8,10 @@ export interface RegisterWrite {
   readonly value: number
 }
 
-/** As a proposal's payload. */
-export function encodeWrite({ key, value }: RegisterWrite): Uint8Array {
-  const bytes = new Uint8Array(8)
+/** As a proposal's payload. Its padding depends on the position, so that misplaced parts of it change its hash. */
+export function encodeWrite({ key, value }: RegisterWrite, byteLength = 8): Uint8Array {
+  const bytes = new Uint8Array(byteLength)
+  for (let at = 8; at < byteLength; at += 97) bytes[at] = at + value
   const view = new DataView(bytes.buffer)
   view.setUint32(0, key)
   view.setUint32(4, value)

@@ -10,6 +10,9 @@ import type { Append, AppendHistory } from '../checks/appends.ts'
 import type { ApplicationOptions, Host, Service } from '../cluster/application.ts'
 import { encodeWrite, RegisterMachine, type RegisterWrite } from './register-machine.ts'
 
+/** One of this many writes is large, if any is. */
+const largeWriteInterval = 50
+
 /** The registers of one process. A paused process handles its clients' writes when it resumes; a dead one reports no outcomes. */
 export class RegisterService implements Service {
   readonly #host: Host
@@ -17,10 +20,16 @@ export class RegisterService implements Service {
   readonly #history: AppendHistory
   readonly #machine: RegisterMachine
   readonly #raft: RaftNode
+  readonly #largeWriteBytes: number | undefined
   readonly #open = new Set<Append>()
 
-  constructor(host: Host, { monitor, snapshotPaddingBytes }: ApplicationOptions, history: AppendHistory) {
+  constructor(
+    host: Host,
+    { monitor, snapshotPaddingBytes, largeWriteBytes }: ApplicationOptions,
+    history: AppendHistory,
+  ) {
     this.#host = host
+    this.#largeWriteBytes = largeWriteBytes
     this.#monitor = monitor
     this.#history = history
     this.#machine = new RegisterMachine({
@@ -120,7 +129,8 @@ export class RegisterService implements Service {
   #propose(write: RegisterWrite, options: Parameters<RaftNode['propose']>[1]): Proposal {
     const { node } = this.#host
     this.#monitor.touch(node)
-    const proposal = this.#raft.propose(encodeWrite(write), options)
+    const bytes = write.value % largeWriteInterval === 0 ? this.#largeWriteBytes : undefined
+    const proposal = this.#raft.propose(encodeWrite(write, bytes), options)
     this.#monitor.trace(node.id, 'propose', -1, proposal.epoch, proposal.baseOffset)
     return proposal
   }

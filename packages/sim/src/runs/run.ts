@@ -6,7 +6,8 @@ import type { Reach } from '../reach.ts'
 import { instances } from '../coordination/instances.ts'
 import { powerCuts } from '../records/power-cuts.ts'
 import { records, undisturbedRecords } from '../records/records.ts'
-import { swarmOfLiar } from '../scenario/swarm.ts'
+import { linkChoices, withLimitedLinks } from '../scenario/limited-links.ts'
+import { swarm, swarmOfLiar } from '../scenario/swarm.ts'
 import { registers } from '../registers/registers.ts'
 import { swarmOfInstances } from '../coordination/swarm.ts'
 import { runScenario, type ScenarioOptions } from '../scenario/scenario.ts'
@@ -21,12 +22,12 @@ const runOf = (name: NetworkPartitionName, open?: Parameters<typeof parted>[1]):
 
 /** What can run on the nodes, by name; controllers and brokers also by the partition that the run is about. */
 export const applications = {
-  registers: { application: registers },
+  registers: { application: registers, configure: withLimitedLinks(swarm, linkChoices.registers) },
   liar: { application: registers, configure: swarmOfLiar },
-  stores: { application: stores, configure: swarmOfStores },
+  stores: { application: stores, configure: withLimitedLinks(swarmOfStores, linkChoices.stores) },
   'shared-log': { instead: runOnSharedLog },
   instances: { application: instances, configure: swarmOfInstances },
-  brokers: { application: brokers, configure: swarmOfBrokers },
+  brokers: { application: brokers, configure: withLimitedLinks(swarmOfBrokers, linkChoices.brokers) },
   'lone-broker': runOf('lone-broker'),
   'between-brokers': runOf('between-brokers'),
   'from-controllers': runOf('from-controllers'),

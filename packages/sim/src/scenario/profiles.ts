@@ -129,15 +129,19 @@ const themes: Readonly<Record<Exclude<Profile, 'swarm'>, readonly FaultName[]>> 
   ],
 }
 
-/** Only applications with sessions notice these. */
-const longAbsences: ReadonlySet<FaultName> = new Set(['pauseForLong', 'cutOffForLong', 'supplantLeader'])
+/** Only applications with sessions notice the long absences, and only a link with a capacity can be slow. */
+const specialFaults: ReadonlySet<FaultName> = new Set([
+  'pauseForLong',
+  'cutOffForLong',
+  'supplantLeader',
+  'slowLink',
+])
 
 /**
- * The faults of a run, weighted by repetition. The swarm draws a random half of all faults, except those that only sessions
- * notice.
+ * The faults of a run, weighted by repetition. The swarm draws a random half of all faults, except the special ones.
  */
 export function chooseFaults(profile: Profile, random: SeededRandom): readonly FaultName[] {
   if (profile !== 'swarm') return themes[profile]
-  const all = (Object.keys(faultActions) as FaultName[]).filter((name) => !longAbsences.has(name))
+  const all = (Object.keys(faultActions) as FaultName[]).filter((name) => !specialFaults.has(name))
   return [...all.filter(() => random.chance(0.5)), ...repairs]
 }

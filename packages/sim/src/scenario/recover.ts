@@ -94,6 +94,12 @@ const transferWeight = 0.25
 /** The faults that a leader notices only when it has something to sync or to apply. An idle leader rightly stays. */
 const faultsOfWrites: ReadonlySet<LastingFault | undefined> = new Set(['slow', 'stuck'])
 
+/** Milliseconds in which one link carries the whole log and two snapshots to every other node. */
+function transferMs({ network, nodes, monitor }: Cluster): number {
+  const snapshotBytes = Math.max(...nodes.map(({ disk }) => disk.snapshots.latest?.bytes ?? 0))
+  return network.links?.crossingMs((nodes.length - 1) * (monitor.appendedBytes + 2 * snapshotBytes)) ?? 0
+}
+
 /**
  * Runs until `survivors` agree on a leader that works, commit a write and converge.
  *
@@ -106,7 +112,8 @@ export async function makeProgress(
 ): Promise<void> {
   // A leader that keeps a majority stays, although a link to one of the survivors is blocked. That survivor must report it.
   const connected = (): SimulatedNode[] => survivors.filter((node) => !node.isImpaired)
-  const limitMs = 100 * electionTimeoutMs + 5_000 + catchUpMs * cluster.safety.committed.endOffset
+  const limitMs =
+    100 * electionTimeoutMs + 5_000 + catchUpMs * cluster.safety.committed.endOffset + transferMs(cluster)
   const isAgreed = (): boolean => {
     // Uncommitted records of earlier leaders may fill this leader's buffer. It accepts writes once they are committed.
     const { leader } = cluster

@@ -11,6 +11,16 @@ export const progressBugs: readonly PlantedBug[] = [
     name: 'progress: stays the leader although it applies nothing',
     edits: [{ file: 'driver/calls/hand-over.ts', find: 'isBehind && this.#wasBehind', replace: 'false' }],
   },
+  {
+    name: 'progress: fetches pieces of a fixed size',
+    edits: [
+      {
+        file: 'driver/peers/paced-fetches.ts',
+        find: 'return this.#pace.maxBytes',
+        replace: 'return Math.min(this.#options.maxPayloadBytes, 1_048_576)',
+      },
+    ],
+  },
   storeBug(
     'progress: leaves a change of tags open after a rollback',
     'node/rewrite/next-upkeep.ts',
