@@ -22,6 +22,7 @@ interface Message {
 export function commandLink(host: Host, { reach, answered, timeoutMs }: CommandLinkOptions): CommandLink {
   const channel = host.openChannel<Message, Uint8Array>('commands')
   return {
+    maxFrameBytes: host.raftOptions.transport.maxFrameBytes,
     ask: async (to, request) => {
       const message = { request, hasArrived: false }
       const answer = await channel.request(to, message, { timeoutMs }).catch((error: unknown) => {

@@ -15,7 +15,6 @@ export interface PacingOptions {
 
 /** A transport whose fetches may wait. */
 export interface PacedTransport extends RaftTransport {
-  readonly maxFrameBytes?: number | undefined
   /** A local caller is waiting for a commit, so the next fetches are not delayed. */
   hurry(): void
 }
@@ -25,7 +24,7 @@ export interface PacedTransport extends RaftTransport {
  * responses. Single changes, reads and a lagging node are not delayed. To Raft it looks like a slower network.
  */
 export function pacedTransport(
-  transport: Omit<PacedTransport, 'hurry'>,
+  transport: RaftTransport,
   { clock, intervalMs, isObserver }: PacingOptions,
 ): PacedTransport {
   /** When the next fetch would go if there were no bursts. */
@@ -51,7 +50,6 @@ export function pacedTransport(
     if (isClosed) throw new DeliveryError('unreachable', 'this node was closed')
   }
   return {
-    maxFrameBytes: transport.maxFrameBytes,
     hurry,
     serve(handler) {
       const stop = transport.serve(handler)
