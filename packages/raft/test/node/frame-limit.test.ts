@@ -129,6 +129,20 @@ t.test(
   },
 )
 
+t.test('below a limit of 256 KiB, a transport with parts replicates a proposal of any size', async (t) => {
+  const { clock, open, seen } = cluster(t)
+  const stated = { maxFrameBytes: 65_536, carriesBatchParts: true }
+  const { raft } = open(1, stated)
+  const observer = open(2, stated)
+  await clock.advance(1_000)
+
+  raft.propose(patterned(500_000))
+  await clock.advance(1_000)
+
+  t.ok(patterned(500_000).equals(observer.applied[0]!))
+  t.ok(seen.largestBytes < 65_536)
+})
+
 t.test('a limit that is not a positive integer is refused', async (t) => {
   t.throws(() => cluster(t).open(1, { maxFrameBytes: Number.NaN }), { code: 'RAFT_OPTIONS_INVALID' })
 })

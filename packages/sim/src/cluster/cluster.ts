@@ -10,6 +10,9 @@ import { Monitor } from './monitor.ts'
 import { directoryOf, SimulatedNode } from './node.ts'
 import type { ClusterContext } from './process.ts'
 
+/** Raft fits its messages to any limit, and a store only to one of this size or more. */
+const minStoreFrameBytes = 262_144
+
 /** A whole cluster of the real node on memory logs under virtual time, checked after every event. */
 export class Cluster implements ClusterContext {
   readonly options: ClusterOptions
@@ -25,7 +28,7 @@ export class Cluster implements ClusterContext {
     this.options = options
     this.random = seededRandom(options.seed)
     const { time, random } = this
-    const { tuning, minClockRate, print, snapshotPaddingBytes } = options
+    const { tuning, minClockRate, print, snapshotPaddingBytes, maxFrameBytes = Infinity } = options
     const { fetchTimeoutMs, diskStallTimeoutMs = fetchTimeoutMs } = tuning
     const voterIds = Array.from({ length: options.voters }, (_, index) => index + 1)
     const firstVoters = voterIds.map((id) =>
@@ -42,7 +45,13 @@ export class Cluster implements ClusterContext {
       faults: options.network,
       onLost: (from, to) => monitor.onLost(from, to),
       links: options.links,
-      onFrame: (from, to, bytes) => monitor.onFrame(from, to, bytes, options.maxFrameBytes),
+      onFrame: (from, to, bytes, isOfRaft) =>
+        monitor.onFrame(
+          from,
+          to,
+          bytes,
+          isOfRaft ? maxFrameBytes : Math.max(maxFrameBytes, minStoreFrameBytes),
+        ),
       onCongested: (from, to, isOver) => monitor.onCongested(from, to, isOver),
     })
     const { longestDelayMs: maxDelayMs } = options.network

@@ -244,7 +244,7 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
     for (const id of [from, to]) this.#lostMs.set(id, this.nowMs)
   }
 
-  onFrame(from: NodeId, to: NodeId, bytes: number, maxFrameBytes = Infinity): void {
+  onFrame(from: NodeId, to: NodeId, bytes: number, maxFrameBytes: number): void {
     if (bytes <= maxFrameBytes / 4) return
     this.reach.largeFrames += 1
     const what = `node ${from} sends ${bytes} bytes to node ${to}, and the limit is ${maxFrameBytes}`

@@ -61,7 +61,7 @@ export interface NetworkOptions {
   /** @default links have no capacity limit */
   readonly links?: LinkOptions | undefined
   /** A message of `bytes` is sent. */
-  readonly onFrame?: (from: NodeId, to: NodeId, bytes: number) => void
+  readonly onFrame?: (from: NodeId, to: NodeId, bytes: number, isOfRaft: boolean) => void
   /** A message has to wait for a link, or with `isOver` has crossed it. */
   readonly onCongested?: (from: NodeId, to: NodeId, isOver: boolean) => void
 }
@@ -260,7 +260,7 @@ export class SimulatedNetwork {
   #carry(from: NodeId, to: NodeId, message: unknown, arrive: () => void): void {
     const { onFrame, onCongested } = this.#options
     const bytes = frameBytes(message)
-    onFrame?.(from, to, bytes)
+    onFrame?.(from, to, bytes, typeof message === 'object' && message !== null && 'epoch' in message)
     if (this.links === undefined) return this.#propagate(from, to, arrive)
     let state: 'sending' | 'waiting' | 'crossed' = 'sending'
     this.links.carry(from, to, bytes, () => {

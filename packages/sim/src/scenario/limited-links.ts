@@ -18,8 +18,16 @@ export const linkChoices = {
     frameLimits: [8_192, 32_768],
     snapshotPaddingBytes: 50_000,
   },
-  stores: { capacities: [24_000, 48_000, 128_000], frameLimits: [32_768, 65_536], snapshotPaddingBytes: 0 },
-  brokers: { capacities: [16_000, 32_000, 128_000], frameLimits: [16_384, 32_768], snapshotPaddingBytes: 0 },
+  stores: {
+    capacities: [24_000, 48_000, 128_000],
+    frameLimits: [8_192, 32_768, 262_144],
+    snapshotPaddingBytes: 0,
+  },
+  brokers: {
+    capacities: [16_000, 32_000, 128_000],
+    frameLimits: [4_096, 16_384, 262_144],
+    snapshotPaddingBytes: 0,
+  },
 } as const satisfies Readonly<Record<string, LinkChoices>>
 
 /** The size of the largest write of a register, unless the frame limit is lower. It takes the slowest link three timeouts. */

@@ -10,6 +10,9 @@ import type { Delivery } from '../state-machine/delivery.ts'
 import type { LogStorage } from '../storage/log-storage.ts'
 import { type Outcomes, WatchedProposal } from './outcomes.ts'
 
+/** Applications do not fit their proposals to a lower frame limit, so there a large one is accepted if it can be sent in parts. */
+const minFrameBytes = 262_144
+
 /** Dependencies of a {@link Proposer}. */
 export interface ProposerOptions {
   readonly options: NodeOptions
@@ -98,8 +101,9 @@ function checkProposal(
       'timestampMs must be whole milliseconds since 1970')
   if (flaw !== false) throw new RaftError('RAFT_OPTIONS_INVALID', `a proposal is invalid: ${flaw}`)
   const bytes = payload.byteLength
-  if (bytes > maxPayloadBytes && maxPayloadBytes < maxBatchBytes) {
-    const { maxFrameBytes } = transport
+  const { maxFrameBytes = Infinity, carriesBatchParts } = transport
+  const reliesOnParts = carriesBatchParts === true && maxFrameBytes < minFrameBytes
+  if (bytes > maxPayloadBytes && maxPayloadBytes < maxBatchBytes && !reliesOnParts) {
     const message = `a batch of ${bytes} bytes is over the ${maxPayloadBytes} that fit the transport's maxFrameBytes, ${maxFrameBytes}`
     throw new RaftError('RAFT_BATCH_TOO_LARGE', message, {
       bytes,
