@@ -60,10 +60,13 @@ export const benchmark: Benchmark = async function* () {
   assert.ok(firstEpoch > 0, 'the voters log their epochs')
   link.bytesPerSecond = bytesPerSecond
   link.carriedBytes = 0
+  let timeouts = 0
+  const debug = (fields: { readonly reason?: string }): void =>
+    void (timeouts += Number(fields.reason === 'timeout'))
   const startMs = performance.now()
   await Promise.all(
     Array.from({ length: observerCount }, async () => {
-      const observer = stack.use(await openStore(definition, { peers }))
+      const observer = stack.use(await openStore(definition, { peers, logger: { ...silentLogger, debug } }))
       await until(() => observer.image.rows.size === rowCount)
     }),
   )
@@ -85,6 +88,14 @@ export const benchmark: Benchmark = async function* () {
     peer: 'the rows alone',
     peerValue: necessary / 1e6,
     target: 1.5,
+    promise,
+  }
+  yield {
+    row: 'requests that timed out',
+    value: timeouts,
+    unit: 'requests',
+    peer: 'observers',
+    peerValue: observerCount,
     promise,
   }
   yield {
