@@ -73,6 +73,7 @@ export type Rule =
   | 'a leader without a quorum resigns'
   | 'a leader with a quorum stays'
   | 'a healed majority makes progress'
+  | 'every message fits the frame limit'
   | 'stalled work is reported'
   | 'a problem has a cause'
   | 'virtual time advances'

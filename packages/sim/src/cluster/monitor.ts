@@ -85,6 +85,8 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
   readonly #lostMs = new Map<NodeId, number>()
   /** The messages from or to each node that are waiting for a link. */
   readonly #waiting = new Map<NodeId, number>()
+  #waitingInAll = 0
+  #congestedMs = 0
   #violation: Violation | undefined
   #hasEnded = false
 
@@ -253,10 +255,17 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
 
   /** A message waits for a link, or with `isOver` has crossed it. */
   onCongested(from: NodeId, to: NodeId, isOver: boolean): void {
+    this.#waitingInAll += isOver ? -1 : 1
+    this.#congestedMs = this.nowMs
     for (const id of [from, to]) {
       this.#waiting.set(id, (this.#waiting.get(id) ?? 0) + (isOver ? -1 : 1))
       this.#lostMs.set(id, this.nowMs)
     }
+  }
+
+  /** True time since which no message has waited for a link, in milliseconds. */
+  get uncongestedSinceMs(): number {
+    return this.#waitingInAll > 0 ? this.nowMs : this.#congestedMs
   }
 
   /** True time since which no message from or to the node `id` was lost or has waited for a link, in milliseconds. */

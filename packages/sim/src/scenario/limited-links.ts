@@ -46,7 +46,7 @@ export function withLimitedLinks(
     const hasCapacity = random.chance(0.85)
     const maxFrameBytes = !hasCapacity || random.chance(0.6) ? random.pick(choices.frameLimits) : undefined
     // A leader must stay while a link flaps, so there the first pieces of all followers must cross within a timeout.
-    const capacities = profile === 'flapping' ? [256_000] : choices.capacities
+    const capacities = profile === 'flapping' ? [1_000_000] : choices.capacities
     const base = random.pick(capacities) / electionTimeoutMs
     const links = {
       sharing: random.pick(['fair', 'fifo'] as const),

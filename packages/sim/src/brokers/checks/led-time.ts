@@ -1,7 +1,10 @@
 import type { LeadingWatch } from '../../coordination/checks/leading.ts'
 import type { Monitor } from '../../cluster/monitor.ts'
 
-/** The total time with a leader. Missed heartbeats can be detected only during that time. */
+/**
+ * The total time with a leader. Missed heartbeats can be detected only during that time. Time in which a message waits for a link does
+ * not count, because that message may be a last heartbeat, or the record that fences its broker.
+ */
 export class LedTime {
   readonly #monitor: Monitor
   readonly #leading: LeadingWatch
@@ -23,9 +26,9 @@ export class LedTime {
 
   /** Takes a sample. Call it often. */
   look(): void {
-    const { nowMs } = this.#monitor
+    const { nowMs, uncongestedSinceMs } = this.#monitor
     const sinceMs = (this.#leading.sinceMs ?? nowMs) + this.#settlingMs
-    this.#ledMs += Math.max(0, nowMs - Math.max(sinceMs, this.#lookedMs))
+    this.#ledMs += Math.max(0, nowMs - Math.max(sinceMs, uncongestedSinceMs, this.#lookedMs))
     this.#lookedMs = nowMs
   }
 }
