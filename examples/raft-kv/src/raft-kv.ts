@@ -32,7 +32,11 @@ if (values.format) {
 
 const [log, snapshots] = [await openLog({ path }), await openSnapshots({ directory: `${path}-snapshots` })]
 const transport = tcp()
-const quorum = rpcTransport({ peers, connect: (address) => rpcClient({ transport, address, clock, random }) })
+const quorum = rpcTransport({
+  peers,
+  connect: (address) => rpcClient({ transport, address, clock, random }),
+  maxFrameBytes: transport.maxFrameBytes,
+})
 const rpc = await serveRpc({ transport, address: peers.get(id) ?? '', handlers: [...quorum.handlers] })
 const map = new KeyValueMap()
 const raft = openRaft({

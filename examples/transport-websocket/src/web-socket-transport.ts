@@ -18,6 +18,7 @@ export function webSocketTransport({ maxFrameBytes = 16 * 1024 * 1024 } = {}): T
   // Each frame is one message, with a five-byte header.
   const options = { maxPayload: maxFrameBytes + 5, perMessageDeflate: false }
   return {
+    maxFrameBytes,
     async listen(address, handler, { maxStrangerFrameBytes } = {}) {
       const { hostname, port } = urlOf(address)
       const server = new WebSocketServer({ ...options, host: hostname, port: Number(port) })

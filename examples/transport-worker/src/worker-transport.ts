@@ -22,6 +22,7 @@ export function workerTransport(line: MessagePort, { maxFrameBytes = 16 * 1024 *
   line.unref()
 
   return {
+    maxFrameBytes,
     async listen(address, handler, { maxStrangerFrameBytes } = {}) {
       if (address === '')
         throw new TransportError('TRANSPORT_ADDRESS_INVALID', 'an address must not be empty')

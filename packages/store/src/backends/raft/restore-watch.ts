@@ -43,7 +43,8 @@ export class RestoreWatch {
   /** The transport for the node's Raft. It sends nothing before `start`, because the offset is too low during the replay. */
   guard(transport: RaftTransport): RaftTransport {
     return {
-      ...transport,
+      maxFrameBytes: transport.maxFrameBytes,
+      carriesBatchParts: transport.carriesBatchParts,
       serve: (handler) => transport.serve(handler),
       meet: (id, endpoints) => transport.meet?.(id, endpoints),
       request: async (to, request, options) => {

@@ -1,3 +1,4 @@
+import assert from 'node:assert'
 import { sleep, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
@@ -10,6 +11,11 @@ import { idsOf, range, sizable } from '../../support/notes.ts'
 const maxFrameBytes = 262_144
 const peers = { 1: 'one' }
 const history = 'permanent'
+
+function hashOf(store: object): number {
+  assert('stateHash' in store && typeof store.stateHash === 'number')
+  return store.stateHash
+}
 
 /** A leader, an observer with a client listener for larger frames, an observer without a disk, and a client. */
 async function cluster(t: Test) {
@@ -32,7 +38,7 @@ async function cluster(t: Test) {
   const { term } = leader.members.view()
   const assertUndisturbed = async (): Promise<void> => {
     await Promise.all([observer.barrier(), diskless.barrier()])
-    t.same([observer.stateHash, diskless.stateHash], [leader.stateHash, leader.stateHash])
+    t.same([hashOf(observer), hashOf(diskless)], [hashOf(leader), hashOf(leader)])
     t.equal(leader.members.view().term, term)
   }
   return { path, on, leader, observer, diskless, client, wideClient, assertUndisturbed }
@@ -114,7 +120,7 @@ t.test('a restore and a move write batches that an observer can fetch', async (t
     const transport = network.transport('two')
     await using observer = await openStore(sizable, { path: `${path}/${way}-2`, peers, transport })
     await until(() => observer.offset === target.offset, { timeoutMs: 20_000 })
-    t.equal(observer.stateHash, target.stateHash)
+    t.equal(hashOf(observer), hashOf(target))
   }
 })
 
