@@ -1,5 +1,5 @@
 /** The limits of a {@link TransferPace}. */
-export interface TransferLimits {
+interface TransferLimits {
   /** The most bytes that one request asks for. */
   readonly maxBytes: number
   /** Milliseconds that a request waits for its response on a healthy link, beyond the time for which the peer may hold it. */
