@@ -46,6 +46,8 @@ export class Scheduler {
   readonly #parked = new Map<number, 'scheduled' | 'held'>()
   /** The erased and masked events whose places in the schedule may be out of date. */
   readonly #touched = new Set<number>()
+  /** The pending events whose `dueAt` has not returned a deadline yet. */
+  readonly #undated = new Set<number>()
   /** The erasures up to this offset are known. `#lastErasure` is the offset of the last of them. */
   #noticed: number
   #lastErasure = 0
@@ -134,13 +136,13 @@ export class Scheduler {
    * Schedules an event. If it is missing, or its `key` or `dueAt` throws, it is due at once, and its attempt
    * deals with that.
    *
-   * @returns the due time to store
+   * @returns the due time to store. One before the event's own time tells the next holder that the deadline is unknown.
    */
   #add(offset: number, event: StoredEvent | undefined): number {
     const place = this.#placeOf(event)
     if (place?.key !== undefined) this.#schedule.addKeyed(offset, place.key)
     else this.#schedule.push(offset, this.#parked.has(offset) ? 0 : (place?.dueMs ?? 0))
-    return place?.dueMs ?? Math.ceil(event?.timeMs ?? 0)
+    return place?.dueMs ?? Math.max(0, Math.ceil(event?.timeMs ?? 0) - 1)
   }
 
   #placeOf(event: StoredEvent | undefined): Place | undefined {
@@ -212,7 +214,10 @@ export class Scheduler {
     const { term, attempts } = this.#parts
     if (this.#touched.size === 0) return
     const touched = new Set([...this.#touched].filter((offset) => !this.#running.has(offset)))
-    for (const offset of touched) this.#touched.delete(offset)
+    for (const offset of touched) {
+      this.#touched.delete(offset)
+      this.#undated.delete(offset)
+    }
     const held = [...touched].filter((offset) => this.#parked.get(offset) === 'held')
     const affected = [...this.#schedule.remove(touched), ...held].toSorted((a, b) => a - b)
     for (const offset of held) this.#schedule.release(offset)
@@ -296,20 +301,32 @@ export class Scheduler {
     const { spec, term, attempts } = this.#parts
     const source = this.#parked.has(group[0]![0]) ? 'replay' : 'pending'
     const ready: PendingEvent[] = []
+    const dated: PendingEvent[] = []
+    let failure: { readonly cause: unknown } | undefined
     for (const [offset, dueMs] of group) {
-      const ownMs =
-        source === 'replay' && spec.dueAt ? this.#placeOf(found.get(offset)?.event)?.dueMs : undefined
+      const event = found.get(offset)?.event
+      // The store has no deadline for a parked event, or for one whose `dueAt` has thrown.
+      if (spec.dueAt && event && dueMs < event.timeMs) this.#undated.add(offset)
+      let ownMs = 0
+      try {
+        if (event && this.#undated.has(offset)) ownMs = placeOf(spec, event).dueMs
+      } catch (cause) {
+        failure ??= { cause }
+      }
       if (this.#touched.has(offset)) this.#schedule.push(offset, dueMs)
-      // A parked event keeps its deadline.
-      else if (ownMs !== undefined && ownMs > dueMs) this.#schedule.push(offset, ownMs)
-      else if (found.has(offset)) ready.push([offset, dueMs])
+      else if (ownMs > term.nowMs) dated.push([offset, ownMs])
+      else if (event) ready.push([offset, Math.max(dueMs, ownMs)])
       else if (await finishMissing(this.#parts, source, offset)) this.#parked.set(offset, 'held')
       else this.#finished(offset)
     }
+    if (dated.length > 0) await this.#postpone(dated)
     if (ready.length === 0) return
     const offsets = ready.map(([offset]) => offset)
     const events = ready.map(([offset]) => found.get(offset)!)
-    const check = (): void => events.forEach(({ event }) => placeOf(spec, event))
+    const check = (): void => {
+      if (failure !== undefined) throw failure.cause
+      for (const { event } of events) placeOf(spec, event)
+    }
     const due = ready.at(-1)![1] > 0 && { dueMs: ready.at(-1)![1] }
     const outcome = await attempts.deliver(this.#parts, { source, offsets, events, check, ...due })
     for (const [offset, dueMs] of ready) {
@@ -320,7 +337,21 @@ export class Scheduler {
     }
   }
 
+  /** Gives events the deadlines that were unknown. Their failures so far were those of `dueAt`. */
+  async #postpone(dated: readonly PendingEvent[]): Promise<void> {
+    const { term, attempts } = this.#parts
+    const offsets = new Set(dated.map(([offset]) => offset))
+    attempts.forget((offset) => offsets.has(offset))
+    const pending = dated.filter(([offset]) => !this.#parked.has(offset))
+    if (pending.length > 0) await term.reschedule([], pending)
+    for (const [offset, dueMs] of dated) {
+      this.#undated.delete(offset)
+      this.#schedule.push(offset, dueMs)
+    }
+  }
+
   #finished(offset: number): void {
+    this.#undated.delete(offset)
     this.#parked.delete(offset)
     this.#schedule.release(offset)
   }

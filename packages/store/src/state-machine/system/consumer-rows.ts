@@ -144,6 +144,10 @@ export class ConsumerRows {
     this.#rows.set(`failure:${this.#name}`, failure)
   }
 
+  deleteFailure(): void {
+    this.#rows.set(`failure:${this.#name}`, undefined)
+  }
+
   /** Deletes the pending events, the queries and the failure. */
   forgetProgress(): void {
     this.pending.clear()

@@ -111,6 +111,9 @@ export const consumers = command(
     switch (asked.kind) {
       case 'reschedule': {
         const changes = [...asked.removed.map((each) => [each, undefined] as const), ...asked.events]
+        // An event that waits for its deadline is not failing, and must not be reported as stuck.
+        const failed = rows.failure?.offset
+        if (asked.events.some(([each, dueMs]) => each === failed && dueMs > at.now)) rows.deleteFailure()
         return rows.pending.change(changes.filter(([each]) => rows.pending.has(each)))
       }
       case 'fail':
