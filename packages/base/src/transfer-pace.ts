@@ -4,6 +4,8 @@ interface TransferLimits {
   readonly maxBytes: number
   /** Milliseconds that a request waits for its response on a healthy link, beyond the time for which the peer may hold it. */
   readonly timeoutMs: number
+  /** The size of the first request. @default 16_384 */
+  readonly firstBytes?: number
 }
 
 /** The first request must also fit a link that a whole fleet shares. */
@@ -25,7 +27,7 @@ const maxStretch = 64
  */
 export class TransferPace {
   readonly #limits: TransferLimits
-  #bytes = firstBytes
+  #bytes: number
   #stretch = 1
   #hasTimedOut = false
   /** The time that a response takes however small it is. No size can reduce that part. */
@@ -33,6 +35,7 @@ export class TransferPace {
 
   constructor(limits: TransferLimits) {
     this.#limits = limits
+    this.#bytes = limits.firstBytes ?? firstBytes
   }
 
   /** The bytes that the next request should ask for. */
@@ -53,11 +56,14 @@ export class TransferPace {
     this.#stretch = clamp(Math.max(this.#stretch / 2, (2 * elapsedMs) / timeoutMs), 1, maxStretch)
     // A latency that has risen would otherwise keep the size at its minimum for good.
     if (this.#bytes === minBytes && bytes <= 2 * minBytes) this.#latencyMs = elapsedMs
-    else if (bytes < minBytes) this.#latencyMs = Math.min(this.#latencyMs ?? Infinity, elapsedMs)
+    else if (bytes < minBytes || this.#latencyMs !== undefined)
+      this.#latencyMs = Math.min(this.#latencyMs ?? Infinity, elapsedMs)
     // A queue looks like latency. Without the cap, the transfers that share it would fill it up to the timeout.
     const latencyMs = Math.min(this.#latencyMs ?? 0, timeoutMs / 2)
     const targetMs = (timeoutMs - latencyMs) / 4
-    const affordable = (bytes * targetMs) / Math.max(elapsedMs - latencyMs, 1e-3)
+    const byRate = (bytes * targetMs) / Math.max(elapsedMs - latencyMs, 1e-3)
+    // For the same reason, the next piece must arrive in time even if none of this time was latency.
+    const affordable = Math.min(byRate, (bytes * 0.7 * timeoutMs) / Math.max(elapsedMs, 1e-3))
     // A response that is far below the size cannot show that the link affords more, and a tiny one says nothing about the rate.
     const isTooSlow = affordable < bytes && bytes >= minBytes
     if (isTooSlow || bytes >= asked / maxGrowth)

@@ -104,7 +104,7 @@ t.test('a round trip of 300 ms on a fast link does not keep the pieces small', a
   const network = messageFaults({ minDelayMs: 150, maxDelayMs: 151 })
   const { catchUp, startObservers } = await started({ network, snapshotPaddingBytes: 4e6 })
   await startObservers()
-  t.ok((await catchUp()) < 4_500)
+  t.ok((await catchUp()) < 5_500)
 })
 
 t.test('a leader that dies during a slow transfer is replaced within the usual time', async (t) => {

@@ -18,6 +18,12 @@ type Send = (request: RaftRequest) => Promise<RaftResponse>
 /** The most that a fetch asks for. The leader's `fetchMaxBytes` is usually lower. */
 const maxFetchBytes = 16_777_216
 
+/** The first size of a node that starts, as a whole fleet may at the same time. */
+const startBytes = 4_096
+
+/** The size after a quiet time. Most commits fit it, and so take one round trip. */
+const restartBytes = 16_384
+
 /**
  * Sizes this node's fetches and snapshot chunks to its link, and joins the parts of large batches.
  *
@@ -29,7 +35,6 @@ export class PacedFetches {
   readonly #core: Core
   readonly #assembly = new BatchAssembly()
   #pace: TransferPace
-  readonly #firstBytes: number
   /** When a response last used a fair share of the size. */
   #busyMs = -Infinity
   #catchUpBytes: number | undefined
@@ -39,8 +44,7 @@ export class PacedFetches {
   constructor(options: NodeOptions, core: Core) {
     this.#options = options
     this.#core = core
-    this.#pace = this.#newPace()
-    this.#firstBytes = this.#pace.maxBytes
+    this.#pace = this.#newPace(startBytes)
   }
 
   /** See `RaftStatus.catchUpBytes`. */
@@ -133,13 +137,14 @@ export class PacedFetches {
   /** A size that was reached long ago is forgotten, or one large write would make a whole fleet ask for it at once. */
   #sizeAt(nowMs: number): number {
     const isStale = nowMs - this.#busyMs > this.#options.fetchTimeoutMs
-    if (isStale && this.#pace.maxBytes > this.#firstBytes) this.#pace = this.#newPace()
+    if (isStale && this.#pace.maxBytes > restartBytes) this.#pace = this.#newPace(restartBytes)
     return this.#pace.maxBytes
   }
 
-  #newPace(): TransferPace {
+  #newPace(firstBytes: number): TransferPace {
     const { maxPayloadBytes, requestTimeoutMs, fetchTimeoutMs } = this.#options
     return new TransferPace({
+      firstBytes,
       maxBytes: Math.min(maxPayloadBytes, maxFetchBytes),
       timeoutMs: Math.min(requestTimeoutMs, fetchTimeoutMs / 2),
     })
