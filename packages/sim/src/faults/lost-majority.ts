@@ -17,6 +17,8 @@ export async function loseMajority({ cluster, random, electionTimeoutMs }: Fault
   const absence = random.pick(['none', 'short', 'long'] as const)
   cluster.traceFault(survivor.id, `the only bootstrap voter that keeps its disk, absence: ${absence}`)
   monitor.endChecks()
+  // A majority of empty disks that has fetched only the start of the log may find itself among its voters, and elect a leader.
+  for (const { id } of cluster.nodes) cluster.network.links?.throttle(id, 1e6)
   monitor.reach.majoritiesLost += 1
   const { endOffset, chain } = survivor.disk.durable
 

@@ -41,7 +41,7 @@ export class Links {
     )
   }
 
-  /** Leaves the link of `id` with `share` of its capacity. */
+  /** Sets the capacity of the link of `id` to `share` times its normal one. */
   throttle(id: NodeId, share: number): void {
     for (const link of Object.values(this.#linksOf(id))) link.setCapacity(share * this.#capacityOf(id))
   }
