@@ -5,7 +5,8 @@ import { runScenario, type ScenarioReport } from '../../src/scenario/scenario.ts
 
 t.test('stores lose and repeat nothing under node faults and upgrades', async (t) => {
   const runs: ScenarioReport[] = []
-  for (const seed of [88, 197, 216, 231, 252]) runs.push(await runScenario(seed, applications.stores))
+  for (const seed of [88, 197, 216, 231, 252, 309, 315])
+    runs.push(await runScenario(seed, applications.stores))
   const nodes = [
     'commandsAnswered',
     'commandsForwarded',
