@@ -3,7 +3,7 @@ import { command, event, table } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 
 const notes = table(1, { id: z.int(), text: z.string() }, { key: 'id' })
-export const Said = event(2, { id: z.int(), text: z.string() })
+const Said = event(2, { id: z.int(), text: z.string() })
 
 const text = (bytes: number): string => 'x'.repeat(bytes)
 const sized = { from: z.int().default(0), count: z.int().default(1), bytes: z.int() }
