@@ -17,6 +17,8 @@ const maxGrowth = 4
 const maxDecline = 8
 /** The factor by which the timeout grows, at most. */
 const maxStretch = 64
+/** A queue that lasts for this many small responses is taken for distance. */
+const roundTripSamples = 32
 
 /**
  * Adapts a transfer that is pulled piece by piece to its link. It is pure: the caller measures the time.
@@ -32,6 +34,8 @@ export class TransferPace {
   #hasTimedOut = false
   /** The time that a response takes however small it is. No size can reduce that part. */
   #latencyMs: number | undefined
+  /** The times of the latest small responses, and of larger ones that were faster. */
+  readonly #roundTripsMs: number[] = []
 
   constructor(limits: TransferLimits) {
     this.#limits = limits
@@ -58,16 +62,27 @@ export class TransferPace {
     if (this.#bytes === minBytes && bytes <= 2 * minBytes) this.#latencyMs = elapsedMs
     else if (bytes < minBytes || this.#latencyMs !== undefined)
       this.#latencyMs = Math.min(this.#latencyMs ?? Infinity, elapsedMs)
-    // A queue looks like latency. Without the cap, the transfers that share it would fill it up to the timeout.
-    const latencyMs = Math.min(this.#latencyMs ?? 0, timeoutMs / 2)
+    const roundTripMs = this.#roundTripAfter(bytes, elapsedMs)
+    // A queue looks like latency. Without the cap, the transfers that share it would fill it up to the timeout. The cap does not
+    // apply to a peer from which no recent response was faster.
+    const isDistant = roundTripMs > timeoutMs / 2 && roundTripMs < timeoutMs
+    const latencyMs = isDistant ? roundTripMs : Math.min(this.#latencyMs ?? 0, timeoutMs / 2)
     const targetMs = (timeoutMs - latencyMs) / 4
     const byRate = (bytes * targetMs) / Math.max(elapsedMs - latencyMs, 1e-3)
     // For the same reason, the next piece must arrive in time even if none of this time was latency.
-    const affordable = Math.min(byRate, (bytes * 0.7 * timeoutMs) / Math.max(elapsedMs, 1e-3))
+    const inTime = (bytes * (isDistant ? 0.97 : 0.7) * timeoutMs) / Math.max(elapsedMs, 1e-3)
+    // A piece that is many times a small response, and takes no longer, has proved that it is latency.
+    const affordable = isDistant && bytes >= firstBytes / 2 ? byRate : Math.min(byRate, inTime)
     // A response that is far below the size cannot show that the link affords more, and a tiny one says nothing about the rate.
     const isTooSlow = affordable < bytes && bytes >= minBytes
     if (isTooSlow || bytes >= asked / maxGrowth)
       this.#resize(clamp(affordable, Math.min(bytes, asked) / maxDecline, bytes * maxGrowth))
+  }
+
+  /** Lowers the size to `bytes`, for a transfer that continues after a pause. */
+  restart(bytes: number): void {
+    this.#resize(Math.min(this.#bytes, bytes))
+    this.#latencyMs = undefined
   }
 
   /** A request got no response in time. */
@@ -76,6 +91,15 @@ export class TransferPace {
     if (this.#hasTimedOut) this.#stretch = Math.min(2 * this.#stretch, maxStretch)
     this.#hasTimedOut = true
     this.#resize(Math.min(this.maxBytes / maxDecline, firstBytes))
+  }
+
+  /** @returns the shortest recent round trip; 0 before the first small response */
+  #roundTripAfter(bytes: number, elapsedMs: number): number {
+    const times = this.#roundTripsMs
+    if (bytes <= 2 * minBytes || (times.length > 0 && times.every((ms) => elapsedMs < ms)))
+      times.push(elapsedMs)
+    if (times.length > roundTripSamples) times.shift()
+    return times.length === 0 ? 0 : Math.min(...times)
   }
 
   #resize(bytes: number): void {

@@ -45,6 +45,30 @@ t.test('a high latency does not keep the size small, even if it rises later', as
   t.equal(pace.maxBytes, limits.maxBytes)
 })
 
+for (const latencyMs of [550, 700, 850])
+  t.test(
+    `a round trip of ${latencyMs} ms does not keep the size small, even if it was short before`,
+    async (t) => {
+      for (const [firstMs, count] of [
+        [latencyMs, 12],
+        [1, 70],
+      ] as const) {
+        const pace = new TransferPace({ ...limits, firstBytes: 4_096 })
+        pace.received(100, firstMs)
+        t.equal(pull(pace, count, 100_000, latencyMs), 0)
+        t.equal(pace.maxBytes, limits.maxBytes)
+      }
+    },
+  )
+
+t.test(
+  'a link that is too slow for the smallest size to be quick is not taken for a distant one',
+  async (t) => {
+    const pace = new TransferPace({ ...limits, firstBytes: 1_024 })
+    t.equal(pull(pace, 200, 1.5), 0)
+  },
+)
+
 t.test('small responses leave the size as it is', async (t) => {
   const pace = new TransferPace(limits)
   const { maxBytes } = pace

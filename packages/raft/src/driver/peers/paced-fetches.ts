@@ -34,7 +34,7 @@ export class PacedFetches {
   readonly #options: NodeOptions
   readonly #core: Core
   readonly #assembly = new BatchAssembly()
-  #pace: TransferPace
+  readonly #pace: TransferPace
   /** When a response last used a fair share of the size. */
   #busyMs = -Infinity
   #catchUpBytes: number | undefined
@@ -44,7 +44,12 @@ export class PacedFetches {
   constructor(options: NodeOptions, core: Core) {
     this.#options = options
     this.#core = core
-    this.#pace = this.#newPace(startBytes)
+    const { maxPayloadBytes, requestTimeoutMs, fetchTimeoutMs } = options
+    this.#pace = new TransferPace({
+      firstBytes: startBytes,
+      maxBytes: Math.min(maxPayloadBytes, maxFetchBytes),
+      timeoutMs: Math.min(requestTimeoutMs, fetchTimeoutMs / 2),
+    })
   }
 
   /** See `RaftStatus.catchUpBytes`. */
@@ -137,16 +142,7 @@ export class PacedFetches {
   /** A size that was reached long ago is forgotten, or one large write would make a whole fleet ask for it at once. */
   #sizeAt(nowMs: number): number {
     const isStale = nowMs - this.#busyMs > this.#options.fetchTimeoutMs
-    if (isStale && this.#pace.maxBytes > restartBytes) this.#pace = this.#newPace(restartBytes)
+    if (isStale && this.#pace.maxBytes > restartBytes) this.#pace.restart(restartBytes)
     return this.#pace.maxBytes
-  }
-
-  #newPace(firstBytes: number): TransferPace {
-    const { maxPayloadBytes, requestTimeoutMs, fetchTimeoutMs } = this.#options
-    return new TransferPace({
-      firstBytes,
-      maxBytes: Math.min(maxPayloadBytes, maxFetchBytes),
-      timeoutMs: Math.min(requestTimeoutMs, fetchTimeoutMs / 2),
-    })
   }
 }
