@@ -100,7 +100,7 @@ export function connectStore<D extends Definition>(
     timeoutMs: commandTimeoutMs,
   })
   const nodes = new KnownNodes({ peers: Object.values(peers), connections, clock, logger })
-  const { places, ask } = nodes
+  const { places, ask, askPlace } = nodes
 
   let leader: KnownLeader | undefined
   const finder = new LeaderFinder({
@@ -144,7 +144,7 @@ export function connectStore<D extends Definition>(
   }
   const caller = new Caller({ clock, random, timeoutMs: commandTimeoutMs, offset: () => 0, send })
 
-  const steady = new SteadyNode(places, ask)
+  const steady = new SteadyNode(places, askPlace)
   const readerOn = (askNode: Ask) => ({
     call: async <Answer>(
       command: string,
@@ -178,7 +178,7 @@ export function connectStore<D extends Definition>(
     send: ask,
   })
 
-  const source = clientPages(places, ask, pacing, closed.signal)
+  const source = clientPages(places, askPlace, pacing, closed.signal)
   const isClosed = (): boolean => closed.signal.aborted
   const found = <Result>(call: Promise<Result>): Promise<Result> => {
     if (leader === undefined) finder.search()

@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@quorate/base'
-import type { Address } from '@quorate/transport'
+import { type Address, TransportError } from '@quorate/transport'
 import {
   decodeLeader,
   encodeVotersQuestion,
@@ -20,12 +20,23 @@ export interface KnownNodesOptions {
 const refreshMs = 100
 /** The same after a response without voters: from a client listener, a shared log or an earlier release. */
 const unlistedRefreshMs = 10_000
+/** Milliseconds after its last response for which a learned address is taken to have the same node. */
+const trustMs = 1_000
 
-/** The nodes that a client tries: its peers, and the voters that it has learned from them. Learning needs no permission. */
+/**
+ * The nodes that a client tries: its peers, and the voters that it has learned from them. Learning needs no permission.
+ *
+ * The address of a removed voter may be given to a node of another store with the same cluster id. So a learned address is used only
+ * while its node is in the quorum of the peers.
+ */
 export class KnownNodes {
   /** The peers, and then the learned voters, the most recently listed first. It changes in place. */
   readonly places: Address[]
   readonly #options: KnownNodesOptions
+  /** The quorum that a peer has named last. */
+  #quorumId: string | undefined
+  /** The learned address that was checked last. */
+  #trusted: { readonly address: Address; readonly untilMs: number } | undefined
   #refreshAtMs = -Infinity
   #isRefreshing = false
 
@@ -41,14 +52,37 @@ export class KnownNodes {
     return response
   }
 
-  /** @returns the leader that the node knows, if any @throws if it does not respond */
+  /** Like `ask`, for one of `places`. @throws also if a learned address has no node of the quorum that knows a leader */
+  readonly askPlace = async (
+    address: Address,
+    message: Uint8Array,
+    timeoutMs?: number,
+  ): Promise<Uint8Array> => {
+    const { peers, clock } = this.#options
+    if (peers.includes(address)) return this.ask(address, message, timeoutMs)
+    const isTrusted = this.#trusted?.address === address && clock.now() < this.#trusted.untilMs
+    if (!isTrusted && (await this.leaderAt(address)) === undefined)
+      throw new TransportError('TRANSPORT_UNREACHABLE', 'the node knows no leader of this quorum')
+    const response = await this.ask(address, message, timeoutMs)
+    this.#trusted = { address, untilMs: clock.now() + trustMs }
+    return response
+  }
+
+  /** @returns the leader that the node knows, if any, and if it is a peer or in their quorum @throws if it does not respond */
   async leaderAt(address: Address): Promise<KnownLeader | undefined> {
-    const { connections, clock } = this.#options
+    const { peers, connections, clock } = this.#options
     const leader = decodeLeader(await connections.ask(address, encodeVotersQuestion()))
-    const isUnlisted = leader !== undefined && leader.voters === undefined
+    const { voters, quorumId } = leader ?? {}
+    const isPeer = peers.includes(address)
+    if (isPeer && quorumId !== undefined && quorumId !== this.#quorumId) {
+      this.#quorumId = quorumId
+      this.#trusted = undefined
+    }
+    const isOfQuorum = quorumId !== undefined && quorumId === this.#quorumId
+    const isUnlisted = leader !== undefined && voters === undefined
     this.#refreshAtMs = clock.now() + (isUnlisted ? unlistedRefreshMs : refreshMs)
-    if (leader?.voters !== undefined) this.#learn(leader.voters)
-    return leader
+    if (isOfQuorum && voters !== undefined) this.#learn(voters)
+    return isPeer || isOfQuorum ? leader : undefined
   }
 
   #refresh(address: Address): void {

@@ -397,12 +397,12 @@ function leaderOf(
   peers: Readonly<Record<NodeId, Address>>,
   withVoters: boolean,
 ): KnownLeader | undefined {
-  const { term, members } = viewOf(raft, peers)
+  const { term, members, quorumId } = viewOf(raft, peers)
   const { id: leaderId, address } = members.find(({ isLeader }) => isLeader) ?? {}
   if (leaderId === undefined || address === undefined) return undefined
   if (!withVoters) return { term, leaderId, address }
   const voters = members.flatMap((member) => (member.isVoter ? (member.address ?? []) : []))
-  return { term, leaderId, address, voters: voters.slice(0, maxVoters) }
+  return { term, leaderId, address, voters: voters.slice(0, maxVoters), quorumId }
 }
 
 function apply(follower: Follower, batches: readonly Batch[]): void {

@@ -13,6 +13,8 @@ const leader = z.strictObject({
   address: z.string().min(1).max(255),
   /** Their addresses. Only a question of version 2 gets them, and never on a client listener. */
   voters: z.array(z.string()).max(maxVoters).optional(),
+  /** With `voters`. */
+  quorumId: z.string().optional(),
 })
 
 /** The leader, as a node knows it. */

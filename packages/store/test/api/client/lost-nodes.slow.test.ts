@@ -98,3 +98,38 @@ t.test('a client follows the voters as they are replaced, unless it uses a clien
   )
   await t.rejects(behind.read.echo({ bytes: 1 }), { code: 'STORE_UNREACHABLE' })
 })
+
+t.test('a client does not use another store at the address of a removed voter', async (t) => {
+  const path = t.testdir()
+  const network = memoryNetwork()
+  const open = (name: string, id: number, peers: object, more: object = {}) =>
+    openStore(sizable, {
+      path: `${path}/${name}`,
+      id,
+      peers,
+      transport: network.transport(`n${id}`),
+      history: 'permanent',
+      ...more,
+    } as Any)
+  await using first = await open('first', 1, { 1: 'n1' })
+  await using second = await open('second', 2, { 1: 'n1', 2: 'n2' }, { start: 'join' })
+  await second.members.join()
+  const transport = network.transport('client')
+  await using client = connectStore(sizable, { peers: ['n1'], transport, commandTimeoutMs: 1_000 })
+  await client.execute.say({ from: 0, bytes: 1 })
+  await first.members.remove(2, { force: true })
+  await second.close()
+  await using other = await open('other', 2, { 2: 'n2' })
+  await other.execute.say({ from: 7, bytes: 1 })
+  await first.close()
+  await sleep(systemClock, 100)
+
+  await t.rejects(client.execute.say({ from: 1, bytes: 1 }), { code: 'STORE_NO_LEADER' })
+  await t.rejects(client.read.echo({ bytes: 1 }), { code: 'STORE_UNREACHABLE' })
+  await t.rejects(idsOf(client.events()), { code: 'STORE_UNREACHABLE' })
+  await using again = await open('first', 1, { 1: 'n1' })
+  await again.barrier()
+  await client.execute.say({ from: 2, bytes: 1 })
+  t.same(await idsOf(client.events()), [0, 2])
+  t.same(await idsOf(other.events()), [7])
+})

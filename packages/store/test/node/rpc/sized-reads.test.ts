@@ -114,5 +114,11 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   t.same(encodeSlice(slice), fixture('slice'))
   t.same(decodeSlice(fixture('slice')), slice)
   t.same(Buffer.from(encodeVotersQuestion()), fixture('voters-question'))
-  t.same(decodeLeader(fixture('voters')), { term: 3, leaderId: 1, address: 'a', voters: ['a', 'b'] })
+  t.same(decodeLeader(fixture('voters')), {
+    term: 3,
+    leaderId: 1,
+    address: 'a',
+    voters: ['a', 'b'],
+    quorumId: 'q',
+  })
 })
