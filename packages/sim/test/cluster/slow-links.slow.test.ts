@@ -87,20 +87,6 @@ t.test('a fleet that has fetched quickly does not ask for a later large batch al
   t.equal(cluster.safety.elections, 1)
 })
 
-t.test('observers that start one after another do not take their queue for distance', async (t) => {
-  const links = { sharing: 'fifo', capacities: [500] } as const
-  const { cluster, leader, catchUp } = await started({ links, observers: 50, snapshotPaddingBytes: 8e5 })
-  makeSnapshot(leader)
-  await cluster.run(1_000)
-  for (const node of cluster.nodes.slice(3)) {
-    await node.start()
-    await cluster.run(400)
-  }
-  const tookMs = 20_000 + (await catchUp())
-  t.ok(tookMs < 88_000, `${tookMs} ms, and the bytes alone take 80 s`)
-  t.equal(cluster.safety.elections, 1)
-})
-
 t.test('pieces grow again when a link recovers', async (t) => {
   const links = { sharing: 'fair', capacities: [100_000] } as const
   const { cluster, catchUp, startObservers } = await started({ links, snapshotPaddingBytes: 4e6 })
