@@ -10,8 +10,8 @@ interface Transit {
   readonly onCrossed: () => void
 }
 
-/** Less than this is a rounding error. */
-const negligibleBytes = 1e-3
+/** Less than either of these is a rounding error. A shorter timer might not advance the time at all. */
+const negligible = { bytes: 1e-3, ms: 1e-6 } as const
 
 /** One direction of a node's link. A message uses it until its last byte has crossed, even if its receiver has stopped waiting. */
 export class Link {
@@ -67,6 +67,7 @@ export class Link {
 
   #deliver(): void {
     this.#advance()
+    const negligibleBytes = Math.max(negligible.bytes, negligible.ms * this.#bytesPerMs)
     const crossed: Transit[] = []
     for (const [key, queue] of this.#queues) {
       if (queue[0]!.bytes > negligibleBytes) continue
