@@ -82,7 +82,6 @@ export class TransferPace {
   /** Lowers the size to `bytes`, for a transfer that continues after a pause. */
   restart(bytes: number): void {
     this.#resize(Math.min(this.#bytes, bytes))
-    this.#latencyMs = undefined
   }
 
   /** A request got no response in time. */

@@ -69,6 +69,16 @@ t.test(
   },
 )
 
+t.test('a transfer that restarts still knows the latency', async (t) => {
+  const pace = new TransferPace(limits)
+  pace.received(100, 400)
+  pull(pace, 10, 100_000, 400)
+  pace.restart(16_384)
+  t.equal(pace.maxBytes, 16_384)
+  pull(pace, 1, 100_000, 400)
+  t.ok(pace.maxBytes > 16_384)
+})
+
 t.test('small responses leave the size as it is', async (t) => {
   const pace = new TransferPace(limits)
   const { maxBytes } = pace
