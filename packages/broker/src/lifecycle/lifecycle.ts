@@ -42,6 +42,8 @@ export interface LifecycleState {
   readonly isHeartbeatDue: boolean
   /** Requests that failed since the last heartbeat that was answered; sets the back-off. */
   readonly failures: number
+  /** The last request was sent before its backoff had ended. */
+  readonly hasCutBackoff: boolean
   /** How often the controller has answered that leaderships are still moving. */
   readonly shutDownRefusals: number
   /** A heartbeat was answered within the session timeout. */
@@ -142,6 +144,7 @@ export const initialLifecycleState: LifecycleState = {
   inFlight: undefined,
   isHeartbeatDue: false,
   failures: 0,
+  hasCutBackoff: false,
   shutDownRefusals: 0,
   hasSession: false,
   isLetIn: false,
@@ -173,7 +176,7 @@ export function step(state: LifecycleState, event: LifecycleEvent): LifecycleSte
     case 'caught-up':
       return caughtUp(state, event.offset)
     case 'heartbeat-wanted':
-      return state.brokerEpoch === undefined ? { state, effects: [] } : sendSoon(state)
+      return state.brokerEpoch === undefined ? { state, effects: [] } : heartbeatWanted(state)
     case 'heartbeat-answered':
       return heartbeatAnswered(state, event)
     case 'registration-unknown':
@@ -314,7 +317,20 @@ function send(state: LifecycleState): LifecycleStep {
           brokerEpoch: state.brokerEpoch,
           wantShutDown: state.name === 'pending-controlled-shutdown',
         }
-  return { state: { ...state, inFlight: request, isHeartbeatDue: false }, effects: [request] }
+  return {
+    state: { ...state, inFlight: request, isHeartbeatDue: false, hasCutBackoff: false },
+    effects: [request],
+  }
+}
+
+/**
+ * A controller that asks is active again, and may fence this broker before a backoff ends. Only every second backoff is cut short, so that
+ * the broker still backs off from one that is overloaded.
+ */
+function heartbeatWanted(state: LifecycleState): LifecycleStep {
+  if (state.inFlight !== undefined || state.failures === 0 || state.hasCutBackoff) return sendSoon(state)
+  const sent = withFirst({ type: 'cancel-wait' }, send(state))
+  return { ...sent, state: { ...sent.state, hasCutBackoff: true } }
 }
 
 /** Sends a heartbeat now, or after the request in flight. A backoff is not cut short. */

@@ -123,7 +123,9 @@ t.test('a heartbeat that a controller waits for is sent before it is due', async
   t.strictSame(broker.feed(wanted), [{ type: 'cancel-wait' }, heartbeat()])
   t.strictSame(broker.feed(wanted), [])
   t.strictSame(broker.feed(answer()), [heartbeat()], 'the one under way did not know of it')
-  t.strictSame(broker.feed(failed, wanted), [], 'who backs off goes on with that')
+  t.strictSame(broker.feed(failed, wanted), [{ type: 'cancel-wait' }, heartbeat()], 'a backoff ends early')
+  t.strictSame(broker.feed(failed, wanted), [], 'but not twice in a row')
+  t.strictSame(broker.feed(waitOver, failed, wanted), [{ type: 'cancel-wait' }, heartbeat()])
   t.strictSame(lifecycle(start, wanted).effects, [], 'nobody waits for one that is not registered')
 })
 
