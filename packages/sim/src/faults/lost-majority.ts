@@ -34,7 +34,6 @@ export async function loseMajority({ cluster, random, electionTimeoutMs }: Fault
 
   const leads = (node: SimulatedNode): boolean => node.isLeader
   const hasSecondQuorum = await cluster.run(40 * electionTimeoutMs, () => empty.some(leads))
-  if (hasSecondQuorum && leadsWithPrefix(empty.find(leads)!, survivor)) return
   if (hasSecondQuorum) monitor.reach.secondQuorums += 1
   // The survivor may hit a misdirected read while it restarts. It then stops, which counts as being absent.
   check(
@@ -56,16 +55,6 @@ export async function loseMajority({ cluster, random, electionTimeoutMs }: Fault
       () => `node ${node.id} follows node ${leader?.id}`,
     )
   }
-}
-
-/**
- * Whether `node` has fetched the survivor's log only up to a point before its voters' directories were recorded. It cannot tell then that
- * it is not the original voter, and continues the same quorum.
- */
-function leadsWithPrefix({ id, status }: SimulatedNode, survivor: SimulatedNode): boolean {
-  const isUnnamed =
-    status?.voters.some((voter) => voter.id === id && voter.directoryId === undefined) === true
-  return isUnnamed && status?.quorumId !== undefined && status.quorumId === survivor.disk.hardState?.quorumId
 }
 
 /** Whether two nodes may belong to one quorum: a node that knows of nothing committed belongs to none. */

@@ -116,6 +116,7 @@ export function onFetchResponse(
   heardLeader(replica, role)
   extendVotePromise(replica)
   noteLatestSnapshot(replica, response)
+  replica.reportedHighWatermark = Math.max(replica.reportedHighWatermark, response.highWatermark)
   if (response.snapshotId !== undefined) return beginPull(replica, role, response.snapshotId)
   // A transfer of the snapshot to skip to continues from another leader that has the same one.
   if (replica.pull?.snapshotId.endOffset !== replica.skipTo?.endOffset) abandonPull(replica)

@@ -49,6 +49,8 @@ export class Replica {
   lostElections = 0
   /** The time of the last response from a leader. */
   leaderHeardMs = -Infinity
+  /** The highest high watermark that a leader has reported, which this node's log may not have reached. */
+  reportedHighWatermark: Offset = 0
   /** See the `fitness` event. */
   isFit = true
   /** The newest snapshot on this node's disk. */
@@ -181,7 +183,10 @@ export class Replica {
    */
   get mayStand(): boolean {
     if (this.#quorumId !== undefined && this.#quorumId !== this.#voterHistory.quorumId) return false
-    if (this.isVoter) return true
+    // A voter that is named by its id alone may have lost its disk, and lack the record that names its old directory. A majority of those
+    // would elect one with a prefix of the log.
+    if (this.#self !== undefined)
+      return this.#self.directoryId !== undefined || this.log.endOffset >= this.reportedHighWatermark
     const { previous = [], offset } = this.#voterHistory
     return offset >= this.#highWatermark && this.isSelf(previous.find(({ id }) => id === this.config.id))
   }

@@ -1,6 +1,6 @@
 import t from 'tap'
 import type { VoteRequest, VoteResponse } from '../../../src/messages.ts'
-import { CoreHarness, replies, requests, writes } from '../harness.ts'
+import { batch, CoreHarness, fetched, replies, requests, writes } from '../harness.ts'
 
 const vote = (overrides: Partial<VoteRequest> = {}): VoteRequest => ({
   type: 'vote',
@@ -189,3 +189,18 @@ t.test('a message of another cluster changes nothing', async (t) => {
   )
   t.equal(node.core.epoch, 0)
 })
+
+t.test(
+  'a voter without a recorded directory starts no election while it lacks committed records',
+  async (t) => {
+    const votesAfter = (highWatermark: number): number => {
+      const history = { base: [{ id: 1 }, { id: 2 }, { id: 3 }], isRecorded: true, records: [] }
+      const node = new CoreHarness({ history })
+      node.written(node.answer(node.follow(1), 2, fetched(1, [batch(0, 1)], highWatermark)))
+      const effects = [2_500, 5_000, 10_000].flatMap((ms) => node.at(ms))
+      return effects.filter((effect) => effect.type === 'request' && effect.request.type === 'vote').length
+    }
+    t.equal(votesAfter(9), 0)
+    t.ok(votesAfter(1) > 0)
+  },
+)
