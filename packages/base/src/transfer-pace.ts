@@ -13,6 +13,8 @@ const firstBytes = 16_384
 const minBytes = 1_024
 /** The factor by which one response raises the size, at most. A fleet that grows faster overshoots its link together. */
 const maxGrowth = 4
+/** The same for one of few transfers from a peer that is far away, where each step costs a round trip. */
+const maxLeap = 32
 /** The factor by which one response or timeout lowers the size, at most. */
 const maxDecline = 8
 /** The factor by which the timeout grows, at most. */
@@ -36,6 +38,8 @@ export class TransferPace {
   #latencyMs: number | undefined
   /** The times of the latest small responses, and of larger ones that were faster. */
   readonly #roundTripsMs: number[] = []
+  /** The shortest round trip ever, which a queue has not inflated unless it was always there. */
+  #shortestMs = Infinity
 
   constructor(limits: TransferLimits) {
     this.#limits = limits
@@ -52,8 +56,12 @@ export class TransferPace {
     return this.#stretch * this.#limits.timeoutMs
   }
 
-  /** A response of `bytes` has arrived `elapsedMs` after its request. That time must not include a long poll's wait for data. */
-  received(bytes: number, elapsedMs: number): void {
+  /**
+   * A response of `bytes` has arrived `elapsedMs` after its request. That time must not include a long poll's wait for data.
+   *
+   * @param isOneOfFew - no fleet grows together with this transfer, so it may grow faster
+   */
+  received(bytes: number, elapsedMs: number, isOneOfFew = false): void {
     const { timeoutMs } = this.#limits
     const asked = this.maxBytes
     this.#hasTimedOut = false
@@ -75,7 +83,9 @@ export class TransferPace {
     const affordable = isDistant && bytes >= firstBytes / 2 ? byRate : Math.min(byRate, inTime)
     // A response that is far below the size cannot show that the link affords more, and a tiny one says nothing about the rate.
     const isTooSlow = affordable < bytes && bytes >= minBytes
-    if (isTooSlow || bytes >= asked / maxGrowth)
+    const leap = isOneOfFew ? this.#leapAfter(bytes, elapsedMs) : 0
+    if (leap > asked && bytes >= asked / maxGrowth) this.#resize(leap)
+    else if (isTooSlow || bytes >= asked / maxGrowth)
       this.#resize(clamp(affordable, Math.min(bytes, asked) / maxDecline, bytes * maxGrowth))
   }
 
@@ -98,7 +108,17 @@ export class TransferPace {
     if (bytes <= 2 * minBytes || (times.length > 0 && times.every((ms) => elapsedMs < ms)))
       times.push(elapsedMs)
     if (times.length > roundTripSamples) times.shift()
-    return times.length === 0 ? 0 : Math.min(...times)
+    if (times.length === 0) return 0
+    this.#shortestMs = Math.min(this.#shortestMs, elapsedMs)
+    return Math.min(...times)
+  }
+
+  /** The size that a far peer can send in time, if all of `elapsedMs` beyond the shortest round trip went into `bytes`; 0 for a near one. */
+  #leapAfter(bytes: number, elapsedMs: number): number {
+    const { timeoutMs } = this.#limits
+    const shortestMs = this.#shortestMs
+    if (shortestMs < timeoutMs / 20 || shortestMs >= timeoutMs || bytes <= 2 * minBytes) return 0
+    return bytes * Math.min(maxLeap, (timeoutMs - shortestMs) / 4 / Math.max(elapsedMs - shortestMs, 1e-3))
   }
 
   #resize(bytes: number): void {

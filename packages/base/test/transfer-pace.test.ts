@@ -79,6 +79,19 @@ t.test('a transfer that restarts still knows the latency', async (t) => {
   t.ok(pace.maxBytes > 16_384)
 })
 
+t.test('one of few transfers from a far peer has the largest size after two pieces', async (t) => {
+  const sizeAfter = (latencyMs: number, bytesPerMs: number): number => {
+    const pace = new TransferPace({ ...limits, firstBytes: 4_096 })
+    pace.received(100, latencyMs, true)
+    for (let piece = 0; piece < 2; piece += 1)
+      pace.received(pace.maxBytes, latencyMs + pace.maxBytes / bytesPerMs, true)
+    return pace.maxBytes
+  }
+  for (const latencyMs of [100, 450, 850]) t.equal(sizeAfter(latencyMs, 100_000), limits.maxBytes)
+  t.ok(sizeAfter(200, 100) <= 20_100, 'on a slow link, the bytes take a quarter of the remaining time')
+  t.equal(sizeAfter(1, 100_000), 65_536, 'steps to a near peer are cheap')
+})
+
 t.test('small responses leave the size as it is', async (t) => {
   const pace = new TransferPace(limits)
   const { maxBytes } = pace

@@ -87,6 +87,10 @@ export class Core {
     return this.#replica.latestSnapshot
   }
 
+  get isVoter(): boolean {
+    return this.#replica.isVoter
+  }
+
   /** Whether this node stores the log without committing it, in order to load a later snapshot. */
   get isSkipping(): boolean {
     return this.#replica.skipTo !== undefined || this.#replica.isLoadDeferred

@@ -136,7 +136,7 @@ export class PacedFetches {
   #measure(bytes: number, sinceMs: number): void {
     const nowMs = this.#options.clock.now()
     if (bytes >= this.#pace.maxBytes / 16) this.#busyMs = nowMs
-    this.#pace.received(bytes, Math.max(0, nowMs - sinceMs))
+    this.#pace.received(bytes, Math.max(0, nowMs - sinceMs), this.#core.isVoter)
   }
 
   /** A size that was reached long ago is forgotten, or one large write would make a whole fleet ask for it at once. */
