@@ -14,7 +14,7 @@ const minBytes = 1_024
 /** The factor by which one response raises the size, at most. A fleet that grows faster overshoots its link together. */
 const maxGrowth = 4
 /** The same for one of few transfers from a peer that is far away, where each step costs a round trip. */
-const maxLeap = 32
+const maxLeap = 16
 /** The factor by which one response or timeout lowers the size, at most. */
 const maxDecline = 8
 /** The factor by which the timeout grows, at most. */
@@ -38,8 +38,6 @@ export class TransferPace {
   #latencyMs: number | undefined
   /** The times of the latest small responses, and of larger ones that were faster. */
   readonly #roundTripsMs: number[] = []
-  /** The shortest round trip ever, which a queue has not inflated unless it was always there. */
-  #shortestMs = Infinity
 
   constructor(limits: TransferLimits) {
     this.#limits = limits
@@ -70,6 +68,7 @@ export class TransferPace {
     if (this.#bytes === minBytes && bytes <= 2 * minBytes) this.#latencyMs = elapsedMs
     else if (bytes < minBytes || this.#latencyMs !== undefined)
       this.#latencyMs = Math.min(this.#latencyMs ?? Infinity, elapsedMs)
+    const leap = isOneOfFew ? this.#leapAfter(bytes, elapsedMs) : undefined
     const roundTripMs = this.#roundTripAfter(bytes, elapsedMs)
     // A queue looks like latency. Without the cap, the transfers that share it would fill it up to the timeout. The cap does not
     // apply to a peer from which no recent response was faster.
@@ -80,13 +79,12 @@ export class TransferPace {
     // For the same reason, the next piece must arrive in time even if none of this time was latency.
     const inTime = (bytes * (isDistant ? 0.97 : 0.7) * timeoutMs) / Math.max(elapsedMs, 1e-3)
     // A piece that is many times a small response, and takes no longer, has proved that it is latency.
-    const affordable = isDistant && bytes >= firstBytes / 2 ? byRate : Math.min(byRate, inTime)
+    const affordable = leap ?? (isDistant && bytes >= firstBytes / 2 ? byRate : Math.min(byRate, inTime))
+    const growth = leap === undefined ? maxGrowth : maxLeap
     // A response that is far below the size cannot show that the link affords more, and a tiny one says nothing about the rate.
     const isTooSlow = affordable < bytes && bytes >= minBytes
-    const leap = isOneOfFew ? this.#leapAfter(bytes, elapsedMs) : 0
-    if (leap > asked && bytes >= asked / maxGrowth) this.#resize(leap)
-    else if (isTooSlow || bytes >= asked / maxGrowth)
-      this.#resize(clamp(affordable, Math.min(bytes, asked) / maxDecline, bytes * maxGrowth))
+    if (isTooSlow || bytes >= asked / maxGrowth)
+      this.#resize(clamp(affordable, Math.min(bytes, asked) / maxDecline, bytes * growth))
   }
 
   /** Lowers the size to `bytes`, for a transfer that continues after a pause. */
@@ -108,17 +106,16 @@ export class TransferPace {
     if (bytes <= 2 * minBytes || (times.length > 0 && times.every((ms) => elapsedMs < ms)))
       times.push(elapsedMs)
     if (times.length > roundTripSamples) times.shift()
-    if (times.length === 0) return 0
-    this.#shortestMs = Math.min(this.#shortestMs, elapsedMs)
-    return Math.min(...times)
+    return times.length === 0 ? 0 : Math.min(...times)
   }
 
-  /** The size that a far peer can send in time, if all of `elapsedMs` beyond the shortest round trip went into `bytes`; 0 for a near one. */
-  #leapAfter(bytes: number, elapsedMs: number): number {
+  /** The size that a far peer can send in time; undefined for a near one. Only the last round trips count, because the peer may have changed. */
+  #leapAfter(bytes: number, elapsedMs: number): number | undefined {
     const { timeoutMs } = this.#limits
-    const shortestMs = this.#shortestMs
-    if (shortestMs < timeoutMs / 20 || shortestMs >= timeoutMs || bytes <= 2 * minBytes) return 0
-    return bytes * Math.min(maxLeap, (timeoutMs - shortestMs) / 4 / Math.max(elapsedMs - shortestMs, 1e-3))
+    const roundTripMs = Math.min(...this.#roundTripsMs.slice(-3))
+    if (roundTripMs < timeoutMs / 20 || roundTripMs >= timeoutMs || bytes <= 2 * minBytes) return undefined
+    // A piece that is faster than a small response shows that a queue has changed, which is as uncertain as a slower one.
+    return (bytes * (timeoutMs - roundTripMs)) / 4 / Math.max(Math.abs(elapsedMs - roundTripMs), 1e-3)
   }
 
   #resize(bytes: number): void {

@@ -82,7 +82,7 @@ t.test('a transfer that restarts still knows the latency', async (t) => {
 t.test('one of few transfers from a far peer has the largest size after two pieces', async (t) => {
   const sizeAfter = (latencyMs: number, bytesPerMs: number): number => {
     const pace = new TransferPace({ ...limits, firstBytes: 4_096 })
-    pace.received(100, latencyMs, true)
+    for (const ms of [1, latencyMs, latencyMs, latencyMs]) pace.received(100, ms, true)
     for (let piece = 0; piece < 2; piece += 1)
       pace.received(pace.maxBytes, latencyMs + pace.maxBytes / bytesPerMs, true)
     return pace.maxBytes
