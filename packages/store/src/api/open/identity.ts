@@ -1,6 +1,7 @@
 import { join } from 'node:path'
+import { errorCode } from '@quorate/base'
 import { makeDirectory } from '@quorate/base/durable-file'
-import { createLog } from '@quorate/log'
+import { createLog, openLog } from '@quorate/log'
 import { z } from 'zod'
 import { StoreError } from '../../errors.ts'
 import { readJson, writeJson } from './durable-file.ts'
@@ -58,7 +59,11 @@ export async function openIdentity(
   if (found === undefined) {
     await assertNoForeignData(path)
     await makeDirectory(path)
-    await createLog({ path: layout.log }).catch(withStoreRemedy(path))
+    await createLog({ path: layout.log })
+      .catch(async (error: unknown) => {
+        if (errorCode(error) !== 'LOG_EXISTS' || !(await isUnused(layout.log))) throw error
+      })
+      .catch(withStoreRemedy(path))
     const { nodeId, directoryId, joins } = wanted
     await writeJson(layout.identity, { version: 1, nodeId, directoryId, joins })
     return wanted
@@ -66,6 +71,14 @@ export async function openIdentity(
   if (found.nodeId === wanted.nodeId || wanted.isAnybody === true) return found
   const message = `${path} belongs to node ${found.nodeId}, not to node ${wanted.nodeId}: give each node its own directory`
   throw new StoreError('STORE_DIRECTORY_INVALID', message, { path, nodeId: found.nodeId })
+}
+
+/** A crash during the first start leaves such a log. It has no record and no vote, so it is as good as an empty directory. */
+async function isUnused(path: string): Promise<boolean> {
+  const log = await openLog({ path }).catch(() => undefined)
+  const isEmpty = log?.endOffset === 0 && log.hardState === undefined
+  await log?.close()
+  return isEmpty
 }
 
 /** The identity of the directory; undefined if it has none. @throws STORE_DIRECTORY_INVALID */

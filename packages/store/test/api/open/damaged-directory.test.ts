@@ -1,4 +1,5 @@
 import { readFile, rm, writeFile } from 'node:fs/promises'
+import { createLog } from '@quorate/log'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
@@ -83,6 +84,16 @@ t.test('a truncated voted.json still says that the node has voted', async (t) =>
     autoJoin: true,
   })
   t.equal(store.image.rows.size, 1)
+})
+
+t.test('a directory opens after a crash between the creation of its log and of store.json', async (t) => {
+  const path = t.testdir()
+  await createLog({ path: `${path}/log` })
+  for (const id of ['a', 'b']) {
+    await using store = await openStore(definition, { path })
+    await store.execute.put({ id })
+    t.ok(store.image.rows.get('a'))
+  }
 })
 
 for (const [expected, damage] of Object.entries({
