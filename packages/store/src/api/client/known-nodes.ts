@@ -22,6 +22,8 @@ const refreshMs = 100
 const unlistedRefreshMs = 10_000
 /** Milliseconds after its last response for which a learned address is taken to have the same node. */
 const trustMs = 1_000
+/** Milliseconds that a read waits for a learned address. The client may have no route to any of them. */
+const checkTimeoutMs = 1_000
 
 /**
  * The nodes that a client tries: its peers, and the voters that it has learned from them. Learning needs no permission.
@@ -61,7 +63,7 @@ export class KnownNodes {
     const { peers, clock } = this.#options
     if (peers.includes(address)) return this.ask(address, message, timeoutMs)
     const isTrusted = this.#trusted?.address === address && clock.now() < this.#trusted.untilMs
-    if (!isTrusted && (await this.leaderAt(address)) === undefined)
+    if (!isTrusted && (await this.leaderAt(address, checkTimeoutMs)) === undefined)
       throw new TransportError('TRANSPORT_UNREACHABLE', 'the node knows no leader of this quorum')
     const response = await this.ask(address, message, timeoutMs)
     this.#trusted = { address, untilMs: clock.now() + trustMs }
@@ -69,9 +71,9 @@ export class KnownNodes {
   }
 
   /** @returns the leader that the node knows, if any, and if it is a peer or in their quorum @throws if it does not respond */
-  async leaderAt(address: Address): Promise<KnownLeader | undefined> {
+  async leaderAt(address: Address, timeoutMs?: number): Promise<KnownLeader | undefined> {
     const { peers, connections, clock } = this.#options
-    const leader = decodeLeader(await connections.ask(address, encodeVotersQuestion()))
+    const leader = decodeLeader(await connections.ask(address, encodeVotersQuestion(), timeoutMs))
     const { voters, quorumId } = leader ?? {}
     const isPeer = peers.includes(address)
     if (isPeer && quorumId !== undefined && quorumId !== this.#quorumId) {
