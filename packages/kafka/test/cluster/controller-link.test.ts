@@ -1,9 +1,9 @@
 import { afterOthers, raceSignal } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import type { Controller } from '@quorate/controller'
-import type { Store } from '@quorate/store'
+import { type Store, StoreError } from '@quorate/store'
 import t from 'tap'
-import { ControllerLink } from '../../src/cluster/controller-link.ts'
+import { ControllerLink, settle } from '../../src/cluster/controller-link.ts'
 
 /** A store whose image is the number of barriers that the test has completed. */
 function setUp() {
@@ -36,4 +36,16 @@ t.test('a read uses the local image if the controller does not respond', async (
   const image = link.currentImage()
   await clock.advance(250)
   t.equal(await image, 0)
+})
+
+t.test('a request that exceeds a frame between the nodes gets an error code', async (t) => {
+  for (const [code, error] of [
+    ['STORE_INPUT_TOO_LARGE', 'POLICY_VIOLATION'],
+    ['STORE_ANSWER_INVALID', 'POLICY_VIOLATION'],
+    ['STORE_RESULT_TOO_LARGE', 'REQUEST_TIMED_OUT'],
+  ] as const)
+    t.match(await settle(() => Promise.reject(new StoreError(code, 'too large'))), {
+      error,
+      message: 'too large',
+    })
 })
