@@ -87,6 +87,7 @@ export class Core {
     return this.#replica.latestSnapshot
   }
 
+  /** Whether this node and its directory are among the current voters. */
   get isVoter(): boolean {
     return this.#replica.isVoter
   }
