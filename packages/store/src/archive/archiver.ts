@@ -81,7 +81,8 @@ export class Archiver implements NodeArchiver {
   get status(): ArchiveStatus {
     const { chunks } = this.#writers ?? {}
     const offset = chunks?.restorable ?? 0
-    const { last, unsentSinceMs } = this.#backlog
+    const { last } = this.#backlog
+    const unsentSinceMs = this.#backlog.oldestMsAfter(offset)
     const sinceMs =
       (chunks?.hasBase === false ? chunks.head?.run.sinceMs : undefined) ?? unsentSinceMs ?? last.timeMs
     const { clock } = this.#options

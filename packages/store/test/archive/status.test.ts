@@ -1,4 +1,7 @@
+import { systemClock } from '@quorate/base'
 import t from 'tap'
+import { Backlog } from '../../src/archive/write/backlog.ts'
+import type { Any } from '../../src/schema/definition/any.ts'
 import { archived, archiving } from '../support/archiving.ts'
 
 t.test('a restarted node does not count its old writes as lag before it has read the archive', async (t) => {
@@ -12,4 +15,18 @@ t.test('a restarted node does not count its old writes as lag before it has read
   await using store = await open()
   t.ok(store.offset > 0)
   t.ok((await store.status()).archive.lagMs < 10_000)
+})
+
+t.test('writes that the archive had before a node applied them do not count as lag', async (t) => {
+  const backlog = new Backlog(systemClock, Infinity, () => false)
+  const after = (id: number): Any => ({
+    folded: { state: { offset: id, hash: 0 }, last: { id, now: id * 1_000 } },
+  })
+  backlog.reset(after(1))
+  for (const id of [2, 3, 4])
+    backlog.add({ id, previous: id - 1 } as Any, { position: id, bytes: new Uint8Array() }, after(id))
+  t.same(
+    [0, 1, 3].map((offset) => backlog.oldestMsAfter(offset)),
+    [2_000, 2_000, 4_000],
+  )
 })

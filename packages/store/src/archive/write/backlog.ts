@@ -55,6 +55,12 @@ export class Backlog {
     return this.#lostSinceMs ?? this.#entries.find(({ offset }) => offset > this.#start.offset)?.timeMs
   }
 
+  /** The time of the oldest write after `offset`. A node that was behind when it read the archive still holds earlier ones. */
+  oldestMsAfter(offset: number): number | undefined {
+    if (offset < this.#start.offset) return this.unsentSinceMs
+    return this.#entries.find((entry) => entry.offset > offset)?.timeMs
+  }
+
   add(batch: Batch, { position, bytes }: OrderedBatch, applied: Applied): void {
     // A restore cannot replay a batch that replaces the state or changes the era, so the backlog starts over
     // and a base must follow.
