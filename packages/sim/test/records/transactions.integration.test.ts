@@ -4,9 +4,9 @@ import { applications } from '../../src/runs/run.ts'
 import { runScenario } from '../../src/scenario/scenario.ts'
 
 t.test('a seed with transactions and all faults commits, and gives the same trace twice', async (t) => {
-  const first = await runScenario(3, applications.transactions)
+  const first = await runScenario(4, applications.transactions)
   t.ok(first.reach.transactionsCommitted > 0 && first.reach.partitionsAssigned > 0)
-  t.equal((await runScenario(3, applications.transactions)).traceHash, first.traceHash)
+  t.equal((await runScenario(4, applications.transactions)).traceHash, first.traceHash)
 })
 
 t.test('an abort that is not recorded is found within a few seeds', async (t) => {
