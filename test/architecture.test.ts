@@ -290,7 +290,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'internal.ts',
     'index.ts',
   ],
-  'store/src/client': ['alarm.ts', 'calls', 'events', 'consumers'],
+  'store/src/client': ['alarm.ts', 'calls', 'events', 'changes', 'consumers'],
   'store/src/node': [
     'metrics',
     'node-lifetime.ts',
@@ -303,6 +303,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'status',
     'rpc',
     'events',
+    'changes',
     'entities',
     'projections',
     'consumers',

@@ -1,4 +1,4 @@
-import type { Key } from '../schema/definition/parts.ts'
+import type { Key, KeyPart } from '../schema/definition/parts.ts'
 import { listOf } from '../state-machine/image/key-order.ts'
 import { keyOf } from '../state-machine/image/row-indexes.ts'
 import type { KeyedValues, OldRow } from '../state-machine/migrations/row-storage.ts'
@@ -38,9 +38,13 @@ export class DiskValues<V> implements KeyedValues<V> {
     return this.#with(this.#keyOf(key), tombstone, owner)
   }
 
-  *entries(): Generator<readonly [Key, V], void, undefined> {
+  entries(): Generator<readonly [Key, V], void, undefined> {
+    return this.withPrefix([])
+  }
+
+  *withPrefix(prefix: readonly KeyPart[]): Generator<readonly [Key, V], void, undefined> {
     if (this.size === 0) return
-    for (const entry of this.map.scan(rangeOf(this.map.lineage.first, {})))
+    for (const entry of this.map.scan(rangeOf(this.map.lineage.first, prefix.length === 0 ? {} : { prefix })))
       yield this.#codec.decode(valueOfEntry(entry))
   }
 

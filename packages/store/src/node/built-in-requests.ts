@@ -2,6 +2,7 @@ import { clusterAction } from '@quorate/raft-rpc'
 import type { Need } from '@quorate/transport'
 import { announceCommand, endCommand, recordedSchemaId } from '../protocol/announcements.ts'
 import type { Asker } from '../protocol/asker.ts'
+import { changesCommand } from '../protocol/change-messages.ts'
 import { consumerReadCommand, decodeConsumerRead } from '../protocol/consumer-reads.ts'
 import { decodePageRequest, eventsCommand, historyCommand, schemaCommand } from '../protocol/history/pages.ts'
 import { decodePurgeRequest, purgeCommand } from '../protocol/history/purge-messages.ts'
@@ -14,6 +15,7 @@ import { consumerCommand } from '../state-machine/system/consumer-command.ts'
 import { consumersCommand } from '../state-machine/system/consumers-command.ts'
 import { importCommand } from '../state-machine/system/import-command.ts'
 import { lineageCommand } from '../state-machine/system/lineage-command.ts'
+import type { ChangeServer } from './changes/change-server.ts'
 import { screenConsumerRequest } from './consumers/consumer-gate.ts'
 import type { ConsumerSurvey } from './consumers/consumer-survey.ts'
 import type { EventHistory } from './event-history.ts'
@@ -54,6 +56,7 @@ export interface BuiltInParts extends StoreNodeOptions<any> {
   readonly history: EventHistory
   readonly purges: Pick<Purges, 'answer'>
   readonly survey: Pick<ConsumerSurvey, 'serve'>
+  readonly changes: Pick<ChangeServer, 'selectedBy' | 'serve'>
 }
 
 const describe: Need = { ...clusterAction, operation: 'describe' }
@@ -77,7 +80,8 @@ const inspectionNeeds: Guarded['needs'] = ({ input }, needs) => {
   const request = decodeInspection(input)
   if (request.kind === 'tables') return [describe]
   // A backup holds everything, as does the log that a node may fetch.
-  return request.kind === 'rows' ? needs.ofRows(request.table, request.projection) : [clusterAction]
+  if (request.kind !== 'rows') return [clusterAction]
+  return needs.ofRows({ table: request.table, projection: request.projection })
 }
 
 const purgeNeeds: Guarded['needs'] = ({ input }) => [
@@ -89,7 +93,7 @@ export function builtInRequests(
   parts: BuiltInParts,
   guard: CommandGuard | undefined,
 ): ReadonlyMap<string, BuiltInRequest> {
-  const { replica, history, purges, survey, inspector } = parts
+  const { replica, history, purges, survey, changes, inspector } = parts
   const pageRefusal = (request: CommandRequest, asker: Asker | undefined): Reply | undefined =>
     guard?.refusal(request, asker, { needs: pageNeeds, api: eventsCommand })
   // The caller may have lost its rights while the page waited for events.
@@ -115,7 +119,23 @@ export function builtInRequests(
     return { kind: 'answered', answer: Buffer.from(text), offset: 0 }
   }
   const screen = (request: CommandRequest): Reply | undefined => screenConsumerRequest(parts, request)
+  const ofChanges: BuiltInRead = {
+    name: changesCommand,
+    runsOn: 'any',
+    needs: ({ input }, needs) =>
+      changes
+        .selectedBy(input, needs.principal)
+        .flatMap(({ table, prefix }) => needs.ofRows({ table: table.slot.name, prefix })),
+    serve: (request, asker, { pageBytes }) =>
+      changes.serve({
+        input: request.input,
+        principal: (request.onBehalfOf ?? asker)?.principal,
+        pageBytes,
+        refusal: () => guard?.refusal(request, asker, ofChanges),
+      }),
+  }
   const requests: BuiltInRequest[] = [
+    ofChanges,
     { name: eventsCommand, runsOn: 'any', needs: pageNeeds, serve: page },
     { name: schemaCommand, runsOn: 'any', needs: pageNeeds, api: eventsCommand, serve: schema },
     // A session reveals nothing. Each page request in it is authorized as if it had come alone.

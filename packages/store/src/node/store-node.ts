@@ -57,6 +57,7 @@ import { Tracer } from '../client/calls/tracer.ts'
 import { anonymous } from '@quorate/transport'
 import { payloadBytes } from '../protocol/frame-limit.ts'
 import { fitResponse } from '../protocol/messages/fit-response.ts'
+import { ChangeServer } from './changes/change-server.ts'
 import { SizedReads } from './rpc/sized-reads.ts'
 
 /**
@@ -93,6 +94,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly #caller: Caller
   readonly #requests: RequestHandler
   readonly #reads: SizedReads
+  readonly #changes: ChangeServer
   readonly #mover: Mover
   readonly #auditor: Auditor
   readonly #schema: SchemaGuard
@@ -144,6 +146,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       onChange: (state) => {
         time.passed(this.#replica.folded.last.now)
         this.#auditor.reached(state)
+        this.#changes.changed(state)
       },
       onBatch: (batch, ordered) => options.archiver?.applied(batch, ordered, this.#replica),
       onLoaded: (state) => this.#onLoaded(state),
@@ -192,7 +195,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
     const catchUp = (this.#catchUp = new CatchUp({ ...shared, guard: this.#schema, onMisfit }))
     const parts = { replica: this.#replica, history, purges, migrations: this.#migrations, meter }
     const survey = (this.survey = new ConsumerSurvey({ ...shared, reader: history.reader }))
-    this.#requests = new RequestHandler({ ...options, ...parts, survey, term: () => this.#term })
+    const changes = (this.#changes = new ChangeServer({ ...shared, published: this.#published }))
+    this.#requests = new RequestHandler({ ...options, ...parts, survey, changes, term: () => this.#term })
     this.#reads = new SizedReads(options)
     this.#mover = new Mover(this, this.#caller)
     const onFailure = (): void => meter?.add('store_projection_failures', 1)
@@ -491,6 +495,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#observer.leads(this.#term?.number)
     this.#status.leadership(leadership)
     this.#catchUp.leadership(leadership.leaderId)
+    this.#changes.leadership(leadership.leaderId)
     this.#options.archiver?.leadership(leadership.isOwn, leadership.leaderId !== undefined)
   }
 
@@ -506,6 +511,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#schema.applied()
     this.#auditor.reached(state)
     this.#published.reset(state)
+    this.#changes.reset()
     this.#onPublished(state)
     this.#observer.snapshotLoaded(this.#replica.folded)
     this.#catchUp.loaded()
@@ -548,5 +554,6 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#term = undefined
     this.#observer.leads(undefined)
     this.#published.newest.close()
+    this.#changes.reset()
   }
 }

@@ -37,14 +37,18 @@ export interface StoreAuthorization extends Pick<Authorization, 'audit' | 'isAll
    */
   readonly removeNeeds?: StoreAuthorization['eventNeeds']
   /**
-   * The permissions that an operator needs, all of them, to read the rows of a table with `quorate store rows` or in the console.
-   * `projection` is absent for a table of the store itself. Return `undefined` to refuse.
+   * The permissions that a caller needs, all of them, to read the rows of a table: a client with `changes`, or an operator with
+   * `quorate store rows` or the console. `projection` is absent for a table of the store itself. Return `undefined` to refuse.
+   *
+   * Only `changes` passes `prefix`: the first key fields of the requested rows, and empty for the whole table. It calls this
+   * function for each selection, when a request arrives and again before each response.
    * @default nobody may
    */
   readonly rowNeeds?: (read: {
     readonly principal: Principal
     readonly table: string
     readonly projection?: string | undefined
+    readonly prefix?: readonly (string | number)[] | undefined
   }) => readonly Need[] | undefined
   /**
    * The permissions that a client needs, all of them, to run or manage the consumer `name`, beside those for its events and

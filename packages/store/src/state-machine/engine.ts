@@ -64,6 +64,7 @@ export class Engine<D extends Definition = Definition> {
   /** Compares the definition with the one that wrote the stored data. */
   readonly schema: SchemaCheck
   readonly indexes: PostponedIndexes
+  readonly tables: readonly TableHandler[]
   /** The tables with `storage: 'disk'`. */
   readonly diskTables: readonly TableHandler[]
   readonly #compiled: Compiled
@@ -88,9 +89,8 @@ export class Engine<D extends Definition = Definition> {
     this.outline = Object.fromEntries(
       handlers.map(({ slot, shape }) => [slot.ids.join('.'), { name: slot.name, ...shape }]),
     )
-    this.diskTables = handlers
-      .filter((handler) => handler instanceof TableHandler)
-      .filter(({ isOnDisk }) => isOnDisk)
+    this.tables = handlers.filter((handler) => handler instanceof TableHandler)
+    this.diskTables = this.tables.filter(({ isOnDisk }) => isOnDisk)
     this.events = new EventCatalog(this.#compiled)
     this.entities = new EntityPlans(this.#compiled.plan, this.events)
     this.migrations = new Migrations(this.#compiled)

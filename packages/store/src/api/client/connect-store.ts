@@ -3,6 +3,12 @@ import { type Address, rpcClient, TransportError } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { Caller } from '../../client/calls/caller.ts'
 import { type Commands, commandsOf } from '../../client/calls/commands-of.ts'
+import type {
+  ClientChange,
+  ClientChangesOptions,
+  TableSelection,
+} from '../../client/changes/client-change.ts'
+import { ClientChanges } from '../../client/changes/client-changes.ts'
 import type { Consuming } from '../../client/consumers/consumer.ts'
 import { Consumers } from '../../client/consumers/consumers.ts'
 import { loadEntity } from '../../client/events/load-entity.ts'
@@ -47,6 +53,21 @@ export interface StoreClient<D extends Definition>
    *   STORE_COMMAND_FAILED
    */
   readonly read: Execute<D>
+  /**
+   * Follows chosen tables and key prefixes. Each change leads to a committed state, and offsets never decrease. The first change
+   * includes every write that was committed before the iteration began.
+   *
+   * A change is a reset without `after`, after a restore, and when the node no longer knows what has changed. Other changes are
+   * yielded only if they have rows. The iteration outlasts restarts, failovers and unreachable nodes, and logs its retries. If no
+   * node has reached `after`, it waits, and warns with STORE_NODE_BEHIND. With an `authorization`, `rowNeeds` must allow each selection.
+   *
+   * @throws STORE_QUERY_INVALID, STORE_NOT_AUTHORIZED, STORE_MOVED, STORE_CLOSED. If no reachable node can serve it:
+   *   STORE_TABLE_UNKNOWN, STORE_UPGRADE_PENDING (release 84fcca8f or earlier), STORE_RECORD_UNREADABLE (a row needs a newer
+   *   definition), STORE_UNREACHABLE (a refused login)
+   */
+  changes<const Selection extends TableSelection<D>>(
+    options: ClientChangesOptions<Selection>,
+  ): AsyncIterable<ClientChange<D, Selection>>
   /**
    * One node's view of itself and of the quorum.
    *
@@ -220,6 +241,19 @@ export function connectStore<D extends Definition>(
     tracer,
   })
 
+  const changes = new ClientChanges({
+    ...pacing,
+    random,
+    tables: engine.tables,
+    places,
+    closed: closed.signal,
+    ask: async (address, message, timeoutMs, verifies) => {
+      closed.signal.throwIfAborted()
+      const node = new SteadyNode([address], verifies ? askPlace : connections.ask.bind(connections))
+      return node.ask(message, timeoutMs)
+    },
+  })
+
   let closing: Promise<void> | undefined
   const close = async (): Promise<void> => {
     const why = new StoreError('STORE_CLOSED', 'the client was closed')
@@ -238,6 +272,7 @@ export function connectStore<D extends Definition>(
     load: (entity: Entity<unknown, never>, key?: unknown) =>
       loadEntity({ plans: engine.entities, reader: events, ports }, entity, key),
     read: commandsOf(engine, reader, { logger, tracer }).execute,
+    changes: (chosen) => changes.read(chosen),
     purge: ({ signal } = {}) => awaitPurge(finding, clock, signal),
     view: async (address) => decodeView(await nodeAt(address).ask(encodeViewQuestion())),
     status: (address) => statusOf(nodeAt(address)),

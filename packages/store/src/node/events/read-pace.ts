@@ -32,9 +32,9 @@ export class ReadPace {
     return undefined
   }
 
-  /** Ends a turn in which `entries` were read. */
-  leave(entries: readonly HistoryEntry[] = []): void {
-    this.#work += workPerSearch
+  /** Ends a turn in which `entries` were read. @param rows - the rows of tables that were read */
+  leave(entries: readonly HistoryEntry[] = [], rows = 0): void {
+    this.#work += workPerSearch + rows
     for (const entry of entries)
       this.#work += 1 + ('record' in entry ? entry.record.length / bytesPerWork : 0)
     if (this.#work < workPerTurn) return this.#next()

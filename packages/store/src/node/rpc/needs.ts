@@ -25,6 +25,10 @@ export class Needs {
     this.#who = who
   }
 
+  get principal(): Access['principal'] {
+    return this.#who.principal
+  }
+
   /** For a command of the definition. One that this node cannot decode needs none of its own, because it fails without running. */
   ofCommand(request: CommandRequest): readonly Need[] {
     const { principal } = this.#who
@@ -50,11 +54,13 @@ export class Needs {
     return this.#ofQuery(wanted.length === 0 ? everything : wanted, 'eventNeeds')
   }
 
-  ofRows(table: string, projection: string | undefined): readonly Need[] {
+  ofRows(
+    rows: Omit<Parameters<NonNullable<StoreAuthorization['rowNeeds']>>[0], 'principal'>,
+  ): readonly Need[] {
     const { principal } = this.#who
-    const needs = this.#authorization.rowNeeds?.({ principal, table, projection })
+    const needs = this.#authorization.rowNeeds?.({ principal, ...rows })
     if (needs !== undefined) return needs
-    this.#authorization.audit?.info({ ...this.#who, table, projection }, 'refused')
+    this.#authorization.audit?.info({ ...this.#who, ...rows }, 'refused')
     const message = `${principal} may not read these rows: the store's authorization does not allow it in rowNeeds`
     throw new StoreError('STORE_NOT_AUTHORIZED', message)
   }

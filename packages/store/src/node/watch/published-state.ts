@@ -63,6 +63,11 @@ export class PublishedState<D extends Definition> {
     this.newest.set(state)
   }
 
+  /** The state at `offset`, if it was published lately. */
+  stateAt(offset: number): State | undefined {
+    return this.#steps.at(offset)
+  }
+
   /** Releases the earlier states, which keep deleted rows in memory. A reader that resumes at one of them reads the log. */
   releaseEarlierStates(): void {
     this.#steps.forgetStates()

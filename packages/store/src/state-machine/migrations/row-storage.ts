@@ -1,5 +1,6 @@
-import type { Key } from '../../schema/definition/parts.ts'
+import type { Key, KeyPart } from '../../schema/definition/parts.ts'
 import { differences } from '../image/differences.ts'
+import { spanOfPrefix } from '../image/key-order.ts'
 import { OrderedMap, orderedMap } from '../image/ordered-map.ts'
 import type { AnyRow, Layout } from '../image/row-indexes.ts'
 import { RowMap } from '../image/row-map.ts'
@@ -22,6 +23,8 @@ export interface KeyedValues<V> {
   set(key: Key, value: V, owner: object): KeyedValues<V>
   delete(key: Key, owner: object): KeyedValues<V>
   entries(): Iterable<readonly [Key, V]>
+  /** The entries whose keys begin with these fields. An `OrderedMap` takes a span instead. */
+  withPrefix?(prefix: readonly KeyPart[]): Iterable<readonly [Key, V]>
   /** The keys whose values differ. An `OrderedMap` has `differences` instead. */
   since?(older: KeyedValues<V>): Iterable<{ readonly key: Key }>
 }
@@ -69,6 +72,14 @@ export function heapStorage(layout: Layout): RowStorage {
       keep: () => true,
     }),
   }
+}
+
+/** The entries whose keys begin with the fields in `prefix`. */
+export function entriesWithPrefix<V>(
+  values: KeyedValues<V>,
+  prefix: readonly KeyPart[],
+): Iterable<readonly [Key, V]> {
+  return values instanceof OrderedMap ? values.entries(spanOfPrefix(prefix)) : values.withPrefix!(prefix)
 }
 
 /** The keys of the values that were set or deleted between two versions of a map. */

@@ -1,0 +1,36 @@
+import { z } from 'zod'
+import { command, scope, table } from '../../src/index.ts'
+
+const shards = table(1, { id: z.int(), owner: z.string() }, { key: 'id' })
+const fields = { worker: z.string(), unit: z.int(), note: z.string() }
+const assignments = table(1, fields, { key: ['worker', 'unit'] })
+const workers = scope(2, { assignments })
+const stored = table(3, fields, { key: ['worker', 'unit'], storage: 'disk' })
+
+const place = command({ shards }, { id: z.int(), owner: z.string().optional() }, (tx, { id, owner }) =>
+  owner === undefined ? tx.shards.delete(id) : tx.shards.set({ id, owner }),
+)
+/** Sets `count` units of a worker in both tables, or deletes them if there is no note. */
+const assign = command(
+  { workers, stored },
+  { worker: z.string(), unit: z.int().default(0), count: z.int().default(1), note: z.string().optional() },
+  (tx, { worker, unit: first, count, note }) => {
+    for (let unit = first; unit < first + count; unit++)
+      for (const rows of [tx.workers.assignments, tx.stored])
+        if (note === undefined) rows.delete([worker, unit])
+        else rows.set({ worker, unit, note })
+  },
+)
+
+/** A plain table, one in a scope, and one on disk. */
+export const placed = { shards, workers, stored, place, assign }
+
+/** The next value of an iteration that must not end. */
+export function reading<Value>(values: AsyncIterable<Value>): () => Promise<Value> {
+  const iterator = values[Symbol.asyncIterator]()
+  return async () => {
+    const next = await iterator.next()
+    if (next.done === true) throw new Error('the iteration has ended')
+    return next.value
+  }
+}
