@@ -43,6 +43,7 @@ export function nodeCommands<D extends Definition>(
   const transactions = new TransactionCallers({
     ...options,
     folded: replicated,
+    restoredAt: () => replicated().sessions.restoredAt,
     taggers: history.comparison.taggers,
     history: new TransactionHistory({ catalog: engine.events, history, state: () => replica.history }),
     time,

@@ -1,4 +1,4 @@
-import { type Clock, limitRepeats, type Logger, type Random } from '@quorate/base'
+import { limitRepeats } from '@quorate/base'
 import { askedBy, type Asker } from '../protocol/asker.ts'
 import type { CommandRequest, Reply } from '../protocol/reply.ts'
 import { unwrapped } from '../protocol/system-requests.ts'
@@ -7,7 +7,7 @@ import { type BuiltInParts, type BuiltInRequest, builtInRequests } from './built
 import type { LeaderTerm } from './leader/leader-term.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
 import { CommandGuard } from './rpc/command-guard.ts'
-import { readLocally } from './rpc/local-read.ts'
+import { readLocally, type ReadPorts } from './rpc/local-read.ts'
 import { DefaultCheck } from './schema/default-check.ts'
 import type { MigrationRunner } from './schema/migration-runner.ts'
 import type { ResponseRoom } from '../protocol/frame-limit.ts'
@@ -29,7 +29,7 @@ export class RequestHandler {
   readonly #guard: CommandGuard | undefined
   readonly #builtIn: ReadonlyMap<string, BuiltInRequest>
   readonly #defaults: DefaultCheck
-  readonly #readPorts: { readonly clock: Clock; readonly random: Random; readonly logger: Logger }
+  readonly #readPorts: ReadPorts
 
   constructor(options: RequestHandlerOptions) {
     const { engine, authorization, replica, clock, random, logger } = options
@@ -37,7 +37,8 @@ export class RequestHandler {
     this.#guard = authorization && new CommandGuard(engine, authorization)
     this.#builtIn = builtInRequests(options, this.#guard)
     this.#defaults = new DefaultCheck(options, () => replica.folded)
-    this.#readPorts = { clock, random, logger: limitRepeats(logger, clock) }
+    const restoredAt = (): number => replica.sessions.restoredAt
+    this.#readPorts = { clock, random, logger: limitRepeats(logger, clock), restoredAt }
   }
 
   /** Handles a read of `state` or of the events, on any node. */

@@ -479,6 +479,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       meter: this.#meter,
       tracer: this.#tracer,
       time: this.#time,
+      restoredAt: () => this.restoredAt,
       periodic: this.#status.periodic,
       disk: this.#disk,
       tables: this.#tables.store,

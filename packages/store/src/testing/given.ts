@@ -44,6 +44,8 @@ export interface TestWorld {
   readonly now?: number
   /** Milliseconds this leader has led. @default 0 */
   readonly up?: number
+  /** See `Store.restoredAt`. @default 0 */
+  readonly restoredAt?: number
   /** The caller. @default the leader's own process */
   readonly principal?: string
   /** @default numbers that are the same in every run */
@@ -65,7 +67,7 @@ const processWarnings = warningLogger(['STORE_CONVERSION_INFERRED'])
 export function given<D extends Definition>(
   definition: D & Complete<D>,
   records: readonly (RecordOf<D> & { readonly timeMs?: number; readonly metadata?: EventMetadata })[],
-  { now = 0, up = 0, principal, random = seededRandom(1) }: TestWorld = {},
+  { now = 0, up = 0, restoredAt = 0, principal, random = seededRandom(1) }: TestWorld = {},
 ): {
   readonly image: Image<D>
   readonly when: When<D>
@@ -105,7 +107,7 @@ export function given<D extends Definition>(
     const decision = engine.decide(
       state,
       request,
-      { now, up: () => up, random, memories: new Map(), call, entities },
+      { now, up: () => up, restoredAt: () => restoredAt, random, memories: new Map(), call, entities },
       out,
     )
     const answer: unknown = decision.again ? again : engine.decodeAnswer(decision.answer)

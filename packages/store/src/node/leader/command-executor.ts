@@ -191,7 +191,7 @@ export class CommandExecutor {
 
   #execute(waiting: PendingCommand): void {
     const { request } = waiting
-    const { engine, up, random, calls, disk, tables } = this.#options
+    const { engine, up, restoredAt, random, calls, disk, tables } = this.#options
     if (this.#sent.last.id === finalBatch)
       return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
@@ -213,6 +213,7 @@ export class CommandExecutor {
       const leading = {
         now,
         up,
+        restoredAt,
         random,
         memories: this.#memories,
         others: this.#others,

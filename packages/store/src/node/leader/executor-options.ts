@@ -36,6 +36,8 @@ export interface CommandExecutorOptions {
   readonly logger?: Logger
   /** How long this node has led, as commands see it. */
   readonly up: () => number
+  /** See `Store.restoredAt`. @default 0 */
+  readonly restoredAt?: (() => number) | undefined
   readonly limits: ExecutorLimits
   /** @default the clock, but never before the last batch */
   readonly time?: LogTime

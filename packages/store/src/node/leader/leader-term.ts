@@ -21,6 +21,7 @@ export interface LeaderTermOptions {
   readonly logger: Logger
   readonly limits: ExecutorLimits
   readonly time: LogTime
+  readonly restoredAt?: CommandExecutorOptions['restoredAt']
   readonly periodic: PeriodicHealth
   readonly disk?: DiskGuard | undefined
   readonly tables?: CommandExecutorOptions['tables']
@@ -57,6 +58,7 @@ export class LeaderTerm {
         limits,
         time,
         up,
+        restoredAt: options.restoredAt,
         calls,
         disk,
         tables,

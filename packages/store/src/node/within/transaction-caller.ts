@@ -25,6 +25,7 @@ export interface TransactionCallerOptions {
   readonly transaction: OrderingTransaction
   /** This node's committed state. */
   readonly folded: () => Committed
+  readonly restoredAt: () => number
   readonly taggers: Taggers
   readonly history: TransactionHistory
   readonly clock: Clock
@@ -155,8 +156,8 @@ export class TransactionCaller {
     now: number,
     signal: AbortSignal,
   ): Promise<Decision> {
-    const { engine, history, random } = this.#options
-    const leading = { now, up: () => 0, random, memories: new Map(), others: [] }
+    const { engine, history, random, restoredAt } = this.#options
+    const leading = { now, up: () => 0, restoredAt, random, memories: new Map(), others: [] }
     let view = before
     let entities = history.entitiesOf(before, call, signal)
     for (this.#records.length = 0; ;) {

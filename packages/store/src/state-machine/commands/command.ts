@@ -37,7 +37,14 @@ export const again = new Again()
 export function command<U extends Uses, I extends Fields, Answer extends Synchronous | void>(
   uses: U,
   input: FieldsOrObject<I>,
-  run: (tx: Tx<U, Row<I>>, input: Row<I>, at: CommandAt) => Answer,
+  run: (
+    tx: Tx<U, Row<I>>,
+    input: Row<I>,
+    at: CommandAt & {
+      /** See `Store.restoredAt`. */
+      readonly restoredAt: number
+    },
+  ) => Answer,
   options: {
     /** Milliseconds between periodic runs on the leader. */
     readonly every?: {} extends NewRow<I> ? number : never

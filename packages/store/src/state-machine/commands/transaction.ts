@@ -24,6 +24,8 @@ export interface Leading {
   readonly now: number
   /** See `CommandAt`. It is called only when a command uses it, because it may cost messages. */
   up(): number
+  /** See `Store.restoredAt`. @default 0 */
+  readonly restoredAt?: (() => number) | undefined
   /** The caller, unless it is the leader itself. */
   readonly call?: {
     readonly session?: { readonly id: number }
@@ -64,7 +66,7 @@ type Inference = 'none' | 'caller' | 'own'
 /** The transaction of a command. Each write becomes a record, and is folded from its bytes as on every other node. */
 export class Transaction extends RecordApplier {
   override readonly isExecuting = true
-  readonly at: CommandAt
+  readonly at: Moment
   readonly #before: State
   readonly #leading: Leading
   readonly #out: ByteWriter
@@ -327,6 +329,9 @@ class Moment implements CommandAt {
   }
   get up(): number {
     return this.#leading.up()
+  }
+  get restoredAt(): number {
+    return this.#leading.restoredAt?.() ?? 0
   }
   get principal(): string | undefined {
     return this.#leading.call?.onBehalfOf?.principal
