@@ -723,6 +723,9 @@ importers:
       '@quorate/base':
         specifier: workspace:^
         version: link:../base
+      '@quorate/log':
+        specifier: workspace:^
+        version: link:../log
       '@quorate/store':
         specifier: workspace:^
         version: link:../store
@@ -730,9 +733,6 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@quorate/log':
-        specifier: workspace:^
-        version: link:../log
       '@quorate/transport-memory':
         specifier: workspace:^
         version: link:../transport-memory

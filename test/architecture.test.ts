@@ -16,7 +16,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   raft: ['base'],
   'raft-rpc': ['raft', 'log', 'transport', 'base'],
   store: ['transport-tcp', 'raft-rpc', 'raft', 'log', 'transport', 'base'],
-  coordination: ['store', 'base'],
+  coordination: ['store', 'log', 'base'],
   'archive-s3': ['store', 'base'],
   'store-etcd': ['store', 'base'],
   'store-postgresql': ['store', 'base'],

@@ -7,6 +7,7 @@ import type { CoordinationStore } from './coordination-store.ts'
 import { CoordinationError } from './errors.ts'
 import type { Hold } from './locks/hold.ts'
 import { type LockOptions, Locks, type Work } from './locks/locks.ts'
+import { LockSession } from './locks/lock-session.ts'
 import { Places } from './locks/places.ts'
 import { isPassing } from './passing.ts'
 import { type QueueStatus, queueStatuses } from './locks/status.ts'
@@ -43,6 +44,7 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
   readonly members: Members<Info>
   readonly config: Config<Schemas>
   readonly #options: ClusterNodeOptions<Info, Schemas>
+  readonly #requests: LockSession
   readonly #session: Session
   readonly #places: Places
   readonly #locks: Locks
@@ -59,8 +61,9 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
     this.#logger = limitRepeats(options.logger ?? silentLogger, options.clock)
     this.members = new Members(store)
     this.config = new Config(store, schemas)
+    this.#requests = new LockSession(store, options.instance, timeoutMs, options.info)
     this.#session = new Session(
-      { ...options, timeoutMs },
+      { requests: this.#requests, clock: options.clock, timeoutMs },
       {
         renewed: () => this.#places.renewed(),
         expired: (reason) => {
@@ -139,8 +142,10 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
     await (store.barrier?.(signal && { signal }) ?? raceSignal(store.attempt.leaderTime({}), signal))
   }
 
-  describe(info: Info): Promise<void> {
-    return this.#session.describe(info)
+  async describe(info: Info): Promise<void> {
+    this.#requests.info = info
+    const { id } = this.#session
+    if (id !== undefined) await this.#options.store.attempt.describe({ id, info })
   }
 
   queues(): Iterable<QueueStatus> {
@@ -171,8 +176,10 @@ export class ClusterNode<Info, Schemas extends ConfigSchemas> implements Cluster
     const reason = new CoordinationError('COORDINATION_CLOSED', 'the cluster was closed')
     this.#stop.abort(reason)
     this.#places.close(reason)
+    const { id } = this.#session
+    this.#session.close()
     // If no leader responds, the session expires later.
-    await this.#session.close().catch(() => undefined)
+    if (id !== undefined) await this.#options.store.attempt.close({ id }).catch(() => undefined)
     await this.#options.release()
   }
 

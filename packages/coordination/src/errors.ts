@@ -6,11 +6,13 @@ export type CoordinationErrorCode =
   | 'COORDINATION_LIMIT_EXCEEDED'
   | 'COORDINATION_LOCK_HELD'
   | 'COORDINATION_LOCK_NESTED'
+  | 'COORDINATION_MEMBER_EXISTS'
   | 'COORDINATION_NAME_INVALID'
   | 'COORDINATION_SESSION_LOST'
+  | 'COORDINATION_UNIT_REVOKED'
   | 'COORDINATION_UNREACHABLE'
 
-/** An error of a cluster. `code` is stable, `message` is for people, and `details` is for programs. */
+/** An error of a cluster or a fleet. `code` is stable, `message` is for people, and `details` is for programs. */
 export class CoordinationError extends Error {
   override readonly name = 'CoordinationError'
   readonly code: CoordinationErrorCode

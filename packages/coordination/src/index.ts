@@ -1,5 +1,5 @@
 /**
- * Locks, leaders, members and configuration, inside your own service.
+ * Fleets, locks, leaders, members and configuration, inside your own service.
  *
  * @packageDocumentation
  */
@@ -9,6 +9,14 @@ export type { ConfigSchemas, PathOf, ValueAt } from './config/schemas.ts'
 export type { ConfigChange, Setting, SettingChange, WatchOptions } from './config/setting.ts'
 export { CoordinationError } from './errors.ts'
 export type { CoordinationErrorCode } from './errors.ts'
+export { fleet } from './fleet/fleet.ts'
+export type { Fleet, FleetOptions } from './fleet/fleet.ts'
+export { joinFleet } from './fleet/join-fleet.ts'
+export type { JoinFleetOptions } from './fleet/join-fleet.ts'
+export type { FleetMember } from './fleet/member/member.ts'
+export type { FleetChange } from './fleet/records/on-change.ts'
+export { addUnit, assignUnit, placeEvenly, removeUnit } from './fleet/records/placement.ts'
+export type { FleetTx } from './fleet/records/placement.ts'
 export { joinCluster } from './join-cluster.ts'
 export type { InstanceOptions, InStoreOptions } from './join-cluster.ts'
 export type { Hold } from './locks/hold.ts'

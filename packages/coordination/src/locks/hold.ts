@@ -1,4 +1,4 @@
-/** What the holder of a lock receives. */
+/** What the holder of a lock, or the owner of a unit, receives. */
 export interface Hold {
   /**
    * The fencing token. It increases from holder to holder, also across a restore or recovery, and may need 53 bits. Send it

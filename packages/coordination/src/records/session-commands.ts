@@ -1,5 +1,6 @@
 import { command, refuse } from '@quorate/store'
 import { z } from 'zod'
+import { judgeSilence } from '../session/silence.ts'
 import { lookEveryMs, timing } from '../session/timing.ts'
 import { heard, leaders, sessions } from './sessions.ts'
 import { tickets } from './tickets.ts'
@@ -53,12 +54,7 @@ export const describe = command({ sessions }, { id: z.int(), info: z.unknown() }
   return
 })
 
-/**
- * Ends the sessions that were not renewed in time.
- *
- * Time counts only while a leader is active and has a majority, because no renewal is possible otherwise. Time recorded in the
- * log carries over to the next leader; otherwise crashed clients would keep their sessions while leaders change often.
- */
+/** Ends the sessions that were not renewed in time. */
 export const endSilent = command(
   { sessions, tickets, leaders, heard },
   {},
@@ -67,17 +63,15 @@ export const endSilent = command(
     // Check this every time: a leader's writes during a failed leadership transfer are discarded.
     if (tx.leaders.get() === earlierLeaders) tx.leaders.set(earlierLeaders + 1)
     const all = [...tx.sessions]
-    for (const { id, timeoutMs, silentMs } of all) {
-      const heardMs = atMs.get(id)
-      // A session that this leader has not heard from is overdue since its term began.
-      const newMs = up - (heardMs ?? 0)
-      // The first check prompts all sessions to renew. One that was partitioned may be back, and needs time to respond.
-      if (heardMs === undefined && newMs < lookEveryMs + timing.unansweredAfter * timeoutMs) continue
-      const isSilent = silentMs > 0 || heardMs === undefined
-      if (silentMs + newMs >= timing.endedAfter * timeoutMs) {
-        close(tx, { id })
-      } else if (newMs >= (isSilent ? timing.notedEvery : timing.notedAfter) * timeoutMs) {
-        tx.sessions.patch(id, { silentMs: silentMs + newMs })
+    for (const session of all) {
+      const { id, timeoutMs } = session
+      // The first check prompts all sessions to renew.
+      const graceMs = lookEveryMs + timing.unansweredAfter * timeoutMs
+      const verdict = judgeSilence(session, atMs.get(id), up, graceMs)
+      if (verdict === undefined) continue
+      if (verdict.isOver) close(tx, { id })
+      else {
+        tx.sessions.patch(id, { silentMs: verdict.silentMs })
         atMs.set(id, up)
       }
     }

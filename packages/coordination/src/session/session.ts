@@ -1,16 +1,27 @@
 import type { Cancel, Clock } from '@quorate/base'
 import { Refusal } from '@quorate/store'
-import type { CoordinationStore } from '../coordination-store.ts'
 import { CoordinationError } from '../errors.ts'
 import { timing } from './timing.ts'
 
+/** A session that the leader has opened. */
+export interface OpenedSession {
+  readonly id: number
+  /** The session timeout, which the leader also uses. */
+  readonly timeoutMs: number
+}
+
+/** The commands behind a session. One that rejects is retried at the next renewal. */
+export interface SessionRequests {
+  open(): Promise<OpenedSession | Refusal>
+  /** @returns a refusal if the session has ended */
+  renew(id: number): Promise<unknown>
+}
+
 /** Dependencies of a session. */
 export interface SessionOptions {
-  readonly store: CoordinationStore
+  readonly requests: SessionRequests
   readonly clock: Clock
-  readonly instance: string
-  readonly info: unknown
-  /** The session timeout, which the leader also uses. */
+  /** It paces the requests until a session is open. */
   readonly timeoutMs: number
 }
 
@@ -18,14 +29,14 @@ export interface SessionOptions {
 export interface SessionListener {
   /** It was opened or renewed: this process may act. */
   renewed(): void
-  /** It has expired locally. Dependent work must stop now, before another instance can get its locks. */
+  /** It has expired locally. Dependent work must stop now, before another process can get it. */
   expired(reason: CoordinationError): void
   /** No leader has responded for a whole session timeout. */
-  unreachable(reason: CoordinationError): void
+  unreachable?(reason: CoordinationError): void
 }
 
 /**
- * The session of this process. One small request renews it, however many locks depend on it.
+ * The session of this process. One small request renews it, however many locks or units depend on it.
  *
  * Its validity is decided on this process's own clock, counted from when the last successful renewal *was sent*. Late, lost or
  * repeated renewals can only shorten it.
@@ -33,9 +44,8 @@ export interface SessionListener {
 export class Session {
   readonly #options: SessionOptions
   readonly #listener: SessionListener
-  #info: unknown
+  #timeoutMs: number
   #id: number | undefined
-  #openings = 0
   #isOpening = false
   /** When the last successful request was sent. */
   #answeredMs: number
@@ -47,13 +57,17 @@ export class Session {
   constructor(options: SessionOptions, listener: SessionListener) {
     this.#options = options
     this.#listener = listener
-    this.#info = options.info
+    this.#timeoutMs = options.timeoutMs
     this.#answeredMs = this.#validUntilMs = options.clock.now()
   }
 
   /** Its id in the log; undefined before it is opened and after it ends. */
   get id(): number | undefined {
     return this.#id
+  }
+
+  get timeoutMs(): number {
+    return this.#timeoutMs
   }
 
   /** Whether this process may act on what it holds. */
@@ -64,21 +78,13 @@ export class Session {
   /** Opens or renews the session now, and periodically from now on. */
   renew(): void {
     if (this.#isClosed) return
-    const { clock, timeoutMs } = this.#options
-    this.#cancelRenewal?.()
-    this.#cancelRenewal = clock.setTimer(timing.renewedEvery * timeoutMs, () => this.renew())
+    this.#renewLater()
     void this.#ask()
   }
 
   /** Notifies the listener if the session has expired. Timers are late after a pause, so callers check explicitly. */
   check(): void {
     if (!this.isValid) this.#listener.expired(lost())
-  }
-
-  /** Replaces the instance's `info`, in this session and later ones. */
-  async describe(info: unknown): Promise<void> {
-    this.#info = info
-    if (this.#id !== undefined) await this.#options.store.attempt.describe({ id: this.#id, info })
   }
 
   /** The log reports that the session `id` has ended. */
@@ -89,48 +95,54 @@ export class Session {
     void this.#ask()
   }
 
-  /** Releases all places and ends the session. */
-  async close(): Promise<void> {
+  /** Stops renewing. The caller may end the session in the log. */
+  close(): void {
     this.#isClosed = true
     this.#cancelRenewal?.()
     this.#cancelExpiry?.()
-    const id = this.#id
     this.#id = undefined
-    if (id !== undefined) await this.#options.store.attempt.close({ id })
+  }
+
+  #renewLater(): void {
+    this.#cancelRenewal?.()
+    const delayMs = timing.renewedEvery * this.#timeoutMs
+    this.#cancelRenewal = this.#options.clock.setTimer(delayMs, () => this.renew())
   }
 
   async #ask(): Promise<void> {
-    const sentMs = this.#options.clock.now()
+    const { clock, requests } = this.#options
+    const sentMs = clock.now()
     const id = this.#id
-    if (id === undefined && this.#isOpening) return
+    if (this.#isClosed || (id === undefined && this.#isOpening)) return
     this.#isOpening = id === undefined
     try {
-      const answer = await (id === undefined ? this.#open() : this.#options.store.attempt.renew({ id }))
+      const answer = await (id === undefined ? requests.open() : requests.renew(id))
       if (this.#isClosed || id !== this.#id) return
       if (answer instanceof Refusal) {
         if (id !== undefined) this.over(id)
         return
       }
-      this.#id = id ?? (answer as number)
+      if (id === undefined) this.#opened(answer as OpenedSession)
       this.#renewed(sentMs)
     } catch {
       // The next renewal retries.
-      const silentMs = this.#options.clock.now() - this.#answeredMs
-      if (silentMs >= this.#options.timeoutMs) this.#listener.unreachable(unreachable(silentMs))
+      const silentMs = clock.now() - this.#answeredMs
+      if (silentMs >= this.#timeoutMs) this.#listener.unreachable?.(unreachable(silentMs))
     } finally {
       if (id === undefined) this.#isOpening = false
     }
   }
 
-  #open(): Promise<number | Refusal> {
-    const { store, instance, timeoutMs } = this.#options
-    this.#openings += 1
-    return store.attempt.open({ instance, opening: this.#openings, timeoutMs, info: this.#info })
+  #opened({ id, timeoutMs }: OpenedSession): void {
+    this.#id = id
+    if (timeoutMs === this.#timeoutMs) return
+    this.#timeoutMs = timeoutMs
+    this.#renewLater()
   }
 
   #renewed(sentMs: number): void {
     this.#answeredMs = Math.max(this.#answeredMs, sentMs)
-    this.#validUntilMs = this.#answeredMs + timing.actsFor * this.#options.timeoutMs
+    this.#validUntilMs = this.#answeredMs + timing.actsFor * this.#timeoutMs
     this.#expireLater()
     if (this.isValid) this.#listener.renewed()
   }
@@ -147,7 +159,7 @@ export class Session {
 function lost(): CoordinationError {
   return new CoordinationError(
     'COORDINATION_SESSION_LOST',
-    'the session was not renewed in time; stop the work that holds its locks',
+    'the session was not renewed in time; stop the work that depends on it',
   )
 }
 

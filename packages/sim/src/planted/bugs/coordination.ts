@@ -49,8 +49,8 @@ export const coordinationBugs: readonly PlantedBug[] = [
       { file: 'records/session-commands.ts', find: 'at.up', replace: 'at.now' },
       {
         file: 'records/session-commands.ts',
-        find: 'heardMs ?? 0',
-        replace: 'heardMs ?? (atMs.set(id, up), up)',
+        find: 'atMs.get(id), up',
+        replace: 'atMs.get(id) ?? (atMs.set(id, up), up), up',
       },
     ],
   },
@@ -74,7 +74,7 @@ export const coordinationBugs: readonly PlantedBug[] = [
     package: 'coordination',
     edits: [
       {
-        file: 'records/session-commands.ts',
+        file: 'session/silence.ts',
         find: 'heardMs ?? 0',
         replace: 'heardMs ?? -timeoutMs / 2',
       },
