@@ -1,4 +1,4 @@
-import { errorCode } from '@quorate/base'
+import { errorCode, raceSignal } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { Retry, type RetryPolicy, type RetryPorts } from '../../problems/retry.ts'
 import type { TableHandler } from '../../state-machine/parts/table-handler.ts'
@@ -36,6 +36,8 @@ const maxLongPolls = 256
 const briefMs = 250
 /** Milliseconds between two questions for the voters during a session. One for each poll would double its cost. */
 const verifyMs = 60_000
+/** Milliseconds for which a new iteration waits for the node to acknowledge the end of the previous one. */
+const endMs = 500
 
 const unreachable: RetryPolicy = {
   code: 'STORE_UNREACHABLE',
@@ -71,6 +73,8 @@ export class ClientChanges {
   readonly #running = new Set<AbortController>()
   /** The node that has served last. */
   #place: string | undefined
+  /** Resolves when `#place` has responded to the end of the last iteration. */
+  #ending: Promise<void> | undefined
 
   constructor(ports: ClientChangesPorts) {
     this.#ports = ports
@@ -97,6 +101,18 @@ export class ClientChanges {
     }
   }
 
+  /** A caller that knows of a change which does not arrive iterates again. It then leaves a silent node without waiting for a poll. */
+  async #firstPlace(signal: AbortSignal): Promise<string> {
+    const { places, clock } = this.#ports
+    const place = this.#place ?? places[0]!
+    if (this.#ending === undefined) return place
+    const late = Promise.withResolvers<boolean>()
+    const cancel = clock.setTimer(endMs, () => late.resolve(true))
+    const isSilent = await raceSignal(Promise.race([this.#ending, late.promise]), signal).catch(() => false)
+    cancel()
+    return isSilent === true ? places[(places.indexOf(place) + 1) % places.length]! : place
+  }
+
   async *#follow(
     chosen: ChosenRows,
     from: number | undefined,
@@ -104,7 +120,7 @@ export class ClientChanges {
   ): AsyncGenerator<ClientChange<any>, void, undefined> {
     const { places, clock, timeoutMs } = this.#ports
     let after = from
-    let place = this.#place ?? places[0]!
+    let place = await this.#firstPlace(signal)
     let verifiedMs = -Infinity
     const session: RemoteSession = new RemoteSession({
       ...this.#ports,
@@ -116,7 +132,7 @@ export class ClientChanges {
         return this.#ports.ask(place, message, limitMs, verifies)
       },
     })
-    using _ = { [Symbol.dispose]: () => session.end() }
+    using _ = { [Symbol.dispose]: () => void (this.#ending = session.end()) }
     using retry = new Retry(this.#ports, unreachable)
     using waiting = new Retry(this.#ports, ahead)
     /** By node, the failures since the last success. */
@@ -133,8 +149,8 @@ export class ClientChanges {
         // After one loss the next session opens at once. After two in a row the client backs off.
         if (change === 'lost' && wasLost) throw new Error(`the node at ${place} does not keep a session`)
       } catch (error) {
-        session.end()
         if (signal.aborted) return
+        void session.end()
         assertPassing(error, failures.set(place, error), places)
         place = places[(places.indexOf(place) + 1) % places.length]!
         await (change === 'behind' ? waiting : retry).wait(error, signal)
@@ -142,6 +158,7 @@ export class ClientChanges {
       }
       if (change === 'lost' || wasOpen) wasLost = change === 'lost'
       if (change === 'lost' || signal.aborted) continue
+      if (this.#place !== place) this.#ending = undefined
       this.#place = place
       after = change.offset
       failures.clear()

@@ -75,14 +75,16 @@ export class RemoteSession {
     return 'lost'
   }
 
-  /** Tells the node, so that it responds to a waiting poll and releases a pinned state. */
-  end(): void {
+  /** Tells the node, so that it responds to a waiting poll and releases a pinned state. @returns when it has responded or failed */
+  async end(): Promise<void> {
     const { ask, timeoutMs, logger } = this.#options
     if (!this.isOpen) return
     const message = messageOf({ session: this.#id, waitMs: 0, poll: 0 })
     this.#id = 0
     // The session also ends when it is not polled.
-    ask(message, timeoutMs).catch((err: unknown) => logger.debug({ err }, 'cannot end a session of changes'))
+    await ask(message, timeoutMs).catch((err: unknown) =>
+      logger.debug({ err }, 'cannot end a session of changes'),
+    )
   }
 
   #poll(waitMs: number): Promise<ChangePage> {
