@@ -55,6 +55,9 @@ export class Member implements FleetMember {
   /** Resolves when a stopping member has nothing more to wait for from the leader. */
   readonly #released = Promise.withResolvers<void>()
   readonly #gone = new AbortController()
+  /** Ends the present change feed. */
+  #feed = new AbortController()
+  #reopenedAt: number | undefined
   #hasJoined = false
   /** The offset of the rows that this member has. */
   #applied = 0
@@ -141,6 +144,7 @@ export class Member implements FleetMember {
   /** Stops everything permanently. @returns the units whose work has not returned */
   #end(reason: CoordinationError): string[] {
     this.#gone.abort(reason)
+    this.#feed.abort(reason)
     void this.#runs.close(reason)
     this.#session.close()
     this.#requests.close()
@@ -148,8 +152,9 @@ export class Member implements FleetMember {
     return this.#runs.abandon()
   }
 
-  #told(session: number, state: MemberState): void {
+  #told(session: number, state: MemberState | 'behind'): void {
     if (state === 'gone') this.#session.over(session)
+    else if (state === 'behind') this.#reopenFeed()
     else if (state === 'online' && session === this.#session.id) this.#onlineIn = session
   }
 
@@ -186,14 +191,24 @@ export class Member implements FleetMember {
     this.#session.renew()
   }
 
+  /** The node that serves the feed may be silent, which the feed itself notices only after the session has expired. */
+  #reopenFeed(): void {
+    // Only once, so that a slow transfer can finish.
+    if (this.#reopenedAt === this.#applied) return
+    this.#reopenedAt = this.#applied
+    this.#feed.abort()
+  }
+
   async #follow(): Promise<void> {
     const { connection, clock } = this.#options
     const { signal } = this.#gone
     while (!signal.aborted) {
+      const feed = (this.#feed = new AbortController()).signal
       try {
-        for await (const change of connection.changes(signal)) this.#apply(change)
-        return this.#giveUp(new CoordinationError('COORDINATION_CLOSED', 'the store was closed'))
+        for await (const change of connection.changes(feed)) this.#apply(change)
+        if (!feed.aborted) this.#giveUp(new CoordinationError('COORDINATION_CLOSED', 'the store was closed'))
       } catch (error) {
+        if (storeEnded.has(errorCode(error))) return this.#giveUp(error)
         this.#failed(error)
         await sleep(clock, reopenMs, signal).catch(() => undefined)
       }
@@ -201,8 +216,8 @@ export class Member implements FleetMember {
   }
 
   #apply(change: OwnChange): void {
-    if (this.#gone.signal.aborted) return
     const { offset, member } = change
+    if (this.#gone.signal.aborted) return
     const { id } = this.#session
     this.#applied = offset
     if (id !== undefined && offset > id && (member?.session !== id || member.state === 'gone'))
@@ -213,8 +228,10 @@ export class Member implements FleetMember {
 
   #failed(error: unknown): void {
     if (this.#gone.signal.aborted) return
-    if (storeEnded.has(errorCode(error))) return this.#giveUp(error)
-    if (!this.#hasJoined && !isPassing(error)) return this.#giveUp(error)
+    const code = errorCode(error)
+    // Whether it is this member's own store that has closed or failed, only the change feed tells.
+    const isLasting = !this.#hasJoined && !isPassing(error) && !storeEnded.has(code)
+    if (isLasting || code === 'STORE_MOVED') return this.#giveUp(error)
     this.#options.logger.warn(
       { code: 'COORDINATION_REQUEST_FAILED', err: error },
       'a request of the member failed, and is retried',

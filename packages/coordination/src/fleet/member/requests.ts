@@ -17,7 +17,7 @@ export interface MemberRequestsOptions {
   readonly info: unknown
   /** What the next heartbeat says. */
   readonly progress: () => { readonly applied: number; readonly isStopping: boolean }
-  readonly onState: (session: number, state: MemberState) => void
+  readonly onState: (session: number, state: MemberState | 'behind') => void
   readonly onOver: (session: number) => void
   /** A request failed. It is sent again with the next heartbeat. */
   readonly onError: (error: unknown) => void
@@ -62,9 +62,9 @@ export class MemberRequests implements SessionRequests {
     this.#turn.touch()
     const answer = await this.#reporting(attempt.heartbeat({ member, secret, session, ...progress() }))
     if (answer instanceof Refusal) return answer
+    onState(session, answer)
     // One such heartbeat is normal. If it lasts, the session expires, and that is reported.
     if (answer === 'behind') throw new Error('the member has not received its latest changes')
-    onState(session, answer)
     return answer
   }
 
