@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import {
   childLogger,
   type Clock,
@@ -110,7 +110,8 @@ export async function joinFleet(
   const member = new Member({
     connection: connect(store as FleetStore, name, id),
     id,
-    secret: options.random === undefined ? randomUUID() : randomId(random),
+    // As for a login's nonce, the system's default source could be predicted.
+    secret: options.random === undefined ? randomBytes(16).toString('hex') : randomId(random),
     info: copyOf(info),
     work,
     closeTimeoutMs,
@@ -135,6 +136,7 @@ function copyOf(info: unknown): unknown {
 function detailedWarnings(): Logger {
   const warnings = warningLogger([
     'COORDINATION_CLOSED',
+    'COORDINATION_LEADER_UNSTABLE',
     'COORDINATION_REQUEST_FAILED',
     'COORDINATION_SESSION_LOST',
     'COORDINATION_WORK_FAILED',

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { silentLogger } from '@quorate/base'
+import { isInstance, silentLogger } from '@quorate/base'
 import { manualClock, seededRandom } from '@quorate/base/testing'
 import { openMemoryLog } from '@quorate/log/memory'
 import { type Complete, type Definition, localOrdering, openStore, type Store } from '@quorate/store'
@@ -53,7 +53,7 @@ export async function testFleet<D extends Definition, Name extends FleetName<D>>
   const errors: Error[] = []
   const error = (fields: object, message: string): void => {
     const { err } = fields as { readonly err?: unknown }
-    errors.push(err instanceof Error ? err : new Error(message))
+    errors.push(isInstance(err, Error) ? err : new Error(message))
   }
   const logger = { ...silentLogger, error }
   const store = await clock.settle(

@@ -18,13 +18,20 @@ async function open(t: Test, definition = manual) {
   t.teardown(() => store.close())
   const recorded = recorder()
   const join = async (id: string, work?: JoinFleetOptions['work'], more = {}) => {
-    const link = { isCut: false, delayMs: 0, feed: undefined as PromiseWithResolvers<void> | undefined }
+    const link = {
+      isCut: false,
+      isLeaderNew: false,
+      delayMs: 0,
+      feed: undefined as PromiseWithResolvers<void> | undefined,
+    }
     const workers = new Proxy(store.attempt.workers as Record<string, (input: object) => unknown>, {
       get: (commands, name: string) => async (input: object) => {
         if (link.isCut) throw new StoreError('STORE_NO_LEADER', 'no leader')
         const answer = await commands[name]!(input)
         if (link.delayMs > 0) await sleep(clock, link.delayMs)
-        return answer
+        return link.isLeaderNew && name === 'heartbeat'
+          ? { ...(answer as object), isLeaderNew: true }
+          : answer
       },
     })
     const seen = {
@@ -193,7 +200,7 @@ t.test('close moves the work first, and the last member does not wait', async (t
   t.equal(a.state, 'stopping')
   await clock.settle(closing, 500)
   t.same([a.state, active(), ids()], ['gone', ['x@b', 'y@b'], ['b']])
-  await clock.settle(b[Symbol.asyncDispose](), 500)
+  await clock.settle(b.close(), 500)
   t.same([active(), ids(), warnings], [[], [], []])
   await store.close()
   t.equal(clock.pendingTimers, 0)
@@ -243,6 +250,16 @@ t.test('a member whose store closes stops its work and is gone', async (t) => {
   await t.rejects(join('b'), { code: /_CLOSED$/ })
 })
 
+t.test('a member reports leaders that are too brief to end a session', async (t) => {
+  const { clock, join, warnings } = await open(t)
+  const a = await join('a')
+  await clock.advance(25_000)
+  t.same(warnings, [])
+  a.link.isLeaderNew = true
+  await clock.advance(21_000)
+  t.same(warnings, ['COORDINATION_LEADER_UNSTABLE'])
+})
+
 t.test('a join that fails leaves no member', async (t) => {
   const { store, join, ids, clock } = await open(t)
   const work = () => undefined
@@ -253,7 +270,7 @@ t.test('a join that fails leaves no member', async (t) => {
   })
   await t.rejects(join('a', work, { sessionTimeoutMs: 5 }), TypeError)
   await t.rejects(join('a', work, { work: 5 }), TypeError)
-  await t.rejects(joinFleet(store, 'move' as never, { work }), /no fleet 'move'/)
+  await t.rejects(joinFleet(store, 'move' as 'workers', { work }), /no fleet 'move'/)
   await t.rejects(join('a', work, { signal: AbortSignal.abort(new Error('enough')) }), /enough/)
   await clock.advance(0)
   t.same(ids(), [])

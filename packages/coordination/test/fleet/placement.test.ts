@@ -183,10 +183,8 @@ t.test('mistakes in a definition are reported', async (t) => {
   t.throws(() => fleet(1, {}, { sessionTimeoutMs: 5 }), TypeError)
   t.throws(() => workers.onChange({}, () => undefined), /including this fleet/)
   t.throws(() => placeEvenly({} as never), /tx\.workers/)
-  await using two = await testFleet(
-    { ...even, other: workers.onChange({ workers }, () => undefined) },
-    'workers',
-  )
+  const other = workers.onChange({ workers }, () => undefined)
+  await using two = await testFleet({ ...even, other }, 'workers')
   await t.rejects(two.advance(), /only one/)
   const slow = workers.onChange({ workers }, (async () => undefined) as never)
   await using awaiting = await testFleet({ workers, slow }, 'workers')

@@ -77,6 +77,11 @@ export class Member implements FleetMember {
       member: options.id,
       progress: () => ({ applied: this.#applied, isStopping: this.#isStopping }),
       onState: (session, state) => this.#told(session, state),
+      onUnstable: () =>
+        options.logger.warn(
+          { code: 'COORDINATION_LEADER_UNSTABLE' },
+          'the leader changes so often that the sessions of lost members do not end; on PostgreSQL or etcd, give every process `listen`',
+        ),
       onOver: (session) => this.#session.over(session),
       onError: (error) => this.#failed(error),
     })

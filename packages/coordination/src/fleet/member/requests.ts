@@ -18,10 +18,15 @@ export interface MemberRequestsOptions {
   /** What the next heartbeat says. */
   readonly progress: () => { readonly applied: number; readonly isStopping: boolean }
   readonly onState: (session: number, state: MemberState | 'behind') => void
+  /** No leader has lasted long enough to end a session. */
+  readonly onUnstable: () => void
   readonly onOver: (session: number) => void
   /** A request failed. It is sent again with the next heartbeat. */
   readonly onError: (error: unknown) => void
 }
+
+/** The heartbeats in a row, each answered by a leader within its grace period, after which that is reported. */
+const maxNewLeaders = 10
 
 /** The requests of one member to the leader. */
 export class MemberRequests implements SessionRequests {
@@ -32,6 +37,7 @@ export class MemberRequests implements SessionRequests {
   #pending: { readonly session: number; readonly outcomes: Outcome[] } | undefined
   #isReporting = false
   #refusedSinceMs: number | undefined
+  #newLeaders = 0
 
   constructor(options: MemberRequestsOptions) {
     this.#options = options
@@ -62,9 +68,11 @@ export class MemberRequests implements SessionRequests {
     this.#turn.touch()
     const answer = await this.#reporting(attempt.heartbeat({ member, secret, session, ...progress() }))
     if (answer instanceof Refusal) return answer
-    onState(session, answer)
+    this.#newLeaders = answer.isLeaderNew ? this.#newLeaders + 1 : 0
+    if (this.#newLeaders >= maxNewLeaders) this.#options.onUnstable()
+    onState(session, answer.state)
     // One such heartbeat is normal. If it lasts, the session expires, and that is reported.
-    if (answer === 'behind') throw new Error('the member has not received its latest changes')
+    if (answer.state === 'behind') throw new Error('the member has not received its latest changes')
     return answer
   }
 

@@ -1,5 +1,13 @@
 import { inspect } from 'node:util'
-import { backoffMs, type Cancel, type Clock, type Logger, type Random, sleep } from '@quorate/base'
+import {
+  backoffMs,
+  type Cancel,
+  type Clock,
+  isInstance,
+  type Logger,
+  type Random,
+  sleep,
+} from '@quorate/base'
 import { CoordinationError } from '../../errors.ts'
 import { checkedSignal, type Hold } from '../../locks/hold.ts'
 import type { Session } from '../../session/session.ts'
@@ -180,7 +188,7 @@ export class Runs {
 
 /** Describes anything that user code can throw. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error && typeof error.message === 'string' ? error.message : inspect(error)
+  return isInstance(error, Error) && typeof error.message === 'string' ? error.message : inspect(error)
 }
 
 function revoked(unit: string): CoordinationError {
@@ -189,5 +197,5 @@ function revoked(unit: string): CoordinationError {
 }
 
 function isAbort(error: unknown, signal: AbortSignal): boolean {
-  return error === signal.reason || (error instanceof Error && error.name === 'AbortError')
+  return error === signal.reason || (isInstance(error, Error) && error.name === 'AbortError')
 }

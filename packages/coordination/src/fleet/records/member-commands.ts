@@ -4,7 +4,7 @@ import { command, type CommandAt, refuse } from '@quorate/store'
 import { z } from 'zod'
 import { checkId, limits } from '../limits.ts'
 import { hasSession, type Moment, release, requestPlacement } from './hand-over.ts'
-import { leaveIfDrained } from './sweep.ts'
+import { graceMs, leaveIfDrained } from './sweep.ts'
 import type { MemberRow, Parts, Records } from './tables.ts'
 
 /** Every request names its member, so that an authorization can restrict a principal to its own ids. */
@@ -52,7 +52,7 @@ export function memberCommands(parts: Parts, info: z.ZodUnknown, timeoutMs: numb
   /**
    * Renews a session, and returns the member's state. It writes only if that changes. `applied` is the offset of the member's rows.
    *
-   * A heartbeat does not count, and returns `behind`, if the member lacks a change that was already made at its previous one.
+   * A heartbeat does not count, and the state is `behind`, if the member lacks a change that was already made at its previous one.
    * Otherwise a member that receives no changes would keep its units forever.
    */
   const heartbeat = command(
@@ -75,8 +75,9 @@ export function memberCommands(parts: Parts, info: z.ZodUnknown, timeoutMs: numb
         tx.members.patch(id, { state: next })
         requestPlacement(tx)
       }
-      if (next === 'stopping' && leaveIfDrained(tx, member)) return 'gone'
-      return counts ? next : 'behind'
+      const isGone = next === 'stopping' && leaveIfDrained(tx, member)
+      const isLeaderNew = at.up < graceMs(member)
+      return { state: isGone ? 'gone' : counts ? next : 'behind', isLeaderNew } as const
     },
     // A member counts from when it sent the request.
     { answerDelayMs: 100, withFetch: true },

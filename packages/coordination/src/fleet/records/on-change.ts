@@ -1,3 +1,4 @@
+import { isInstance } from '@quorate/base'
 import { Again, command, type Command, type CommandAt, type Synchronous, type Uses } from '@quorate/store'
 import { limits } from '../limits.ts'
 import { hasSession, type Moment, requestPlacement } from './hand-over.ts'
@@ -46,7 +47,7 @@ export function onChangeCommand<U extends Uses>(
       const result: unknown = place(outer as never, takeChange(tx, at) as FleetChange<never>, at)
       if (result instanceof Again) requestPlacement(tx)
       // The store fails a command that returns a promise, or that does not return its refusal. Both become a problem.
-      return result instanceof Promise ? (result as never) : undefined
+      return isInstance(result, Promise) ? (result as never) : undefined
     },
     { every: checkEveryMs },
   )

@@ -30,6 +30,11 @@ export function sweepCommand(parts: Parts, timeoutMs: number) {
   )
 }
 
+/** How long a new leader waits for a member's next heartbeat. Prompting it, as for locks, would wake every client. */
+export function graceMs({ timeoutMs }: MemberRow): number {
+  return timing.notedAfter * timeoutMs
+}
+
 /** Removes a stopping member if it has no unit. @returns whether it did */
 export function leaveIfDrained(tx: Records, member: MemberRow): boolean {
   const { id, session } = member
@@ -61,10 +66,9 @@ function waitAfterRestore(tx: Records, timeoutMs: number, { restoredAt, up }: Co
 
 /** Records the missed time of a session that is not overdue yet. */
 function isOverdue(tx: Records, member: MemberRow, { up }: CommandAt): boolean {
-  const { id, session, timeoutMs } = member
+  const { id, session } = member
   const { heardMs } = tx.leader
-  // A new leader does not prompt members, which would wake every client. It waits for their next heartbeats.
-  const verdict = judgeSilence(member, heardMs.get(session), up, timing.notedAfter * timeoutMs)
+  const verdict = judgeSilence(member, heardMs.get(session), up, graceMs(member))
   if (verdict === undefined) return false
   if (verdict.isOver) return true
   tx.members.patch(id, { silentMs: verdict.silentMs })
