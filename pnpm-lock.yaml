@@ -346,6 +346,22 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
 
+  examples/control-plane:
+    dependencies:
+      '@quorate/coordination':
+        specifier: workspace:^
+        version: link:../../packages/coordination
+      '@quorate/store':
+        specifier: workspace:^
+        version: link:../../packages/store
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@quorate/base':
+        specifier: workspace:^
+        version: link:../../packages/base
+
   examples/cron:
     dependencies:
       '@quorate/coordination':
