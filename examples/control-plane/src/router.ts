@@ -22,9 +22,10 @@ async function handle({ method, url = '/' }: IncomingMessage): Promise<[status: 
   return response && response.ok ? [200, await response.text()] : [503, 'the shard is moving; retry']
 }
 
-const server = createServer(async (request, response) => {
-  const [status, body] = await handle(request).catch((error: Error) => [503, error.message] as const)
-  response.writeHead(status, { 'content-type': 'text/plain' }).end(`${body}\n`)
+const server = createServer((request, response) => {
+  void handle(request)
+    .catch((error: Error) => [503, error.message] as const)
+    .then(([status, body]) => response.writeHead(status, { 'content-type': 'text/plain' }).end(`${body}\n`))
 })
 
 let isListening = false

@@ -24,8 +24,8 @@ async function open(t: Test, definition = manual) {
       delayMs: 0,
       feed: undefined as PromiseWithResolvers<void> | undefined,
     }
-    const workers = new Proxy(store.attempt.workers as Record<string, (input: object) => unknown>, {
-      get: (commands, name: string) => async (input: object) => {
+    const workers = new Proxy(store.attempt.workers, {
+      get: (commands: Record<string, (input: object) => unknown>, name: string) => async (input: object) => {
         if (link.isCut) throw new StoreError('STORE_NO_LEADER', 'no leader')
         const answer = await commands[name]!(input)
         if (link.delayMs > 0) await sleep(clock, link.delayMs)

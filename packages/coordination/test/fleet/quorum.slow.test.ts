@@ -142,7 +142,10 @@ t.test('a member needs rights to its own id only, and no other principal can use
   await t.rejects(joinFleet(ann, 'workers', options('bob')), { code: 'STORE_NOT_AUTHORIZED' })
 
   const commands = (principal: string) =>
-    leader.onBehalfOf({ principal, remoteAddress: 'test' }).attempt.workers as Record<string, any>
+    leader.onBehalfOf({ principal, remoteAddress: 'test' }).attempt.workers as Record<
+      'join' | 'heartbeat',
+      (input: object) => Promise<{ id: number }>
+    >
   const request = { member: 'cy', secret: 's', applied: 1e9, isStopping: false }
   const { id: session } = await commands('User:one').join({ member: 'cy', secret: 's', info: {} })
   t.match(await commands('User:two').heartbeat({ ...request, session }), { code: 'session-over' })

@@ -80,26 +80,26 @@ export function placeEvenly(fleet: FleetTx): void {
     .filter((member) => isOnline(member, at))
     .map(({ id }) => ({ id, units: tx.loads.get(id)?.units ?? 0 }))
   const due: UnitRow[] = []
-  let movesLeft: number = limits.unitsPerStep
+  const most = limits.unitsPerStep
   for (const { id, state } of members)
-    if (state === 'stopping') due.push(...first(tx.units.where({ target: id }), movesLeft - due.length))
-  if (loads.length > 0) due.push(...first(unplacedUnits(tx), movesLeft - due.length))
+    if (state === 'stopping') due.push(...first(tx.units.where({ target: id }), most - due.length))
+  if (loads.length > 0) due.push(...first(unplacedUnits(tx), most - due.length))
   const leastLoaded = () => loads.reduce((least, load) => (load.units < least.units ? load : least))
   const move = (unit: UnitRow): void => {
     const to = loads.length === 0 ? undefined : leastLoaded()
     retarget(tx, unit, to?.id, at)
     if (to !== undefined) to.units += 1
-    movesLeft -= 1
   }
   due.forEach(move)
-  while (movesLeft > 0 && loads.length > 1) {
-    const from = loads.reduce((most, load) => (load.units > most.units ? load : most))
-    if (from.units - leastLoaded().units <= 1) break
+  for (let moves = due.length; moves < most; moves++) {
+    if (loads.length < 2) return
+    const from = loads.reduce((top, load) => (load.units > top.units ? load : top))
+    if (from.units - leastLoaded().units <= 1) return
     const [unit] = tx.units.where({ target: from.id })
     move(unit as UnitRow)
     from.units -= 1
   }
-  if (movesLeft === 0) requestPlacement(tx)
+  requestPlacement(tx)
 }
 
 /** The units that are assigned to no member, by id. */
