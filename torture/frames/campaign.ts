@@ -172,7 +172,7 @@ async function honestFrames(address: string): Promise<readonly Uint8Array[]> {
 }
 
 /** A transport that shows what goes through it. */
-function observed(): { transport: Transport; frames: Uint8Array[]; connected: () => Connection } {
+export function observed(): { transport: Transport; frames: Uint8Array[]; connected: () => Connection } {
   const inner = tcp()
   const frames: Uint8Array[] = []
   let last: Connection | undefined
@@ -202,7 +202,7 @@ function observed(): { transport: Transport; frames: Uint8Array[]; connected: ()
 }
 
 /** Sends `count` frames, some at a time, over one connection after the other. */
-async function send(
+export async function send(
   open: () => Promise<Connection>,
   count: number,
   make: (number: number) => Uint8Array,

@@ -284,7 +284,7 @@ const reference = [
     '| --- | --- |',
     '| The status, the metrics, and the lists of tables and consumers | describe on the cluster. The message of a problem can quote an error of the application |',
     '| Events | `eventNeeds`; refused by default |',
-    '| Rows | `rowNeeds`; refused by default |',
+    "| Rows, also for a client's `changes` | `rowNeeds`; refused by default |",
     '| Changing a consumer, and the message of its last failure | `consumerNeeds`; by default clusterAction on the cluster. A change writes an audit line |',
     '| A backup | clusterAction on the cluster |',
     '| A purge, and changing the members | alter on the cluster |',

@@ -125,7 +125,8 @@ export function builtInRequests(
     needs: ({ input }, needs) =>
       changes
         .selectedBy(input, needs.principal)
-        .flatMap(({ table, prefix }) => needs.ofRows({ table: table.slot.name, prefix })),
+        // The spread throws for a promise, which `flatMap` would take for one permission.
+        .flatMap(({ table, prefix }) => [...needs.ofRows({ table: table.slot.name, prefix })]),
     serve: (request, asker, { pageBytes }) =>
       changes.serve({
         input: request.input,

@@ -82,6 +82,7 @@ const reference = [
   'The requests between the nodes of a store and from their clients, carried by [`@quorate/transport`](../../packages/transport/README.md#the-rpc-layer). Generated from the schemas by `REWRITE=1 node packages/store/test/reference/rpc.test.ts`.',
   'Each request uses the highest version that both sides support. Unknown fields are ignored. The requests to brokers (1030 to 1035 and 1040 to 1043) are in [Broker formats](../formats/broker.md).',
   ...apis.map(section),
+  "A client's `changes` is the read [`.changes`](../formats/store-messages.md#changes) inside Execute, with a version of its own.",
 ].join('\n\n')
 
 t.test('the reference has every field of every request, as the schemas have it', async (t) => {

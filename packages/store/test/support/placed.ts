@@ -1,5 +1,18 @@
+import { closers, silentLogger } from '@quorate/base'
+import { freeAddress } from '@quorate/base/testing'
+import type { Test } from 'tap'
 import { z } from 'zod'
-import { command, scope, table } from '../../src/index.ts'
+import {
+  command,
+  connectStore,
+  openStore,
+  scope,
+  type Store,
+  type StoreClient,
+  table,
+} from '../../src/index.ts'
+import type { Any } from '../../src/schema/definition/any.ts'
+import type { Complete, Definition } from '../../src/schema/definition/parts.ts'
 
 const shards = table(1, { id: z.int(), owner: z.string() }, { key: 'id' })
 const fields = { worker: z.string(), unit: z.int(), note: z.string() }
@@ -33,4 +46,25 @@ export function reading<Value>(values: AsyncIterable<Value>): () => Promise<Valu
     if (next.done === true) throw new Error('the iteration has ended')
     return next.value
   }
+}
+
+/** Opens a single node with a listener, and a client of it. */
+export async function served<D extends Definition>(
+  t: Test,
+  definition: D & Complete<D>,
+  options: object = {},
+) {
+  // Registered first, so that they close before their directory is removed.
+  t.teardown(() => opened.closeAll())
+  const opened = closers()
+  const path = t.testdir()
+  const listen = await freeAddress()
+  const open = async (current: Any, more: object = {}): Promise<Any> => {
+    const common = { path: `${path}/store`, clientListeners: [{ listen }], logger: silentLogger }
+    return opened.add(await openStore(current, { ...common, commandTimeoutMs: 30_000, ...options, ...more }))
+  }
+  const connect = <C extends Definition>(own: C & Complete<C>, more: object = {}): StoreClient<C> =>
+    opened.add(connectStore<C>(own, { peers: [listen], logger: silentLogger, ...more }))
+  const store: Store<D> = await open(definition)
+  return { path, listen, store, open, connect, client: connect<D>(definition) }
 }

@@ -1,4 +1,4 @@
-import { type Clock, limitRepeats, type Logger, type NewestValue, type Random } from '@quorate/base'
+import { type Clock, limitRepeats, type Logger, type Random, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { finalBatch } from '../../protocol/batch-codec.ts'
 import {
@@ -16,6 +16,7 @@ import { RowSelection, type TablePrefix } from '../../state-machine/parts/row-se
 import type { TableHandler } from '../../state-machine/parts/table-handler.ts'
 import { ReadPace } from '../events/read-pace.ts'
 import type { Replica } from '../replica/replica.ts'
+import type { PublishedState } from '../watch/published-state.ts'
 import { ChangePages } from './change-pages.ts'
 import type { ChangeSession } from './change-session.ts'
 import { type ChangeLimits, ChangeSessions, defaultChangeLimits } from './change-sessions.ts'
@@ -25,13 +26,14 @@ import { RecentChanges } from './recent-changes.ts'
 export interface ChangeServerOptions {
   readonly engine: Pick<Machine, 'tables'>
   readonly replica: Pick<Replica, 'folded' | 'history'>
-  readonly published: { readonly newest: NewestValue<State>; stateAt(offset: number): State | undefined }
+  readonly published: Pick<PublishedState<any>, 'stateAt'>
   readonly barrier: () => Promise<unknown>
   /** Why the store has ended, if it has. */
   readonly ended: () => Error | undefined
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
+  /** @default defaultChangeLimits */
   readonly changeLimits?: Partial<ChangeLimits>
 }
 
@@ -47,6 +49,7 @@ export interface ChangeCall {
 
 /** The most milliseconds that a request may ask to wait. */
 const maxWaitMs = 30_000
+const reachPollMs = 100
 
 /**
  * Serves `changes` to clients. A client opens a session with its selection and its last offset, and then polls it. The session
@@ -132,9 +135,10 @@ export class ChangeServer {
   ): Promise<ChangeSession | undefined> {
     const { after } = request
     const selection = new RowSelection(this.#prefixesOf(request))
+    using _ = this.#sessions.reserve(selection)
     await this.#confirm()
     await this.#reach(after ?? 0, waitMs)
-    return this.#recent.settled((state) => {
+    return await this.#recent.settled((state) => {
       if (this.#options.ended() !== undefined || state.offset < (after ?? 0)) return undefined
       const session = this.#sessions.open(selection, principal, state)
       const changed = after === undefined ? undefined : this.#recent.since(selection.tables, after, state)
@@ -181,7 +185,7 @@ export class ChangeServer {
       // Half, so that the last row rarely needs a second slice.
       const page = pages.next(pageBytes / 2)
       work = page.work + session.selection.given.length
-      if (!page.hasMore) session.pages = undefined
+      if (!page.hasMore) session.finish()
       this.#sessions.responded(session)
       return answered({ ...page, session: session.id })
     } finally {
@@ -195,14 +199,12 @@ export class ChangeServer {
     this.#confirmedMs = Math.max(this.#confirmedMs, beganMs)
   }
 
-  /** Resolves when this node has reached `offset`, or after `waitMs`. */
+  /** Resolves when this node has reached `offset`, or after `waitMs`. It polls, so that a client with a wrong offset costs a commit nothing. */
   async #reach(offset: number, waitMs: number): Promise<void> {
-    const { published, clock } = this.#options
-    if (published.newest.current.offset >= offset) return
-    const late = new AbortController()
-    const cancel = clock.setTimer(waitMs, () => late.abort())
-    for await (const state of published.newest.read(late.signal)) if (state.offset >= offset) break
-    cancel()
+    const { replica, clock, ended } = this.#options
+    const dueMs = clock.now() + waitMs
+    while (replica.folded.state.offset < offset && clock.now() < dueMs && ended() === undefined)
+      await sleep(clock, reachPollMs)
   }
 
   #prefixesOf({ selections }: OpenRequest): TablePrefix[] {

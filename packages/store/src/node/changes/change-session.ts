@@ -33,6 +33,8 @@ export class ChangeSession implements Watcher {
   /** By id; undefined if they were too many. */
   #pending: Map<string, RecentKey> | undefined = new Map()
   #pendingBytes = 0
+  /** The memory of the keys in `pages`. */
+  #sendingBytes = 0
   #wake: (() => void) | undefined
 
   constructor(options: ChangeSessionOptions) {
@@ -53,14 +55,23 @@ export class ChangeSession implements Watcher {
     this.#pending.set(key.id, key)
     this.#pendingBytes += key.bytes
     this.#options.onResized(key.bytes)
-    if (this.#pendingBytes > this.#options.maxPendingBytes) this.#restart(undefined)
+    if (this.#pendingBytes > this.#options.maxPendingBytes) this.#dropPending()
     this.wake()
   }
 
   /** Begins the change that leads to `state`, up to which the session has got the keys. */
   begin(state: State): void {
     this.pages = new ChangePages(state, this.selection, this.#pending && [this.#pending.values()])
-    this.#restart(new Map())
+    this.#sendingBytes = this.#pendingBytes
+    this.#pending = new Map()
+    this.#pendingBytes = 0
+  }
+
+  /** Releases the change in `pages`, and its state. */
+  finish(): void {
+    this.#options.onResized(-this.#sendingBytes)
+    this.#sendingBytes = 0
+    this.pages = undefined
   }
 
   /** Resolves when a key is added, after `waitMs`, or on {@link wake}. */
@@ -79,15 +90,14 @@ export class ChangeSession implements Watcher {
 
   /** Releases its memory. */
   end(): void {
-    this.pages = undefined
-    this.#restart(undefined)
+    this.finish()
+    this.#dropPending()
     this.wake()
   }
 
-  #restart(pending: Map<string, RecentKey> | undefined): void {
-    const bytes = this.#pendingBytes
-    this.#pending = pending
+  #dropPending(): void {
+    this.#options.onResized(-this.#pendingBytes)
+    this.#pending = undefined
     this.#pendingBytes = 0
-    this.#options.onResized(-bytes)
   }
 }

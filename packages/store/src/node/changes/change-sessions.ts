@@ -40,6 +40,10 @@ export interface ChangeSessionsOptions {
 }
 
 const sweepMs = 10_000
+/** A table is followed for this many sweeps after its last session, so that a client that restarts gets a delta. */
+const lingerSweeps = 6
+/** Milliseconds without a request after which a session gives up its pin to one that needs it. */
+const stalledMs = 5_000
 const sessionOverheadBytes = 2_048
 const prefixOverheadBytes = 512
 
@@ -51,6 +55,7 @@ export class ChangeSessions {
   /** With the time at which each has pinned its state. */
   readonly #pins = new Map<ChangeSession, number>()
   #bytes = 0
+  #reservedBytes = 0
   #cancelSweep: Cancel | undefined
 
   constructor(options: ChangeSessionsOptions) {
@@ -65,6 +70,15 @@ export class ChangeSessions {
 
   has(session: ChangeSession): boolean {
     return this.#sessions.get(session.id) === session
+  }
+
+  /** Counts a request that waits to open a session. These may take a quarter of the sessions' memory. @throws STORE_OVERLOADED */
+  reserve(selection: RowSelection): Disposable {
+    const bytes = bytesOf(selection)
+    if (this.#reservedBytes + bytes > this.#options.limits.maxSessionsBytes / 4)
+      throw overloaded('has too many requests that wait for a session')
+    this.#reservedBytes += bytes
+    return { [Symbol.dispose]: () => void (this.#reservedBytes -= bytes) }
   }
 
   /** Opens a session that gets the keys which change after `state`. Call it inside `RecentChanges.settled`. */
@@ -101,14 +115,18 @@ export class ChangeSessions {
   /** The node responds to `session`. @throws STORE_OVERLOADED if it has more pages, and no pin is free */
   responded(session: ChangeSession): void {
     const { clock, limits } = this.#options
-    session.idleSinceMs = clock.now()
+    const nowMs = clock.now()
+    session.idleSinceMs = nowMs
     if (session.pages === undefined) this.#pins.delete(session)
-    else if (this.#pins.has(session)) return
-    else if (this.#pins.size < limits.maxPins) this.#pins.set(session, clock.now())
-    else {
-      const message = `changes: this node is already sending ${limits.maxPins} large changes; retry later`
-      throw new StoreError('STORE_OVERLOADED', message)
+    if (session.pages === undefined || this.#pins.has(session)) return
+    if (this.#pins.size >= limits.maxPins) {
+      const stalled = [...this.#pins.keys()].find(
+        ({ idleSinceMs = nowMs }) => nowMs - idleSinceMs >= stalledMs,
+      )
+      if (stalled === undefined) throw overloaded(`is already sending ${limits.maxPins} large changes`)
+      this.end(stalled)
     }
+    this.#pins.set(session, nowMs)
   }
 
   end(session: ChangeSession): void {
@@ -141,8 +159,7 @@ export class ChangeSessions {
   #sweep(): void {
     const { clock, limits, recent } = this.#options
     const nowMs = clock.now()
-    // First, so that the client of a session that ends now can still resume.
-    recent.dropUnwatched()
+    recent.dropUnwatched(lingerSweeps)
     for (const session of this.#sessions.values())
       if (nowMs - (session.idleSinceMs ?? nowMs) >= limits.maxIdleMs) this.end(session)
     for (const [session, sinceMs] of this.#pins) if (nowMs - sinceMs >= limits.maxPinMs) this.end(session)
@@ -154,4 +171,8 @@ function bytesOf({ given }: RowSelection): number {
   let bytes = sessionOverheadBytes
   for (const { prefix } of given) bytes += prefixOverheadBytes + 4 * String(prefix).length
   return bytes
+}
+
+function overloaded(why: string): StoreError {
+  return new StoreError('STORE_OVERLOADED', `changes: this node ${why}; retry later`)
 }

@@ -40,6 +40,8 @@ interface Journal {
   keys: RecentKey[]
   bytes: number
   watchers: number
+  /** The calls of `dropUnwatched` since it last got a watcher, at which it had none. */
+  idleRounds: number
 }
 
 /** A state to compare with the one before it, or a function that waits for the states before it. */
@@ -121,8 +123,15 @@ export class RecentChanges {
     const { tables, disjoint } = watcher.selection
     this.#head = state
     for (const table of tables) {
-      const journal = this.#journals.get(table) ?? { start: state.offset, keys: [], bytes: 0, watchers: 0 }
+      const journal = this.#journals.get(table) ?? {
+        start: state.offset,
+        keys: [],
+        bytes: 0,
+        watchers: 0,
+        idleRounds: 0,
+      }
       journal.watchers += 1
+      journal.idleRounds = 0
       this.#journals.set(table, journal)
     }
     for (const id of disjoint.keys())
@@ -139,9 +148,10 @@ export class RecentChanges {
     }
   }
 
-  /** Stops following the tables without a watcher. */
-  dropUnwatched(): void {
-    for (const [table, { watchers }] of this.#journals) if (watchers === 0) this.#journals.delete(table)
+  /** Stops following the tables that have had no watcher at more than `rounds` calls in a row. */
+  dropUnwatched(rounds: number): void {
+    for (const [table, journal] of this.#journals)
+      if (journal.watchers === 0 && ++journal.idleRounds > rounds) this.#journals.delete(table)
     if (this.#journals.size === 0) this.clear()
   }
 

@@ -6,8 +6,9 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
 import { NodeConnections } from '../../../src/api/client/node-connections.ts'
-import { command, event, openStore } from '../../../src/index.ts'
+import { command, event, openStore, table } from '../../../src/index.ts'
 import { encodeAnnouncement } from '../../../src/protocol/announcements.ts'
+import { encodeChangesRequest } from '../../../src/protocol/change-messages.ts'
 import { encodePageRequest } from '../../../src/protocol/history/pages.ts'
 import { encodePurgeMessage } from '../../../src/protocol/history/purge-messages.ts'
 import { everything } from '../../../src/protocol/history/query.ts'
@@ -24,7 +25,8 @@ import { encodeResult } from '../../../src/state-machine/commands/result.ts'
 import { engineOf } from '../../../src/state-machine/engine.ts'
 
 const Noted = event(1, { text: z.string() })
-const definition = { Noted, note: command({ Noted }, Noted.fields, (tx, input) => tx.Noted(input)) }
+const notes = table(2, Noted.fields, { key: 'text' })
+const definition = { Noted, notes, note: command({ Noted }, Noted.fields, (tx, input) => tx.Noted(input)) }
 const engine = engineOf(definition)
 const some = () => [{ operation: 'use', resourceType: 'thing', resourceName: 'any' }]
 const granted = new Set()
@@ -78,6 +80,7 @@ const inspections: Any[] = [
   { kind: 'end-backup', id: 'a' },
 ]
 const reads = {
+  '.changes': [encodeChangesRequest({ session: 0, waitMs: 0, after: undefined, selections: [['2', []]] })],
   '.events': pages,
   '.schema': pages,
   '.inspect': inspections.map(encodeInspection),
