@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { silentLogger } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
-import { connectStore } from '@quorate/store'
+import { connectStore, type TableSelection } from '@quorate/store'
 import { ask, nextMessage, startChild, startProxy } from '@quorate/testkit'
 import { tcp } from '@quorate/transport-tcp'
 import { observed, send } from '../frames/campaign.ts'
@@ -83,7 +83,7 @@ async function honestFrames(address: string): Promise<Record<'opens' | 'all', re
   await using client = connectStore(definition, { peers: [address], transport })
   const many = Array.from({ length: 200 }, (_, unit) => ({ table: 'units', prefix: ['a', unit] }) as const)
   for (const options of [{ tables: ['units'] }, { tables: [many[0]!], after: 1 }, { tables: many }] as const)
-    for await (const _ of client.changes(options)) break
+    for await (const _ of client.changes<TableSelection<typeof definition>>(options)) break
   const all = frames.filter((frame) => Buffer.from(frame).includes('.changes'))
-  return { all, opens: all.filter((frame) => Buffer.from(frame).includes('[["1",')).reverse() }
+  return { all, opens: all.filter((frame) => Buffer.from(frame).includes('[["1",')).toReversed() }
 }

@@ -122,11 +122,13 @@ export function builtInRequests(
   const ofChanges: BuiltInRead = {
     name: changesCommand,
     runsOn: 'any',
-    needs: ({ input }, needs) =>
-      changes
-        .selectedBy(input, needs.principal)
-        // The spread throws for a promise, which `flatMap` would take for one permission.
-        .flatMap(({ table, prefix }) => [...needs.ofRows({ table: table.slot.name, prefix })]),
+    needs: ({ input }, needs) => {
+      const all: Need[] = []
+      // Not `flatMap`, which would take a promise from `rowNeeds` for one permission.
+      for (const { table, prefix } of changes.selectedBy(input, needs.principal))
+        all.push(...needs.ofRows({ table: table.slot.name, prefix }))
+      return all
+    },
     serve: (request, asker, { pageBytes }) =>
       changes.serve({
         input: request.input,

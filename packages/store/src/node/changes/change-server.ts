@@ -166,7 +166,7 @@ export class ChangeServer {
     await this.#recent.settled((state) => {
       if (isMoved && !session.hasChanges) throw new StoreError(moved.code, moved.message)
       if (this.#sessions.has(session)) session.begin(state)
-    })
+    }, !isMoved)
   }
 
   async #nextPage(session: ChangeSession, { pageBytes, refusal }: ChangeCall): Promise<Reply> {

@@ -152,7 +152,8 @@ export class ChangeSessions {
 
   #resize(bytes: number): void {
     this.#bytes += bytes
-    while (bytes > 0 && this.#bytes > this.#options.limits.maxSessionsBytes)
+    if (bytes <= 0) return
+    while (this.#bytes > this.#options.limits.maxSessionsBytes)
       this.end(this.#sessions.values().next().value!)
   }
 

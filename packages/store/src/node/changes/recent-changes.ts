@@ -104,18 +104,17 @@ export class RecentChanges {
   /**
    * Calls `use` between two comparisons, when the watchers have every key up to the state that it gets, and none of a later one.
    * Only there may it call {@link watch} and {@link since}.
+   *
+   * @param mayLag - the state need not have every commit so far, so `use` waits for one comparison at most. It always has the last erasure
    */
-  settled<Result>(use: (state: State) => Result): Promise<Result> {
-    return new Promise((resolve, reject) => {
-      const task = (): void => {
-        try {
-          resolve(use(this.#head ?? this.#options.current()))
-        } catch (error) {
-          reject(error as Error)
-        }
-      }
-      if (this.#isRunning) this.#queue.push(task)
-      else task()
+  settled<Result>(use: (state: State) => Result, mayLag = false): Promise<Result> {
+    return new Promise((resolve) => {
+      // The inner promise takes an exception of `use`.
+      const task = (): void =>
+        resolve(new Promise((inner) => inner(use(this.#head ?? this.#options.current()))))
+      if (!this.#isRunning) task()
+      else if (mayLag && (this.#head?.offset ?? 0) >= this.#options.erasedAt()) this.#queue.unshift(task)
+      else this.#queue.push(task)
     })
   }
 

@@ -2,9 +2,18 @@ import { closers, silentLogger, systemClock, systemRandom } from '@quorate/base'
 import { startProxy } from '@quorate/testkit'
 import { freeAddress, freePort } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
+import { z } from 'zod'
 import { openLink } from '../../../src/backends/raft/link.ts'
 import { upgradePending } from '../../../src/errors.ts'
-import { backupStore, connectStore, openStore, restoreStore } from '../../../src/index.ts'
+import {
+  backupStore,
+  command,
+  connectStore,
+  migration,
+  openStore,
+  restoreStore,
+  table,
+} from '../../../src/index.ts'
 import { type ChangePage, encodeChangePage } from '../../../src/protocol/change-messages.ts'
 import { encodeReplies } from '../../../src/protocol/messages/command-messages.ts'
 import { failure, type Reply } from '../../../src/protocol/reply.ts'
@@ -94,6 +103,39 @@ t.test("a client of an observer with `onRestore: 'reset'` gets a reset after a r
   const { reset, rows } = await next()
   t.same([reset, rows.shards.map(({ key }) => key)], [true, [1]])
 })
+
+t.test(
+  'clients of both versions follow a disk table while its migration waits, and the newer one through it',
+  async (t) => {
+    const key = { worker: z.string(), unit: z.int() }
+    const version = (fields: Any, more: object = {}): Any => {
+      const units: Any = table(1, fields, { key: ['worker', 'unit'], storage: 'disk', ...more })
+      return { units, put: command({ units }, fields, (tx: Any, row) => tx.units.set(row)) }
+    }
+    const older = version({ ...key, load: z.string() })
+    const toNumber = migration({ ...key, load: z.string() }, (row) => ({ ...row, load: Number(row.load) }))
+    const newer = version({ ...key, load: z.int() }, { migrations: [toNumber] })
+    const nodes = await threeNodes(t)
+    await nodes.openAll(older)
+    for (const worker of ['a', 'b']) await nodes.node(3).execute.put({ worker, unit: 1, load: '1' })
+    await nodes.upgrade(1, newer)
+    const follow = (definition: Any) => {
+      const client = connectStore<Any>(definition, { peers: [nodes.peers[1]!], logger: silentLogger })
+      t.teardown(() => client.close())
+      const next = reading(client.changes({ tables: [{ table: 'units', prefix: ['a'] }] }))
+      return async () => (await next()).rows.units.map(({ after }: Any) => after.load)
+    }
+    const ofOlder = follow(older)
+    const ofNewer = follow(newer)
+    t.strictSame([await ofOlder(), await ofNewer()], [['1'], [1]])
+    await nodes.node(3).execute.put({ worker: 'a', unit: 1, load: '2' })
+    t.strictSame([await ofOlder(), await ofNewer()], [['2'], [2]])
+    for (const id of [2, 3]) await nodes.upgrade(id, newer)
+    await nodes.node(1).execute.put({ worker: 'a', unit: 1, load: 3 })
+    t.strictSame(await ofNewer(), [3])
+    await t.rejects(ofOlder(), { code: 'STORE_RECORD_UNREADABLE' })
+  },
+)
 
 t.test('STORE_UPGRADE_PENDING is thrown only if no reachable node knows the request', async (t) => {
   const { listen, connect } = await served(t, placed)

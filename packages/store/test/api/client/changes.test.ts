@@ -1,7 +1,7 @@
 import { silentLogger } from '@quorate/base'
 import { freeAddress } from '@quorate/base/testing'
 import { until } from '@quorate/testkit'
-import { type Frame, frameByteLength, type Transport } from '@quorate/transport'
+import { frameByteLength, type Transport } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import t from 'tap'
 import { z } from 'zod'
@@ -21,7 +21,7 @@ import { placed, reading, served } from '../../support/placed.ts'
 import { SharedTable } from '../../support/shared-table.ts'
 
 const keysOf = (rows: readonly { readonly key: unknown }[]): string[] =>
-  rows.map(({ key }) => String(key)).sort()
+  rows.map(({ key }) => String(key)).toSorted()
 
 t.test('a reset has the chosen rows once, and a delta those that have changed', async (t) => {
   const { store, client } = await served(t, placed)
@@ -116,7 +116,7 @@ t.test('one row costs a client with 1,000 selections under 300 bytes, and other 
     connect: async (...given) => {
       const connection = await inner.connect(...given)
       const request = connection.request.bind(connection)
-      const counted = async (frame: Frame, options: Any) => {
+      const counted = async (frame: Any, options: Any) => {
         const response = await request(frame, options)
         bytes += frameByteLength(frame) + frameByteLength(response)
         return response

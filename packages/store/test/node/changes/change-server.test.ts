@@ -87,7 +87,7 @@ t.test(
 
 t.test('a commit is compared only while a table is followed, and for a minute after that', async (t) => {
   const { clock, commit, open } = setUp()
-  const compared = t.capture(RowMap.prototype, 'since', RowMap.prototype.since)
+  const compared = t.capture(RowMap.prototype, 'since', (RowMap.prototype as Any).since)
   const comparisons = async (note: string, waitMs: number): Promise<number> => {
     await clock.advance(waitMs)
     commit([set('a', 0, note)])
@@ -124,6 +124,17 @@ t.test(
     t.match((await open([], offsets[10])).first, { isReset: true })
   },
 )
+
+t.test('a poll does not wait until a backlog of large commits is compared', async (t) => {
+  const { commit, open } = setUp()
+  const { poll } = await open(['a'])
+  const waiting = poll()
+  const offset = commit([set('a')])
+  for (const note of ['x', 'y', 'z']) commit(many('other', 5_000, note))
+  const page = await waiting
+  t.same(page.rows, [set('a')])
+  t.ok(page.offset <= offset + 5_000, `at offset ${page.offset}`)
+})
 
 t.test('all pages of a change come from one state', async (t) => {
   const { commit, open } = setUp()
