@@ -13,7 +13,6 @@ import { failure, moved, type Reply } from '../../protocol/reply.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
 import { RowSelection, type TablePrefix } from '../../state-machine/parts/row-selection.ts'
-import type { TableHandler } from '../../state-machine/parts/table-handler.ts'
 import { ReadPace } from '../events/read-pace.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { PublishedState } from '../watch/published-state.ts'
@@ -57,7 +56,6 @@ const reachPollMs = 100
  */
 export class ChangeServer {
   readonly #options: ChangeServerOptions
-  readonly #tables: ReadonlyMap<string, TableHandler>
   readonly #recent: RecentChanges
   readonly #sessions: ChangeSessions
   readonly #pace: ReadPace
@@ -66,11 +64,10 @@ export class ChangeServer {
   #confirmedMs = -Infinity
 
   constructor(options: ChangeServerOptions) {
-    const { engine, replica, published, clock, random } = options
+    const { replica, published, clock, random } = options
     const limits = { ...defaultChangeLimits, ...options.changeLimits }
     const logger = limitRepeats(options.logger, clock)
     this.#options = options
-    this.#tables = new Map(engine.tables.map((table) => [table.slot.ids.join('.'), table]))
     this.#recent = new RecentChanges({
       current: () => replica.folded.state,
       stateAt: (offset) => published.stateAt(offset),
@@ -208,8 +205,9 @@ export class ChangeServer {
   }
 
   #prefixesOf({ selections }: OpenRequest): TablePrefix[] {
+    const tables = new Map(this.#options.engine.tables.map((table) => [table.slot.ids.join('.'), table]))
     return selections.map(([id, prefix]) => {
-      const table = this.#tables.get(id)
+      const table = tables.get(id)
       // The user's `rowNeeds` gets it, and must not change what it has authorized.
       if (table !== undefined) return { table, prefix: Object.freeze(prefix) }
       const message = `changes: this node's definition has no table with record id ${id.slice(0, 64)}`

@@ -120,7 +120,7 @@ t.test(
     for (const worker of ['a', 'b']) await nodes.node(3).execute.put({ worker, unit: 1, load: '1' })
     await nodes.upgrade(1, newer)
     const follow = (definition: Any) => {
-      const client = connectStore<Any>(definition, { peers: [nodes.peers[1]!], logger: silentLogger })
+      const client = connectStore<Any>(definition, { peers: [nodes.peers[1]], logger: silentLogger })
       t.teardown(() => client.close())
       const next = reading(client.changes({ tables: [{ table: 'units', prefix: ['a'] }] }))
       return async () => (await next()).rows.units.map(({ after }: Any) => after.load)
