@@ -35,6 +35,14 @@ t.test('the even placement follows joins, stops and losses', async (t) => {
   t.same([members.size, assignments.size, loads.size, units.size], [0, 0, 0, 4])
 })
 
+t.test('the placement runs for a unit that assignUnit adds without a member', async (t) => {
+  await using test = await testFleet(even, 'workers')
+  await test.join('a')
+  await test.store.execute.move({ id: 'x' })
+  await test.advance()
+  t.same(test.running(), { a: ['x'] })
+})
+
 t.test('the even placement moves no more units than it must', async (t) => {
   const random = seededRandom(7)
   await using test = await testFleet(even, 'workers')

@@ -48,7 +48,7 @@ export function assignUnit(
   if (member !== undefined && known?.target !== member && !isOnline(tx.members.get(member), at))
     return refuse('member-not-online', { member })
   const unit = { ...known, id, isRemoved: false }
-  if (member === undefined && known?.isRemoved !== false) tx.units.set(unit)
+  if (member === undefined) addUnit(fleet, id)
   retarget(tx, unit, member, at)
   return undefined
 }
