@@ -239,6 +239,29 @@ t.test('an id is refused while its process runs, and is free when that session h
   t.ok(clock.now() - startMs > 7_000)
 })
 
+t.test(
+  'a process that is paused while it waits for its id does not take a crashed one for running',
+  async (t) => {
+    const { clock, store, join, options } = await open(t)
+    const crashed = await join('a')
+    crashed.link.isCut = true
+    const { workers } = store.attempt as unknown as { workers: { join(input: object): Promise<unknown> } }
+    let requests = 0
+    const slowJoin = async (input: object) => {
+      const answer = await workers.join(input)
+      if (++requests === 2) await sleep(clock, 11_000)
+      return answer
+    }
+    const paused = {
+      attempt: { workers: { ...workers, join: slowJoin } },
+      image: store.image,
+      changes: store.changes.bind(store),
+    } as unknown as typeof store
+    const member = await clock.settle(joinFleet(paused, 'workers', { ...options('a'), clock }))
+    t.equal(member.state, 'online')
+  },
+)
+
 t.test('a member whose store closes stops its work and is gone', async (t) => {
   const { clock, store, join, move, active, warnings } = await open(t)
   const a = await join('a')

@@ -2,6 +2,7 @@ import { type Clock, Turn } from '@quorate/base'
 import { Refusal } from '@quorate/store'
 import { CoordinationError } from '../../errors.ts'
 import type { OpenedSession, SessionRequests } from '../../session/session.ts'
+import { timing } from '../../session/timing.ts'
 import { limits } from '../limits.ts'
 import type { Outcome } from '../records/member-commands.ts'
 import type { MemberState } from '../records/tables.ts'
@@ -36,7 +37,8 @@ export class MemberRequests implements SessionRequests {
   /** The outcomes of one session that the leader has not acknowledged, in order. */
   #pending: { readonly session: number; readonly outcomes: Outcome[] } | undefined
   #isReporting = false
-  #refusedSinceMs: number | undefined
+  /** When it was last refused because another process has its id, and for how long that has lasted. */
+  #refused: { readonly atMs: number; readonly forMs: number } | undefined
   #newLeaders = 0
 
   constructor(options: MemberRequestsOptions) {
@@ -47,16 +49,20 @@ export class MemberRequests implements SessionRequests {
     const { attempt, clock, member, secret, info, onError } = this.#options
     const answer = await this.#reporting(attempt.join({ member, secret, info }))
     if (!(answer instanceof Refusal)) {
-      this.#refusedSinceMs = undefined
+      this.#refused = undefined
       return answer
     }
     if (answer.code === 'limit-exceeded') {
       onError(new CoordinationError('COORDINATION_LIMIT_EXCEEDED', answer.details.limit, { member }))
       return answer
     }
-    // The session of a process that has crashed falls silent within its timeout.
-    const refusedMs = clock.now() - (this.#refusedSinceMs ??= clock.now())
-    if (answer.details.isActive && refusedMs >= answer.details.timeoutMs) {
+    // The session of a process that has crashed falls silent within its timeout. A long gap between two refusals does not count:
+    // this process or the leader was paused, and `isActive` may describe the time before.
+    const { isActive, timeoutMs } = answer.details
+    const { atMs = clock.now(), forMs = 0 } = this.#refused ?? {}
+    const gapMs = Math.min(clock.now() - atMs, timing.renewedEvery * timeoutMs)
+    this.#refused = { atMs: clock.now(), forMs: forMs + gapMs }
+    if (isActive && this.#refused.forMs >= timeoutMs) {
       const message = `another running process is the member '${member}'; give each process its own id`
       onError(new CoordinationError('COORDINATION_MEMBER_EXISTS', message, { member }))
     }
