@@ -27,6 +27,8 @@ export interface FleetChange<Info> {
 
 /** Milliseconds between two checks whether the placement is due. */
 const checkEveryMs = 100
+/** The longest rest between two steps of a placement, in milliseconds. It also limits the effect of a jump of the clock. */
+const maxRestMs = 2_000
 
 /** The periodic command that calls a user's placement. `alias` is the name of the fleet in `uses`. */
 export function onChangeCommand<U extends Uses>(
@@ -41,16 +43,32 @@ export function onChangeCommand<U extends Uses>(
       const tx = (outer as Record<string, unknown>)[alias] as Records
       if ((tx.leader.placement ??= place) !== place)
         throw new TypeError(`the fleet ${alias} has two commands from onChange; a fleet can have only one`)
+      if (isResting(tx, at)) return undefined
       // The sweep has not ended the sessions of a restored fleet yet.
       if (!tx.isPlacementDue.get() || tx.lastRestore.get().offset !== at.restoredAt) return undefined
       tx.isPlacementDue.set(false)
       const result: unknown = place(outer as never, takeChange(tx, at) as FleetChange<never>, at)
       if (result instanceof Again) requestPlacement(tx)
+      if (tx.isPlacementDue.get()) tx.leader.stepBeganMs = at.now
       // The store fails a command that returns a promise, or that does not return its refusal. Both become a problem.
       return isInstance(result, Promise) ? (result as never) : undefined
     },
     { every: checkEveryMs },
   )
+}
+
+/**
+ * A placement in several steps rests after each for as long as it took to execute and commit. Between two turns of its event loop,
+ * a node accepts one connection and sends the changes of a few dozen members. If most turns had a step, members would fall behind
+ * and be fenced, and placing their units would add to the load.
+ */
+function isResting({ leader }: Records, { now }: CommandAt): boolean {
+  if (leader.stepBeganMs !== undefined)
+    leader.restMs = Math.min(now - leader.stepBeganMs - checkEveryMs, maxRestMs)
+  leader.stepBeganMs = undefined
+  if (leader.restMs < checkEveryMs) return false
+  leader.restMs -= checkEveryMs
+  return true
 }
 
 /** Compares the members with those that were reported, and marks the differences as reported. */

@@ -101,6 +101,9 @@ const leader = memory({}, () => ({
   /** Since when this leader counts the wait after a restore. */
   waitingSinceMs: undefined as number | undefined,
   placement: undefined as object | undefined,
+  /** See `isResting`. */
+  stepBeganMs: undefined as number | undefined,
+  restMs: 0,
 }))
 
 /** The parts that are the same in every fleet. */
