@@ -21,7 +21,7 @@ await using me = await joinFleet(client, 'workers', {
   info: { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` },
   async work(shard, hold) {
     owned.set(shard, hold)
-    await once(hold.signal, 'abort')
+    if (!hold.signal.aborted) await once(hold.signal, 'abort')
     owned.delete(shard)
   },
 })

@@ -32,7 +32,7 @@ export interface Fleet<F extends Fields> extends Scope<{
    * Declares the fleet's placement, as a command to add to the definition. A fleet can have one.
    *
    * The leader calls `place` within 100 ms after a member has joined, begun to stop, left or been lost, after a unit was added,
-   * removed or has failed, and after `place` returned `again`. After a call that leaves work, it first rests for as long as that call
+   * removed or has failed, after `place` returned `again`, and once after its election. After a call that leaves work, it first rests for as long as that call
    * took to execute and commit, at most 2 s. It runs in one transaction, like any command. If it throws or
    * refuses, it is called again with the same changes, and the leader's `status()` has a problem. Sessions end regardless.
    *

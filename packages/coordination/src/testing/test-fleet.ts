@@ -82,7 +82,7 @@ export async function testFleet<D extends Definition, Name extends FleetName<D>>
 
   return {
     store,
-    async join(id, info, work = (_, { signal }) => once(signal, 'abort')) {
+    async join(id, info, work = (_, { signal }) => signal.aborted || once(signal, 'abort')) {
       checkId(id)
       if (members.has(id))
         throw new CoordinationError('COORDINATION_MEMBER_EXISTS', `'${id}' is a member`, { member: id })

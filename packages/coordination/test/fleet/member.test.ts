@@ -76,9 +76,10 @@ t.test('a unit starts on its new owner only when the old work has returned', asy
   await clock.advance(20_000)
   t.same([active(), warnings], [[], ['COORDINATION_WORK_STUCK']])
   t.match(store.image.workers.units.get('x'), { owner: 'a', target: 'b' })
+  t.match([...store.image.workers.failures], [{ unit: 'x', member: 'a', count: 1, error: /not returned/ }])
   returned.resolve()
   await clock.advance(10)
-  t.same(active(), ['x@b'])
+  t.same([active(), store.image.workers.failures.size], [['x@b'], 0])
   t.ok(calls[1]!.token > calls[0]!.token)
   t.match(store.image.workers.units.get('x'), { owner: 'b', token: calls[1]!.token })
 })
@@ -281,6 +282,24 @@ t.test('a member reports leaders that are too brief to end a session', async (t)
   a.link.isLeaderNew = true
   await clock.advance(21_000)
   t.same(warnings, ['COORDINATION_LEADER_UNSTABLE'])
+})
+
+t.test('a corrected placement runs when it is deployed', async (t) => {
+  const clock = manualClock()
+  const log = await openMemoryLog({ clock })
+  const reopen = (definition: typeof even) =>
+    clock.settle(openStore(definition, { log: localOrdering({ log, clock }), clock }))
+  const first = await reopen({
+    ...manual,
+    place: manual.workers.onChange({ workers: manual.workers }, () => undefined),
+  })
+  await clock.settle(joinFleet(first, 'workers', { ...recorder().options('a'), clock }))
+  await clock.settle(first.execute.add({ ids: ['x'] }))
+  await clock.advance(500)
+  await first.close()
+  await using second = await reopen(even)
+  await clock.advance(500)
+  t.equal(second.image.workers.units.get('x')?.owner, 'a')
 })
 
 t.test('a join that fails leaves no member', async (t) => {

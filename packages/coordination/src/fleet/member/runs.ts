@@ -36,6 +36,8 @@ interface Run {
   hasReturned: boolean
   isReported: boolean
   error: string | undefined
+  /** The session in which it was reported as stuck. */
+  stuckIn?: number | undefined
   /** Reports a recovery, or after an abort that the work does not return. */
   cancelTimer: Cancel | undefined
 }
@@ -173,16 +175,23 @@ export class Runs {
     if (run.isAborted) return
     run.isAborted = true
     run.cancelTimer?.()
-    const { clock, session, logger } = this.#options
-    if (!run.hasReturned && this.#closed === undefined) {
-      run.cancelTimer = clock.setTimer(session.timeoutMs, () =>
-        logger.warn(
-          { code: 'COORDINATION_WORK_STUCK', unit },
-          'the work of a unit has not returned a session timeout after its signal aborted, and the unit cannot start again',
-        ),
-      )
-    }
+    if (!run.hasReturned && this.#closed === undefined) this.#reportIfStuck(unit, run)
     run.controller.abort(reason)
+  }
+
+  /** It repeats, because the member may have another session by then. */
+  #reportIfStuck(unit: string, run: Run): void {
+    const { clock, session, logger, report } = this.#options
+    run.cancelTimer = clock.setTimer(session.timeoutMs, () => {
+      const error = 'the work has not returned a session timeout after its signal aborted'
+      logger.warn({ code: 'COORDINATION_WORK_STUCK', unit }, `${error}, and its unit cannot start again`)
+      if (run.stuckIn !== session.id && this.#assigned.get(unit)?.session === session.id) {
+        run.stuckIn = session.id
+        run.failures += 1
+        report({ unit, token: run.token, kind: 'stuck', error })
+      }
+      this.#reportIfStuck(unit, run)
+    })
   }
 }
 

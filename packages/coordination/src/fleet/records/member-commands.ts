@@ -14,8 +14,8 @@ const inSession = { ...caller, session: z.int() }
 const outcome = z.object({
   unit: z.string(),
   token: z.int(),
-  /** `recovered`: it had failed, and has now run for a session timeout. */
-  kind: z.enum(['stopped', 'failed', 'recovered']),
+  /** `recovered`: it had failed, and has now run for a session timeout. `stuck`: it has not returned that long after its abort. */
+  kind: z.enum(['stopped', 'failed', 'recovered', 'stuck']),
   error: z.string().max(limits.errorLength).optional(),
 })
 
@@ -83,7 +83,7 @@ export function memberCommands(parts: Parts, info: z.ZodUnknown, timeoutMs: numb
     { answerDelayMs: 100, withFetch: true },
   )
 
-  /** Hands over the units whose work has returned. An outcome of an earlier start changes nothing. */
+  /** Hands over the units whose work has returned. The return of an earlier start changes nothing. */
   const report = command(
     parts,
     { ...inSession, outcomes: z.array(outcome).max(limits.unitsPerStep) },
@@ -92,14 +92,15 @@ export function memberCommands(parts: Parts, info: z.ZodUnknown, timeoutMs: numb
       if (member === undefined) return refuse('session-over')
       for (const { unit, token, kind, error = '' } of request.outcomes) {
         const assignment = tx.assignments.get([member.id, unit])
-        if (assignment !== undefined && kind === 'recovered') tx.failures.delete(unit)
-        if (assignment?.token !== token || kind === 'recovered') continue
-        if (kind === 'failed') {
+        const hasReturned = kind === 'stopped' || kind === 'failed'
+        if (assignment === undefined || (hasReturned && assignment.token !== token)) continue
+        if (kind === 'recovered') tx.failures.delete(unit)
+        if (kind === 'failed' || kind === 'stuck') {
           const count = (tx.failures.get(unit)?.count ?? 0) + 1
           tx.failures.set({ unit, member: member.id, count, error })
           requestPlacement(tx)
         }
-        release(tx, unit, at)
+        if (hasReturned) release(tx, unit, at)
       }
       if (member.state === 'stopping') leaveIfDrained(tx, member)
       return

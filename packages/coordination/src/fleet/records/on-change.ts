@@ -1,5 +1,13 @@
 import { isInstance } from '@quorate/base'
-import { Again, command, type Command, type CommandAt, type Synchronous, type Uses } from '@quorate/store'
+import {
+  Again,
+  command,
+  type Command,
+  type CommandAt,
+  Refusal,
+  type Synchronous,
+  type Uses,
+} from '@quorate/store'
 import { limits } from '../limits.ts'
 import { hasSession, type Moment, requestPlacement } from './hand-over.ts'
 import { unplacedUnits } from './placement.ts'
@@ -45,9 +53,14 @@ export function onChangeCommand<U extends Uses>(
         throw new TypeError(`the fleet ${alias} has two commands from onChange; a fleet can have only one`)
       if (isResting(tx, at)) return undefined
       // The sweep has not ended the sessions of a restored fleet yet.
-      if (!tx.isPlacementDue.get() || tx.lastRestore.get().offset !== at.restoredAt) return undefined
-      tx.isPlacementDue.set(false)
+      if (tx.lastRestore.get().offset !== at.restoredAt) return undefined
+      // Each leader runs it once, because its code may differ from that of the last.
+      if (tx.isPlacementDue.get()) tx.isPlacementDue.set(false)
+      else if (tx.leader.hasPlaced) return undefined
       const result: unknown = place(outer as never, takeChange(tx, at) as FleetChange<never>, at)
+      // No caller waits for a periodic command, so a refusal would go unnoticed.
+      if (result instanceof Refusal) throw new Error(`the placement has refused: ${result.message}`)
+      tx.leader.hasPlaced = true
       if (result instanceof Again) requestPlacement(tx)
       if (tx.isPlacementDue.get()) tx.leader.stepBeganMs = at.now
       // The store fails a command that returns a promise, or that does not return its refusal. Both become a problem.

@@ -70,7 +70,7 @@ const loads = table(
   { key: 'member' },
 )
 
-/** The units whose `work` has thrown on their present owner. A row is deleted when the unit moves, or runs for a session timeout. */
+/** The units whose `work` has thrown or is stuck on their present owner. A row is deleted when the unit moves, or runs for a session timeout. */
 const failures = table(
   5,
   { unit: z.string(), member: z.string(), count: z.int(), error: z.string() },
@@ -101,6 +101,7 @@ const leader = memory({}, () => ({
   /** Since when this leader counts the wait after a restore. */
   waitingSinceMs: undefined as number | undefined,
   placement: undefined as object | undefined,
+  hasPlaced: false,
   /** See `isResting`. */
   stepBeganMs: undefined as number | undefined,
   restMs: 0,
