@@ -7,6 +7,7 @@ import { consumerUpgrade } from './consumers/upgrade.ts'
 import { coordination } from './coordination/command.ts'
 import { erasure, shedding } from './erasure/command.ts'
 import { events, eventsRewrite, eventsTransfer, eventsVersions } from './events/command.ts'
+import { fleet } from './fleet/command.ts'
 import { kafka, kafkaDamagedJournal, kafkaPowerCuts, kafkaTransactions } from './kafka/command.ts'
 import { kafkaCompacted } from './kafka/compacted/command.ts'
 import { kafkaManyIds } from './kafka/many-ids.ts'
@@ -34,6 +35,7 @@ await main('pnpm torture', [
   deadlines,
   consumerUpgrade,
   coordination,
+  fleet,
   cluster,
   clusterScenarios,
   upgrade,

@@ -11,7 +11,13 @@ import type { Random } from '../random.ts'
 
 /** How a node's process finds the engine that keeps the log. */
 export type EngineAddress =
-  | { readonly kind: 'postgresql'; readonly host: string; readonly user: string; readonly database: string }
+  | {
+      readonly kind: 'postgresql'
+      readonly host: string
+      readonly port?: number
+      readonly user: string
+      readonly database: string
+    }
   | { readonly kind: 'etcd'; readonly endpoints: readonly string[] }
 
 /** What keeps the log of a store, and can be broken. */
