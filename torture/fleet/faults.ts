@@ -36,8 +36,11 @@ const electionMs = 4_000
 
 const anyMember: readonly Target[] = ['leader', 'voter', 'observer', 'client']
 const afterLoss = (sessionTimeoutMs: number): number => sessionTimeoutMs + 2_000
-const afterSilence: Fault['limitMs'] = (sessionTimeoutMs, target) =>
-  afterLoss(sessionTimeoutMs) + (target === 'leader' ? electionMs : 0)
+const afterSilence: Fault['limitMs'] = (sessionTimeoutMs, target) => {
+  if (target === 'observer' || target === 'client') return afterLoss(sessionTimeoutMs)
+  // The next owner may be a client that follows the silent node. It moves to another one at its second heartbeat.
+  return afterLoss(sessionTimeoutMs) + 0.4 * sessionTimeoutMs + (target === 'leader' ? electionMs : 0)
+}
 
 /** Some faults end before the victim fences itself, some before its session ends, and some afterwards. */
 function lasting({ random, sessionTimeoutMs }: Scene): Promise<void> {

@@ -13,10 +13,10 @@ import { fleetDefinition } from './definition.ts'
 import { machineMs, type MemberTask, type Report, type Write } from './protocol.ts'
 
 const writeEveryMs = 50
-/** How long a `work` needs to return after its signal has aborted. The next owner must wait for that. */
-const stopsInMs = 60
 
 const { name, seat, routes, units, sessionTimeoutMs } = JSON.parse(process.argv[2] ?? '') as MemberTask
+/** How long a `work` goes on after its signal has aborted. It exceeds a hand-over, so that an owner that does not wait is found. */
+const stopsInMs = sessionTimeoutMs / 20
 const definition = fleetDefinition(sessionTimeoutMs)
 const log: LogMethod = (fields, message) =>
   console.log(Math.round(machineMs()), message, inspect(fields, { breakLength: Infinity }))
@@ -58,19 +58,17 @@ async function work(unit: string, { token, signal }: Hold): Promise<void> {
   const write = (): Write[] => {
     // The clock is read first, so the signal had not aborted at that time even if the process is paused here.
     const atMs = machineMs()
-    if (signal.aborted) return []
-    heldMs = atMs
-    return [{ unit, token, call, atMs }]
+    if (!signal.aborted) heldMs = atMs
+    // A session outlasts its signals by a fifth of its timeout. After a longer pause, the unit may rightly have moved.
+    return atMs - heldMs < sessionTimeoutMs / 10 ? [{ unit, token, call, atMs }] : []
   }
   writers.add(write)
   send(write())
   if (!signal.aborted) await once(signal, 'abort')
-  writers.delete(write)
   wasFenced ||= errorCode(signal.reason) === 'COORDINATION_SESSION_LOST'
   await delay(stopsInMs)
-  // The session outlasts a signal by a fifth of its timeout. After a longer pause, the unit may rightly have moved.
-  const atMs = machineMs()
-  if (atMs - heldMs < sessionTimeoutMs / 10) send([{ unit, token, call, atMs }])
+  writers.delete(write)
+  send(write())
 }
 
 function send(writes: readonly Write[]): void {
