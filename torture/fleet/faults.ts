@@ -72,8 +72,11 @@ const ofMembers: readonly Fault[] = [
     limitMs: afterLoss,
     async inject({ members, victim, random }) {
       await victim.program.kill('SIGKILL')
+      if (random.chance(50)) return
+      // Its proxies accept connections from the start on. Until then the others are refused, as they are without a proxy.
+      await delay(random.between(500, 3_000))
       // The new process has the id of a session that is still open.
-      if (random.chance(50)) await members.start(victim)
+      await members.start(victim)
     },
   },
   {
