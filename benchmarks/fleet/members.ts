@@ -17,7 +17,7 @@ const joinsInFlight = 50
 
 const task = readTask() as MembersTask
 const { peers } = task
-const operator = connectStore(definition, { peers })
+const operator = connectStore(definition, { peers, commandTimeoutMs: 60_000 })
 const clients = new Map<string, StoreClient<typeof definition>>()
 /** The member that runs each unit. */
 const owners = new Map<string, string>()
