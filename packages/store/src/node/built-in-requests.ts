@@ -125,8 +125,14 @@ export function builtInRequests(
     needs: ({ input }, needs) => {
       const all: Need[] = []
       // Not `flatMap`, which would take a promise from `rowNeeds` for one permission.
-      for (const { table, prefix } of changes.selectedBy(input, needs.principal))
-        all.push(...needs.ofRows({ table: table.slot.name, prefix }))
+      for (const { table, prefix, where } of changes.selectedBy(input, needs.principal))
+        all.push(
+          ...needs.ofRows({
+            table: table.slot.name,
+            prefix,
+            ...(where && { where: { [where[0]]: where[1] } }),
+          }),
+        )
       return all
     },
     serve: (request, asker, { pageBytes }) =>

@@ -3,6 +3,7 @@ import { StoreError, upgradePending } from '../errors.ts'
 import { ByteWriter } from '../schema/bytes/byte-writer.ts'
 import { VarintReader, writeText, writeVarint } from '../schema/bytes/varint.ts'
 import type { KeyPart } from '../schema/definition/parts.ts'
+import type { FieldValue } from '../state-machine/parts/row-selection.ts'
 
 /** The read with which a client follows chosen rows. No definition can have a command of this name. */
 export const changesCommand = '.changes'
@@ -11,8 +12,8 @@ export const changesCommand = '.changes'
 export const maxSelections = 4_096
 const maxRequestBytes = 1_048_576
 
-/** The rows of a table whose keys begin with `prefix`. The table is named by its record ids, as in `10.3`. */
-export type Selected = readonly [tableId: string, prefix: readonly KeyPart[]]
+/** The rows of a table whose keys begin with `prefix`, or that have a value. The table is named by its record ids, as in `10.3`. */
+export type Selected = readonly [tableId: string, prefix: readonly KeyPart[], where?: FieldValue | undefined]
 
 /** Opens a session, and requests its first page. */
 export interface OpenRequest {
@@ -51,7 +52,13 @@ const resetFlag = 1
 const moreFlag = 2
 
 const selectionsSchema = z
-  .array(z.tuple([z.string(), z.array(z.union([z.string(), z.number()]))]))
+  .array(
+    z.tuple([
+      z.string(),
+      z.array(z.union([z.string(), z.number()])),
+      z.tuple([z.string(), z.string()]).optional(),
+    ]),
+  )
   .min(1)
   .max(maxSelections)
 

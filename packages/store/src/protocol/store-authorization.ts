@@ -42,6 +42,7 @@ export interface StoreAuthorization extends Pick<Authorization, 'audit' | 'isAll
    *
    * Only `changes` passes `prefix`: the first key fields of the requested rows, and empty for the whole table. It calls this
    * function for each selection, when a request arrives and again before each response.
+   * A selection by `where` has that field and value, and an empty `prefix`: a function that ignores `where` sees the whole table.
    * @default nobody may
    */
   readonly rowNeeds?: (read: {
@@ -49,6 +50,7 @@ export interface StoreAuthorization extends Pick<Authorization, 'audit' | 'isAll
     readonly table: string
     readonly projection?: string | undefined
     readonly prefix?: readonly (string | number)[] | undefined
+    readonly where?: Readonly<Record<string, string>> | undefined
   }) => readonly Need[] | undefined
   /**
    * The permissions that a client needs, all of them, to run or manage the consumer `name`, beside those for its events and

@@ -5,7 +5,7 @@ import { ByteReader, UnreadableBytesError } from '../../schema/bytes/byte-reader
 import type { Key, KeyPart } from '../../schema/definition/parts.ts'
 import { TypeTable } from '../../schema/record.ts'
 import type { AnyRow } from '../../state-machine/image/row-indexes.ts'
-import { RowSelection, type TablePrefix } from '../../state-machine/parts/row-selection.ts'
+import { type FieldValue, RowSelection, type TablePrefix } from '../../state-machine/parts/row-selection.ts'
 import type { TableHandler } from '../../state-machine/parts/table-handler.ts'
 import type { ChangedRow } from './client-change.ts'
 
@@ -27,7 +27,10 @@ export class ChosenRows {
       )
     const given = Array.from(chosen, (each) => prefixOf(tables, each))
     this.#selection = new RowSelection(given)
-    this.selections = given.map(({ table, prefix }) => [table.slot.ids.join('.'), prefix])
+    this.selections = given.map(({ table, prefix, where }) => {
+      const id = table.slot.ids.join('.')
+      return where ? [id, prefix, where] : [id, prefix]
+    })
     for (const table of this.#selection.tables) this.#types.add(table.slot.ids, table)
   }
 
@@ -44,7 +47,7 @@ export class ChosenRows {
         if (table === undefined || record === undefined || Array.isArray(record)) throw notChosen()
         const after = 'set' in record ? (record.set as AnyRow) : undefined
         const key = Object.freeze(after ? table.keyOf(after) : (record as { readonly delete: Key }).delete)
-        if (!this.#selection.has(table, key)) throw notChosen()
+        if (!this.#selection.has(table, key, after)) throw notChosen()
         // A migration of this definition has dropped the row.
         if (isReset && after === undefined) continue
         if (!rows.has(table)) rows.set(table, [])
@@ -74,13 +77,15 @@ export class ChosenRows {
 
 function prefixOf(tables: readonly TableHandler[], chosen: unknown): TablePrefix {
   const given = typeof chosen === 'string' ? { table: chosen } : (chosen ?? {})
-  const { table: name, prefix = [], ...others } = given as Record<string, unknown>
-  if (typeof name !== 'string' || !isPrefix(prefix) || Object.keys(others).length > 0) {
-    const message = `changes: expected a table's name, or { table, prefix } with an array of strings and numbers; got ${inspect(chosen)}`
+  const { table: name, prefix = [], where, ...others } = given as Record<string, unknown>
+  const fields = Object.entries(where ?? {})
+  const isValid = where === undefined || (fields.length === 1 && typeof fields[0]![1] === 'string')
+  if (typeof name !== 'string' || !isPrefix(prefix) || !isValid || Object.keys(others).length > 0) {
+    const message = `changes: expected a table's name, { table, prefix } with an array of strings and numbers, or { table, where } with one string; got ${inspect(chosen)}`
     throw new StoreError('STORE_QUERY_INVALID', message)
   }
   const table = tables.find(({ slot }) => slot.name === name)
-  if (table !== undefined) return { table, prefix: [...prefix] }
+  if (table !== undefined) return { table, prefix: [...prefix], where: fields[0] as FieldValue | undefined }
   throw new StoreError('STORE_TABLE_UNKNOWN', `changes: the definition has no table ${JSON.stringify(name)}`)
 }
 

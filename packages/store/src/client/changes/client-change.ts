@@ -8,13 +8,23 @@ type Prefix<K> = K extends readonly [...infer First, unknown]
     ? K
     : readonly [] | readonly [K]
 
-/** A table of `D` by its name, which is `scope.table` in a scope; or those of its rows whose keys begin with the fields in `prefix`. */
+/** A string in one of these fields. */
+type Where<Field> = Field extends string ? Readonly<Record<Field, string>> : never
+
+/**
+ * A table of `D` by its name, which is `scope.table` in a scope; or those of its rows whose keys begin with the fields in `prefix`; or
+ * those that have the string in `where`. That field needs an index of its own, and the table must have no migrations. A row that no
+ * longer has the string is reported as deleted. One call selects from a table either by prefixes, or by values of one field.
+ */
 export type TableSelection<D, Path extends string = ''> = string extends keyof D
-  ? string | { readonly table: string; readonly prefix?: readonly KeyPart[] | undefined }
+  ? | string
+    | { readonly table: string; readonly prefix?: readonly KeyPart[] | undefined }
+    | { readonly table: string; readonly where: Where<string> }
   : {
-      [Name in keyof D & string]: D[Name] extends Table<infer F, infer K, Any, Any, Any>
+      [Name in keyof D & string]: D[Name] extends Table<infer F, infer K, Any, Any, infer Index>
         ? | `${Path}${Name}`
           | { readonly table: `${Path}${Name}`; readonly prefix?: Prefix<KeyOf<F, K>> | undefined }
+          | { readonly table: `${Path}${Name}`; readonly where: Where<Index> }
         : D[Name] extends Scope<infer Inner>
           ? TableSelection<Inner, `${Path}${Name}.`>
           : never

@@ -55,12 +55,12 @@ function* delta(
   const sent = new Set<string>()
   for (const keys of changed)
     for (const each of keys) {
-      const { table, key } = each
+      const { table, key, oldIds = [], newIds = [] } = each
       const ids = prefixIds(table, key)
-      const isDue = ids.some((id) => selection.disjoint.has(id)) && !sent.has(ids.at(-1)!)
+      const isDue = [ids, oldIds, newIds].some((some) => selection.hasAny(some)) && !sent.has(ids.at(-1)!)
       if (isDue) {
         sent.add(ids.at(-1)!)
-        writeChanged(out, state, each)
+        writeChanged(out, state, selection, each)
       }
       yield (isDue ? 2 : 0.5) * (table.isOnDisk ? 8 : 1)
     }

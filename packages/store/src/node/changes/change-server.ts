@@ -206,10 +206,10 @@ export class ChangeServer {
 
   #prefixesOf({ selections }: OpenRequest): TablePrefix[] {
     const tables = new Map(this.#options.engine.tables.map((table) => [table.slot.ids.join('.'), table]))
-    return selections.map(([id, prefix]) => {
+    return selections.map(([id, prefix, where]) => {
       const table = tables.get(id)
       // The user's `rowNeeds` gets it, and must not change what it has authorized.
-      if (table !== undefined) return { table, prefix: Object.freeze(prefix) }
+      if (table !== undefined) return { table, prefix: Object.freeze(prefix), where }
       const message = `changes: this node's definition has no table with record id ${id.slice(0, 64)}`
       throw new StoreError('STORE_TABLE_UNKNOWN', message)
     })

@@ -170,7 +170,7 @@ export class ChangeSessions {
 
 function bytesOf({ given }: RowSelection): number {
   let bytes = sessionOverheadBytes
-  for (const { prefix } of given) bytes += prefixOverheadBytes + 4 * String(prefix).length
+  for (const { prefix, where } of given) bytes += prefixOverheadBytes + 4 * String(where ?? prefix).length
   return bytes
 }
 

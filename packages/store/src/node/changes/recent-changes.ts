@@ -52,6 +52,7 @@ const workPerTurn = 2_048
 /** Beyond this many waiting states, only the newest is compared. */
 const maxQueuedStates = 4_096
 const keyOverheadBytes = 160
+const valueOverheadBytes = 96
 
 /**
  * Finds the keys that each commit changes in the tables that clients follow. It passes each key to the watchers of its prefixes, and
@@ -197,11 +198,17 @@ export class RecentChanges {
     const { offset } = state
     for (const [table, journal] of this.#journals) {
       try {
-        for (const { key, existed } of keysBetween(table, older, state)) {
+        for (const changed of keysBetween(table, older, state)) {
+          const { key, oldIds = [], newIds = [] } = changed
+          const values = [...oldIds, ...newIds]
           const ids = prefixIds(table, key)
           const id = ids.at(-1)!
-          const recent = { table, key, existed, id, offset, bytes: keyOverheadBytes + 4 * id.length }
-          yield this.#deliver(recent, ids, journal) + (table.isOnDisk ? 8 : 1)
+          const bytes = values.reduce(
+            (sum, value) => sum + valueOverheadBytes + 2 * value.length,
+            keyOverheadBytes + 4 * id.length,
+          )
+          const recent = { ...changed, id, offset, bytes }
+          yield this.#deliver(recent, [...ids, ...values], journal) + (table.isOnDisk ? 8 : 1)
           if (this.#head !== older) return
         }
       } catch (error) {

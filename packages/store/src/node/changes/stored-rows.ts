@@ -17,7 +17,12 @@ import {
   type KeyedValues,
   type OldRow,
 } from '../../state-machine/migrations/row-storage.ts'
-import type { TablePrefix } from '../../state-machine/parts/row-selection.ts'
+import {
+  prefixIds,
+  type RowSelection,
+  type TablePrefix,
+  valueIds,
+} from '../../state-machine/parts/row-selection.ts'
 import type { TableHandler } from '../../state-machine/parts/table-handler.ts'
 
 /** A row that differs between two states. */
@@ -26,6 +31,9 @@ export interface ChangedKey {
   readonly key: Key
   /** Whether the older state has the row. */
   readonly existed: boolean
+  /** The `valueIds` of the row in the older and in the newer state. */
+  readonly oldIds?: readonly string[]
+  readonly newIds?: readonly string[]
 }
 
 interface Stored {
@@ -39,8 +47,10 @@ export function* keysBetween(table: TableHandler, older: State, newer: State): G
   if (older.images[table.slot.index] === newer.images[table.slot.index]) return
   const was = storedIn(older, table)
   const is = storedIn(newer, table)
-  for (const { key, before } of is.latest.since(was.latest))
-    yield { table, key, existed: before !== undefined || was.old?.get(key) !== undefined }
+  for (const { key, before, after } of is.latest.since(was.latest)) {
+    const existed = before !== undefined || was.old?.get(key) !== undefined
+    yield { table, key, existed, oldIds: valueIds(table, before), newIds: valueIds(table, after) }
+  }
   if (was.old === undefined) return
   if (is.old === undefined) for (const [key] of was.old.entries()) yield { table, key, existed: true }
   else
@@ -48,15 +58,22 @@ export function* keysBetween(table: TableHandler, older: State, newer: State): G
       yield { table, key, existed: (was.old.get(key) ?? was.latest.get(key)) !== undefined }
 }
 
-/** Appends the record that sets or deletes a row. It appends nothing for a row that has come and gone. */
-export function writeChanged(out: ByteWriter, state: State, { table, key, existed }: ChangedKey): void {
+/** Appends the record that sets or deletes a row. A row that has left the selection counts as deleted. It appends nothing for one that has come and gone. */
+export function writeChanged(
+  out: ByteWriter,
+  state: State,
+  selection: RowSelection,
+  changed: ChangedKey,
+): void {
+  const { table, key, existed, oldIds = [] } = changed
   const { old, latest } = storedIn(state, table)
   const earlier = old?.get(key)
   if (earlier !== undefined) return writeOld(out, table, earlier)
   const row = latest.get(key)
-  if (row !== undefined) table.records.write(out, { set: row }, false)
+  if (row !== undefined && selection.has(table, key, row)) table.records.write(out, { set: row }, false)
   // No migration changes a key, and every definition reads the first version.
-  else if (existed) recordsOf(table, 0).write(out, { delete: key }, false)
+  else if (existed && selection.hasAny([...oldIds, ...prefixIds(table, key)]))
+    recordsOf(table, 0).write(out, { delete: key }, false)
 }
 
 /** Appends a record for each row with a prefix, and yields after each. */
@@ -71,8 +88,9 @@ export function* writePrefix(out: ByteWriter, state: State, selected: TablePrefi
   }
 }
 
-function candidates(rows: Rows<Key, AnyRow>, { table, prefix }: TablePrefix): Iterable<AnyRow> {
+function candidates(rows: Rows<Key, AnyRow>, { table, prefix, where }: TablePrefix): Iterable<AnyRow> {
   const { keyNames } = table.records
+  if (where !== undefined) return rows.where({ [where[0]]: where[1] })
   if (prefix.length === 0) return rows
   if (prefix.length < keyNames.length)
     return rows instanceof TableRows
