@@ -263,6 +263,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'queries',
     'definition.ts',
     'command-needs.ts',
+    'client',
     'records',
     'fold.ts',
     'internal.ts',

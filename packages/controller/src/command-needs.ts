@@ -133,3 +133,21 @@ export function commandNeeds(
   const found = needs[command as CommandName] as Needs<CommandName>
   return typeof found === 'function' ? found(input as never, principal, image) : found
 }
+
+/**
+ * Returns every permission that a client needs for one selection of `followTopics`. Any other read of rows is refused.
+ *
+ * @param nameOf - resolves a topic id in the latest image
+ */
+export function rowNeeds(
+  { table, prefix, where }: Parameters<NonNullable<StoreAuthorization['rowNeeds']>>[0],
+  nameOf: (topicId: string) => string | undefined,
+): readonly AclNeed[] | undefined {
+  const name = where?.['name']
+  if (table === 'topics' && typeof name === 'string') return [onTopic('describe', name)]
+  const topicId = prefix?.[0]
+  if (table !== 'partitions' || typeof topicId !== 'string') return undefined
+  const known = nameOf(topicId)
+  // A refusal names the first alternative, so it does not show whether the id exists. Describe on the cluster lists all partitions.
+  return [{ ...onCluster('describe'), ...(known !== undefined && { or: onTopic('describe', known) }) }]
+}

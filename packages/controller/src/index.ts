@@ -54,6 +54,8 @@ export { describeDelegationTokens } from './operations/tokens/describe-delegatio
 export { findTopicIds, findTopicNames } from './operations/topics/find-topics.ts'
 export { topicNamed } from './operations/topics/find-topic.ts'
 export { topicNameFault } from './topic-name.ts'
+export { followTopics } from './client/follow-topics.ts'
+export type { TopicsChange } from './client/topics-change.ts'
 export { TopicChanges } from './operations/topics/topic-changes.ts'
 export type { TopicsSince } from './operations/topics/topic-changes.ts'
 export { fromKRaft, toKRaft } from './records/kraft-record.ts'

@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+export { rowNeeds } from './command-needs.ts'
 export { waitingOf } from './operations/partitions/waiting.ts'
 export { addressOfEndPoint, endPointOfAddress, noPort } from './state/address.ts'
 export {

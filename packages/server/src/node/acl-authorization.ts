@@ -1,6 +1,7 @@
 import { replicationNeeds } from '@quorate/broker'
 import { consoleNeeds } from '@quorate/console'
 import { AclOperation, Authorizer, commandNeeds, type Controller, ResourceType } from '@quorate/controller'
+import { rowNeeds } from '@quorate/controller/internal'
 import type { KafkaAuthorization } from '@quorate/kafka'
 import type { Image, StoreAuthorization } from '@quorate/store'
 import { type Access, RpcError } from '@quorate/transport'
@@ -36,6 +37,11 @@ export class AclAuthorization implements KafkaAuthorization, StoreAuthorization 
 
   readonly commandNeeds: StoreAuthorization['commandNeeds'] = (call) =>
     this.#superUsers.has(call.principal) ? [] : commandNeeds(call, this.#image())
+
+  readonly rowNeeds: NonNullable<StoreAuthorization['rowNeeds']> = (read) =>
+    rowNeeds(read, (topicId) =>
+      this.#superUsers.has(read.principal) ? undefined : this.#image().topics.get(topicId)?.name,
+    )
 
   readonly isAllowed = (access: Access): boolean =>
     this.#superUsers.has(access.principal) ||

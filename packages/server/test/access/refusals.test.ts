@@ -290,6 +290,8 @@ const reference = [
     '| A purge, and changing the members | alter on the cluster |',
   ].join('\n'),
   "On PostgreSQL and etcd, the backend's option `listen` knows no callers. With an `authorization`, it serves reads as `User:ANONYMOUS`, but it runs every command and tells its status, so keep it on a private network.",
+  '## Following topics',
+  '[`followTopics`](../../packages/server/README.md#follow-topics-from-a-client) needs describe on each named topic, for every change. It selects partitions by topic ID, which needs describe on that topic or on the cluster. No ACL covers the ID of a deleted topic, so the audit log can have one refusal for each client that followed it. A cluster refuses every other read of rows, even to a super user.',
   '## Requests to brokers',
   'A node with Kafka listeners also serves the [requests of followers and of consoles](../formats/broker.md).',
   ['| Request | Permission |', '| --- | --- |', ...brokerRows].join('\n'),

@@ -7,7 +7,11 @@ import type { Topic } from '../../state/topics.ts'
 
 type Read = Pick<Change<typeof cluster>, 'offset' | 'image' | 'rows' | 'reset'>
 
-/** Incremental topic metadata for a client. */
+/**
+ * Incremental topic metadata for a client.
+ *
+ * @deprecated Use `followTopics`, which yields a `TopicsChange`.
+ */
 export interface TopicsSince {
   /** Pass this as `after` in the next call. */
   readonly offset: number
@@ -23,6 +27,8 @@ type NoTopic = Pick<Topic, 'name'> & Failure
 /**
  * Tracks which topics changed recently, so that clients receive only the difference. Pass it to `store.follow`. The cost
  * follows the size of each change and of each request.
+ *
+ * @deprecated Call `followTopics` on a client from `connectStore`. Every node serves it.
  */
 export class TopicChanges {
   readonly name = 'topic changes'
