@@ -32,9 +32,9 @@ export interface BenchmarkOptions {
   readonly seconds: number
   /** Size of what is made large on disk. */
   readonly gigabytes: number
-  /** How often something is broken. */
+  /** How often something is broken, or a leader is changed. */
   readonly rounds: number
-  /** Size of the larger cluster in the console benchmark. */
+  /** Size of the larger cluster in the console benchmark, and of the cluster in `follow-topics`. */
   readonly partitions: number
   /** Size of the larger tables in the store benchmark. */
   readonly rows: number
