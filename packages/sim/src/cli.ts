@@ -24,6 +24,7 @@ interface Options {
   readonly store?: true
   readonly sharedLog?: true
   readonly coordination?: true
+  readonly fleet?: true
   readonly cluster?: true
   readonly records?: true
   readonly transactions?: true
@@ -67,6 +68,7 @@ const program = new Command('sim')
   .option('--store', 'simulate stores instead of registers')
   .option('--shared-log', 'simulate stores on a shared log, with and without `listen`')
   .option('--coordination', 'simulate coordination: locks, leader election and configuration')
+  .option('--fleet', 'simulate a fleet, and clients that follow its rows')
   .option('--cluster', 'simulate controllers and brokers')
   .option('--records', 'simulate controllers and brokers with records, producers and consumers')
   .option('--transactions', "simulate brokers with Kafka's transactions and a KIP-848 group")
@@ -93,6 +95,7 @@ const program = new Command('sim')
 function kindOf({
   cluster,
   coordination,
+  fleet,
   liar,
   records,
   sharedLog,
@@ -104,6 +107,7 @@ function kindOf({
   if (sharedLog) return 'shared-log'
   if (liar) return 'liar'
   if (cluster) return 'brokers'
+  if (fleet) return 'fleet'
   if (coordination) return 'instances'
   return store ? 'stores' : 'registers'
 }

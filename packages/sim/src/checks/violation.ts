@@ -88,6 +88,16 @@ export type Rule =
   | 'a run is claimed once'
   | 'revisions grow'
   | 'a watch misses nothing'
+  | 'one member acts on a unit'
+  | 'a unit starts only where it is assigned'
+  | 'a unit starts after its release'
+  | 'no unit starts within a session timeout of a restore'
+  | 'every unit runs once the faults end'
+  | 'an idle fleet writes nothing'
+  | 'a failover ends no session'
+  | 'a process of a fleet fails only by a fault'
+  | "a client's rows equal the model"
+  | "a client's offsets never decrease"
   | 'a fenced broker leads nothing'
   | 'a replica on a lost disk is not eligible'
   | 'an offline replica does not lead'

@@ -5,6 +5,7 @@ import { electionBugs } from './bugs/elections.ts'
 import { entityBugs } from './bugs/entities.ts'
 import { erasureBugs } from './bugs/erasure.ts'
 import { eventBugs } from './bugs/events.ts'
+import { fleetBugs } from './bugs/fleets.ts'
 import { liarBugs } from './bugs/liars.ts'
 import { progressBugs } from './bugs/progress.ts'
 import { proposalBugs } from './bugs/proposals.ts'
@@ -37,6 +38,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...archiveBugs,
   ...progressBugs,
   ...coordinationBugs,
+  ...fleetBugs,
   ...brokerBugs,
   ...recordBugs,
   ...transactionBugs,

@@ -4,6 +4,7 @@ import { parted } from '../brokers/parted.ts'
 import { swarmOfBrokers, swarmOfParted, swarmOfPowerCuts, swarmOfRecords } from '../brokers/swarm.ts'
 import type { Reach } from '../reach.ts'
 import { instances } from '../coordination/instances.ts'
+import { runFleet } from '../fleet/scenario.ts'
 import { powerCuts } from '../records/power-cuts.ts'
 import { records, undisturbedRecords } from '../records/records.ts'
 import { linkChoices, withLimitedLinks } from '../scenario/limited-links.ts'
@@ -27,6 +28,7 @@ export const applications = {
   stores: { application: stores, configure: withLimitedLinks(swarmOfStores, linkChoices.stores) },
   'shared-log': { instead: runOnSharedLog },
   instances: { application: instances, configure: swarmOfInstances },
+  fleet: { instead: runFleet },
   brokers: { application: brokers, configure: withLimitedLinks(swarmOfBrokers, linkChoices.brokers) },
   'lone-broker': runOf('lone-broker'),
   'between-brokers': runOf('between-brokers'),

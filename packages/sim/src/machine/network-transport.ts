@@ -1,0 +1,91 @@
+import { raceSignal } from '@quorate/base'
+import type { DeliveryError } from '@quorate/raft'
+import {
+  type Connection,
+  type OutgoingFrame,
+  type RequestContext,
+  type Transport,
+  TransportError,
+} from '@quorate/transport'
+import type { Channel } from './network.ts'
+
+/** A frame on a connection. Without `frame`, it opens the connection. */
+export interface Segment {
+  readonly connection: symbol
+  readonly frame?: Uint8Array
+}
+
+/** Milliseconds without a response after which a connection breaks, as TCP's does. */
+const timeoutMs = 120_000
+
+const nothing = (): Promise<void> => Promise.resolve()
+
+/**
+ * The transport of one process over the simulated network, for the real RPC clients and servers. An address is a node's id.
+ *
+ * @param onSent - called after each request has left
+ */
+export function networkTransport(
+  channel: Channel<Segment, Uint8Array | 'reset'>,
+  onSent: () => void,
+): Transport {
+  return {
+    async listen(address, handler) {
+      const contexts = new Map<symbol, RequestContext>()
+      const stop = channel.serve(async ({ connection, frame }) => {
+        if (frame === undefined) {
+          const peer = { remoteAddress: 'client', trust() {}, disconnect: () => contexts.delete(connection) }
+          contexts.set(connection, { peer, signal: new AbortController().signal })
+          return new Uint8Array()
+        }
+        const context = contexts.get(connection)
+        return context === undefined ? 'reset' : bytesOf(await handler(frame, context))
+      })
+      const close = async (): Promise<void> => stop()
+      return { address, drain: nothing, close, [Symbol.asyncDispose]: close }
+    },
+
+    async connect(address, options): Promise<Connection> {
+      const connection = Symbol(address)
+      const send = (segment: Segment) => channel.request(Number(address), segment, { timeoutMs })
+      const opened = send({ connection }).catch(({ reason }: DeliveryError) => {
+        throw new TransportError(reason === 'refused' ? 'TRANSPORT_REFUSED' : 'TRANSPORT_UNREACHABLE', reason)
+      })
+      await raceSignal(opened, options?.signal)
+      const closed = Promise.withResolvers<Error | undefined>()
+      const pending = new Set<(error: Error) => void>()
+      let isOpen = true
+      const end = (error?: Error): void => {
+        isOpen = false
+        closed.resolve(error)
+        for (const reject of pending) reject(error ?? disconnected())
+      }
+      const request = (frame: OutgoingFrame): Promise<Uint8Array> =>
+        new Promise((resolve, reject) => {
+          if (!isOpen) return reject(new TransportError('TRANSPORT_CLOSED', 'the connection is closed'))
+          pending.add(reject)
+          void send({ connection, frame: bytesOf(frame) })
+            .catch(() => 'reset' as const)
+            .then((response) => (response === 'reset' ? end(disconnected()) : resolve(response)))
+            .then(() => pending.delete(reject))
+          onSent()
+        })
+      const close = async (): Promise<void> => end()
+      return {
+        remoteAddress: address,
+        request: (frame, given) => raceSignal(request(frame), given?.signal as AbortSignal | undefined),
+        closed: closed.promise,
+        close,
+        [Symbol.asyncDispose]: close,
+      }
+    },
+  }
+}
+
+function disconnected(): TransportError {
+  return new TransportError('TRANSPORT_DISCONNECTED', 'the connection was reset')
+}
+
+function bytesOf(frame: OutgoingFrame): Uint8Array {
+  return new Uint8Array(frame instanceof Uint8Array ? frame : Buffer.concat(frame))
+}

@@ -1,0 +1,63 @@
+import type { PlantedBug } from '../planted-bug.ts'
+
+function bug(name: string, file: string, find: string, replace: string): PlantedBug {
+  return {
+    name: `fleet: ${name}`,
+    package: 'coordination',
+    application: 'fleet',
+    edits: [{ file, find, replace }],
+  }
+}
+
+function changesBug(...edit: Parameters<typeof bug>): PlantedBug {
+  return { ...bug(...edit), package: 'store' }
+}
+
+/** Bugs in fleets, and in the changes that clients follow. */
+export const fleetBugs: readonly PlantedBug[] = [
+  bug(
+    'counts a lease from the response',
+    'session/session.ts',
+    'this.#renewed(sentMs)',
+    'this.#renewed(clock.now())',
+  ),
+  bug(
+    'starts work from a stale cached image',
+    'fleet/member/runs.ts',
+    'stored?.session === session.id ? stored : undefined',
+    'stored',
+  ),
+  bug(
+    'starts a unit before its release',
+    'fleet/records/hand-over.ts',
+    'tx.assignments.patch([owner, id], { isRevoked: true })',
+    'release(tx, id, at)',
+  ),
+  bug('reports work before it has returned', 'fleet/member/runs.ts', 'if (!run.hasReturned) return\n', ''),
+  bug('does not wait after a restore', 'fleet/records/sweep.ts', 'waitMs: longestMs', 'waitMs: 0'),
+  bug('writes every heartbeat', 'fleet/records/member-commands.ts', 'if (silentMs > 0) tx', 'tx'),
+  bug(
+    'ends the sessions that a new leader has not heard from',
+    'fleet/records/sweep.ts',
+    'judgeSilence(member, heardMs.get(session), up,',
+    'judgeSilence(member, heardMs.get(session) ?? -timeoutMs, up,',
+  ),
+  changesBug(
+    'serves a client from a stale cached image',
+    'node/changes/change-session.ts',
+    'new ChangePages(state, this.selection,',
+    'new ChangePages((this.cached ??= state), this.selection,',
+  ),
+  changesBug(
+    'omits a deletion from a delta',
+    'node/changes/recent-changes.ts',
+    'const recent = { table, key, existed,',
+    'const recent = { table, key, existed: false,',
+  ),
+  changesBug(
+    'resumes a client from keys that it no longer has',
+    'node/changes/recent-changes.ts',
+    'if (start <= after) return keysAfter',
+    'return keysAfter',
+  ),
+]
