@@ -42,14 +42,18 @@ export function pause(site: Site, { id, host }: Machine, forMs: number): void {
   site.time.setTimer(forMs, () => host.clock.resume())
 }
 
-/** The response to a heartbeat or to a request to join then waits for the whole pause. */
-function pauseAfterSending(site: Site, machine: Machine): void {
-  if (machine.host === undefined) return
-  machine.host.afterSending = () => {
+/** The response to the next `command` of a member waits for a whole pause, which often outlasts its session. */
+function pauseAfterSending(
+  site: Site,
+  machine: Machine,
+  command: 'workers.heartbeat' | 'workers.join',
+): void {
+  const action = (): void => {
     if (!site.hasFaults) return
     site.reach.pausesAfterSending += 1
-    pause(site, machine, durationMs(site))
+    pause(site, machine, site.random.between(0.6, 1.6) * site.sessionTimeoutMs)
   }
+  if (machine.host !== undefined) machine.host.afterSending = { command, action }
 }
 
 function crash(site: Site, machine: Machine): void {
@@ -78,7 +82,7 @@ export const fleetFaults: readonly ((stage: Stage) => void)[] = [
   (stage) => void victimOf(stage).stop(),
   (stage) => pause(stage.site, victimOf(stage), durationMs(stage.site)),
 
-  (stage) => pauseAfterSending(stage.site, memberOf(stage)),
+  (stage) => pauseAfterSending(stage.site, memberOf(stage), 'workers.heartbeat'),
 
   // A supervisor restarts a process at once, while the leader still takes its session for alive.
   (stage) => {
@@ -87,7 +91,9 @@ export const fleetFaults: readonly ((stage: Stage) => void)[] = [
     crash(site, machine)
     machine.start()
     if (site.random.chance(0.5))
-      site.time.setTimer(site.random() * 0.3 * site.sessionTimeoutMs, () => pauseAfterSending(site, machine))
+      site.time.setTimer(site.random() * 0.3 * site.sessionTimeoutMs, () =>
+        pauseAfterSending(site, machine, 'workers.join'),
+      )
   },
 
   (stage) => {

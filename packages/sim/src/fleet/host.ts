@@ -14,8 +14,8 @@ export class Host {
   readonly logger: Logger
   readonly transport: Transport
   isDead = false
-  /** Called once, after its next request has left. */
-  afterSending: (() => void) | undefined
+  /** `action` is called once, when the next request for `command` has left. */
+  afterSending: { readonly command: string; readonly action: () => void } | undefined
 
   constructor(site: Site, id: NodeId, clockRate: number) {
     this.site = site
@@ -27,12 +27,16 @@ export class Host {
       const { code, err } = fields as { readonly code?: string; readonly err?: unknown }
       if (!this.isDead) site.trace(id, 'fail', `${code ?? message} ${errorCode(err) ?? ''}`)
     }
-    this.logger = { ...silentLogger, warn, error: warn }
-    this.transport = networkTransport(site.network.channel(id, this.clock, 'rpc'), () => {
-      const { afterSending } = this
-      this.afterSending = undefined
-      afterSending?.()
-    })
+    const error = (fields: object, message: string): void => {
+      warn(fields, message)
+      // A command of the fleet has thrown.
+      if ('command' in fields && 'err' in fields)
+        this.fail('a process of a fleet fails only by a fault', fields.err)
+    }
+    this.logger = { ...silentLogger, warn, error }
+    this.transport = networkTransport(site.network.channel(id, this.clock, 'rpc'), (frame) =>
+      this.onSent(frame),
+    )
   }
 
   get isPaused(): boolean {
@@ -43,6 +47,14 @@ export class Host {
   get ports() {
     const { site, clock, logger } = this
     return { clock, logger, random: site.random, commandTimeoutMs: site.scaled(4_000) }
+  }
+
+  /** A request has left. It names its commands in plain text. */
+  onSent(request: Uint8Array): void {
+    const { afterSending } = this
+    if (afterSending === undefined || !Buffer.from(request).includes(afterSending.command)) return
+    this.afterSending = undefined
+    afterSending.action()
   }
 
   /** Reports an error that the process must not get. */

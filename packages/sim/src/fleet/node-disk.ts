@@ -40,6 +40,12 @@ export class NodeDisk {
     const link = await openLink({ ...ports, peers, listen: `${id}`, transport }, parts)
     // Raft's own simulation covers its encoding, which would double the cost of a run.
     const channel = site.network.channel<RaftRequest, RaftResponse>(id, clock, 'raft')
+    const request: typeof channel.request = (to, message, options) => {
+      const response = channel.request(to, message, options)
+      // An observer sends its heartbeats with its fetches.
+      if (message.type === 'fetch' && message.attachment !== undefined) host.onSent(message.attachment)
+      return response
+    }
     const raft = {
       id,
       directoryId: `disk-${id}-${number}`,
@@ -51,7 +57,7 @@ export class NodeDisk {
       joins,
       log,
       snapshots: await openMemorySnapshots({ directory: this.#snapshots }),
-      transport: channel,
+      transport: { ...channel, request },
       clock,
       random,
       logger: host.logger,

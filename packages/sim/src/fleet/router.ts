@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { errorCode, sleep } from '@quorate/base'
-import type { ClientChange, StoreClient } from '@quorate/store'
+import type { ClientChange, Definition, StoreClient } from '@quorate/store'
 import { check } from '../checks/violation.ts'
 import { idOf, type TableName, type Tables } from './checks/model.ts'
 import type { ControlPlane } from './definition.ts'
@@ -71,7 +71,7 @@ export class Router {
   }
 
   /** @param committed - the store's offset when the iteration began */
-  #apply({ id }: Host, change: ClientChange<any>, committed: number, needsReset: boolean): void {
+  #apply({ id }: Host, change: ClientChange<Definition>, committed: number, needsReset: boolean): void {
     const { model, reach } = this.#site
     const { offset, reset } = change
     const least = Math.max(this.#offset ?? 0, committed)

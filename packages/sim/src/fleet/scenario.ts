@@ -105,7 +105,9 @@ function missing(stage: Stage): string | undefined {
     if (member?.state !== 'online') return `the member on ${id} is ${member?.state ?? 'joining'}`
     online.add(member.id)
   }
-  const voters = leaderOf(stage)?.node!.members.view().members.filter(({ isVoter }) => isVoter).length
+  const voters = leaderOf(stage)
+    ?.node!.members.view()
+    .members.filter(({ isVoter }) => isVoter).length
   if (voters !== site.voterIds.length) return `the quorum has ${voters} voters`
   for (const { id, silentMs } of tables['workers.members'].values())
     if (!online.has(id) || silentMs > 0) return `the member ${id} is silent, and has a session`

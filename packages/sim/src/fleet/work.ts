@@ -22,11 +22,12 @@ export function workOf(host: Host, member: string, kind: keyof typeof startCount
     site.check(() => calls.onStart(call, site.time.nowMs))
     reach[startCounters[kind]] += 1
     try {
-      do {
+      for (;;) {
         await sleep(clock, random.between(0, 0.5) * sessionTimeoutMs, signal).catch(() => undefined)
         if (signal.aborted) break
         site.check(() => calls.onAct(call))
-      } while (behaviour === 'runs' || behaviour === 'slow')
+        if (behaviour === 'early' || behaviour === 'throws') break
+      }
       if (signal.aborted) {
         site.trace(id, 'stop', `${unit} with token ${token}`)
         reach.workReturnedLate += Number(behaviour === 'slow')

@@ -27,7 +27,7 @@ const nothing = (): Promise<void> => Promise.resolve()
  */
 export function networkTransport(
   channel: Channel<Segment, Uint8Array | 'reset'>,
-  onSent: () => void,
+  onSent: (frame: Uint8Array) => void,
 ): Transport {
   return {
     async listen(address, handler) {
@@ -64,11 +64,12 @@ export function networkTransport(
         new Promise((resolve, reject) => {
           if (!isOpen) return reject(new TransportError('TRANSPORT_CLOSED', 'the connection is closed'))
           pending.add(reject)
-          void send({ connection, frame: bytesOf(frame) })
+          const bytes = bytesOf(frame)
+          void send({ connection, frame: bytes })
             .catch(() => 'reset' as const)
             .then((response) => (response === 'reset' ? end(disconnected()) : resolve(response)))
             .then(() => pending.delete(reject))
-          onSent()
+          onSent(bytes)
         })
       const close = async (): Promise<void> => end()
       return {

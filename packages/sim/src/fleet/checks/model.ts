@@ -21,7 +21,7 @@ type RowOf<Name> = Extract<RecordOf<ControlPlane>, { type: Name; set: unknown }>
 /** The rows of one committed state, by {@link idOf} their keys. */
 export type Tables = { readonly [Name in TableName]: ReadonlyMap<string, RowOf<Name>> }
 
-export type Assignment = RowOf<'workers.assignments'>
+type Assignment = RowOf<'workers.assignments'>
 
 /** A key or a prefix as text. That of a key begins with those of its prefixes. */
 export function idOf(key: unknown): string {

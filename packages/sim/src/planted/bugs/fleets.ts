@@ -40,7 +40,7 @@ export const fleetBugs: readonly PlantedBug[] = [
     'ends the sessions that a new leader has not heard from',
     'fleet/records/sweep.ts',
     'judgeSilence(member, heardMs.get(session), up,',
-    'judgeSilence(member, heardMs.get(session) ?? -timeoutMs, up,',
+    'judgeSilence(member, heardMs.get(session) ?? -member.timeoutMs, up,',
   ),
   changesBug(
     'serves a client from a stale cached image',
