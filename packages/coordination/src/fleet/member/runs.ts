@@ -55,6 +55,8 @@ export class Runs {
   readonly #assigned = new Map<string, Assignment>()
   readonly #runs = new Map<string, Run>()
   readonly #calls = new Set<Promise<void>>()
+  /** The offset of `#assigned`. */
+  #offset = 0
   #isPaused = true
   #closed: CoordinationError | undefined
 
@@ -62,13 +64,14 @@ export class Runs {
     this.#options = options
   }
 
-  apply({ reset, assignments }: OwnChange): void {
+  apply({ offset, reset, assignments }: OwnChange): void {
     const units = new Set([...assignments.keys(), ...(reset ? this.#assigned.keys() : [])])
     for (const unit of units) {
       const row = assignments.get(unit)
-      if (row === undefined) this.#assigned.delete(unit)
+      if (row === undefined || this.#isRestored(row)) this.#assigned.delete(unit)
       else this.#assigned.set(unit, row)
     }
+    this.#offset = offset
     for (const unit of units) this.#reconcile(unit)
   }
 
@@ -99,6 +102,14 @@ export class Runs {
   abandon(): string[] {
     for (const run of this.#runs.values()) run.cancelTimer?.()
     return [...this.#runs].filter(([, run]) => !run.hasReturned).map(([unit]) => unit)
+  }
+
+  /**
+   * A token is the offset of its start, so an older one that this member lacks has already ended. Only a restore brings it back,
+   * while the member's lease and that of the unit's later owner may still run.
+   */
+  #isRestored({ unit, token }: Assignment): boolean {
+    return token < this.#offset && this.#assigned.get(unit)?.token !== token
   }
 
   #reconcile(unit: string): void {
