@@ -57,6 +57,7 @@ import { Tracer } from '../client/calls/tracer.ts'
 import { anonymous } from '@quorate/transport'
 import { payloadBytes } from '../protocol/frame-limit.ts'
 import { fitResponse } from '../protocol/messages/fit-response.ts'
+import { changesCommand } from '../protocol/change-messages.ts'
 import { ChangeServer } from './changes/change-server.ts'
 import { SizedReads } from './rpc/sized-reads.ts'
 
@@ -295,7 +296,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
       command: (request) => this.#requests.answer(request, asker),
       read: (read) =>
         this.#reads.answer(read, asker, payloadBytes(maxFrameBytes), (request, room) => {
-          this.#lifetime.assertOpen()
+          // Every waiting client of `changes` asks again when the node closes. That is no failure to log.
+          if (request.command !== changesCommand) this.#lifetime.assertOpen()
           return this.#requests.read(request, this.#published.newest.current, asker, room)
         }),
       view: () => ({ ...this.members.view(), offset: this.offset, stateHash: this.stateHash }),

@@ -39,6 +39,8 @@ export type ChangesRequest = OpenRequest | PollRequest
 export interface ChangePage {
   /** 0: the node does not have the polled session, or has not reached the `after` of a new one. */
   readonly session: number
+  /** Tells the offsets of one quorum from those of another, such as a store on an emptied directory; 0 if unknown. */
+  readonly origin: number
   readonly offset: number
   readonly isReset: boolean
   /** The change continues in the next page. */
@@ -90,10 +92,11 @@ export function decodeChangesRequest(bytes: Uint8Array): ChangesRequest {
   })
 }
 
-export function encodeChangePage({ session, offset, isReset, hasMore, records }: ChangePage): Uint8Array {
+export function encodeChangePage(page: ChangePage): Uint8Array {
+  const { session, origin, offset, isReset, hasMore, records } = page
   const out = new ByteWriter(32 + records.length)
   const flags = (isReset ? resetFlag : 0) | (hasMore ? moreFlag : 0)
-  for (const number of [version, session, offset, flags]) writeVarint(out, number)
+  for (const number of [version, session, origin, offset, flags]) writeVarint(out, number)
   out.raw(records)
   return out.written()
 }
@@ -102,11 +105,19 @@ export function encodeChangePage({ session, offset, isReset, hasMore, records }:
 export function decodeChangePage(bytes: Uint8Array): ChangePage {
   return decoded(bytes, 'STORE_ANSWER_INVALID', (from) => {
     const session = from.varint()
+    const origin = from.varint()
     const offset = from.varint()
     const flags = from.varint()
     if (flags > (resetFlag | moreFlag)) throw new RangeError(`it has unknown flags: ${flags}`)
     const isReset = (flags & resetFlag) !== 0
-    return { session, offset, isReset, hasMore: (flags & moreFlag) !== 0, records: from.take(from.left) }
+    return {
+      session,
+      origin,
+      offset,
+      isReset,
+      hasMore: (flags & moreFlag) !== 0,
+      records: from.take(from.left),
+    }
   })
 }
 

@@ -54,7 +54,7 @@ export interface StoreClient<D extends Definition>
    */
   readonly read: Execute<D>
   /**
-   * Follows chosen tables and key prefixes. Each change leads to a committed state, and offsets never decrease. The first change
+   * Follows chosen tables and key prefixes. Each change leads to a committed state, and offsets never decrease unless the store has lost its log. The first change
    * includes every write that was committed before the iteration began.
    *
    * A change is a reset without `after`, after a restore, and when the node no longer knows what has changed. Other changes are

@@ -46,6 +46,9 @@ const unreachable: RetryPolicy = {
 }
 const ahead: RetryPolicy = { ...unreachable, code: 'STORE_NODE_BEHIND', what: 'changes waits', afterMs: 0 }
 
+const wentBack =
+  'the store has lost offsets that changes has read, so changes starts again with a reset. Its offsets and tokens have gone back: restore or advance a store, and do not start it on an empty or older directory'
+
 /** Every node would respond with these. */
 const lasting: ReadonlySet<string | undefined> = new Set([
   'STORE_INPUT_TOO_LARGE',
@@ -118,7 +121,7 @@ export class ClientChanges {
     from: number | undefined,
     signal: AbortSignal,
   ): AsyncGenerator<ClientChange<any>, void, undefined> {
-    const { places, clock, timeoutMs } = this.#ports
+    const { places, clock, logger, timeoutMs } = this.#ports
     let after = from
     let place = await this.#firstPlace(signal)
     let verifiedMs = -Infinity
@@ -138,6 +141,8 @@ export class ClientChanges {
     /** By node, the failures since the last success. */
     const failures = new Map<string, unknown>()
     let wasLost = false
+    /** Whether `after` was read from the store, and not passed by the caller. */
+    let isOwn = false
     while (!signal.aborted) {
       const wasOpen = session.isOpen
       const waitMs = this.#running.size > maxLongPolls ? briefMs : Math.min(maxWaitMs, 3 * timeoutMs)
@@ -145,6 +150,13 @@ export class ClientChanges {
       let change: Awaited<ReturnType<RemoteSession['next']>> | undefined
       try {
         change = await session.next(after, waitMs)
+        // A node confirms that it is up to date before it says so. A delta from an offset of another history would be wrong.
+        if (change === 'other' || (change === 'behind' && isOwn)) {
+          logger.warn({ code: 'STORE_NODE_BEHIND', address: place, after }, wentBack)
+          void session.end()
+          after = undefined
+          continue
+        }
         if (change === 'behind') throw new Error(behind(place, after!))
         // After one loss the next session opens at once. After two in a row the client backs off.
         if (change === 'lost' && wasLost) throw new Error(`the node at ${place} does not keep a session`)
@@ -161,6 +173,7 @@ export class ClientChanges {
       if (this.#place !== place) this.#ending = undefined
       this.#place = place
       after = change.offset
+      isOwn = true
       failures.clear()
       waiting.succeeded()
       if (!wasLost) retry.succeeded()

@@ -32,6 +32,8 @@ export class RemoteSession {
   /** 0 while there is none. */
   #id = 0
   #polls = 0
+  /** The `origin` of the last change. */
+  #origin = 0
   /** Milliseconds for which the node may hold the current request. */
   #waitMs = 0
 
@@ -50,16 +52,17 @@ export class RemoteSession {
   /**
    * The next change, which may be empty. Without a session, it opens one.
    *
-   * @returns 'lost' if the node has ended the session, and 'behind' if it has not reached `after`
+   * @returns 'lost' if the node has ended the session, 'behind' if it has not reached `after`, and 'other' if `after` is from another quorum
    * @throws what the node responds with, what `ask` and `ChosenRows.read` throw, and the signal's reason
    */
-  async next(after: number | undefined, waitMs: number): Promise<WholeChange | 'lost' | 'behind'> {
+  async next(after: number | undefined, waitMs: number): Promise<WholeChange | 'lost' | 'behind' | 'other'> {
     const { chosen, timeoutMs } = this.#options
     const wasOpen = this.isOpen
     const first = await (wasOpen
       ? this.#poll(waitMs)
       : this.#send({ session: 0, waitMs: after ? timeoutMs / 2 : 0, after, selections: chosen.selections }))
-    const { session, offset, isReset } = first
+    const { session, origin, offset, isReset } = first
+    if (after !== undefined && origin !== 0 && this.#origin !== 0 && origin !== this.#origin) return 'other'
     if (session === 0) return !wasOpen && offset < (after ?? 0) ? 'behind' : 'lost'
     const rows: RowsByTable = new Map()
     for (let page = first; page.session !== 0; page = await this.#poll(0)) {
@@ -70,7 +73,9 @@ export class RemoteSession {
           'changes: a node responded with a page that is out of order',
         )
       chosen.read(page.records, isReset, rows)
-      if (!page.hasMore) return { offset, reset: isReset, rows }
+      if (page.hasMore) continue
+      this.#origin = origin
+      return { offset, reset: isReset, rows }
     }
     return 'lost'
   }

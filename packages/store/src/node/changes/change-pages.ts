@@ -24,7 +24,7 @@ export class ChangePages {
   }
 
   /** The next page, which ends with the row that passes `maxBytes`. Its records are valid until the next call. */
-  next(maxBytes: number): Omit<ChangePage, 'session'> & { readonly work: number } {
+  next(maxBytes: number): Omit<ChangePage, 'session' | 'origin'> & { readonly work: number } {
     const out = this.#out
     let work = 0
     let hasMore = true

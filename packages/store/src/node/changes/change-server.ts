@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib'
 import { type Clock, limitRepeats, type Logger, type Random, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { finalBatch } from '../../protocol/batch-codec.ts'
@@ -9,6 +10,7 @@ import {
   type OpenRequest,
   type PollRequest,
 } from '../../protocol/change-messages.ts'
+import type { Ordering } from '../../protocol/ordering.ts'
 import { failure, moved, type Reply } from '../../protocol/reply.ts'
 import type { State } from '../../state-machine/image/state.ts'
 import type { Machine } from '../../state-machine/machine.ts'
@@ -26,6 +28,8 @@ export interface ChangeServerOptions {
   readonly engine: Pick<Machine, 'tables'>
   readonly replica: Pick<Replica, 'folded' | 'history'>
   readonly published: Pick<PublishedState<any>, 'stateAt'>
+  /** @default the backend has no id of its log */
+  readonly ordering?: Pick<Ordering, 'members'>
   readonly barrier: () => Promise<unknown>
   /** Why the store has ended, if it has. */
   readonly ended: () => Error | undefined
@@ -62,6 +66,7 @@ export class ChangeServer {
   readonly #erasedAt = (): number => this.#options.replica.history?.erasure?.offset ?? 0
   /** This node has everything that was committed before this time. */
   #confirmedMs = -Infinity
+  #origin = 0
 
   constructor(options: ChangeServerOptions) {
     const { replica, published, clock, random } = options
@@ -134,6 +139,7 @@ export class ChangeServer {
     const selection = new RowSelection(this.#prefixesOf(request))
     using _ = this.#sessions.reserve(selection)
     await this.#confirm()
+    this.#origin = crc32(this.#options.ordering?.members?.view().quorumId ?? '')
     await this.#reach(after ?? 0, waitMs)
     return await this.#recent.settled((state) => {
       if (this.#options.ended() !== undefined || state.offset < (after ?? 0)) return undefined
@@ -184,7 +190,7 @@ export class ChangeServer {
       work = page.work + session.selection.given.length
       if (!page.hasMore) session.finish()
       this.#sessions.responded(session)
-      return answered({ ...page, session: session.id })
+      return answered({ ...page, session: session.id, origin: this.#origin })
     } finally {
       this.#pace.leave([], work)
     }
@@ -217,7 +223,14 @@ export class ChangeServer {
 
   #noSession(): Reply {
     const { offset } = this.#options.replica.folded.state
-    return answered({ session: 0, offset, isReset: false, hasMore: false, records: new Uint8Array() })
+    return answered({
+      session: 0,
+      origin: this.#origin,
+      offset,
+      isReset: false,
+      hasMore: false,
+      records: new Uint8Array(),
+    })
   }
 }
 

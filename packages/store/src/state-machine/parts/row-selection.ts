@@ -44,6 +44,16 @@ export function prefixIds(table: TableHandler, key: Key): string[] {
   return ids
 }
 
+/** A prefix of another type would match nothing, in silence. @throws STORE_QUERY_INVALID */
+function assertKeyTypes({ table, prefix }: TablePrefix): void {
+  for (const [index, part] of prefix.entries()) {
+    const [field, type] = table.fields.shapes.find(([name]) => name === table.records.keyNames[index])!
+    if ((type !== 'string' && type !== 'number') || typeof part === type) continue
+    const message = `changes: the key field ${field} of ${table.slot.name} is a ${type}, and the prefix has a ${typeof part}`
+    throw new StoreError('STORE_QUERY_INVALID', message)
+  }
+}
+
 /** A set of rows, given by tables and key prefixes. */
 export class RowSelection {
   /** The prefixes as they were requested. */
@@ -65,6 +75,7 @@ export class RowSelection {
         const message = `changes: a prefix of ${table.slot.name} has ${prefix.length} fields, and its key only ${keyNames.join(', ')}`
         throw new StoreError('STORE_QUERY_INVALID', message)
       }
+      assertKeyTypes(each)
       const ids = where ? [valueId(table, where)] : prefixIds(table, prefix)
       if (!ids.some((id) => disjoint.has(id))) disjoint.set(ids.at(-1)!, each)
     }

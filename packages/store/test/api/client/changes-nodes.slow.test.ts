@@ -158,7 +158,7 @@ for (const [what, fields, after, code] of wrong)
   t.test(`a client refuses ${what}`, async (t) => {
     const peer = await stub(t, {
       kind: 'answered',
-      answer: encodeChangePage({ ...valid, ...fields }),
+      answer: encodeChangePage({ origin: 0, ...valid, ...fields }),
       offset: 0,
     })
     await using client = connectStore(placed, { peers: [peer], logger: silentLogger })

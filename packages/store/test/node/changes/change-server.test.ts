@@ -263,10 +263,10 @@ t.test('the messages of version 1 keep their bytes, and malformed ones are refus
     t.throws(() => decodeChangesRequest(fixture(name).subarray(0, -1)), { code: 'STORE_QUERY_INVALID' })
   }
   const records = new Uint8Array(engineOf(plain).encodeRecords([set('a', 7, 'x')]))
-  const page = { session: 9, offset: 300, isReset: true, hasMore: true, records }
+  const page = { session: 9, origin: 5, offset: 300, isReset: true, hasMore: true, records }
   t.same([...encodeChangePage(page)], [...fixture('page')])
   t.same(decodeChangePage(fixture('page')), page)
-  t.throws(() => decodeChangePage(Uint8Array.of(1, 9, 0, 4)), { code: 'STORE_ANSWER_INVALID' })
+  t.throws(() => decodeChangePage(Uint8Array.of(1, 9, 0, 0, 4)), { code: 'STORE_ANSWER_INVALID' })
   t.throws(() => decodeChangesRequest(Uint8Array.of(2)), { code: 'STORE_UPGRADE_PENDING' })
   t.match((await setUp().open(['a', 'b', 'c'])).first, { code: 'STORE_QUERY_INVALID' })
 })
