@@ -13,7 +13,7 @@ import { Member } from '../fleet/member/member.ts'
 export interface TestFleet<D extends Definition, Info> extends AsyncDisposable {
   /** Run your commands here, and call `advance` afterwards. */
   readonly store: Store<D>
-  /** Adds a member. @param work - @default it runs until its signal aborts @throws what `joinFleet` throws */
+  /** Adds a member. @param work - must not wait for real I/O, which the clock outruns @default it runs until its signal aborts @throws what `joinFleet` throws */
   join(id: string, info?: Info, work?: JoinFleetOptions['work']): Promise<void>
   /** Closes a member, which hands its work over. */
   stop(id: string): Promise<void>

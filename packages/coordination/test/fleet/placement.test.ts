@@ -187,6 +187,20 @@ t.test('a placement sees the failures of a unit, and can move it', async (t) => 
   )
 })
 
+t.test('a unit whose row a command has deleted gets no second owner', async (t) => {
+  const drop = command({ workers }, {}, (tx) => tx.workers.units.delete('x'))
+  await using test = await testFleet({ ...manual, drop }, 'workers')
+  await test.join('a')
+  await test.join('b')
+  await test.store.execute.move({ id: 'x', to: 'a' })
+  await test.store.execute.drop()
+  await t.rejects(test.store.execute.move({ id: 'x', to: 'b' }), { code: 'STORE_UNIQUE_VIOLATION' })
+  await test.lose('a')
+  await test.store.execute.move({ id: 'x', to: 'b' })
+  await test.advance()
+  t.same(test.running(), { b: ['x'] })
+})
+
 t.test('mistakes in a definition are reported', async (t) => {
   t.throws(() => fleet(1, {}, { sessionTimeoutMs: 5 }), TypeError)
   t.throws(() => workers.onChange({}, () => undefined), /including this fleet/)

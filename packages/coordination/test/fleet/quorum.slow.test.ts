@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { silentLogger } from '@quorate/base'
 import {
   advanceStore,
   backupStore,
@@ -112,6 +113,39 @@ t.test('a restore ends every session, and no unit starts for a session timeout',
   }
 })
 
+t.test('a member and a router start again if the store comes back on an empty directory', async (t) => {
+  const { even } = planes(2_000)
+  const path = t.testdir()
+  const network = memoryNetwork()
+  const { options, active } = recorder()
+  const errors: unknown[] = []
+  const logger = { ...silentLogger, error: (fields: object) => void errors.push(fields) }
+  const open = (name: string) =>
+    openStore(even, {
+      path: `${path}/${name}`,
+      id: 1,
+      peers: { 1: 'one' },
+      transport: network.transport('one'),
+      logger,
+    })
+  const first = await open('first')
+  await using client = connectStore(even, { peers: ['one'], transport: network.transport('client'), logger })
+  await using _ = await joinFleet(client, 'workers', { ...options('a'), closeTimeoutMs: 0 })
+  await first.execute.add({ ids: ['old-1', 'old-2', 'old-3', 'old-4'] })
+  await until(() => active().length === 4)
+  const router = client.changes({ tables: ['workers.units'] })[Symbol.asyncIterator]()
+  await router.next()
+  await first.close()
+  await using second = await open('second')
+  await second.execute.add({ ids: ['new'] })
+  await until(() => String(active()) === 'new@a')
+  await second.execute.add({ ids: Array.from({ length: first.offset }, (_, index) => `more-${index}`) })
+  t.match((await router.next()).value, { reset: true })
+  t.same(errors, [], 'closing a store with waiting clients logs no error')
+  const wrongType = client.changes({ tables: [{ table: 'workers.units', prefix: [5 as never] }] })
+  await t.rejects(wrongType[Symbol.asyncIterator]().next(), { code: 'STORE_QUERY_INVALID' })
+})
+
 t.test('a member needs rights to its own id only, and no other principal can use its session', async (t) => {
   const { manual } = planes(10_000)
   const own = (id: unknown) => [{ operation: 'work', resourceType: 'member', resourceName: String(id) }]
@@ -146,7 +180,7 @@ t.test('a member needs rights to its own id only, and no other principal can use
       'join' | 'heartbeat',
       (input: object) => Promise<{ id: number }>
     >
-  const request = { member: 'cy', secret: 's', applied: 1e9, isStopping: false }
+  const request = { member: 'cy', secret: 's', applied: leader.offset + 2, isStopping: false }
   const { id: session } = await commands('User:one').join({ member: 'cy', secret: 's', info: {} })
   t.match(await commands('User:two').heartbeat({ ...request, session }), { code: 'session-over' })
   t.match(await commands('User:one').heartbeat({ ...request, session, secret: 'guess' }), {

@@ -80,7 +80,7 @@ export class Member implements FleetMember {
       onUnstable: () =>
         options.logger.warn(
           { code: 'COORDINATION_LEADER_UNSTABLE' },
-          'the leader changes so often that the sessions of lost members do not end; on PostgreSQL or etcd, give every process `listen`',
+          'the leader changes so often that the sessions of lost members end late or never; on PostgreSQL or etcd, give every process `listen`',
         ),
       onOver: (session) => this.#session.over(session),
       onError: (error) => this.#failed(error),
@@ -176,6 +176,7 @@ export class Member implements FleetMember {
     const wasOnline = !this.#isFenced && this.#onlineIn !== undefined
     this.#isFenced = true
     this.#runs.abortAll(reason)
+    if (this.#session.id === undefined && !this.#isStopping) this.#readAfresh()
     if (this.#isStopping) {
       // Otherwise it would join again.
       this.#session.close()
@@ -196,6 +197,15 @@ export class Member implements FleetMember {
     this.#session.renew()
   }
 
+  /** The next session may be in a store whose offsets have gone back, where the present ones mean nothing. */
+  #readAfresh(): void {
+    if (this.#applied === 0) return
+    this.#applied = 0
+    this.#caughtUpIn = undefined
+    this.#onlineIn = undefined
+    this.#feed.abort()
+  }
+
   /** The node that serves the feed may be silent, which the feed itself notices only after the session has expired. */
   #reopenFeed(): void {
     // Only once, so that a slow transfer can finish.
@@ -210,7 +220,7 @@ export class Member implements FleetMember {
     while (!signal.aborted) {
       const feed = (this.#feed = new AbortController()).signal
       try {
-        for await (const change of connection.changes(feed)) this.#apply(change)
+        for await (const change of connection.changes(feed)) if (!feed.aborted) this.#apply(change)
         if (!feed.aborted) this.#giveUp(new CoordinationError('COORDINATION_CLOSED', 'the store was closed'))
       } catch (error) {
         if (storeEnded.has(errorCode(error))) return this.#giveUp(error)
@@ -222,7 +232,6 @@ export class Member implements FleetMember {
 
   #apply(change: OwnChange): void {
     const { offset, member } = change
-    if (this.#gone.signal.aborted) return
     const { id } = this.#session
     this.#applied = offset
     if (id !== undefined && offset > id && (member?.session !== id || member.state === 'gone'))

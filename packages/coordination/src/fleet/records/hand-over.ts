@@ -1,6 +1,6 @@
 import { assertInvariant } from '@quorate/base'
 import { unset } from '@quorate/store'
-import type { MemberRow, Records, UnitRow } from './tables.ts'
+import type { Assignment, MemberRow, Records, UnitRow } from './tables.ts'
 
 /*
  * The transitions of a unit. The placement sets its `target`; only this file sets its `owner`.
@@ -42,16 +42,16 @@ export function retarget(tx: Records, unit: UnitRow, target: string | undefined,
 }
 
 /** The owner no longer runs the unit. It starts on its target, which may be the same member, with a higher token. */
-export function release(tx: Records, id: string, at: Moment): void {
-  const { owner, target, isRemoved } = tx.units.get(id) ?? {}
-  assertInvariant(owner !== undefined, 'a unit that is released has an owner')
+export function release(tx: Records, { member: owner, unit: id }: Assignment, at: Moment): void {
+  // A unit whose row a user's command has deleted must not keep the sweep from ending a session.
+  const { target, isRemoved = true } = tx.units.get(id) ?? {}
   const next = target !== undefined && isOnline(tx.members.get(target), at) ? target : undefined
   if (next !== owner) {
     tx.assignments.delete([owner, id])
     tx.failures.delete(id)
   }
   if (next !== undefined) return start(tx, id, next, at)
-  if (isRemoved === true) return tx.units.delete(id)
+  if (isRemoved) return tx.units.delete(id)
   count(tx, target, -1)
   tx.units.set({ id, isRemoved: false })
   requestPlacement(tx)

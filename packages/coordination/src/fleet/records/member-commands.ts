@@ -60,7 +60,8 @@ export function memberCommands(parts: Parts, info: z.ZodUnknown, timeoutMs: numb
     { ...inSession, applied: z.int(), isStopping: z.boolean() },
     (tx, request, at) => {
       const member = memberOf(tx, request, at)
-      if (member === undefined) return refuse('session-over')
+      // A member that is ahead of the log has its rows from a history that was lost.
+      if (member === undefined || request.applied > at.offset) return refuse('session-over')
       const { id, session, state } = member
       const { mustApply } = tx.leader
       const isBehind = request.applied <= (mustApply.get(session) ?? session)
@@ -100,7 +101,7 @@ export function memberCommands(parts: Parts, info: z.ZodUnknown, timeoutMs: numb
           tx.failures.set({ unit, member: member.id, count, error })
           requestPlacement(tx)
         }
-        if (hasReturned) release(tx, unit, at)
+        if (hasReturned) release(tx, assignment, at)
       }
       if (member.state === 'stopping') leaveIfDrained(tx, member)
       return

@@ -82,7 +82,7 @@ function end(tx: Records, member: MemberRow, most: number, at: Moment): number {
   if (member.state !== 'gone') tx.members.patch(id, { state: 'gone' })
   requestPlacement(tx)
   const owned = first(tx.assignments.prefix([id]), most)
-  for (const { unit } of owned) release(tx, unit, at)
+  for (const assignment of owned) release(tx, assignment, at)
   // Other members still run these.
   const awaited = first(tx.units.where({ target: id }), most - owned.length)
   for (const unit of awaited) retarget(tx, unit, undefined, at)

@@ -54,7 +54,8 @@ const assignments = table(
     /** The member must stop the unit, and report that. */
     isRevoked: z.boolean(),
   },
-  { key: ['member', 'unit'] },
+  // No unit gets two owners, even if a user's command has deleted its row in `units`.
+  { key: ['member', 'unit'], unique: ['unit'] },
 )
 
 /** One row for each member. It is apart from `members`, so that a move does not resend the member's `info`. */

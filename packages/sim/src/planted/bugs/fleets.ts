@@ -31,7 +31,7 @@ export const fleetBugs: readonly PlantedBug[] = [
     'starts a unit before its release',
     'fleet/records/hand-over.ts',
     'tx.assignments.patch([owner, id], { isRevoked: true })',
-    'release(tx, id, at)',
+    'release(tx, tx.assignments.get([owner, id]), at)',
   ),
   bug('reports work before it has returned', 'fleet/member/runs.ts', 'if (!run.hasReturned) return\n', ''),
   bug('does not wait after a restore', 'fleet/records/sweep.ts', 'waitMs: longestMs', 'waitMs: 0'),
@@ -51,8 +51,8 @@ export const fleetBugs: readonly PlantedBug[] = [
   changesBug(
     'omits a deletion from a delta',
     'node/changes/recent-changes.ts',
-    'const recent = { table, key, existed,',
-    'const recent = { table, key, existed: false,',
+    'const recent = { ...changed,',
+    'const recent = { ...changed, existed: false,',
   ),
   changesBug(
     'resumes a client from keys that it no longer has',
