@@ -9,13 +9,13 @@ export interface ConsumerInfo {
   readonly name: string
   /** `held` also while a dead holder has not been replaced. */
   readonly state: 'held' | 'free' | 'paused'
-  /** The node that holds it. Absent if the holder is a client, or runs release 9bc87017. */
+  /** The node that holds it, as in that node's `status()`. Absent if the holder is a client, or runs release 9bc87017. */
   readonly nodeId?: number
   /** Every matching event up to this offset is handled or parked, apart from a catch-up after a change of the query. */
   readonly position: number
   /** The age in milliseconds of the oldest unhandled event that is due; 0 if there is none. Absent if the query is unknown, or cannot be read. */
   readonly lagMs?: number
-  /** The number of events that wait for their key or their deadline. */
+  /** The number of events that wait for their key, their deadline or a wider query. */
   readonly pending: number
   /** The offsets of the parked events, in order. */
   readonly parked: readonly number[]
@@ -48,6 +48,8 @@ export interface ErasuresPage {
     readonly typeIds: readonly string[]
     readonly removed: readonly number[]
     readonly masked: readonly number[]
+    /** The consumer's recorded query has missed no removed event after this offset. Absent if that is unknown. */
+    readonly lastMissed?: number
   }[]
   readonly reached: number
   readonly end: number

@@ -1,12 +1,16 @@
-import { backoffMs, type Cancel } from '@quorate/base'
+import { backoffMs, errorCode } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
-import { bounds, type Trouble } from '../../problems/problem.ts'
+import { bounds } from '../../problems/problem.ts'
+import { maxDeaths } from '../../state-machine/system/consumer-trial.ts'
+import { diedMessage } from '../../state-machine/system/consumers-command.ts'
+import { Breaker } from './breaker.ts'
 import type { ConsumerEvents, ReadEvent } from './consumer-events.ts'
-import { HandlerCommands } from './consumer-requests.ts'
 import type { ConsumerPorts, ConsumerSpec } from './consumer-spec.ts'
 import type { ConsumerTerm, Step } from './consumer-term.ts'
-import type { Delivery } from './consumer.ts'
-import { failingAt } from './failing-events.ts'
+import { type Failure, HandlerCall } from './handler-call.ts'
+import type { Trial } from './trial.ts'
+import { type Unhandled, UnhandledEvents } from './unhandled-events.ts'
+import { Waits } from './waits.ts'
 
 /** What a process uses in one term. */
 export interface TermParts {
@@ -14,45 +18,41 @@ export interface TermParts {
   readonly spec: ConsumerSpec
   readonly term: ConsumerTerm
   readonly events: ConsumerEvents
+  readonly trial: Trial
   readonly attempts: Attempts
 }
 
-/** One call of the handler. */
+/** One call of the handler, or one wait for an earlier call with the same events. */
 export interface Attempt extends Step {
   readonly events: readonly ReadEvent[]
-  /** Runs before the handler, and fails the attempt if it throws. */
-  readonly check?: () => void
+  /** Starts no call. See {@link Attempts.mustWatch}. */
+  readonly isWatch: boolean
+  /** `key` or `dueAt` has failed, so the attempt fails without a call. */
+  readonly failure?: Failure | undefined
+  /** The handler has succeeded, and the holder has yet to store that. */
+  readonly onReturn?: () => void
 }
 
 /** The result of an attempt. A number is the delay in milliseconds before the events are read and tried again. */
 export type Outcome = 'handled' | 'parked' | number
 
-type Failure = { readonly cause: unknown }
-
-/** An event that this process has begun to handle. */
-interface Unhandled {
-  readonly dueMs: number
-  failures: number
-  /** The term in which it was last delivered. */
-  term?: ConsumerTerm
-  /** When this process last reported the event's failure to the leader. */
-  reportedMs?: number
-  /** A call that had stalled has returned after all. */
-  hasReturned: boolean
-}
-
-const maxBackoffMs = 60_000
 /** The most events in a page. */
-const maxBatch = 512
-const timedOut = Symbol('timed out')
+export const maxBatch = 512
+const maxBackoffMs = 60_000
+/** The longest wait between two probes in an outage. */
+const maxProbeMs = 15_000
+/** Beside the last retry, each one with a multiple of this number repeats a call that is still running. It may never return. */
+const overlapEvery = 10
 
-/** Calls the handler, and decides what follows a failure. It outlasts the terms of a process, so that losing the name resets no retry. */
+/** Calls the handler, and decides what follows a failure. It outlasts the terms of a process. */
 export class Attempts {
+  readonly unhandled = new UnhandledEvents()
+  readonly breaker: Breaker
+  readonly waits: Waits
   readonly #ports: ConsumerPorts
   readonly #spec: ConsumerSpec
-  /** By offset; for a batch, that of its first event. */
-  readonly #unhandled = new Map<number, Unhandled>()
-  readonly #timers = new Set<Cancel>()
+  /** With `key` or `dueAt`, the calls that are running, and when each stalls. */
+  readonly #running = new Map<HandlerCall, number>()
   #size: number
   /** The number of next events to deliver one by one, after a batch has stalled. */
   #singles = 0
@@ -61,6 +61,8 @@ export class Attempts {
     this.#ports = ports
     this.#spec = spec
     this.#size = this.#maxSize
+    this.breaker = new Breaker((probes) => this.#backoffMs(probes, maxProbeMs))
+    this.waits = new Waits(ports.clock)
   }
 
   /** The most events for the next call. A failure halves it and a success doubles it, which isolates a bad event. */
@@ -68,175 +70,281 @@ export class Attempts {
     return this.#singles > 0 ? 1 : this.#size
   }
 
-  get lagMs(): number {
-    const nowMs = this.#ports.clock.wallTime()
-    return [...this.#unhandled.values()].reduce((most, { dueMs }) => Math.max(most, nowMs - dueMs), 0)
+  /** The calls of ended terms that are running and have not stalled. */
+  get leftOver(): HandlerCall[] {
+    const nowMs = this.#ports.clock.now()
+    const calls: HandlerCall[] = []
+    for (const [call, stallMs] of this.#running)
+      if (stallMs <= nowMs && call.term.signal.aborted) this.#running.delete(call)
+      else if (call.term.signal.aborted) calls.push(call)
+      // Calls are in the order of their terms.
+      else break
+    return calls
   }
 
-  /**
-   * Reports an event that keeps failing in this process. The store records the failure too, unless its leader
-   * runs release 9bc87017.
-   */
-  get trouble(): Trouble | undefined {
-    const [offset] =
-      [...this.#unhandled].find(([, { failures, term }]) => failures > 0 && term?.isActive) ?? []
-    return offset === undefined ? undefined : failingAt(this.#spec.name, offset)
-  }
-
-  has(offset: number): boolean {
-    return this.#unhandled.has(offset)
-  }
-
-  /** Forgets the failures of events that were erased, or that another process has handled. */
-  forget(isGone: (offset: number) => boolean): void {
-    for (const offset of this.#unhandled.keys()) if (isGone(offset)) this.#unhandled.delete(offset)
-  }
-
-  /** Stops waiting for handlers that never return. */
-  close(): void {
-    for (const cancel of this.#timers) cancel()
-  }
-
-  /** Calls the handler once. @throws STORE_CONSUMER_FAILED, and an outage that a call of the consumer has met */
-  async deliver({ term, events }: TermParts, attempt: Attempt): Promise<Outcome> {
-    const { offset, timeMs } = attempt.events[0]!.event
-    const isAlone = attempt.events.length === 1
-    const own = this.#unhandled.get(offset) ?? {
-      dueMs: attempt.dueMs ?? timeMs,
-      failures: 0,
-      hasReturned: false,
-    }
-    this.#unhandled.set(offset, own)
-    own.term = term
-    if (own.hasReturned && isAlone) return term.finish(attempt).then(() => this.#handled(offset))
-    const readAt = Math.min(...attempt.events.map((each) => each.readAt))
-    const calls = new HandlerCommands(this.#ports, { ...term.advanceOf(attempt), readAt }, () =>
-      events.assertUnchanged(attempt.events),
+  /** Whether the next attempt for an event only waits for its earlier calls, or uses their result. */
+  mustWatch(offset: number): boolean {
+    const own = this.unhandled.get(offset)
+    if (own === undefined || own.calls.length === 0) return false
+    return (
+      !own.mayOverlap || this.#ports.clock.now() < own.retryMs || own.calls.some((call) => call.hasSucceeded)
     )
-    const returned = this.#call(attempt, calls, term.signal)
-    const result = await this.#within(this.#spec.stallMs, returned)
-    // The handler may have timed out in a command that waits for a leader. That command may still commit, so
-    // wait for its outcome.
-    if (result === timedOut) await calls.settled()
-    const failure = result === timedOut ? this.#stalled(offset) : result
-    if (calls.hasCommitted) {
-      term.committed(attempt)
-      if (failure !== undefined) await this.#failedAfterCommit(term, offset, failure)
-      if (result === timedOut) term.end()
-      return this.#handled(offset)
-    }
-    if (calls.outage !== undefined) throw calls.outage
-    if (failure === undefined) return term.finish(attempt).then(() => this.#handled(offset))
-    if (result !== timedOut) return term.isActive ? this.#failed(term, attempt, own, failure) : 0
-    // Retry the events of a stalled batch one by one. Halving the batch would cost `stallMs` for each step.
-    if (!isAlone) this.#singles = attempt.events.length
-    void returned.then(
-      (late) => (own.hasReturned ||= isAlone && late === undefined && calls.outage === undefined),
+  }
+
+  /** The milliseconds until an attempt for an event has something to do. */
+  delayOf(offset: number): number {
+    const own = this.unhandled.get(offset)
+    if (own === undefined || own.calls.some((call) => call.hasEnded || call.hasSucceeded)) return 0
+    return Math.max(
+      0,
+      (own.calls.length > 0 && !own.mayOverlap ? own.stallMs : own.retryMs) - this.#ports.clock.now(),
     )
-    const outcome = await this.#failed(term, attempt, own, failure).finally(() => term.end())
-    // Wait before the retry, so that another process can take over. Until one does, the stalled call can still commit.
-    if (typeof outcome === 'number') await this.#within(1.5 * this.#spec.leaseMs, returned)
-    return outcome
+  }
+
+  /** Aborts the signals of the running calls. */
+  abort(reason: unknown): void {
+    for (const call of this.#running.keys()) call.abort(reason)
+  }
+
+  /** Makes one attempt. @throws STORE_CONSUMER_FAILED, and an outage that a call of the consumer has met */
+  async deliver(parts: TermParts, attempt: Attempt): Promise<Outcome> {
+    const { term, trial } = parts
+    const own = this.unhandled.begin(term, attempt, attempt.dueMs ?? attempt.events[0]!.event.timeMs)
+    if (attempt.isWatch) return this.#watch(parts, attempt, own)
+    // An earlier term has begun this backoff.
+    if (this.#spec.isScheduled && own.failures > 0 && this.delayOf(own.offset) >= 1)
+      return this.delayOf(own.offset)
+    if (attempt.failure !== undefined) return this.#failed(term, attempt, own, attempt.failure)
+    if (trial.takeDeaths(own.offset) >= maxDeaths) {
+      const cause = Object.assign(new Error(`${diedMessage}, ${maxDeaths} times in a row`), {
+        code: 'STORE_CONSUMER_DIED',
+      })
+      if (attempt.source === 'replay' || this.#spec.onFailure !== 'stop')
+        return this.#giveUp(term, attempt, { cause })
+      this.#ports.meter?.add('store_consumer_failures', 1)
+      this.#ports.logger.error(
+        { code: cause.code, consumer: this.#spec.name, offset: own.offset },
+        `${cause.message}; with onFailure: 'stop', it is delivered again`,
+      )
+    }
+    return term.isOpen ? this.#call(parts, attempt, own) : 0
   }
 
   get #maxSize(): number {
     return Math.min(this.#spec.batch ?? 1, maxBatch)
   }
 
-  async #call(
-    { events, check }: Attempt,
-    calls: HandlerCommands,
-    signal: AbortSignal,
-  ): Promise<Failure | undefined> {
-    const { name, handler, batch } = this.#spec
-    let failure: Failure | undefined
-    try {
-      check?.()
-      const given = events.map(({ event }) => event)
-      await this.#ports.tracer.handler(name, given, () =>
-        handler(batch ? given : given[0]!, new CurrentDelivery(calls, signal)),
-      )
-    } catch (cause) {
-      failure = { cause }
+  async #call(parts: TermParts, attempt: Attempt, own: Unhandled): Promise<Outcome> {
+    const { term } = parts
+    const { isScheduled, stallMs } = this.#spec
+    own.mayOverlap = false
+    own.stallMs = this.#ports.clock.now() + stallMs
+    const call = new HandlerCall(parts, attempt, attempt.events)
+    if (isScheduled) this.#running.set(call, own.stallMs)
+    const waited = await this.waits.for(call.ended, stallMs, 'call')
+    let stall: Failure | undefined
+    if (waited === 'ended') this.#running.delete(call)
+    else {
+      this.unhandled.outlasts(own, call, attempt.offsets)
+      void call.ended.then(() => {
+        this.#running.delete(call)
+        if (call.hasSucceeded) this.breaker.succeeded()
+      })
+      if (waited === 'released') return 0
+      stall = this.#stall(own)
+      // The handler may have timed out in a command that waits for a leader. That command may still commit, so
+      // wait for its outcome.
+      await call.commands.settled()
     }
-    await calls.end()
-    return failure ?? calls.lateFailure
+    const succeeded = call.hasSucceeded ? call : own.calls.find((each) => each.hasSucceeded)
+    if (succeeded !== undefined) return this.#succeeded(term, attempt, succeeded, stall)
+    call.commands.throwOutage()
+    if (stall !== undefined) return this.#stalled(parts, attempt, own, stall)
+    if (call.failure === undefined || !term.isActive) return 0
+    if (attempt.offsets.length === 1) this.#count(own)
+    return this.#failed(term, attempt, own, call.failure)
   }
 
-  #within<Result>(ms: number, work: Promise<Result>): Promise<Result | typeof timedOut> {
-    if (ms === Infinity) return work
-    return new Promise((resolve) => {
-      const end = (result: Result | typeof timedOut): void => {
-        cancel()
-        this.#timers.delete(cancel)
-        resolve(result)
-      }
-      const cancel = this.#ports.clock.setTimer(ms, () => end(timedOut))
-      this.#timers.add(cancel)
-      void work.then(end)
-    })
+  /** Waits for the earlier calls until one ends, or they use up another retry. */
+  async #watch(parts: TermParts, attempt: Attempt, own: Unhandled): Promise<Outcome> {
+    const { term } = parts
+    if (own.calls.length === 0 || !term.isOpen) return 0
+    const delayMs = this.delayOf(attempt.offsets[0]!)
+    if (delayMs > 0) await this.waits.for(Promise.race(own.calls.map(({ ended }) => ended)), delayMs, 'watch')
+    const { calls } = own
+    // A commit from before this term would have kept the event from coming again, unless the store has lost it.
+    const succeeded = calls.find(
+      (call) => call.hasSucceeded && call.commands.committedMs >= term.first.askedMs,
+    )
+    if (succeeded !== undefined) return this.#succeeded(term, attempt, succeeded)
+    own.calls = calls.filter((call) => !call.hasEnded && !call.hasSucceeded)
+    if (own.calls.length === 0) this.#split(own)
+    for (const call of calls) call.commands.throwOutage()
+    const nowMs = this.#ports.clock.now()
+    if (own.calls.length === 0) return this.#spec.isScheduled ? Math.max(0, own.retryMs - nowMs) : 0
+    if (own.mayOverlap || nowMs + 1 <= own.stallMs || !term.isActive) return 0
+    return this.#stalled(parts, attempt, own, this.#stall(own))
   }
 
-  #handled(offset: number): Outcome {
-    this.#unhandled.delete(offset)
+  /** @param stall - if the call has stalled in this attempt */
+  async #succeeded(
+    term: ConsumerTerm,
+    attempt: Attempt,
+    call: HandlerCall,
+    stall?: Failure,
+  ): Promise<Outcome> {
+    const { isScheduled } = this.#spec
+    this.breaker.succeeded()
+    if (call.commands.hasCommitted) {
+      // The commit of an earlier term may cover other events than this attempt, so the next term reads the position.
+      const isKnown = isScheduled || call.term === term
+      if (isKnown) term.committed(attempt)
+      const failure = stall ?? call.failure
+      if (failure !== undefined) await this.#failedAfterCommit(term, attempt, failure)
+      if (!isKnown) term.end()
+    } else {
+      attempt.onReturn?.()
+      await term.finish(attempt)
+    }
+    if (stall !== undefined && !isScheduled) term.end()
+    this.unhandled.delete(attempt.offsets)
     this.#singles = Math.max(0, this.#singles - 1)
     this.#size = Math.min(2 * this.#size, this.#maxSize)
     return 'handled'
   }
 
-  #stalled(offset: number): Failure {
-    const { name, stallMs } = this.#spec
+  /** Reports a stall, and aborts the signals of its calls. */
+  #stall({ offset, calls }: Unhandled): Failure {
+    const { name, stallMs, isScheduled } = this.#spec
     const code = 'STORE_CONSUMER_STALLED'
-    const message = `the handler of the consumer ${JSON.stringify(name)} has run for over ${stallMs} ms (stallMs), so another process may take over`
+    const result = isScheduled ? 'so its signal is aborted' : 'so another process may take over'
+    const message = `the handler of the consumer ${JSON.stringify(name)} has run for over ${stallMs} ms (stallMs), ${result}`
     this.#ports.logger.warn({ code, consumer: name, offset }, message)
-    return { cause: Object.assign(new Error(message), { code }) }
+    const cause = Object.assign(new Error(message), { code })
+    for (const call of calls) {
+      call.abort(cause)
+      this.#running.delete(call)
+    }
+    return { cause }
   }
 
-  #failedAfterCommit(term: ConsumerTerm, offset: number, { cause }: Failure): Promise<void> {
+  async #stalled(
+    { term, trial }: TermParts,
+    attempt: Attempt,
+    own: Unhandled,
+    stall: Failure,
+  ): Promise<Outcome> {
+    const { isScheduled, stallMs, leaseMs } = this.#spec
+    this.#count(own)
+    // The leader must not take the silence that follows for a death.
+    if (trial.isOn) own.reportedMs = -Infinity
+    // Without `key` or `dueAt`, the process does not watch its calls while it leaves the name to others.
+    for (let ms = own.stallMs + stallMs; !isScheduled && ms <= this.#ports.clock.now(); ms += stallMs)
+      if (own.failures < this.#spec.retries && !this.#overlapsAt(own.failures + 1)) own.failures += 1
+      else break
+    const outcome = await (
+      own.offsets.length > 1 ? this.#batchStalled(term, own, stall) : this.#failed(term, attempt, own, stall)
+    ).finally(() => isScheduled || term.end())
+    if (typeof outcome !== 'number') return outcome
+    if (isScheduled) return 0
+    own.retryMs = 0
+    // Wait before the retry, so that another process can take over. Until one does, the stalled call can still commit.
+    const newest = own.calls.at(-1)
+    await this.waits.for(newest?.ended ?? new Promise(() => undefined), 1.5 * leaseMs, 'call')
+    const isLate = newest?.hasSucceeded === true && !newest.commands.hasCommitted && attempt.source === 'log'
+    // The consumer may be closing, and then has no next term that could use this result.
+    return isLate ? this.#succeeded(term, attempt, newest) : 0
+  }
+
+  /** No event is to blame yet. The batch waits for its call as an event does, and its events then have their own retries. */
+  async #batchStalled(term: ConsumerTerm, own: Unhandled, { cause }: Failure): Promise<Outcome> {
+    own.failures += 1
+    own.stallMs = this.#ports.clock.now() + this.#spec.stallMs
+    if (this.#overlapsAt(own.failures)) this.#split(own)
+    await term.report(own.offset, cause, { isBatch: true })
+    return 0
+  }
+
+  /** Retries the events of a stalled batch one by one. Halving the batch would cost `stallMs` for each step. */
+  #split(own: Unhandled): void {
+    if (own.offsets.length === 1) return
+    if (own.failures > 0) this.#singles = own.offsets.length
+    this.unhandled.forget((_, each) => each === own)
+  }
+
+  #overlapsAt(retry: number): boolean {
+    return retry >= this.#spec.retries || retry % overlapEvery === 0
+  }
+
+  #count({ offset, failures, source }: Unhandled): void {
+    const { clock, logger } = this.#ports
+    const { name, isScheduled } = this.#spec
+    if (isScheduled && this.breaker.failed(offset, failures === 0 && source !== 'replay', clock.now()))
+      logger.warn(
+        { consumer: name },
+        'every call of a handler fails; its consumer backs off until one succeeds',
+      )
+  }
+
+  #backoffMs(count: number, maxMs: number): number {
+    const { backoffMs: minMs } = this.#spec
+    return backoffMs(count, this.#ports.random, { minMs, maxMs: Math.max(maxMs, minMs) })
+  }
+
+  #failedAfterCommit(term: ConsumerTerm, { offsets }: Attempt, { cause }: Failure): Promise<void> {
     const { logger, meter } = this.#ports
     meter?.add('store_consumer_failures', 1)
     logger.error(
-      { code: 'STORE_CONSUMER_FAILED', err: cause, consumer: this.#spec.name, offset },
+      { code: 'STORE_CONSUMER_FAILED', err: cause, consumer: this.#spec.name, offset: offsets[0] },
       'the handler of a consumer has failed after its command was committed; the event is not retried',
     )
-    this.#unhandled.delete(offset)
-    return term.report(offset, cause)
+    this.unhandled.delete(offsets)
+    return term.report(offsets[0]!, cause)
   }
 
   /** @throws STORE_CONSUMER_FAILED */
   async #failed(term: ConsumerTerm, attempt: Attempt, own: Unhandled, failure: Failure): Promise<Outcome> {
-    const { clock, random, logger, meter } = this.#ports
-    const { name, retries, onFailure, backoffMs: minMs } = this.#spec
-    const offset = attempt.offsets[0]!
+    const { clock, logger } = this.#ports
+    const { name, retries, stallMs } = this.#spec
     const { length } = attempt.offsets
-    const fields = { err: failure.cause, consumer: name, offset }
+    const fields = { err: failure.cause, consumer: name, offset: own.offset }
     this.#size = Math.ceil(length / 2)
     if (length > 1) {
       logger.warn(fields, 'the handler of a consumer has failed; splitting its batch')
       return 0
     }
-    const failures = own.failures++
-    if (failures < retries) {
-      logger.warn(fields, 'the handler of a consumer has failed; retrying')
-      // Repeat the report now and then: the leader keeps the message only in memory, so a new leader lacks it.
-      if (clock.now() - (own.reportedMs ?? -Infinity) >= bounds.stallMs) {
-        own.reportedMs = clock.now()
-        await term.report(offset, failure.cause)
-      }
-      return backoffMs(failures, random, { minMs, maxMs: Math.max(maxBackoffMs, minMs) })
+    if (own.failures >= retries) return this.#giveUp(term, attempt, failure)
+    const delayMs = this.#backoffMs(own.failures++, maxBackoffMs)
+    own.retryMs = clock.now() + delayMs
+    own.stallMs = clock.now() + stallMs
+    own.mayOverlap = this.#overlapsAt(own.failures)
+    logger.warn(fields, 'the handler of a consumer has failed; retrying')
+    // Repeat the report now and then: the leader keeps the message only in memory, so a new leader lacks it.
+    if (clock.now() - own.reportedMs >= bounds.stallMs) {
+      own.reportedMs = clock.now()
+      await term.report(own.offset, failure.cause)
     }
+    return delayMs
+  }
+
+  /** Applies `onFailure`. @throws STORE_CONSUMER_FAILED */
+  async #giveUp(term: ConsumerTerm, attempt: Attempt, failure: Failure): Promise<Outcome> {
+    const { logger, meter } = this.#ports
+    const { name, onFailure } = this.#spec
+    const offset = attempt.offsets[0]!
+    const { cause } = failure
+    const fields = { err: cause, consumer: name, offset }
     const action = attempt.source === 'replay' ? 'park' : onFailure
     const message = `the handler of the consumer ${JSON.stringify(name)} has failed at offset ${offset}`
-    await term.report(offset, failure.cause, action === 'pause')
+    await term.report(offset, cause, { pauses: action === 'pause' })
     if (action === 'stop')
-      throw new StoreError(
-        'STORE_CONSUMER_FAILED',
-        `${message}: ${String(failure.cause)}`,
-        { offset },
-        failure,
-      )
-    if (action === 'park') await term.commit(attempt, true)
-    this.#unhandled.delete(offset)
+      throw new StoreError('STORE_CONSUMER_FAILED', `${message}: ${String(cause)}`, { offset }, failure)
+    if (action === 'park')
+      await term.commit(attempt, true).catch(async (error: unknown) => {
+        if (errorCode(error) === 'STORE_CONSUMER_FAILED') await term.report(offset, cause, { isFull: true })
+        throw error
+      })
+    this.unhandled.delete([offset])
     meter?.add('store_consumer_failures', 1)
     if (action === 'park') {
       logger.warn({ ...fields, code: 'STORE_EVENT_PARKED' }, `${message}; the event is parked`)
@@ -245,24 +353,5 @@ export class Attempts {
     logger.error({ ...fields, code: 'STORE_CONSUMER_FAILED' }, `${message}; the consumer is paused`)
     term.end()
     return 0
-  }
-}
-
-/** Most handlers call no command, so the commands are made on first use. */
-class CurrentDelivery implements Delivery<any> {
-  readonly signal: AbortSignal
-  readonly #calls: HandlerCommands
-
-  constructor(calls: HandlerCommands, signal: AbortSignal) {
-    this.#calls = calls
-    this.signal = signal
-  }
-
-  get execute(): Delivery<any>['execute'] {
-    return this.#calls.commands.execute
-  }
-
-  get attempt(): Delivery<any>['attempt'] {
-    return this.#calls.commands.attempt
   }
 }

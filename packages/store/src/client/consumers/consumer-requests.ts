@@ -56,29 +56,42 @@ async function ask<Result>(
 
 /** The commands of one call of a handler, and what came of them. */
 export class HandlerCommands {
-  /** One of them has committed the position. */
-  hasCommitted = false
+  /** When one of them has committed the position, on the monotonic clock. */
+  committedMs = Infinity
   /** Why the stored position may not be what the holder expects. It counts even if the handler has caught it. */
   outage: unknown
   /** The error of a command that the handler did not wait for. */
   lateFailure: { readonly cause: unknown } | undefined
   readonly #ports: ConsumerPorts
-  #advance: Advance
+  readonly #advance: () => Advance
+  #readAt: { readonly readAt: number } | undefined
+  #isOutageThrown = false
   readonly #readAgain: () => Promise<number>
   readonly #calls: Promise<unknown>[] = []
   #commands: Commands<any> | undefined
   #isOver = false
 
   /** @param readAgain - returns the store's offset at which the event was unchanged, or throws */
-  constructor(ports: ConsumerPorts, advance: Advance, readAgain: () => Promise<number>) {
+  constructor(ports: ConsumerPorts, advance: () => Advance, readAgain: () => Promise<number>) {
     this.#readAgain = readAgain
     this.#ports = ports
     this.#advance = advance
   }
 
+  get hasCommitted(): boolean {
+    return this.committedMs < Infinity
+  }
+
   get commands(): Commands<any> {
     const { engine, isFromNode, logger, tracer } = this.#ports
     return (this.#commands ??= commandsOf(engine, { call: this.#call }, { isFromNode, logger, tracer }))
+  }
+
+  /** @throws `outage`, the first time that it is called with one */
+  throwOutage(): void {
+    if (this.outage === undefined || this.#isOutageThrown) return
+    this.#isOutageThrown = true
+    throw this.outage
   }
 
   /** The handler has returned. @returns when the calls that it did not await have settled */
@@ -93,7 +106,7 @@ export class HandlerCommands {
   }
 
   readonly #call: Caller['call'] = (command, input, take, options) => {
-    const { engine, caller } = this.#ports
+    const { engine, caller, clock } = this.#ports
     if (options?.idempotencyKey !== undefined)
       throw new StoreError(
         'STORE_INPUT_INVALID',
@@ -103,15 +116,15 @@ export class HandlerCommands {
       if (this.hasCommitted) throw misplaced(command, 'another command has committed this event')
       const committing: typeof take = (answer, times) => {
         if (answer[0] === uncommitted) return take(answer.subarray(1), times)
-        this.hasCommitted ||= !(engine.decodeAnswer(answer) instanceof Refusal)
+        if (!(engine.decodeAnswer(answer) instanceof Refusal)) this.committedMs = clock.now()
         return take(answer, times)
       }
       return caller
-        .call(...withAdvance(command, input, this.#advance), committing, options)
+        .call(...withAdvance(command, input, { ...this.#advance(), ...this.#readAt }), committing, options)
         .catch(async (error: unknown) => {
           if (!(error instanceof StoreError) || error.details['readAt'] === undefined) throw error
           // The command could write back what an erasure has removed.
-          this.#advance = { ...this.#advance, readAt: await this.#readAgain() }
+          this.#readAt = { readAt: await this.#readAgain() }
           return send()
         })
     }

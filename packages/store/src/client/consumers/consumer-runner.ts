@@ -11,7 +11,9 @@ import { type ConsumerPorts, type ConsumerSpec, isOutage } from './consumer-spec
 import { ConsumerTerm } from './consumer-term.ts'
 import type { Consumer } from './consumer.ts'
 import { deliverInOrder } from './in-order.ts'
+import { Placer } from './placer.ts'
 import { Scheduler } from './scheduler.ts'
+import { Trial } from './trial.ts'
 import { bounds } from '../../problems/problem.ts'
 import { Retry } from '../../problems/retry.ts'
 
@@ -30,6 +32,7 @@ export class ConsumerRunner implements Consumer {
   readonly #spec: ConsumerSpec
   readonly #claimant: Claimant
   readonly #attempts: Attempts
+  readonly #placer: Placer
   readonly #alarm: Alarm
   readonly #onEnd: () => void
   readonly #stop = new AbortController()
@@ -47,8 +50,9 @@ export class ConsumerRunner implements Consumer {
     this.#spec = spec
     this.#claimant = new Claimant(ports, spec, this.#stop.signal)
     this.#attempts = new Attempts(ports, spec)
+    this.#placer = new Placer(ports, spec)
     this.#alarm = new Alarm(ports.clock)
-    const unwatch = ports.problems?.watch(() => [this.#attempts.trouble])
+    const unwatch = ports.problems?.watch(() => [this.#attempts.unhandled.trouble(spec.name)])
     this.#onEnd = () => {
       unwatch?.()
       onEnd()
@@ -69,7 +73,8 @@ export class ConsumerRunner implements Consumer {
   }
 
   get lagMs(): number {
-    return this.#claimant.isHolder && !this.#stop.signal.aborted ? this.#attempts.lagMs : 0
+    if (!this.#claimant.isHolder || this.#stop.signal.aborted) return 0
+    return this.#attempts.unhandled.lagMs(this.#ports.clock.wallTime())
   }
 
   async status(): Promise<{ readonly position: number; readonly parked: readonly number[] }> {
@@ -98,8 +103,9 @@ export class ConsumerRunner implements Consumer {
     this.#alarm.ring()
   }
 
-  /** Closes it, and then resolves `failed` with `why`. */
+  /** Closes it without draining, and then resolves `failed` with `why`. */
   abandon(why: Error): void {
+    this.#term?.end()
     void this.close().then(() => this.#failure.resolve(why))
   }
 
@@ -167,7 +173,13 @@ export class ConsumerRunner implements Consumer {
     const ports = this.#ports
     const spec = this.#spec
     const term = (this.#term = new ConsumerTerm(ports, spec, this.#claimant, claim))
-    return { ports, spec, term, events: new ConsumerEvents(ports, spec, term), attempts: this.#attempts }
+    const attempts = this.#attempts
+    term.closed.addEventListener('abort', () => attempts.waits.release('watch'))
+    term.signal.addEventListener('abort', () => attempts.abort(term.signal.reason))
+    // After a seek, every event starts again.
+    attempts.unhandled.forget((_, own) => own.term.startedAt !== term.startedAt)
+    const events = new ConsumerEvents(ports, spec, term)
+    return { ports, spec, term, events, trial: new Trial(ports, spec, term), attempts }
   }
 
   async #runTerm(parts: TermParts): Promise<void> {
@@ -175,7 +187,9 @@ export class ConsumerRunner implements Consumer {
     void term.keep()
     try {
       await this.#warnIfOvertaken(parts)
-      await (this.#spec.isScheduled ? new Scheduler(parts).run() : deliverInOrder(parts))
+      await (this.#spec.isScheduled
+        ? new Scheduler(parts, this.#placer).run(this.#stop.signal)
+        : deliverInOrder(parts))
     } catch (error) {
       if (error instanceof StoreError && error.code === 'STORE_EVENT_UNREADABLE')
         await term.report(error.details['offset'] as number, error)
@@ -203,11 +217,11 @@ export class ConsumerRunner implements Consumer {
   }
 
   /**
-   * Warns if events were erased before the consumer handled them, as by retention. Their tags are gone, so
-   * the count goes by type and is an upper bound.
+   * Warns if events were erased before the consumer handled them, as by retention. The count is an upper bound. It goes by
+   * type alone if the erasure does not say whom it has overtaken, or says so for another query.
    */
   async #warnIfOvertaken({ ports, spec, term, events }: TermParts): Promise<void> {
-    const { position, queries } = term.first
+    const { position, queries, recorded } = term.first
     if (queries === undefined) return
     const found = await events
       .erasures(Math.max(position, queries.startedAt, this.#noticed), 0)
@@ -220,7 +234,10 @@ export class ConsumerRunner implements Consumer {
       spec.query.some(({ typeIds }) => typeIds.length === 0 || typeIds.includes(typeId))
     const count = (found?.erasures ?? [])
       .filter(({ typeIds }) => typeIds.some(isWanted))
-      .reduce((sum, { removed }) => sum + removed.filter((offset) => offset > position).length, 0)
+      .reduce((sum, { removed, lastMissed = Infinity }) => {
+        const last = recorded === 'same' ? lastMissed : Infinity
+        return sum + removed.filter((offset) => offset > position && offset <= last).length
+      }, 0)
     const message = `up to ${count} events were erased before the consumer ${JSON.stringify(spec.name)} had handled them`
     if (count > 0)
       ports.logger.warn({ code: 'STORE_CONSUMER_OVERTAKEN', consumer: spec.name, count }, message)
@@ -241,13 +258,21 @@ export class ConsumerRunner implements Consumer {
 
   async #close(): Promise<void> {
     const { clock, logger } = this.#ports
-    const { name, leaseMs, signal } = this.#spec
+    const { name, leaseMs, drainMs, signal } = this.#spec
     signal?.removeEventListener('abort', this.#onAbort)
     this.#stop.abort()
     this.#alarm.ring()
+    if (drainMs > 0) {
+      this.#term?.drain()
+      if (this.#term?.isDraining === true) await within(clock, drainMs, this.#running)
+    }
     this.#term?.end()
-    await within(clock, leaseMs, this.#running)
-    this.#attempts.close()
+    await within(
+      clock,
+      leaseMs,
+      Promise.all([this.#running, ...this.#attempts.leftOver.map(({ ended }) => ended)]),
+    )
+    this.#attempts.waits.release()
     try {
       await this.#term
         ?.flush()

@@ -42,6 +42,7 @@ const optionsSchema = z.strictObject({
   onFailure: z.enum(['stop', 'park', 'pause']).default('stop'),
   leaseMs: milliseconds.min(100).default(10_000),
   stallMs: milliseconds.or(z.literal(Infinity)).default(60_000),
+  drainMs: milliseconds.or(z.literal(0)).default(0),
   unknown: z.enum(['fail', 'skip']).default('fail'),
   erasures: z.boolean().default(false),
   batch: z.int().positive().optional(),

@@ -21,6 +21,13 @@ export interface Step {
   readonly dueMs?: number
 }
 
+/** What the leader stores with a failure. */
+interface FailureMarks {
+  readonly pauses?: boolean
+  readonly isBatch?: boolean
+  readonly isFull?: boolean
+}
+
 /** The time for which a process holds a consumer and knows its stored progress. It renews the lease, and commits that progress. */
 export class ConsumerTerm {
   /** The response to the claim that began the term. */
@@ -31,6 +38,7 @@ export class ConsumerTerm {
   readonly #spec: ConsumerSpec
   readonly #claimant: Claimant
   readonly #ended = new AbortController()
+  readonly #closed = new AbortController()
   readonly #alarm: Alarm
   #last: Claim
   /** The position in the store. */
@@ -40,6 +48,9 @@ export class ConsumerTerm {
   #catchUp: CatchUp | undefined
   /** Each change replaces this object, so that `#renew` can detect a change during its request. */
   #parking: { readonly parked: ReadonlySet<number>; readonly due: readonly number[] }
+  /** The pending events that the next commit finishes, and the commit before it. */
+  #finishing: { readonly steps: Step[]; readonly done: Promise<void> } | undefined
+  #finished: Promise<unknown> = Promise.resolve()
 
   constructor(ports: ConsumerPorts, spec: ConsumerSpec, claimant: Claimant, claim: Claim) {
     this.#ports = ports
@@ -56,8 +67,32 @@ export class ConsumerTerm {
     return !this.signal.aborted && this.#ports.clock.now() < this.#last.askedMs + this.#spec.leaseMs
   }
 
+  /** Whether it may start calls of the handler. */
+  get isOpen(): boolean {
+    return !this.closed.aborted && this.isActive
+  }
+
+  /** Aborts when the term ends. */
   get signal(): AbortSignal {
     return this.#ended.signal
+  }
+
+  /** Aborts when the term drains or ends. */
+  get closed(): AbortSignal {
+    return this.#closed.signal
+  }
+
+  get isDraining(): boolean {
+    return this.closed.aborted && !this.signal.aborted
+  }
+
+  /** Changes with each seek. */
+  get startedAt(): number | undefined {
+    return this.first.queries?.startedAt
+  }
+
+  get stored(): number {
+    return this.#stored
   }
 
   get handled(): number {
@@ -102,8 +137,15 @@ export class ConsumerTerm {
     if ((await this.#claimant.isHeldBy(this.#claimant.holder)) === false) await this.#renew()
   }
 
+  /** Starts no more calls, but keeps the lease for those that are running. */
+  drain(): void {
+    this.#closed.abort()
+    this.onChange?.()
+  }
+
   end(): void {
     this.#ended.abort(new StoreError('STORE_CONSUMER_FENCED', 'this process no longer holds the consumer'))
+    this.#closed.abort(this.signal.reason)
     this.#alarm.ring()
     this.onChange?.()
   }
@@ -127,7 +169,7 @@ export class ConsumerTerm {
   /** The handler has returned without a command that writes. The position is stored later, by `flush`. */
   async finish(step: Step): Promise<void> {
     if (step.source === 'log') this.#handled = step.offsets.at(-1)!
-    else await this.commit(step)
+    else await (step.source === 'pending' ? this.#finishPending(step) : this.commit(step))
   }
 
   /** Stores the position of the last handled event. */
@@ -165,21 +207,26 @@ export class ConsumerTerm {
   }
 
   /** Stores a failure for `consumers.list`. A leader of release 9bc87017 cannot. */
-  async report(offset: number, cause: unknown, pauses: boolean = false): Promise<void> {
+  async report(offset: number, cause: unknown, marks: FailureMarks = {}): Promise<void> {
     // Store the position first. `skip` takes the first event after it, which would otherwise be one that is
     // already handled.
     await this.flush()
     if (this.#isLeaderOlder) return
     const code = clipped(errorCode(cause) ?? 'STORE_CONSUMER_FAILED', failureLimits.code)
     const message = clipped(isInstance(cause, Error) ? cause.message : cause, failureLimits.message)
-    const failure = { holder: this.#claimant.holder, offset, code, message, pauses }
+    const failure = { holder: this.#claimant.holder, offset, code, message, pauses: false, ...marks }
     await askConsumers(this.#ports, this.#spec.name, { kind: 'fail', ...failure })
   }
 
-  /** Removes some pending events, and changes the times of others. */
-  reschedule(removed: readonly number[], events: readonly PendingEvent[]): Promise<void> {
-    const { holder } = this.#claimant
-    return askConsumers(this.#ports, this.#spec.name, { kind: 'reschedule', holder, removed, events })
+  /** Removes some pending events, and changes the times of others. @param trying - in a trial, the offset of the next event; 0 ends it */
+  reschedule(removed: readonly number[], events: readonly PendingEvent[], trying?: number): Promise<void> {
+    const changes = {
+      holder: this.#claimant.holder,
+      removed,
+      events,
+      ...(trying !== undefined && { trying }),
+    }
+    return askConsumers(this.#ports, this.#spec.name, { kind: 'reschedule', ...changes })
   }
 
   /** The stored pending events, by offset and page by page. */
@@ -197,6 +244,23 @@ export class ConsumerTerm {
 
   get #isLeaderOlder(): boolean {
     return this.#last.queries === undefined
+  }
+
+  /** The events that are handled during one such commit share the next. */
+  #finishPending(step: Step): Promise<void> {
+    if (this.#finishing === undefined) {
+      const steps: Step[] = []
+      const done = this.#finished.then(() => {
+        this.#finishing = undefined
+        const dueMs = Math.max(...steps.map((each) => each.dueMs ?? 0))
+        return this.commit({ source: 'pending', offsets: steps.flatMap(({ offsets }) => offsets), dueMs })
+      })
+      this.#finishing = { steps, done }
+      // The callers that wait for it get its error.
+      this.#finished = done.catch(() => undefined)
+    }
+    this.#finishing.steps.push(step)
+    return this.#finishing.done
   }
 
   async #renew(): Promise<void> {

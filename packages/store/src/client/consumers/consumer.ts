@@ -17,8 +17,14 @@ export interface ConsumerOptions {
   readonly onFailure?: 'stop' | 'park' | 'pause'
   /** Milliseconds of silence after which another process takes over. @default 10_000 */
   readonly leaseMs?: number
-  /** A call of the handler that takes longer than this many milliseconds uses up a retry, and another process may take over. @default 60_000 */
+  /**
+   * A call of the handler that takes longer than this many milliseconds has its `signal` aborted, and uses up a retry each time that they
+   * pass. Without `key` or `dueAt`, another process may then take over.
+   * @default 60_000
+   */
   readonly stallMs?: number
+  /** Milliseconds for which `close` lets running calls of the handler finish before it aborts their signals. It starts no new ones. @default 0 */
+  readonly drainMs?: number
   /** What to do at an event whose type the definition lacks. An unknown version of a known type always fails. @default 'fail', which stops the consumer */
   readonly unknown?: 'fail' | 'skip'
   /** The handler also gets an {@link ErasureNotice} at the offset of each erasure. @default false */
@@ -34,9 +40,9 @@ export interface ScheduleOptions<Event> {
    * while an earlier one is parked. The key must depend on the event alone.
    */
   readonly key?: (event: Event) => string | number | bigint
-  /** When to deliver the event, in milliseconds since 1970 by the leader's clock. It must depend on the event alone. */
+  /** When to deliver the event, in milliseconds since 1970 by the leader's clock. It must depend on the event alone. A time before 2001, other than 0, warns with STORE_DEADLINE_IMPLAUSIBLE. */
   readonly dueAt?: (event: Event) => number
-  /** How many calls of the handler may run at once, up to 1,024. @default 16 with `key`, and 1 with `dueAt` */
+  /** How many calls of the handler may run at once, up to 1,024. A stalled call does not count. @default 16 with `key`, and 1 with `dueAt` */
   readonly concurrency?: number
   /** With this many pending events, the consumer stops reading and reports STORE_CONSUMER_FULL. @default 100_000 with `key`, and 2_000_000 with `dueAt` */
   readonly maxPending?: number
@@ -64,7 +70,10 @@ export interface Delivery<D> {
   readonly execute: Execute<D>
   /** Like `execute`, but returns a refusal. A refusal commits nothing. */
   readonly attempt: Attempt<D>
-  /** Aborts when this process closes or loses the consumer. */
+  /**
+   * Aborts when the call stalls, or this process closes or loses the consumer. If the handler has read this property, and returns after
+   * the abort without having committed a command, its events are delivered again. With `key` or `dueAt`, each call has its own.
+   */
   readonly signal: AbortSignal
 }
 
@@ -92,7 +101,10 @@ export interface Consumer extends AsyncDisposable {
    * `cause`, or an error of `subscribe`. It has released the consumer by then.
    */
   readonly failed: Promise<Error>
-  /** Waits for the handler, for at most `leaseMs`, and then stores the position and releases the consumer. Idempotent. */
+  /**
+   * Lets running calls finish for `drainMs`, aborts their signals, and waits for them for at most `leaseMs`. It then stores the position and
+   * releases the consumer. Idempotent.
+   */
   close(): Promise<void>
 }
 
@@ -113,11 +125,11 @@ export interface ConsumerManagement {
   /** Forgets parked events without handling them. @param offsets - @default all */
   discard(name: string, offsets?: readonly number[]): Promise<void>
   /**
-   * Parks the failing event, or else the oldest unhandled one, and fences the holder. `replay` undoes it.
+   * Parks the failing event or ends its replay, and fences the holder. If none is failing, it parks the oldest unhandled one. `replay` undoes it.
    *
    * @param expected - `position` as `list` has shown it
    * @returns the offset of the event
-   * @throws STORE_CONSUMER_MOVED: the position is another, there is no such event, or the last one that has failed beyond the position no longer waits
+   * @throws STORE_CONSUMER_MOVED: the position is another, there is no such event, or the event that it would park may not be the failing one
    */
   skip(name: string, expected: { readonly position: number }): Promise<number>
   /**

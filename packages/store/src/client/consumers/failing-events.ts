@@ -1,16 +1,24 @@
 import { bounds, type Trouble } from '../../problems/problem.ts'
-import { consumerNames, ConsumerRows, pausedHolder } from '../../state-machine/system/consumer-rows.ts'
+import {
+  consumerNames,
+  ConsumerRows,
+  maxParked,
+  pausedHolder,
+} from '../../state-machine/system/consumer-rows.ts'
 import type { SystemRows } from '../../state-machine/system/system-rows.ts'
 
 /** The trouble of a consumer whose handler has failed at an event that it must still handle. */
-export function failingAt(consumer: string, offset: number): Trouble {
-  const message = `the handler of the consumer ${JSON.stringify(consumer)} keeps failing at offset ${offset}; repair the cause, or skip the event`
+export function failingAt(consumer: string, offset: number, isBatch: boolean = false): Trouble {
+  const what = isBatch
+    ? `has stalled in a batch from offset ${offset}; repair the cause`
+    : `keeps failing at offset ${offset}; repair the cause, or skip the event`
+  const message = `the handler of the consumer ${JSON.stringify(consumer)} ${what}`
   return { code: 'STORE_CONSUMER_STALLED', message, details: { consumer, offset }, afterMs: bounds.stallMs }
 }
 
 /**
- * Finds the consumers that are stuck at their last recorded failure. A handler that hangs costs each holder the name, so no single
- * process sees that it lasts.
+ * Finds the consumers that a failure has stopped or holds up, from their rows. A handler that hangs or ends its process costs each holder
+ * the name, so no single process sees that it lasts.
  */
 export class FailingEvents {
   readonly #firstUnread: (rows: ConsumerRows) => Promise<number | undefined>
@@ -19,6 +27,8 @@ export class FailingEvents {
    * been erased would still be reported.
    */
   #unread = new Map<string, number | undefined>()
+  /** By consumer, the pending event that the last check has named. While many fail, the last failure changes too often to become a problem. */
+  #named = new Map<string, number>()
   #isLooking = false
 
   /** @param firstUnread - never rejects */
@@ -28,15 +38,28 @@ export class FailingEvents {
 
   *troubles(all: SystemRows): Generator<Trouble, void, undefined> {
     const suspects = new Map<string, ConsumerRows>()
+    const named = new Map<string, number>()
     for (const name of consumerNames(all)) {
       const rows = new ConsumerRows(all, name)
-      const { offset } = rows.failure ?? {}
-      if (offset === undefined || rows.row!.holder === pausedHolder) continue
-      const isAhead = offset > rows.row!.position && rows.queries.current !== ''
-      if (isAhead) suspects.set(name, rows)
-      if (isAhead ? this.#unread.get(name) === offset : rows.pending.has(offset))
-        yield failingAt(name, offset)
+      const { row, failure } = rows
+      if (row!.isFull === true) yield endedFull(name)
+      if (row!.holder === pausedHolder && row!.isPausedByFailure === true)
+        yield pausedAt(name, failure?.offset)
+      if (failure === undefined || row!.holder === pausedHolder) continue
+      const { offset, timeMs, isBatch, isReplay } = failure
+      const earlier = this.#named.get(name)
+      if (earlier !== undefined && (rows.pending.dueMsOf(earlier) ?? Infinity) <= timeMs)
+        named.set(name, earlier)
+      else if (rows.pending.has(offset)) named.set(name, offset)
+      if (named.has(name)) yield failingAt(name, named.get(name)!, isBatch)
+      else if (rows.parked.parked.includes(offset)) {
+        if (isReplay === true && rows.isWaiting(offset)) yield failingAt(name, offset)
+      } else if (rows.queries.current !== '' && rows.isWaiting(offset)) {
+        suspects.set(name, rows)
+        if (this.#unread.get(name) === offset) yield failingAt(name, offset, isBatch)
+      }
     }
+    this.#named = named
     if (!this.#isLooking) void this.#look(suspects)
   }
 
@@ -47,4 +70,19 @@ export class FailingEvents {
     this.#unread = unread
     this.#isLooking = false
   }
+}
+
+/** It has the details of {@link failingAt}, so that the problem of the failing event continues. */
+function pausedAt(consumer: string, offset: number | undefined): Trouble {
+  const message = `a failure has paused the consumer ${JSON.stringify(consumer)}; repair the cause or skip the event, and resume it`
+  return {
+    code: 'STORE_CONSUMER_STALLED',
+    message,
+    details: { consumer, ...(offset !== undefined && { offset }) },
+  }
+}
+
+function endedFull(consumer: string): Trouble {
+  const message = `the consumer ${JSON.stringify(consumer)} has ended at its limit of ${maxParked} parked events; replay or discard them, and call consume again`
+  return { code: 'STORE_CONSUMER_FULL', message, details: { consumer, parked: maxParked } }
 }

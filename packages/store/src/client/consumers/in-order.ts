@@ -1,7 +1,8 @@
-import { sleep } from '@quorate/base'
-import type { TermParts } from './attempts.ts'
+import { type Cancel, sleep } from '@quorate/base'
+import { maxBatch, type TermParts } from './attempts.ts'
 import type { ReadEvent } from './consumer-events.ts'
 import type { Step } from './consumer-term.ts'
+import { finishMissing } from './missing-events.ts'
 
 /**
  * A consumer with a backlog stores its position and reads its page again after this many milliseconds. A client learns of another
@@ -9,56 +10,48 @@ import type { Step } from './consumer-term.ts'
  */
 const maxPageAgeMs = 1_000
 
-/** Delivers events one call after the other, until the term ends. @throws STORE_CONSUMER_FAILED, and the errors of the store */
+/** Delivers events one call after the other, until the term drains or ends. @throws STORE_CONSUMER_FAILED, and the errors of the store */
 export async function deliverInOrder(parts: TermParts): Promise<void> {
   const { term } = parts
+  forgetReplays(parts)
   // An earlier holder with `key` or `dueAt` may have left pending events, which come first.
   for await (const page of term.pending())
-    for (const [offset] of page) await deliverOne(parts, 'pending', offset)
-  while (term.isActive) {
-    if (term.due.length > 0) await deliverOne(parts, 'replay', term.due[0]!)
-    else if (term.catchUp !== undefined) await catchUp(parts)
-    else await follow(parts)
+    for (const [offset, dueMs] of page) {
+      while (term.isOpen && !(await deliverOne(parts, 'pending', offset, dueMs)));
+      // End the term for good. If a late renewal revived it, later events would overtake this undelivered one.
+      if (!term.isOpen) return term.end()
+    }
+  while (term.isOpen) {
+    if (replayDelayMs(parts) === 0 && (await deliverOne(parts, 'replay', term.due[0]!))) continue
+    // New events continue during the backoff of a replay.
+    if (term.isOpen) await (term.catchUp === undefined ? follow(parts) : catchUp(parts))
   }
 }
 
-async function deliverOne(parts: TermParts, source: 'replay' | 'pending', offset: number): Promise<void> {
-  const { ports, term, events } = parts
-  const isOpen = (): boolean => source === 'pending' || term.due.includes(offset)
-  while (term.isActive && isOpen()) {
-    const erasure = ports.reader.lastErasure()
-    const found = (await events.at([offset])).get(offset)
-    if (found === undefined) return finishMissing(parts, source, offset).then(() => undefined)
-    if (await deliverAll(parts, source, [found], erasure)) return
-  }
-  // End the term for good. If a late renewal revived it, later events would overtake this undelivered one.
-  if (!term.isActive) term.end()
+/** The milliseconds until the next replay; Infinity if there is none. */
+function replayDelayMs({ term, attempts }: TermParts): number {
+  return term.due.length === 0 ? Infinity : attempts.delayOf(term.due[0]!)
 }
 
-/**
- * Settles an event that the query no longer finds. A parked one stays parked until it is discarded. A pending one is parked if a holder
- * with another query has read it, and was otherwise erased.
- *
- * @returns whether it is parked
- */
-export async function finishMissing(
-  { ports, spec, term, attempts }: TermParts,
+/** Forgets the failures of replays that were discarded or skipped, and those of events from before they were parked. */
+function forgetReplays({ term, attempts }: TermParts): void {
+  attempts.unhandled.forget((offset, { source }) =>
+    source === 'replay' ? !term.due.includes(offset) : term.parked.has(offset),
+  )
+}
+
+/** @returns whether the event is settled */
+async function deliverOne(
+  parts: TermParts,
   source: 'replay' | 'pending',
   offset: number,
+  dueMs: number = 0,
 ): Promise<boolean> {
-  const { current, spans = [] } = term.first.queries ?? {}
-  const isOfOther = spans.some(
-    ({ query, after, until }) => query !== current && offset > after && offset <= until,
-  )
-  const parks = source === 'replay' || isOfOther
-  await term.commit({ source, offsets: [offset] }, parks)
-  attempts.forget((each) => each === offset)
-  if (source === 'pending' && parks) {
-    ports.meter?.add('store_consumer_failures', 1)
-    const message = `the pending event at offset ${offset} does not match the query of the consumer ${JSON.stringify(spec.name)}; the event is parked`
-    ports.logger.warn({ code: 'STORE_EVENT_PARKED', consumer: spec.name, offset }, message)
-  }
-  return parks
+  const erasure = parts.ports.reader.lastErasure()
+  const found = (await parts.events.at([offset])).get(offset)
+  if (found !== undefined) return deliverAll(parts, source, [found], erasure)
+  await finishMissing(parts, source, [offset, dueMs])
+  return true
 }
 
 async function catchUp(parts: TermParts): Promise<void> {
@@ -70,22 +63,54 @@ async function catchUp(parts: TermParts): Promise<void> {
     await term.commit({ source: 'catch-up', offsets: [reached] })
 }
 
-/** Returns when the events must be read again. */
+/** Returns when the events must be read again, or a replay is due. */
 async function follow(parts: TermParts): Promise<void> {
   const { ports, spec, term, attempts } = parts
-  const pages = ports.reader.follow(spec.requested, term.handled, term.signal, () => false)
-  const erasure = ports.reader.lastErasure()
-  term.onChange = () => term.due.length > 0 && pages.stop?.()
-  for (let page; term.due.length === 0 && (page = await pages.next());) {
-    const { events, reached } = parts.events.decode(page)
-    if (events.length > 0 || reached >= page.end)
-      attempts.forget((offset) => offset !== events[0]?.entry.offset)
-    const isDone = await deliverAll(parts, 'log', events, erasure)
-    await term.flush()
-    if (!isDone || reached < page.reached) return
+  // A replay interrupts only a wait for new events. With a short backoff, it would otherwise keep them from being read.
+  let isWaiting = term.due.length === 0
+  let isInterrupted = false
+  let cancel: Cancel | undefined
+  const interrupt = (): void => {
+    isInterrupted = true
+    pages.stop?.()
   }
-  // With no replay due, the pages end only if the store was closed or the term has ended.
-  if (term.due.length === 0) term.end()
+  const awaitReplay = (): void => {
+    cancel?.()
+    forgetReplays(parts)
+    const delayMs = replayDelayMs(parts)
+    if (!isWaiting || delayMs === Infinity) return
+    if (delayMs === 0) interrupt()
+    else cancel = ports.clock.setTimer(delayMs, interrupt)
+  }
+  const onCaughtUp = (): void => {
+    isWaiting = true
+    awaitReplay()
+  }
+  const pages = ports.reader.follow(
+    spec.requested,
+    term.handled,
+    term.closed,
+    () => false,
+    isWaiting ? undefined : onCaughtUp,
+  )
+  const erasure = ports.reader.lastErasure()
+  term.onChange = awaitReplay
+  attempts.unhandled.forget((offset, { source }) => source !== 'replay' && offset <= term.handled)
+  try {
+    for (let page; (page = await pages.next());) {
+      const { events, reached } = parts.events.decode(page)
+      const first = events[0]?.entry.offset ?? (reached >= page.end ? Infinity : reached + 1)
+      attempts.unhandled.forget((offset, { source }) => source !== 'replay' && offset < first)
+      const isDone = await deliverAll(parts, 'log', events, erasure)
+      await term.flush()
+      if (!isDone || reached < page.reached || (events.length > 0 && replayDelayMs(parts) === 0)) return
+    }
+  } finally {
+    isWaiting = false
+    cancel?.()
+  }
+  // Otherwise the pages end only if the store was closed, or the term drains or has ended.
+  if (!isInterrupted) term.end()
 }
 
 /**
@@ -98,24 +123,38 @@ async function deliverAll(
   all: readonly ReadEvent[],
   erasure: number,
 ): Promise<boolean> {
-  const {
-    ports: { clock, reader },
-    term,
-    attempts,
-  } = parts
+  const { ports, term, trial, attempts } = parts
+  const { clock, reader } = ports
   if (all.length > 0) await term.verify()
   const staleMs = clock.now() + maxPageAgeMs
   for (let at = 0; at < all.length;) {
-    if (!term.isActive || reader.lastErasure() !== erasure || clock.now() >= staleMs) return false
-    const events = all.slice(at, (at += attempts.size))
-    const outcome = await attempts.deliver(parts, {
-      source,
-      events,
-      offsets: events.map(({ entry }) => entry.offset),
-    })
+    const { offset } = all[at]!.entry
+    const isWatch = attempts.mustWatch(offset)
+    if (!term.isOpen || clock.now() >= staleMs) return false
+    // The silent holder has stored its position after each page, so no later event was in flight.
+    if (trial.isOn && !isWatch)
+      await (trial.covers(offset) && trial.tries <= maxBatch ? trial.try(offset) : trial.end())
+    if (reader.lastErasure() !== erasure) return false
+    const events = all.slice(at, (at += countAt(parts, all, at, isWatch)))
+    const offsets = events.map(({ entry }) => entry.offset)
+    const outcome = await attempts.deliver(parts, { source, events, offsets, isWatch })
     if (typeof outcome !== 'number') continue
-    await sleep(clock, outcome, term.signal).catch(() => undefined)
+    if (source !== 'replay') await sleep(clock, outcome, term.closed).catch(() => undefined)
     return false
   }
   return true
+}
+
+/** The number of events for the attempt that begins at the index `at`. Those of an earlier call stay together, and apart from the others. */
+function countAt(
+  { trial, attempts }: TermParts,
+  all: readonly ReadEvent[],
+  at: number,
+  isWatch: boolean,
+): number {
+  const callOf = (index: number): object | undefined => attempts.unhandled.callOf(all[index]!.entry.offset)
+  const most = Math.min(all.length - at, isWatch ? maxBatch : trial.isOn ? 1 : attempts.size)
+  let count = 1
+  while (count < most && callOf(at + count) === callOf(at)) count += 1
+  return count
 }

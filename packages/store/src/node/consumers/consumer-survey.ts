@@ -57,7 +57,7 @@ export class ConsumerSurvey implements Survey {
     this.#logger = limitRepeats(options.logger, options.clock)
   }
 
-  /** The consumers that are stuck at a failure, whichever process runs them. */
+  /** The consumers that a failure has stopped or holds up, whichever process runs them. */
   troubles(): Iterable<Trouble> {
     // Without a permanent history, there are no consumers.
     return this.#options.replica.history === undefined ? [] : this.#failing.troubles(this.#rows())
@@ -85,7 +85,7 @@ export class ConsumerSurvey implements Survey {
     return new ConsumerRows(this.#rows(), name).row?.holder ?? 0
   }
 
-  async erasures(_name: string, after: number, atLeast: number): Promise<ErasuresPage> {
+  async erasures(name: string, after: number, atLeast: number): Promise<ErasuresPage> {
     const { replica, reader, barrier } = this.#options
     if (replica.folded.state.offset < Math.max(after, atLeast)) await barrier()
     const { offset } = replica.folded.state
@@ -94,8 +94,9 @@ export class ConsumerSurvey implements Survey {
     const request = { query: [erasuresFilter], after, until: Infinity, limit: Infinity, waitMs: 0 }
     const { entries, reached, end } = await reader.page(request, undefined)
     const erasures = (entries as readonly EventEntry[]).map((entry) => {
-      const { typeIds, removed, masked } = decodeErasure(entry.record)
-      return { offset: entry.offset, typeIds, removed, masked }
+      const { typeIds, removed, masked, overtaken } = decodeErasure(entry.record)
+      const lastMissed = overtaken?.find((each) => each.name === name)?.last ?? 0
+      return { offset: entry.offset, typeIds, removed, masked, ...(overtaken && { lastMissed }) }
     })
     return { erasures, reached, end }
   }

@@ -13,6 +13,7 @@ import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
 import type { Decision } from '../../state-machine/commands/run.ts'
 import { type TypeId, unknownTag } from '../../state-machine/events/taggers.ts'
 import type { Machine } from '../../state-machine/machine.ts'
+import { systemRowsOf } from '../../state-machine/system/system-rows.ts'
 import { tagsPending } from '../../client/events/tags/tag-comparison.ts'
 import type { ConditionCheck, ConditionCheckOptions } from './condition-check.ts'
 import { assertAfterKept } from './erased-after.ts'
@@ -190,7 +191,8 @@ export class Eraser {
     if (decision.refused || (decision.count + draft.last === 0 && !hasAdvanced)) return decision
     draft.assertReadableBy(others)
     const { typeIds, removed, masked, masks, keptTags } = draft
-    const record = encodeErasure({ typeIds, removed, masked, masks, swept, keptTags })
+    const overtaken = draft.removedTerms.overtaken(systemRowsOf(() => decision.state.carried))
+    const record = encodeErasure({ typeIds, removed, masked, masks, swept, keptTags, overtaken })
     out.raw(record)
     return {
       ...decision,

@@ -7,6 +7,7 @@ import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
 import type { EventCatalog, EventTerms } from '../../state-machine/events/event-catalog.ts'
 import { noTagger, type Taggers, type TypeId } from '../../state-machine/events/taggers.ts'
 import { decodeStored, unknownEvent } from '../../client/events/event-decoder.ts'
+import { RemovedTerms } from '../consumers/removed-terms.ts'
 
 /** What decides the fate of a matching event. */
 export interface ErasureRules {
@@ -31,6 +32,7 @@ export class ErasureDraft implements Erasure {
   readonly masked: number[] = []
   readonly masks: Mask[] = []
   readonly keptTags: number[] = []
+  readonly removedTerms: RemovedTerms
   /** What it adds to `ErasedEvents.bytes`. */
   bytes = 0
   /** The matches that were masked before, and stay as they are. */
@@ -41,6 +43,7 @@ export class ErasureDraft implements Erasure {
 
   constructor(rules: ErasureRules) {
     this.#rules = rules
+    this.removedTerms = new RemovedTerms(rules.catalog)
   }
 
   /** The offset of its last event; 0 if it has none. */
@@ -74,9 +77,12 @@ export class ErasureDraft implements Erasure {
     if (this.bytes > Math.min(maxErasureBytes, maxEventBytes) && this.last > 0)
       throw tooLarge('more events match than one erasure can hold', offset - 1)
     if (!this.typeIds.includes(typeId)) this.typeIds.push(typeId)
-    if (mask === undefined) return void this.removed.push(offset)
-    this.masked.push(offset)
     const tags = [...(event.tags ?? []), ...decoded.tags]
+    if (mask === undefined) {
+      this.removed.push(offset)
+      return this.removedTerms.add(offset, typeId, tags)
+    }
+    this.masked.push(offset)
     if (tags.every((tag) => mask.tags.includes(tag))) this.keptTags.push(offset)
     this.masks.push({ ...mask, tagger: taggers.get(catalog.typeIdOf(mask.record)) ?? noTagger })
   }

@@ -25,6 +25,11 @@ export interface Erasure {
   readonly swept?: Swept | undefined
   /** Those of `masked` whose masks have every tag of their events. Earlier releases do not write it, and their copies drop it. */
   readonly keptTags?: readonly number[] | undefined
+  /**
+   * The consumers whose positions had not passed a removed event that they may match, and the offset of the last such event. Absent if that
+   * is unknown: earlier releases do not write it, and their copies may drop it.
+   */
+  readonly overtaken?: readonly { readonly name: string; readonly last: number }[] | undefined
 }
 
 /** Every event of a query up to an offset has been through an erasure, so retention can begin there. */
@@ -42,6 +47,7 @@ const version = 1
 /** The optional last parts have versions of their own, ascending. Earlier releases ignore them, and would refuse another version of the record. */
 const sweptVersion = 1
 const keptTagsVersion = 2
+const overtakenVersion = 3
 
 export const erasureTypeId: TypeId = String(recordId)
 
@@ -78,6 +84,7 @@ export function encodeErasure({
   masks,
   swept,
   keptTags = [],
+  overtaken,
 }: Erasure): Uint8Array {
   const body = new ByteWriter()
   const out = new ByteWriter()
@@ -100,6 +107,13 @@ export function encodeErasure({
     writeVarint(body, keptTagsVersion)
     writeOffsets(body, keptTags)
   }
+  if (overtaken !== undefined) {
+    for (const number of [overtakenVersion, overtaken.length]) writeVarint(body, number)
+    for (const { name, last } of overtaken) {
+      writeText(body, name)
+      writeVarint(body, last)
+    }
+  }
   out.raw(prefix)
   out.binary(body.written())
   return out.written()
@@ -120,18 +134,30 @@ export function decodeErasure(record: Uint8Array): Erasure {
     let offset = 0
     return from.list(() => (offset += from.varint()))
   }
-  const nextPart = (): number => (from.left > 0 ? from.varint() : 0)
   const erasure = {
     typeIds: readTexts(from),
     removed: offsets(),
     masked: offsets(),
     masks: from.list(() => ({ record: from.bytes(), tags: readTexts(from), tagger: from.text() })),
   }
-  const first = nextPart()
-  const swept =
-    first === sweptVersion ? { until: from.varint(), typeIds: readTexts(from), hash: from.text() } : undefined
-  const hasKeptTags = (swept === undefined ? first : nextPart()) === keptTagsVersion
-  return { ...erasure, swept, ...(hasKeptTags && { keptTags: offsets() }) }
+  const nextPart = (): number => (from.left > 0 ? from.varint() : 0)
+  let next = nextPart()
+  const part = <Part>(partVersion: number, read: () => Part): Part | undefined => {
+    if (next !== partVersion) return undefined
+    const found = read()
+    next = nextPart()
+    return found
+  }
+  const swept = part(sweptVersion, () => ({
+    until: from.varint(),
+    typeIds: readTexts(from),
+    hash: from.text(),
+  }))
+  const keptTags = part(keptTagsVersion, offsets)
+  const overtaken = part(overtakenVersion, () =>
+    from.list(() => ({ name: from.text(), last: from.varint() })),
+  )
+  return { ...erasure, swept, ...(keptTags && { keptTags }), ...(overtaken && { overtaken }) }
 }
 
 /** Whether an erasure has removed or masked an event whose offset passes `test`. */

@@ -52,7 +52,7 @@ export const consumer = command(
     if (asked.kind === 'acquire') {
       // A process that sends `acquire` does not get the name while events are pending: it would handle later
       // events before them.
-      if (lease.isFreeFor(asked.holder) && rows.pending.first === undefined)
+      if (lease.isFreeFor(asked.holder) && rows.pending.isEmpty)
         lease.grant({ position: row?.position ?? asked.after, holder: asked.holder, leaseMs: asked.leaseMs })
     } else if (asked.kind === 'release' && row?.holder === asked.holder) rows.set({ ...row, holder: 0 })
     else if (asked.kind === 'commit') {

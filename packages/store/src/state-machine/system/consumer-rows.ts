@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { StoreError } from '../../errors.ts'
 import { afterCatchingUp, catchUpOf, type Queries, queriesAt } from './consumer-queries.ts'
+import { afterGivingUp, type TrialRow } from './consumer-trial.ts'
 import { PendingEvents } from './pending-events.ts'
 import type { SystemRows } from './system-rows.ts'
 
@@ -52,6 +53,10 @@ export interface ConsumerRow {
   readonly isRecorded?: boolean
   /** The node of the holder, unless that is a client. */
   readonly nodeId?: number
+  /** A failure, and not a call of `pause`, has paused it. */
+  readonly isPausedByFailure?: boolean
+  /** Its last holder has ended at the limit of parked events. */
+  readonly isFull?: boolean
 }
 
 /** The last failure of a consumer. It has no message, which could hold personal data. */
@@ -59,6 +64,10 @@ export interface FailureRow {
   readonly offset: number
   readonly timeMs: number
   readonly code: string
+  /** A replay of the event has failed. */
+  readonly isReplay?: boolean
+  /** A batch that begins with the event has stalled, and any of its events may be the cause. */
+  readonly isBatch?: boolean
 }
 
 export const pausedHolder = -1
@@ -70,7 +79,7 @@ export interface ParkedRow {
 }
 
 const maxConsumers = 10_000
-const maxParked = 1_000
+export const maxParked = 1_000
 const noneParked: ParkedRow = { parked: [], due: [] }
 
 /** The names of all consumers, sorted. */
@@ -112,6 +121,10 @@ export class ConsumerRows {
     return this.#rows.get(`failure:${this.#name}`) as FailureRow | undefined
   }
 
+  get trial(): TrialRow | undefined {
+    return this.#rows.get(`trial:${this.#name}`) as TrialRow | undefined
+  }
+
   /** The position that users see: it has not passed a pending event. */
   get settled(): number {
     return Math.min(this.row?.position ?? 0, (this.pending.first ?? Infinity) - 1)
@@ -148,9 +161,23 @@ export class ConsumerRows {
     this.#rows.set(`failure:${this.#name}`, undefined)
   }
 
-  /** Deletes the pending events, the queries and the failure. */
+  /** `undefined` ends the trial. */
+  setTrial(trial: TrialRow | undefined): void {
+    if ((trial ?? this.trial) !== undefined) this.#rows.set(`trial:${this.#name}`, trial)
+  }
+
+  /** Whether a holder has yet to handle the event at `offset`, if its query matches it. */
+  isWaiting(offset: number): boolean {
+    if (offset > this.row!.position || this.pending.has(offset) || this.parked.due.includes(offset))
+      return true
+    const catchUp = catchUpOf(this.queries)
+    return catchUp !== undefined && offset > catchUp.after && offset <= catchUp.until
+  }
+
+  /** Deletes the pending events, the queries, the failure and the trial. */
   forgetProgress(): void {
     this.pending.clear()
+    this.setTrial(undefined)
     for (const key of [`queries:${this.#name}`, `failure:${this.#name}`])
       if (this.#rows.get(key) !== undefined) this.#rows.set(key, undefined)
   }
@@ -189,6 +216,7 @@ export class ConsumerRows {
     const others = parked.filter((each) => each !== offset)
     if (parks && others.length >= maxParked)
       throw this.#full(`it has ${maxParked} parked events; replay or discard them, and call consume again`)
+    if (parks) this.setTrial(this.trial && afterGivingUp(this.trial, offset))
     this.setParked({
       parked: parks ? [...others, offset].toSorted((a, b) => a - b) : others,
       due: due.filter((each) => each !== offset),

@@ -6,8 +6,16 @@ import { command } from '../commands/command.ts'
 import { transactionOf } from '../commands/transaction.ts'
 import { consumerName, type ConsumerRequest, type ConsumerStatus } from './consumer-command.ts'
 import { ConsumerLease, heard, type Silence } from './consumer-lease.ts'
-import { afterAsking, afterTaking, catchUpOf, type Queries, queriesAt } from './consumer-queries.ts'
-import { advanceSchema, type ConsumerRow, ConsumerRows, pausedHolder } from './consumer-rows.ts'
+import { afterAsking, afterTaking, type Queries, queriesAt } from './consumer-queries.ts'
+import {
+  advanceSchema,
+  type ConsumerRow,
+  ConsumerRows,
+  type FailureRow,
+  pausedHolder,
+} from './consumer-rows.ts'
+import { parkSkipped } from './consumer-skip.ts'
+import { afterGivingUp, afterSilence, afterStalling, type TrialRow } from './consumer-trial.ts'
 
 /** No definition can have a command of this name. */
 export const consumersCommand = '.consumers'
@@ -17,6 +25,7 @@ export const optionsKey = 'consumer-options'
 
 /** The most characters that are kept of a failure's code and message. */
 export const failureLimits = { code: 64, message: 500 } as const
+export const diedMessage = 'the process of the holder has ended or blocked while it handled this event'
 const pendingPerPage = 8_192
 
 const { holder, offset } = advanceSchema.shape
@@ -41,26 +50,36 @@ const claim = z.object({
   coveredUntil: offset.optional(),
   seen: z.object({ holder: z.int(), beat: z.int(), ms: z.number() }).optional(),
 })
-const skip = z.object({ kind: z.literal('skip'), position: offset, unread: offset.optional() })
+const fail = z.object({
+  kind: z.literal('fail'),
+  holder,
+  offset,
+  code: z.string().max(failureLimits.code),
+  message: z.string().max(failureLimits.message),
+  pauses: z.boolean(),
+  isBatch: z.boolean().optional(),
+  /** The holder cannot park the event, and ends. */
+  isFull: z.boolean().optional(),
+})
 const request = z.discriminatedUnion('kind', [
   claim,
   /** `events` become pending as the position passes them. */
   z.object({ kind: z.literal('commit'), advance: advanceSchema, parks: z.boolean(), events }),
-  /** After an erasure: pending events that are gone, and the new times of others. */
-  z.object({ kind: z.literal('reschedule'), holder, removed: z.array(offset).readonly(), events }),
-  z.object({ kind: z.literal('pending'), after: offset }),
+  /** Pending events that are gone, and the new times of others. */
   z.object({
-    kind: z.literal('fail'),
+    kind: z.literal('reschedule'),
     holder,
-    offset,
-    code: z.string().max(failureLimits.code),
-    message: z.string().max(failureLimits.message),
-    pauses: z.boolean(),
+    removed: z.array(offset).readonly(),
+    events,
+    /** The event that the holder tries next; 0 ends the trial. A leader of 84fcca8f ignores this field, but would refuse another kind. */
+    trying: offset.optional(),
   }),
+  z.object({ kind: z.literal('pending'), after: offset }),
+  fail,
   z.object({ kind: z.literal('message') }),
   z.object({ kind: z.literal('replay'), offsets: z.array(offset).readonly().optional() }),
   z.object({ kind: z.literal('discard'), offsets: z.array(offset).readonly().optional() }),
-  skip,
+  z.object({ kind: z.literal('skip'), position: offset, unread: offset.optional() }),
   z.object({ kind: z.literal('seek'), position: offset, to: start }),
   z.object({ kind: z.literal('pause') }),
   z.object({ kind: z.literal('resume') }),
@@ -80,6 +99,7 @@ export interface Claimed extends ConsumerStatus {
   readonly recorded: 'same' | 'other' | 'unknown'
   readonly queries: Queries
   readonly hasPending: boolean
+  readonly trial?: TrialRow
 }
 
 /** The message of each consumer's last failure. It can hold personal data, so it stays out of the log. */
@@ -93,7 +113,13 @@ export const consumers = command(
     const { systemRows } = transactionOf(tx)
     if (needsAllMembers(asked) && systemRows.get(optionsKey) === undefined) systemRows.set(optionsKey, true)
     const rows = new ConsumerRows(systemRows, name)
-    if (asked.kind === 'claim') return claimed(rows, new ConsumerLease(rows, name, tx.heard, at), asked, at)
+    if (asked.kind === 'claim') {
+      const onDeath = (fatal: number): void => {
+        recordFailure(rows, { offset: fatal, timeMs: at.now, code: 'STORE_CONSUMER_DIED' })
+        tx.messages.set(name, { offset: fatal, message: diedMessage })
+      }
+      return claimed(rows, new ConsumerLease(rows, name, tx.heard, at), asked, at, onDeath)
+    }
     if (asked.kind === 'pending') return rows.pending.page(asked.after, pendingPerPage)
     if (asked.kind === 'message') return tx.messages.get(name)
     if (asked.kind === 'commit') {
@@ -110,6 +136,7 @@ export const consumers = command(
     }
     switch (asked.kind) {
       case 'reschedule': {
+        if (asked.trying !== undefined) recordTry(rows, asked.holder, asked.trying)
         const changes = [...asked.removed.map((each) => [each, undefined] as const), ...asked.events]
         // An event that waits for its deadline is not failing, and must not be reported as stuck.
         const failed = rows.failure?.offset
@@ -117,20 +144,24 @@ export const consumers = command(
         return rows.pending.change(changes.filter(([each]) => rows.pending.has(each)))
       }
       case 'fail':
-        rows.setFailure({ offset: asked.offset, timeMs: at.now, code: asked.code })
         tx.messages.set(name, { offset: asked.offset, message: asked.message })
-        return asked.pauses ? rows.set({ ...row, holder: pausedHolder }) : undefined
+        return fails(rows, asked, at.now)
       case 'replay':
       case 'discard':
         return rows.changeParked(asked.kind, asked.offsets)
-      case 'skip':
-        return skipped(rows, asked, name, at.now)
+      case 'skip': {
+        const skipped = parkSkipped(rows, name, asked.unread, at.now)
+        rows.set(fenced(rows.row!))
+        return skipped
+      }
       case 'seek':
         return seek(rows, asked.to === 'now' ? at.offset : asked.to, at.offset)
       case 'pause':
         return rows.set({ ...row, holder: pausedHolder })
-      case 'resume':
-        return row.holder === pausedHolder ? rows.set({ ...row, holder: 0 }) : undefined
+      case 'resume': {
+        const { isPausedByFailure: _, ...resumed } = row
+        return row.holder === pausedHolder ? rows.set({ ...resumed, holder: 0 }) : undefined
+      }
     }
   },
 )
@@ -150,6 +181,7 @@ function claimed(
   lease: ConsumerLease,
   asked: z.output<typeof claim>,
   at: CommandAt,
+  onDeath: (offset: number) => void,
 ): Claimed {
   const { holder: own, isRenewal, leaseMs, after, nodeId, coveredUntil = Infinity, seen } = asked
   const { row } = rows
@@ -159,6 +191,11 @@ function claimed(
   let queries = isRenewal ? before : afterAsking(before, query, Math.min(position, coveredUntil))
   const isUnrecorded = row?.holder === own && row.isRecorded !== true
   if (isUnrecorded || (!isRenewal && lease.isFreeFor(own, seen))) {
+    if (row !== undefined && row.holder > 0 && row.holder !== own) {
+      const { trial, fatal } = afterSilence(rows.trial, row.holder, at.offset, (each) => rows.isWaiting(each))
+      rows.setTrial(trial)
+      if (fatal !== undefined) onDeath(fatal)
+    }
     lease.grant({ position, holder: own, leaseMs, isRecorded: true, ...(nodeId !== undefined && { nodeId }) })
     queries = afterTaking(queries, query, position)
   }
@@ -173,39 +210,29 @@ function claimed(
     silence: lease.silence(seen),
     recorded: before.current === query || isUnrecorded ? 'same' : before.current === '' ? 'unknown' : 'other',
     queries,
-    hasPending: rows.pending.first !== undefined,
+    hasPending: !rows.pending.isEmpty,
+    ...(rows.trial && { trial: rows.trial }),
   }
 }
 
-/** Parks the event that has failed last, or else the oldest that is not handled. @returns its offset */
-function skipped(rows: ConsumerRows, { unread }: z.output<typeof skip>, name: string, nowMs: number): number {
-  const { pending } = rows
-  const failed = rows.failure?.offset
-  const isFailing = failed !== undefined && (failed === unread || pending.has(failed))
-  // The failed event no longer waits, although the position is unchanged. The caller means that event, so
-  // skipping another would be wrong.
-  if (!isFailing && (failed ?? 0) > rows.settled) {
-    const message = `the event at offset ${failed}, at which the consumer ${JSON.stringify(name)} has failed, is handled, parked or erased; nothing was changed`
-    throw new StoreError('STORE_CONSUMER_MOVED', message)
-  }
-  const [first, dueMs = 0] = pending.page(0, 1)[0] ?? []
-  // Unless an event is failing, the oldest is skipped only if it is due.
-  const chosen = isFailing ? failed : dueMs > nowMs ? undefined : (first ?? unread)
-  const isPending = chosen !== undefined && pending.has(chosen)
-  const isCatchUp = chosen !== undefined && chosen <= rows.row!.position
-  if (
-    chosen === undefined ||
-    (!isPending && isCatchUp && chosen <= (catchUpOf(rows.queries)?.after ?? Infinity))
-  ) {
-    const message = `the consumer ${JSON.stringify(name)} has no event to skip: the oldest that is unhandled must be due. Nothing was changed`
-    throw new StoreError('STORE_CONSUMER_MOVED', message)
-  }
-  rows.advance(
-    { offset: chosen, isReplay: false, ...(isPending ? { pending: [chosen] } : { isCatchUp }) },
-    true,
-  )
-  rows.set(fenced(rows.row!))
-  return chosen
+function fails(rows: ConsumerRows, asked: z.output<typeof fail>, timeMs: number): void {
+  const { offset: failed, code, pauses, isBatch, isFull } = asked
+  const { row, trial } = rows
+  recordFailure(rows, { offset: failed, timeMs, code, ...(isBatch === true && { isBatch }) })
+  if (isFull === true) rows.set({ ...row!, isFull })
+  if (pauses) rows.set({ ...row!, holder: pausedHolder, isPausedByFailure: true })
+  if (trial === undefined) return
+  if (pauses) rows.setTrial(afterGivingUp(trial, failed))
+  else if (code === 'STORE_CONSUMER_STALLED') rows.setTrial(afterStalling(trial, failed))
+}
+
+function recordFailure(rows: ConsumerRows, failure: FailureRow): void {
+  rows.setFailure({ ...failure, ...(rows.parked.due.includes(failure.offset) && { isReplay: true }) })
+}
+
+function recordTry(rows: ConsumerRows, own: number, tried: number): void {
+  const { trial } = rows
+  rows.setTrial(tried === 0 ? undefined : trial && { ...trial, trying: { holder: own, offset: tried } })
 }
 
 function seek(rows: ConsumerRows, position: number, present: number): void {

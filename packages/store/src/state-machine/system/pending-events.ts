@@ -5,6 +5,12 @@ import type { SystemRows } from './system-rows.ts'
 /** An event that a consumer has read and not handled yet, and the time from which it is due. */
 export type PendingEvent = readonly [offset: number, dueMs: number]
 
+/**
+ * The time of a pending event that the holder's query does not match. It waits for a wider query, and holds back neither the position that
+ * users see nor the lag.
+ */
+export const shelvedMs = Number.MAX_SAFE_INTEGER
+
 /** The number of events, their earliest time, and for each the distance from the previous offset and from that time. */
 type Chunk = readonly [count: number, earliestMs: number, events: Uint8Array]
 
@@ -25,9 +31,16 @@ export class PendingEvents {
     this.#name = name
   }
 
-  /** The lowest offset. */
+  get isEmpty(): boolean {
+    const [chunk] = this.#from(0)
+    return chunk === undefined
+  }
+
+  /** The lowest offset of an event that is not shelved. */
   get first(): number | undefined {
-    return this.#chunkOf(0).events[0]?.[0]
+    for (const [, chunk] of this.#from(0))
+      if (chunk[1] !== shelvedMs) return eventsOf(chunk).find(([, dueMs]) => dueMs !== shelvedMs)![0]
+    return undefined
   }
 
   /** The number of pending events, and their earliest due time. It visits every row, but decodes no event. */
@@ -42,7 +55,11 @@ export class PendingEvents {
   }
 
   has(offset: number): boolean {
-    return this.#chunkOf(offset).events.some(([each]) => each === offset)
+    return this.dueMsOf(offset) !== undefined
+  }
+
+  dueMsOf(offset: number): number | undefined {
+    return this.#chunkOf(offset).events.find(([each]) => each === offset)?.[1]
   }
 
   /** About `limit` events after the offset `after`, in order. */
