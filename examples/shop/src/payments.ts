@@ -5,6 +5,9 @@ import type { shop } from './shop.ts'
 
 const outcome = z.enum(['paid', 'declined', 'undecided', 'refunded'])
 
+/** A deployment lets a call to the provider finish. Aborted, the next holder would repeat it. */
+const drainMs = 5_000
+
 /** Calls the payment provider. A call may be repeated, so the order is its idempotency key. */
 async function ask(
   action: 'charge' | 'refund',
@@ -41,7 +44,7 @@ export async function runPayments(store: Store<typeof shop>): Promise<void> {
       // The order has expired meanwhile. One that is delivered again, as after a seek, stays paid.
       if (result === 'paid' && !isPaid) await ask('refund', data.order, data.cents, signal)
     },
-    { onFailure: 'pause' },
+    { onFailure: 'pause', drainMs },
   )
   await store.consume(
     'expiry',
@@ -50,6 +53,7 @@ export async function runPayments(store: Store<typeof shop>): Promise<void> {
     {
       dueAt: ({ timeMs }) => timeMs + settings.PAY_WITHIN_MS,
       onFailure: 'pause',
+      drainMs,
     },
   )
 }

@@ -40,7 +40,7 @@ export async function relay(store: Store<typeof shop>, brokers: string[]): Promi
         throw error
       }
     },
-    { batch: 500, retries: Infinity },
+    { batch: 500, retries: Infinity, drainMs: 5_000 },
   )
 }
 

@@ -40,14 +40,14 @@ export const entityBugs: readonly PlantedBug[] = [
   ),
   storeBug(
     'consumer options: let the position pass an unfinished event',
-    'client/consumers/scheduler.ts',
+    'client/consumers/intake.ts',
     'offsets: [offset] }, false, pending)',
     'offsets: [offset] }, false, pending.slice(0, 8))',
   ),
   storeBug(
     'consumer options: lose a deadline that passes without a holder',
-    'client/consumers/scheduler.ts',
-    'else this.#schedule.push(offset, dueMs)\n      }',
-    'else if (dueMs > term.nowMs) this.#schedule.push(offset, dueMs)\n      }',
+    'client/consumers/intake.ts',
+    'else this.#states.add(offset, { dueMs })',
+    'else if (dueMs > term.nowMs) this.#states.add(offset, { dueMs })',
   ),
 ]

@@ -137,7 +137,6 @@ export class Attempts {
   async #call(parts: TermParts, attempt: Attempt, own: Unhandled): Promise<Outcome> {
     const { term } = parts
     const { isScheduled, stallMs } = this.#spec
-    own.mayOverlap = false
     own.stallMs = this.#ports.clock.now() + stallMs
     const call = new HandlerCall(parts, attempt, attempt.events)
     if (isScheduled) this.#running.set(call, own.stallMs)

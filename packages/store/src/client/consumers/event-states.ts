@@ -292,7 +292,7 @@ export class EventStates {
     const { nowMs, gate } = conditions
     const alone = { ...conditions, size: 1 }
     if (this.#lead === undefined) {
-      const retry = this.#retries.take(Infinity)
+      const retry = this.#retries.take(Number.MAX_VALUE)
       if (retry !== undefined) this.#move((this.#lead = retry[0]), 'leading', retry[1])
       else if (gate.holdsNew) {
         const group = this.#takeQueued(alone)

@@ -171,7 +171,8 @@ export class Scheduler {
     const { ready, failure } = await this.#prepare(group, source, found)
     if (ready.length === 0) return
     const offsets = ready.map(([offset]) => offset)
-    const latestMs = Math.max(...ready.map(([, dueMs]) => dueMs))
+    // The leader's clock has whole milliseconds, and the end of a backoff does not.
+    const latestMs = Math.floor(Math.max(...ready.map(([, dueMs]) => dueMs)))
     const outcome = await attempts.deliver(this.#parts, {
       source,
       offsets,

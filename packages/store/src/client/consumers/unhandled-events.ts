@@ -70,6 +70,7 @@ export class UnhandledEvents {
   /** The attempt ends, and its call continues. */
   outlasts(own: Unhandled, call: HandlerCall, offsets: readonly number[]): void {
     own.calls.push(call)
+    own.mayOverlap = false
     own.offsets = offsets
     for (const offset of offsets) this.#all.set(offset, own)
   }

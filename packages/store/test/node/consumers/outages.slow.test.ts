@@ -1,0 +1,102 @@
+import t from 'tap'
+import type { Any } from '../../../src/schema/definition/any.ts'
+import { deposits } from '../../support/consuming.ts'
+import { byOffset, never, openVirtual } from '../../support/virtual-consuming.ts'
+
+const dueAt = () => 0
+const fail = () => Promise.reject(new Error('the service is away'))
+const outages: [string, () => Promise<never>, object][] = [
+  ['fails', fail, { key: byOffset }],
+  ['fails', fail, { dueAt, batch: 100 }],
+  ['hangs', never, { key: byOffset, stallMs: 10_000 }],
+]
+
+for (const [what, away, options] of outages)
+  t.test(
+    `while a service ${what} for five minutes, few events are parked, with [${Object.keys(options).join()}]`,
+    async (t) => {
+      const { store, run, write, clock, until, info, problems } = await openVirtual(t)
+      const sent = new Set<number>()
+      let calls = 0
+      let isAway = true
+      const handler = (given: Any) => {
+        if (isAway) return (calls++, away())
+        for (const { offset } of [given].flat()) sent.add(offset)
+        return undefined
+      }
+      await run(store.consume('mail', deposits, handler, { ...options, onFailure: 'park' }))
+      for (let count = 0; count < 30; count++) await write(10).then(() => clock.advance(10_000))
+      const { parked } = await info()
+      t.ok(parked.length <= 4 && calls < 150, `${parked.length} are parked after ${calls} calls`)
+      t.match(await problems(), [{ code: 'STORE_CONSUMER_STALLED' }])
+      isAway = false
+      t.ok((await until(() => sent.size > 200, 1_000)) <= 16_000)
+      await until(async () => (await info()).pending === 0, 5_000)
+      t.ok(sent.size + (await info()).parked.length === 300 && sent.size >= 295, `${sent.size} are sent`)
+      await until(async () => (await problems()).length === 0, 500, 2_000)
+    },
+  )
+
+t.test('a run of bad events holds up a good one for at most one probe', async (t) => {
+  const { store, run, write, clock, until } = await openVirtual(t)
+  const sent: number[] = []
+  const handler = ({ offset, data }: Any) => (data.account === 'bad' ? fail() : sent.push(offset))
+  await run(store.consume('mail', deposits, handler, { key: byOffset, retries: Infinity }))
+  await write(300, 'bad')
+  await clock.advance(60_000)
+  const good = await write()
+  t.ok((await until(() => sent.includes(good), 500)) <= 15_000)
+})
+
+t.test('a consumer of which every second call fails keeps its speed', async (t) => {
+  const { store, run, write, until } = await openVirtual(t)
+  let sent = 0
+  await write(200)
+  await run(
+    store.consume('mail', deposits, ({ offset }: Any) => (offset % 2 === 0 ? fail() : sent++), {
+      key: byOffset,
+    }),
+  )
+  t.ok((await until(() => sent === 100, 10)) <= 100)
+})
+
+t.test(
+  'a consumer that has ended at the limit of parked events is a problem until it runs again',
+  async (t) => {
+    const { store, run, write, problems } = await openVirtual(t)
+    await write(1_001)
+    const options = { key: byOffset, retries: 0, onFailure: 'park' }
+    const consumer: Any = await run(store.consume('mail', deposits, fail, options))
+    t.match(await run(consumer.failed), { code: 'STORE_CONSUMER_FAILED', message: /1000 parked/ })
+    await run(store.consumers.discard('mail'))
+    t.match(await problems(), [{ code: 'STORE_CONSUMER_FULL', details: { consumer: 'mail', parked: 1_000 } }])
+    await run(store.consume('mail', deposits, () => undefined, options))
+    t.same(await problems(), [])
+  },
+)
+
+for (const narrow of ['dueAt', 'neither'])
+  t.test(`a narrower query neither ends a consumer nor loses an event, with ${narrow}`, async (t) => {
+    const { store, run, write, clock, until, info, problems } = await openVirtual(t)
+    const later = { dueAt: ({ timeMs }: Any) => timeMs + 5_000 }
+    const seen: number[] = []
+    const handler = ({ offset }: Any) => void seen.push(offset)
+    const wide = () => run<Any>(store.consume('expiry', { types: ['Deposited', 'Owed'] }, handler, later))
+    await write(1_200)
+    await run(store.execute.owe({ account: 'ann', cents: 1 }))
+    const first = await wide()
+    await until(async () => (await info()).pending === 1_201)
+    await run(first.close())
+    const second: Any = await run(
+      store.consume('expiry', { types: ['Owed'] }, handler, narrow === 'dueAt' ? later : {}),
+    )
+    await run(store.consumers.reached('expiry', 1_201), 500)
+    await clock.advance(1_000)
+    t.same([seen, second.isActive, await problems()], [[1_201], true, []])
+    t.match(await info(), { lagMs: 0, parked: { length: 500 }, pending: 700 })
+    await run(second.close())
+    await wide()
+    await run(store.consumers.replay('expiry'))
+    await until(() => seen.length === 1_201)
+    t.equal(new Set(seen).size, 1_201)
+  })
