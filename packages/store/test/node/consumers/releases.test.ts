@@ -69,3 +69,28 @@ t.test('a process that waits for an upgrade does not call the consumer stalled',
   await until(async () => ((skippedMs += 5_000), consumer.refresh(), (await problems()).length > 0))
   t.match(await problems(), [{ code: 'STORE_UPGRADE_PENDING', details: { reason: 'older-release' } }])
 })
+
+t.test(
+  'a backup of version 3 has its trial, its pause by a failure and its overtaken consumer',
+  async (t) => {
+    const warnings = captureWarnings(t)
+    const file = `${import.meta.dirname}/../../fixtures/system-rows-3/sample.backup`
+    await using store: Any = await restoreStore(consumed, file, {
+      path: t.testdir(),
+      commandTimeoutMs: 60_000,
+    })
+    const problems = (await store.status()).problems.filter(
+      ({ details }: Any) => details.consumer !== undefined,
+    )
+    t.match(problems, [{ code: 'STORE_CONSUMER_STALLED', details: { consumer: 'paused', offset: 1 } }])
+    await store.consume('mail', deposits, relay, { leaseMs: 2_000, onFailure: 'park' })
+    await store.consume('late', { tags: ['account:bob'] }, relay)
+    await store.consume('other', { tags: ['account:cy'] }, relay)
+    await store.consumers.reached('mail', store.offset)
+    t.match((await store.consumers.list())[1], { parked: [1], failure: { code: 'STORE_CONSUMER_DIED' } })
+    t.match(
+      warnings.filter(({ code }) => code === 'STORE_CONSUMER_OVERTAKEN'),
+      { length: 1, 0: { message: /"late"/ } },
+    )
+  },
+)

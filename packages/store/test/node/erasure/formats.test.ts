@@ -89,3 +89,18 @@ t.test('the kept tags, part 2, follow the bytes that release 84fcca8f reads', as
     t.strictSame(decodeErasure(Buffer.from(hex, 'hex')), erasure)
   }
 })
+
+t.test('the overtaken consumers, part 3, follow the bytes that release 84fcca8f reads', async (t) => {
+  const parts = [
+    [{ overtaken: [] }, '93cb41f000000000000000c40a01010133010300000300'],
+    [
+      { keptTags: [3], overtaken: [{ name: 'm', last: 3 }] },
+      '93cb41f000000000000000c41001010133010300000201030301016d03',
+    ],
+  ] as const
+  for (const [optional, hex] of parts) {
+    const erasure = { typeIds: ['3'], removed: [3], masked: [], masks: [], swept: undefined, ...optional }
+    t.equal(Buffer.from(encodeErasure(erasure)).toString('hex'), hex)
+    t.strictSame(decodeErasure(Buffer.from(hex, 'hex')), erasure)
+  }
+})
