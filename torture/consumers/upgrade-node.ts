@@ -49,12 +49,16 @@ async function start(name: string, options: object): Promise<Quorate.Consumer> {
   return consumer
 }
 let shared: Quorate.Consumer | undefined
+let keyed: Quorate.Consumer | undefined
 
 const operations = {
   /** Starts the consumer that both releases run. */
   start: async () => void (shared ??= await start('shared', {})),
   stop: async () => void (await shared?.close(), (shared = undefined)),
-  startKeyed: async () => void (await start('keyed', { key: () => 'all' })),
+  /** Whether its release has keys and pauses. */
+  hasOptions: async () => 'consumers' in store,
+  startKeyed: async () => void (keyed ??= await start('keyed', { key: () => 'all' })),
+  stopKeyed: async () => void (await keyed?.close(), (keyed = undefined)),
   pause: () => store.consumers.pause('shared'),
   resume: () => store.consumers.resume('shared'),
   place: () => store.execute.place({}),

@@ -11,9 +11,15 @@ import type { Operations, UpgradeTask } from './upgrade-node.ts'
 
 type Node = Process<Operations, UpgradeTask>
 
+const calls = {
+  shared: { start: 'start', stop: 'stop' },
+  keyed: { start: 'startKeyed', stop: 'stopKeyed' },
+} as const
+type Name = keyof typeof calls
+
 const head = join(import.meta.dirname, '..', '..')
 
-/** Upgrades three processes that share a consumer. While they are mixed, each holds it in turn, under each leader. */
+/** Upgrades three processes that share a consumer. While they are mixed, each holds it in turn, under each leader. If the older release has keys, they also share a consumer with one, and are rolled back. */
 async function runUpgrade({
   from,
   log,
@@ -35,7 +41,9 @@ async function runUpgrade({
         node.restart({ ...common, id: index + 1, path: join(directory, `data-${index}`) }),
       ),
     )
-    for (const node of nodes) await persist(node, 'start')
+    const hasOptions = await nodes[0]!.call('hasOptions')
+    const names: readonly Name[] = hasOptions ? ['shared', 'keyed'] : ['shared']
+    for (const node of nodes) for (const name of names) await persist(node, calls[name].start)
     for (const [index, node] of nodes.entries()) {
       await placeAndAwait(node, 'shared')
       // The second is killed, and the others close.
@@ -47,18 +55,27 @@ async function runUpgrade({
       for (const leader of server ? [node] : [node, nodes.at(-1)!]) {
         if (server === undefined) await persist(leader, 'lead')
         for (const holder of [node, nodes.at(-1)!]) {
-          if (!(await handOver(nodes, holder)))
-            violations.push('another release than the holder has handled an event')
+          for (const name of names)
+            if (!(await handOver(nodes, holder, name)))
+              violations.push('another release than the holder has handled an event')
           handovers += 1
         }
         const outcome = await node.call('pause').then(() => 'accepted', errorCode)
-        if (outcome === 'accepted') violations.push('a pause was accepted beside an older process')
+        if (hasOptions) await persist(node, 'resume')
+        else if (outcome === 'accepted') violations.push('a pause was accepted beside an older process')
       }
-      if ((await persist(node, 'books')).handled.some(({ consumer }) => consumer === 'keyed'))
+      if (!hasOptions && (await persist(node, 'books')).handled.some(({ consumer }) => consumer === 'keyed'))
         violations.push('a consumer with a key ran beside an older process')
     }
     for (const call of ['pause', 'resume'] as const) await persist(nodes[0]!, call)
     await placeAndAwait(nodes[0]!, 'shared', 'keyed')
+    // Each is killed while it holds both names, so that the older release finds what a takeover has stored.
+    for (const node of hasOptions ? nodes : []) {
+      for (const name of names) await handOver(nodes, node, name)
+      await node.restart({ root: old.root, isNew: false })
+      for (const name of names) await persist(node, calls[name].start)
+      await placeAndAwait(node, ...names)
+    }
     const { placed, handled } = await persist(nodes[0]!, 'books')
     for (const name of ['shared', 'keyed'])
       if (
@@ -81,13 +98,13 @@ async function runUpgrade({
 }
 
 /** Leaves only `holder` to compete for a while. @returns whether its release has handled the next event */
-async function handOver(nodes: readonly Node[], holder: Node): Promise<boolean> {
+async function handOver(nodes: readonly Node[], holder: Node, name: Name): Promise<boolean> {
   const others = nodes.filter((node) => node !== holder)
-  for (const node of others) await node.call('stop')
-  await placeAndAwait(holder, 'shared')
+  for (const node of others) await node.call(calls[name].stop)
+  await placeAndAwait(holder, name)
   const { handled } = await persist(holder, 'books')
-  for (const node of others) await persist(node, 'start')
-  return handled.findLast(({ consumer }) => consumer === 'shared')!.isNew === holder.task!.isNew
+  for (const node of others) await persist(node, calls[name].start)
+  return handled.findLast(({ consumer }) => consumer === name)!.isNew === holder.task!.isNew
 }
 
 async function placeAndAwait(node: Node, ...names: readonly string[]): Promise<void> {
@@ -101,19 +118,19 @@ async function placeAndAwait(node: Node, ...names: readonly string[]): Promise<v
 }
 
 /** Repeats a call until it succeeds. */
-async function persist<Name extends keyof Operations>(
+async function persist<Call extends keyof Operations>(
   node: Node,
-  name: Name,
-): Promise<Awaited<ReturnType<Operations[Name]>>> {
+  name: Call,
+): Promise<Awaited<ReturnType<Operations[Call]>>> {
   let result: unknown
   await eventually(`${name} succeeds`, async () => ((result = await node.call(name as 'place')), true))
-  return result as Awaited<ReturnType<Operations[Name]>>
+  return result as Awaited<ReturnType<Operations[Call]>>
 }
 
 export const consumerUpgrade = defineCampaign({
   name: 'consumer-upgrade',
   help: `Upgrades three processes that share a consumer, one at a time.
-Fails if an event is missed, repeated or out of order, or if a key or a pause works beside an older process.`,
+Fails if an event is missed, repeated or out of order, or if a key or a pause works beside a process that lacks them.`,
   flags: {
     from: fromFlag('9bc87017'),
     log: choice(['quorum', 'postgresql'], 'what keeps the log'),
