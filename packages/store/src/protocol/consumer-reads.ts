@@ -49,7 +49,7 @@ export interface ErasuresPage {
     readonly removed: readonly number[]
     readonly masked: readonly number[]
     /** The consumer's recorded query has missed no removed event after this offset. Absent if that is unknown. */
-    readonly lastMissed?: number
+    readonly lastMissed?: number | undefined
   }[]
   readonly reached: number
   readonly end: number

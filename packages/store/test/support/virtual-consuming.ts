@@ -93,7 +93,7 @@ export async function openVirtual(t: Test, roundTripMs: number = 0) {
     codes: (): string[] => logged.flatMap(({ code }) => code ?? []),
     wait: (ms: number) => sleep(clock, ms),
     /** Writes `count` deposits. @returns the offset of the last */
-    async write(count: number = 1, account: string = 'ann'): Promise<number> {
+    write: async (count: number = 1, account: string = 'ann'): Promise<number> => {
       await run(current().execute.depositMany({ account, cents: 1, count }))
       const [last]: Any[] = await run(
         Array.fromAsync(current().events({ types: ['Deposited'], backwards: true, limit: 1 })),
@@ -106,7 +106,7 @@ export async function openVirtual(t: Test, roundTripMs: number = 0) {
         ({ details }: Any) => details.consumer !== undefined,
       ),
     /** Advances the clock in steps until `isDone`. @returns the milliseconds that have passed */
-    async until(isDone: () => unknown, stepMs: number = 100, maxMs: number = 900_000): Promise<number> {
+    until: async (isDone: () => unknown, stepMs: number = 100, maxMs: number = 900_000): Promise<number> => {
       const startMs = clock.now()
       for (await clock.advance(0); !(await isDone()); await clock.advance(stepMs))
         if (clock.now() - startMs > maxMs) throw new Error(`not so after ${maxMs} ms: ${String(isDone)}`)

@@ -4,20 +4,16 @@ import { bounds } from '../../problems/problem.ts'
 import { maxDeaths } from '../../state-machine/system/consumer-trial.ts'
 import { diedMessage } from '../../state-machine/system/consumers-command.ts'
 import { Breaker } from './breaker.ts'
-import type { ConsumerEvents, ReadEvent } from './consumer-events.ts'
+import type { ReadEvent } from './consumer-events.ts'
 import type { ConsumerPorts, ConsumerSpec } from './consumer-spec.ts'
 import type { ConsumerTerm, Step } from './consumer-term.ts'
-import { type Failure, HandlerCall } from './handler-call.ts'
+import { type CallParts, type Failure, HandlerCall } from './handler-call.ts'
 import type { Trial } from './trial.ts'
 import { type Unhandled, UnhandledEvents } from './unhandled-events.ts'
 import { Waits } from './waits.ts'
 
 /** What a process uses in one term. */
-export interface TermParts {
-  readonly ports: ConsumerPorts
-  readonly spec: ConsumerSpec
-  readonly term: ConsumerTerm
-  readonly events: ConsumerEvents
+export interface TermParts extends CallParts {
   readonly trial: Trial
   readonly attempts: Attempts
 }
@@ -233,17 +229,14 @@ export class Attempts {
     own: Unhandled,
     stall: Failure,
   ): Promise<Outcome> {
-    const { isScheduled, stallMs, leaseMs } = this.#spec
+    const { isScheduled, leaseMs } = this.#spec
     this.#count(own)
     // The leader must not take the silence that follows for a death.
     if (trial.isOn) own.reportedMs = -Infinity
-    // Without `key` or `dueAt`, the process does not watch its calls while it leaves the name to others.
-    for (let ms = own.stallMs + stallMs; !isScheduled && ms <= this.#ports.clock.now(); ms += stallMs)
-      if (own.failures < this.#spec.retries && !this.#overlapsAt(own.failures + 1)) own.failures += 1
-      else break
-    const outcome = await (
-      own.offsets.length > 1 ? this.#batchStalled(term, own, stall) : this.#failed(term, attempt, own, stall)
-    ).finally(() => isScheduled || term.end())
+    if (!isScheduled) this.#countUnwatched(own)
+    const isBatch = own.offsets.length > 1
+    const failing = isBatch ? this.#batchStalled(term, own, stall) : this.#failed(term, attempt, own, stall)
+    const outcome = await failing.finally(() => isScheduled || term.end())
     if (typeof outcome !== 'number') return outcome
     if (isScheduled) return 0
     own.retryMs = 0
@@ -253,6 +246,12 @@ export class Attempts {
     const isLate = newest?.hasSucceeded === true && !newest.commands.hasCommitted && attempt.source === 'log'
     // The consumer may be closing, and then has no next term that could use this result.
     return isLate ? this.#succeeded(term, attempt, newest) : 0
+  }
+
+  /** Uses up a retry for each `stallMs` in which the process has left the name to others. It skips no retry that repeats the call. */
+  #countUnwatched(own: Unhandled): void {
+    let unwatched = Math.floor((this.#ports.clock.now() - own.stallMs) / this.#spec.stallMs)
+    while (unwatched-- > 0 && !this.#overlapsAt(own.failures + 1)) own.failures += 1
   }
 
   /** No event is to blame yet. The batch waits for its call as an event does, and its events then have their own retries. */
@@ -275,6 +274,7 @@ export class Attempts {
     return retry >= this.#spec.retries || retry % overlapEvery === 0
   }
 
+  /** Tells the breaker of a failed call. */
   #count({ offset, failures, source }: Unhandled): void {
     const { clock, logger } = this.#ports
     const { name, isScheduled } = this.#spec

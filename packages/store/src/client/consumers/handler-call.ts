@@ -1,11 +1,19 @@
-import type { ReadEvent } from './consumer-events.ts'
+import type { ConsumerEvents, ReadEvent } from './consumer-events.ts'
 import { HandlerCommands } from './consumer-requests.ts'
+import type { ConsumerPorts, ConsumerSpec } from './consumer-spec.ts'
 import type { ConsumerTerm, Step } from './consumer-term.ts'
 import type { Delivery } from './consumer.ts'
-import type { TermParts } from './attempts.ts'
 
 /** What a handler, `key` or `dueAt` has thrown. */
 export type Failure = { readonly cause: unknown }
+
+/** What a call uses. */
+export interface CallParts {
+  readonly ports: ConsumerPorts
+  readonly spec: ConsumerSpec
+  readonly term: ConsumerTerm
+  readonly events: ConsumerEvents
+}
 
 /** One call of the handler. */
 export class HandlerCall {
@@ -23,7 +31,7 @@ export class HandlerCall {
   #controller: AbortController | undefined
   #reason: unknown
 
-  constructor(parts: TermParts, step: Step, read: readonly ReadEvent[]) {
+  constructor(parts: CallParts, step: Step, read: readonly ReadEvent[]) {
     const { ports, spec, term, events } = parts
     const readAt = Math.min(...read.map((each) => each.readAt))
     const advance = { ...term.advanceOf(step), readAt }
@@ -64,7 +72,7 @@ export class HandlerCall {
     this.#controller?.abort(this.#reason)
   }
 
-  async #run({ ports, spec }: TermParts, read: readonly ReadEvent[]): Promise<void> {
+  async #run({ ports, spec }: CallParts, read: readonly ReadEvent[]): Promise<void> {
     const { name, handler, batch } = spec
     const given = read.map(({ event }) => event)
     let failure: Failure | undefined

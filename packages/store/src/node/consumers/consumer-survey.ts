@@ -95,8 +95,8 @@ export class ConsumerSurvey implements Survey {
     const { entries, reached, end } = await reader.page(request, undefined)
     const erasures = (entries as readonly EventEntry[]).map((entry) => {
       const { typeIds, removed, masked, overtaken } = decodeErasure(entry.record)
-      const lastMissed = overtaken?.find((each) => each.name === name)?.last ?? 0
-      return { offset: entry.offset, typeIds, removed, masked, ...(overtaken && { lastMissed }) }
+      const lastMissed = overtaken && (overtaken.find((each) => each.name === name)?.last ?? 0)
+      return { offset: entry.offset, typeIds, removed, masked, lastMissed }
     })
     return { erasures, reached, end }
   }
