@@ -89,6 +89,7 @@ export type StoreErrorCode =
 export type StoreWarningCode =
   | 'STORE_ARCHIVE_OVERRUN'
   | 'STORE_ARCHIVE_STALLED'
+  | 'STORE_ARCHIVE_UNRELATED'
   | 'STORE_ARGUMENT_IGNORED'
   | 'STORE_CHANGES_ADDED'
   | 'STORE_CLOCK_SKEW'

@@ -11,9 +11,13 @@ import type { OrderedBatch } from '../protocol/ordering.ts'
 import type { ArchiveStatus } from '../protocol/status.ts'
 import type { Any } from '../schema/definition/any.ts'
 import { type Lineage, lineageCommand, lineageOf } from '../state-machine/system/lineage-command.ts'
+import type { Exit, Fork } from './format/documents.ts'
+import { exitName, singleName } from './format/names.ts'
 import { ArchiveObjects, type ArchiveObjectsOptions } from './objects.ts'
+import { rivalsAt } from './read/fork-detector.ts'
 import { Backlog } from './write/backlog.ts'
 import { ChunkWriter } from './write/chunk-writer.ts'
+import { describeFork } from './write/leave.ts'
 import { policyOf, type WriterPorts } from './write/ports.ts'
 import { Upkeep } from './write/upkeep.ts'
 
@@ -24,11 +28,15 @@ export interface ArchiverOptions
   readonly retainDays: number
   readonly baseIntervalMs: number
   readonly maxBacklogBytes: number
+  /** Milliseconds between two chunks. @default 1_000 */
+  readonly intervalMs?: number
   /** @default 2 MiB */
   readonly segmentBytes?: number
 }
 
-const intervalMs = 1_000
+const tickMs = 1_000
+/** Milliseconds between a leader's reads of the head while it sends nothing. */
+const lookIntervalMs = 10_000
 /** Milliseconds between a follower's reads of the head, while the bucket may lack a batch or a base. */
 const followerIntervalMs = 4_000
 /** Milliseconds for which a closing node tries to make its last writes restorable. */
@@ -42,7 +50,8 @@ const closeMs = 3_000
  *    for too long. There is no lease: a restore follows the ids of the batches, so chunks may overlap.
  * 3. If the backlog does not continue the head, the chunks begin a new *run*, which needs a base. {@link Upkeep} writes the bases, and
  *    deletes what has expired.
- * 4. The objects belong to a *lineage*, which the store records. A restored store, or one that finds another log's head, begins a new one.
+ * 4. The objects belong to a *lineage*, which the store records. A restored store, or one that finds another log's writes, begins a new one,
+ *    and leaves an *exit* in the old one.
  */
 export class Archiver implements NodeArchiver {
   readonly #options: ArchiverOptions
@@ -61,11 +70,14 @@ export class Archiver implements NodeArchiver {
   #leads = false
   #hasLeader = false
   #hasMoved = false
-  /** This node has been the leader ever since it last read the head, so it need not read the head again. */
+  /** This node has been the leader ever since it last read the head, so it need not adopt the stored head again. */
   #ownsHead = false
   #startedMs = -Infinity
   #lookedAtMs = -Infinity
   #stoodInAtMs = -Infinity
+  #sentAtMs = -Infinity
+  /** The id of the lineage that this node tries to begin. A retry uses it again, and so writes no second exit. */
+  #nextId: string | undefined
 
   constructor(options: ArchiverOptions) {
     const { clock, maxBacklogBytes } = options
@@ -92,7 +104,7 @@ export class Archiver implements NodeArchiver {
     const mostMs = chunks === undefined && upMs < bounds.outageMs ? upMs : Infinity
     const lagMs =
       offset >= last.offset ? 0 : Math.max(0, Math.round(Math.min(clock.wallTime() - sinceMs, mostMs)))
-    return { ...(chunks && { lineage: chunks.lineage }), offset, lagMs }
+    return { ...(chunks && { lineage: chunks.lineage }), offset: chunks?.ownRestorable ?? 0, lagMs }
   }
 
   start(problems: Problems): void {
@@ -108,7 +120,9 @@ export class Archiver implements NodeArchiver {
       segmentBytes,
     }
     problems.watch(() =>
-      this.#closing.signal.aborted ? [] : [this.#trouble, this.#isBasesTurn && this.#writers?.upkeep.trouble],
+      this.#closing.signal.aborted
+        ? []
+        : [this.#trouble, ...((this.#isBasesTurn && this.#writers?.upkeep.troubles) || [])],
     )
     const ifBasesTurn = (work: (upkeep: Upkeep) => Promise<void>) => async (): Promise<void> =>
       this.#writers && this.#isBasesTurn ? work(this.#writers.upkeep) : undefined
@@ -151,9 +165,8 @@ export class Archiver implements NodeArchiver {
   drain(): Promise<void> {
     return (this.#drained ??= this.#finish(async () => {
       if (this.#ports === undefined || !this.#leads) return
-      await this.#step()
-      // The first step may only have begun the lineage.
-      await this.#step()
+      // The first step may only begin a lineage, and the second may find another log in it.
+      for (let count = 0; count < 3; count++) await this.#step()
       if (this.#writers?.chunks.hasBase !== false) return
       await this.#loops.base
       await this.#writers.upkeep.writeBaseIfDue()
@@ -189,8 +202,15 @@ export class Archiver implements NodeArchiver {
     }
   }
 
+  /** The milliseconds by which the interval between chunks exceeds its default. */
+  get #slackMs(): number {
+    return (this.#options.intervalMs ?? tickMs) - tickMs
+  }
+
+  /** How long a write has waited for the bucket, beyond that. */
   get #unsentMs(): number {
-    return this.#unsent.measure(this.#writers?.chunks.head?.last.offset ?? 0, this.#backlog.last.offset)
+    const sent = this.#writers?.chunks.head?.last.offset ?? 0
+    return this.#unsent.measure(sent, this.#backlog.last.offset) - this.#slackMs
   }
 
   get #isBasesTurn(): boolean {
@@ -200,7 +220,7 @@ export class Archiver implements NodeArchiver {
 
   /** This node has sent chunks lately although it does not lead, so the leader may have no archive. */
   get #isStandingIn(): boolean {
-    return this.#options.clock.now() - this.#stoodInAtMs < 3 * bounds.outageMs
+    return this.#options.clock.now() - this.#stoodInAtMs < 3 * bounds.outageMs + 2 * this.#slackMs
   }
 
   get #trouble(): Trouble | undefined {
@@ -217,7 +237,7 @@ export class Archiver implements NodeArchiver {
     using _ = retry
     while (!signal.aborted) {
       try {
-        await sleep(this.#options.clock, intervalMs, signal)
+        await sleep(this.#options.clock, tickMs, signal)
         await work()
         retry.succeeded()
       } catch (error) {
@@ -240,11 +260,13 @@ export class Archiver implements NodeArchiver {
     if (this.#writers?.chunks.lineage !== lineage.id) {
       const chunks = new ChunkWriter(ports, lineage.id)
       await chunks.refresh()
+      this.#nextId = undefined
       this.#writers = { chunks, upkeep: new Upkeep(ports, chunks, lineage) }
     }
-    const { chunks } = this.#writers
+    const { chunks, upkeep } = this.#writers
     const isSettled = chunks.head?.last.id === backlog.last.id && chunks.hasBase
-    if (!this.#ownsHead && !isSettled && (isTurn() || clock.now() - this.#lookedAtMs >= followerIntervalMs)) {
+    const lookMs = followerIntervalMs + this.#slackMs / 4
+    if (!this.#ownsHead && !isSettled && (isTurn() || clock.now() - this.#lookedAtMs >= lookMs)) {
       this.#ownsHead = this.#leads
       this.#lookedAtMs = clock.now()
       await chunks.refresh().catch((error: unknown) => ((this.#ownsHead = false), Promise.reject(error)))
@@ -252,31 +274,69 @@ export class Archiver implements NodeArchiver {
     if (!isTurn()) return
     if (!this.#leads) this.#stoodInAtMs = clock.now()
     if (!chunks.continuesHead()) {
-      // Read the head again, because a follower may have sent the batches that this node has dropped. Without
-      // the barrier, a node that lags would take that head for another log's.
+      // Read the head again, because a follower may have sent the batches that this node has dropped.
       await chunks.refresh()
       await node.barrier()
-      if (chunks.isForked()) return this.#beginLineage(lineage, 'another log has written to its lineage')
-      if (!chunks.continuesHead()) chunks.beginRun()
+      if (chunks.head !== undefined && chunks.isUnknown(chunks.head)) chunks.stranger = chunks.head
+    } else if (clock.now() - Math.max(this.#lookedAtMs, this.#sentAtMs) >= lookIntervalMs) {
+      await chunks.look()
+      this.#lookedAtMs = clock.now()
     }
+    if (await this.#leavesFork(lineage, chunks)) return
+    if (!chunks.continuesHead()) chunks.beginRun()
+    if (this.#leads) chunks.endRunIfReplayDiffers()
     const hadBoundary = backlog.boundary !== undefined
-    await chunks.send()
+    const mayWait = chunks.hasBase && !backlog.isUrgent && !this.#closing.signal.aborted
+    if (!mayWait || this.#slackMs === 0 || clock.now() - this.#sentAtMs > this.#slackMs) {
+      const { sentCount } = chunks
+      await chunks.send()
+      if (chunks.sentCount > sentCount) this.#sentAtMs = clock.now()
+      if (await this.#leavesFork(lineage, chunks)) return
+    }
     // Runs and bases begin only between transactions. If the log ends in an abandoned transaction, write the
     // lineage again to get such a point.
     if (!hadBoundary && backlog.boundary === undefined) await this.#recordLineage(lineage.id, lineage)
+    if (!this.#closing.signal.aborted) await upkeep.claimIfDue()
   }
 
-  async #beginLineage(replaced: Lineage | undefined, why?: string): Promise<void> {
-    const { random, logger } = this.#ports!
-    const id = Math.floor(random() * 2 ** 48)
+  /** Begins a new lineage if another log has written to this one. @returns whether it has */
+  async #leavesFork(lineage: Lineage, chunks: ChunkWriter): Promise<boolean> {
+    const ports = this.#ports!
+    const { stranger } = chunks
+    if (stranger !== undefined && chunks.rivals === undefined) {
+      // Without the barrier, a node that lags would take the head of its own log for another's.
+      if (chunks.isUnknown(stranger)) await ports.node.barrier()
+      if (chunks.isUnknown(stranger)) chunks.rivals = stranger.chunk === undefined ? [] : [stranger.chunk]
+      else if (!ports.backlog.has(stranger.last)) {
+        const rivals = await rivalsAt(ports.objects, lineage, stranger.last.offset)
+        chunks.rivals ??= rivals?.map(({ name }) => name)
+      }
+      chunks.stranger = undefined
+    }
+    if (chunks.rivals === undefined) return false
+    const fork = await describeFork(ports, lineage.id, chunks.confirmed, chunks.rivals)
+    // The other log may be idle, and then reads only the head.
+    if (fork.objects.length > 0)
+      await ports.objects.putJson(singleName('heads', lineage.id), chunks.confirmed!)
+    await this.#beginLineage(lineage, fork)
+    return true
+  }
+
+  async #beginLineage(replaced: Lineage | undefined, fork?: Fork): Promise<void> {
+    const { random, logger, objects, clock, retainMs } = this.#ports!
+    const id = (this.#nextId ??= Math.floor(random() * 2 ** 48)
       .toString(16)
-      .padStart(12, '0')
+      .padStart(12, '0'))
+    const exit: Exit = { atMs: clock.wallTime(), retainMs, fork }
+    if (replaced !== undefined) await objects.putJson(exitName(replaced.id, id), exit)
     await this.#recordLineage(id, replaced)
-    if (why !== undefined)
-      logger.warn(
-        { code: 'STORE_ARCHIVE_GAP', lineage: id },
-        `the archive continues in a new lineage, because ${why}`,
-      )
+    this.#nextId = undefined
+    if (fork === undefined) return
+    this.#writers = undefined
+    logger.warn(
+      { code: 'STORE_ARCHIVE_GAP', lineage: id },
+      'the archive continues in a new lineage, because another log has written to its lineage',
+    )
   }
 
   /**

@@ -9,6 +9,7 @@ export interface BucketRequest {
  *
  * A name has up to 200 lowercase letters, digits and hyphens, in parts that slashes separate, and is never a folder of another name.
  * A read must see every write that has resolved. Any method may reject; the message must not contain credentials.
+ * A restore sends up to 64 reads at once, and repeats a failed request unless the error has `isTransient: false`.
  */
 export interface Bucket {
   /** Stores an object, in place of any with that name. It resolves when the object is durable. No reader sees a part of it. */

@@ -1,4 +1,4 @@
-import { mkdir, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
+import { mkdir, open, opendir, readdir, readFile, rename, rm, stat } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { errorCode, randomId, systemClock, systemRandom } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
@@ -9,6 +9,10 @@ const validName = /^[a-z0-9-]+(?:\/[a-z0-9-]+)*\/?$/
 const partialFolder = '.partial'
 /** Milliseconds after which a partial file counts as left by a process that has died. */
 const abandonedMs = 3_600_000
+const sweepIntervalMs = 60_000
+/** A listing holds this many names, about 8 MB, and sorts this many at a time. */
+const pageEntries = 65_536
+const sortedAtOnce = 4_096
 
 /**
  * A bucket in a directory, such as a mounted network volume. Several processes may share it. Each object is a file that only its
@@ -20,31 +24,77 @@ export function directoryBucket(path: string): Bucket {
   if (typeof path !== 'string' || path === '')
     throw new TypeError('directoryBucket: give the path of a directory')
   const root = resolve(path)
+  const partials = join(root, partialFolder)
+  let sweptAtMs = -Infinity
   const fileOf = (name: string): string => {
     if (!validName.test(name))
       throw new TypeError(`directoryBucket: ${JSON.stringify(name)} is not a valid name`)
     return join(root, name)
   }
-  async function* list(folder: string, after: string): AsyncGenerator<string, void, undefined> {
-    const entries = (await readdir(fileOf(folder), { withFileTypes: true }).catch(ifMissing)) ?? []
-    const names = entries.map((entry) => `${folder}${entry.name}${entry.isDirectory() ? '/' : ''}`)
-    for (const name of names.filter((each) => validName.test(each)).toSorted()) {
-      if (name.endsWith('/')) yield* list(name, after)
-      else if (name > after) yield name
+  /** A directory has no order, so each page takes one pass over it. */
+  async function* list(
+    folder: string,
+    after: string,
+    signal?: AbortSignal,
+  ): AsyncGenerator<string, void, undefined> {
+    const rest = after.startsWith(folder) ? after.slice(folder.length) : ''
+    if (rest === '' && after > folder) return
+    // `after` may lie within a folder, which sorts before it.
+    for (let last = rest.split('/')[0]!; ;) {
+      const page = await entriesAfter(fileOf(folder), last, signal)
+      for (const entry of page) {
+        const name = folder + entry
+        if (entry.endsWith('/')) yield* list(name, after, signal)
+        else if (name > after) yield name
+      }
+      if (page.length < pageEntries) return
+      last = page.at(-1)!
     }
   }
   return {
-    put: async (name, bytes) => replace(fileOf(name), bytes, join(root, partialFolder)),
+    async put(name, given) {
+      const file = fileOf(name)
+      const bytes = Buffer.from(given)
+      if (systemClock.now() - sweptAtMs >= sweepIntervalMs) {
+        await removeAbandoned(partials)
+        sweptAtMs = systemClock.now()
+      }
+      await replace(file, bytes, partials)
+    },
     get: async (name) => readFile(fileOf(name)).catch(ifMissing),
-    list: (folder, { after = '' } = {}) => list(folder, after),
+    list: (folder, { after = '', signal } = {}) => list(folder, after, signal),
     delete: async (name) => rm(fileOf(name), { force: true }),
   }
 }
 
-async function replace(file: string, given: Uint8Array, partials: string): Promise<void> {
-  const bytes = Buffer.from(given)
+/** The first `pageEntries` valid entries above `after`, in order. The name of a folder ends in a slash. */
+async function entriesAfter(path: string, after: string, signal: AbortSignal | undefined): Promise<string[]> {
+  const directory = await opendir(path, { bufferSize: 1_024 }).catch(ifMissing)
+  let page: string[] = []
+  const unsorted: string[] = []
+  for await (const entry of directory ?? []) {
+    const name = entry.isDirectory() ? `${entry.name}/` : entry.name
+    if (name <= after || (page.length === pageEntries && name > page.at(-1)!) || !validName.test(name))
+      continue
+    if (unsorted.push(name) < sortedAtOnce) continue
+    signal?.throwIfAborted()
+    page = merged(page, unsorted.splice(0).toSorted())
+  }
+  return merged(page, unsorted.toSorted())
+}
+
+function merged(one: readonly string[], other: readonly string[]): string[] {
+  const page: string[] = []
+  const length = Math.min(pageEntries, one.length + other.length)
+  for (let taken = 0; page.length < length;) {
+    const next = other[page.length - taken]
+    page.push(next === undefined || (taken < one.length && one[taken]! < next) ? one[taken++]! : next)
+  }
+  return page
+}
+
+async function replace(file: string, bytes: Uint8Array, partials: string): Promise<void> {
   for (const directory of [partials, dirname(file)]) await makeDurable(directory)
-  await removeAbandoned(partials)
   const partial = join(partials, randomId(systemRandom))
   try {
     await using handle = await open(partial, 'wx', 0o600)
@@ -67,7 +117,7 @@ async function makeDurable(directory: string): Promise<void> {
 
 /** Deletes the partial files of dead processes. They would otherwise keep data that has been erased since. */
 async function removeAbandoned(partials: string): Promise<void> {
-  for (const name of await readdir(partials)) {
+  for (const name of (await readdir(partials).catch(ifMissing)) ?? []) {
     const { mtimeMs = Infinity } = (await stat(join(partials, name)).catch(ifMissing)) ?? {}
     if (systemClock.wallTime() - mtimeMs > abandonedMs) await rm(join(partials, name), { force: true })
   }

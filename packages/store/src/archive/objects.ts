@@ -1,4 +1,4 @@
-import { type Clock, errorCode, isInstance, raceSignal } from '@quorate/base'
+import { type Clock, errorCode, isInstance, raceSignal, sleep } from '@quorate/base'
 import type { z } from 'zod'
 import { StoreError } from '../errors.ts'
 import type { Bucket } from './bucket.ts'
@@ -19,7 +19,14 @@ import {
   seal,
   unseal,
 } from './format/envelope.ts'
-import { type BaseName, folderOf, parseBaseName, parseSegmentName, singleName } from './format/names.ts'
+import {
+  type BaseName,
+  folderOf,
+  isObjectName,
+  parseBaseName,
+  parseSegmentName,
+  singleName,
+} from './format/names.ts'
 
 /** Dependencies of {@link ArchiveObjects}. */
 export interface ArchiveObjectsOptions {
@@ -28,10 +35,14 @@ export interface ArchiveObjectsOptions {
   readonly clock: Clock
   readonly signal: AbortSignal | undefined
   readonly compress?: Compress | undefined
+  /** Returns the policy of one request, which resolves when that is to be sent again, or throws. @default no retries */
+  readonly retries?: () => (failure: StoreError) => Promise<void>
 }
 
 /** Milliseconds after which a request fails, so that a bucket without timeouts of its own cannot stall the archive in silence. */
 const requestTimeoutMs = 120_000
+/** A listing takes this many names under one timeout, and then lets other work run. */
+const pageNames = 250
 
 /**
  * Reads and writes the objects of an archive. Every method throws STORE_ARCHIVE_UNAVAILABLE or the signal's reason. A read also
@@ -58,20 +69,36 @@ export class ArchiveObjects {
     return this.#request(`delete ${name}`, (signal) => this.#options.bucket.delete(name, { signal }))
   }
 
+  /** Leaves out the names that no archive has. */
   async *list(folder: string, after: string = ''): AsyncGenerator<string, void, undefined> {
+    const { bucket, clock, signal } = this.#options
     const ended = new AbortController()
-    const open = (): AsyncIterable<string> =>
-      this.#options.bucket.list(folder, { after, signal: ended.signal })
+    let idle: AsyncIterator<string> | undefined
+    let last = after
+    const nextPage = async (request: AbortSignal): Promise<{ names: string[]; isLast: boolean }> => {
+      // A failed attempt keeps its iterator, so that a retry begins a new listing after the last page.
+      const listing =
+        idle ?? bucket.list(folder, { after: last, signal: ended.signal })[Symbol.asyncIterator]()
+      idle = undefined
+      const names: string[] = []
+      for (let count = 0; count < pageNames; count++) {
+        const { done, value } = await listing.next()
+        request.throwIfAborted()
+        if (done === true) return { names, isLast: true }
+        if (!isObjectName(value)) continue
+        if (!(value > (names.at(-1) ?? last))) throw new Error('the names are not in ascending order')
+        names.push(value)
+      }
+      idle = listing
+      return { names, isLast: false }
+    }
     try {
-      for (let names: AsyncIterator<string> | undefined, last = after; ;) {
-        const next = await this.#request(`list ${folder}`, async () => {
-          const result = await (names ??= open()[Symbol.asyncIterator]()).next()
-          if (result.done !== true && !(result.value > last))
-            throw new Error('the names are not in ascending order')
-          return result
-        })
-        if (next.done === true) return
-        yield (last = next.value)
+      for (;;) {
+        const { names, isLast } = await this.#request(`list ${folder}`, nextPage)
+        last = names.at(-1) ?? last
+        yield* names
+        if (isLast) return
+        await sleep(clock, 0, signal)
       }
     } finally {
       ended.abort()
@@ -97,9 +124,10 @@ export class ArchiveObjects {
     return present(name, await this.findJson(name, manifestSchema))
   }
 
-  async chunk(name: string): Promise<Chunk> {
+  /** @returns the chunk, and the size of its contents */
+  async chunk(name: string): Promise<Chunk & { readonly bytes: number }> {
     const contents = present(name, await this.#find(name))
-    return parsed(name, () => decodeChunk(contents))
+    return { ...parsed(name, () => decodeChunk(contents)), bytes: contents.length }
   }
 
   async segment(name: string): Promise<Uint8Array> {
@@ -126,6 +154,19 @@ export class ArchiveObjects {
   }
 
   async #request<Result>(what: string, send: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    for (let retry; ;) {
+      try {
+        return await this.#attempt(what, send)
+      } catch (error) {
+        this.#options.signal?.throwIfAborted()
+        retry ??= this.#options.retries?.()
+        if (retry === undefined) throw error
+        await retry(error as StoreError)
+      }
+    }
+  }
+
+  async #attempt<Result>(what: string, send: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
     const { clock, signal } = this.#options
     signal?.throwIfAborted()
     const ended = new AbortController()
@@ -154,6 +195,14 @@ export function ifDamaged(onDamage: (error: StoreError) => void): (error: unknow
     onDamage(error as StoreError)
     return undefined
   }
+}
+
+/** Like {@link ifDamaged}, but also for an object with another key or of a later release. */
+export function ifUnusable(onError: (error: StoreError) => void): (error: unknown) => undefined {
+  return (error) =>
+    errorCode(error) === 'STORE_ARCHIVE_UNREADABLE'
+      ? void onError(error as StoreError)
+      : ifDamaged(onError)(error)
 }
 
 function present<Value>(name: string, value: Value | undefined): Value {

@@ -16,20 +16,28 @@ export interface BaseFacts extends Pick<Periods, 'baseIntervalMs'> {
   readonly offset: number
   readonly lastPurge: PurgeStart | undefined
   readonly nowMs: number
+  /** The segments of the newest base, and the chunks after it. */
+  readonly replay?: { readonly segments: number; readonly chunks: number }
 }
 
 /** A service that purges after each request gets one base for all the purges within this time. */
 const purgeIntervalMs = 60_000
 
+/** A restore reads at most this many chunks, or this many for each segment of its base, which then take about as much room as it does. */
+const maxChunks = { least: 3_600, perSegment: 500 }
+
 /** Why a base is due, if one is. */
-export function whyBaseIsDue(facts: BaseFacts): 'gap' | 'purge' | 'interval' | undefined {
+export function whyBaseIsDue(facts: BaseFacts): 'gap' | 'purge' | 'interval' | 'chunks' | undefined {
   const { bases, run, offset, lastPurge, nowMs, baseIntervalMs } = facts
   const newest = bases.findLast((base) => base.run === run)
   if (newest === undefined) return 'gap'
   // The absolute value keeps a base that was taken by a clock far ahead from suspending new bases until that time.
   const ageMs = Math.abs(nowMs - newest.takenAtMs)
   if (isAfter(lastPurge, newest) && ageMs >= Math.min(purgeIntervalMs, baseIntervalMs)) return 'purge'
-  return offset > newest.offset && ageMs >= baseIntervalMs ? 'interval' : undefined
+  if (offset <= newest.offset) return undefined
+  if (ageMs >= baseIntervalMs) return 'interval'
+  const { segments = 0, chunks = 0 } = facts.replay ?? {}
+  return chunks >= Math.max(maxChunks.least, maxChunks.perSegment * segments) ? 'chunks' : undefined
 }
 
 /** Whether there is a purge that `base` does not reflect. */
@@ -56,7 +64,10 @@ export function isBaseExpired(base: BaseName, floor: BaseName): boolean {
   )
 }
 
-export function isChunkExpired(chunk: ChunkName, floor: BaseName): boolean {
+export function isChunkExpired(
+  chunk: Pick<ChunkName, 'offset' | 'position' | 'run'>,
+  floor: BaseName,
+): boolean {
   return (
     chunk.offset < floor.offset ||
     (chunk.offset === floor.offset && chunk.run === floor.run && chunk.position <= floor.position)

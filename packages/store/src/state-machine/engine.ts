@@ -67,6 +67,8 @@ export class Engine<D extends Definition = Definition> {
   readonly tables: readonly TableHandler[]
   /** The tables with `storage: 'disk'`. */
   readonly diskTables: readonly TableHandler[]
+  /** Whether a fold runs code of the application, so that another version may compute another state from the same records. */
+  readonly derivesState: boolean
   readonly #compiled: Compiled
   /** The commands of the definition, and the store's own. */
   readonly #runnable: ReadonlyMap<string, CommandPlan>
@@ -91,6 +93,7 @@ export class Engine<D extends Definition = Definition> {
     )
     this.tables = handlers.filter((handler) => handler instanceof TableHandler)
     this.diskTables = this.tables.filter(({ isOnDisk }) => isOnDisk)
+    this.derivesState = handlers.some(({ slot: { part } }) => part.kind === 'fold' || 'follow' in part)
     this.events = new EventCatalog(this.#compiled)
     this.entities = new EntityPlans(this.#compiled.plan, this.events)
     this.migrations = new Migrations(this.#compiled)

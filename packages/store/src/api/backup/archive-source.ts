@@ -1,9 +1,9 @@
 import { systemClock } from '@quorate/base'
 import { z } from 'zod'
 import type { Bucket } from '../../archive/bucket.ts'
-import { ArchiveObjects } from '../../archive/objects.ts'
+import { ArchiveObjects, ifDamaged } from '../../archive/objects.ts'
 import { gapsIn } from '../../archive/read/gaps.ts'
-import { endOf, lineagesIn } from '../../archive/read/lineages.ts'
+import { endOf, lineagesIn, parentOf } from '../../archive/read/lineages.ts'
 import { archiveAccess } from '../open/archive-options.ts'
 import { parseOptions } from '../open/parse-options.ts'
 
@@ -33,9 +33,18 @@ export interface ArchiveSource extends ArchiveAccess {
   readonly lineage?: string
   /**
    * Required if an erasure after `until` has removed or masked earlier events. `repeat` erases them again, and drops the stored results
-   * of commands. `undo` brings them back. Rows that the erasing commands deleted come back either way.
+   * of commands. `undo` brings them back. `{ undo }` undoes the erasures with these offsets, which STORE_ARCHIVE_ERASURES lists,
+   * and repeats all others. Rows that the erasing commands deleted come back either way.
    */
-  readonly erasures?: 'repeat' | 'undo'
+  readonly erasures?: 'repeat' | 'undo' | { readonly undo: readonly number[] }
+  /**
+   * Accepts a state whose hash differs from the archived one, as after a correction of an event's `changes`, and warns with
+   * STORE_STATE_DIVERGED. The rows are then what this definition computes from the base and the later events.
+   * @default false
+   */
+  readonly acceptOtherHash?: boolean
+  /** Milliseconds for which a failed request to the bucket is repeated. @default 90_000 */
+  readonly retryMs?: number
   /** Receives the point that the restore has chosen, before the target is touched. */
   readonly onPoint?: (point: ArchivePoint & { readonly lineage: string }) => void
 }
@@ -43,7 +52,7 @@ export interface ArchiveSource extends ArchiveAccess {
 /** The objects that one store has written, from its start or its restore. */
 export interface ArchiveLineage {
   readonly id: string
-  /** The lineage of the store that it was restored from. */
+  /** The lineage of the store that it was restored or copied from. */
   readonly parent?: string
   /** Oldest first. No point before the first can be restored. */
   readonly bases: readonly ArchivePoint[]
@@ -59,12 +68,19 @@ export const archiveSource = z.strictObject({
     .union([z.date(), z.int().nonnegative()], { error: 'must be a valid Date or an offset' })
     .optional(),
   lineage: z.string().optional(),
-  erasures: z.enum(['repeat', 'undo']).optional(),
+  erasures: z
+    .union([z.enum(['repeat', 'undo']), z.strictObject({ undo: z.array(z.int().positive()) })], {
+      error: "must be 'repeat', 'undo' or { undo: offsets }",
+    })
+    .optional(),
+  acceptOtherHash: z.boolean().default(false),
+  retryMs: z.number().nonnegative().default(90_000),
   onPoint: z.custom<NonNullable<ArchiveSource['onPoint']>>((given) => typeof given === 'function').optional(),
 })
 
 /**
  * Lists what an archive holds, by the time of each lineage's first base. It finds the gaps that a store has left, and does not look for damaged or deleted objects.
+ * It leaves out the lineages that need another key, unless all do.
  *
  * @throws STORE_ARCHIVE_UNAVAILABLE, STORE_ARCHIVE_UNREADABLE, STORE_ARCHIVE_DAMAGED; TypeError for invalid options
  */
@@ -77,9 +93,9 @@ export async function describeArchive(
   const pointOf = ({ offset, timeMs }: ArchivePoint): ArchivePoint => ({ offset, timeMs })
   const described: ArchiveLineage[] = []
   // A damaged head is ignored here, because the chunks also show where its lineage ends.
-  for (const lineage of await lineagesIn(objects, () => undefined)) {
+  for (const lineage of (await lineagesIn(objects, () => undefined)).lineages) {
     const { id, bases } = lineage
-    const { parent } = bases.length === 0 ? {} : await objects.manifest(bases.at(-1)!.name)
+    const parent = await parentOf(objects, lineage).catch(ifDamaged(() => undefined))
     described.push({
       id,
       ...(parent && { parent }),
@@ -87,7 +103,11 @@ export async function describeArchive(
       gaps: (await gapsIn(objects, lineage)).map(({ after, resumesAt }) =>
         resumesAt ? { after: pointOf(after), resumesAt: pointOf(resumesAt) } : { after: pointOf(after) },
       ),
-      end: pointOf(await endOf(objects, lineage)),
+      end: pointOf(
+        (await endOf(objects, lineage).catch(ifDamaged(() => undefined))) ??
+          bases.at(-1) ??
+          lineage.head!.last,
+      ),
     })
   }
   return described.toSorted(

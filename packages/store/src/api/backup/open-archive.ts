@@ -6,8 +6,9 @@ import { ArchiveObjects, ifDamaged } from '../../archive/objects.ts'
 import { basesFor } from '../../archive/planner.ts'
 import { contentsOf } from '../../archive/read/base-contents.ts'
 import { type Destination, findRoute, type Route, whyNoBase } from '../../archive/read/find-route.ts'
+import { lineageFor } from '../../archive/read/forks.ts'
 import { LaterErasures } from '../../archive/read/later-erasures.ts'
-import { chooseLineage, endOf, lineagesIn } from '../../archive/read/lineages.ts'
+import { endOf, lineagesIn } from '../../archive/read/lineages.ts'
 import { StoreError } from '../../errors.ts'
 import { Spool } from '../../client/events/spool.ts'
 import { type BackupContents, takeBackup } from '../../node/take-backup.ts'
@@ -18,11 +19,15 @@ import { openGated, takeOverEmpty } from '../open/open-gated.ts'
 import { parseStoreOptions, type ValidOptions } from '../open/options.ts'
 import { parseOptions } from '../open/parse-options.ts'
 import { scratchPlace } from '../open/scratch-file.ts'
+import { ArchiveProgress } from './archive-progress.ts'
 import { type ArchiveSource, archiveSource } from './archive-source.ts'
 import { encodeBackup } from './backup-format.ts'
+import { RestoreRequests } from './restore-requests.ts'
 import { openBackup, type RestoreSource, type RestoreSourceOptions } from './restore-source.ts'
 
 type Options = RestoreSourceOptions & Pick<ValidOptions, 'clock' | 'random' | 'logger'>
+
+const maxListedErasures = 10_000
 
 /**
  * Turns a point of an archive into a verified backup. The chunks are replayed in a temporary store, so that the target is written
@@ -33,23 +38,32 @@ export async function openArchive<D extends Definition>(
   given: ArchiveSource,
   options: Options,
 ): Promise<RestoreSource> {
-  const {
+  const source = parseOptions(archiveSource, given, 'restoreStore')
+  const { bucket, key, until: last, erasures: choice, acceptOtherHash, onPoint } = source
+  const { clock, logger } = options
+  using requests = new RestoreRequests(source.retryMs, options)
+  const objects = new ArchiveObjects({
     bucket,
     key,
-    until: last,
-    erasures: choice,
-    onPoint,
-    ...source
-  } = parseOptions(archiveSource, given, 'restoreStore')
-  const { clock, logger, signal } = options
-  const objects = new ArchiveObjects({ bucket, key, clock, signal })
+    clock,
+    signal: requests.signal,
+    retries: () => requests.retries(),
+  })
+  const progress = new ArchiveProgress(clock, options.onProgress)
+  const onRead = (bytes: number): void => progress.read(bytes)
   const warn = (err: StoreError): void =>
     logger.warn({ code: err.code, err }, `${err.message}; restoring without it`)
   const until =
     last === undefined ? {} : typeof last === 'number' ? { offset: last } : { timeMs: last.getTime() }
-  const all = await lineagesIn(objects, warn)
-  const lineage = chooseLineage(all, until, source.lineage)
+  const archive = await lineagesIn(objects, (err, id) => (source.lineage ?? id) === id && warn(err))
+  for (const error of source.lineage === undefined ? archive.unreadable.values() : []) {
+    // A caller who has forgotten the key must not get another store that happens to have none.
+    if (key === undefined) throw error
+    warn(error)
+  }
+  const lineage = await lineageFor(objects, archive, until, source.lineage)
   const destination: Destination = { lineage, until, end: await endOf(objects, lineage) }
+  const reading = { objects, onRead, undone: new Set(typeof choice === 'object' ? choice.undo : []) }
   let damage: StoreError | undefined
   for (const { name } of basesFor(lineage.bases, until).usable) {
     const skip = (error: StoreError): void => warn((damage = damage ?? error))
@@ -57,11 +71,18 @@ export async function openArchive<D extends Definition>(
     if (base === undefined) continue
     try {
       await using spool = new Spool(scratchPlace(), logger)
-      const route = await findRoute(objects, base, destination, spool)
+      const route = await findRoute(objects, base, destination, spool, onRead)
       const later = (): Promise<LaterErasures> =>
-        LaterErasures.read(objects, all, lineage, route.point.offset).catch(explainUnknownErasures(route))
+        LaterErasures.read(reading, archive.lineages, lineage, route.point.offset).catch(
+          explainUnknownErasures(route),
+        )
       const erasures = choice === 'undo' ? undefined : toRepeat(await later(), route, choice)
-      const backup = await replay(engine, objects, { base, route, erasures }, options)
+      const backup = await replay(
+        engine,
+        objects,
+        { base, route, erasures, acceptOtherHash, progress },
+        options,
+      )
       const point = { lineage: lineage.id, offset: route.point.offset, timeMs: route.point.timeMs }
       logger.info(point, `restoring the archive to offset ${point.offset}`)
       await Promise.resolve(point)
@@ -86,7 +107,8 @@ export async function openArchive<D extends Definition>(
 function explainUnknownErasures({ point }: Route): (error: unknown) => never {
   return (error) => {
     const code = errorCode(error)
-    if (code !== 'STORE_ARCHIVE_DAMAGED' && code !== 'STORE_ARCHIVE_GAP') throw error
+    if (code !== 'STORE_ARCHIVE_DAMAGED' && code !== 'STORE_ARCHIVE_GAP' && code !== 'STORE_ARCHIVE_LINEAGES')
+      throw error
     const { message, details } = error as StoreError
     const why =
       code === 'STORE_ARCHIVE_GAP'
@@ -106,37 +128,48 @@ function explainUnknownErasures({ point }: Route): (error: unknown) => never {
 function toRepeat(
   erasures: LaterErasures,
   { point }: Route,
-  choice: 'repeat' | undefined,
+  choice: Exclude<ArchiveSource['erasures'], 'undo'>,
 ): LaterErasures | undefined {
-  const length = erasures.offsets.size
-  if (length === 0 || choice === 'repeat') return length === 0 ? undefined : erasures
-  const message = `events up to offset ${point.offset} were erased afterwards, by ${length} of the later commands; set \`erasures\` to 'repeat' or 'undo'`
+  const { offsets } = erasures
+  const unknown = typeof choice === 'object' ? choice.undo.find((offset) => !offsets.has(offset)) : undefined
+  if (unknown === undefined && (offsets.size === 0 || choice !== undefined))
+    return erasures.isAnyRepeated ? erasures : undefined
+  const listed = [...offsets].slice(0, maxListedErasures)
+  const some = `${listed.slice(0, 10).join(', ')}${offsets.size > 10 ? ' and more' : ''}`
+  const message =
+    unknown === undefined
+      ? `events up to offset ${point.offset} were erased afterwards, by ${offsets.size} of the later commands, at the offsets ${some}; set \`erasures\` to 'repeat', 'undo' or { undo: offsets }`
+      : `no erasure at offset ${unknown} has erased events up to offset ${point.offset}; choose among [${some}]`
   throw new StoreError('STORE_ARCHIVE_ERASURES', message, {
     offset: point.offset,
-    count: length,
-    erasures: [...erasures.offsets].slice(0, 100),
+    count: offsets.size,
+    erasures: listed,
   })
+}
+
+/** What a restore replays, and how. */
+interface Replay {
+  readonly base: Manifest
+  readonly route: Route
+  readonly erasures: LaterErasures | undefined
+  readonly acceptOtherHash: boolean
+  readonly progress: ArchiveProgress
 }
 
 async function replay<D extends Definition>(
   engine: Engine<D>,
   objects: ArchiveObjects,
-  {
-    base,
-    route,
-    erasures,
-  }: { readonly base: Manifest; readonly route: Route; readonly erasures: LaterErasures | undefined },
+  { base, route, erasures, acceptOtherHash, progress }: Replay,
   options: Options,
 ): Promise<RestoreSource> {
   const { clock, random, logger, tableCacheBytes, signal } = options
-  const open = (
-    { header, snapshot, history }: BackupContents,
-    onProgress?: Options['onProgress'],
-  ): Promise<RestoreSource> =>
-    openBackup(engine, encodeBackup(header, snapshot, history), { ...options, onProgress })
-  if (route.steps.length === 0 && erasures === undefined)
-    return open(contentsOf(objects, base), options.onProgress)
-  await using start = await open(contentsOf(objects, base))
+  const open = ({ header, snapshot, history }: BackupContents, isLast: boolean): Promise<RestoreSource> =>
+    openBackup(engine, encodeBackup(header, snapshot, history), {
+      ...options,
+      onProgress: progress.ofBackup(isLast),
+    })
+  if (route.steps.length === 0 && erasures === undefined) return open(contentsOf(objects, base), true)
+  await using start = await open(contentsOf(objects, base), false)
   const directory = await makeTemporaryDirectory('quorate-restore-')
   await using _ = { [Symbol.asyncDispose]: () => removeTemporaryDirectory(directory) }
   const limits = {
@@ -156,8 +189,10 @@ async function replay<D extends Definition>(
     copy.addState(engine, start.replicated, base.point.timeMs, start.records)
     for (const step of route.steps) {
       signal?.throwIfAborted()
-      copy.add((await step()).map(({ bytes }) => ({ position: 0, bytes })))
+      const batches = await step()
+      copy.add(batches.map(({ bytes }) => ({ position: 0, bytes })))
       await copy.written()
+      progress.read(batches.reduce((sum, { bytes }) => sum + bytes.length, 0))
     }
     await copy.written()
     const { offset, hash } = route.point
@@ -166,8 +201,13 @@ async function replay<D extends Definition>(
       throw new StoreError('STORE_STATE_DIVERGED', message, { offset })
     }
     if (node.offset !== offset || (node.stateHash !== hash && hash !== unknownHash)) {
-      const message = `the replay does not give the state that the store had at offset ${offset}; restore with the definition that the store ran then`
-      throw new StoreError('STORE_STATE_DIVERGED', message, { offset })
+      const message = `the replay does not give the state that the store had at offset ${offset}; restore with the definition that the store ran then, or set \`acceptOtherHash\``
+      if (node.offset !== offset || !acceptOtherHash)
+        throw new StoreError('STORE_STATE_DIVERGED', message, { offset })
+      logger.warn(
+        { code: 'STORE_STATE_DIVERGED', offset },
+        `the restored state differs from the one that the store had at offset ${offset}`,
+      )
     }
     // Repeating erasures drops all stored results of commands, because they may quote the erased data.
     const purge = erasures === undefined ? route.purge : { position: 0, offset, timeMs: Infinity }
@@ -178,7 +218,7 @@ async function replay<D extends Definition>(
       taken.history && erasures
         ? { ...taken.history, pieces: erasures.applyTo(taken.history.pieces, engine.events) }
         : taken.history
-    backup = await open({ ...taken, history }, options.onProgress)
+    backup = await open({ ...taken, history }, true)
   }).catch((error: unknown) => {
     // STORE_RESTORE_FAILED would blame the caller's target for a failure of the temporary store, so throw the cause.
     const { cause } = error as Error

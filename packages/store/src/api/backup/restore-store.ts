@@ -24,7 +24,7 @@ export interface AdvanceOptions {
 export interface RestoreOptions extends AdvanceOptions {
   /** Cancels the restore while the backup is being read. Once writing has begun, it runs to its end. */
   readonly signal?: AbortSignal
-  /** Called after each piece of the backup, about every 64 KiB. If it throws, the restore fails with that error. */
+  /** Called after each piece of the backup, about every 64 KiB, and while an archive is read. If it throws, the restore fails with that error. */
   readonly onProgress?: (progress: RestoreProgress) => void
 }
 

@@ -10,7 +10,13 @@ export interface ArchiveOptions {
   readonly retainDays?: number
   /** 32 random bytes, with which every object is encrypted. A bucket's objects must all have the same key. @default no encryption */
   readonly key?: Uint8Array
-  /** Milliseconds between two bases of a store that changes. A restore replays up to that much of the log. @default 86_400_000, a day */
+  /**
+   * Milliseconds between two chunks, from a second to an hour. Each chunk costs two writes to the bucket, and a store that loses every
+   * disk loses the writes of up to that time.
+   * @default 1_000
+   */
+  readonly intervalMs?: number
+  /** The most milliseconds between two bases of a store that changes. A restore replays up to that much of the log. @default 86_400_000, a day */
   readonly baseIntervalMs?: number
   /** The memory for writes that wait for the bucket. When they exceed it, the archive gets a gap and then a base. @default 32 MiB */
   readonly maxBacklogBytes?: number
@@ -29,6 +35,7 @@ export const archiveAccess = {
 export const archiveOptions = z.strictObject({
   ...archiveAccess,
   retainDays: z.number().positive().max(36_500).default(14),
+  intervalMs: z.number().min(1_000).max(3_600_000).default(1_000),
   baseIntervalMs: z.number().positive().default(86_400_000),
   maxBacklogBytes: z.int().positive().default(33_554_432),
 })

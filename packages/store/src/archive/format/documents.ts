@@ -69,6 +69,33 @@ export function segmentsOf({ start, records, history }: Manifest): string[] {
 /** Shows that the node `writer` was writing a base at `atMs`, so that other nodes do not begin one too. */
 export const busySchema = z.object({ atMs: count, writer: count })
 
+/** Shows that a store with this retention was running in a lineage at `atMs`. */
+export const claimSchema = z.object({ atMs: count, retainMs: count })
+
+export type Claim = z.output<typeof claimSchema>
+
+const forkSchema = z.object({
+  /** The last offset that both logs are known to share. */
+  after: count,
+  /** The time of the first later batch of either log, and of the log that has left. */
+  sinceMs: count,
+  ownSinceMs: count,
+  /** The offset of that log and the time when it left. */
+  last: z.object({ offset: count, timeMs: count }),
+  /** The chunks and bases that belong to it alone, beginning with its last chunk. */
+  objects: z.array(z.string()),
+  /** The other log appeared while it was running, so this is not a rollback. */
+  wasRunning: z.boolean(),
+})
+
+/** Where a log has parted from another in their lineage. */
+export type Fork = z.output<typeof forkSchema>
+
+export const exitSchema = claimSchema.extend({ fork: forkSchema.optional() })
+
+/** Says that a store has begun a new lineage from this one: after a restore, or because of a `fork`. */
+export type Exit = z.output<typeof exitSchema>
+
 /** A committed batch, and the offset and the hash of the image after it. */
 export interface ArchivedBatch extends Pick<Point, 'offset' | 'hash'> {
   readonly bytes: Uint8Array

@@ -20,13 +20,14 @@ export interface ChunkName {
   readonly offset: number
   readonly position: number
   readonly run: number
-  /** The offset before its first batch, and the id of the batch before that one. */
+  /** The offset before its first batch. */
   readonly fromOffset: number
-  readonly previousId: number
+  /** The id of its last batch, so that two logs never write one name. In layout 1, the id of the batch before its first. */
+  readonly batchId: number
 }
 
 /** The kinds of objects, each of which has a folder. */
-export type Kind = 'bases' | 'busy' | 'chunks' | 'heads' | 'segments'
+export type Kind = 'bases' | 'busy' | 'chunks' | 'claims' | 'exits' | 'heads' | 'segments'
 
 /** The folder of a lineage's objects of one kind. */
 export function folderOf(kind: Kind, lineage: string): string {
@@ -36,6 +37,20 @@ export function folderOf(kind: Kind, lineage: string): string {
 /** The name of the only object of its kind in a lineage. */
 export function singleName(kind: 'busy' | 'heads', lineage: string): string {
   return `${folderOf(kind, lineage)}latest`
+}
+
+/** Stores with the same retention share one claim. */
+export function claimName(lineage: string, retainMs: number): string {
+  return folderOf('claims', lineage) + joined(retainMs)
+}
+
+export function exitName(lineage: string, child: string): string {
+  return folderOf('exits', lineage) + child
+}
+
+/** Whether an archive can have an object of this name. A bucket may also list others, such as the markers of folders. */
+export function isObjectName(name: string): boolean {
+  return /^[a-z]+\/[0-9a-f]{12}\/[a-z0-9-]+$/.test(name)
 }
 
 export function lineageIn(name: string): string {
@@ -48,8 +63,8 @@ export function baseName(base: Omit<BaseName, 'name'>): BaseName {
 }
 
 export function chunkName(lineage: string, chunk: Omit<ChunkName, 'name'>): string {
-  const { offset, position, run, fromOffset, previousId } = chunk
-  return folderOf('chunks', lineage) + joined(offset, position, run, fromOffset, previousId)
+  const { offset, position, run, fromOffset, batchId } = chunk
+  return folderOf('chunks', lineage) + joined(offset, position, run, fromOffset, batchId)
 }
 
 /** Every chunk that ends at `offset` or later has a name above this. */
@@ -74,8 +89,13 @@ export function parseBaseName(name: string): BaseName | undefined {
 }
 
 export function parseChunkName(name: string): ChunkName | undefined {
-  const [offset, position = 0, run = 0, fromOffset = 0, previousId = 0] = fiveNumbersIn(name)
-  return offset === undefined ? undefined : { name, offset, position, run, fromOffset, previousId }
+  const [offset, position = 0, run = 0, fromOffset = 0, batchId = 0] = fiveNumbersIn(name)
+  return offset === undefined ? undefined : { name, offset, position, run, fromOffset, batchId }
+}
+
+/** @returns the lineage that has begun */
+export function parseExitName(name: string): string | undefined {
+  return /^exits\/.*\/([0-9a-f]{12})$/.exec(name)?.[1]
 }
 
 export function parseSegmentName(

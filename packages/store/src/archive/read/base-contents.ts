@@ -1,6 +1,7 @@
 import type { BackupContents } from '../../node/take-backup.ts'
 import type { Manifest } from '../format/documents.ts'
 import type { ArchiveObjects } from '../objects.ts'
+import { readAhead } from './read-ahead.ts'
 
 /** A base as the contents of a backup. Reading them throws what {@link ArchiveObjects} throws. */
 export function contentsOf(
@@ -23,7 +24,9 @@ export async function* segmentsIn(
   objects: ArchiveObjects,
   names: readonly string[],
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  for (const name of names) yield await objects.segment(name)
+  const start = (name: string): Promise<{ readonly contents: Uint8Array; readonly bytes: number }> =>
+    objects.segment(name).then((contents) => ({ contents, bytes: contents.length }))
+  for await (const { read } of readAhead(names, start)) yield (await read!).contents
 }
 
 function framed(records: Uint8Array): Uint8Array {

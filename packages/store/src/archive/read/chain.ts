@@ -1,18 +1,24 @@
+import { assertInvariant } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
-import { type Batch, readBatch } from '../../protocol/batch-codec.ts'
-import type { ArchivedBatch, Point } from '../format/documents.ts'
-import { damaged, parsed } from '../format/envelope.ts'
+import type { Point } from '../format/documents.ts'
+import { damaged } from '../format/envelope.ts'
 import { type ChunkName, parseBaseName, parseChunkName } from '../format/names.ts'
-import { type ArchiveObjects, ifDamaged } from '../objects.ts'
+import { type ArchiveObjects, ifDamaged, ifUnusable } from '../objects.ts'
+import { isBeyond, type Until } from '../planner.ts'
+import { type DecodedBatch, decodedBatches, ForkDetector, lookAheadNames } from './fork-detector.ts'
+import { rivalsError } from './forks.ts'
 import { chunksFrom, type StoredLineage } from './lineages.ts'
+import { readAhead } from './read-ahead.ts'
 
 /** The batches of one complete transaction, and the state after it. */
 export interface Transaction extends Pick<Point, 'offset' | 'hash' | 'timeMs'> {
-  readonly batches: readonly (ArchivedBatch & { readonly decoded: Batch })[]
+  readonly batches: readonly DecodedBatch[]
 }
 
 /** Follows the ids of the batches from a base through the chunks, which may overlap. */
 export class Chain {
+  /** The next transaction is beyond `until`. */
+  hasPassed = false
   readonly #objects: ArchiveObjects
   readonly #lineage: StoredLineage
   #id: number
@@ -31,23 +37,58 @@ export class Chain {
     this.#offset = base.offset
   }
 
-  /** Yields the complete transactions after the base, until no chunk continues the chain. */
-  async *transactions(): AsyncGenerator<Transaction, void, undefined> {
-    let batches: Transaction['batches'][number][] = []
-    for await (const name of chunksFrom(this.#objects, this.#lineage.id, this.#offset)) {
+  /**
+   * Yields the complete transactions after the base, until one is beyond `until` or no chunk continues the chain.
+   *
+   * @param onRead - is told the size of each chunk
+   * @throws STORE_ARCHIVE_LINEAGES if the chunks up to there are of two logs
+   */
+  async *transactions(
+    until: Until,
+    onRead: (bytes: number) => void,
+  ): AsyncGenerator<Transaction, void, undefined> {
+    const detector = new ForkDetector(this.#offset, until)
+    let batches: DecodedBatch[] = []
+    let reachable = this.#offset
+    let namesLeft = lookAheadNames
+    const start = ({
+      name,
+      fromOffset,
+      offset,
+    }: ChunkName): ReturnType<ArchiveObjects['chunk']> | undefined => {
+      if (fromOffset > (this.hasPassed ? this.#offset : Math.min(reachable, until.offset ?? Infinity)))
+        return undefined
+      reachable = offset
+      return this.#objects.chunk(name)
+    }
+    const names = chunksFrom(this.#objects, this.#lineage, this.#offset)
+    for await (const { item: name, read } of readAhead(names, start)) {
+      if (name.fromOffset > this.#offset) {
+        if (this.hasPassed && (namesLeft -= 1) === 0) return
+        this.#unconnected ??= name
+        continue
+      }
+      assertInvariant(read !== undefined, 'every chunk that can continue the chain is read')
+      // Past the end, a chunk can only show a fork, and the restore does not need it.
+      const chunk = await read.catch(this.hasPassed ? ifUnusable(() => undefined) : this.#noteDamage)
+      onRead(chunk?.bytes ?? 0)
+      const found = decodedBatches(name.name, chunk?.batches ?? [])
+      const rivals = detector.add(name, found)
+      if (rivals !== undefined) throw rivalsError(this.#lineage, rivals)
       const before = this.#id
-      for (const batch of name.fromOffset > this.#offset ? [] : await this.#read(name)) {
-        const decoded = parsed(name.name, () => readBatch(batch.bytes))
+      for (const batch of this.hasPassed ? [] : found) {
+        const { decoded, offset, hash } = batch
         if (decoded.previous !== this.#id) continue
+        if ((this.hasPassed = !decoded.isContinued && isBeyond({ offset, timeMs: decoded.now }, until))) break
+        if (offset < this.#offset) throw damaged(name.name, 'has offsets that go back')
         this.#id = decoded.id
-        this.#offset = batch.offset
+        this.#offset = offset
         this.#damage = undefined
         this.#unconnected = undefined
         // A new transaction discards the batches of an earlier one that never ended.
         if (!decoded.continues) batches = []
-        batches.push({ ...batch, decoded })
-        if (!decoded.isContinued)
-          yield { offset: batch.offset, hash: batch.hash, timeMs: decoded.now, batches }
+        batches.push(batch)
+        if (!decoded.isContinued) yield { offset, hash, timeMs: decoded.now, batches }
       }
       if (this.#id === before && name.offset > this.#offset) this.#unconnected ??= name
     }
@@ -61,7 +102,7 @@ export class Chain {
     const chunk =
       next === undefined ? this.#lineage.head?.chunk : (await this.#objects.chunk(next.name)).previous
     const { fromOffset = Infinity, offset: end = -1 } = parseChunkName(chunk ?? '') ?? {}
-    if (fromOffset <= offset && end >= offset) await this.#read({ name: chunk! })
+    if (fromOffset <= offset && end >= offset) await this.#objects.chunk(chunk!).catch(this.#noteDamage)
     if (this.#damage !== undefined) return this.#damage
     const base = (await missingBases(this.#objects, this.#lineage)).find((name) => {
       const { offset: at = -1 } = parseBaseName(name) ?? {}
@@ -78,11 +119,7 @@ export class Chain {
     })
   }
 
-  async #read({ name }: Pick<ChunkName, 'name'>): Promise<readonly ArchivedBatch[]> {
-    return (
-      (await this.#objects.chunk(name).catch(ifDamaged((error) => (this.#damage ??= error))))?.batches ?? []
-    )
-  }
+  readonly #noteDamage = ifDamaged((error) => (this.#damage ??= error))
 }
 
 /** The bases that other objects name, and that the bucket does not have. The one before the oldest has usually expired. */

@@ -1,3 +1,4 @@
+import { assertInvariant } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { Spool } from '../../client/events/spool.ts'
 import type { PurgeStart } from '../../protocol/history/purge-state.ts'
@@ -12,6 +13,8 @@ import { damaged } from '../format/envelope.ts'
 import type { ArchiveObjects } from '../objects.ts'
 import { basesFor, isBeyond, type Until } from '../planner.ts'
 import { Chain, missingBases } from './chain.ts'
+import { rivalsAt } from './fork-detector.ts'
+import { rivalsError } from './forks.ts'
 import type { End, StoredLineage } from './lineages.ts'
 
 /** What a restore is to reach. */
@@ -32,18 +35,24 @@ export interface Route {
 
 const stepBytes = 2_097_152
 
-/** Reads and verifies the chunks from `base` to the destination, and keeps their batches in `spool`. @throws STORE_ARCHIVE_GAP, STORE_ARCHIVE_DAMAGED */
+/** Reads and verifies the chunks from `base` to the destination, and keeps their batches in `spool`. @throws STORE_ARCHIVE_GAP, STORE_ARCHIVE_DAMAGED, STORE_ARCHIVE_LINEAGES */
 export async function findRoute(
   objects: ArchiveObjects,
   base: Manifest,
   destination: Destination,
   spool: Spool,
+  onRead: (bytes: number) => void,
 ): Promise<Route> {
   const { lineage, until, end } = destination
   if ((until.offset ?? 0) > end.offset)
     throw new StoreError('STORE_ARCHIVE_GAP', `the archive ends at offset ${end.offset}`, {
       offset: end.offset,
     })
+  // The log that wrote last may be behind the base of another.
+  const headOffset = lineage.head?.last.offset ?? Infinity
+  const rivals =
+    headOffset < base.point.offset ? await rivalsAt(objects, lineage, headOffset, until) : undefined
+  if (rivals !== undefined) throw rivalsError(lineage, rivals)
   const steps: Route['steps'][number][] = []
   let point: Route['point'] = base.point
   let purge: Route['purge']
@@ -56,9 +65,7 @@ export async function findRoute(
     bytes = 0
   }
   const chain = new Chain(objects, lineage, base.point)
-  let hasPassed = false
-  for await (const { batches, ...after } of chain.transactions()) {
-    if ((hasPassed = isBeyond(after, until))) break
+  for await (const { batches, ...after } of chain.transactions(until, onRead)) {
     point = after
     if (batches[0]!.decoded.history?.mark?.kind === 'purge') purge = { ...after, position: 0 }
     step.push(...batches)
@@ -68,8 +75,12 @@ export async function findRoute(
   // Unless the chain has passed `until`, it must reach the requested offset, the next base or the end.
   // Otherwise writes may be missing.
   const target = until.offset ?? basesFor(lineage.bases, until).next?.offset ?? end.offset
-  if (!hasPassed && point.offset < target) throw await chain.whyEnded(target)
+  if (!chain.hasPassed && point.offset < target) throw await chain.whyEnded(target)
   if (step.length > 0) await endStep()
+  assertInvariant(
+    point.offset >= base.point.offset && !isBeyond(point, until),
+    'a route ends between its base and `until`',
+  )
   return { point, steps, purge }
 }
 

@@ -19,7 +19,7 @@ export async function gapsIn(
     if ((next?.run ?? head?.run.id ?? base.run) === base.run) continue
     const end = (next ?? head!.last).offset
     let last: ChunkName | undefined
-    for await (const chunk of chunksFrom(objects, id, base.offset)) {
+    for await (const chunk of chunksFrom(objects, { id }, base.offset)) {
       if (chunk.fromOffset <= (last ?? base).offset) last = chunk
       if (chunk.offset >= end) break
     }

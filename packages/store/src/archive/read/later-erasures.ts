@@ -11,10 +11,19 @@ import { hasCarried } from '../../schema/codecs/fields.ts'
 import type { DecodedEvent, EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { endsOfRecords } from '../format/segments.ts'
-import type { ArchiveObjects } from '../objects.ts'
+import { type ArchiveObjects, ifUnusable } from '../objects.ts'
 import { segmentsIn } from './base-contents.ts'
 import { Chain } from './chain.ts'
-import { descendantsOf, type End, endOf, type StoredLineage } from './lineages.ts'
+import { without } from './forks.ts'
+import { endOf, parentOf, type StoredLineage } from './lineages.ts'
+
+/** How a restore reads the later erasures. */
+export interface ErasureReading {
+  readonly objects: ArchiveObjects
+  /** The offsets of the erasures that are only listed, and not repeated. */
+  readonly undone: ReadonlySet<number>
+  readonly onRead: (bytes: number) => void
+}
 
 /** What the erasures after a point have done to the events up to it. */
 export class LaterErasures {
@@ -25,43 +34,50 @@ export class LaterErasures {
   /** By the offset of each masked event, the offset of the last erasure that has masked it. */
   readonly #maskedAt = new Map<number, number>()
   readonly #point: number
+  readonly #undone: ReadonlySet<number>
 
-  private constructor(point: number) {
+  private constructor(point: number, undone: ReadonlySet<number>) {
     this.#point = point
+    this.#undone = undone
+  }
+
+  /** Whether any of those erasures is to be repeated. */
+  get isAnyRepeated(): boolean {
+    return this.#events.size > 0
   }
 
   /**
-   * Reads the erasures of a lineage, and of those that were restored from it: their events have the same offsets.
+   * Reads the erasures of a lineage, and of those that have begun from it, as far as their events have the same offsets.
    *
    * @throws STORE_ARCHIVE_ERASURES if two of them have masked one event in different ways, and what a restore to the end of each would
    */
   static async read(
-    objects: ArchiveObjects,
+    reading: ErasureReading,
     all: readonly StoredLineage[],
     lineage: StoredLineage,
     point: number,
   ): Promise<LaterErasures> {
-    const erasures = new LaterErasures(point)
-    for (const each of [lineage, ...(await descendantsOf(objects, all, lineage))])
-      erasures.#merge(await LaterErasures.#readOne(objects, each, point, await endOf(objects, each)))
+    const erasures = new LaterErasures(point, reading.undone)
+    for (const [member, shared] of await heirsOf(reading.objects, all, lineage, point))
+      erasures.#merge(await LaterErasures.#readOne(reading, without(member), shared))
     return erasures
   }
 
   /** Reads the newest base, which has every earlier erasure, and the chunks after it. */
   static async #readOne(
-    objects: ArchiveObjects,
+    { objects, undone, onRead }: ErasureReading,
     lineage: StoredLineage,
     point: number,
-    end: End,
   ): Promise<LaterErasures> {
-    const erasures = new LaterErasures(point)
+    const erasures = new LaterErasures(point, undone)
+    const end = await endOf(objects, lineage)
     if (end.erasureOffset <= point) return erasures
     const base = await objects.manifest(lineage.bases.at(-1)!.name)
     if (base.point.erasureOffset > point)
-      await erasures.#readBase(() => eventsIn(objects, base.history?.segments ?? []))
+      await erasures.#readBase(() => eventsIn(objects, base.history?.segments ?? [], onRead))
     if (base.point.erasureOffset >= end.erasureOffset) return erasures
     const chain = new Chain(objects, lineage, base.point)
-    for await (const { offset, batches } of chain.transactions()) {
+    for await (const { offset, batches } of chain.transactions({}, onRead)) {
       if (offset > point && batches.some(({ decoded }) => decoded.history?.mark?.kind === 'erase'))
         erasures.#readRecords(Buffer.concat(batches.map(({ decoded }) => decoded.records)), offset)
       if (offset >= end.erasureOffset) return erasures
@@ -162,21 +178,55 @@ export class LaterErasures {
   #take(record: Uint8Array, offset: number): boolean {
     const { removed, masked, masks } = decodeErasure(record)
     const isEarlier = (each: number): boolean => each <= this.#point
+    if (removed.some(isEarlier) || masked.some(isEarlier)) this.offsets.add(offset)
+    if (this.#undone.has(offset)) return false
     for (const each of removed.filter(isEarlier)) this.#events.set(each, undefined)
     for (const [index, each] of masked.entries())
       if (isEarlier(each)) this.#events.set(each, masks[index] && copied(masks[index]))
     for (const each of masked.filter(isEarlier)) this.#maskedAt.set(each, offset)
-    if (removed.some(isEarlier) || masked.some(isEarlier)) this.offsets.add(offset)
     return masked.some(isEarlier)
   }
+}
+
+/**
+ * `lineage`, and those that continue its store after a restore or a rollback. Each comes after its parent, with the last offset up
+ * to `point` at which it has the same events.
+ */
+async function heirsOf(
+  objects: ArchiveObjects,
+  all: readonly StoredLineage[],
+  lineage: StoredLineage,
+  point: number,
+): Promise<Map<StoredLineage, number>> {
+  const parents = new Map<StoredLineage, string | undefined>()
+  for (const other of all.filter(({ id }) => id !== lineage.id)) {
+    // A lineage that cannot be read matters only if its head shows an erasure.
+    const skip = ifUnusable((error) => {
+      if ((other.head?.last.erasureOffset ?? 0) > point) throw error
+    })
+    parents.set(other, await parentOf(objects, other).catch(skip))
+  }
+  const heirs = new Map([[lineage, point]])
+  for (const [{ id, exits, head }, shared] of heirs)
+    for (const [other, parent] of parents) {
+      if (parent !== id) continue
+      const { fork, atMs = 0 } = exits.get(other.id) ?? {}
+      const isCopy = fork !== undefined && (fork.wasRunning || (head?.last.timeMs ?? 0) > atMs)
+      // What a copy erases is not erased in the log that it has parted from.
+      if (!isCopy || shared <= fork.after) heirs.set(other, Math.min(shared, fork?.after ?? Infinity))
+    }
+  return heirs
 }
 
 async function* eventsIn(
   objects: ArchiveObjects,
   segments: readonly string[],
+  onRead: (bytes: number) => void,
 ): AsyncGenerator<EventEntry, void, undefined> {
-  for await (const segment of segmentsIn(objects, segments))
+  for await (const segment of segmentsIn(objects, segments)) {
+    onRead(segment.length)
     for (const entry of decodeEntries(segment)) if ('record' in entry) yield entry
+  }
 }
 
 /** Copies a record, because a view of it would keep its whole segment or chunk in memory. */

@@ -1,5 +1,5 @@
 import { StoreError } from '../../errors.ts'
-import type { Head } from '../format/documents.ts'
+import { type Exit, exitSchema, type Head } from '../format/documents.ts'
 import {
   type BaseName,
   beforeChunksAt,
@@ -7,8 +7,10 @@ import {
   folderOf,
   lineageIn,
   parseChunkName,
+  parseExitName,
+  singleName,
 } from '../format/names.ts'
-import { type ArchiveObjects, ifDamaged } from '../objects.ts'
+import { type ArchiveObjects, ifUnusable } from '../objects.ts'
 import { isBeyond, type Until } from '../planner.ts'
 
 /** What the bucket has of one lineage. */
@@ -18,36 +20,70 @@ export interface StoredLineage {
   readonly bases: readonly BaseName[]
   /** Undefined if it is missing or damaged. */
   readonly head: Head | undefined
+  /** By the id of each lineage that has begun from this one. Release 84fcca8f records none. */
+  readonly exits: ReadonlyMap<string, Exit>
+  /** The names of chunks to leave out, because they are another log's. */
+  readonly hidden?: ReadonlySet<string>
 }
 
-/** @param onDamage - is told of each damaged head */
+/** What the bucket has. */
+export interface StoredArchive {
+  readonly lineages: readonly StoredLineage[]
+  /** The lineages that need another key or a later release, each with its error. */
+  readonly unreadable: ReadonlyMap<string, StoreError>
+}
+
+/** @param onDamage - is told of each damaged head @throws STORE_ARCHIVE_UNREADABLE if that holds for every lineage */
 export async function lineagesIn(
   objects: ArchiveObjects,
-  onDamage: (error: StoreError) => void,
-): Promise<StoredLineage[]> {
+  onDamage: (error: StoreError, lineage: string) => void,
+): Promise<StoredArchive> {
+  const unreadable = new Map<string, StoreError>()
+  const note = (id: string): ((error: unknown) => undefined) =>
+    ifUnusable((error) =>
+      error.code === 'STORE_ARCHIVE_DAMAGED' ? onDamage(error, id) : unreadable.set(id, error),
+    )
   // Read the heads before the bases. Otherwise a running store could add a base in between, and its head
   // would name a base that the list lacks.
   const heads = new Map<string, Head | undefined>()
-  for await (const name of objects.list('heads/'))
-    heads.set(lineageIn(name), await objects.head(lineageIn(name)).catch(ifDamaged(onDamage)))
-  const bases = await objects.bases()
-  const ids = new Set([
-    ...bases.map(({ lineage }) => lineage),
-    ...[...heads].flatMap(([id, head]) => (head?.base ? [id] : [])),
-  ])
-  return Array.from(ids, (id) => ({
-    id,
-    bases: bases.filter(({ lineage }) => lineage === id),
-    head: heads.get(id),
-  }))
+  for await (const name of objects.list('heads/')) {
+    const id = lineageIn(name)
+    if (name === singleName('heads', id)) heads.set(id, await objects.head(id).catch(note(id)))
+  }
+  const bases = Map.groupBy(await objects.bases(), ({ lineage }) => lineage)
+  for (const [id, own] of bases)
+    if (heads.get(id) === undefined && !unreadable.has(id))
+      await objects.manifest(own.at(-1)!.name).catch(note(id))
+  const exits = await exitsIn(objects)
+  const ids = new Set([...bases.keys(), ...[...heads].flatMap(([id, head]) => (head?.base ? [id] : []))])
+  const lineages = [...ids]
+    .filter((id) => !unreadable.has(id))
+    .map((id) => ({ id, bases: bases.get(id) ?? [], head: heads.get(id), exits: exits.get(id) ?? new Map() }))
+  if (lineages.length === 0) for (const error of unreadable.values()) throw error
+  return { lineages, unreadable }
 }
 
-/** @throws STORE_ARCHIVE_GAP (there is none), STORE_ARCHIVE_LINEAGES */
+/** The exits of one lineage or of all, by lineage and then by child. Without one that is unusable, the chunks still show its fork. */
+export async function exitsIn(
+  objects: ArchiveObjects,
+  lineage?: string,
+): Promise<Map<string, Map<string, Exit>>> {
+  const all = new Map<string, Map<string, Exit>>()
+  for await (const name of objects.list(lineage === undefined ? 'exits/' : folderOf('exits', lineage))) {
+    const child = parseExitName(name)
+    const exit = child && (await objects.findJson(name, exitSchema).catch(ifUnusable(() => undefined)))
+    if (exit) all.set(lineageIn(name), (all.get(lineageIn(name)) ?? new Map<string, Exit>()).set(child, exit))
+  }
+  return all
+}
+
+/** @throws STORE_ARCHIVE_GAP (there is none), STORE_ARCHIVE_LINEAGES, STORE_ARCHIVE_UNREADABLE */
 export function chooseLineage(
-  all: readonly StoredLineage[],
+  { lineages: all, unreadable }: StoredArchive,
   until: Until,
   wanted: string | undefined,
 ): StoredLineage {
+  if (wanted !== undefined && unreadable.has(wanted)) throw unreadable.get(wanted)!
   if (all.length === 0)
     throw new StoreError('STORE_ARCHIVE_GAP', 'the bucket holds no base of an archive; check its address')
   const begun = all.filter(({ bases: [first] }) => first === undefined || !isBeyond(first, until))
@@ -74,30 +110,33 @@ export function chooseLineage(
   })
 }
 
-/** The lineages that were restored from `lineage`, directly or not. Each comes after its parent. */
-export async function descendantsOf(
+/**
+ * The lineage that `lineage` has begun from, by any of its last bases.
+ *
+ * @throws STORE_ARCHIVE_DAMAGED if none of those is intact
+ */
+export async function parentOf(
   objects: ArchiveObjects,
-  all: readonly StoredLineage[],
-  lineage: StoredLineage,
-): Promise<StoredLineage[]> {
-  const parents = new Map<StoredLineage, string | undefined>()
-  for (const other of all)
-    if (other !== lineage && other.bases.length > 0)
-      parents.set(other, (await objects.manifest(other.bases.at(-1)!.name)).parent)
-  const family = [lineage]
-  for (const { id } of family) for (const [other, parent] of parents) if (parent === id) family.push(other)
-  return family.slice(1)
+  { bases }: StoredLineage,
+): Promise<string | undefined> {
+  let damage: StoreError | undefined
+  for (const { name } of bases.slice(-3).toReversed()) {
+    const manifest = await objects.manifest(name).catch(ifUnusable((error) => (damage ??= error)))
+    if (manifest !== undefined) return manifest.parent
+  }
+  if (damage !== undefined) throw damage
+  return undefined
 }
 
 /** The chunks that end at `offset` or later, in the order of their ends. */
 export async function* chunksFrom(
   objects: ArchiveObjects,
-  lineage: string,
+  { id, hidden }: Pick<StoredLineage, 'id' | 'hidden'>,
   offset: number,
 ): AsyncGenerator<ChunkName, void, undefined> {
-  for await (const name of objects.list(folderOf('chunks', lineage), beforeChunksAt(lineage, offset))) {
+  for await (const name of objects.list(folderOf('chunks', id), beforeChunksAt(id, offset))) {
     const chunk = parseChunkName(name)
-    if (chunk !== undefined) yield chunk
+    if (chunk !== undefined && hidden?.has(name) !== true) yield chunk
   }
 }
 
@@ -109,11 +148,12 @@ export interface End {
 }
 
 /** @throws STORE_ARCHIVE_DAMAGED if the newest object is damaged, and the head does not stand in for it */
-export async function endOf(objects: ArchiveObjects, { id, bases, head }: StoredLineage): Promise<End> {
+export async function endOf(objects: ArchiveObjects, lineage: StoredLineage): Promise<End> {
+  const { bases, head } = lineage
   let end: End = head?.last ?? { offset: 0, timeMs: 0, erasureOffset: 0 }
   const base = bases.at(-1)
   let chunk: ChunkName | undefined
-  for await (chunk of chunksFrom(objects, id, Math.max(end.offset, base?.offset ?? 0)));
+  for await (chunk of chunksFrom(objects, lineage, Math.max(end.offset, base?.offset ?? 0)));
   if (chunk !== undefined && chunk.offset > end.offset) end = (await objects.chunk(chunk.name)).last
   if (base !== undefined && base.offset > end.offset) end = (await objects.manifest(base.name)).point
   return end

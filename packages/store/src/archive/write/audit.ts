@@ -1,25 +1,43 @@
 import { segmentsOf } from '../format/documents.ts'
-import { type BaseName, folderOf } from '../format/names.ts'
+import { type BaseName, type ChunkName, folderOf } from '../format/names.ts'
 import { type ArchiveObjects, ifDamaged } from '../objects.ts'
+import { evidenceIn, ForkDetector, type Rivals } from '../read/fork-detector.ts'
 import { chunksFrom } from '../read/lineages.ts'
 
-/**
- * Lists the objects that a restore from `base` to `offset` needs. A lifecycle rule or an operator may have deleted some.
- *
- * @returns what is missing, if anything is
- */
-export async function missingFrom(
-  objects: ArchiveObjects,
-  base: BaseName,
-  offset: number,
-): Promise<string | undefined> {
+/** What a restore from a base to an offset would find. */
+export interface Audit {
+  /** What is missing, if anything is. A lifecycle rule or an operator may have deleted it. */
+  readonly missing?: string
+  readonly rivals?: Rivals
+  /** How many of each it would read. */
+  readonly objects?: { readonly segments: number; readonly chunks: number }
+}
+
+/** Lists the objects that a restore from `base` to `offset` needs. It reads only the chunks that overlap. */
+export async function audit(objects: ArchiveObjects, base: BaseName, offset: number): Promise<Audit> {
   const manifest = await objects.manifest(base.name).catch(ifDamaged(() => undefined))
-  if (manifest === undefined) return `an intact object ${base.name}`
+  if (manifest === undefined) return { missing: `an intact object ${base.name}` }
   const needed = new Set(segmentsOf(manifest))
+  const segments = needed.size
   for await (const name of objects.list(folderOf('segments', base.lineage))) needed.delete(name)
-  for (const name of needed) return `the object ${name}`
+  for (const name of needed) return { missing: `the object ${name}` }
+  const detector = new ForkDetector(base.offset)
   let reached = base.offset
-  for await (const chunk of chunksFrom(objects, base.lineage, reached))
+  let chunks = 0
+  let last: ChunkName | undefined
+  let unread: ChunkName[] = []
+  for await (const chunk of chunksFrom(objects, { id: base.lineage }, reached)) {
+    chunks += 1
     if (chunk.fromOffset <= reached) reached = chunk.offset
-  return reached < offset ? `the chunk after offset ${reached}` : undefined
+    if (last !== undefined && (chunk.fromOffset < last.offset || chunk.fromOffset === last.fromOffset))
+      for (const each of [...unread.splice(0), chunk]) {
+        const rivals = detector.add(each, await evidenceIn(objects, each.name))
+        if (rivals !== undefined) return { rivals }
+      }
+    else unread = chunk.offset === last?.offset ? [...unread, chunk] : [chunk]
+    last = chunk
+  }
+  return reached < offset
+    ? { missing: `the chunk after offset ${reached}` }
+    : { objects: { segments, chunks } }
 }

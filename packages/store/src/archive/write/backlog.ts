@@ -22,6 +22,8 @@ const purgeGraceMs = 10_000
 export class Backlog {
   /** The last batch that ended a transaction; undefined until there is one. */
   boundary: Point | undefined
+  /** The offset of the last state that this process has loaded, and not computed. */
+  loadedOffset = 0
   /** The time of the oldest write that was dropped before it was sent. */
   #lostSinceMs: number | undefined
   readonly #clock: Clock
@@ -48,6 +50,20 @@ export class Backlog {
 
   get last(): Point {
     return this.#entries.at(-1) ?? this.#start
+  }
+
+  /** The start, and every batch. */
+  get points(): Point[] {
+    return [this.#start, ...this.#entries]
+  }
+
+  /** Whether batches may be dropped soon, so that they must not wait for the interval between chunks. */
+  get isUrgent(): boolean {
+    return this.#purges.length > 0 || this.#bytes >= Math.min(maxChunkBytes, this.#maxBytes / 4)
+  }
+
+  has({ id }: Point): boolean {
+    return this.#countUntil(id) !== undefined
   }
 
   /** The time of the oldest write that is not known to be in a chunk. */
@@ -80,6 +96,7 @@ export class Backlog {
   reset(applied: Applied, position: number = 0): void {
     this.#lose(this.#entries.length)
     this.#start = this.#pointOf(applied, position)
+    this.loadedOffset = this.#start.offset
     this.#era = eraOf(applied)
     this.boundary = applied.isBetweenChanges ? this.#start : undefined
   }
@@ -139,6 +156,10 @@ export class Backlog {
     const dropped = this.#entries.splice(0, count)
     if (dropped.length === 0) return
     for (const { bytes } of dropped) this.#bytes -= bytes.length + entryOverhead
+    assertInvariant(
+      (this.#bytes === 0) === (this.#entries.length === 0),
+      'a backlog counts the bytes of its batches',
+    )
     this.#start = pointIn(dropped.at(-1)!)
     this.#purges = this.#purges.filter(({ id }) => this.#countUntil(id))
     if (this.boundary !== undefined && this.#countUntil(this.boundary.id) === undefined)

@@ -1,4 +1,4 @@
-import { sleep } from '@quorate/base'
+import { assertInvariant, sleep } from '@quorate/base'
 import { takeBackup } from '../../node/take-backup.ts'
 import { busySchema, type Manifest, type Point, segmentsOf } from '../format/documents.ts'
 import { type BaseName, baseName, parseSegmentName, segmentName, singleName } from '../format/names.ts'
@@ -45,7 +45,8 @@ export class BaseWriter {
     )
   }
 
-  async write(parent: string | undefined): Promise<void> {
+  /** @returns the number of its segments */
+  async write(parent: string | undefined): Promise<number> {
     const { objects, clock } = this.#ports
     const sayBusy = (): Promise<void> =>
       objects.putJson(this.#busyName, { atMs: clock.wallTime(), writer: this.#id })
@@ -55,20 +56,17 @@ export class BaseWriter {
       for (;;) await sleep(clock, busyIntervalMs, done.signal).then(sayBusy)
       // This error can be ignored: if the bucket is failing, writing the base fails too and reports it.
     })().catch(() => undefined)
-    try {
-      await this.#write(parent)
-    } finally {
-      done.abort()
-    }
+    const segments = await this.#write(parent).finally(() => done.abort())
     await saying
     await objects.delete(this.#busyName)
+    return segments
   }
 
   get #busyName(): string {
     return singleName('busy', this.#chunks.lineage)
   }
 
-  async #write(parent: string | undefined): Promise<void> {
+  async #write(parent: string | undefined): Promise<number> {
     const { node, objects, clock, segmentBytes, signal, logger } = this.#ports
     const isTooLong = (): boolean =>
       Math.abs(clock.wallTime() - this.#attempt!.begunAtMs) > maxBaseMs(this.#ports)
@@ -105,10 +103,13 @@ export class BaseWriter {
       },
     }
     if (isTooLong()) throw new Error('the base took more than half of retainDays')
+    if (this.#chunks.rivals !== undefined) return 0
+    assertInvariant(header.offset === moment.point.offset, 'a base has the state that its name says')
     await objects.putJson(moment.base.name, manifest)
     this.#attempt = undefined
     logger.info({ object: moment.base.name, offset: header.offset }, 'wrote a base to the archive')
     await this.#chunks.refreshBases()
+    return segmentsOf(manifest).length
   }
 
   /**

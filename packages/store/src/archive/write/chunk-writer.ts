@@ -1,4 +1,5 @@
-import { encodeChunk, type Head } from '../format/documents.ts'
+import { assertInvariant } from '@quorate/base'
+import { encodeChunk, type Head, unknownHash } from '../format/documents.ts'
 import { type BaseName, chunkName, singleName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { pointIn } from './backlog.ts'
@@ -10,6 +11,14 @@ export class ChunkWriter {
   /** The latest head that this node knows. Undefined if the bucket has none, or before the first `refresh`. */
   head: Head | undefined
   bases: readonly BaseName[] = []
+  /** The last head that was certainly this log's. */
+  confirmed: Head | undefined
+  /** A head that another writer has stored, and that may be another log's. */
+  stranger: Head | undefined
+  /** Set once another log is known to write to the lineage, to chunks of which one is that log's. Nothing is written afterwards. */
+  rivals: readonly string[] | undefined
+  /** The chunks that this node has written. */
+  sentCount = 0
   readonly #ports: WriterPorts
   /** The head that this node has last read or written. */
   #stored: Head | undefined
@@ -26,24 +35,47 @@ export class ChunkWriter {
     return this.bases.some(({ run }) => run === this.head?.run.id)
   }
 
-  /** The last offset that can be restored. */
+  /** The last offset that can be restored, of whichever log. */
   get restorable(): number {
     const { last, run } = this.head ?? {}
     return Math.max((this.hasBase ? last?.offset : run?.restorable) ?? 0, this.bases.at(-1)?.offset ?? 0)
   }
 
+  /** The last offset of this log that can be restored. A head that is ahead of this node may be another log's. */
+  get ownRestorable(): number {
+    const isInDoubt = this.head !== undefined && this.isUnknown(this.head)
+    return Math.min(
+      this.restorable,
+      (isInDoubt ? this.confirmed?.last : this.#ports.backlog.last)?.offset ?? 0,
+    )
+  }
+
   /** Learns what other nodes have written. */
   async refresh(): Promise<void> {
-    const { objects, backlog, logger } = this.#ports
-    const onDamage = (err: Error): void =>
-      logger.warn({ code: 'STORE_ARCHIVE_DAMAGED', err }, `${err.message}; replacing it`)
-    this.#stored = await objects.head(this.lineage).catch(ifDamaged(onDamage))
+    const { backlog } = this.#ports
+    this.#stored = await this.#readHead()
     // Keep this node's head if the stored one is older: a delayed write may have put an old head back.
     const stored = this.#stored
     const own = this.head
     if (stored !== undefined && (backlog.sent(stored.last) || stored.last.offset >= (own?.last.offset ?? 0)))
       this.head = stored
     if (!this.hasBase) await this.refreshBases()
+  }
+
+  /** Reads the head only to notice another writer. If that one is of this log, the next `send` replaces its head. */
+  async look(): Promise<void> {
+    const stored = await this.#readHead()
+    if (stored?.last.id !== this.#stored?.last.id) this.#stored = stored
+  }
+
+  async #readHead(): Promise<Head | undefined> {
+    const { objects, backlog, logger } = this.#ports
+    const onDamage = (err: Error): void =>
+      logger.warn({ code: 'STORE_ARCHIVE_DAMAGED', err }, `${err.message}; replacing it`)
+    const stored = await objects.head(this.lineage).catch(ifDamaged(onDamage))
+    if (stored !== undefined && stored.last.id !== this.#stored?.last.id && !backlog.has(stored.last))
+      this.stranger = stored
+    return stored
   }
 
   async refreshBases(): Promise<void> {
@@ -67,14 +99,18 @@ export class ChunkWriter {
 
   /** Whether the backlog has every batch after the head. */
   continuesHead(): boolean {
-    return this.head !== undefined && this.#ports.backlog.sent(this.head.last)
+    if (this.head === undefined || !this.#ports.backlog.sent(this.head.last)) return false
+    this.confirmed = this.head
+    return true
   }
 
-  /** Whether the head is of another log, as after a rollback of the database. Call it after a barrier. */
-  isForked(): boolean {
-    const { start } = this.#ports.backlog
-    const { offset = 0 } = this.head?.last ?? {}
-    return !this.continuesHead() && offset > start.offset
+  /** Whether `head` lies after the start of the backlog, and is not in it. After a barrier, such a head is another log's. */
+  isUnknown({ last, run }: Head): boolean {
+    const { backlog } = this.#ports
+    const { offset, position } = backlog.start
+    // Positions are comparable only within a run, and the position of a loaded state is not known.
+    const isLater = run.id === this.confirmed?.run.id && position > 0 && last.position > position
+    return (last.offset > offset || (last.offset === offset && isLater)) && !backlog.has(last)
   }
 
   /** Gives up the batches up to the last complete transaction. The base of the new run covers them. */
@@ -95,6 +131,7 @@ export class ChunkWriter {
       retainMs,
     }
     backlog.sent(last)
+    assertInvariant(backlog.start.id === last.id, 'a run begins at the start of the backlog')
     if (before !== undefined && before.last.offset < last.offset)
       logger.warn(
         { code: 'STORE_ARCHIVE_GAP', after: before.last.offset },
@@ -102,9 +139,36 @@ export class ChunkWriter {
       )
   }
 
+  /**
+   * Ends the run at the head, unless this process has shown that its definition replays the run to the archived state. The new run needs
+   * a base, and the head says so to every later leader.
+   */
+  endRunIfReplayDiffers(): void {
+    const { backlog, node, random, clock, logger } = this.#ports
+    const { head } = this
+    if (head === undefined || !this.hasBase || !this.continuesHead()) return
+    const { hash, offset } = backlog.start
+    const differs = hash !== head.last.hash && hash !== unknownHash && head.last.hash !== unknownHash
+    // A snapshot holds what earlier code has computed, so equal hashes say nothing about the batches before it.
+    const isUntested = node.engine.derivesState && backlog.loadedOffset > this.bases.at(-1)!.offset
+    if (!differs && !isUntested) return
+    const run = {
+      id: Math.floor(random() * 2 ** 52),
+      sinceMs: clock.wallTime(),
+      restorable: differs ? 0 : this.restorable,
+    }
+    this.head = { ...head, last: pointIn(backlog.start), run }
+    if (differs)
+      logger.warn(
+        { code: 'STORE_STATE_DIVERGED', offset },
+        `this definition computes another state at offset ${offset} than the archive has; taking a base. Restore earlier points with the earlier definition`,
+      )
+  }
+
   /** Sends what the backlog has now, and then the head. */
   async send(): Promise<void> {
     const { objects, backlog, retainMs } = this.#ports
+    if (this.rivals !== undefined) return
     for (const { position } = backlog.last; ;) {
       // Check before each chunk: the last request may have taken minutes, in which a purge's grace period may
       // have ended.
@@ -114,16 +178,22 @@ export class ChunkWriter {
       const batches = backlog.nextChunk()
       if (batches.length === 0 || batches[0]!.position > position) break
       const last = pointIn(batches.at(-1)!)
-      const from = { run: before.run.id, fromOffset: before.last.offset, previousId: before.last.id }
+      assertInvariant(before.last.id === backlog.start.id, 'a chunk continues the head')
+      assertInvariant(last.offset >= before.last.offset, 'the offsets of a run never go back')
+      const from = { run: before.run.id, fromOffset: before.last.offset, batchId: last.id }
       const chunk = chunkName(this.lineage, { ...last, ...from })
       await objects.put(chunk, encodeChunk({ previous: before.chunk, last, batches }))
       this.head = { ...before, last, chunk, retainMs }
+      this.confirmed = this.head
+      this.sentCount += 1
     }
     const base = this.bases.at(-1)?.name
     if (this.head !== undefined && base !== undefined && this.head.base !== base)
       this.head = { ...this.head, base }
     const { head } = this
     if (head === undefined || head === this.#stored) return
+    // Without conditional writes, only this read keeps another log's head from being replaced unseen.
+    await this.#readHead()
     await objects.putJson(singleName('heads', this.lineage), head)
     this.#stored = head
   }

@@ -1,24 +1,39 @@
-import { errorCode } from '@quorate/base'
-import type { Lineage } from '../../state-machine/system/lineage-command.ts'
-import { segmentsOf } from '../format/documents.ts'
-import { type BaseName, folderOf, parseChunkName, parseSegmentName } from '../format/names.ts'
+import { assertInvariant } from '@quorate/base'
+import { type Claim, segmentsOf } from '../format/documents.ts'
+import { type BaseName, exitName, folderOf, parseChunkName, parseSegmentName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { floorsOf, isBaseExpired, isChunkExpired } from '../planner.ts'
+import { type Demands, demandsOn, isCurrent } from './claims.ts'
+import type { Neighbours } from './family.ts'
 import type { WriterPorts } from './ports.ts'
 import type { VerifiedSegments } from './verified-segments.ts'
 
-type Ports = Pick<WriterPorts, 'objects' | 'clock' | 'logger' | 'retainMs'> & {
+type Ports = Pick<WriterPorts, 'objects' | 'clock' | 'logger' | 'retainMs' | 'signal'> & {
   readonly verified: VerifiedSegments
 }
 
 const parallelDeletions = 8
 
-/** Deletes what no point of the last `retainMs` needs. It can be interrupted anywhere, and several nodes may run it at once. */
-export async function expire(lineage: string, ports: Ports): Promise<void> {
-  const { objects, clock, retainMs } = ports
+/** Applies retention to the store's own lineage. A copy that shares it may retain for longer. */
+export async function expireOwn(lineage: string, ports: Ports): Promise<void> {
+  const { clock, retainMs } = ports
+  const matters = (claim: Claim): boolean => claim.retainMs > retainMs && !isCurrent(claim, clock.wallTime())
+  await expire(lineage, await demandsOn(lineage, ports, matters), ports)
+}
+
+/** Deletes what no point of the longest retention needs. It can be interrupted anywhere, and several nodes may run it at once. */
+async function expire(lineage: string, { retainMs, hidden }: Demands, ports: Ports): Promise<void> {
+  const { objects, clock } = ports
   const bases = await objects.bases(lineage)
-  const floor = await firstIntact(floorsOf(bases, clock.wallTime() - retainMs), ports)
+  const cutoffMs = clock.wallTime() - Math.max(retainMs, ports.retainMs)
+  // The base of a log that has left cannot replace those of the log that has stayed.
+  const floors = floorsOf(bases, cutoffMs).filter(({ name }) => !hidden.has(name))
+  const floor = await firstIntact(floors, ports)
   if (floor === undefined) return
+  assertInvariant(
+    floor.lineage === lineage && !isBaseExpired(floor, floor),
+    'retention keeps a base of the lineage',
+  )
   // Delete the manifests first, so that an interruption leaves no base without its chunks or segments.
   for (const base of bases) if (isBaseExpired(base, floor)) await objects.delete(base.name)
   async function* chunks(): AsyncGenerator<string, void, undefined> {
@@ -40,58 +55,42 @@ export async function expire(lineage: string, ports: Ports): Promise<void> {
 }
 
 /**
- * Applies retention to the lineages that the store was restored from, and to every other that was restored from one of its own, such as
- * an abandoned attempt. They hold the same people's data. A lineage of an unrelated store stays.
+ * Applies retention to the store's relatives, such as the lineage that it was restored from or an abandoned attempt. They hold the same
+ * people's data.
  */
-export async function expireRelatives({ id, ancestors }: Lineage, ports: Ports): Promise<void> {
-  const family = new Set([id, ...ancestors])
-  const parents = await parentsOf(family, ports)
-  for (const member of family) for (const [other, parent] of parents) if (parent === member) family.add(other)
+export async function expireRelatives({ relatives, parents }: Neighbours, ports: Ports): Promise<void> {
+  const left = new Map(parents)
   // Expire children before their parents. A lineage is known as a relative only through its parent, so it
   // would stay forever if the parent went first.
-  for (const member of [...family].slice(1).toReversed()) {
-    const isNeeded = parents.has(member) && [...parents.values()].includes(member)
-    if (await expireOther(member, isNeeded, ports)) parents.delete(member)
+  for (const member of relatives.toReversed()) {
+    const parent = left.get(member)
+    const isNeeded = parent !== undefined && [...left.values()].includes(member)
+    if (!(await expireOther(member, isNeeded, ports)) || parent === undefined) continue
+    await ports.objects.delete(exitName(parent, member))
+    left.delete(member)
   }
 }
 
-/** Maps each lineage that is not in `known` to its parent. */
-async function parentsOf(
-  known: ReadonlySet<string>,
-  { objects, logger }: Ports,
-): Promise<Map<string, string | undefined>> {
-  const parents = new Map<string, string | undefined>()
-  for (const { lineage, name } of await objects.bases()) {
-    if (known.has(lineage) || parents.has(lineage)) continue
-    try {
-      parents.set(lineage, (await objects.manifest(name)).parent)
-    } catch (err) {
-      const code = errorCode(err)
-      if (code !== 'STORE_ARCHIVE_DAMAGED' && code !== 'STORE_ARCHIVE_UNREADABLE') throw err
-      logger.warn(
-        { code, err, lineage },
-        `retention leaves the base ${name} of another lineage, because it cannot read it`,
-      )
-    }
-  }
-  return parents
-}
-
-/** Deletes the lineage once nothing in it is recent, unless it `isNeeded`. @returns whether it is gone */
-async function expireOther(lineage: string, isNeeded: boolean, given: Ports): Promise<boolean> {
-  const { objects, clock } = given
+/** Deletes the lineage once no store has used it for its retention, unless it `isNeeded`. @returns whether it is gone */
+async function expireOther(lineage: string, isNeeded: boolean, ports: Ports): Promise<boolean> {
+  const { objects, clock } = ports
   const head = await objects.head(lineage)
   const bases = await objects.bases(lineage)
   // The store of that lineage may still run, as during a restore drill, so its own retention applies if that is longer.
-  const ports = { ...given, retainMs: Math.max(given.retainMs, head?.retainMs ?? 0) }
+  const knownMs = Math.max(ports.retainMs, head?.retainMs ?? 0)
+  const matters = (claim: Claim): boolean =>
+    clock.wallTime() - claim.atMs >= knownMs ||
+    (claim.retainMs > knownMs && !isCurrent(claim, clock.wallTime()))
+  const demands = await demandsOn(lineage, ports, matters)
+  const retainMs = Math.max(knownMs, demands.retainMs)
   const newestMs = bases.reduce(
     (newest, { takenAtMs }) => Math.max(newest, takenAtMs),
-    head?.last.timeMs ?? 0,
+    Math.max(head?.last.timeMs ?? 0, demands.usedAtMs),
   )
-  if (isNeeded || newestMs > clock.wallTime() - ports.retainMs)
-    return expire(lineage, ports).then(() => false)
+  if (isNeeded || newestMs > clock.wallTime() - retainMs)
+    return expire(lineage, { ...demands, retainMs }, ports).then(() => false)
   // Delete the bases last. After an interruption, only a base shows that the lineage is a relative.
-  for (const kind of ['chunks', 'segments', 'busy', 'heads', 'bases'] as const)
+  for (const kind of ['chunks', 'segments', 'busy', 'claims', 'exits', 'heads', 'bases'] as const)
     await deleteAll(objects.list(folderOf(kind, lineage)), ports)
   return true
 }

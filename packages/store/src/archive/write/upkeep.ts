@@ -1,15 +1,21 @@
 import type { Trouble } from '../../problems/problem.ts'
 import type { Lineage } from '../../state-machine/system/lineage-command.ts'
+import type { Claim } from '../format/documents.ts'
+import { claimName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { erasureDeadlineMs, retentionIntervalMs, whyBaseIsDue } from '../planner.ts'
-import { missingFrom } from './audit.ts'
+import { exitsIn } from '../read/lineages.ts'
+import { audit } from './audit.ts'
 import { BaseWriter, erasedSince } from './base-writer.ts'
 import type { ChunkWriter } from './chunk-writer.ts'
+import { isCurrent } from './claims.ts'
+import { Family, type Neighbours } from './family.ts'
 import type { WriterPorts } from './ports.ts'
-import { expire, expireRelatives } from './retention.ts'
+import { expireOwn, expireRelatives } from './retention.ts'
 import { VerifiedSegments } from './verified-segments.ts'
 
 const auditIntervalMs = 15_000
+const surveyIntervalMs = 45_000
 
 /** The slow work on one lineage, which runs beside the chunks: bases, audits and retention. */
 export class Upkeep {
@@ -18,7 +24,15 @@ export class Upkeep {
   readonly #lineage: Lineage
   readonly #verified: VerifiedSegments
   readonly #writer: BaseWriter
+  readonly #family: Family
+  /** The retention of the writer before this one. Release 84fcca8f makes no claims, and may still run if this store is its copy. */
+  readonly #inherited: Claim
+  #strangers: Neighbours['strangers'] = new Map()
+  #claimedAtMs = -Infinity
+  #surveyedAtMs = -Infinity
   #expiredAtMs = -Infinity
+  /** The segments of the newest base, and what `sentCount` would have been at its point. */
+  #replay = { segments: 0, sentBefore: 0 }
   #audited = { atMs: -Infinity, wholeAtMs: -Infinity, offset: 0 }
   #verifiedSinceMs: number
   /** By the name of each base but the oldest: see `Manifest.erasedAtMs`. */
@@ -31,10 +45,22 @@ export class Upkeep {
     this.#verified = new VerifiedSegments(ports)
     this.#verifiedSinceMs = ports.clock.now()
     this.#writer = new BaseWriter(ports, chunks, this.#verified)
+    this.#family = new Family(ports.objects, lineage)
+    this.#inherited = { atMs: ports.clock.wallTime(), retainMs: chunks.head?.retainMs ?? 0 }
+  }
+
+  get troubles(): (Trouble | undefined)[] {
+    const strangers = Array.from(this.#strangers, ([lineage, error]): Trouble => {
+      const why =
+        error === undefined ? 'of an unrelated store' : `that this store cannot read (${error.message})`
+      const message = `the folder of the archive has the lineage ${lineage} ${why}, which this store never expires; give each store a folder of its own, or delete that lineage`
+      return { code: 'STORE_ARCHIVE_UNRELATED', message, details: { lineage } }
+    })
+    return [this.#overrun, ...strangers]
   }
 
   /** Reports erased data that may still be in the bucket after its deadline. */
-  get trouble(): Trouble | undefined {
+  get #overrun(): Trouble | undefined {
     const { bases } = this.#chunks
     const newest = bases.at(-1)
     const times = [
@@ -51,11 +77,22 @@ export class Upkeep {
     const chunks = this.#chunks
     if (!this.#isBaseDue || (await this.#writer.isOtherNodeBusy())) return
     await chunks.refreshBases()
-    if (this.#isBaseDue && chunks.continuesHead()) await this.#writer.write(this.#lineage.ancestors[0])
+    if (!this.#isBaseDue || !chunks.continuesHead()) return
+    const sentBefore = chunks.sentCount
+    this.#replay = { segments: await this.#writer.write(this.#lineage.ancestors[0]), sentBefore }
+  }
+
+  /** Tells the retention of other stores that this one runs. It follows the wall clock, as they do. */
+  async claimIfDue(): Promise<void> {
+    const { objects, clock, retainMs } = this.#ports
+    const atMs = clock.wallTime()
+    if (Math.abs(atMs - this.#claimedAtMs) < Math.min(3_600_000, retainMs / 4)) return
+    await objects.putJson(claimName(this.#chunks.lineage, retainMs), { atMs, retainMs } satisfies Claim)
+    this.#claimedAtMs = atMs
   }
 
   /**
-   * Checks that the newest base exists, often while the store writes. Its segments and chunks are checked
+   * Checks that the newest base exists and that no other log has left the lineage, often while the store writes. Its segments and chunks are checked
    * only as often as retention runs.
    */
   async auditIfDue(): Promise<void> {
@@ -68,8 +105,18 @@ export class Upkeep {
     const isDue = isWhole || (nowMs - audited.atMs >= auditIntervalMs && offset !== audited.offset)
     if (!isDue || !chunks.hasBase) return
     await chunks.refreshBases()
+    const { sentCount } = chunks
     const newest = chunks.bases.findLast((base) => base.run === run!.id || base.offset > offset)
-    const missing = isWhole && newest !== undefined ? await missingFrom(objects, newest, offset) : undefined
+    const {
+      missing,
+      rivals,
+      objects: read,
+    } = isWhole && newest !== undefined ? await audit(objects, newest, offset) : {}
+    if (read !== undefined)
+      this.#replay = { segments: read.segments, sentBefore: sentCount - read.chunks }
+    chunks.rivals ??= rivals?.map(({ name }) => name)
+    for (const { fork } of (await exitsIn(objects, chunks.lineage)).get(chunks.lineage)?.values() ?? [])
+      if (fork?.objects[0] !== undefined) chunks.rivals ??= [fork.objects[0]]
     this.#audited = { atMs: nowMs, wholeAtMs: isWhole ? nowMs : audited.wholeAtMs, offset }
     if (missing === undefined) return
     chunks.distrustBases(missing)
@@ -80,6 +127,7 @@ export class Upkeep {
     const { clock, retainMs } = this.#ports
     const chunks = this.#chunks
     const nowMs = clock.now()
+    if (nowMs - this.#surveyedAtMs >= surveyIntervalMs) await this.#survey()
     if (nowMs - this.#expiredAtMs < retentionIntervalMs(this.#ports) || !chunks.hasBase) return
     if (nowMs - this.#verifiedSinceMs > retainMs / 2) {
       this.#verified.forget()
@@ -87,21 +135,31 @@ export class Upkeep {
     }
     const ports = { ...this.#ports, verified: this.#verified }
     await this.#readErasures()
-    await expire(chunks.lineage, ports)
+    const inheritedMs = isCurrent(this.#inherited, clock.wallTime()) ? this.#inherited.retainMs : 0
+    await expireOwn(chunks.lineage, { ...ports, retainMs: Math.max(retainMs, inheritedMs) })
     await chunks.refreshBases()
-    await expireRelatives(this.#lineage, ports)
+    await expireRelatives(await this.#survey(), ports)
     this.#expiredAtMs = nowMs
+  }
+
+  async #survey(): Promise<Neighbours> {
+    const neighbours = await this.#family.survey()
+    this.#strangers = neighbours.strangers
+    this.#surveyedAtMs = this.#ports.clock.now()
+    return neighbours
   }
 
   get #isBaseDue(): boolean {
     const { node, clock, baseIntervalMs } = this.#ports
-    const { head, bases } = this.#chunks
+    const { head, bases, sentCount, rivals } = this.#chunks
+    if (rivals !== undefined) return false
     const { state, purge, history } = node.replicated()
     // No base is due while the history is being switched on: completing that ends the run, which then needs
     // another base.
     if (head === undefined || (history !== undefined && history.phase !== 'complete')) return false
     const facts = { bases, run: head.run.id, offset: state.offset, lastPurge: purge?.last }
-    return whyBaseIsDue({ ...facts, baseIntervalMs, nowMs: clock.wallTime() }) !== undefined
+    const replay = { segments: this.#replay.segments, chunks: sentCount - this.#replay.sentBefore }
+    return whyBaseIsDue({ ...facts, replay, baseIntervalMs, nowMs: clock.wallTime() }) !== undefined
   }
 
   async #readErasures(): Promise<void> {

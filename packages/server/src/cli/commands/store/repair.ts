@@ -19,7 +19,8 @@ import { withArchive } from './backups.ts'
 import { show } from './connection.ts'
 
 interface RestoreCommand
-  extends Partial<ArchiveFlags>, Pick<ArchiveSource, 'until' | 'lineage' | 'erasures'> {
+  extends Partial<ArchiveFlags>, Pick<ArchiveSource, 'until' | 'lineage' | 'erasures' | 'acceptOtherHash'> {
+  readonly undoErasure?: readonly number[]
   readonly definition: string
   readonly path?: string
   readonly id?: number
@@ -74,6 +75,18 @@ export function addRepairCommands(store: Command, terminal: Terminal): void {
         'undo',
       ]),
     )
+    .addOption(
+      new Option(
+        '--undo-erasure <offset>',
+        'undo this erasure and repeat the others; can be given several times',
+      )
+        .argParser((text, earlier: readonly number[] = []) => [...earlier, numberFrom(1)(text)])
+        .conflicts('erasures'),
+    )
+    .option(
+      '--accept-other-hash',
+      'accept that the definition computes other rows from the events than the store did',
+    )
     .option(
       '--min-offset <offset>',
       'least offset to resume at, if the clock cannot be trusted',
@@ -92,17 +105,20 @@ export function addRepairCommands(store: Command, terminal: Terminal): void {
 }
 
 async function restore(file: string | undefined, command: RestoreCommand, terminal: Terminal): Promise<void> {
-  const { archive, until, lineage, erasures, minOffset = 0 } = command
+  const { archive, until, lineage, acceptOtherHash, undoErasure, minOffset = 0 } = command
+  const erasures = undoErasure === undefined ? command.erasures : { undo: undoErasure }
   if ((file === undefined) === (archive === undefined))
     throw new ServerError('USAGE', 'a restore needs one source', 'Pass either a backup file or --archive')
   if (
     archive === undefined &&
-    [until, lineage, erasures, command.folder, command.region].some((given) => given !== undefined)
+    [until, lineage, erasures, acceptOtherHash, command.folder, command.region].some(
+      (given) => given !== undefined,
+    )
   )
     throw new ServerError(
       'USAGE',
       'a backup file has only one point',
-      'Pass --until, --lineage, --erasures, --folder and --region only with --archive',
+      'Pass --until, --lineage, --erasures, --undo-erasure, --accept-other-hash, --folder and --region only with --archive',
     )
   const { definition, library } = await loadApplication(command.definition)
   let chosen: Parameters<NonNullable<ArchiveSource['onPoint']>>[0] | undefined
@@ -111,6 +127,7 @@ async function restore(file: string | undefined, command: RestoreCommand, termin
     ...(until !== undefined && { until }),
     ...(lineage !== undefined && { lineage }),
     ...(erasures !== undefined && { erasures }),
+    ...(acceptOtherHash && { acceptOtherHash }),
     onPoint: (found: typeof chosen) => void (chosen = found),
   }
   const onProgress = ({ phase, bytes, totalBytes }: RestoreProgress): void =>

@@ -1,0 +1,107 @@
+import { assertInvariant } from '@quorate/base'
+import type { Fork, Head, Point } from '../format/documents.ts'
+import { type ChunkName, parseChunkName } from '../format/names.ts'
+import { type ArchiveObjects, ifUnusable } from '../objects.ts'
+import { evidenceIn } from '../read/fork-detector.ts'
+import { chunksFrom } from '../read/lineages.ts'
+import type { WriterPorts } from './ports.ts'
+
+type Step = Pick<Point, 'id' | 'offset' | 'timeMs'>
+
+/** Two running logs find each other within some dozens of chunks. */
+const maxWalkedChunks = 200
+
+/**
+ * Describes where this log has parted from the other one in `lineage`.
+ *
+ * @param own - the last head that was this log's; undefined if this process has never seen one
+ * @param rivals - chunks of which at least one is the other log's, if any are known
+ */
+export async function describeFork(
+  { objects, backlog, clock }: WriterPorts,
+  lineage: string,
+  own: Head | undefined,
+  rivals: readonly string[],
+): Promise<Fork> {
+  const unsent = backlog.points
+  let chunks: ChunkName[] = []
+  for (const rival of rivals) {
+    const found = await chunksApart(objects, own?.chunk, rival)
+    if (found.length > chunks.length) chunks = found
+  }
+  const steps: Step[] = []
+  for (const { name, fromOffset } of chunks.toReversed())
+    for (const { offset, decoded } of await evidenceIn(objects, name)) {
+      if (steps.length === 0) steps.push({ id: decoded.previous, offset: fromOffset, timeMs: 0 })
+      steps.push({ id: decoded.id, offset, timeMs: decoded.now })
+    }
+  const log = [...steps, ...unsent.slice(Number(steps.at(-1)?.id === unsent[0]!.id))]
+  const names = chunks.map(({ name }) => name)
+  const shared = await lastShared(objects, { id: lineage, hidden: new Set(names) }, log)
+  const after = log[shared.index]?.offset ?? 0
+  const ownSinceMs = shared.index < 0 ? 0 : (log[shared.index + 1]?.timeMs ?? clock.wallTime())
+  const ownIds = new Set(log.slice(shared.index + 1).map(({ id }) => id))
+  for (const base of names.length > 0 ? await objects.bases(lineage) : []) {
+    const manifest =
+      base.offset > after && (await objects.manifest(base.name).catch(ifUnusable(() => undefined)))
+    if (manifest && ownIds.has(manifest.point.id)) names.push(base.name)
+  }
+  const last = { offset: backlog.last.offset, timeMs: clock.wallTime() }
+  assertInvariant(after <= last.offset, 'a log shares only batches that it has')
+  const sinceMs = Math.min(ownSinceMs, shared.nextMs)
+  return { after, sinceMs, ownSinceMs, last, objects: names, wasRunning: own !== undefined }
+}
+
+/**
+ * Follows the predecessors of two chunks until they meet. The other log cannot need a chunk on the way from `own`.
+ *
+ * @returns those chunks, newest first; none if the two do not meet
+ */
+async function chunksApart(
+  objects: ArchiveObjects,
+  own: string | undefined,
+  rival: string,
+): Promise<ChunkName[]> {
+  // The first chunk of a run follows the empty name.
+  const before = (name: string): Promise<string | undefined> =>
+    objects.chunk(name).then(
+      ({ previous = '' }) => previous,
+      ifUnusable(() => undefined),
+    )
+  const apart: ChunkName[] = []
+  let ours: string | undefined = own ?? ''
+  let theirs: string | undefined = rival
+  for (let left = maxWalkedChunks; left > 0 && ours !== undefined && theirs !== undefined; left--) {
+    if (ours === theirs) return ours !== '' || apart.at(-1)?.run === parseChunkName(rival)?.run ? apart : []
+    if (theirs > ours) theirs = await before(theirs)
+    else {
+      apart.push(parseChunkName(ours)!)
+      ours = await before(ours)
+    }
+  }
+  return []
+}
+
+/** The index of the last batch of `log` that the visible chunks have too, or -1, and the time of their next batch. */
+async function lastShared(
+  objects: ArchiveObjects,
+  lineage: Parameters<typeof chunksFrom>[1],
+  log: readonly Step[],
+): Promise<{ readonly index: number; readonly nextMs: number }> {
+  const indexOf = new Map(log.map(({ id }, index) => [id, index]))
+  // The logs part in the last chunk whose name has an id of this log, or in one of the next.
+  let candidates: ChunkName[] = []
+  for await (const chunk of chunksFrom(objects, lineage, log[0]!.offset)) {
+    if (chunk.fromOffset > log.at(-1)!.offset) break
+    if (indexOf.has(chunk.batchId)) candidates = [chunk]
+    else if (candidates.length < 4) candidates.push(chunk)
+  }
+  let shared = { index: -1, nextMs: 0 }
+  for (const { name } of candidates)
+    for (const { decoded } of await evidenceIn(objects, name)) {
+      const index = indexOf.get(decoded.id) ?? indexOf.get(decoded.previous) ?? -1
+      if (index >= Math.max(0, shared.index))
+        shared = { index, nextMs: indexOf.has(decoded.id) ? Infinity : decoded.now }
+    }
+  return shared
+}

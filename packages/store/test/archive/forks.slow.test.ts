@@ -1,0 +1,171 @@
+import { cpSync, rmSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
+import { until } from '@quorate/testkit'
+import t from 'tap'
+import { describeArchive } from '../../src/index.ts'
+import type { Any } from '../../src/schema/definition/any.ts'
+import { lineageOf, originalAndCopy, write } from '../support/archive-copies.ts'
+import { archived, archiving, contentsOf, type MemoryBucket } from '../support/archiving.ts'
+import { forgetting } from '../support/people.ts'
+
+const dayMs = 86_400_000
+
+/** Makes the writes of each kind wait until both buckets have one, as if the stores wrote in the same instant. */
+function inLockStep(buckets: readonly MemoryBucket[]) {
+  for (const folder of ['chunks/', 'heads/']) {
+    const both = Promise.withResolvers<void>()
+    let count = 0
+    for (const bucket of buckets) {
+      const put = bucket.put.bind(bucket)
+      bucket.put = async (name, bytes) => {
+        if (name.startsWith(folder) && (count += 1) === 2) both.resolve()
+        if (name.startsWith(folder)) await both.promise
+        return put(name, bytes)
+      }
+    }
+  }
+}
+
+for (const [order, steps] of Object.entries({
+  'the copy writes first and more': [
+    ['copy', 1],
+    ['original', 2],
+    ['copy', 4],
+  ],
+  'the original writes first': [
+    ['original', 1],
+    ['copy', 1],
+    ['original', 1],
+  ],
+  'only the copy writes': [['copy', 2]],
+  'only the original writes': [['original', 2]],
+} as const))
+  t.test(`a store and its copy each restore their own log if ${order}`, async (t) => {
+    await using fork = await originalAndCopy(t)
+    const { restored, parted, offset, lineage } = fork
+    const before = await contentsOf(fork.original)
+    const reported = []
+    for (const [index, [name, count]] of steps.entries()) {
+      await write(fork[name], ...Array.from({ length: count }, (_, row) => `${name} ${index} ${row}`))
+      const contents = await contentsOf(fork[name])
+      const end = fork[name].offset
+      let archive: Any
+      await until(async () => (archive = (await fork[name].status()).archive).offset >= end)
+      reported.push({ source: { lineage: archive.lineage, until: archive.offset }, contents })
+    }
+    await parted()
+    for (const { source, contents } of reported) {
+      const outcome = await restored(source).then(
+        (found) => isDeepStrictEqual(found, contents),
+        ({ code }) => code,
+      )
+      t.ok(outcome === true || outcome === 'STORE_ARCHIVE_LINEAGES', `${source.until}: ${outcome}`)
+    }
+    for (const store of [fork.original, fork.copy]) {
+      t.strictSame(await restored({ lineage: await lineageOf(store) }), await contentsOf(store))
+      t.strictSame(await restored({ lineage: await lineageOf(store), until: offset }), before)
+    }
+    await t.rejects(restored(), { code: 'STORE_ARCHIVE_LINEAGES' })
+    await t.rejects(restored({ until: offset + 1 }), { code: 'STORE_ARCHIVE_LINEAGES' })
+    if (order === 'only the original writes') t.equal(await lineageOf(fork.original), lineage)
+  })
+
+t.test('two logs that write the same offset in the same instant are told apart', async (t) => {
+  await using fork = await originalAndCopy(t)
+  const { original, copy, bucket, restored, parted, lineage, offset } = fork
+  const before = await contentsOf(original)
+  inLockStep([bucket, fork.copyBucket])
+  await Promise.all([write(original, 'original'), write(copy, 'copy')])
+  await Promise.all([archived(original), archived(copy)])
+  const refusal = { code: 'STORE_ARCHIVE_LINEAGES', details: { offset } }
+  await t.rejects(restored({ lineage, until: offset + 1 }), refusal, 'before either has noticed')
+  await parted()
+  for (const store of [original, copy])
+    await until(async () => (fork.skip(1_000), ![lineage, undefined].includes(await lineageOf(store))))
+  await Promise.all([archived(original), archived(copy)])
+  const both = [await lineageOf(original), await lineageOf(copy)]
+  for (const source of [
+    { lineage },
+    { lineage, until: offset + 1 },
+    { lineage: both[0], until: offset + 1 },
+  ]) {
+    const error = await restored(source).catch((thrown) => thrown)
+    t.match(error, refusal)
+    t.ok(both.every((id) => error.message.includes(id) && error.details.lineages.includes(id)))
+  }
+  t.strictSame(await restored({ lineage, until: offset }), before)
+  t.strictSame(await restored({ lineage: both[0] }), await contentsOf(original))
+
+  // Release 84fcca8f records no exits.
+  for (const name of bucket.names('exits/')) bucket.objects.delete(name)
+  await t.rejects(restored({ lineage }), { ...refusal, message: /one wrote chunks.* the other chunks/ })
+  t.strictSame(await restored({ lineage, until: offset, erasures: 'undo' }), before)
+})
+
+t.test('a log that never leaves stays restorable across the chunks of one that has left', async (t) => {
+  await using fork = await originalAndCopy(t)
+  const { original, copy, bucket, restored, lineage, offset } = fork
+  // Like a leader of 84fcca8f, the original reads neither heads nor exits.
+  const list = bucket.list.bind(bucket)
+  const get = bucket.get.bind(bucket)
+  bucket.get = async (name) => (name.startsWith('heads/') ? undefined : get(name))
+  bucket.list = (folder, request) => list(folder.replace('exits', 'none'), request)
+  await write(copy, 'copy').then(() => archived(copy))
+  await write(original, 'first').then(() => archived(original))
+  await until(async () => (fork.skip(1_000), (await lineageOf(copy)) !== lineage))
+  await write(original, 'second').then(() => archived(original))
+  t.equal(await lineageOf(original), lineage)
+  t.strictSame(await restored({ bucket: fork.copyBucket, lineage }), await contentsOf(original))
+  await t.rejects(restored({ bucket: fork.copyBucket, lineage, until: offset + 1 }), {
+    code: 'STORE_ARCHIVE_LINEAGES',
+  })
+})
+
+t.test('the erasures of a copy do not concern the later points of the original', async (t) => {
+  await using fork = await originalAndCopy(t)
+  const { original, copy, restored, parted, lineage } = fork
+  await write(original, 'original').then(() => archived(original))
+  await parted()
+  await copy.execute.forget(...forgetting('ann'))
+  await archived(copy)
+  t.strictSame(await restored({ lineage }), await contentsOf(original))
+})
+
+t.test('a copy with a short retention deletes nothing that the original needs', async (t) => {
+  await using fork = await originalAndCopy(t, { retainDays: 0.5 })
+  const { original, copy, restored, parted, skip, bucket, lineage, offset } = fork
+  const before = await contentsOf(original)
+  await write(original, 'original').then(() => archived(original))
+  await parted()
+  // When a base of the copy expires, one of the original that is as old could replace the first.
+  for (let round = 0; round < 2; round++) {
+    await write(copy, `${round}`).then(() => archived(copy))
+    const [first] = bucket.names(`bases/${await lineageOf(copy)}`)
+    await until(() => (skip(dayMs / 24), !bucket.objects.has(first!)))
+  }
+  t.equal(bucket.names(`bases/${lineage}`).length, 2)
+  t.strictSame(await restored({ lineage, until: offset }), before)
+})
+
+t.test('a store that was rolled back leaves its lineage, whose lost writes stay restorable', async (t) => {
+  const { open, restored, root, bucket } = archiving(t)
+  const run = async (user: string) => {
+    await using store = await open()
+    await write(store, user).then(() => archived(store))
+    return { lineage: await lineageOf(store), offset: store.offset, contents: await contentsOf(store) }
+  }
+  const first = await run('first')
+  cpSync(`${root}/store`, `${root}/old`, { recursive: true })
+  const lost = await run('lost')
+  t.equal(lost.lineage, first.lineage, 'a restart keeps the lineage')
+  rmSync(`${root}/store`, { recursive: true })
+  cpSync(`${root}/old`, `${root}/store`, { recursive: true })
+  const second = await run('second')
+  t.match(await describeArchive({ bucket }), [
+    { id: first.lineage },
+    { id: second.lineage, parent: first.lineage },
+  ])
+  t.strictSame(await restored({ lineage: lost.lineage }), lost.contents)
+  t.strictSame(await restored({ lineage: second.lineage }), second.contents)
+  t.strictSame(await restored({ lineage: second.lineage, until: first.offset }), first.contents)
+})
