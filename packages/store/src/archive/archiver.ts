@@ -314,7 +314,7 @@ export class Archiver implements NodeArchiver {
       chunks.stranger = undefined
     }
     if (chunks.rivals === undefined) return false
-    const fork = await describeFork(ports, lineage.id, chunks.confirmed, chunks.rivals)
+    const fork = await describeFork(ports, chunks)
     // The other log may be idle, and then reads only the head.
     if (fork.objects.length > 0)
       await ports.objects.putJson(singleName('heads', lineage.id), chunks.confirmed!)

@@ -22,14 +22,11 @@ for (const [start, hasSnapshot] of [
   t.test(
     `the latest state is restorable after \`changes\` was corrected, if the store ${start}`,
     async (t) => {
-      const { open, restore, bucket, warnings } = archiving(
-        t,
-        {},
-        { history: 'permanent', ...(hasSnapshot && { snapshotBytes: 1 }) },
-      )
+      const { open, restore, bucket, warnings } = archiving(t)
       const first = await open(application(100))
       for (const id of [1, 2]) await first.execute.pay({ id, cents: 5 }).then(() => archived(first))
       const { offset } = first
+      if (hasSnapshot) await first.snapshot()
       await first.close()
       await using store = await open(application(1))
       await store.execute.pay({ id: 3, cents: 5 })

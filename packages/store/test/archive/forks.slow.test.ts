@@ -42,7 +42,7 @@ for (const [order, steps] of Object.entries({
 } as const))
   t.test(`a store and its copy each restore their own log if ${order}`, async (t) => {
     await using fork = await originalAndCopy(t)
-    const { restored, parted, offset, lineage } = fork
+    const { restored, parted, leaves, offset, lineage } = fork
     const before = await contentsOf(fork.original)
     const reported = []
     for (const [index, [name, count]] of steps.entries()) {
@@ -54,6 +54,7 @@ for (const [order, steps] of Object.entries({
       reported.push({ source: { lineage: archive.lineage, until: archive.offset }, contents })
     }
     await parted()
+    if (order.includes('the copy writes')) for (const store of [fork.original, fork.copy]) await leaves(store)
     for (const { source, contents } of reported) {
       const outcome = await restored(source).then(
         (found) => isDeepStrictEqual(found, contents),
@@ -67,7 +68,9 @@ for (const [order, steps] of Object.entries({
     }
     await t.rejects(restored(), { code: 'STORE_ARCHIVE_LINEAGES' })
     await t.rejects(restored({ until: offset + 1 }), { code: 'STORE_ARCHIVE_LINEAGES' })
-    if (order === 'only the original writes') t.equal(await lineageOf(fork.original), lineage)
+    if (order.includes('the copy writes'))
+      await t.rejects(restored({ lineage }), { code: 'STORE_ARCHIVE_LINEAGES' })
+    else t.equal(await lineageOf(fork.original), lineage, 'a copy that has written nothing leaves alone')
   })
 
 t.test('two logs that write the same offset in the same instant are told apart', async (t) => {
@@ -80,9 +83,7 @@ t.test('two logs that write the same offset in the same instant are told apart',
   const refusal = { code: 'STORE_ARCHIVE_LINEAGES', details: { offset } }
   await t.rejects(restored({ lineage, until: offset + 1 }), refusal, 'before either has noticed')
   await parted()
-  for (const store of [original, copy])
-    await until(async () => (fork.skip(1_000), ![lineage, undefined].includes(await lineageOf(store))))
-  await Promise.all([archived(original), archived(copy)])
+  for (const store of [original, copy]) await fork.leaves(store)
   const both = [await lineageOf(original), await lineageOf(copy)]
   for (const source of [
     { lineage },
@@ -112,7 +113,7 @@ t.test('a log that never leaves stays restorable across the chunks of one that h
   bucket.list = (folder, request) => list(folder.replace('exits', 'none'), request)
   await write(copy, 'copy').then(() => archived(copy))
   await write(original, 'first').then(() => archived(original))
-  await until(async () => (fork.skip(1_000), (await lineageOf(copy)) !== lineage))
+  await fork.leaves(copy)
   await write(original, 'second').then(() => archived(original))
   t.equal(await lineageOf(original), lineage)
   t.strictSame(await restored({ bucket: fork.copyBucket, lineage }), await contentsOf(original))

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { decodeChunk, encodeChunk } from '../../src/archive/format/documents.ts'
+import { claimSchema, decodeChunk, encodeChunk, exitSchema } from '../../src/archive/format/documents.ts'
 import { unseal } from '../../src/archive/format/envelope.ts'
-import { directoryBucket, restoreStore } from '../../src/index.ts'
+import { describeArchive, directoryBucket, restoreStore } from '../../src/index.ts'
 import { linesOf, people } from '../support/people.ts'
 
 // A base has the first note. Chunks have a payment, a second note, and the erasure of ann.
@@ -28,3 +28,31 @@ for (const [name, access] of Object.entries({ plain: {}, encrypted: { key: new U
       t.same(Buffer.from(encodeChunk(decodeChunk(contents))), Buffer.from(contents))
     },
   )
+
+// A store and its copy share the row `shared`. Each has written its own name to that lineage, and has left it.
+t.test('a fork in layout 2 is restored', async (t) => {
+  const root = t.testdir()
+  const bucket = directoryBucket(join(fixture, '../archive-2'))
+  const [shared, ...others] = await describeArchive({ bucket })
+  const usersOf = async (lineage: string) => {
+    await using store = await restoreStore(people, { bucket, lineage }, { path: join(root, lineage) })
+    return [...store.image.profiles]
+      .map(({ user }) => user)
+      .toSorted()
+      .join()
+  }
+  const users = [await usersOf(others[0]!.id), await usersOf(others[1]!.id)]
+  t.same(users.toSorted(), ['copy,shared', 'original,shared'])
+  await t.rejects(usersOf(shared!.id), {
+    code: 'STORE_ARCHIVE_LINEAGES',
+    details: { offset: 3, lineages: { length: 3 } },
+  })
+  for (const [folder, schema] of [
+    ['claims/', claimSchema],
+    ['exits/', exitSchema],
+  ] as const) {
+    const [name] = await Array.fromAsync(bucket.list(folder))
+    const stored = JSON.parse(Buffer.from(unseal(name!, (await bucket.get(name!))!, undefined)).toString())
+    t.strictSame(schema.parse(stored), stored)
+  }
+})

@@ -39,5 +39,19 @@ export async function originalAndCopy(t: Test, copyOptions: object = {}) {
   }
   const close = async () => void (await Promise.all([original.close(), copy.close()]))
   const lineage = await lineageOf(original)
-  return { ...tools, original, copy, copyBucket, offset, lineage, parted, [Symbol.asyncDispose]: close }
+  const leaves = async (store: Any) => {
+    await until(async () => (tools.skip(1_000), ![lineage, undefined].includes(await lineageOf(store))))
+    await archived(store)
+  }
+  return {
+    ...tools,
+    original,
+    copy,
+    copyBucket,
+    offset,
+    lineage,
+    parted,
+    leaves,
+    [Symbol.asyncDispose]: close,
+  }
 }

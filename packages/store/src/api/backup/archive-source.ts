@@ -69,7 +69,7 @@ export const archiveSource = z.strictObject({
     .optional(),
   lineage: z.string().optional(),
   erasures: z
-    .union([z.enum(['repeat', 'undo']), z.strictObject({ undo: z.array(z.int().positive()) })], {
+    .union([z.enum(['repeat', 'undo']), z.strictObject({ undo: z.array(z.int().nonnegative()) })], {
       error: "must be 'repeat', 'undo' or { undo: offsets }",
     })
     .optional(),

@@ -86,6 +86,8 @@ const forkSchema = z.object({
   objects: z.array(z.string()),
   /** The other log appeared while it was running, so this is not a rollback. */
   wasRunning: z.boolean(),
+  /** It had written to the lineage since its start. Its id then names two logs, so the other must leave too. */
+  wasWriter: z.boolean(),
 })
 
 /** Where a log has parted from another in their lineage. */

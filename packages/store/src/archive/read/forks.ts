@@ -9,6 +9,9 @@ import { basesFor, type Until } from '../planner.ts'
 import type { Rivals } from './fork-detector.ts'
 import { chooseLineage, endOf, type StoredArchive, type StoredLineage } from './lineages.ts'
 
+/** The clocks of two stores may differ by this much. */
+const clockSkewMs = 60_000
+
 /** The lineage that has the log that was asked for at `until`. @throws STORE_ARCHIVE_LINEAGES, and what `chooseLineage` throws */
 export async function lineageFor(
   objects: ArchiveObjects,
@@ -20,12 +23,14 @@ export async function lineageFor(
   const crossed = forksOf(lineage).filter((fork) => isAcross(fork, until))
   for (const fork of crossed)
     if (wanted === undefined ? hasWritten(fork, until) : isShared(fork, until)) throw forkError(lineage, fork)
-  const shared = crossed.filter((fork) => fork.objects.length > 0)
-  if (shared.length === 0) return lineage
-  const rest = without(lineage, shared)
-  const { offset } = await endOf(objects, rest)
-  // No log has stayed.
-  for (const fork of shared) if (offset <= fork.after) throw forkError(lineage, fork)
+  const shared = crossed.find(({ wasWriter }) => wasWriter)
+  if (shared === undefined) return lineage
+  const rest = without(lineage, crossed)
+  const end = await endOf(objects, rest)
+  const writers = forksOf(lineage).filter(({ wasWriter }) => wasWriter)
+  const hasEnded = writers.length > 1 && writers.some(({ last }) => end.timeMs <= last.timeMs + clockSkewMs)
+  // A time means nothing in a lineage in which no log has stayed.
+  if (end.offset <= shared.after || (hasEnded && until.offset === undefined)) throw forkError(lineage, shared)
   return rest
 }
 
@@ -74,9 +79,9 @@ function hasWritten(fork: Fork, { timeMs = Infinity }: Until): boolean {
   return timeMs >= fork.ownSinceMs
 }
 
-/** Whether the log that has left had archived `until` in this lineage too. */
-function isShared({ objects, last }: Fork, { offset, timeMs = Infinity }: Until): boolean {
-  return objects.length > 0 && (offset === undefined ? timeMs <= last.timeMs : offset <= last.offset)
+/** Whether the log that has left had reached `until` under the name of this lineage too. */
+function isShared({ wasWriter, last }: Fork, { offset, timeMs = Infinity }: Until): boolean {
+  return wasWriter && (offset === undefined ? timeMs <= last.timeMs : offset <= last.offset)
 }
 
 function forkError({ id, exits }: StoredLineage, { after }: Pick<Fork, 'after'>, proof = ''): StoreError {

@@ -1,7 +1,7 @@
 import { segmentsOf } from '../format/documents.ts'
 import { type BaseName, type ChunkName, folderOf } from '../format/names.ts'
 import { type ArchiveObjects, ifDamaged } from '../objects.ts'
-import { evidenceIn, ForkDetector, type Rivals } from '../read/fork-detector.ts'
+import { evidenceIn, ForkDetector, lookAheadNames, type Rivals } from '../read/fork-detector.ts'
 import { chunksFrom } from '../read/lineages.ts'
 
 /** What a restore from a base to an offset would find. */
@@ -12,6 +12,9 @@ export interface Audit {
   /** How many of each it would read. */
   readonly objects?: { readonly segments: number; readonly chunks: number }
 }
+
+/** One log has few chunks that overlap, and two logs differ in the first of theirs. */
+const maxReads = 200
 
 /** Lists the objects that a restore from `base` to `offset` needs. It reads only the chunks that overlap. */
 export async function audit(objects: ArchiveObjects, base: BaseName, offset: number): Promise<Audit> {
@@ -24,17 +27,22 @@ export async function audit(objects: ArchiveObjects, base: BaseName, offset: num
   const detector = new ForkDetector(base.offset)
   let reached = base.offset
   let chunks = 0
+  let namesLeft = lookAheadNames
+  let readsLeft = maxReads
   let last: ChunkName | undefined
   let unread: ChunkName[] = []
   for await (const chunk of chunksFrom(objects, { id: base.lineage }, reached)) {
+    if (chunk.fromOffset > offset && (namesLeft -= 1) === 0) break
     chunks += 1
     if (chunk.fromOffset <= reached) reached = chunk.offset
-    if (last !== undefined && (chunk.fromOffset < last.offset || chunk.fromOffset === last.fromOffset))
+    const overlaps =
+      last !== undefined && (chunk.fromOffset < last.offset || chunk.fromOffset === last.fromOffset)
+    if (overlaps && (readsLeft -= 1) >= 0)
       for (const each of [...unread.splice(0), chunk]) {
         const rivals = detector.add(each, await evidenceIn(objects, each.name))
         if (rivals !== undefined) return { rivals }
       }
-    else unread = chunk.offset === last?.offset ? [...unread, chunk] : [chunk]
+    else unread = !overlaps && chunk.offset === last?.offset ? [...unread, chunk] : [chunk]
     last = chunk
   }
   return reached < offset

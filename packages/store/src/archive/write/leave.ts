@@ -1,9 +1,10 @@
 import { assertInvariant } from '@quorate/base'
-import type { Fork, Head, Point } from '../format/documents.ts'
+import type { Fork, Point } from '../format/documents.ts'
 import { type ChunkName, parseChunkName } from '../format/names.ts'
 import { type ArchiveObjects, ifUnusable } from '../objects.ts'
 import { evidenceIn } from '../read/fork-detector.ts'
 import { chunksFrom } from '../read/lineages.ts'
+import type { ChunkWriter } from './chunk-writer.ts'
 import type { WriterPorts } from './ports.ts'
 
 type Step = Pick<Point, 'id' | 'offset' | 'timeMs'>
@@ -11,18 +12,12 @@ type Step = Pick<Point, 'id' | 'offset' | 'timeMs'>
 /** Two running logs find each other within some dozens of chunks. */
 const maxWalkedChunks = 200
 
-/**
- * Describes where this log has parted from the other one in `lineage`.
- *
- * @param own - the last head that was this log's; undefined if this process has never seen one
- * @param rivals - chunks of which at least one is the other log's, if any are known
- */
+/** Describes where this log has parted from the other one in its lineage. */
 export async function describeFork(
   { objects, backlog, clock }: WriterPorts,
-  lineage: string,
-  own: Head | undefined,
-  rivals: readonly string[],
+  writer: ChunkWriter,
 ): Promise<Fork> {
+  const { lineage, confirmed: own, rivals = [] } = writer
   const unsent = backlog.points
   let chunks: ChunkName[] = []
   for (const rival of rivals) {
@@ -49,7 +44,15 @@ export async function describeFork(
   const last = { offset: backlog.last.offset, timeMs: clock.wallTime() }
   assertInvariant(after <= last.offset, 'a log shares only batches that it has')
   const sinceMs = Math.min(ownSinceMs, shared.nextMs)
-  return { after, sinceMs, ownSinceMs, last, objects: names, wasRunning: own !== undefined }
+  return {
+    after,
+    sinceMs,
+    ownSinceMs,
+    last,
+    objects: names,
+    wasRunning: own !== undefined,
+    wasWriter: writer.isWriter || names.length > 0,
+  }
 }
 
 /**

@@ -15,6 +15,8 @@ import { expireOwn, expireRelatives } from './retention.ts'
 import { VerifiedSegments } from './verified-segments.ts'
 
 const auditIntervalMs = 15_000
+/** Another log needs some seconds to notice a write and leave, so the audits go on for a while. */
+const auditsAfterWrite = 3
 const surveyIntervalMs = 45_000
 
 /** The slow work on one lineage, which runs beside the chunks: bases, audits and retention. */
@@ -33,7 +35,7 @@ export class Upkeep {
   #expiredAtMs = -Infinity
   /** The segments of the newest base, and what `sentCount` would have been at its point. */
   #replay = { segments: 0, sentBefore: 0 }
-  #audited = { atMs: -Infinity, wholeAtMs: -Infinity, offset: 0 }
+  #audited = { atMs: -Infinity, wholeAtMs: -Infinity, offset: 0, left: 0 }
   #verifiedSinceMs: number
   /** By the name of each base but the oldest: see `Manifest.erasedAtMs`. */
   #erasedAtMs = new Map<string, number | undefined>()
@@ -102,7 +104,8 @@ export class Upkeep {
     const audited = this.#audited
     const { run, last: { offset = 0 } = {} } = chunks.head ?? {}
     const isWhole = nowMs - audited.wholeAtMs >= retentionIntervalMs(this.#ports)
-    const isDue = isWhole || (nowMs - audited.atMs >= auditIntervalMs && offset !== audited.offset)
+    const isDue =
+      isWhole || (nowMs - audited.atMs >= auditIntervalMs && (offset !== audited.offset || audited.left > 0))
     if (!isDue || !chunks.hasBase) return
     await chunks.refreshBases()
     const { sentCount } = chunks
@@ -112,12 +115,11 @@ export class Upkeep {
       rivals,
       objects: read,
     } = isWhole && newest !== undefined ? await audit(objects, newest, offset) : {}
-    if (read !== undefined)
-      this.#replay = { segments: read.segments, sentBefore: sentCount - read.chunks }
+    if (read !== undefined) this.#replay = { segments: read.segments, sentBefore: sentCount - read.chunks }
     chunks.rivals ??= rivals?.map(({ name }) => name)
-    for (const { fork } of (await exitsIn(objects, chunks.lineage)).get(chunks.lineage)?.values() ?? [])
-      if (fork?.objects[0] !== undefined) chunks.rivals ??= [fork.objects[0]]
-    this.#audited = { atMs: nowMs, wholeAtMs: isWhole ? nowMs : audited.wholeAtMs, offset }
+    await this.#readExits()
+    const left = offset === audited.offset ? audited.left - 1 : auditsAfterWrite
+    this.#audited = { atMs: nowMs, wholeAtMs: isWhole ? nowMs : audited.wholeAtMs, offset, left }
     if (missing === undefined) return
     chunks.distrustBases(missing)
     this.#verified.forget()
@@ -140,6 +142,16 @@ export class Upkeep {
     await chunks.refreshBases()
     await expireRelatives(await this.#survey(), ports)
     this.#expiredAtMs = nowMs
+  }
+
+  async #readExits(): Promise<void> {
+    const chunks = this.#chunks
+    const exits = await exitsIn(this.#ports.objects, chunks.lineage)
+    for (const { fork } of exits.get(chunks.lineage)?.values() ?? []) {
+      if (fork?.wasWriter !== true) continue
+      chunks.isWriter = true
+      chunks.rivals ??= fork.objects.slice(0, 1)
+    }
   }
 
   async #survey(): Promise<Neighbours> {
