@@ -174,6 +174,7 @@ t.test('a backup and an archive are restored with the definition', async (t) => 
       bucket,
       '--until',
       String(offset),
+      '--accept-other-hash',
       '--definition',
       definition,
       '--target',
@@ -195,6 +196,10 @@ t.test('a backup and an archive are restored with the definition', async (t) => 
     [['restore', file, '--definition', definition.replace('#library', '#other'), ...into], 'MODULE_INVALID'],
     [['restore', file, '--definition', definition, '--until', '5', ...into], 'USAGE'],
     [['restore', '--definition', definition, ...into], 'USAGE'],
+    [
+      ['restore', '--archive', bucket, '--undo-erasure', '5', '--definition', definition, ...into],
+      'STORE_ARCHIVE_ERASURES',
+    ],
     [['archive', '--archive', join(root, 'none')], 'USAGE'],
     [['recover', '--path', join(root, 'store'), '--reason', 'test'], 'RECOVERY_NOT_CONFIRMED'],
   ] as const)

@@ -13,7 +13,7 @@ import { ServerError } from '../../../errors.ts'
 import { loadApplication, loadExport } from '../../../store/application.ts'
 import { archiveAccess, type ArchiveFlags, warningsTo } from '../../../store/archive-access.ts'
 import { bytesView, timeView } from '../../../store/views.ts'
-import { numberFrom } from '../../cluster-command.ts'
+import { numberFrom, severalNumbers } from '../../cluster-command.ts'
 import type { Terminal } from '../../terminal.ts'
 import { withArchive } from './backups.ts'
 import { show } from './connection.ts'
@@ -80,7 +80,7 @@ export function addRepairCommands(store: Command, terminal: Terminal): void {
         '--undo-erasure <offset>',
         'undo this erasure and repeat the others; can be given several times',
       )
-        .argParser((text, earlier: readonly number[] = []) => [...earlier, numberFrom(1)(text)])
+        .argParser(severalNumbers)
         .conflicts('erasures'),
     )
     .option(
