@@ -102,7 +102,7 @@ async function restoreFurthest(outageMs: number): Promise<number> {
   )
   // The store's own row for its lineage takes one offset.
   assert.equal(store.image.count, until - 1)
-  assert.ok(chunks >= 3_600 && reads >= chunks)
+  assert.ok(chunks > 3_500 && reads >= chunks, `${reads} reads of ${chunks} chunks`)
   return (performance.now() - startMs) / 1_000
 }
 

@@ -199,10 +199,11 @@ export function ifDamaged(onDamage: (error: StoreError) => void): (error: unknow
 
 /** Like {@link ifDamaged}, but also for an object with another key or of a later release. */
 export function ifUnusable(onError: (error: StoreError) => void): (error: unknown) => undefined {
-  return (error) =>
-    errorCode(error) === 'STORE_ARCHIVE_UNREADABLE'
-      ? void onError(error as StoreError)
-      : ifDamaged(onError)(error)
+  return (error) => {
+    if (errorCode(error) !== 'STORE_ARCHIVE_UNREADABLE') return ifDamaged(onError)(error)
+    onError(error as StoreError)
+    return undefined
+  }
 }
 
 function present<Value>(name: string, value: Value | undefined): Value {
