@@ -1,4 +1,4 @@
-import type { ChildProcess } from 'node:child_process'
+import { type ChildProcess, execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { type IncomingMessage, request as httpRequest } from 'node:http'
@@ -26,9 +26,21 @@ export const notInstalled = 'etcd is not installed: `apt install etcd-server`, o
 
 /** The path of etcd, if it is installed. @throws if it is not and QUORATE_REQUIRE_PROGRAMS is 1 */
 export function findEtcd(): string | undefined {
-  const places = (process.env['PATH'] ?? '').split(delimiter).map((place) => join(place, 'etcd'))
+  return find('etcd', notInstalled)
+}
+
+/** What a test of snapshots says when it is skipped. */
+export const noEtcdctl = 'etcdctl is not installed: `apt install etcd-client`, or put it on the PATH'
+
+/** Like {@link findEtcd}, for `etcdctl`. */
+export function findEtcdctl(): string | undefined {
+  return find('etcdctl', noEtcdctl)
+}
+
+function find(program: string, ifMissing: string): string | undefined {
+  const places = (process.env['PATH'] ?? '').split(delimiter).map((place) => join(place, program))
   const found = places.find((file) => existsSync(file))
-  if (found === undefined && process.env['QUORATE_REQUIRE_PROGRAMS'] === '1') throw new Error(notInstalled)
+  if (found === undefined && process.env['QUORATE_REQUIRE_PROGRAMS'] === '1') throw new Error(ifMissing)
   return found
 }
 
@@ -37,6 +49,7 @@ export function findEtcd(): string | undefined {
  *
  * @param tls - of its members and, in these tests, of their clients too: whoever has no certificate is not let in
  * @param settings - words that etcd is started with, beside those it needs
+ * @param snapshot - a file of `etcdctl snapshot save`, from which the members start
  * @throws Error if there is no etcd
  */
 export async function startEtcd(
@@ -44,6 +57,7 @@ export async function startEtcd(
   directory: string = tmpdir(),
   tls?: Readonly<Record<'ca' | 'cert' | 'key', string | Buffer>>,
   settings: readonly string[] = [],
+  snapshot?: string,
 ): Promise<EtcdServers> {
   const program = findEtcd()
   if (program === undefined) throw new Error(notInstalled)
@@ -72,6 +86,12 @@ export async function startEtcd(
       'log-level': 'error',
     }
     const words = [...Object.entries(options).map(([name, value]) => `--${name}=${value}`), ...settings]
+    if (snapshot !== undefined && !existsSync(options['data-dir'])) {
+      const identity = words.filter((word) => /^--(?:name|data-dir|initial-)/.test(word))
+      // Since etcd 3.6, only `etcdutl` restores.
+      const tool = existsSync(`${program}utl`) ? `${program}utl` : 'etcdctl'
+      execFileSync(tool, ['snapshot', 'restore', snapshot, ...identity], { stdio: 'pipe' })
+    }
     if (tls !== undefined) words.push('--client-cert-auth', ...tlsOptions)
     running[member] = launch([program, ...words], { stdio: 'ignore' })
   }

@@ -2,6 +2,7 @@ import { raceSignal, type Random } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import type { OrderingTransaction, TransactionRead } from '../../protocol/ordering.ts'
 import { encodeEntry } from './entry-codec.ts'
+import { newGuestEntryId } from './entry-id.ts'
 import { contentOf } from './log-pages.ts'
 import type { LogReader } from './log-reader.ts'
 import type { EntryName, SharedLog, TransactionPage } from './shared-log.ts'
@@ -47,7 +48,7 @@ export class LogTransaction implements OrderingTransaction {
       const message = `the command writes ${bytes.length} bytes; the limit inside a transaction is ${log.maxEntryBytes}`
       throw new StoreError('STORE_TRANSACTION_TOO_LARGE', message, { bytes: bytes.length })
     }
-    const entry = { number: after.number + 1, id: 1 + Math.floor(random() * 2 ** 52), bytes }
+    const entry = { number: after.number + 1, id: newGuestEntryId(random), bytes }
     const isAppended = (await log.appendWithin?.(transaction, after, entry)) === true
     // With `read`, the next command finds this entry in the log, unless it was rolled back.
     if (this.read === undefined) this.#last = isAppended ? { number: entry.number, id: entry.id } : undefined

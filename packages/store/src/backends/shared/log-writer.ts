@@ -1,10 +1,11 @@
 import { backoffMs, type Clock, type Logger, type Random } from '@quorate/base'
 import { encodeEntry, type EntryContent } from './entry-codec.ts'
+import { newGuestEntryId, newLeaderEntryId } from './entry-id.ts'
 import type { LogReader } from './log-reader.ts'
 import type { SharedLog } from './shared-log.ts'
 
-/** The content of an entry that is not appended yet. */
-export type NewEntry = Omit<EntryContent, 'previous'>
+/** The content of an entry that is not appended yet. For marks, see leader-proof.ts. */
+export type NewEntry = Omit<EntryContent, 'previous'> & { readonly isMark?: boolean }
 
 /** Dependencies of a {@link LogWriter}. */
 export interface LogWriterOptions {
@@ -83,7 +84,8 @@ export class LogWriter {
     const { log, reader, isFenced, random, logger, signal } = this.#options
     const after = reader.last
     const bytes = encodeEntry({ ...content, previous: after.id })
-    const entry = { number: after.number + 1, id: 1 + Math.floor(random() * 2 ** 52), bytes }
+    const id = content.isMark === true ? newGuestEntryId(random) : newLeaderEntryId(random)
+    const entry = { number: after.number + 1, id, bytes }
     if (this.#own.number !== entry.number) this.#own = { number: entry.number, ids: new Set() }
     this.#own.ids.add(entry.id)
     const isPending = (): boolean => reader.last === after && !signal.aborted

@@ -14,11 +14,14 @@ import type {
 } from '../../protocol/ordering.ts'
 import { BatchQueue } from './batch-queue.ts'
 import type { EntryContent, Leader } from './entry-codec.ts'
+import { isGuestEntryId } from './entry-id.ts'
 import { isUnreachable, isWrongNode, LeaderLink } from './leader-link.ts'
+import { findMark, LeaderProof } from './leader-proof.ts'
 import { newestSnapshotOf, readBatches } from './log-pages.ts'
 import { LogReader } from './log-reader.ts'
 import { LogTransaction } from './log-transaction.ts'
 import { LogWriter, type NewEntry } from './log-writer.ts'
+import { decodeMarkQuestion, encodeMarkVerdict, isMarkQuestion } from './mark-message.ts'
 import type { EntryName, PagedSharedLog, SharedLog } from './shared-log.ts'
 import {
   checkSharedOptions,
@@ -49,7 +52,8 @@ const entryOverhead = 512
  * Builds a store's log backend from a {@link SharedLog}: `openStore(definition, { log: sharedOrdering(log) })`.
  *
  * The node that last appended a leadership entry executes all commands, and the other nodes forward theirs to it. Safety rests
- * only on the conditional append, not on clocks.
+ * only on the conditional append, not on clocks. A node first verifies that the leader writes the same log, and not the original
+ * of a copy.
  *
  * @throws TypeError for invalid options
  */
@@ -69,6 +73,7 @@ class SharedOrdering implements Ordering {
   readonly #log: SharedLog | PagedSharedLog
   readonly #settings: SharedOrderingSettings
   readonly #link: LeaderLink
+  readonly #proof: LeaderProof
   readonly #pauses: LeaderPauses
   readonly #snapshots: SnapshotTaker
   readonly #probe: ReleaseProbe
@@ -113,6 +118,13 @@ class SharedOrdering implements Ordering {
         new LogTransaction({ log, reader: () => this.#opened, transaction, random })
     const names = { store: log.name ?? '', nodeId: this.nodeId }
     this.#link = new LeaderLink({ ...names, transport, clock, random, logger, timeoutMs: leaderTimeoutMs })
+    this.#proof = new LeaderProof({
+      clock,
+      logger: () => this.#logger,
+      ask: (question) => this.#send(this.#opened.leader, question),
+      work: () => this.#work(),
+      onOtherLog: () => this.#leaveOriginal(),
+    })
     this.#pauses = new LeaderPauses(clock)
     this.#snapshots = new SnapshotTaker(settings.snapshotIntervalBytes)
     this.#probe = new ReleaseProbe(clock, () => this.#claim())
@@ -194,23 +206,17 @@ class SharedOrdering implements Ordering {
   async ask(leaderId: number, request: Uint8Array): Promise<Uint8Array> {
     const reader = this.#opened
     const { leader } = reader
-    if (leader?.nodeId !== leaderId)
-      throw new TransportError('TRANSPORT_UNREACHABLE', `node ${leaderId} is no longer the leader`)
+    if (leader?.nodeId !== leaderId) throw noLongerLeader(leaderId)
     try {
-      if (leader.address === undefined)
-        throw new TransportError('TRANSPORT_UNREACHABLE', 'the leader was opened without the `listen` option')
       if (leader.role === 'stand-in' && this.#isFit && request[0] !== messageType.audit)
         throw new TransportError('TRANSPORT_UNREACHABLE', 'the leader is impaired')
-      const answer = await this.#link.ask(leaderId, leader.address, request)
+      if (!this.#proof.isProven && leader.address !== undefined) await this.#proof.obtain()
+      if (reader.leader !== leader) throw noLongerLeader(leaderId)
+      const answer = await this.#send(leader, request)
       // The caller waits to see its write. If notifications do not arrive, read now instead of at the next poll.
       if (this.#settings.clock.now() - this.#notifiedMs > 2 * heartbeatMs) this.#look()
       return answer
     } catch (error) {
-      if (isWrongNode(error)) {
-        const message =
-          "another node responds at the leader's address; check that each process has its own `address`"
-        this.#logger.warn({ err: error, address: leader.address }, message)
-      }
       // A node that has a command and cannot reach the leader takes over.
       if (reader.leader === leader && request[0] !== messageType.audit && isUnreachable(error)) this.#claim()
       throw error
@@ -220,8 +226,7 @@ class SharedOrdering implements Ordering {
   serve(answer: (request: Uint8Array) => Promise<Uint8Array>): void {
     this.#link.serve(async (request) => {
       if (request[0] !== messageType.leader) return answer(request)
-      const { term = 0, nodeId: leaderId = 0, address } = this.#reader?.leader ?? {}
-      return encodeLeader(address === undefined ? undefined : { term, leaderId, address })
+      return isMarkQuestion(request) ? this.#answerMark(decodeMarkQuestion(request)) : this.#nameLeader()
     })
   }
 
@@ -299,9 +304,50 @@ class SharedOrdering implements Ordering {
     throw new StoreError('STORE_CLOSED', 'the store is closed')
   }
 
-  #onEntry({ id }: EntryName, { batches, leader }: EntryContent): void {
+  async #send(leader: Leader | undefined, message: Uint8Array): Promise<Uint8Array> {
+    if (leader?.address === undefined)
+      throw new TransportError('TRANSPORT_UNREACHABLE', 'the leader was opened without the `listen` option')
+    try {
+      return await this.#link.ask(leader.nodeId, leader.address, message)
+    } catch (err) {
+      const hint =
+        "another node responds at the leader's address; check that each process has its own `address`"
+      if (isWrongNode(err)) this.#logger.warn({ err, address: leader.address }, hint)
+      throw err
+    }
+  }
+
+  async #answerMark(mark: EntryName | undefined): Promise<Uint8Array> {
+    if (mark !== undefined) this.#pauses.release()
+    else if (this.#leads) this.#pauses.hold()
+    return encodeMarkVerdict(mark === undefined ? 'unknown' : await findMark(this.#log, this.#opened, mark))
+  }
+
+  /** A client that gets no leader asks again. */
+  async #nameLeader(): Promise<Uint8Array> {
+    const { nodeId = 0, address: claimed } = this.#reader?.leader ?? {}
+    if (nodeId !== 0 && nodeId !== this.nodeId && claimed !== undefined && this.#closing === undefined)
+      await this.#proof
+        .obtain()
+        .catch((err: unknown) => this.#logger.debug({ err }, 'cannot verify the leader'))
+    const { term = 0, nodeId: leaderId = 0, address } = this.#reader?.leader ?? {}
+    const isKnown = address !== undefined && (this.#proof.isProven || leaderId === this.nodeId)
+    return encodeLeader(isKnown ? { term, leaderId, address } : undefined)
+  }
+
+  #leaveOriginal(): void {
+    const message = 'the leader that this log names writes another log, so this one is a copy; taking over'
+    this.#logger.warn({ address: this.#told?.address }, message)
+    this.#claim()
+  }
+
+  #onEntry(name: EntryName, content: EntryContent): void {
+    const { batches, leader } = content
+    const isOwn = this.#writer?.isOwn(name.id) === true
+    this.#proof.onEntry(name, content, isOwn)
+    // A mark does not show that the leader is running.
+    if (isGuestEntryId(name.id) && batches.length === 0) return
     this.#heardMs = this.#settings.clock.now()
-    const isOwn = this.#writer?.isOwn(id) === true
     if (leader !== undefined) this.#probe.leaderChanged(leader, isOwn)
     if (isOwn) {
       this.#queue.drop(leader === undefined ? batches.length : Infinity)
@@ -313,8 +359,10 @@ class SharedOrdering implements Ordering {
   #onMoved(): void {
     this.#writer?.moved()
     if (this.#leads && this.#reader !== undefined) this.#snapshots.takeIfDue(this.#reader, this.#logger)
+    if (this.#reader?.applied === undefined) this.#proof.forget()
     const { leader } = this.#reader ?? {}
     if (leader === this.#told || this.#follower === undefined) return
+    this.#proof.interrupt()
     if (this.#leads) this.#pauses.end()
     this.#told = leader
     if (this.#leads) this.#pauses.begin()
@@ -354,7 +402,8 @@ class SharedOrdering implements Ordering {
       const role = this.#repair?.isDue === true ? 'advancing' : this.#isFit ? undefined : 'stand-in'
       return { leader: { term, nodeId: this.nodeId, address: this.#address, role }, batches: [] }
     }
-    if (this.#told?.nodeId !== this.nodeId) return undefined
+    if (this.#told?.nodeId !== this.nodeId)
+      return this.#proof.takeMark(term) ? { batches: [], isMark: true } : undefined
     if (this.#closing !== undefined) return { leader: { term, nodeId: 0, address: undefined }, batches: [] }
     const probe = this.#probe.due(term)
     if (probe !== undefined) return { leader: probe, batches: [] }
@@ -414,12 +463,15 @@ class SharedOrdering implements Ordering {
   #stop(error: Error): void {
     if (this.#closed.signal.aborted) return
     this.#closed.abort(error)
+    this.#proof.interrupt()
     this.#fail(error)
   }
 
   async #close(): Promise<void> {
     this.#cancelTick?.()
     this.#probe.cancel()
+    this.#proof.interrupt()
+    this.#pauses.release()
     this.#queue.drop(Infinity)
     this.#claims = false
     // A resignation lets another node take over without waiting for the timeout.
@@ -433,4 +485,8 @@ class SharedOrdering implements Ordering {
     await this.#watching
     await Promise.all([this.#link.close(), this.#log.close()])
   }
+}
+
+function noLongerLeader(nodeId: number): TransportError {
+  return new TransportError('TRANSPORT_UNREACHABLE', `node ${nodeId} is no longer the leader`)
 }
