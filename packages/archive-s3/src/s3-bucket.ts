@@ -10,6 +10,8 @@ interface ListPage {
   readonly token: string | undefined
 }
 
+const validName = /^[a-z0-9-]+(?:\/[a-z0-9-]+)*$/
+
 /**
  * A bucket on S3, or on a server with its API, for the option `archive` of `openStore` and for `restoreStore`.
  *
@@ -23,25 +25,31 @@ export function s3Bucket(options: S3Options): Bucket {
   const client = new S3Client(options)
   const prefix = options.folder?.replace(/\/?$/, '/') ?? ''
   const pathOf = (name: string): string => {
-    if (!/^[a-z0-9-]+(?:\/[a-z0-9-]+)*\/?$/.test(name))
+    if (!validName.test(name.replace(/\/$/, '')))
       throw new TypeError(`s3Bucket: ${JSON.stringify(name)} is not a valid name`)
     return prefix + name
   }
   return {
     put: async (name, bytes, { signal } = {}) =>
-      client.send({ method: 'PUT', path: pathOf(name), body: Buffer.from(bytes), signal }, () => undefined),
+      client.send(
+        { operation: 'put', path: pathOf(name), body: Buffer.from(bytes), signal },
+        () => undefined,
+      ),
     get: async (name, { signal } = {}) =>
-      client.send({ method: 'GET', path: pathOf(name), signal }, (body) => body).catch(ifNoSuchKey),
+      client.send({ operation: 'get', path: pathOf(name), signal }, (body) => body).catch(ifNoSuchKey),
     delete: async (name, { signal } = {}) =>
-      client.send({ method: 'DELETE', path: pathOf(name), signal }, () => undefined).catch(ifNoSuchKey),
+      client.send({ operation: 'delete', path: pathOf(name), signal }, () => undefined).catch(ifNoSuchKey),
     async *list(folder, { after = '', signal } = {}) {
       const query = new URLSearchParams({ 'list-type': '2', prefix: pathOf(folder) })
       // Some servers list nothing for a start outside the prefix.
       if (after.startsWith(folder)) query.set('start-after', prefix + after)
       for (;;) {
         const path = `?${String(query).replaceAll('+', '%20')}`
-        const { keys, token } = await client.send({ method: 'GET', path, signal }, pageIn)
-        yield* keys.map((key) => key.slice(prefix.length)).filter((name) => name > after)
+        const { keys, token } = await client.send({ operation: 'list', path, signal }, pageIn)
+        // Folder markers and other programs' keys are not objects of a `Bucket`: `get` and `delete` would refuse them.
+        yield* keys
+          .map((key) => key.slice(prefix.length))
+          .filter((name) => name > after && validName.test(name))
         if (token === undefined) return
         if (token === query.get('continuation-token'))
           throw new S3Error('InvalidResponse', 'the server repeats a page of a listing', false)

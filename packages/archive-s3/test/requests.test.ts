@@ -102,6 +102,75 @@ t.test('no error or log line has the credentials', async (t) => {
   t.notMatch(inspect([error, logged, bucket], { depth: 9, showHidden: true }), /SECRET/)
 })
 
+t.test('a listing leaves out folder markers and foreign keys', async (t) => {
+  const keys = ['f/heads/', 'f/heads/README.txt', 'f/heads/a/', 'f/heads/a/latest', 'f/heads_$folder$']
+  const { bucket } = await scripted(t, [giving(page(keys))], { folder: 'f' })
+  t.same(await Array.fromAsync(bucket.list('heads/')), ['heads/a/latest'])
+})
+
+t.test('a versioned bucket is reported once', async (t) => {
+  for (const [headers, warnings] of [
+    [{ 'x-amz-version-id': '3HL4kqtJ' }, 1],
+    [{ 'x-amz-version-id': 'null', 'x-amz-delete-marker': 'true' }, 1],
+    [{ 'x-amz-version-id': 'null', 'x-amz-delete-marker': 'false' }, 0],
+  ] as const) {
+    const respond: Respond = (response) => response.writeHead(200, headers).end()
+    const { bucket, logged } = await scripted(t, [respond, respond])
+    await bucket.put('heads/a/latest', new Uint8Array())
+    await bucket.delete('heads/a/latest')
+    t.equal(logged.length, warnings)
+    if (warnings > 0) t.match(logged[0], [{ code: 'ARCHIVE_S3_VERSIONED' }, /lifecycle rule/])
+  }
+})
+
+t.test('extra headers are signed, and go with the requests that accept them', async (t) => {
+  const encryption = 'x-amz-server-side-encryption'
+  const key = `${encryption}-customer-key`
+  const owner = 'x-amz-expected-bucket-owner'
+  const headers = {
+    'X-Amz-Server-Side-Encryption': 'aws:kms',
+    [key]: 'SECRETCUSTOMER',
+    [owner]: '1',
+    'x-gate': '2',
+  }
+  const responses = [
+    giving(''),
+    giving(''),
+    giving(page([])),
+    failing(400, 'InvalidArgument', 'SECRETCUSTOMER'),
+  ]
+  const { bucket, requests } = await scripted(t, responses, { headers })
+  await bucket.put('heads/a/latest', new Uint8Array())
+  await bucket.get('heads/a/latest')
+  await Array.fromAsync(bucket.list('heads/'))
+  await t.rejects(bucket.delete('heads/a/latest'), { message: /InvalidArgument: \*\*\*$/ })
+  const names = [encryption, key, owner, 'x-gate']
+  const sent = requests.map((request) => names.filter((name) => name in request.headers))
+  t.same(sent, [names, names.slice(1), names.slice(2), names.slice(2)])
+  t.match(requests[0], {
+    headers: { [encryption]: 'aws:kms', authorization: `${encryption};${key};x-gate,` },
+  })
+})
+
+t.test('credentials with an expiration are reused until the server refuses them', async (t) => {
+  let calls = 0
+  const expiration = new Date(Date.now() + 3_600_000)
+  const refusal = failing(400, 'ExpiredToken')
+  const { bucket, requests } = await scripted(
+    t,
+    [giving(''), giving(''), refusal, giving(''), refusal, refusal],
+    {
+      credentials: () => ({ ...credentials, sessionToken: `token-${++calls}`, expiration }),
+    },
+  )
+  for (let count = 0; count < 3; count++) await bucket.get('heads/a/latest')
+  await t.rejects(bucket.get('heads/a/latest'), { code: 'ExpiredToken' })
+  t.same(
+    requests.map(({ headers }) => headers['x-amz-security-token']),
+    [1, 1, 1, 2, 2, 3].map((call) => `token-${call}`),
+  )
+})
+
 t.test('invalid options are refused without quoting them', async (t) => {
   const url = 'https://host.invalid/name'
   for (const options of [
@@ -112,6 +181,10 @@ t.test('invalid options are refused without quoting them', async (t) => {
     { credentials: { ...credentials, sessionToken: 'SECRET\nTOKEN' } },
     { folder: '../other' },
     { prefix: 'folder' },
+    { headers: { Authorization: 'SECRET' } },
+    { headers: { 'x-gate': 'SECRET\n' } },
+    { headers: { 'SECRET: 1': '' } },
+    { headers: new Headers() },
   ])
     t.throws(() => s3Bucket({ url, credentials, ...options } as S3Options), {
       name: 'TypeError',

@@ -34,6 +34,13 @@ else {
     }
   })
 
+  t.test('the server accepts the signature of extra headers', async (t) => {
+    const headers = { 'x-amz-meta-team': 'shop  floor', 'content-type': 'application/octet-stream' }
+    const bucket = s3Bucket({ url, credentials, folder: 'headers', headers })
+    await bucket.put('heads/a/latest', Uint8Array.of(1))
+    t.same(await bucket.get('heads/a/latest'), Uint8Array.of(1))
+  })
+
   t.test('the example of the README runs unchanged', async (t) => {
     const cwd = join(import.meta.dirname, '..')
     const [, program = ''] =
