@@ -33,10 +33,11 @@ else {
 
   t.test('the first command on a restored dump leaves the original unchanged', async (t) => {
     const staging = poolOf('staging')
+    t.teardown(() => staging.end())
     await checkCopy(t, postgresql({ pool: production, name: 'a', listen }), async () => {
       await dump()
       return postgresql({ pool: staging, name: 'a', listen })
-    }).finally(() => staging.end())
+    })
   })
 
   t.test("the guide's example copies a running store", async (t) => {
