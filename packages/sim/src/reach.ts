@@ -277,6 +277,8 @@ const liarReachNames = [
   'rollbacksRefused',
 ] as const
 
+const forkReachNames = ['storesCopied', 'forksParted', 'forkPointsRestored', 'forkPointsRefused'] as const
+
 /** What can happen in a campaign, by what runs on its nodes. */
 export const reachNames = {
   registers: [
@@ -290,10 +292,11 @@ export const reachNames = {
     ...commonReachNames,
     ...lossReachNames,
     ...storeReachNames,
+    ...forkReachNames,
     ...signalReachNames,
     ...linkReachNames,
   ],
-  'shared-log': ['commandsAnswered', 'purgesCompleted', ...signalReachNames],
+  'shared-log': ['commandsAnswered', 'purgesCompleted', ...forkReachNames, ...signalReachNames],
   instances: [...commonReachNames, ...instanceReachNames],
   fleet: fleetReachNames,
   brokers: [...commonReachNames, ...brokerReachNames, ...signalReachNames, ...linkReachNames],

@@ -3,6 +3,7 @@ import type { SeededRandom } from '@quorate/base/testing'
 import type { NodeId, RaftNode, RaftOptions, StateMachine } from '@quorate/raft'
 import type { Channel, SimulatedNetwork } from '../machine/network.ts'
 import type { ClockFault } from '../machine/node-clock.ts'
+import type { VirtualTime } from '../machine/virtual-time.ts'
 import type { Monitor, MonitoredNode } from './monitor.ts'
 import type { StoreStatus } from '@quorate/store'
 
@@ -71,6 +72,9 @@ export type ApplicationFactory = (cluster: ApplicationOptions) => Application
 export interface ApplicationOptions {
   readonly monitor: Monitor
   readonly random: SeededRandom
+  /** For a part that has a random stream and a clock of its own. */
+  readonly seed: number
+  readonly time: VirtualTime
   /** Milliseconds after which nodes time out on a silent leader. */
   readonly fetchTimeoutMs: number
   /** Padding added to each snapshot. A snapshot of a few bytes would complete before any fault could hit it. */

@@ -56,7 +56,8 @@ export class Cluster implements ClusterContext {
     })
     const { longestDelayMs: maxDelayMs } = options.network
     const environment = { monitor, random, fetchTimeoutMs, snapshotPaddingBytes, minClockRate, maxDelayMs }
-    this.application = options.application({ ...environment, largeWriteBytes: options.largeWriteBytes })
+    const { seed, largeWriteBytes } = options
+    this.application = options.application({ ...environment, seed, time, largeWriteBytes })
     const observerIds = Array.from({ length: options.observers }, (_, index) => 101 + index)
     this.nodes = [...voterIds, ...observerIds].map(
       (id) => new SimulatedNode(this, id, clockRate(options, random)),

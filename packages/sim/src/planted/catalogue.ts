@@ -1,6 +1,7 @@
 import { archiveBugs } from './bugs/archive.ts'
 import { brokerBugs } from './bugs/brokers.ts'
 import { coordinationBugs } from './bugs/coordination.ts'
+import { copyBugs } from './bugs/copies.ts'
 import { electionBugs } from './bugs/elections.ts'
 import { entityBugs } from './bugs/entities.ts'
 import { erasureBugs } from './bugs/erasure.ts'
@@ -36,6 +37,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...erasureBugs,
   ...entityBugs,
   ...archiveBugs,
+  ...copyBugs,
   ...progressBugs,
   ...coordinationBugs,
   ...fleetBugs,

@@ -31,6 +31,19 @@ export class Database {
     this.#random = random
   }
 
+  /** Takes the contents of `original`. With `followsIt`, later entries arrive too, as through replication, until it has one of its own. */
+  copyFrom(original: Database, { followsIt }: { readonly followsIt: boolean }): void {
+    this.#entries = [...original.#entries]
+    this.#snapshot = original.#snapshot
+    let last = this.#entries.at(-1)!
+    const follow = (): void => {
+      const entry = original.#entries.at(-1)!
+      if (!this.#append(last, entry)) original.#listeners.delete(follow)
+      last = entry
+    }
+    if (followsIt) original.#listeners.add(follow)
+  }
+
   /** The log as the process with `clock` sees it. */
   connect(clock: Clock, link: () => Link): SharedLog {
     const request = <Result>(action: () => Result): Promise<Result> => this.#request(clock, link(), action)

@@ -25,6 +25,9 @@ export const notes = {
   forget: command({}, {}, () => undefined),
 }
 
+/** Reads the same records. */
+export const notesInMemory = { lastIds: table(1, lastIds.fields, { key: 'person' }), noted, counted, echoed }
+
 const ids = table(1, { id }, { key: 'id' })
 
 export const countedIds = projection(

@@ -1,9 +1,10 @@
 import { errorCode, raceSignal, silentLogger, sleep } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import { type RunningProjection, sharedOrdering } from '@quorate/store'
-import { engineOf, StoreNode } from '@quorate/store/internal'
+import { type Archiver, engineOf, StoreNode } from '@quorate/store/internal'
 import type { Transport } from '@quorate/transport'
 import { Violation } from '../checks/violation.ts'
+import type { ForkedArchive } from '../fork/forked-archive.ts'
 import { NodeClock } from '../machine/node-clock.ts'
 import type { VirtualTime } from '../machine/virtual-time.ts'
 import type { Reach } from '../reach.ts'
@@ -23,6 +24,7 @@ export interface Site {
   readonly acknowledged: Set<number>
   readonly violations: Violation[]
   lastId: number
+  readonly archiverOf: (...process: Parameters<ForkedArchive['archiverOf']>) => Archiver | undefined
 }
 
 /** What outlives the processes of a machine. */
@@ -82,6 +84,7 @@ export class Process {
       limits,
       indexPlace: indexPlaceOf(host, random, reach),
       tablePlace: tablePlaceOf(host, random, reach),
+      archiver: site.archiverOf(clock, () => this.store),
       wantsHistory: true,
       purgeAfterMs: 30_000,
     })

@@ -6,6 +6,7 @@ import { VirtualTime } from '../machine/virtual-time.ts'
 import { noReach } from '../reach.ts'
 import type { ScenarioReport } from '../scenario/scenario.ts'
 import { mix } from '../trace.ts'
+import { DatabaseCopy } from './database-copy.ts'
 import { Database } from './database.ts'
 import { Process, type Site } from './process.ts'
 
@@ -17,7 +18,7 @@ const boundMs = { command: 10_000, catchUp: 60_000 }
 
 /**
  * Runs stores on a shared log, with `listen` if `seed` is even. First any process may fail. Then at least one is repaired and must make
- * progress, while all others keep a fault for good.
+ * progress, while all others keep a fault for good. In most seeds, a copy of the database runs beside them.
  *
  * @throws Violation, where a rule is broken
  */
@@ -27,10 +28,12 @@ export async function runOnSharedLog(seed: number, print?: (line: string) => voi
   await run.recover()
   await run.makeProgress()
   await run.checkSignals()
+  await run.copy?.check()
   return run.report
 }
 
 class Run {
+  readonly copy: DatabaseCopy | undefined
   readonly #seed: number
   readonly #print: ((line: string) => void) | undefined
   readonly #site: Site
@@ -57,7 +60,10 @@ class Run {
       acknowledged: new Set(),
       violations: [],
       lastId: 0,
+      archiverOf: (clock, node) => this.copy?.archive.archiverOf(clock, node),
     }
+    // Without `listen`, the two share only the bucket, so fewer of those seeds pay for a copy.
+    this.copy = network !== undefined || seed % 8 === 1 ? new DatabaseCopy(seed, this.#site) : undefined
     this.#processes = Array.from(
       { length: 2 + random.upTo(3) },
       (_, index) => new Process({ id: index + 1, disk: {}, link: 'healthy', isReachable: true }, this.#site),
@@ -93,6 +99,7 @@ class Run {
 
   async recover(): Promise<void> {
     const { random, reach } = this.#site
+    this.copy?.archive.heal()
     const survivor = random.upTo(this.#processes.length)
     for (const index of this.#processes.keys()) {
       const fault = index === survivor || random.chance(0.4) ? undefined : random.pick(faults)
@@ -103,6 +110,7 @@ class Run {
       const closed = this.#healthy.find(({ state }) => state !== 'open')
       return closed && `node ${closed.machine.id} does not open`
     })
+    this.copy?.archive.settle()
     // Calls from before may still wait for their timeouts.
     await this.#work(boundMs.command)
   }
@@ -143,7 +151,7 @@ class Run {
 
   async checkSignals(): Promise<void> {
     const { reach } = this.#site
-    await this.#work(45_000)
+    await this.#work(50_000)
     for (const [index, { state, store, machine }] of this.#processes.entries()) {
       const fault = this.#faults[index]
       if (state !== 'open' || fault === 'paused') continue

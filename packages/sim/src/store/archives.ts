@@ -8,6 +8,7 @@ import { Archiver, engineOf, parseBaseName, type StoreNode } from '@quorate/stor
 import { ByteWriter } from '@quorate/store/testing'
 import { check, Violation } from '../checks/violation.ts'
 import type { ApplicationOptions } from '../cluster/application.ts'
+import type { State } from '../fork/restore-outcome.ts'
 import { bucketOf, SimulatedBucket } from '../machine/bucket.ts'
 import type { CommittedChange } from './committed-changes.ts'
 import { personalRowsOf } from './copies.ts'
@@ -31,7 +32,7 @@ const rule = 'an archive restores every point that it has promised'
 const restores = 3
 
 /** A restored store completes its pending migration when it opens. */
-function migrated(state: typeof engine.empty): typeof engine.empty {
+export function migrated(state: State): State {
   if (!engine.migrations.arePending(state)) return state
   const leading = { now: 0, up: () => 0, random: () => 0, memories: new Map(), others: [] }
   const request = { command: '.migrate', input: new Uint8Array() }

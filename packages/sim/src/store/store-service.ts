@@ -44,7 +44,7 @@ export interface StoreServiceOptions extends ApplicationOptions {
   readonly copies: Copies
   readonly jobs: JobModel
   /** Absent in a run without an archive. */
-  readonly archives: Archives | undefined
+  readonly archives: Pick<Archives, 'archiverOf'> | undefined
   /** Absent in a run without a migration. */
   readonly migration: StampMigration | undefined
   /** Whether this run has erasures, purges and shedding. */

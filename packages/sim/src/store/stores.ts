@@ -6,6 +6,7 @@ import { Archives } from './archives.ts'
 import { CommandHistory } from './command-history.ts'
 import { CommittedChanges } from './committed-changes.ts'
 import { Copies } from './copies.ts'
+import { directoryCopyIn } from './directory-copy.ts'
 import { EntityModel } from './entity-model.ts'
 import { ErasureModel } from './erasure-model.ts'
 import { EventModel } from './event-model.ts'
@@ -25,7 +26,7 @@ export const stores: ApplicationFactory = (options) => {
   const entities = new EntityModel(monitor.reach, erasures)
   const jobs = new JobModel(monitor.reach, random)
   const migration = random.chance(0.4) ? new StampMigration(random) : undefined
-  const archives = random.chance(0.6) ? new Archives(options, erasures, migration) : undefined
+  const archives = random.chance(0.6) ? new Archives(options, erasures, migration) : directoryCopyIn(options)
   const committed = new CommittedChanges(monitor.reach, (change) => {
     history.onRecords(change.records, change.offset)
     rollout.onCommitted(change)

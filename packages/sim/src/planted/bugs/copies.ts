@@ -1,0 +1,20 @@
+import { type PlantedBug, storeBug } from '../planted-bug.ts'
+
+/** Bugs by which a copy of a store harms its original. */
+export const copyBugs: readonly PlantedBug[] = [
+  {
+    ...storeBug(
+      'copy: forwards to the leader that the copied log names',
+      'backends/shared/shared-ordering.ts',
+      'if (!this.#proof.isProven && leader.address !== undefined) await this.#proof.obtain()',
+      '',
+    ),
+    application: 'shared-log',
+  },
+  storeBug(
+    'copy: shares the lineage of its original',
+    'archive/archiver.ts',
+    'if (chunks.rivals === undefined) return false',
+    'chunks.rivals = undefined\nif (chunks.rivals === undefined) return false',
+  ),
+]
