@@ -15,7 +15,14 @@ t.test('a member does not start an assignment again that a restore has brought b
     report() {},
   })
   const reset = async (offset: number, ...tokens: number[]) => {
-    const rows = tokens.map((token) => ({ member: 'a', unit: 'x', session: 1, token, isRevoked: false }))
+    const rows = tokens.map((token) => ({
+      member: 'a',
+      unit: 'x',
+      session: 1,
+      token,
+      isRevoked: false,
+      hasFailed: false,
+    }))
     const assignments = new Map(rows.map((row) => [row.unit, row]))
     runs.apply({ offset, reset: true, member: undefined, assignments })
     await clock.advance(10)

@@ -170,7 +170,9 @@ export class Runs {
         run.failures = 0
         report({ unit, token, kind: 'recovered' })
       }
-      if (failures > 0) run.cancelTimer = clock.setTimer(session.timeoutMs, recovered)
+      // This process forgets its count of failures if it skips a change, and the log does not.
+      if (failures > 0 || this.#assigned.get(unit)?.hasFailed === true)
+        run.cancelTimer = clock.setTimer(session.timeoutMs, recovered)
       await work(unit, { token, signal })
     } catch (error) {
       if (signal.aborted && isAbort(error, signal)) return

@@ -63,7 +63,8 @@ function start(tx: Records, id: string, owner: string, at: Moment): void {
   markChanged(tx, owner, at)
   const token = at.offset
   tx.units.set({ id, owner, token, target: owner, isRemoved: false })
-  tx.assignments.set({ member: owner, unit: id, session: member.session, token, isRevoked: false })
+  const hasFailed = tx.failures.get(id) !== undefined
+  tx.assignments.set({ member: owner, unit: id, session: member.session, token, isRevoked: false, hasFailed })
 }
 
 function count(tx: Records, member: string | undefined, by: number): void {

@@ -53,6 +53,8 @@ const assignments = table(
     token: z.int(),
     /** The member must stop the unit, and report that. */
     isRevoked: z.boolean(),
+    /** The unit was in `failures` at this start, so the member must report when it has recovered. */
+    hasFailed: z.boolean(),
   },
   // No unit gets two owners, even if a user's command has deleted its row in `units`.
   { key: ['member', 'unit'], unique: ['unit'] },
