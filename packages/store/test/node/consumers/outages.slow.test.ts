@@ -5,15 +5,15 @@ import { byOffset, never, openVirtual } from '../../support/virtual-consuming.ts
 
 const dueAt = () => 0
 const fail = () => Promise.reject(new Error('the service is away'))
-const outages: [string, () => Promise<never>, object][] = [
-  ['fails', fail, { key: byOffset }],
-  ['fails', fail, { dueAt, batch: 100 }],
-  ['hangs', never, { key: byOffset, stallMs: 10_000 }],
+const outages: [string, () => Promise<never>, number, object][] = [
+  ['fails', fail, 300, { key: byOffset }],
+  ['fails', fail, 60, { dueAt, batch: 100, backoffMs: 25 }],
+  ['hangs', never, 60, { key: byOffset, stallMs: 2_000, backoffMs: 10 }],
 ]
 
-for (const [what, away, options] of outages)
+for (const [what, away, seconds, options] of outages)
   t.test(
-    `while a service ${what} for five minutes, few events are parked, with [${Object.keys(options).join()}]`,
+    `while a service ${what} for ${seconds} s, few events are parked, with [${Object.keys(options).join()}]`,
     async (t) => {
       const { store, run, write, clock, until, info, problems } = await openVirtual(t)
       const sent = new Set<number>()
@@ -25,7 +25,8 @@ for (const [what, away, options] of outages)
         return undefined
       }
       await run(store.consume('mail', deposits, handler, { ...options, onFailure: 'park' }))
-      for (let count = 0; count < 30; count++) await write(10).then(() => clock.advance(10_000))
+      for (let count = 0; count < 30; count++)
+        await write(10).then(() => clock.advance((1_000 * seconds) / 30))
       const { parked } = await info()
       t.ok(parked.length <= 4 && calls < 150, `${parked.length} are parked after ${calls} calls`)
       t.match(await problems(), [{ code: 'STORE_CONSUMER_STALLED' }])

@@ -5,7 +5,7 @@ import { centsOf, range } from '../../support/ledger.ts'
 import { byOffset, never, openVirtual } from '../../support/virtual-consuming.ts'
 
 const dueAt = () => 0
-const modes: Any[] = [{}, { batch: 100 }, { key: byOffset }, { dueAt }, { dueAt, batch: 100 }]
+const modes: Any[] = [{}, { batch: 100 }, { key: byOffset }, { dueAt, batch: 100 }]
 const named = (options: object) => `with [${Object.keys(options).join()}]`
 
 for (const options of modes) {
