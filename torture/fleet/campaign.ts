@@ -15,7 +15,7 @@ export interface FleetCampaignOptions extends CampaignOptions {
 }
 
 /** One fault, or the restart after one. */
-export interface Episode {
+interface Episode {
   readonly fault: string
   readonly target: Target
   /** The longest pause of any unit, until the fleet had settled. */

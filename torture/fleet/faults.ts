@@ -5,7 +5,7 @@ import type { Engine } from '../store/engines.ts'
 import type { Member, Members, Role } from './members.ts'
 
 /** What a fault acts on. */
-export interface Scene {
+interface Scene {
   readonly members: Members
   readonly victim: Member
   readonly leader: Member
