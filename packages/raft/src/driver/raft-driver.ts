@@ -160,8 +160,6 @@ export class RaftDriver implements RaftNode {
     delivery.commit(core.highWatermark)
     peers.serve((request) => requests.serve(request))
     snapshots.begin()
-    // A single voter is due for its election at once. A timer would wait for a clock that a test may never advance.
-    if (core.deadlineMs <= this.#options.clock.now()) loop.step({ type: 'tick' })
   }
 
   async #close(): Promise<void> {
