@@ -21,12 +21,20 @@ export const fleetBugs: readonly PlantedBug[] = [
     'this.#renewed(sentMs)',
     'this.#renewed(clock.now())',
   ),
-  bug(
-    'starts work from a stale cached image',
-    'fleet/member/runs.ts',
-    'stored?.session === session.id ? stored : undefined',
-    'stored',
-  ),
+  {
+    name: 'fleet: starts work from a stale cached image',
+    package: 'coordination',
+    application: 'fleet',
+    // A member keeps the rows of its earlier session, and trusts them.
+    edits: [
+      {
+        file: 'fleet/member/runs.ts',
+        find: 'stored?.session === session.id ? stored : undefined',
+        replace: 'stored',
+      },
+      { file: 'fleet/member/member.ts', find: 'if (this.#applied === 0) return', replace: 'return' },
+    ],
+  },
   bug(
     'starts a unit before its release',
     'fleet/records/hand-over.ts',
