@@ -141,8 +141,12 @@ t.test('a copy with a short retention deletes nothing that the original needs', 
   // When a base of the copy expires, one of the original that is as old could replace the first.
   for (let round = 0; round < 2; round++) {
     await write(copy, `${round}`).then(() => archived(copy))
-    const [first] = bucket.names(`bases/${await lineageOf(copy)}`)
-    await until(() => (skip(dayMs / 24), !bucket.objects.has(first!)))
+    const folder = `bases/${await lineageOf(copy)}`
+    const [first] = bucket.names(folder)
+    skip(dayMs)
+    await until(() => bucket.names(folder).at(-1) !== first && bucket.names(`bases/${lineage}`).length > 1)
+    skip(0.6 * dayMs)
+    await until(() => !bucket.objects.has(first!))
   }
   t.equal(bucket.names(`bases/${lineage}`).length, 2)
   t.strictSame(await restored({ lineage, until: offset }), before)

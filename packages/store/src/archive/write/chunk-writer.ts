@@ -39,17 +39,17 @@ export class ChunkWriter {
 
   /** The last offset that can be restored, of whichever log. */
   get restorable(): number {
-    const { last, run } = this.head ?? {}
-    return Math.max((this.hasBase ? last?.offset : run?.restorable) ?? 0, this.bases.at(-1)?.offset ?? 0)
+    return restorableFrom(this.head, this.bases)
   }
 
   /** The last offset of this log that can be restored. A head that is ahead of this node may be another log's. */
   get ownRestorable(): number {
     const isInDoubt = this.head !== undefined && this.isUnknown(this.head)
-    return Math.min(
-      this.restorable,
-      (isInDoubt ? this.confirmed?.last : this.#ports.backlog.last)?.offset ?? 0,
-    )
+    const head = isInDoubt ? this.confirmed : this.head
+    const known = (isInDoubt ? head?.last : this.#ports.backlog.last)?.offset ?? 0
+    // A later base does not make the known offset restorable.
+    const bases = this.bases.filter(({ offset }) => offset <= known)
+    return Math.min(this.restorable, restorableFrom(head, bases), known)
   }
 
   /** Learns what other nodes have written. */
@@ -201,4 +201,9 @@ export class ChunkWriter {
     await objects.putJson(singleName('heads', this.lineage), head)
     this.#stored = head
   }
+}
+
+function restorableFrom(head: Head | undefined, bases: readonly BaseName[]): number {
+  const hasBase = bases.some(({ run }) => run === head?.run.id)
+  return Math.max((hasBase ? head?.last.offset : head?.run.restorable) ?? 0, bases.at(-1)?.offset ?? 0)
 }
