@@ -73,12 +73,10 @@ const tasksOf = (areIntegration: boolean): (() => Promise<void>)[] =>
   files.filter((file) => isIntegration(file) === areIntegration).map((file) => () => run(file))
 // For a few files, filling the cache costs more than it saves.
 const filling = files.length > 20 ? [() => fillCache(files, { cwd, env, signal: stop.signal })] : []
-// Many unit tests wait for elections and disks. An integration test may start a dozen processes after such a pause.
-await schedule([...filling, ...tasksOf(false)], {
-  jobs,
-  maxJobs: values.jobs === undefined ? 2 * jobs : jobs,
-})
-await schedule(tasksOf(true), { jobs, maxJobs: jobs })
+// Many tests wait for elections and disks. An integration test may start a dozen processes after such a pause, so only one joins.
+const mayAdd = values.jobs === undefined
+await schedule([...filling, ...tasksOf(false)], { jobs, maxJobs: mayAdd ? 2 * jobs : jobs })
+await schedule(tasksOf(true), { jobs, maxJobs: mayAdd ? jobs + 1 : jobs })
 if (failedFiles.length > 0)
   console.log(`\nFailed files:\n${failedFiles.map((file) => `  ${file}`).join('\n')}`)
 else rmSync(join(cwd, '.tap', 'fixtures'), { recursive: true, force: true })
