@@ -52,6 +52,8 @@ for (const [order, steps] of Object.entries({
       let archive: Any
       await until(async () => (archive = (await fork[name].status()).archive).offset >= end)
       reported.push({ source: { lineage: archive.lineage, until: archive.offset }, contents })
+      // Otherwise the copy may write before it has noticed, and then both leave.
+      if (index === 0 && name === 'original') await leaves(fork.copy)
     }
     await parted()
     if (order.includes('the copy writes')) for (const store of [fork.original, fork.copy]) await leaves(store)
