@@ -154,6 +154,32 @@ t.test('a copy with a short retention deletes nothing that the original needs', 
   t.strictSame(await restored({ lineage, until: offset }), before)
 })
 
+t.test('retention leaves a relative alone that has only just begun', async (t) => {
+  await using fork = await originalAndCopy(t)
+  const { original, copy, bucket, copyBucket, restored, skip, lineage, offset } = fork
+  const before = await contentsOf(original)
+  const put = copyBucket.put.bind(copyBucket)
+  const released = Promise.withResolvers<void>()
+  copyBucket.put = async (name, bytes) => {
+    if (!name.includes(`/${lineage}/`)) await released.promise
+    return put(name, bytes)
+  }
+  await write(copy, 'copy').then(() => archived(copy))
+  await fork.leaves(original)
+  await until(async () => (skip(1_000), ![lineage, undefined].includes(await lineageOf(copy))))
+  const list = bucket.list.bind(bucket)
+  let runs = 0
+  bucket.list = (folder, request) => (
+    (runs += Number(folder === `claims/${lineage}/`)),
+    list(folder, request)
+  )
+  // The second run begins only when the first has ended.
+  await until(() => (skip(600_000), runs >= 2))
+  released.resolve()
+  await archived(copy)
+  t.strictSame(await restored({ lineage: await lineageOf(copy), until: offset }), before)
+})
+
 t.test('a store that was rolled back leaves its lineage, whose lost writes stay restorable', async (t) => {
   const { open, restored, root, bucket } = archiving(t)
   const run = async (user: string) => {

@@ -1,8 +1,9 @@
 import { assertInvariant } from '@quorate/base'
-import { type Claim, segmentsOf } from '../format/documents.ts'
+import { type Claim, type Exit, segmentsOf } from '../format/documents.ts'
 import { type BaseName, exitName, folderOf, parseChunkName, parseSegmentName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { floorsOf, isBaseExpired, isChunkExpired } from '../planner.ts'
+import { exitsIn } from '../read/lineages.ts'
 import { type Demands, demandsOn, isCurrent } from './claims.ts'
 import type { Neighbours } from './family.ts'
 import type { WriterPorts } from './ports.ts'
@@ -65,19 +66,30 @@ export async function expireRelatives({ relatives, parents }: Neighbours, ports:
   for (const member of relatives.toReversed()) {
     const parent = left.get(member)
     const isNeeded = parent !== undefined && [...left.values()].includes(member)
-    if (!(await expireOther(member, isNeeded, ports)) || parent === undefined) continue
+    const exit =
+      parent === undefined ? undefined : (await exitsIn(ports.objects, parent)).get(parent)?.get(member)
+    if (!(await expireOther(member, { isNeeded, exit }, ports)) || parent === undefined) continue
     await ports.objects.delete(exitName(parent, member))
     left.delete(member)
   }
 }
 
-/** Deletes the lineage once no store has used it for its retention, unless it `isNeeded`. @returns whether it is gone */
-async function expireOther(lineage: string, isNeeded: boolean, ports: Ports): Promise<boolean> {
+/**
+ * Deletes the lineage once no store has used it for its retention, unless it `isNeeded`. The `exit` with which it began counts as a use,
+ * because a new lineage has no other object yet.
+ *
+ * @returns whether it is gone
+ */
+async function expireOther(
+  lineage: string,
+  { isNeeded, exit }: { readonly isNeeded: boolean; readonly exit: Exit | undefined },
+  ports: Ports,
+): Promise<boolean> {
   const { objects, clock } = ports
   const head = await objects.head(lineage)
   const bases = await objects.bases(lineage)
   // The store of that lineage may still run, as during a restore drill, so its own retention applies if that is longer.
-  const knownMs = Math.max(ports.retainMs, head?.retainMs ?? 0)
+  const knownMs = Math.max(ports.retainMs, head?.retainMs ?? exit?.retainMs ?? 0)
   const matters = (claim: Claim): boolean =>
     clock.wallTime() - claim.atMs >= knownMs ||
     (claim.retainMs > knownMs && !isCurrent(claim, clock.wallTime()))
@@ -85,7 +97,7 @@ async function expireOther(lineage: string, isNeeded: boolean, ports: Ports): Pr
   const retainMs = Math.max(knownMs, demands.retainMs)
   const newestMs = bases.reduce(
     (newest, { takenAtMs }) => Math.max(newest, takenAtMs),
-    Math.max(head?.last.timeMs ?? 0, demands.usedAtMs),
+    Math.max(head?.last.timeMs ?? 0, demands.usedAtMs, exit?.atMs ?? 0),
   )
   if (isNeeded || newestMs > clock.wallTime() - retainMs)
     return expire(lineage, { ...demands, retainMs }, ports).then(() => false)
