@@ -185,7 +185,8 @@ function errorOf({ status, headers }: Response, body: Uint8Array, secrets: Secre
   const code = redacted(textOf(root, 'Code') ?? `HTTP${status}`, secrets)
   const region = status < 400 ? headers.get('x-amz-bucket-region') : null
   const said = `${textOf(root, 'Message') ?? 'no message'}${region ? ` (the bucket is in ${region})` : ''}`
-  const isTransient = (status >= 500 && status !== 501) || status === 429 || transientCodes.has(code)
+  const isTransient =
+    (status >= 500 && status !== 501) || status === 408 || status === 429 || transientCodes.has(code)
   return new S3Error(code, `S3 responded with ${status} ${code}: ${redacted(said, secrets)}`, isTransient)
 }
 

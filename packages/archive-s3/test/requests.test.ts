@@ -36,6 +36,12 @@ async function scripted(t: Test, responses: Respond[], options: Partial<S3Option
   return { bucket: s3Bucket({ url, credentials, logger, ...options }), requests, logged }
 }
 
+t.test("a request is repeated after a proxy's timeout", async (t) => {
+  const { bucket, requests } = await scripted(t, [(response) => response.writeHead(408).end(), giving('')])
+  await bucket.put('chunks/a/1', Buffer.from('hello'))
+  t.equal(requests.length, 2)
+})
+
 t.test('a request is repeated after a transient failure, and each is logged', async (t) => {
   const responses = [
     failing(503, 'SlowDown'),

@@ -52,11 +52,9 @@ for (const [order, steps] of Object.entries({
       let archive: Any
       await until(async () => (archive = (await fork[name].status()).archive).offset >= end)
       reported.push({ source: { lineage: archive.lineage, until: archive.offset }, contents })
-      // Otherwise the copy may write before it has noticed, and then both leave.
-      if (index === 0 && name === 'original') await leaves(fork.copy)
     }
     await parted()
-    if (order.includes('the copy writes')) for (const store of [fork.original, fork.copy]) await leaves(store)
+    for (const store of [fork.original, fork.copy]) await leaves(store)
     for (const { source, contents } of reported) {
       const outcome = await restored(source).then(
         (found) => isDeepStrictEqual(found, contents),
@@ -70,9 +68,7 @@ for (const [order, steps] of Object.entries({
     }
     await t.rejects(restored(), { code: 'STORE_ARCHIVE_LINEAGES' })
     await t.rejects(restored({ until: offset + 1 }), { code: 'STORE_ARCHIVE_LINEAGES' })
-    if (order.includes('the copy writes'))
-      await t.rejects(restored({ lineage }), { code: 'STORE_ARCHIVE_LINEAGES' })
-    else t.equal(await lineageOf(fork.original), lineage, 'a copy that has written nothing leaves alone')
+    await t.rejects(restored({ lineage }), { code: 'STORE_ARCHIVE_LINEAGES' })
   })
 
 t.test('two logs that write the same offset in the same instant are told apart', async (t) => {
@@ -107,15 +103,16 @@ t.test('two logs that write the same offset in the same instant are told apart',
 
 t.test('a log that never leaves stays restorable across the chunks of one that has left', async (t) => {
   await using fork = await originalAndCopy(t)
-  const { original, copy, bucket, restored, lineage, offset } = fork
-  // Like a leader of 84fcca8f, the original reads neither heads nor exits.
+  const { original, copy, bucket, restored, skip, lineage, offset } = fork
+  // Like a leader of 84fcca8f, the original reads no heads, exits or chunks.
   const list = bucket.list.bind(bucket)
   const get = bucket.get.bind(bucket)
   bucket.get = async (name) => (name.startsWith('heads/') ? undefined : get(name))
-  bucket.list = (folder, request) => list(folder.replace('exits', 'none'), request)
+  bucket.list = (folder, request) => list(folder.replace(/exits|chunks/, 'none'), request)
   await write(copy, 'copy').then(() => archived(copy))
   await write(original, 'first').then(() => archived(original))
   await fork.leaves(copy)
+  skip(61_000)
   await write(original, 'second').then(() => archived(original))
   t.equal(await lineageOf(original), lineage)
   t.strictSame(await restored({ bucket: fork.copyBucket, lineage }), await contentsOf(original))
@@ -124,22 +121,69 @@ t.test('a log that never leaves stays restorable across the chunks of one that h
   })
 })
 
-t.test('the erasures of a copy do not concern the later points of the original', async (t) => {
+t.test(
+  'the lineage of an idle store does not give the rows of a log that has written and stopped',
+  async (t) => {
+    await using fork = await originalAndCopy(t)
+    const { original: writer, copy: idle, restored, lineage } = fork
+    await write(writer, 'writer').then(() => writer.close())
+    await fork.leaves(idle)
+    await t.rejects(restored({ lineage }), { code: 'STORE_ARCHIVE_LINEAGES' })
+    t.strictSame(await restored({ lineage: await lineageOf(idle) }), await contentsOf(idle))
+  },
+)
+
+t.test('a log leaves when another has left only a chunk at its offsets', async (t) => {
   await using fork = await originalAndCopy(t)
-  const { original, copy, restored, parted, lineage } = fork
+  const { original, copy, bucket, copyBucket, restored, skip, lineage } = fork
+  const put = copyBucket.put.bind(copyBucket)
+  copyBucket.put = async (name, bytes) => (name.startsWith('chunks/') ? put(name, bytes) : undefined)
+  const count = bucket.names('chunks/').length
+  await write(copy, 'copy').then(() => copy.close())
+  t.equal(bucket.names('chunks/').length, count + 1)
   await write(original, 'original').then(() => archived(original))
-  await parted()
+  skip(15_000)
+  await until(async () => ![lineage, undefined].includes(await lineageOf(original)))
+  await archived(original)
+  t.strictSame(await restored({ lineage: await lineageOf(original) }), await contentsOf(original))
+})
+
+t.test('the erasures of a copy do not concern the later points of the original', async (t) => {
+  await using fork = await originalAndCopy(t, {}, { isLate: true })
+  const { original, copy, restored, skip, lineage } = fork
   await copy.execute.forget(...forgetting('ann'))
   await archived(copy)
-  t.strictSame(await restored({ lineage }), await contentsOf(original))
+  skip(60_000)
+  await write(original, 'later').then(() => archived(original))
+  t.strictSame(
+    await restored({ lineage }),
+    await contentsOf(original),
+    'a copy that starts late leaves alone',
+  )
+})
+
+t.test('a restore names the lineage whose erasures it asks about', async (t) => {
+  const { open, restore, restored, options } = archiving(t)
+  await using original = await open()
+  await original.execute.note({ user: 'ann', text: 'hello' })
+  await archived(original)
+  const lineage = await lineageOf(original)
+  await using staging = await restore({}, options)
+  await staging.execute.forget(...forgetting('ann'))
+  await archived(staging)
+  const { message, details } = await restored({ lineage }).catch((error) => error)
+  t.match(message, await lineageOf(staging))
+  t.same(details.lineages, [await lineageOf(staging)])
+  t.strictSame(
+    await restored({ lineage, erasures: { undo: details.inOtherLineages } }),
+    await contentsOf(original),
+  )
 })
 
 t.test('a copy with a short retention deletes nothing that the original needs', async (t) => {
-  await using fork = await originalAndCopy(t, { retainDays: 0.5 })
-  const { original, copy, restored, parted, skip, bucket, lineage, offset } = fork
-  const before = await contentsOf(original)
-  await write(original, 'original').then(() => archived(original))
-  await parted()
+  await using fork = await originalAndCopy(t, { retainDays: 0.5 }, { isLate: true })
+  const { original, copy, restored, skip, bucket, lineage, offset } = fork
+  const before = await contentsOf(original, offset)
   // When a base of the copy expires, one of the original that is as old could replace the first.
   for (let round = 0; round < 2; round++) {
     await write(copy, `${round}`).then(() => archived(copy))
@@ -151,7 +195,7 @@ t.test('a copy with a short retention deletes nothing that the original needs', 
     await until(() => !bucket.objects.has(first!))
   }
   t.equal(bucket.names(`bases/${lineage}`).length, 2)
-  t.strictSame(await restored({ lineage, until: offset }), before)
+  t.strictSame((await restored({ lineage, until: offset })).events, before.events)
 })
 
 t.test('retention leaves a relative alone that has only just begun', async (t) => {

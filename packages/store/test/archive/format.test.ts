@@ -1,6 +1,11 @@
 import { join } from 'node:path'
 import t from 'tap'
-import { claimSchema, decodeChunk, encodeChunk, exitSchema } from '../../src/archive/format/documents.ts'
+import {
+  claimOrDoubtSchema,
+  decodeChunk,
+  encodeChunk,
+  exitSchema,
+} from '../../src/archive/format/documents.ts'
 import { unseal } from '../../src/archive/format/envelope.ts'
 import { describeArchive, directoryBucket, restoreStore } from '../../src/index.ts'
 import { linesOf, people } from '../support/people.ts'
@@ -48,11 +53,11 @@ t.test('a fork in layout 2 is restored', async (t) => {
     details: { offset: 3, lineages: { length: 3 } },
   })
   for (const [folder, schema] of [
-    ['claims/', claimSchema],
+    ['claims/', claimOrDoubtSchema],
     ['exits/', exitSchema],
-  ] as const) {
-    const [name] = await Array.fromAsync(bucket.list(folder))
-    const stored = JSON.parse(Buffer.from(unseal(name!, (await bucket.get(name!))!, undefined)).toString())
-    t.strictSame(schema.parse(stored), stored)
-  }
+  ] as const)
+    for await (const name of bucket.list(folder)) {
+      const stored = JSON.parse(Buffer.from(unseal(name, (await bucket.get(name))!, undefined)).toString())
+      t.strictSame(schema.parse(stored), stored)
+    }
 })

@@ -1,25 +1,27 @@
 import { randomBytes } from 'node:crypto'
+import { setTimeout } from 'node:timers/promises'
 import { until } from '@quorate/testkit'
 import t from 'tap'
 import { describeArchive, openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { lineageOf, write } from '../support/archive-copies.ts'
-import { archived, archiving, contentsOf, type MemoryBucket } from '../support/archiving.ts'
+import { archived, archiving, contentsOf, MemoryBucket } from '../support/archiving.ts'
 import { people } from '../support/people.ts'
 
 const dayMs = 86_400_000
 const problemsOf = async (store: Any) =>
   (await store.status()).problems.map(({ code, details }: Any) => `${code} ${details.lineage}`)
 
-/** Resolves when retention has looked at the chunks of `lineage`, or has deleted it. */
-function retentionRuns(bucket: MemoryBucket, lineage: string, count: number) {
+/** Resolves when retention has looked at `lineage`. */
+async function retentionRuns(bucket: MemoryBucket, lineage: string, count: number) {
   const list = bucket.list.bind(bucket)
   let runs = 0
   bucket.list = (folder, request) => {
-    runs += Number(folder === `chunks/${lineage}/` && !request?.after)
+    runs += Number(folder === `claims/${lineage}/`)
     return list(folder, request)
   }
-  return until(() => runs >= count)
+  await until(() => runs >= count)
+  await setTimeout(100)
 }
 
 t.test('a store without a key in an encrypted folder is a problem, and blocks no restore', async (t) => {
@@ -115,6 +117,31 @@ t.test('the lineage of an idle store stays while it runs, and for the retention 
   t.notOk(deleted.includes(base!))
   skip(2 * dayMs)
   await until(() => bucket.names().every((name) => !name.includes(lineage)))
+})
+
+t.test('a copy whose clock is a month ahead deletes nothing of a running store', async (t) => {
+  const { open, restore, bucket, options, clock, skip } = archiving(t)
+  await using store = await open()
+  await write(store, 'ann').then(() => archived(store))
+  const lineage = await lineageOf(store)
+  await write(store, 'bob').then(() => archived(store))
+  skip(dayMs)
+  await until(() => bucket.names('bases/').length === 2)
+  const bases = bucket.names('bases/')
+  const copyBucket = Object.assign(new MemoryBucket(), { objects: bucket.objects })
+  let retained = retentionRuns(copyBucket, lineage, 1)
+  const ahead = { ...clock, wallTime: () => clock.wallTime() + 30 * dayMs }
+  await using _ = await restore({}, { ...options, clock: ahead, archive: { bucket: copyBucket } })
+  const claim = () => bucket.objects.get(bucket.names(`claims/${lineage}/`)[0]!)
+  for (let hours = 0; hours < 8; hours += 2) {
+    await retained
+    const before = claim()
+    retained = retentionRuns(copyBucket, lineage, 1)
+    skip(7_200_000)
+    await until(() => claim() !== before)
+  }
+  await retained
+  t.same(bucket.names(`bases/${lineage}/`), bases)
 })
 
 t.test('a lineage stays for the retention after a restore, although its last write is older', async (t) => {

@@ -11,8 +11,11 @@ export const lineageOf = async (store: Any): Promise<string> => (await store.sta
 export const write = (store: Any, ...users: string[]) =>
   Promise.all(users.map((user) => store.execute.describe({ user, text: '' })))
 
-/** A store with one archived chunk, and a copy of its directory. Each has its own way to the same objects. */
-export async function originalAndCopy(t: Test, copyOptions: object = {}) {
+/**
+ * A store with one archived chunk, and a copy of its directory. Each has its own way to the same objects. If `isLate`, the original writes
+ * again before the copy opens.
+ */
+export async function originalAndCopy(t: Test, copyOptions: object = {}, { isLate = false } = {}) {
   const tools = archiving(t)
   const { open, root, bucket, options } = tools
   const original = await open()
@@ -21,6 +24,7 @@ export async function originalAndCopy(t: Test, copyOptions: object = {}) {
   await write(original, 'shared')
   const offset = await archived(original)
   cpSync(`${root}/store`, `${root}/copy`, { recursive: true })
+  if (isLate) await write(original, 'original').then(() => archived(original))
   const copyBucket = new MemoryBucket()
   copyBucket.objects = bucket.objects
   const archive: { bucket: Bucket } = { bucket: copyBucket, ...copyOptions }

@@ -140,10 +140,17 @@ function toRepeat(
     unknown === undefined
       ? `events up to offset ${point.offset} were erased afterwards, by ${offsets.size} of the later commands, at the offsets ${some}; set \`erasures\` to 'repeat', 'undo' or { undo: offsets }`
       : `no erasure at offset ${unknown} has erased events up to offset ${point.offset}; choose among [${some}]`
-  throw new StoreError('STORE_ARCHIVE_ERASURES', message, {
+  const ofHeirs = listed.filter((offset) => erasures.ofHeirs.has(offset))
+  const lineages = [...new Set(erasures.ofHeirs.values())]
+  const hint =
+    ofHeirs.length === 0
+      ? ''
+      : `. The erasures in \`details.inOtherLineages\` were made in ${lineages.join(' and ')}, which began from this lineage; undo them if that is a copy, such as staging`
+  throw new StoreError('STORE_ARCHIVE_ERASURES', message + hint, {
     offset: point.offset,
     count: offsets.size,
     erasures: listed,
+    ...(ofHeirs.length > 0 && { inOtherLineages: ofHeirs, lineages }),
   })
 }
 

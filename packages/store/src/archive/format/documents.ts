@@ -70,9 +70,16 @@ export function segmentsOf({ start, records, history }: Manifest): string[] {
 export const busySchema = z.object({ atMs: count, writer: count })
 
 /** Shows that a store with this retention was running in a lineage at `atMs`. */
-export const claimSchema = z.object({ atMs: count, retainMs: count })
+const claimSchema = z.object({ atMs: count, retainMs: count })
 
 export type Claim = z.output<typeof claimSchema>
+
+const doubtSchema = claimSchema.extend({ doubtedAtMs: count })
+
+/** A claim, and when another store first found it old. */
+export type Doubt = z.output<typeof doubtSchema>
+
+export const claimOrDoubtSchema = z.union([doubtSchema, claimSchema])
 
 const forkSchema = z.object({
   /** The last offset that both logs are known to share. */
@@ -84,10 +91,8 @@ const forkSchema = z.object({
   last: z.object({ offset: count, timeMs: count }),
   /** The chunks and bases that belong to it alone, beginning with its last chunk. */
   objects: z.array(z.string()),
-  /** The other log appeared while it was running, so this is not a rollback. */
+  /** The other log appeared while it was running, so this is not a rollback. The lineage has then named two logs, and the other must leave too. */
   wasRunning: z.boolean(),
-  /** It had written to the lineage since its start. Its id then names two logs, so the other must leave too. */
-  wasWriter: z.boolean(),
 })
 
 /** Where a log has parted from another in their lineage. */

@@ -44,6 +44,10 @@ export function claimName(lineage: string, retainMs: number): string {
   return folderOf('claims', lineage) + joined(retainMs)
 }
 
+export function doubtName(lineage: string, retainMs: number): string {
+  return `${claimName(lineage, retainMs)}-doubt`
+}
+
 export function exitName(lineage: string, child: string): string {
   return folderOf('exits', lineage) + child
 }

@@ -23,13 +23,14 @@ export async function lineageFor(
   const crossed = forksOf(lineage).filter((fork) => isAcross(fork, until))
   for (const fork of crossed)
     if (wanted === undefined ? hasWritten(fork, until) : isShared(fork, until)) throw forkError(lineage, fork)
-  const shared = crossed.find(({ wasWriter }) => wasWriter)
+  const shared = crossed.find(({ wasRunning }) => wasRunning)
   if (shared === undefined) return lineage
   const rest = without(lineage, crossed)
   const end = await endOf(objects, rest)
-  const writers = forksOf(lineage).filter(({ wasWriter }) => wasWriter)
-  const hasEnded = writers.length > 1 && writers.some(({ last }) => end.timeMs <= last.timeMs + clockSkewMs)
-  // A time means nothing in a lineage in which no log has stayed.
+  const hasEnded = forksOf(lineage).some(
+    ({ wasRunning, last }) => wasRunning && end.timeMs <= last.timeMs + clockSkewMs,
+  )
+  // A time means nothing in a lineage in which no log has stayed. The other one may have stopped before it could leave.
   if (end.offset <= shared.after || (hasEnded && until.offset === undefined)) throw forkError(lineage, shared)
   return rest
 }
@@ -80,8 +81,8 @@ function hasWritten(fork: Fork, { timeMs = Infinity }: Until): boolean {
 }
 
 /** Whether the log that has left had reached `until` under the name of this lineage too. */
-function isShared({ wasWriter, last }: Fork, { offset, timeMs = Infinity }: Until): boolean {
-  return wasWriter && (offset === undefined ? timeMs <= last.timeMs : offset <= last.offset)
+function isShared({ wasRunning, last }: Fork, { offset, timeMs = Infinity }: Until): boolean {
+  return wasRunning && (offset === undefined ? timeMs <= last.timeMs : offset <= last.offset)
 }
 
 function forkError({ id, exits }: StoredLineage, { after }: Pick<Fork, 'after'>, proof = ''): StoreError {

@@ -29,6 +29,8 @@ export interface ErasureReading {
 export class LaterErasures {
   /** The offsets of those erasures. */
   readonly offsets = new Set<number>()
+  /** By each of those that `lineage` itself does not have, the lineage that has made it. */
+  readonly ofHeirs = new Map<number, string>()
   /** By the offset of each event, the record of its mask, or undefined if it was removed. */
   readonly #events = new Map<number, Uint8Array | undefined>()
   /** By the offset of each masked event, the offset of the last erasure that has masked it. */
@@ -58,8 +60,12 @@ export class LaterErasures {
     point: number,
   ): Promise<LaterErasures> {
     const erasures = new LaterErasures(point, reading.undone)
-    for (const [member, shared] of await heirsOf(reading.objects, all, lineage, point))
-      erasures.#merge(await LaterErasures.#readOne(reading, without(member), shared))
+    for (const [member, shared] of await heirsOf(reading.objects, all, lineage, point)) {
+      const own = await LaterErasures.#readOne(reading, without(member), shared)
+      for (const offset of member.id === lineage.id ? [] : own.offsets.difference(erasures.offsets))
+        erasures.ofHeirs.set(offset, member.id)
+      erasures.#merge(own)
+    }
     return erasures
   }
 

@@ -24,14 +24,28 @@ export async function audit(objects: ArchiveObjects, base: BaseName, offset: num
   const segments = needed.size
   for await (const name of objects.list(folderOf('segments', base.lineage))) needed.delete(name)
   for (const name of needed) return { missing: `the object ${name}` }
-  const detector = new ForkDetector(base.offset)
-  let reached = base.offset
+  const { reached, chunks, rivals } = await auditChunks(objects, base.lineage, base.offset, offset)
+  if (rivals !== undefined) return { rivals }
+  return reached < offset
+    ? { missing: `the chunk after offset ${reached}` }
+    : { objects: { segments, chunks } }
+}
+
+/** Follows the names of the chunks from the offset `from` to `offset`, and compares those that overlap. */
+export async function auditChunks(
+  objects: ArchiveObjects,
+  lineage: string,
+  from: number,
+  offset: number,
+): Promise<{ readonly reached: number; readonly chunks: number; readonly rivals?: Rivals }> {
+  const detector = new ForkDetector(from)
+  let reached = from
   let chunks = 0
   let namesLeft = lookAheadNames
   let readsLeft = maxReads
   let last: ChunkName | undefined
   let unread: ChunkName[] = []
-  for await (const chunk of chunksFrom(objects, { id: base.lineage }, reached)) {
+  for await (const chunk of chunksFrom(objects, { id: lineage }, reached)) {
     if (chunk.fromOffset > offset && (namesLeft -= 1) === 0) break
     chunks += 1
     if (chunk.fromOffset <= reached) reached = chunk.offset
@@ -40,12 +54,10 @@ export async function audit(objects: ArchiveObjects, base: BaseName, offset: num
     if (overlaps && (readsLeft -= 1) >= 0)
       for (const each of [...unread.splice(0), chunk]) {
         const rivals = detector.add(each, await evidenceIn(objects, each.name))
-        if (rivals !== undefined) return { rivals }
+        if (rivals !== undefined) return { reached, chunks, rivals }
       }
     else unread = !overlaps && chunk.offset === last?.offset ? [...unread, chunk] : [chunk]
     last = chunk
   }
-  return reached < offset
-    ? { missing: `the chunk after offset ${reached}` }
-    : { objects: { segments, chunks } }
+  return { reached, chunks }
 }

@@ -19,8 +19,6 @@ export class ChunkWriter {
   rivals: readonly string[] | undefined
   /** The chunks that this node has written. */
   sentCount = 0
-  /** This node has begun the lineage or sent chunks to it, or its log has outlasted another that did. */
-  isWriter = false
   readonly #ports: WriterPorts
   /** The head that this node has last read or written. */
   #stored: Head | undefined
@@ -121,7 +119,6 @@ export class ChunkWriter {
     if (backlog.boundary === undefined) return
     const last = pointIn(backlog.boundary)
     const before = this.head
-    this.isWriter ||= before === undefined
     const { restorable } = this
     const sinceMs = Math.min(
       backlog.unsentSinceMs ?? last.timeMs,
@@ -189,7 +186,6 @@ export class ChunkWriter {
       this.head = { ...before, last, chunk, retainMs }
       this.confirmed = this.head
       this.sentCount += 1
-      this.isWriter = true
     }
     const base = this.bases.at(-1)?.name
     if (this.head !== undefined && base !== undefined && this.head.base !== base)

@@ -1,56 +1,62 @@
 /* What other stores need of a lineage. No stored id tells a copy from its original, so each running store says how long it retains. */
-import { sleep } from '@quorate/base'
-import { type Claim, claimSchema } from '../format/documents.ts'
-import { folderOf } from '../format/names.ts'
+import { type Claim, type Doubt, type Exit, claimOrDoubtSchema } from '../format/documents.ts'
+import { doubtName, folderOf } from '../format/names.ts'
 import { ifUnusable } from '../objects.ts'
 import { exitsIn } from '../read/lineages.ts'
 import type { WriterPorts } from './ports.ts'
 
-/** A store renews its claim at least hourly. After this many milliseconds without that, it counts as stopped. */
-const claimLastsMs = 3 * 3_600_000
-/** After a jump of the clocks, every claim looks old until its store has renewed it, which takes about a second. */
-const renewalSeconds = 10
-
-/** What the claims on a lineage and its exits demand. */
+/** What the claims on a lineage and its exits say. */
 export interface Demands {
-  /** The longest retention of a store that still needs the lineage, or 0. */
-  readonly retainMs: number
+  /** The claims of the stores that may still run. */
+  readonly running: readonly Claim[]
+  readonly exits: ReadonlyMap<string, Exit>
   /** When a store last ran in it, or began from it. */
   readonly usedAtMs: number
-  /** The objects of logs that have left it. */
-  readonly hidden: ReadonlySet<string>
 }
 
-export function isCurrent({ atMs }: Claim, nowMs: number): boolean {
-  return nowMs - atMs < claimLastsMs
+/** Milliseconds between two renewals of a claim. */
+export function renewalMs({ retainMs }: Pick<Claim, 'retainMs'>): number {
+  return Math.min(3_600_000, retainMs / 4)
 }
 
-/** @param matters - whether retention would delete less if this claim were new */
+export function isCurrent(claim: Claim, nowMs: number): boolean {
+  return nowMs - claim.atMs < 3 * renewalMs(claim)
+}
+
+/**
+ * Every claim looks old to a clock that is ahead. So an old claim first gets a *doubt*, and its store counts as stopped only when the
+ * doubt is old too, by the same clock.
+ */
 export async function demandsOn(
   lineage: string,
-  { objects, clock, signal }: Pick<WriterPorts, 'objects' | 'clock' | 'signal'>,
-  matters: (claim: Claim) => boolean,
+  { objects, clock }: Pick<WriterPorts, 'objects' | 'clock'>,
 ): Promise<Demands> {
   const claims: Claim[] = []
+  const doubts: Doubt[] = []
   for await (const name of objects.list(folderOf('claims', lineage))) {
     // A damaged claim counts as absent. A running store replaces it.
-    const read = (): Promise<Claim | undefined> =>
-      objects.findJson(name, claimSchema).catch(ifUnusable(() => undefined))
-    let claim = await read()
-    for (let left = renewalSeconds; left > 0 && claim !== undefined && matters(claim); left--)
-      claim = await sleep(clock, 1_000, signal).then(read)
-    if (claim !== undefined) claims.push(claim)
+    const found = await objects.findJson(name, claimOrDoubtSchema).catch(ifUnusable(() => undefined))
+    if (found === undefined) continue
+    if ('doubtedAtMs' in found) doubts.push(found)
+    else claims.push(found)
   }
-  const exits = [...((await exitsIn(objects, lineage)).get(lineage)?.values() ?? [])]
-  const nowMs = clock.wallTime()
-  const needing = [
-    ...claims.filter((claim) => isCurrent(claim, nowMs)),
-    // The points of a log before its fork stay in the lineage that it has left.
-    ...exits.filter(({ atMs, retainMs, fork }) => fork !== undefined && nowMs - atMs < retainMs),
-  ]
-  return {
-    retainMs: Math.max(0, ...needing.map(({ retainMs }) => retainMs)),
-    usedAtMs: [...claims, ...exits].reduce((newest, { atMs }) => Math.max(newest, atMs), 0),
-    hidden: new Set(exits.flatMap(({ fork }) => fork?.objects ?? [])),
+  const running: Claim[] = []
+  for (const claim of claims) {
+    const nowMs = clock.wallTime()
+    const doubt = doubts.find(({ atMs, retainMs }) => atMs === claim.atMs && retainMs === claim.retainMs)
+    const { doubtedAtMs = nowMs } = doubt ?? {}
+    if (doubt === undefined && !isCurrent(claim, nowMs))
+      await objects.putJson(doubtName(lineage, claim.retainMs), { ...claim, doubtedAtMs } satisfies Doubt)
+    if (isCurrent({ ...claim, atMs: doubtedAtMs }, nowMs)) running.push(claim)
   }
+  const exits = (await exitsIn(objects, lineage)).get(lineage) ?? new Map<string, Exit>()
+  const usedAtMs = [...claims, ...exits.values()].reduce((newest, { atMs }) => Math.max(newest, atMs), 0)
+  return { running, exits, usedAtMs }
+}
+
+/** The longest retention of a store that needs the lineage at `nowMs`, or 0. */
+export function longestRetention({ running, exits }: Demands, nowMs: number): number {
+  // The points of a log before its fork stay in the lineage that it has left.
+  const forks = [...exits.values()].filter(({ atMs, retainMs, fork }) => fork && nowMs - atMs < retainMs)
+  return Math.max(0, ...[...running, ...forks].map(({ retainMs }) => retainMs))
 }

@@ -44,15 +44,7 @@ export async function describeFork(
   const last = { offset: backlog.last.offset, timeMs: clock.wallTime() }
   assertInvariant(after <= last.offset, 'a log shares only batches that it has')
   const sinceMs = Math.min(ownSinceMs, shared.nextMs)
-  return {
-    after,
-    sinceMs,
-    ownSinceMs,
-    last,
-    objects: names,
-    wasRunning: own !== undefined,
-    wasWriter: writer.isWriter || names.length > 0,
-  }
+  return { after, sinceMs, ownSinceMs, last, objects: names, wasRunning: own !== undefined }
 }
 
 /**

@@ -1,15 +1,15 @@
 import { assertInvariant } from '@quorate/base'
-import { type Claim, type Exit, segmentsOf } from '../format/documents.ts'
+import { type Exit, segmentsOf } from '../format/documents.ts'
 import { type BaseName, exitName, folderOf, parseChunkName, parseSegmentName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { floorsOf, isBaseExpired, isChunkExpired } from '../planner.ts'
 import { exitsIn } from '../read/lineages.ts'
-import { type Demands, demandsOn, isCurrent } from './claims.ts'
+import { type Demands, demandsOn, longestRetention } from './claims.ts'
 import type { Neighbours } from './family.ts'
 import type { WriterPorts } from './ports.ts'
 import type { VerifiedSegments } from './verified-segments.ts'
 
-type Ports = Pick<WriterPorts, 'objects' | 'clock' | 'logger' | 'retainMs' | 'signal'> & {
+type Ports = Pick<WriterPorts, 'objects' | 'clock' | 'logger' | 'retainMs'> & {
   readonly verified: VerifiedSegments
 }
 
@@ -17,17 +17,17 @@ const parallelDeletions = 8
 
 /** Applies retention to the store's own lineage. A copy that shares it may retain for longer. */
 export async function expireOwn(lineage: string, ports: Ports): Promise<void> {
-  const { clock, retainMs } = ports
-  const matters = (claim: Claim): boolean => claim.retainMs > retainMs && !isCurrent(claim, clock.wallTime())
-  await expire(lineage, await demandsOn(lineage, ports, matters), ports)
+  const demands = await demandsOn(lineage, ports)
+  const nowMs = ports.clock.wallTime()
+  await expire(lineage, nowMs - Math.max(ports.retainMs, longestRetention(demands, nowMs)), demands, ports)
 }
 
-/** Deletes what no point of the longest retention needs. It can be interrupted anywhere, and several nodes may run it at once. */
-async function expire(lineage: string, { retainMs, hidden }: Demands, ports: Ports): Promise<void> {
-  const { objects, clock } = ports
+/** Deletes what no point after `cutoffMs` needs. It can be interrupted anywhere, and several nodes may run it at once. */
+async function expire(lineage: string, cutoffMs: number, { exits }: Demands, ports: Ports): Promise<void> {
+  const { objects } = ports
   const bases = await objects.bases(lineage)
-  const cutoffMs = clock.wallTime() - Math.max(retainMs, ports.retainMs)
   // The base of a log that has left cannot replace those of the log that has stayed.
+  const hidden = new Set([...exits.values()].flatMap(({ fork }) => fork?.objects ?? []))
   const floors = floorsOf(bases, cutoffMs).filter(({ name }) => !hidden.has(name))
   const floor = await firstIntact(floors, ports)
   if (floor === undefined) return
@@ -60,47 +60,53 @@ async function expire(lineage: string, { retainMs, hidden }: Demands, ports: Por
  * people's data.
  */
 export async function expireRelatives({ relatives, parents }: Neighbours, ports: Ports): Promise<void> {
+  const { objects, clock } = ports
+  const all = new Map<string, Demands>()
+  for (const member of relatives) all.set(member, await demandsOn(member, ports))
+  // This store's clock may be ahead, as in a test of a future date, so the clocks of the running relatives limit it.
+  const running = [...all.values()].flatMap((demands) => demands.running)
+  const nowMs = Math.min(clock.wallTime(), ...running.map(({ atMs }) => atMs))
   const left = new Map(parents)
   // Expire children before their parents. A lineage is known as a relative only through its parent, so it
   // would stay forever if the parent went first.
-  for (const member of relatives.toReversed()) {
+  for (const [member, demands] of [...all].toReversed()) {
     const parent = left.get(member)
     const isNeeded = parent !== undefined && [...left.values()].includes(member)
-    const exit =
-      parent === undefined ? undefined : (await exitsIn(ports.objects, parent)).get(parent)?.get(member)
-    if (!(await expireOther(member, { isNeeded, exit }, ports)) || parent === undefined) continue
-    await ports.objects.delete(exitName(parent, member))
+    const exit = parent === undefined ? undefined : (await exitsIn(objects, parent)).get(parent)?.get(member)
+    if (!(await expireOther(member, { nowMs, demands, isNeeded, exit }, ports)) || parent === undefined)
+      continue
+    await objects.delete(exitName(parent, member))
     left.delete(member)
   }
 }
 
-/**
- * Deletes the lineage once no store has used it for its retention, unless it `isNeeded`. The `exit` with which it began counts as a use,
- * because a new lineage has no other object yet.
- *
- * @returns whether it is gone
- */
+/** What decides whether a relative has expired. */
+interface Relative {
+  readonly nowMs: number
+  readonly demands: Demands
+  /** A lineage that has begun from it still exists. */
+  readonly isNeeded: boolean
+  /** The exit with which it began. It counts as a use, because a new lineage has no other object yet. */
+  readonly exit: Exit | undefined
+}
+
+/** Deletes the lineage once no store has used it for its retention. @returns whether it is gone */
 async function expireOther(
   lineage: string,
-  { isNeeded, exit }: { readonly isNeeded: boolean; readonly exit: Exit | undefined },
+  { nowMs, demands, isNeeded, exit }: Relative,
   ports: Ports,
 ): Promise<boolean> {
-  const { objects, clock } = ports
+  const { objects } = ports
   const head = await objects.head(lineage)
   const bases = await objects.bases(lineage)
   // The store of that lineage may still run, as during a restore drill, so its own retention applies if that is longer.
-  const knownMs = Math.max(ports.retainMs, head?.retainMs ?? exit?.retainMs ?? 0)
-  const matters = (claim: Claim): boolean =>
-    clock.wallTime() - claim.atMs >= knownMs ||
-    (claim.retainMs > knownMs && !isCurrent(claim, clock.wallTime()))
-  const demands = await demandsOn(lineage, ports, matters)
-  const retainMs = Math.max(knownMs, demands.retainMs)
+  const retainMs = Math.max(ports.retainMs, (head ?? exit)?.retainMs ?? 0, longestRetention(demands, nowMs))
   const newestMs = bases.reduce(
     (newest, { takenAtMs }) => Math.max(newest, takenAtMs),
     Math.max(head?.last.timeMs ?? 0, demands.usedAtMs, exit?.atMs ?? 0),
   )
-  if (isNeeded || newestMs > clock.wallTime() - retainMs)
-    return expire(lineage, { ...demands, retainMs }, ports).then(() => false)
+  if (isNeeded || newestMs > nowMs - retainMs)
+    return expire(lineage, nowMs - retainMs, demands, ports).then(() => false)
   // Delete the bases last. After an interruption, only a base shows that the lineage is a relative.
   for (const kind of ['chunks', 'segments', 'busy', 'claims', 'exits', 'heads', 'bases'] as const)
     await deleteAll(objects.list(folderOf(kind, lineage)), ports)

@@ -5,10 +5,10 @@ import { claimName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { erasureDeadlineMs, retentionIntervalMs, whyBaseIsDue } from '../planner.ts'
 import { exitsIn } from '../read/lineages.ts'
-import { audit } from './audit.ts'
+import { type Audit, audit, auditChunks } from './audit.ts'
 import { BaseWriter, erasedSince } from './base-writer.ts'
 import type { ChunkWriter } from './chunk-writer.ts'
-import { isCurrent } from './claims.ts'
+import { isCurrent, renewalMs } from './claims.ts'
 import { Family, type Neighbours } from './family.ts'
 import type { WriterPorts } from './ports.ts'
 import { expireOwn, expireRelatives } from './retention.ts'
@@ -35,7 +35,9 @@ export class Upkeep {
   #expiredAtMs = -Infinity
   /** The segments of the newest base, and what `sentCount` would have been at its point. */
   #replay = { segments: 0, sentBefore: 0 }
-  #audited = { atMs: -Infinity, wholeAtMs: -Infinity, offset: 0, left: 0 }
+  #audited = { atMs: -Infinity, wholeAtMs: -Infinity }
+  /** The offset of the head at each of the last audits, oldest first. */
+  #auditedOffsets: readonly number[]
   #verifiedSinceMs: number
   /** By the name of each base but the oldest: see `Manifest.erasedAtMs`. */
   #erasedAtMs = new Map<string, number | undefined>()
@@ -46,6 +48,7 @@ export class Upkeep {
     this.#lineage = lineage
     this.#verified = new VerifiedSegments(ports)
     this.#verifiedSinceMs = ports.clock.now()
+    this.#auditedOffsets = [chunks.head?.last.offset ?? 0]
     this.#writer = new BaseWriter(ports, chunks, this.#verified)
     this.#family = new Family(ports.objects, lineage)
     this.#inherited = { atMs: ports.clock.wallTime(), retainMs: chunks.head?.retainMs ?? 0 }
@@ -55,7 +58,7 @@ export class Upkeep {
     const strangers = Array.from(this.#strangers, ([lineage, error]): Trouble => {
       const why =
         error === undefined ? 'of an unrelated store' : `that this store cannot read (${error.message})`
-      const message = `the folder of the archive has the lineage ${lineage} ${why}, which this store never expires; give each store a folder of its own, or delete that lineage`
+      const message = `the folder of the archive has the lineage ${lineage} ${why}, which this store never expires; if this store has started on an empty disk by mistake, restore that lineage; otherwise give each store a folder of its own, or delete the lineage that is no longer needed`
       return { code: 'STORE_ARCHIVE_UNRELATED', message, details: { lineage } }
     })
     return [this.#overrun, ...strangers]
@@ -88,14 +91,14 @@ export class Upkeep {
   async claimIfDue(): Promise<void> {
     const { objects, clock, retainMs } = this.#ports
     const atMs = clock.wallTime()
-    if (Math.abs(atMs - this.#claimedAtMs) < Math.min(3_600_000, retainMs / 4)) return
+    if (Math.abs(atMs - this.#claimedAtMs) < renewalMs({ retainMs })) return
     await objects.putJson(claimName(this.#chunks.lineage, retainMs), { atMs, retainMs } satisfies Claim)
     this.#claimedAtMs = atMs
   }
 
   /**
-   * Checks that the newest base exists and that no other log has left the lineage, often while the store writes. Its segments and chunks are checked
-   * only as often as retention runs.
+   * Checks that the newest base exists and that no other log has written the same offsets or left the lineage, often while the store
+   * writes. All segments and chunks are checked only as often as retention runs.
    */
   async auditIfDue(): Promise<void> {
     const { objects, clock } = this.#ports
@@ -104,22 +107,25 @@ export class Upkeep {
     const audited = this.#audited
     const { run, last: { offset = 0 } = {} } = chunks.head ?? {}
     const isWhole = nowMs - audited.wholeAtMs >= retentionIntervalMs(this.#ports)
-    const isDue =
-      isWhole || (nowMs - audited.atMs >= auditIntervalMs && (offset !== audited.offset || audited.left > 0))
+    const from = Math.min(...this.#auditedOffsets)
+    const isDue = isWhole || (nowMs - audited.atMs >= auditIntervalMs && offset !== from)
     if (!isDue || !chunks.hasBase) return
     await chunks.refreshBases()
     const { sentCount } = chunks
     const newest = chunks.bases.findLast((base) => base.run === run!.id || base.offset > offset)
+    // A log whose head was replaced before this one read it shows only in its chunk.
     const {
       missing,
       rivals,
       objects: read,
-    } = isWhole && newest !== undefined ? await audit(objects, newest, offset) : {}
+    }: Audit = isWhole && newest !== undefined
+      ? await audit(objects, newest, offset)
+      : await auditChunks(objects, chunks.lineage, Math.max(from, newest?.offset ?? 0), offset)
     if (read !== undefined) this.#replay = { segments: read.segments, sentBefore: sentCount - read.chunks }
     chunks.rivals ??= rivals?.map(({ name }) => name)
     await this.#readExits()
-    const left = offset === audited.offset ? audited.left - 1 : auditsAfterWrite
-    this.#audited = { atMs: nowMs, wholeAtMs: isWhole ? nowMs : audited.wholeAtMs, offset, left }
+    this.#audited = { atMs: nowMs, wholeAtMs: isWhole ? nowMs : audited.wholeAtMs }
+    this.#auditedOffsets = [...this.#auditedOffsets.slice(-auditsAfterWrite), offset]
     if (missing === undefined) return
     chunks.distrustBases(missing)
     this.#verified.forget()
@@ -131,6 +137,8 @@ export class Upkeep {
     const nowMs = clock.now()
     if (nowMs - this.#surveyedAtMs >= surveyIntervalMs) await this.#survey()
     if (nowMs - this.#expiredAtMs < retentionIntervalMs(this.#ports) || !chunks.hasBase) return
+    // A log that is about to leave must not treat the lineage as its own.
+    if (chunks.confirmed === undefined || chunks.rivals !== undefined) return
     if (nowMs - this.#verifiedSinceMs > retainMs / 2) {
       this.#verified.forget()
       this.#verifiedSinceMs = nowMs
@@ -147,11 +155,8 @@ export class Upkeep {
   async #readExits(): Promise<void> {
     const chunks = this.#chunks
     const exits = await exitsIn(this.#ports.objects, chunks.lineage)
-    for (const { fork } of exits.get(chunks.lineage)?.values() ?? []) {
-      if (fork?.wasWriter !== true) continue
-      chunks.isWriter = true
-      chunks.rivals ??= fork.objects.slice(0, 1)
-    }
+    for (const { fork } of exits.get(chunks.lineage)?.values() ?? [])
+      if (fork?.wasRunning === true) chunks.rivals ??= fork.objects.slice(0, 1)
   }
 
   async #survey(): Promise<Neighbours> {
