@@ -1,4 +1,5 @@
 import { cpSync, rmSync } from 'node:fs'
+import { setTimeout } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -132,6 +133,25 @@ t.test(
     t.strictSame(await restored({ lineage: await lineageOf(idle) }), await contentsOf(idle))
   },
 )
+
+t.test('a log that has restarted and is idle leaves within a minute of the other', async (t) => {
+  await using fork = await originalAndCopy(t)
+  const { original, copy, bucket, copyBucket, open, skip, lineage } = fork
+  const hasLeft = async (store: Any) => ![lineage, undefined].includes(await lineageOf(store))
+  copyBucket.isAway = true
+  await write(original, 'original').then(() => original.close())
+  const list = bucket.list.bind(bucket)
+  let hasLooked = false
+  bucket.list = (folder, request) => ((hasLooked ||= folder.startsWith('claims/')), list(folder, request))
+  await using restarted = await open()
+  await until(() => hasLooked)
+  await setTimeout(200)
+  copyBucket.isAway = false
+  skip(10_000)
+  await until(() => hasLeft(copy))
+  skip(45_000)
+  await t.resolves(until(() => hasLeft(restarted), { timeoutMs: 20_000 }))
+})
 
 t.test('a log leaves when another has left only a chunk at its offsets', async (t) => {
   await using fork = await originalAndCopy(t)

@@ -135,7 +135,11 @@ export class Upkeep {
     const { clock, retainMs } = this.#ports
     const chunks = this.#chunks
     const nowMs = clock.now()
-    if (nowMs - this.#surveyedAtMs >= surveyIntervalMs) await this.#survey()
+    if (nowMs - this.#surveyedAtMs >= surveyIntervalMs) {
+      // An idle store runs no audits, but must leave too.
+      await this.#readExits()
+      await this.#survey()
+    }
     if (nowMs - this.#expiredAtMs < retentionIntervalMs(this.#ports) || !chunks.hasBase) return
     // A log that is about to leave must not treat the lineage as its own.
     if (chunks.confirmed === undefined || chunks.rivals !== undefined) return
