@@ -21,7 +21,7 @@ import { net } from './net/command.ts'
 import { partitions } from './partitions/command.ts'
 import { quorum } from './quorum/command.ts'
 import { main } from './runner/run.ts'
-import { service } from './service/command.ts'
+import { service, serviceMailOutage } from './service/command.ts'
 import { store } from './store/command.ts'
 import { tables, tablesLarge } from './tables/command.ts'
 import { upgrade } from './upgrade/command.ts'
@@ -32,6 +32,7 @@ await main('pnpm torture', [
   quorum,
   store,
   service,
+  serviceMailOutage,
   deadlines,
   consumerUpgrade,
   coordination,

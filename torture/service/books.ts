@@ -27,6 +27,18 @@ export async function booksOf(store: Service, view: Sales): Promise<Books> {
   }
 }
 
+/** The most milliseconds by which a reminder has missed its deadline, apart from that of the event at the offset `except`. */
+export async function longestDelayMs(store: Service, except: number): Promise<number> {
+  const deadlines = new Map<number, number>()
+  let longestMs = 0
+  for await (const event of store.events({ types: ['Ordered', 'Reminded'] })) {
+    if (event.type === 'Ordered') deadlines.set(event.offset, remindAt(event))
+    else if (event.data.of !== except)
+      longestMs = Math.max(longestMs, event.timeMs - deadlines.get(event.data.of)!)
+  }
+  return longestMs
+}
+
 async function* consumerFaults(store: Service): AsyncGenerator<string, void, undefined> {
   const [deadlines, unsettled] = [new Map<number, number>(), {} as Record<string, string[]>]
   let turnover = 0

@@ -14,7 +14,14 @@ import { serviceOf } from './definition.ts'
 import { loseSite, takeBucketAway } from './disasters.ts'
 import { faults } from './faults.ts'
 import { Machine } from './machine.ts'
+import { ordersPerSecond, takeMailAway } from './mail-outage.ts'
 import { Monitor } from './monitor.ts'
+import { Providers } from './providers.ts'
+
+interface ServiceOptions extends Omit<CampaignOptions, 'nodes'>, Context {
+  /** The only fault is an outage of the services that the handlers call. @default false */
+  readonly hasMailOutage?: boolean
+}
 
 /** Runs a shop that uses every feature of the store on three processes, and applies one fault after another. */
 export async function runService({
@@ -23,7 +30,8 @@ export async function runService({
   seed,
   directory,
   report,
-}: Omit<CampaignOptions, 'nodes'> & Context): Promise<Outcome> {
+  hasMailOutage = false,
+}: ServiceOptions): Promise<Outcome> {
   const [startMs, random, isQuorum] = [performance.now(), seededRandom(seed), log === 'quorum']
   const tell = (what: string): void =>
     report(`${Math.round((performance.now() - startMs) / 1_000)} s: ${what}`)
@@ -38,18 +46,14 @@ export async function runService({
   await using s3 = await startSeaweedFs(directory)
   await using proxy = await startProxy({ host: '127.0.0.1', port: s3.port })
   const bucket = { url: s3.url.replace(`:${s3.port}`, `:${proxy.port}`), credentials: s3.credentials }
-  const site = { directory, hosts: {}, bucket, database: server?.connection }
+  await using providers = new Providers()
+  const url = hasMailOutage ? await providers.listen() : undefined
+  const site = { directory, hosts: {}, bucket, database: server?.connection, providers: url }
   const machines = [1, 2, 3].map((id) => new Machine(id, site))
   const monitor = new Monitor(machines, violate)
   const customers = new Customers(machines, seededRandom(random.seed()), violate)
   const counts = Object.fromEntries(Object.keys(faults).map((name) => [name, 0]))
-  let lostMs = NaN
-  try {
-    for (const machine of machines) await machine.move()
-    await Promise.all(machines.map((machine) => machine.start()))
-    await monitor.healthy()
-    void monitor.run()
-    await customers.start(directory)
+  const injectFaults = async (): Promise<void> => {
     for (let due: string[] = []; performance.now() - startMs < minutes * 60_000;) {
       await delay(random.between(1_000, 6_000))
       if (due.length === 0) due = Object.keys(faults)
@@ -65,13 +69,26 @@ export async function runService({
     }
     tell('the bucket is away')
     await takeBucketAway(proxy, monitor)
+  }
+  let outage: Record<string, number> = {}
+  let lostMs = NaN
+  try {
+    for (const machine of machines) await machine.move()
+    await Promise.all(machines.map((machine) => machine.start()))
+    await monitor.healthy()
+    void monitor.run()
+    await customers.start(directory, hasMailOutage ? ordersPerSecond : undefined)
+    if (hasMailOutage) {
+      tell('the mail service is away')
+      outage = await takeMailAway({ machines, monitor, customers, providers, violate }, minutes)
+    } else await injectFaults()
     await customers.stop()
     await monitor.healthy()
     for (const { id, process } of machines)
       for (const difference of [...customers.differences(await process.call('books'))].slice(0, 5))
         violate(`on node ${id}, ${difference}`)
     await checkBackup(customers, machines[0]!.version, violate)
-    lostMs = await loseSite(machines, site, violate)
+    if (!hasMailOutage) lostMs = await loseSite(machines, site, violate)
   } catch (error) {
     violate(String(error))
   } finally {
@@ -81,12 +98,12 @@ export async function runService({
   for (const { id, process } of machines)
     for (const failure of process.failures) violate(`node ${id}: ${failure}`)
   const figures = {
-    ...counts,
+    ...(hasMailOutage ? outage : counts),
     ...customers.counts,
     'purges and sheddings seen': monitor.copies,
     'longest pause of writes (ms)': customers.longestPauseMs,
     'longest recovery (ms)': monitor.longestRecoveryMs,
-    'writes lost with the site (ms)': lostMs,
+    ...(!hasMailOutage && { 'writes lost with the site (ms)': lostMs }),
   }
   return { figures, violations }
 }

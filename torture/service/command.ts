@@ -1,6 +1,6 @@
 import { clusterFlags } from '../campaign/options.ts'
 import { defineCampaign } from '../runner/campaign.ts'
-import { choice, ignored, positive } from '../runner/flags.ts'
+import { choice, ignored, integer, positive } from '../runner/flags.ts'
 import { runService } from './campaign.ts'
 
 export const service = defineCampaign({
@@ -14,4 +14,13 @@ Needs SeaweedFS. Fails if writes stop for more than 10 s, a problem is false or 
     log: choice(['quorum', 'postgresql'], 'what keeps the log'),
   },
   run: runService,
+})
+
+export const serviceMailOutage = defineCampaign({
+  name: 'service --mail-outage',
+  help: `Runs the shop under eight orders a second, while its mail service is away and one call for a deadline hangs.
+Needs SeaweedFS. Fails if more than 10 events are parked, another mail is not sent, another deadline is 5 s late, or a
+problem is false or missing.`,
+  flags: { ...service.flags, minutes: integer(5, 'how long the mail service is away', { least: 2 }) },
+  run: (options) => runService({ ...options, hasMailOutage: true }),
 })

@@ -45,12 +45,18 @@ export class Customers {
     this.#violate = violate
   }
 
-  async start(directory: string): Promise<void> {
+  /** @param ordersPerSecond - a fixed rate. By default, each order follows 100 ms after the response to the last. */
+  async start(directory: string, ordersPerSecond?: number): Promise<void> {
     for (const product of products)
       await this.#call((node) => node.call('restock', { key: product, product, quantity: 1e9 }))
     this.#writtenMs = performance.now()
+    const startMs = this.#writtenMs
+    const untilOrderMs = (): number =>
+      ordersPerSecond === undefined
+        ? 100
+        : Math.max(0, startMs + (1_000 * this.counts.orders) / ordersPerSecond - performance.now())
     this.#loops = [
-      this.#repeat('orders', 100, (number) => this.#order(number)),
+      this.#repeat('orders', untilOrderMs, (number) => this.#order(number)),
       this.#repeat('carts', 100, (number) => this.#saveCart(number)),
       this.#repeat('reviews', 250, (number) => {
         const review = { key: `review-${number}`, customer: `${number >> 4}`, text: 'good' }
@@ -121,12 +127,14 @@ export class Customers {
   /** @param step - gets the number of its successes, and returns false if it had nothing to do */
   async #repeat(
     name: keyof Customers['counts'],
-    pauseMs: number,
+    pauseMs: number | (() => number),
     step: (number: number) => Promise<unknown>,
   ): Promise<void> {
     const { signal } = this.#stopped
     try {
-      while (await delay(pauseMs, true, { signal }).catch(() => false))
+      while (
+        await delay(typeof pauseMs === 'number' ? pauseMs : pauseMs(), true, { signal }).catch(() => false)
+      )
         if ((await step(this.counts[name])) !== false) {
           this.counts[name] += 1
           if (name !== 'backups' && name !== 'purges') this.#noteWrite()

@@ -13,6 +13,7 @@ export interface Site {
   readonly hosts: Record<string, string>
   readonly bucket: ServiceTask['bucket']
   readonly database: PostgresqlServer['connection'] | undefined
+  readonly providers: ServiceTask['providers']
 }
 
 /** A process, its directory, and the proxy through which the others reach it, or through which it reaches PostgreSQL. */
@@ -60,7 +61,8 @@ export class Machine {
   /** Kills the process if it runs, and starts another. */
   async start(): Promise<void> {
     const { id, version, path, process } = this
-    await process.restart({ id, version, path, bucket: this.#site.bucket, ...this.#place })
+    const { bucket, providers } = this.#site
+    await process.restart({ id, version, path, bucket, providers, ...this.#place })
     await eventually('the readers run', () => process.call('start').then(() => true))
   }
 

@@ -9,12 +9,12 @@ import { readTask, reportFailure, serve } from '@quorate/testkit'
 import type { Transport } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { Pool } from 'pg'
-import { booksOf } from './books.ts'
+import { booksOf, longestDelayMs } from './books.ts'
 import { remindAt, serviceOf } from './definition.ts'
 import { peers, type ServiceTask } from './task.ts'
 
 const read = (file: string): unknown => JSON.parse(readFileSync(file, 'utf8'))
-const { id, version, path, listen, hosts, bucket, database } = readTask() as ServiceTask
+const { id, version, path, listen, hosts, bucket, database, providers } = readTask() as ServiceTask
 
 const sockets = tcp()
 const transport: Transport = {
@@ -35,6 +35,12 @@ const store = await openStore(serviceOf(version), {
 })
 void store.failed.then(reportFailure)
 
+async function callProvider(route: string, signal: AbortSignal | null = null): Promise<void> {
+  const response = await fetch(`${providers}/${route}`, { method: 'POST', signal })
+  await response.arrayBuffer()
+  if (!response.ok) throw new Error(`the provider responded with ${response.status}`)
+}
+
 /** These wait for a leader, which a process that starts first does not have. */
 async function startReaders() {
   const view = await store.project(sales)
@@ -49,10 +55,19 @@ async function startReaders() {
       },
       { key: ({ data }) => data.product },
     ),
-    await store.consume('reminders', orders, ({ offset }, { execute }) => execute.remind({ of: offset }), {
-      dueAt: remindAt,
-      concurrency: 8,
-    }),
+    await store.consume(
+      'reminders',
+      orders,
+      async ({ offset }, { execute }) => {
+        // It ignores its signal, as a request without a timeout does.
+        if (providers !== undefined) await callProvider(`reminders/${offset}`)
+        await execute.remind({ of: offset })
+      },
+      {
+        dueAt: remindAt,
+        concurrency: 8,
+      },
+    ),
     await store.consume(
       'turnover',
       orders,
@@ -61,6 +76,15 @@ async function startReaders() {
       { batch: 50 },
     ),
   ]
+  if (providers !== undefined)
+    consumers.push(
+      await store.consume(
+        'mails',
+        orders,
+        ({ data }, { signal }) => callProvider(`mails/${data.order}`, signal),
+        { key: ({ data }) => data.order, onFailure: 'park' },
+      ),
+    )
   for (const { failed } of [view, ...consumers]) void failed.then(reportFailure)
   return { view }
 }
@@ -88,6 +112,8 @@ const operations = {
   join: () => store.members.join(),
   status: () => store.status(),
   consumers: () => store.consumers.list(),
+  replay: (name: string) => store.consumers.replay(name),
+  longestDelayMs: (except: number) => longestDelayMs(store, except),
   barrier: () => store.barrier(),
   /** Fails unless the consumers handle every event up to `offset` within a second. */
   async hasConsumed(offset: number) {

@@ -14,6 +14,8 @@ export interface ServiceTask {
   readonly bucket: Pick<S3Options, 'url' | 'credentials'>
   /** @default the three processes form a quorum */
   readonly database?: PoolConfig
+  /** The URL of the `Providers`. @default no handler calls an outside service */
+  readonly providers?: string | undefined
 }
 
 /** The name of each voter. */
