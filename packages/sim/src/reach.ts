@@ -142,6 +142,12 @@ const storeReachNames = [
   'deadlinesMet',
   'eventsParked',
   'consumersManaged',
+  'returnsOnAbort',
+  'callsHung',
+  'handlerDeaths',
+  'handlerOutages',
+  'pausesByFailure',
+  'parkedLimitsReached',
 ] as const
 
 /** What happens only where instances of a service run on the nodes. */

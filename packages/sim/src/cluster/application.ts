@@ -96,6 +96,8 @@ export interface Host {
     /** It has a lasting fault, or a leader that has one is out of its reach. */
     readonly isImpaired: boolean
     restart(): void
+    kill(): void
+    start(): Promise<void>
   }
   readonly clock: Clock
   /** Whether it is still the current process of its node. The actions of a dead one have no effect. */
@@ -130,6 +132,8 @@ export interface Service {
   status?(): Promise<StoreStatus> | undefined
   /** Whether the application itself gives cause for the problem `code`, as mixed versions do. */
   explains?(code: string): boolean
+  /** The problems that committed rows make every node list until an operator acts, as for a consumer that a failure has paused. */
+  lastingProblems?(): readonly string[]
   /** Shuts down gracefully, while its node still runs. */
   leave?(): Promise<void>
 }

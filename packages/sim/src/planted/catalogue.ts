@@ -7,6 +7,7 @@ import { entityBugs } from './bugs/entities.ts'
 import { erasureBugs } from './bugs/erasure.ts'
 import { eventBugs } from './bugs/events.ts'
 import { fleetBugs } from './bugs/fleets.ts'
+import { handlerBugs } from './bugs/handlers.ts'
 import { liarBugs } from './bugs/liars.ts'
 import { progressBugs } from './bugs/progress.ts'
 import { proposalBugs } from './bugs/proposals.ts'
@@ -36,6 +37,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...eventBugs,
   ...erasureBugs,
   ...entityBugs,
+  ...handlerBugs,
   ...archiveBugs,
   ...copyBugs,
   ...progressBugs,

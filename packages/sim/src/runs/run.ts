@@ -2,16 +2,18 @@ import { brokers } from '../brokers/brokers.ts'
 import type { NetworkPartitionName } from '../brokers/network-partitions.ts'
 import { parted } from '../brokers/parted.ts'
 import { swarmOfBrokers, swarmOfParted, swarmOfPowerCuts, swarmOfRecords } from '../brokers/swarm.ts'
-import type { Reach } from '../reach.ts'
+import { addReach, type Reach } from '../reach.ts'
 import { instances } from '../coordination/instances.ts'
 import { runFleet } from '../fleet/scenario.ts'
+import { handlers } from '../handlers/scenario.ts'
 import { powerCuts } from '../records/power-cuts.ts'
 import { records, undisturbedRecords } from '../records/records.ts'
 import { linkChoices, withLimitedLinks } from '../scenario/limited-links.ts'
 import { swarm, swarmOfLiar } from '../scenario/swarm.ts'
 import { registers } from '../registers/registers.ts'
 import { swarmOfInstances } from '../coordination/swarm.ts'
-import { runScenario, type ScenarioOptions } from '../scenario/scenario.ts'
+import { runScenario, type ScenarioOptions, type ScenarioReport } from '../scenario/scenario.ts'
+import { hasHandlerFaults } from '../store/handler-faults.ts'
 import { stores, swarmOfStores } from '../store/stores.ts'
 import { transactions } from '../transactions/transaction-plane.ts'
 import { runOnSharedLog } from '../shared-log/scenario.ts'
@@ -21,11 +23,29 @@ const runOf = (name: NetworkPartitionName, open?: Parameters<typeof parted>[1]):
   configure: swarmOfParted,
 })
 
+const storeSwarm = { application: stores, configure: withLimitedLinks(swarmOfStores, linkChoices.stores) }
+
+/** A seed with faults of handlers first runs a cluster that has no others. Only there do the bounds of those faults hold. */
+async function runStores(seed: number, print?: (line: string) => void): Promise<ScenarioReport> {
+  const printing = print && { print }
+  const first = hasHandlerFaults(seed) ? await runScenario(seed, { ...handlers, ...printing }) : undefined
+  const report = await runScenario(seed, { ...storeSwarm, ...printing })
+  if (first === undefined) return report
+  addReach(report.reach, first.reach)
+  return {
+    ...report,
+    virtualMs: first.virtualMs + report.virtualMs,
+    events: first.events + report.events,
+    traceHash: `${first.traceHash}+${report.traceHash}`,
+  }
+}
+
 /** What can run on the nodes, by name; controllers and brokers also by the partition that the run is about. */
 export const applications = {
   registers: { application: registers, configure: withLimitedLinks(swarm, linkChoices.registers) },
   liar: { application: registers, configure: swarmOfLiar },
-  stores: { application: stores, configure: withLimitedLinks(swarmOfStores, linkChoices.stores) },
+  stores: { instead: runStores },
+  handlers,
   'shared-log': { instead: runOnSharedLog },
   instances: { application: instances, configure: swarmOfInstances },
   fleet: { instead: runFleet },

@@ -32,16 +32,21 @@ export async function checkSignals({ cluster, electionTimeoutMs }: FaultContext)
   // The bound of an outage starts when the voter goes away, and again with each epoch, even if the same node leads it.
   const epoch = cluster.leader?.status?.epoch
   const wereAway = awayVoters(cluster)
+  const wereLasting = lastingProblems(cluster)
   await cluster.run(waitMs.outage)
   const statuses = await statusesOf(cluster)
   if (leader === undefined || cluster.leader !== leader || leader.status?.epoch !== epoch) return
   const absent = awayVoters(cluster).filter((id) => wereAway.includes(id))
+  const lasting = lastingProblems(cluster).filter((code) => wereLasting.includes(code))
   reach.signalsChecked += 1
   reach.healthyClusters += Number(nodes.every((node) => !node.isImpaired))
   for (const [node, status] of statuses) {
     reach.problemsReported += status.problems.length
     if (node.isImpaired) checkImpaired(cluster, node, status, earlier.get(node) === node.appliedOffset)
-    else checkHealthy(cluster, node, status, absent.length)
+    else {
+      checkHealthy(cluster, node, status, absent.length)
+      checkLasting(node, status, lasting)
+    }
   }
   const away = statuses.get(leader)?.problems.filter(({ code }) => code === 'STORE_VOTER_AWAY')
   // The fetches of a voter that only cannot receive still arrive. That voter reports its trouble itself.
@@ -94,6 +99,15 @@ function checkHealthy(
   )
 }
 
+function lastingProblems({ leader }: Cluster): readonly string[] {
+  return leader?.process?.service.lastingProblems?.() ?? []
+}
+
+function checkLasting(node: SimulatedNode, { problems }: StoreStatus, codes: readonly string[]): void {
+  const unlisted = codes.find((code) => problems.every((problem) => problem.code !== code))
+  check(unlisted === undefined, 'stalled work is reported', () => `node ${node.id} does not list ${unlisted}`)
+}
+
 function checkImpaired(cluster: Cluster, node: SimulatedNode, status: StoreStatus, isIdle: boolean): void {
   const isCutOff = !cluster.network.connects(node.id, cluster.leader!.id)
   const isStale = node.lastingFault === 'stuck' && node.appliedOffset < (node.status?.highWatermark ?? 0)
@@ -109,6 +123,7 @@ function hasCause(cluster: Cluster, node: SimulatedNode, { code, details }: Stor
   const isFaulty = (id: unknown): boolean =>
     isAway(cluster, id) || cluster.nodes.some((other) => other.id === id && other.isImpaired)
   if (node.process?.service.explains?.(code) === true) return true
+  if (lastingProblems(cluster).includes(code)) return true
   if (code === 'STORE_VOTER_AWAY' || code === 'STORE_NODE_BEHIND') return isFaulty(details['nodeId'])
   // These need every member.
   if (code === 'STORE_PURGE_INCOMPLETE' || code === 'STORE_UPGRADE_PENDING')

@@ -3,6 +3,7 @@ import type { SeededRandom } from '@quorate/base/testing'
 import { check } from '../checks/violation.ts'
 import type { Reach } from '../reach.ts'
 import type { CommittedChange } from './committed-changes.ts'
+import { ConsumerState } from './consumer-state.ts'
 
 export const jobsName = 'jobs'
 
@@ -26,6 +27,7 @@ interface SystemRow {
 export class JobModel {
   /** The options of this run. */
   readonly mode: (typeof modes)[number]
+  readonly state = new ConsumerState(jobsName)
   /** How often the consumer was moved or removed. */
   resets = 0
   /** No process starts it unless the history has every event. */
@@ -52,7 +54,9 @@ export class JobModel {
       : `the consumer with ${this.mode} lacks the event at ${first}`
   }
 
-  onCommitted({ records, offset: before }: CommittedChange): void {
+  onCommitted(change: CommittedChange): void {
+    const { records, offset: before } = change
+    this.state.onCommitted(change)
     let position: Offset | undefined
     for (const [index, record] of records.entries()) {
       if (record.type === 'confided' || record.type === 'owed') {

@@ -4,11 +4,16 @@ import type { StoreNode } from '@quorate/store/internal'
 import { Violation } from '../checks/violation.ts'
 import type { ApplicationOptions, Host } from '../cluster/application.ts'
 import type { EntityModel } from './entity-model.ts'
+import type { HandlerFaults } from './handler-faults.ts'
 import { type JobModel, jobsName } from './job-model.ts'
 import type { peopleParts } from './people.ts'
 import { expectedErrors } from './stream-user.ts'
 
-type Options = ApplicationOptions & { readonly jobs: JobModel; readonly entities: EntityModel }
+type Options = ApplicationOptions & {
+  readonly jobs: JobModel
+  readonly entities: EntityModel
+  readonly handlerFaults: HandlerFaults
+}
 type Store = StoreNode<typeof peopleParts>
 type Job = Extract<EventOf<typeof peopleParts>, { readonly type: 'confided' | 'owed' }>
 
@@ -44,8 +49,9 @@ export function runJobs(host: Host, options: Options, store: Store): void {
   void run()
 }
 
-async function consume({ clock }: Host, options: Options, store: Store, leaseMs: number): Promise<void> {
-  const { random, entities, jobs } = options
+async function consume(host: Host, options: Options, store: Store, leaseMs: number): Promise<void> {
+  const { clock } = host
+  const { random, entities, jobs, handlerFaults } = options
   const dueAt = ({ timeMs, data }: Job): number => {
     jobs.latestMs = Math.max(jobs.latestMs, timeMs)
     return timeMs + (data.id % leaseMs)
@@ -57,12 +63,14 @@ async function consume({ clock }: Host, options: Options, store: Store, leaseMs:
     dueAt: { dueAt, concurrency: 4, maxPending: 10 * maxPending },
     'dueAt in batches': { dueAt, batch: 5, maxPending: 10 * maxPending },
   }[jobs.mode]
-  const handler = async (given: Job | Job[], { execute }: Delivery<typeof peopleParts>): Promise<void> => {
+  const handler = async (given: Job | Job[], delivery: Delivery<typeof peopleParts>): Promise<void> => {
     const events = [given].flat()
+    const fault = entities.hasFaults ? handlerFaults.next(host, delivery, leaseMs) : undefined
+    if (fault !== undefined && (await fault) === 'return') return
     if (entities.hasFaults && random.chance(0.05)) await sleep(clock, random.upTo(2 * leaseMs))
     if (entities.hasFaults && random.chance(0.15)) throw new Error('the handler has failed')
     const dueMs = 'dueAt' in own ? Math.max(...events.map(dueAt)) : 0
-    await execute.work({ offsets: events.map(({ offset }) => offset), dueMs })
+    await delivery.execute.work({ offsets: events.map(({ offset }) => offset), dueMs })
   }
   const onFailure = random.pick(['park', 'park', 'pause'] as const)
   const common = { leaseMs, stallMs: leaseMs, retries: 1, backoffMs: 5, onFailure }

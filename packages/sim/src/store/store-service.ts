@@ -13,6 +13,7 @@ import { EntityUser } from './entity-user.ts'
 import { ErasingUser } from './erasing-user.ts'
 import type { ErasureModel } from './erasure-model.ts'
 import type { EventModel } from './event-model.ts'
+import type { HandlerFaults } from './handler-faults.ts'
 import { indexPlaceOf, scratchPlaceOf, tablePlaceOf } from './index-disk.ts'
 import type { JobModel } from './job-model.ts'
 import { runJobs } from './job-user.ts'
@@ -43,6 +44,7 @@ export interface StoreServiceOptions extends ApplicationOptions {
   readonly entities: EntityModel
   readonly copies: Copies
   readonly jobs: JobModel
+  readonly handlerFaults: HandlerFaults
   /** Absent in a run without an archive. */
   readonly archives: Pick<Archives, 'archiverOf'> | undefined
   /** Absent in a run without a migration. */
@@ -197,6 +199,10 @@ export class StoreService implements Service {
       rollout.releaseOf(id) !== this.#release || migration?.has(id) !== migration?.has(this.#host.node.id)
     if (code === 'STORE_UPGRADE_PENDING') return nodes().some(differs)
     return code === 'STORE_REWRITE_BLOCKED' && !model.isReadableBy(this.#release)
+  }
+
+  lastingProblems(): readonly string[] {
+    return this.#options.jobs.state.problems
   }
 
   write(key: number, count: number): void {

@@ -10,6 +10,7 @@ import { directoryCopyIn } from './directory-copy.ts'
 import { EntityModel } from './entity-model.ts'
 import { ErasureModel } from './erasure-model.ts'
 import { EventModel } from './event-model.ts'
+import { HandlerFaults } from './handler-faults.ts'
 import { JobModel } from './job-model.ts'
 import { Rollout } from './rollout.ts'
 import { StampMigration } from './stamps.ts'
@@ -51,6 +52,7 @@ export const stores: ApplicationFactory = (options) => {
     entities,
     copies,
     jobs,
+    handlerFaults: new HandlerFaults(options),
     archives,
     migration,
     erases: random.chance(0.6),
