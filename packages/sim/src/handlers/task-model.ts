@@ -31,10 +31,12 @@ export class TaskModel {
   /** The open tasks that wait for no operator: they are not parked, and not after one of their key that is parked or `isStuck`. */
   owed(isStuck: (task: Task) => boolean = () => false): Task[] {
     const blocked = new Set<number>()
-    return [...this.open.values()].filter((task) => {
+    // A hung call can have its effect after its event is parked. That event still blocks its key.
+    return [...this.all.values()].filter((task) => {
       const lane = this.#plan.mode === 'key' ? this.#plan.keyOf(task.id) : task.id
-      if (this.state.parked.includes(task.offset) || isStuck(task)) blocked.add(lane)
-      return !blocked.has(lane)
+      const isOpen = this.open.has(task.offset)
+      if (this.state.parked.includes(task.offset) || (isOpen && isStuck(task))) blocked.add(lane)
+      return isOpen && !blocked.has(lane)
     })
   }
 
