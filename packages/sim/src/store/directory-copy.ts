@@ -23,7 +23,8 @@ const limits = {
 /** Takes the place of `Archives` in most runs that have none. A run that may lose its majority has no single log to compare. */
 export function directoryCopyIn(options: ApplicationOptions): DirectoryCopy | undefined {
   const random = seededRandom(options.seed + 0xc0b1)
-  return options.seed % 5 !== 0 && random.chance(0.9) ? new DirectoryCopy(options, random) : undefined
+  // The seed of a cluster is one more than that of its run.
+  return (options.seed - 1) % 5 !== 0 && random.chance(0.9) ? new DirectoryCopy(options, random) : undefined
 }
 
 /**
