@@ -1,4 +1,4 @@
-import { backoffMs, errorCode } from '@quorate/base'
+import { backoffMs, errorCode, sleep } from '@quorate/base'
 import { StoreError } from '../../errors.ts'
 import { bounds } from '../../problems/problem.ts'
 import { maxDeaths } from '../../state-machine/system/consumer-trial.ts'
@@ -9,6 +9,7 @@ import type { ConsumerPorts, ConsumerSpec } from './consumer-spec.ts'
 import type { ConsumerTerm, Step } from './consumer-term.ts'
 import { type CallParts, type Failure, HandlerCall } from './handler-call.ts'
 import type { Trial } from './trial.ts'
+import type { Turn, Turns } from './turns.ts'
 import { type Unhandled, UnhandledEvents } from './unhandled-events.ts'
 import { Waits } from './waits.ts'
 
@@ -23,6 +24,8 @@ export interface Attempt extends Step {
   readonly events: readonly ReadEvent[]
   /** Starts no call. See {@link Attempts.mustWatch}. */
   readonly isWatch: boolean
+  /** Its one event may have ended an earlier holder. */
+  readonly isSuspect: boolean
   /** `key` or `dueAt` has failed, so the attempt fails without a call. */
   readonly failure?: Failure | undefined
   /** The handler has succeeded, and the holder has yet to store that. */
@@ -39,6 +42,10 @@ const maxBackoffMs = 60_000
 const maxProbeMs = 15_000
 /** Beside the last retry, each one with a multiple of this number repeats a call that is still running. It may never return. */
 const overlapEvery = 10
+/** A death counts for a suspect during this much of its backoff. A call that fails may leave an uncaught error behind. */
+const maxAftermathMs = 1_000
+/** The longest wait for a turn. With a high `stallMs`, a call that hangs would otherwise hold up every consumer of its process. */
+const maxTurnMs = 120_000
 
 /** Calls the handler, and decides what follows a failure. It outlasts the terms of a process. */
 export class Attempts {
@@ -47,15 +54,17 @@ export class Attempts {
   readonly waits: Waits
   readonly #ports: ConsumerPorts
   readonly #spec: ConsumerSpec
+  readonly #turns: Turns
   /** With `key` or `dueAt`, the calls that are running, and when each stalls. */
   readonly #running = new Map<HandlerCall, number>()
   #size: number
   /** The number of next events to deliver one by one, after a batch has stalled. */
   #singles = 0
 
-  constructor(ports: ConsumerPorts, spec: ConsumerSpec) {
+  constructor(ports: ConsumerPorts, spec: ConsumerSpec, turns: Turns) {
     this.#ports = ports
     this.#spec = spec
+    this.#turns = turns
     this.#size = this.#maxSize
     this.breaker = new Breaker((probes) => this.#backoffMs(probes, maxProbeMs))
     this.waits = new Waits(ports.clock)
@@ -102,38 +111,85 @@ export class Attempts {
     for (const call of this.#running.keys()) call.abort(reason)
   }
 
+  /** Waits for the stalled calls until the term ends, and stores their results. */
+  async drain(term: ConsumerTerm): Promise<void> {
+    const finish = async ({ source, offsets, calls }: Unhandled): Promise<void> => {
+      await this.waits.for(calls.at(-1)!.ended, Infinity, 'watch')
+      if (calls.some((call) => call.hasSucceeded) && !calls.some((call) => call.commands.hasCommitted))
+        await term.finish({ source, offsets })
+    }
+    if (term.isDraining) await Promise.all(this.unhandled.outlasting.map(finish))
+  }
+
   /** Makes one attempt. @throws STORE_CONSUMER_FAILED, and an outage that a call of the consumer has met */
   async deliver(parts: TermParts, attempt: Attempt): Promise<Outcome> {
     const { term, trial } = parts
+    const isOfEarlierTerm = this.unhandled.get(attempt.offsets[0]!)?.term !== term && !attempt.isSuspect
     const own = this.unhandled.begin(term, attempt, attempt.dueMs ?? attempt.events[0]!.event.timeMs)
     if (attempt.isWatch) return this.#watch(parts, attempt, own)
-    // An earlier term has begun this backoff.
-    if (this.#spec.isScheduled && own.failures > 0 && this.delayOf(own.offset) >= 1)
+    // A new term takes every event for untried. One that has failed must wait for its backoff, and for the breaker.
+    if (this.#spec.isScheduled && own.failures > 0 && (isOfEarlierTerm || this.delayOf(own.offset) >= 1))
       return this.delayOf(own.offset)
     if (attempt.failure !== undefined) return this.#failed(term, attempt, own, attempt.failure)
+    const mayGiveUp = attempt.source === 'replay' || this.#spec.onFailure !== 'stop'
     if (trial.takeDeaths(own.offset) >= maxDeaths) {
       const cause = Object.assign(new Error(`${diedMessage}, ${maxDeaths} times in a row`), {
         code: 'STORE_CONSUMER_DIED',
       })
-      if (attempt.source === 'replay' || this.#spec.onFailure !== 'stop')
-        return this.#giveUp(term, attempt, { cause })
+      if (mayGiveUp) return this.#giveUp(term, attempt, { cause })
       this.#ports.meter?.add('store_consumer_failures', 1)
       this.#ports.logger.error(
         { code: cause.code, consumer: this.#spec.name, offset: own.offset },
         `${cause.message}; with onFailure: 'stop', it is delivered again`,
       )
     }
-    return term.isOpen ? this.#call(parts, attempt, own) : 0
+    if (!term.isOpen) return 0
+    const turn = this.#turns.begin(attempt.isSuspect && mayGiveUp && trial.isBlamed(own.offset))
+    try {
+      if (turn.earlier.length > 0 && !(await this.#awaitTurn(parts, attempt, turn))) return 0
+      return await (attempt.isSuspect ? this.#try(parts, attempt, own) : this.#call(parts, attempt, own))
+    } finally {
+      this.#turns.end(turn)
+    }
   }
 
   get #maxSize(): number {
     return Math.min(this.#spec.batch ?? 1, maxBatch)
   }
 
+  /** @returns whether the call may still begin @throws STORE_CONSUMER_FENCED if an event was erased meanwhile */
+  async #awaitTurn({ term, events }: TermParts, attempt: Attempt, turn: Turn): Promise<boolean> {
+    if ((await this.waits.for(this.#turns.ready(turn), maxTurnMs, 'watch')) === 'released') return false
+    for (const each of turn.earlier) this.#turns.end(each)
+    await events.assertUnchanged(attempt.events)
+    return term.isOpen
+  }
+
+  /** Calls the handler with a suspect. The store knows of the call for as long as it runs, so a death between calls does not count. */
+  async #try(parts: TermParts, attempt: Attempt, own: Unhandled): Promise<Outcome> {
+    const { term, trial, events } = parts
+    await trial.try(own.offset)
+    await events.assertUnchanged(attempt.events)
+    const earlier = own.calls.at(-1)
+    const outcome = term.isOpen ? await this.#call(parts, attempt, own) : 0
+    if (typeof outcome !== 'number') return trial.settled(own.offset).then(() => outcome)
+    const stalled = own.calls.at(-1)
+    if (stalled !== earlier) {
+      void stalled?.ended.then(() => trial.called(own.offset))
+      return outcome
+    }
+    const aftermathMs = Math.min(outcome, maxAftermathMs)
+    await sleep(this.#ports.clock, aftermathMs, term.closed).catch(() => undefined)
+    trial.called(own.offset)
+    await trial.store()
+    return outcome - aftermathMs
+  }
+
   async #call(parts: TermParts, attempt: Attempt, own: Unhandled): Promise<Outcome> {
     const { term } = parts
     const { isScheduled, stallMs } = this.#spec
     own.stallMs = this.#ports.clock.now() + stallMs
+    own.successes = this.breaker.successes
     const call = new HandlerCall(parts, attempt, attempt.events)
     if (isScheduled) this.#running.set(call, own.stallMs)
     const waited = await this.waits.for(call.ended, stallMs, 'call')
@@ -220,7 +276,7 @@ export class Attempts {
       call.abort(cause)
       this.#running.delete(call)
     }
-    return { cause }
+    return { cause, yields: !isScheduled }
   }
 
   async #stalled(
@@ -232,8 +288,8 @@ export class Attempts {
     const { isScheduled, leaseMs } = this.#spec
     this.#count(own)
     // The leader must not take the silence that follows for a death.
-    if (trial.isOn) own.reportedMs = -Infinity
-    if (!isScheduled) this.#countUnwatched(own)
+    if (trial.isOn && !isScheduled) own.reportedMs = -Infinity
+    if (!this.breaker.gate(this.#ports.clock.now()).holdsRetries) this.#countUnwatched(own)
     const isBatch = own.offsets.length > 1
     const failing = isBatch ? this.#batchStalled(term, own, stall) : this.#failed(term, attempt, own, stall)
     const outcome = await failing.finally(() => isScheduled || term.end())
@@ -248,7 +304,7 @@ export class Attempts {
     return isLate ? this.#succeeded(term, attempt, newest) : 0
   }
 
-  /** Uses up a retry for each `stallMs` in which the process has left the name to others. It skips no retry that repeats the call. */
+  /** Uses up a retry for each `stallMs` in which the process has left the name to others, or an outage has held the event. It skips no retry that repeats the call. */
   #countUnwatched(own: Unhandled): void {
     let unwatched = Math.floor((this.#ports.clock.now() - own.stallMs) / this.#spec.stallMs)
     while (unwatched-- > 0 && !this.#overlapsAt(own.failures + 1)) own.failures += 1
@@ -275,13 +331,13 @@ export class Attempts {
   }
 
   /** Tells the breaker of a failed call. */
-  #count({ offset, failures, source }: Unhandled): void {
+  #count({ offset, successes }: Unhandled): void {
     const { clock, logger } = this.#ports
     const { name, isScheduled } = this.#spec
-    if (isScheduled && this.breaker.failed(offset, failures === 0 && source !== 'replay', clock.now()))
+    if (isScheduled && this.breaker.failed(offset, successes, clock.now()))
       logger.warn(
         { consumer: name },
-        'every call of a handler fails; its consumer backs off until one succeeds',
+        'every call of a handler fails; its consumer holds back its retries until one succeeds',
       )
   }
 
@@ -313,7 +369,10 @@ export class Attempts {
       return 0
     }
     if (own.failures >= retries) return this.#giveUp(term, attempt, failure)
-    const delayMs = this.#backoffMs(own.failures++, maxBackoffMs)
+    const delayMs = Math.min(
+      this.#backoffMs(own.failures++, maxBackoffMs),
+      own.calls.length > 0 ? stallMs : Infinity,
+    )
     own.retryMs = clock.now() + delayMs
     own.stallMs = clock.now() + stallMs
     own.mayOverlap = this.#overlapsAt(own.failures)
@@ -321,7 +380,7 @@ export class Attempts {
     // Repeat the report now and then: the leader keeps the message only in memory, so a new leader lacks it.
     if (clock.now() - own.reportedMs >= bounds.stallMs) {
       own.reportedMs = clock.now()
-      await term.report(own.offset, failure.cause)
+      await term.report(own.offset, failure.cause, { yields: failure.yields === true })
     }
     return delayMs
   }

@@ -14,6 +14,7 @@ import { deliverInOrder } from './in-order.ts'
 import { Placer } from './placer.ts'
 import { Scheduler } from './scheduler.ts'
 import { Trial } from './trial.ts'
+import type { Turns } from './turns.ts'
 import { bounds } from '../../problems/problem.ts'
 import { Retry } from '../../problems/retry.ts'
 
@@ -45,14 +46,16 @@ export class ConsumerRunner implements Consumer {
   #hasStarted = false
   #closing: Promise<void> | undefined
 
-  constructor(ports: ConsumerPorts, spec: ConsumerSpec, onEnd: () => void) {
+  constructor(ports: ConsumerPorts, spec: ConsumerSpec, turns: Turns, onEnd: () => void) {
     this.#ports = ports
     this.#spec = spec
     this.#claimant = new Claimant(ports, spec, this.#stop.signal)
-    this.#attempts = new Attempts(ports, spec)
+    this.#attempts = new Attempts(ports, spec, turns)
     this.#placer = new Placer(ports, spec)
     this.#alarm = new Alarm(ports.clock)
-    const unwatch = ports.problems?.watch(() => [this.#attempts.unhandled.trouble(spec.name)])
+    // Of several failing events, a node names only the one that its rows name, because `skip` parks that one.
+    const isInRows = spec.isScheduled && ports.isFromNode
+    const unwatch = ports.problems?.watch(() => [!isInRows && this.#attempts.unhandled.trouble(spec.name)])
     this.#onEnd = () => {
       unwatch?.()
       onEnd()
@@ -175,7 +178,10 @@ export class ConsumerRunner implements Consumer {
     const term = (this.#term = new ConsumerTerm(ports, spec, this.#claimant, claim))
     const attempts = this.#attempts
     term.closed.addEventListener('abort', () => attempts.waits.release('watch'))
-    term.signal.addEventListener('abort', () => attempts.abort(term.signal.reason))
+    term.signal.addEventListener('abort', () => {
+      attempts.abort(term.signal.reason)
+      attempts.waits.release('watch')
+    })
     // After a seek, every event starts again.
     attempts.unhandled.forget((_, own) => own.term.startedAt !== term.startedAt)
     const events = new ConsumerEvents(ports, spec, term)

@@ -26,6 +26,7 @@ interface FailureMarks {
   readonly pauses?: boolean
   readonly isBatch?: boolean
   readonly isFull?: boolean
+  readonly yields?: boolean
 }
 
 /** The time for which a process holds a consumer and knows its stored progress. It renews the lease, and commits that progress. */
@@ -34,6 +35,8 @@ export class ConsumerTerm {
   readonly first: Claim
   /** Called when the term ends, and after each renewal. */
   onChange: (() => void) | undefined
+  /** `signal`, once a handler without `key` or `dueAt` has read it. */
+  sharedSignal: AbortSignal | undefined
   readonly #ports: ConsumerPorts
   readonly #spec: ConsumerSpec
   readonly #claimant: Claimant
@@ -218,8 +221,12 @@ export class ConsumerTerm {
     await askConsumers(this.#ports, this.#spec.name, { kind: 'fail', ...failure })
   }
 
-  /** Removes some pending events, and changes the times of others. @param trying - in a trial, the offset of the next event; 0 ends it */
-  reschedule(removed: readonly number[], events: readonly PendingEvent[], trying?: number): Promise<void> {
+  /** Removes some pending events, and changes the times of others. @param trying - in a trial, the offset of the suspect that is in a call; 0 ends the trial */
+  reschedule(
+    removed: readonly number[],
+    events: readonly PendingEvent[],
+    trying?: number | 'none',
+  ): Promise<void> {
     const changes = {
       holder: this.#claimant.holder,
       removed,

@@ -83,6 +83,8 @@ export class EventStates {
   /** The entries that have `parking`. */
   readonly #parked = new Set<number>()
   #suspects: number[] = []
+  /** The suspects that have had a call, until they are finished or parked. A retry may be what ends the process. */
+  readonly #uncleared = new Set<number>()
   /** In a trial, how many more suspects must succeed before the others are cleared. */
   #trialLeft = 0
   /** In an outage, the event that is `leading` between its attempts. */
@@ -106,19 +108,27 @@ export class EventStates {
     return this.#trialLeft > 0 && this.#suspects.length + this.#counts.calling + this.#counts.finishing > 0
   }
 
+  get hasUncleared(): boolean {
+    return this.#uncleared.size > 0
+  }
+
+  isUncleared(offset: number): boolean {
+    return this.#uncleared.has(offset)
+  }
+
   /** Whether an event that has not been tried is due. */
   hasDue(nowMs: number): boolean {
     return this.#queue.nextMs <= nowMs
   }
 
   /** When `take` has something to do, unless an attempt ends first. @param probeMs - when the gate allows the next probe */
-  nextMs({ holdsRetries, holdsNew }: Gate, probeMs: number): number {
+  nextMs({ holdsRetries }: Gate, probeMs: number): number {
     if (this.isInTrial) return this.#counts.calling + this.#counts.finishing > 0 ? Infinity : 0
     const anyMs = Math.min(this.#queue.nextMs, this.#retries.nextMs)
     const lead = this.#entries.get(this.#lead ?? -1)
     const leadMs = lead?.state === 'leading' ? lead.dueMs : Infinity
     if (!holdsRetries || lead === undefined) return Math.min(anyMs, leadMs)
-    return Math.min(leadMs, Math.max(probeMs, anyMs), holdsNew ? Infinity : this.#queue.nextMs)
+    return Math.min(leadMs, Math.max(probeMs, anyMs), this.#queue.nextMs)
   }
 
   /** `queued` also for an event that is unknown. */
@@ -162,6 +172,7 @@ export class EventStates {
     if (this.isInTrial) {
       if (this.#counts.calling + this.#counts.finishing > 0) return undefined
       const offset = this.#suspects.shift()!
+      this.#uncleared.add(offset)
       return { ...this.#begin([offset, this.#entries.get(offset)!.dueMs], conditions), role: 'suspect' }
     }
     this.#trialLeft = 0
@@ -194,6 +205,7 @@ export class EventStates {
     const entry = this.#move(offset, 'held')
     entry.parking = 'parked'
     this.#parked.add(offset)
+    this.#uncleared.delete(offset)
     // The store keeps no deadline for a parked event.
     entry.isDated = false
     if (this.#lead === offset) this.#lead = undefined
@@ -290,23 +302,16 @@ export class EventStates {
   /** One event uses up its retries, as in a consumer in order. Probes try the others, so that no bad event prolongs the outage. */
   #takeInOutage(conditions: Conditions): Group | undefined {
     const { nowMs, gate } = conditions
-    const alone = { ...conditions, size: 1 }
     if (this.#lead === undefined) {
       const retry = this.#retries.take(Number.MAX_VALUE)
       if (retry !== undefined) this.#move((this.#lead = retry[0]), 'leading', retry[1])
-      else if (gate.holdsNew) {
-        const group = this.#takeQueued(alone)
-        this.#lead = group?.events[0]![0]
-        return group
-      }
     }
     const lead = this.#entries.get(this.#lead ?? -1)
-    if (lead?.state === 'leading' && lead.dueMs <= nowMs) return this.#begin([this.#lead!, lead.dueMs], alone)
-    const fresh = gate.holdsNew ? undefined : this.#takeQueued(conditions)
+    if (lead?.state === 'leading' && lead.dueMs <= nowMs)
+      return this.#begin([this.#lead!, lead.dueMs], conditions)
+    const fresh = this.#takeQueued(conditions)
     if (fresh !== undefined || !gate.mayProbe) return fresh
-    // The newest event is the least likely to belong to a run of bad ones.
-    const newest = this.#unheld(() => this.#queue.takeNewest(nowMs))
-    const probe = newest === undefined ? this.#takeRetry(alone) : this.#begin(newest, alone)
+    const probe = this.#takeRetry(conditions)
     return probe && { ...probe, role: 'probe' }
   }
 
@@ -315,7 +320,7 @@ export class EventStates {
     return next && this.#begin(next, conditions)
   }
 
-  /** A replay is alone in its call. The events of an earlier call stay together, and apart from the others. */
+  /** A replay or a suspect is alone in its call. The events of an earlier call stay together, and apart from the others. */
   #takeQueued(conditions: Conditions): Group | undefined {
     const { nowMs, size, callOf } = conditions
     const take = (): PendingEvent | undefined => this.#unheld(() => this.#queue.take(nowMs))
@@ -324,9 +329,10 @@ export class EventStates {
     const { state } = this.#begin(first, conditions)
     const events = [first]
     const call = callOf(first[0])
-    const most = this.isParked(first[0]) ? 1 : call === undefined ? size : Infinity
+    const isAlone = (offset: number): boolean => this.isParked(offset) || this.isUncleared(offset)
+    const most = isAlone(first[0]) ? 1 : call === undefined ? size : Infinity
     for (let next; events.length < most && (next = take());) {
-      if (this.isParked(next[0]) || callOf(next[0]) !== call) {
+      if (isAlone(next[0]) || callOf(next[0]) !== call) {
         this.#queue.push(...next)
         break
       }
@@ -389,6 +395,7 @@ export class EventStates {
     this.#counts[this.stateOf(offset)] -= 1
     this.#entries.delete(offset)
     this.#parked.delete(offset)
+    this.#uncleared.delete(offset)
     this.#queue.release(offset)
     if (this.#lead === offset) this.#lead = undefined
   }

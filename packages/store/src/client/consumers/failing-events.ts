@@ -2,9 +2,11 @@ import { bounds, type Trouble } from '../../problems/problem.ts'
 import {
   consumerNames,
   ConsumerRows,
+  type Failing,
   maxParked,
   pausedHolder,
 } from '../../state-machine/system/consumer-rows.ts'
+import { failingOf, longestFailing } from '../../state-machine/system/consumer-failing.ts'
 import type { SystemRows } from '../../state-machine/system/system-rows.ts'
 
 /** The trouble of a consumer whose handler has failed at an event that it must still handle. */
@@ -27,8 +29,6 @@ export class FailingEvents {
    * been erased would still be reported.
    */
   #unread = new Map<string, number | undefined>()
-  /** By consumer, the pending event that the last check has named. While many fail, the last failure changes too often to become a problem. */
-  #named = new Map<string, number>()
   #isLooking = false
 
   /** @param firstUnread - never rejects */
@@ -38,7 +38,6 @@ export class FailingEvents {
 
   *troubles(all: SystemRows): Generator<Trouble, void, undefined> {
     const suspects = new Map<string, ConsumerRows>()
-    const named = new Map<string, number>()
     for (const name of consumerNames(all)) {
       const rows = new ConsumerRows(all, name)
       const { row, failure } = rows
@@ -46,20 +45,23 @@ export class FailingEvents {
       if (row!.holder === pausedHolder && row!.isPausedByFailure === true)
         yield pausedAt(name, failure?.offset)
       if (failure === undefined || row!.holder === pausedHolder) continue
-      const { offset, timeMs, isBatch, isReplay } = failure
-      const earlier = this.#named.get(name)
-      if (earlier !== undefined && (rows.pending.dueMsOf(earlier) ?? Infinity) <= timeMs)
-        named.set(name, earlier)
-      else if (rows.pending.has(offset)) named.set(name, offset)
-      if (named.has(name)) yield failingAt(name, named.get(name)!, isBatch)
-      else if (rows.parked.parked.includes(offset)) {
-        if (isReplay === true && rows.isWaiting(offset)) yield failingAt(name, offset)
-      } else if (rows.queries.current !== '' && rows.isWaiting(offset)) {
+      const troubleOf = ({ offset, isBatch, sinceMs }: Failing): Trouble => ({
+        ...failingAt(name, offset, isBatch),
+        // The event may have failed for long while the problem named another.
+        ...(failure.timeMs - sinceMs >= bounds.stallMs && { afterMs: 0 }),
+      })
+      const longest = longestFailing(rows)
+      const { offset } = failure
+      if (longest !== undefined) yield troubleOf(longest)
+      else if (
+        !rows.parked.parked.includes(offset) &&
+        rows.queries.current !== '' &&
+        rows.isWaiting(offset)
+      ) {
         suspects.set(name, rows)
-        if (this.#unread.get(name) === offset) yield failingAt(name, offset, isBatch)
+        if (this.#unread.get(name) === offset) yield troubleOf(failingOf(rows).at(-1)!)
       }
     }
-    this.#named = named
     if (!this.#isLooking) void this.#look(suspects)
   }
 

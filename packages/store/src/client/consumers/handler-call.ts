@@ -5,7 +5,11 @@ import type { ConsumerTerm, Step } from './consumer-term.ts'
 import type { Delivery } from './consumer.ts'
 
 /** What a handler, `key` or `dueAt` has thrown. */
-export type Failure = { readonly cause: unknown }
+export interface Failure {
+  readonly cause: unknown
+  /** It is a stall for which the holder lets its lease run out. */
+  readonly yields?: boolean
+}
 
 /** What a call uses. */
 export interface CallParts {
@@ -26,7 +30,7 @@ export class HandlerCall {
   /** The handler has returned after its signal had aborted, and had read the signal. It may have left its work undone. */
   #isInterrupted = false
   readonly #hasOwnSignal: boolean
-  /** Set when the handler first reads its signal. */
+  /** Set when the handler first reads its signal. It may have kept a shared one from an earlier call. */
   #signal: AbortSignal | undefined
   #controller: AbortController | undefined
   #reason: unknown
@@ -37,6 +41,7 @@ export class HandlerCall {
     const advance = { ...term.advanceOf(step), readAt }
     this.term = term
     this.#hasOwnSignal = spec.isScheduled
+    this.#signal = term.sharedSignal
     this.commands = new HandlerCommands(
       ports,
       // The report of a stall stores the position, and the call may still commit afterwards.
@@ -59,7 +64,7 @@ export class HandlerCall {
 
   /** The signal of the call. Without `key` or `dueAt`, all calls of a term share one. */
   get signal(): AbortSignal {
-    if (!this.#hasOwnSignal) return (this.#signal = this.term.signal)
+    if (!this.#hasOwnSignal) return (this.#signal = this.term.sharedSignal = this.term.signal)
     this.#controller ??= new AbortController()
     this.#reason ??= this.term.signal.reason
     if (this.#reason !== undefined) this.#controller.abort(this.#reason)

@@ -132,12 +132,11 @@ async function deliverAll(
     const isWatch = attempts.mustWatch(offset)
     if (!term.isOpen || clock.now() >= staleMs) return false
     // The silent holder has stored its position after each page, so no later event was in flight.
-    if (trial.isOn && !isWatch)
-      await (trial.covers(offset) && trial.tries <= maxBatch ? trial.try(offset) : trial.end())
+    if (trial.isOn && !isWatch && !(trial.covers(offset) && trial.tries <= maxBatch)) await trial.end()
     if (reader.lastErasure() !== erasure) return false
     const events = all.slice(at, (at += countAt(parts, all, at, isWatch)))
     const offsets = events.map(({ entry }) => entry.offset)
-    const outcome = await attempts.deliver(parts, { source, events, offsets, isWatch })
+    const outcome = await attempts.deliver(parts, { source, events, offsets, isWatch, isSuspect: trial.isOn })
     if (typeof outcome !== 'number') continue
     if (source !== 'replay') await sleep(clock, outcome, term.closed).catch(() => undefined)
     return false

@@ -167,6 +167,9 @@ export class Intake {
     await this.#storing
     const { withdrawn, busy } = this.#states.withdraw(this.#erased)
     this.#erased = busy
+    // The wait for a stalled call would keep its erased event, and block its key, until the next stall.
+    if ([...busy].some((offset) => this.#states.stateOf(offset) === 'watching'))
+      attempts.waits.release('watch')
     attempts.unhandled.delete(withdrawn.map(({ offset }) => offset))
     while (withdrawn.length > 0) {
       const page = withdrawn.splice(0, pageSize)

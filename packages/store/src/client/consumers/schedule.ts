@@ -47,23 +47,8 @@ export class Schedule {
 
   /** The next event, if it is due. It blocks its key until `release`. */
   take(nowMs: number): PendingEvent | undefined {
-    return this.nextMs > nowMs ? undefined : this.#takeFirst([this.#offsets[0]!, this.#times[0]!])
-  }
-
-  /** Like {@link take}, but the due event with the highest offset. It visits every event. */
-  takeNewest(nowMs: number): PendingEvent | undefined {
     if (this.nextMs > nowMs) return undefined
-    let at = 0
-    for (let index = 1; index < this.#offsets.length; index++)
-      if (this.#times[index]! <= nowMs && this.#offsets[index]! > this.#offsets[at]!) at = index
-    const taken = [this.#offsets[at]!, this.#times[at]!] as const
-    // Moving its ancestors down keeps their order, and leaves the first place to be filled.
-    for (let parent; at > 0; at = parent)
-      this.#put(at, this.#offsets[(parent = (at - 1) >> 1)]!, this.#times[parent]!)
-    return this.#takeFirst(taken)
-  }
-
-  #takeFirst(taken: PendingEvent): PendingEvent {
+    const taken = [this.#offsets[0]!, this.#times[0]!] as const
     const offset = this.#offsets.pop()!
     const dueMs = this.#times.pop()!
     const { length } = this.#offsets

@@ -59,7 +59,7 @@ export class Scheduler {
     await this.#loop().catch(this.#fail)
     unwatch?.()
     const ended = Promise.all([...this.#attempts, this.#intake.settled])
-    if (term.isDraining) await ended
+    if (term.isDraining) await ended.then(() => attempts.drain(term)).catch(this.#fail)
     term.end()
     await within(ports.clock, spec.leaseMs / 4, ended)
     // A slow call must not keep the other events from the next term, which takes over the wait for it.
@@ -95,12 +95,13 @@ export class Scheduler {
         await this.#intake.notice(0)
       }
       await this.#intake.update()
-      if (trial.isOn && !this.#states.isInTrial) await trial.end()
+      if (trial.isOn)
+        await (this.#states.isInTrial || this.#states.hasUncleared ? trial.store() : trial.end())
       await this.#dispatch()
       const gate = breaker.gate(clock.now())
       this.#warnIfFull()
       // With keys, it reads ahead only while no event at hand can be delivered.
-      if (!spec.key || gate.holdsNew || !this.#states.hasDue(0)) this.#intake.read()
+      if (!spec.key || !this.#states.hasDue(0)) this.#intake.read()
       const { nowMs } = term
       const dueMs = this.#hasPlace
         ? this.#states.nextMs(gate, nowMs + breaker.probeMs - clock.now())
@@ -118,12 +119,10 @@ export class Scheduler {
 
   /** Starts an attempt for as many due events as `concurrency` allows. */
   async #dispatch(): Promise<void> {
-    const { term, events, trial } = this.#parts
+    const { term, events } = this.#parts
     const groups: Group[] = []
     for (let group; this.#hasPlace && (group = this.#take());) groups.push(group)
     if (groups.length === 0) return
-    const suspect = groups.find(({ role, state }) => role === 'suspect' && state === 'calling')
-    if (suspect !== undefined) await trial.try(suspect.events[0]![0])
     const offsets = groups.flatMap((group) => group.events.map(([offset]) => offset))
     const [found] = await Promise.all([events.at(offsets), term.verify()])
     // Look for erasures after the read: a mask may have changed the key or the deadline of one of these events.
@@ -178,6 +177,7 @@ export class Scheduler {
       offsets,
       events: offsets.map((offset) => found.get(offset)!),
       isWatch: group.state === 'watching',
+      isSuspect: states.isUncleared(offsets[0]!),
       failure,
       ...(latestMs > 0 && { dueMs: latestMs }),
       onReturn() {

@@ -8,7 +8,10 @@ export class Trial {
   readonly #term: ConsumerTerm
   readonly #deaths: Map<number, number>
   #until: number | undefined
-  #trying = 0
+  /** The offsets of the suspects that are in calls, oldest first. A death counts for the first, which may have stalled. */
+  #calling: number[] = []
+  #stored: number | 'none' = 'none'
+  #lastTried = 0
   #tries = 0
 
   constructor(ports: ConsumerPorts, spec: ConsumerSpec, term: ConsumerTerm) {
@@ -33,13 +36,38 @@ export class Trial {
     return offset <= (this.#until ?? -1)
   }
 
-  /** Stores that the next call is for the event at `offset` alone. */
+  /** Whether a holder has died at the event. */
+  isBlamed(offset: number): boolean {
+    return this.#term.first.trial?.deaths.some(([each]) => each === offset) === true
+  }
+
+  /** Stores that a call for the event at `offset` begins. */
   async try(offset: number): Promise<void> {
-    if (offset === this.#trying) return
-    // The leader counts a death only for an event that is unhandled, and `skip` takes the first after the position.
-    await Promise.all([this.#term.flush(), this.#term.reschedule([], [], offset)])
-    this.#trying = offset
-    this.#tries += 1
+    if (offset !== this.#lastTried) this.#tries += 1
+    this.#lastTried = offset
+    this.#calling.push(offset)
+    await this.store()
+  }
+
+  /** One of its calls has ended. `store` tells the leader. */
+  called(offset: number): void {
+    const at = this.#calling.lastIndexOf(offset)
+    if (at >= 0) this.#calling.splice(at, 1)
+  }
+
+  /** The event is handled or parked. The leader counts no death for it once that is stored. */
+  async settled(offset: number): Promise<void> {
+    this.#calling = this.#calling.filter((each) => each !== offset)
+    if (this.#stored === offset) this.#stored = 'none'
+    await this.#term.flush()
+  }
+
+  /** Stores for which event a death would count now, if that has changed. */
+  async store(): Promise<void> {
+    const trying = this.#calling[0] ?? 'none'
+    if (trying === this.#stored || !this.#term.isActive) return
+    this.#stored = trying
+    await this.#term.reschedule([], [], trying)
   }
 
   async end(): Promise<void> {

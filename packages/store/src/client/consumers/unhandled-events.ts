@@ -23,6 +23,8 @@ export interface Unhandled {
   offsets: readonly number[]
   /** When `calls` next use up a retry. */
   stallMs: number
+  /** `Breaker.successes` when its last call began. */
+  successes: number
   /** The next retry is a call even if `calls` are still running. */
   mayOverlap: boolean
 }
@@ -39,6 +41,11 @@ export class UnhandledEvents {
   callOf(offset: number): object | undefined {
     const own = this.#all.get(offset)
     return own !== undefined && own.failures + own.calls.length > 0 ? own : undefined
+  }
+
+  /** The records whose calls have outlasted their attempts. */
+  get outlasting(): Unhandled[] {
+    return [...new Set(this.#all.values())].filter(({ calls }) => calls.length > 0)
   }
 
   /** The record for an attempt at `step`. */
@@ -60,6 +67,7 @@ export class UnhandledEvents {
           calls: [],
           offsets,
           stallMs: 0,
+          successes: 0,
           mayOverlap: false,
         }
     own.term = term

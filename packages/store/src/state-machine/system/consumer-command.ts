@@ -49,6 +49,7 @@ export const consumer = command(
     const rows = new ConsumerRows(transactionOf(tx).systemRows, name)
     const lease = new ConsumerLease(rows, name, tx.heard, at)
     const { row } = rows
+    if (asked.kind === 'release') rows.heardFrom(asked.holder)
     if (asked.kind === 'acquire') {
       // A process that sends `acquire` does not get the name while events are pending: it would handle later
       // events before them.

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { StoreError } from '../../errors.ts'
 import { afterCatchingUp, catchUpOf, type Queries, queriesAt } from './consumer-queries.ts'
-import { afterGivingUp, type TrialRow } from './consumer-trial.ts'
+import { afterGivingUp, afterReturning, type TrialRow } from './consumer-trial.ts'
 import { PendingEvents } from './pending-events.ts'
 import type { SystemRows } from './system-rows.ts'
 
@@ -70,6 +70,11 @@ export interface FailureRow {
   readonly isBatch?: boolean
 }
 
+/** The last failure of one event, and since when that event has been failing. */
+export interface Failing extends FailureRow {
+  readonly sinceMs: number
+}
+
 export const pausedHolder = -1
 
 /** The parked events of a consumer, in ascending order. Those in `due` are to be replayed. */
@@ -121,6 +126,11 @@ export class ConsumerRows {
     return this.#rows.get(`failure:${this.#name}`) as FailureRow | undefined
   }
 
+  /** Read it through `failingOf`. */
+  get failing(): readonly Failing[] {
+    return (this.#rows.get(`failing:${this.#name}`) as Failing[] | undefined) ?? []
+  }
+
   get trial(): TrialRow | undefined {
     return this.#rows.get(`trial:${this.#name}`) as TrialRow | undefined
   }
@@ -153,8 +163,9 @@ export class ConsumerRows {
     this.#rows.set(`queries:${this.#name}`, queries)
   }
 
-  setFailure(failure: FailureRow): void {
+  setFailure(failure: FailureRow, failing: readonly Failing[]): void {
     this.#rows.set(`failure:${this.#name}`, failure)
+    this.#rows.set(`failing:${this.#name}`, failing)
   }
 
   deleteFailure(): void {
@@ -166,6 +177,12 @@ export class ConsumerRows {
     if ((trial ?? this.trial) !== undefined) this.#rows.set(`trial:${this.#name}`, trial)
   }
 
+  /** The process `holder` has sent a request, so it is alive. */
+  heardFrom(holder: number): void {
+    const { trial } = this
+    if (trial?.missing?.holder === holder) this.setTrial(afterReturning(trial))
+  }
+
   /** Whether a holder has yet to handle the event at `offset`, if its query matches it. */
   isWaiting(offset: number): boolean {
     if (offset > this.row!.position || this.pending.has(offset) || this.parked.due.includes(offset))
@@ -174,11 +191,11 @@ export class ConsumerRows {
     return catchUp !== undefined && offset > catchUp.after && offset <= catchUp.until
   }
 
-  /** Deletes the pending events, the queries, the failure and the trial. */
+  /** Deletes the pending events, the queries, the failures and the trial. */
   forgetProgress(): void {
     this.pending.clear()
     this.setTrial(undefined)
-    for (const key of [`queries:${this.#name}`, `failure:${this.#name}`])
+    for (const key of [`queries:${this.#name}`, `failure:${this.#name}`, `failing:${this.#name}`])
       if (this.#rows.get(key) !== undefined) this.#rows.set(key, undefined)
   }
 

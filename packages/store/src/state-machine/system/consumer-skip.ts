@@ -1,8 +1,11 @@
 import { StoreError } from '../../errors.ts'
+import { bounds } from '../../problems/problem.ts'
+import { longestFailing } from './consumer-failing.ts'
 import type { ConsumerRows } from './consumer-rows.ts'
 
 /**
- * Parks the event that has failed last, or ends its replay. If no event is failing, it parks the oldest that is unhandled.
+ * Parks the event that the problem names, or else the one that has failed last, or ends its replay. If no event is failing, it parks the
+ * oldest that is unhandled.
  *
  * @param unread - the first matching event that is not handled, parked or pending
  * @returns the offset of the event
@@ -31,7 +34,9 @@ export function parkSkipped(
 
 /** @returns the offset of the event, or why there is none */
 function chosen(rows: ConsumerRows, unread: number | undefined, nowMs: number): number | string {
-  const { pending, failure } = rows
+  const { pending, row } = rows
+  const longest = row!.isPausedByFailure === true ? undefined : longestFailing(rows)
+  const failure = longest !== undefined && nowMs - longest.sinceMs >= bounds.stallMs ? longest : rows.failure
   if (failure !== undefined) {
     const { offset, isBatch, isReplay } = failure
     const isFailing =

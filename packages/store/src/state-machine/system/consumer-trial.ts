@@ -7,9 +7,17 @@ export interface TrialRow {
   readonly until: number
   /** 1 if the store does not know at which event the last holder died, and otherwise 0. That death counts for any event that ends the next. */
   readonly unexplained: number
-  readonly trying?: { readonly holder: number; readonly offset: number }
+  /** The call that is running. If it has stalled, its holder lets the lease run out. */
+  readonly trying?: Try & { readonly hasStalled?: boolean }
+  /** The call for whose stall the last holder has lost the name. That holder has died, unless it is heard from before the next takeover. */
+  readonly missing?: Try
   /** The events at which holders have died, and how many have. */
   readonly deaths: readonly (readonly [offset: number, count: number])[]
+}
+
+interface Try {
+  readonly holder: number
+  readonly offset: number
 }
 
 /** After this many deaths at one event, `onFailure` applies. */
@@ -27,22 +35,47 @@ export function afterSilence(
   holder: number,
   until: number,
   isWaiting: (offset: number) => boolean,
-): { readonly trial: TrialRow; readonly fatal?: number } {
-  const { trying, unexplained = 0 } = before ?? {}
+): { readonly trial: TrialRow; readonly fatal: number | undefined } {
+  const { trying, missing, unexplained = 0 } = before ?? {}
+  const own = trying?.holder === holder && isWaiting(trying.offset) ? trying : undefined
   const deaths = new Map(before?.deaths.filter(([offset]) => isWaiting(offset)))
-  if (trying?.holder !== holder || !isWaiting(trying.offset))
-    return { trial: { until, unexplained: 1, deaths: [...deaths] } }
-  deaths.set(trying.offset, (deaths.get(trying.offset) ?? unexplained) + 1)
-  return { trial: { until, unexplained: 0, deaths: [...deaths].slice(-maxSuspects) }, fatal: trying.offset }
+  const hasStalled = own?.hasStalled === true
+  const fatal = [missing, hasStalled ? undefined : own]
+    .flatMap((each) => each?.offset ?? [])
+    .filter(isWaiting)
+  for (const offset of fatal) deaths.set(offset, (deaths.get(offset) ?? unexplained) + 1)
+  const trial = {
+    until,
+    unexplained: own === undefined ? 1 : fatal.length > 0 ? 0 : unexplained,
+    deaths: [...deaths].slice(-maxSuspects),
+    ...(hasStalled && { missing: { holder, offset: own.offset } }),
+  }
+  return { trial, fatal: fatal.at(-1) }
 }
 
-/** The holder's next silence is no death at the event `offset`. */
+export function afterTrying(trial: TrialRow, holder: number, offset: number | 'none'): TrialRow {
+  const { trying: _, ...rest } = trial
+  return offset === 'none' ? rest : { ...rest, trying: { holder, offset } }
+}
+
+/** The holder's next silence need not be a death at the event `offset`. */
 export function afterStalling(trial: TrialRow, offset: number): TrialRow {
-  const { trying, ...rest } = trial
-  return trying?.offset === offset ? rest : trial
+  const { trying } = trial
+  return trying?.offset === offset ? { ...trial, trying: { ...trying, hasStalled: true } } : trial
+}
+
+/** The holder that was missing is alive. */
+export function afterReturning(trial: TrialRow): TrialRow {
+  const { missing: _, ...rest } = trial
+  return rest
 }
 
 /** The event at `offset` is parked or has paused the consumer. Its deaths count from 0 when it is delivered again. */
-export function afterGivingUp(trial: TrialRow, offset: number): TrialRow {
-  return { ...afterStalling(trial, offset), deaths: trial.deaths.filter(([each]) => each !== offset) }
+export function afterGivingUp({ trying, missing, deaths, ...rest }: TrialRow, offset: number): TrialRow {
+  return {
+    ...rest,
+    ...(trying !== undefined && trying.offset !== offset && { trying }),
+    ...(missing !== undefined && missing.offset !== offset && { missing }),
+    deaths: deaths.filter(([each]) => each !== offset),
+  }
 }

@@ -5,17 +5,12 @@ import type { CommandAt } from '../../schema/definition/parts.ts'
 import { command } from '../commands/command.ts'
 import { transactionOf } from '../commands/transaction.ts'
 import { consumerName, type ConsumerRequest, type ConsumerStatus } from './consumer-command.ts'
+import { recordFailure } from './consumer-failing.ts'
 import { ConsumerLease, heard, type Silence } from './consumer-lease.ts'
 import { afterAsking, afterTaking, type Queries, queriesAt } from './consumer-queries.ts'
-import {
-  advanceSchema,
-  type ConsumerRow,
-  ConsumerRows,
-  type FailureRow,
-  pausedHolder,
-} from './consumer-rows.ts'
+import { advanceSchema, type ConsumerRow, ConsumerRows, pausedHolder } from './consumer-rows.ts'
 import { parkSkipped } from './consumer-skip.ts'
-import { afterGivingUp, afterSilence, afterStalling, type TrialRow } from './consumer-trial.ts'
+import { afterGivingUp, afterSilence, afterStalling, afterTrying, type TrialRow } from './consumer-trial.ts'
 
 /** No definition can have a command of this name. */
 export const consumersCommand = '.consumers'
@@ -60,6 +55,8 @@ const fail = z.object({
   isBatch: z.boolean().optional(),
   /** The holder cannot park the event, and ends. */
   isFull: z.boolean().optional(),
+  /** The call has stalled, and the holder lets its lease run out. */
+  yields: z.boolean().optional(),
 })
 const request = z.discriminatedUnion('kind', [
   claim,
@@ -71,8 +68,8 @@ const request = z.discriminatedUnion('kind', [
     holder,
     removed: z.array(offset).readonly(),
     events,
-    /** The event that the holder tries next; 0 ends the trial. A leader of 84fcca8f ignores this field, but would refuse another kind. */
-    trying: offset.optional(),
+    /** The suspect that is in a call; 0 ends the trial. A leader of 84fcca8f ignores this field, but would refuse another kind. */
+    trying: offset.or(z.literal('none')).optional(),
   }),
   z.object({ kind: z.literal('pending'), after: offset }),
   fail,
@@ -184,6 +181,7 @@ function claimed(
   onDeath: (offset: number) => void,
 ): Claimed {
   const { holder: own, isRenewal, leaseMs, after, nodeId, coveredUntil = Infinity, seen } = asked
+  rows.heardFrom(own)
   const { row } = rows
   const query = JSON.stringify(asked.query.map(({ tags, typeIds }) => ({ tags, typeIds })))
   const position = row?.position ?? (after === 'now' ? at.offset : after)
@@ -216,23 +214,19 @@ function claimed(
 }
 
 function fails(rows: ConsumerRows, asked: z.output<typeof fail>, timeMs: number): void {
-  const { offset: failed, code, pauses, isBatch, isFull } = asked
+  const { offset: failed, code, pauses, isBatch, isFull, yields } = asked
   const { row, trial } = rows
   recordFailure(rows, { offset: failed, timeMs, code, ...(isBatch === true && { isBatch }) })
   if (isFull === true) rows.set({ ...row!, isFull })
   if (pauses) rows.set({ ...row!, holder: pausedHolder, isPausedByFailure: true })
   if (trial === undefined) return
   if (pauses) rows.setTrial(afterGivingUp(trial, failed))
-  else if (code === 'STORE_CONSUMER_STALLED') rows.setTrial(afterStalling(trial, failed))
+  else if (yields === true) rows.setTrial(afterStalling(trial, failed))
 }
 
-function recordFailure(rows: ConsumerRows, failure: FailureRow): void {
-  rows.setFailure({ ...failure, ...(rows.parked.due.includes(failure.offset) && { isReplay: true }) })
-}
-
-function recordTry(rows: ConsumerRows, own: number, tried: number): void {
+function recordTry(rows: ConsumerRows, own: number, tried: number | 'none'): void {
   const { trial } = rows
-  rows.setTrial(tried === 0 ? undefined : trial && { ...trial, trying: { holder: own, offset: tried } })
+  rows.setTrial(tried === 0 ? undefined : trial && afterTrying(trial, own, tried))
 }
 
 function seek(rows: ConsumerRows, position: number, present: number): void {

@@ -217,3 +217,32 @@ t.test(
     t.same([calls, (await info()).parked], [[[1, 2, 3], [1], [2], [2], [3]], [2]])
   },
 )
+
+for (const closeMs of [500, 1_500])
+  t.test(
+    `with drainMs, a close after ${closeMs} ms waits for a call that stalls after 1000 ms`,
+    async (t) => {
+      const { store, run, write, wait, clock } = await openVirtual(t)
+      await write()
+      const options = { key: byOffset, stallMs: 1_000, drainMs: 20_000 }
+      const consumer: Any = await run(store.consume('mail', deposits, () => wait(3_000), options))
+      await clock.advance(closeMs)
+      await run(consumer.close(), 200)
+      t.match(await run(consumer.status()), { position: 1 })
+    },
+  )
+
+t.test('a handler that has kept the signal of an earlier call loses no event at a close', async (t) => {
+  const { store, run, write, until } = await openVirtual(t)
+  await write(2)
+  let signal: Any
+  let calls = 0
+  const handler = (_: Any, delivery: Any) => {
+    signal ??= delivery.signal
+    return ++calls === 2 && new Promise((resolve) => signal.addEventListener('abort', resolve))
+  }
+  const consumer: Any = await run(store.consume('mail', deposits, handler))
+  await until(() => calls === 2)
+  await run(consumer.close())
+  t.match(await run(consumer.status()), { position: 1 })
+})

@@ -88,11 +88,11 @@ function explore(seed: number): Set<string> {
         parked.add(offset)
         due.delete(offset)
         event.dueMs = 0
-        breaker.failed(offset, true, nowMs)
+        breaker.failed(offset, breaker.successes, nowMs)
       } else if (outcome === 'put back') states.putBack(offset, dueMs)
       else {
         states.failed(offset, (event.dueMs = nowMs + random.upTo(20)))
-        breaker.failed(offset, true, nowMs)
+        breaker.failed(offset, breaker.successes, nowMs)
       }
     }
   }

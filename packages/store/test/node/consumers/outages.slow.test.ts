@@ -28,26 +28,93 @@ for (const [what, away, seconds, options] of outages)
       for (let count = 0; count < 30; count++)
         await write(10).then(() => clock.advance((1_000 * seconds) / 30))
       const { parked } = await info()
-      t.ok(parked.length <= 4 && calls < 150, `${parked.length} are parked after ${calls} calls`)
+      t.ok(parked.length <= 4 && calls < 400, `${parked.length} are parked after ${calls} calls`)
       t.match(await problems(), [{ code: 'STORE_CONSUMER_STALLED' }])
       isAway = false
-      t.ok((await until(() => sent.size > 200, 1_000)) <= 16_000)
+      // A call that never returns is repeated after ten stalls.
+      t.ok((await until(() => sent.size > 200, 1_000)) <= (away === never ? 23_000 : 16_000))
       await until(async () => (await info()).pending === 0, 5_000)
       t.ok(sent.size + (await info()).parked.length === 300 && sent.size >= 295, `${sent.size} are sent`)
       await until(async () => (await problems()).length === 0, 500, 2_000)
     },
   )
 
-t.test('a run of bad events holds up a good one for at most one probe', async (t) => {
-  const { store, run, write, clock, until } = await openVirtual(t)
-  const sent: number[] = []
-  const handler = ({ offset, data }: Any) => (data.account === 'bad' ? fail() : sent.push(offset))
-  await run(store.consume('mail', deposits, handler, { key: byOffset, retries: Infinity }))
-  await write(300, 'bad')
-  await clock.advance(60_000)
-  const good = await write()
-  t.ok((await until(() => sent.includes(good), 500)) <= 15_000)
+for (const options of [{ key: byOffset }, { dueAt }])
+  t.test(`runs of bad events hold up no good one, with [${Object.keys(options).join()}]`, async (t) => {
+    const { store, run, write, clock, until } = await openVirtual(t)
+    const sent: number[] = []
+    const handler = ({ offset, data }: Any) => (data.account === 'bad' ? fail() : sent.push(offset))
+    await run(store.consume('mail', deposits, handler, { ...options, retries: Infinity }))
+    await write(30, 'bad')
+    await clock.advance(30_000)
+    const good = await write()
+    await write(10, 'bad')
+    t.ok((await until(() => sent.includes(good), 100, 2_000)) <= 1_000)
+  })
+
+t.test('a burst of calls that never return is repeated within twenty stalls', async (t) => {
+  const { store, run, write, until } = await openVirtual(t)
+  await write(8)
+  let calls = 0
+  await run(store.consume('mail', deposits, () => ++calls <= 8 && never(), { key: byOffset, stallMs: 1_000 }))
+  t.ok((await until(() => calls === 16, 500, 30_000)) <= 20_000)
 })
+
+t.test('the stalls of calls from before a success begin no outage', async (t) => {
+  const { store, run, write, clock, logged } = await openVirtual(t)
+  await write(8)
+  await run(
+    store.consume('mail', deposits, ({ offset }: Any) => offset <= 8 && never(), {
+      key: byOffset,
+      stallMs: 2_000,
+    }),
+  )
+  await clock.advance(500)
+  await write()
+  await clock.advance(5_000)
+  t.same(
+    new Set(logged.map(({ message }) => /stallMs|every call/.exec(message)?.[0])),
+    new Set(['stallMs', undefined]),
+  )
+})
+
+t.test('a new term during an outage retries no more events than the last', async (t) => {
+  const { store, run, write, clock } = await openVirtual(t)
+  await write(12)
+  let calls = 0
+  await run(store.consume('mail', deposits, () => (calls++, fail()), { key: byOffset }))
+  await clock.advance(10_000)
+  await run(store.consumers.pause('mail'))
+  await clock.advance(3_000)
+  calls = 0
+  await run(store.consumers.resume('mail'))
+  await clock.advance(1_000)
+  t.ok(calls > 0 && calls <= 5, `${calls} calls`)
+})
+
+for (const options of [{}, { key: byOffset }])
+  t.test(
+    `an outage stays a problem while events are parked, with [${Object.keys(options).join()}]`,
+    async (t) => {
+      const { store, run, write, clock, info, problems } = await openVirtual(t)
+      await write(20)
+      await run(
+        store.consume('mail', deposits, fail, {
+          ...options,
+          retries: 2,
+          backoffMs: 2_000,
+          onFailure: 'park',
+        }),
+      )
+      await clock.advance(35_000)
+      const { length } = (await info()).parked
+      const counts = new Set<number>()
+      for (let count = 0; count < 8; count++)
+        await clock.advance(1_500).then(async () => counts.add((await problems()).length))
+      t.ok((await info()).parked.length > length)
+      t.same([...counts], [1])
+    },
+  )
 
 t.test('a consumer of which every second call fails keeps its speed', async (t) => {
   const { store, run, write, until } = await openVirtual(t)

@@ -94,3 +94,20 @@ t.test(
     )
   },
 )
+
+t.test(
+  'a backup of version 3 has its failing events, and its holders that fell silent in a stall',
+  async (t) => {
+    captureWarnings(t)
+    const file = `${import.meta.dirname}/../../fixtures/system-rows-3/failing.backup`
+    await using store: Any = await restoreStore(consumed, file, {
+      path: t.testdir(),
+      commandTimeoutMs: 60_000,
+    })
+    t.match((await store.consumers.list())[1], { name: 'mail', failure: { offset: 2 } })
+    t.equal(await store.consumers.skip('mail', { position: 0 }), 1)
+    await store.consume('leak', deposits, relay, { leaseMs: 2_000 })
+    await store.consumers.reached('leak', store.offset)
+    t.match((await store.consumers.list())[0], { failure: { offset: 1, code: 'STORE_CONSUMER_DIED' } })
+  },
+)

@@ -1,7 +1,7 @@
 import t from 'tap'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { deposits } from '../../support/consuming.ts'
-import { byOffset, openVirtual } from '../../support/virtual-consuming.ts'
+import { byOffset, never, openVirtual } from '../../support/virtual-consuming.ts'
 
 const fail = () => Promise.reject(new Error('no'))
 
@@ -99,4 +99,33 @@ t.test('only a consumer that has missed an erased event warns, also after a purg
     warned.map(({ consumer }) => consumer),
     ['missed', 'missed'],
   )
+})
+
+for (const other of ['is being retried', 'is handled'])
+  t.test(`skip parks the event that the problem names, if one that has failed later ${other}`, async (t) => {
+    const { store, run, write, wait, clock, info, problems } = await openVirtual(t)
+    let calls = 0
+    const handler = ({ offset }: Any) =>
+      offset === 1 || ++calls === 1 ? fail() : other === 'is being retried' && wait(5_000)
+    await write()
+    await run(store.consume('mail', deposits, handler, { key: byOffset }))
+    await clock.advance(33_000)
+    const flaky = await write()
+    await clock.advance(1_000)
+    t.match([await problems(), await info()], [[{ details: { offset: 1 } }], { failure: { offset: flaky } }])
+    t.equal(await run(store.consumers.skip('mail', await info())), 1)
+    t.same((await info()).parked, [1])
+  })
+
+t.test('the erasure of an event whose call hangs ends its problem and releases its key', async (t) => {
+  const { store, run, write, clock, until, problems } = await openVirtual(t)
+  await write(1, 'bad')
+  const next = await write()
+  const seen: number[] = []
+  const handler = ({ offset }: Any) => seen.push(offset) && offset === 1 && never()
+  await run(store.consume('mail', deposits, handler, { key: () => 'all', stallMs: 20_000 }))
+  await clock.advance(62_000)
+  t.equal((await problems()).length, 1)
+  await run(store.execute.audit({}, { erase: { tags: ['account:bad'] } }))
+  t.ok((await until(async () => seen.includes(next) && (await problems()).length === 0, 500)) <= 2_000)
 })
