@@ -144,6 +144,22 @@ t.test('a copy whose clock is a month ahead deletes nothing of a running store',
   t.same(bucket.names(`bases/${lineage}/`), bases)
 })
 
+t.test('a base that another store expires first is not reported as damaged', async (t) => {
+  const { open, bucket, warnings, skip } = archiving(t)
+  await using store = await open()
+  await write(store, 'ann').then(() => archived(store))
+  const [first] = bucket.names('bases/')
+  await write(store, 'bob').then(() => archived(store))
+  skip(dayMs)
+  await until(() => bucket.names('bases/').length === 2)
+  const get = bucket.get.bind(bucket)
+  bucket.get = (name) => (name === first && bucket.objects.delete(name), get(name))
+  skip(13.5 * dayMs)
+  await until(() => !bucket.objects.has(first!))
+  await setTimeout(100)
+  t.notOk(warnings.includes('STORE_ARCHIVE_DAMAGED'))
+})
+
 t.test('a lineage stays for the retention after a restore, although its last write is older', async (t) => {
   const { open, restore, restored, bucket, options, skip } = archiving(t)
   const store = await open()

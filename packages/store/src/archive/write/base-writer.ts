@@ -62,6 +62,9 @@ export class BaseWriter {
     return segments
   }
 
+  readonly #warn = (err: Error): void =>
+    this.#ports.logger.warn({ code: 'STORE_ARCHIVE_DAMAGED', err }, err.message)
+
   get #busyName(): string {
     return singleName('busy', this.#chunks.lineage)
   }
@@ -73,8 +76,7 @@ export class BaseWriter {
     if (this.#attempt === undefined || isTooLong())
       this.#attempt = { begunAtMs: clock.wallTime(), written: new Map() }
     const previous = this.#chunks.bases.at(-1)
-    const warn = (err: Error): void => logger.warn({ code: 'STORE_ARCHIVE_DAMAGED', err }, err.message)
-    const earlier = previous && (await objects.manifest(previous.name).catch(ifDamaged(warn)))
+    const earlier = previous && (await objects.manifest(previous.name).catch(ifDamaged(this.#warn)))
     const shared = new Map(
       (earlier ? segmentsOf(earlier) : []).map((name) => [parseSegmentName(name)?.digest, name]),
     )
@@ -153,7 +155,7 @@ export class BaseWriter {
     const own = written.get(digest)
     const earlier = shared.get(digest)
     if (own !== undefined) return own
-    if (earlier !== undefined && (await this.#verified.isIntact(earlier))) return earlier
+    if (earlier !== undefined && (await this.#verified.isIntact(earlier, this.#warn))) return earlier
     const name = segmentName(this.#chunks.lineage, begunAtMs, digest)
     await objects.put(name, contents)
     written.set(digest, name)

@@ -121,12 +121,16 @@ async function firstIntact(
   bases: readonly BaseName[],
   { objects, verified, logger }: Ports,
 ): Promise<BaseName | undefined> {
-  const warn = (err: Error): void => logger.warn({ code: 'STORE_ARCHIVE_DAMAGED', err }, err.message)
   for (const base of bases) {
-    const manifest = await objects.manifest(base.name).catch(ifDamaged(warn))
+    let damage: Error | undefined
+    const note = (error: Error): void => void (damage = error)
+    const manifest = await objects.manifest(base.name).catch(ifDamaged(note))
     let isIntact = manifest !== undefined
-    for (const name of manifest ? segmentsOf(manifest) : []) isIntact &&= await verified.isIntact(name)
+    for (const name of manifest ? segmentsOf(manifest) : []) isIntact &&= await verified.isIntact(name, note)
     if (isIntact) return base
+    // Another store's retention may have deleted the base meanwhile. It deletes the manifest first.
+    if ((await objects.bases(base.lineage)).some(({ name }) => name === base.name))
+      logger.warn({ code: 'STORE_ARCHIVE_DAMAGED', err: damage }, damage!.message)
   }
   return undefined
 }

@@ -46,7 +46,7 @@ export class Upkeep {
     this.#ports = ports
     this.#chunks = chunks
     this.#lineage = lineage
-    this.#verified = new VerifiedSegments(ports)
+    this.#verified = new VerifiedSegments(ports.objects)
     this.#verifiedSinceMs = ports.clock.now()
     this.#auditedOffsets = [chunks.head?.last.offset ?? 0]
     this.#writer = new BaseWriter(ports, chunks, this.#verified)

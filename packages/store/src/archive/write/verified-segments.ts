@@ -1,4 +1,3 @@
-import type { Logger } from '@quorate/base'
 import { type ArchiveObjects, ifDamaged } from '../objects.ts'
 
 /**
@@ -7,18 +6,15 @@ import { type ArchiveObjects, ifDamaged } from '../objects.ts'
  */
 export class VerifiedSegments {
   readonly #objects: ArchiveObjects
-  readonly #logger: Logger
   #intact = new Set<string>()
 
-  constructor({ objects, logger }: { readonly objects: ArchiveObjects; readonly logger: Logger }) {
+  constructor(objects: ArchiveObjects) {
     this.#objects = objects
-    this.#logger = logger
   }
 
-  async isIntact(name: string): Promise<boolean> {
+  async isIntact(name: string, onDamage: (error: Error) => void): Promise<boolean> {
     if (this.#intact.has(name)) return true
-    const warn = (err: Error): void => this.#logger.warn({ code: 'STORE_ARCHIVE_DAMAGED', err }, err.message)
-    if ((await this.#objects.segment(name).catch(ifDamaged(warn))) === undefined) return false
+    if ((await this.#objects.segment(name).catch(ifDamaged(onDamage))) === undefined) return false
     this.#intact.add(name)
     return true
   }
