@@ -43,7 +43,7 @@ export function migrated(state: State): State {
 export class Archives {
   readonly #options: ApplicationOptions
   /** The offsets after which a node has warned of a gap. */
-  readonly #reportedGaps = new Set<unknown>()
+  readonly #reportedGaps = new Set<Offset>()
   readonly #erasures: ErasureModel
   readonly #migration: StampMigration | undefined
   readonly #bucket: SimulatedBucket
@@ -69,7 +69,7 @@ export class Archives {
     const warn = (fields: object, message?: string): void => {
       if ('after' in fields) {
         monitor.reach.archiveGaps += 1
-        this.#reportedGaps.add(fields.after)
+        this.#reportedGaps.add(fields.after as Offset)
       }
       if ('code' in fields && fields.code === 'STORE_ARCHIVE_DAMAGED')
         monitor.report(new Violation(rule, `${message}`))
@@ -185,7 +185,11 @@ export class Archives {
     const isFirstOfRun = ({ run, offset }: (typeof bases)[number]): boolean =>
       !bases.some((other) => other.run === run && other.offset < offset)
     const next = bases.filter(({ offset }) => offset === details['resumesAt'])
-    const isReported = this.#reportedGaps.has(details['offset'])
+    const last = details['offset'] as Offset
+    // A warning names the offset of the head, and the chunks may go further if a write of the head was lost.
+    const isReported = [...this.#reportedGaps].some(
+      (after) => after <= last && !bases.some(({ offset }) => after < offset && offset <= last),
+    )
     return (
       code === 'STORE_ARCHIVE_GAP' &&
       next.some((base) => isReported || isFirstOfRun(base) || hasExpired(base.takenAtMs))
