@@ -47,6 +47,10 @@ t.test('stores lose and repeat nothing under node faults and upgrades', async (t
     )
 })
 
+t.test('a node that gets a snapshot from before a purge does not call its history incomplete', async (t) => {
+  await t.resolves(runScenario(497_583_616, applications.stores))
+})
+
 t.test('a seed gives the same trace with stores, too', async (t) => {
   t.same(await checkDeterminism(11, 1, 'stores'), [])
 })

@@ -6,7 +6,7 @@ import type { OrderedBatch, Ordering } from '../protocol/ordering.ts'
 import type { IndexContents } from './contents.ts'
 import { CopyPace, purgeLoss } from './copy-pace.ts'
 import type { EventIndex } from './event-index.ts'
-import { explained, isMissing, isPurged } from './missing-generation.ts'
+import { explained, isMissing, isPurged, isUnexplained } from './missing-generation.ts'
 import { openContents } from './open-contents.ts'
 import { type IndexContext, OpenIndex } from './open-index.ts'
 import { reportFailure } from './report-failure.ts'
@@ -226,8 +226,8 @@ export class IndexFollower {
         else if (!this.#isWoken && !signal.aborted) await this.#work.wait(Infinity)
       } catch (thrown) {
         const held = this.#held
-        const cause =
-          isMissing(thrown) && ordering.members === undefined ? await this.#caughtUp(thrown) : thrown
+        const isInDoubt = ordering.members ? isUnexplained(thrown, held, applied()) : isMissing(thrown)
+        const cause = isInDoubt ? await this.#caughtUp(thrown) : thrown
         const error = explained(cause, held, applied().history)
         const isGone = isPurged(error, held, applied().purge)
         if (error instanceof IndexDamagedError) this.discard()
@@ -247,7 +247,8 @@ export class IndexFollower {
   }
 
   /**
-   * On a shared log, a purge waits for no process, so one that is not applied here yet may explain `error`.
+   * A purge that is not applied here yet may explain `error`: on a shared log it waits for no process, and a member that lags can get a
+   * snapshot from before its mark.
    *
    * @returns `error`, or why the log cannot be read
    */

@@ -1,6 +1,6 @@
 import { errorCode } from '@quorate/base'
 import { currentGeneration, type Generation, type HistoryState } from '../protocol/history/history-state.ts'
-import type { PurgeState } from '../protocol/history/purge-state.ts'
+import type { Marked, PurgeState } from '../protocol/history/purge-state.ts'
 import { IndexDamagedError } from './storage.ts'
 
 /** A log that lacks the start of the generation `held` is incomplete only if its history has that generation. */
@@ -14,6 +14,16 @@ export function explained(
   return isOfOther && history?.phase === 'complete'
     ? new IndexDamagedError('the log does not continue it')
     : error
+}
+
+/** Whether `error` says that the log lacks a part of the history, and the applied state has no other reason for it. */
+export function isUnexplained(
+  error: unknown,
+  held: Generation | undefined,
+  { history, purge }: Partial<Marked>,
+): boolean {
+  const isIncomplete = errorCode(explained(error, held, history)) === 'STORE_HISTORY_INCOMPLETE'
+  return isIncomplete && history?.phase === 'complete' && !isPurged(error, held, purge)
 }
 
 /** Whether the log no longer has the generation `held`, because of a purge that this node was away for, or has joined after. */
