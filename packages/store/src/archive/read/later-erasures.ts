@@ -62,8 +62,8 @@ export class LaterErasures {
     const erasures = new LaterErasures(point, reading.undone)
     for (const [member, shared] of await heirsOf(reading.objects, all, lineage, point)) {
       const own = await LaterErasures.#readOne(reading, without(member), shared)
-      for (const offset of member.id === lineage.id ? [] : own.offsets.difference(erasures.offsets))
-        erasures.ofHeirs.set(offset, member.id)
+      for (const offset of member.id === lineage.id ? [] : own.offsets)
+        if (!erasures.offsets.has(offset)) erasures.ofHeirs.set(offset, member.id)
       erasures.#merge(own)
     }
     return erasures
