@@ -174,7 +174,8 @@ t.test('the erasures of a copy do not concern the later points of the original',
   await copy.execute.forget(...forgetting('ann'))
   await archived(copy)
   skip(60_000)
-  await write(original, 'later').then(() => archived(original))
+  // The head follows its chunk, so only the second write shows that it is stored.
+  for (const user of ['later', 'last']) await write(original, user).then(() => archived(original))
   t.strictSame(
     await restored({ lineage }),
     await contentsOf(original),
