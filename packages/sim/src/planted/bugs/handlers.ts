@@ -43,7 +43,7 @@ export const handlerBugs: readonly PlantedBug[] = [
     'return open',
   ),
   bug(
-    'a deadly event is delivered for ever',
+    'a deadly event is delivered without limit',
     'attempts.ts',
     'trial.takeDeaths(own.offset) >= maxDeaths',
     'false',
