@@ -136,7 +136,13 @@ export class CoreHarness {
   }
 
   /** A fetch of `replica`, acknowledging everything before `fetchOffset`. */
-  fetchFrom(replica: number, fetchOffset: number, lastFetchedEpoch: number, readRound = 0): Effect[] {
+  fetchFrom(
+    replica: number,
+    fetchOffset: number,
+    lastFetchedEpoch: number,
+    readRound = 0,
+    maxWaitMs = 500,
+  ): Effect[] {
     return this.request({
       type: 'fetch',
       clusterId: 'c',
@@ -146,7 +152,7 @@ export class CoreHarness {
       fetchOffset,
       lastFetchedEpoch,
       highWatermark: this.core.highWatermark,
-      maxWaitMs: 500,
+      maxWaitMs,
       readRound,
     })
   }

@@ -143,6 +143,20 @@ t.test('a diverging follower still counts for check-quorum', async (t) => {
   t.equal(node.core.highWatermark, 0, 'and acknowledged nothing')
 })
 
+t.test('a follower that gets no responses does not count for check-quorum', async (t) => {
+  const roleAfter = (waits) => {
+    const node = new CoreHarness()
+    node.lead()
+    for (const maxWaitMs of waits) {
+      node.at(node.nowMs + 1_000)
+      node.fetchFrom(2, 0, 0, 0, maxWaitMs)
+    }
+    return node.core.role
+  }
+  t.not(roleAfter([500, 0, 0, 0, 0]), 'leader', 'it keeps asking for proof that the leader is alive')
+  t.equal(roleAfter([500, 0, 0, 500, 0, 0, 500, 0, 0]), 'leader', 'a response ends its doubt')
+})
+
 t.test('fetches that wait are refused as soon as leadership ends', async (t) => {
   const node = new CoreHarness()
   node.lead()

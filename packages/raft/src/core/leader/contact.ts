@@ -51,7 +51,9 @@ export function recordContact(
   const { replicaId, replicaDirectoryId, isJoiner } = request
   const { now, voters, config } = replica
   const known = role.progress.get(replicaId)
+  const isInDoubt = request.type === 'fetch' && request.maxWaitMs === 0
   if (known?.directoryId === replicaDirectoryId) {
+    known.doubtsSinceMs = isInDoubt ? (known.doubtsSinceMs ?? receivedMs) : undefined
     known.lastFetchMs = Math.max(known.lastFetchMs, receivedMs)
     if (request.type === 'fetch' && request.incarnation !== known.incarnation) {
       // `endOffset` is always what the process named here acknowledged.

@@ -65,6 +65,8 @@ export interface ReplicaProgress extends Disk {
   /** Newest round of reads that it has echoed. */
   readRound: number
   lastFetchMs: number
+  /** The first of its latest requests, if each of them said that it doubts the leader: it gets no responses. */
+  doubtsSinceMs?: number | undefined
   /** The follower grants no vote before this time, on the leader's clock. */
   leaseEndMs: number
   /** The leader's end offset at that fetch. A follower that has reached it by its next fetch was caught up at this one. */
