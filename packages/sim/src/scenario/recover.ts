@@ -88,6 +88,9 @@ const limitParts = 200
 /** Milliseconds in which a node that may fetch one record at a time gets another one. */
 const catchUpMs = 10
 
+/** Without a pause, a leader that refuses every write would fill the memory before the run reports it. */
+const retryBackoffMs = 5
+
 /** How much the time counts in which a snapshot is in transfer, or the application copies. A chunk may have as few as 20 bytes. */
 const transferWeight = 0.25
 
@@ -142,11 +145,15 @@ export async function makeProgress(
   }
   await expect(isAgreed, () => 'the cluster does not form')
   const before = cluster.reach.proposalsAcknowledged
+  let retryMs = 0
   await expect(
     () => {
       if (cluster.reach.proposalsAcknowledged > before) return true
       // A leader may refuse a write or stop because of it; the client then retries.
-      if ([cluster.leader, ...connected()].every((node) => node?.openWrites === 0)) cluster.leader?.write(0)
+      const isIdle = [cluster.leader, ...connected()].every((node) => node?.openWrites === 0)
+      if (!isIdle || cluster.time.nowMs < retryMs) return false
+      retryMs = cluster.time.nowMs + retryBackoffMs
+      cluster.leader?.write(0)
       return false
     },
     () => 'the cluster accepts no writes',
