@@ -57,6 +57,7 @@ const storeAdvice: Readonly<Record<string, string>> = {
   STORE_CONSUMER_UNKNOWN: 'List the consumers with quorate store consumers',
   STORE_DEFINITION_INVALID: 'Pass --definition FILE#EXPORT, with the object that openStore gets',
   STORE_DIRECTORY_INVALID: 'Pass the `path` of a node',
+  STORE_NODE_EMPTY: 'Name a node that has the data in --bootstrap',
   STORE_NOT_AUTHORIZED: "Log in as a principal to which the store's `authorization` grants that",
   STORE_NO_LEADER:
     'See quorate store status. Rows and backups can be read without a leader, with --allow-stale',

@@ -5,6 +5,8 @@ export interface BackendHealth {
   readonly troubles: TroubleSource
   /** False while this node cannot do its part. */
   readonly isReady: () => boolean
+  /** True until this node has applied a record, including the backend's own. @default it has the log when it opens */
+  readonly isEmpty?: () => boolean
 }
 
 const known = new WeakMap<object, BackendHealth>()

@@ -1,8 +1,10 @@
 import { dirname } from 'node:path'
 import type { ScratchPlace } from '../../client/events/spool.ts'
+import { StoreError } from '../../errors.ts'
 import type { StoreNode } from '../../node/store-node.ts'
 import type { Store } from '../../node/store.ts'
 import { takeBackup } from '../../node/take-backup.ts'
+import { healthOf } from '../../problems/backend-health.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { nodeOf } from '../node-of.ts'
 import { scratchPlace } from '../open/scratch-file.ts'
@@ -13,6 +15,7 @@ import { type BackupDestination, writeDestination } from './backup-io.ts'
 export interface BackupOptions {
   /**
    * Takes this node's image as it is, without contacting the leader. It works without a quorum, and may lack recent writes.
+   * A node that has applied no record refuses with STORE_NODE_EMPTY.
    * @default false
    */
   readonly allowStale?: boolean
@@ -31,7 +34,7 @@ export interface BackupOptions {
  *     const { offset, bytes } = await backupStore(store, './flags.backup')
  *
  * @returns a description of the backup, once the file is on disk or the stream has finished
- * @throws STORE_NO_LEADER (see `allowStale`), STORE_BACKUP_IO, STORE_SCRATCH_FAILED, STORE_CLOSED, STORE_FAILED, the stream's error, the signal's reason
+ * @throws STORE_NO_LEADER (see `allowStale`), STORE_NODE_EMPTY, STORE_BACKUP_IO, STORE_SCRATCH_FAILED, STORE_CLOSED, STORE_FAILED, the stream's error, the signal's reason
  */
 export async function backupStore<D extends Definition>(
   store: Store<D>,
@@ -57,6 +60,14 @@ export async function* backupOf<D extends Definition>(
   scratch?: ScratchPlace,
   signal?: AbortSignal,
 ): AsyncGenerator<Uint8Array, BackupInfo, undefined> {
+  assertNotEmpty(node)
   await using taken = await takeBackup(node, { signal, scratchPlace: scratch })
   return yield* encodeBackup(taken.header, taken.snapshot, taken.history)
+}
+
+/** @throws STORE_NODE_EMPTY: a copy of a node that waits for its quorum would pass for an empty store */
+export function assertNotEmpty<D extends Definition>({ offset, parts: { ordering } }: StoreNode<D>): void {
+  if (offset > 0 || healthOf(ordering)?.isEmpty?.() !== true) return
+  const message = `node ${ordering.nodeId} has applied no record of the store; use a node that has the data`
+  throw new StoreError('STORE_NODE_EMPTY', message, { nodeId: ordering.nodeId })
 }

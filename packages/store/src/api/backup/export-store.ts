@@ -6,7 +6,7 @@ import { type Engine, engineOf } from '../../state-machine/engine.ts'
 import { nodeOf } from '../node-of.ts'
 import { recordsInSnapshot } from '../offline/snapshot-records.ts'
 import { type BackupDestination, type BackupSource, writeDestination } from './backup-io.ts'
-import type { BackupOptions } from './backup-store.ts'
+import { assertNotEmpty, type BackupOptions } from './backup-store.ts'
 import { readBackup } from './read-backup.ts'
 
 /** Describes a complete export. */
@@ -32,6 +32,7 @@ export async function exportStore<D extends Definition>(
   const node = nodeOf(store, 'exportStore')
   const load = async (): Promise<Replicated> => {
     if (!allowStale) await node.barrier(signal && { signal })
+    assertNotEmpty(node)
     return node.replicated()
   }
   return writeLines(node.parts.engine, load, to, signal)

@@ -125,7 +125,8 @@ export class RaftOrdering implements Ordering {
     this.maxFrameBytes = options.link?.maxFrameBytes
     const failed = Promise.withResolvers<Error>()
     this.failed = failed.promise
-    reportHealth(this, { troubles: () => this.#troubles(), isReady: () => this.#isReady })
+    const isEmpty = (): boolean => this.raft.status().appliedOffset === 0
+    reportHealth(this, { troubles: () => this.#troubles(), isReady: () => this.#isReady, isEmpty })
     this.#fail = failed.resolve
   }
 

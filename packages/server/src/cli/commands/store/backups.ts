@@ -6,7 +6,7 @@ import { archiveAccess, type ArchiveFlags } from '../../../store/archive-access.
 import { backupView, bytesView, lineagesView } from '../../../store/views.ts'
 import { clusterCommand, type ClusterCommandOptions } from '../../cluster-command.ts'
 import type { Terminal } from '../../terminal.ts'
-import { show, withStore } from './connection.ts'
+import { type Connection, show, withStore } from './connection.ts'
 
 /** Adds `backup`, `verify` and `archive`. */
 export function addBackupCommands(store: Command, terminal: Terminal): void {
@@ -14,10 +14,11 @@ export function addBackupCommands(store: Command, terminal: Terminal): void {
   clusterCommand(store.command('backup'))
     .description('copy a backup from a running node, and verify it')
     .argument('<file>', 'the file to write; it appears only when it is complete')
-    .option('--allow-stale', 'take what the node has, which needs no leader')
+    .option('--allow-stale', 'use the most advanced node, which needs no leader')
     .action((file: string, options: ClusterCommandOptions & { readonly allowStale?: true }) =>
       withStore(options, terminal, async (connection) => {
-        await using source = runningSource(connection.options)
+        const peers = options.allowStale ? await mostAdvancedFirst(connection) : connection.options.peers
+        await using source = runningSource({ ...connection.options, peers })
         const info = await copyBackup(
           reported(source.reads.backup(options.allowStale ?? false), 'received', terminal),
           file,
@@ -62,6 +63,13 @@ export function withArchive(command: Command, isRequired: boolean): Command {
     )
     .option('--folder <prefix>', 'the folder in the S3 bucket')
     .option('--region <name>', 'the region of the S3 bucket, unless its address has it')
+}
+
+/** An address that gives no status comes last. It may still give a backup, or the error to report. */
+async function mostAdvancedFirst({ client, options: { peers } }: Connection): Promise<string[]> {
+  const statuses = await Promise.all(peers.map((address) => client.status(address).catch(() => undefined)))
+  const offsetAt = (address: string): number => statuses[peers.indexOf(address)]?.offset ?? -1
+  return peers.toSorted((one, other) => offsetAt(other) - offsetAt(one))
 }
 
 async function* reported(
