@@ -16,7 +16,7 @@ export { openLink } from '../backends/raft/link.ts'
 export type { Link, LinkOptions } from '../backends/raft/link.ts'
 export { ByteWriter } from '../schema/bytes/byte-writer.ts'
 export { RaftOrdering } from '../backends/raft/raft-ordering.ts'
-export type { CommandLink, RaftOrderingOptions } from '../backends/raft/raft-ordering.ts'
+export type { CommandLink, RaftOrderingOptions } from '../backends/raft/raft-options.ts'
 export {
   /** @deprecated Its members are the store's internals, and those added since release 9bc87017 may change. Use `openStore`, which takes a clock, randomness and a transport. */
   StoreNode,

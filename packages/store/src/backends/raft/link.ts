@@ -19,7 +19,7 @@ import {
 import type { Asker } from '../../protocol/asker.ts'
 import { requiredPermissions } from '../../protocol/messages/required-permissions.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
-import type { CommandLink } from './raft-ordering.ts'
+import type { CommandLink } from './raft-options.ts'
 import type { ClientListener } from './client-listener.ts'
 import { type Delivery, executeApi } from '../../protocol/command-api.ts'
 import { fitResponse } from '../../protocol/messages/fit-response.ts'
