@@ -6,6 +6,7 @@ import { LogScrubber, type LogScrubberOptions } from '../../backends/raft/log-sc
 import { logReserveShare } from '../../node/disk-guard.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { checkOutline } from './check-outline.ts'
+import { watchDirectory } from './directory-watch.ts'
 import { warnOfForeignData } from './foreign-data.ts'
 import { startOfLast } from './keep-history.ts'
 import { layoutOf, maxSnapshotBytes, openIdentity } from './identity.ts'
@@ -21,8 +22,9 @@ export interface Disk {
   readonly log: RaftLog
   readonly snapshots: Snapshots
   readonly retainFrom?: () => number
-  /** The store's own; not an option of Raft. */
+  /** These two are the store's own, and not options of Raft. */
   readonly scrubber?: LogScrubber
+  readonly lost?: Promise<Error>
 }
 
 /** Options of {@link openDisk}. */
@@ -76,6 +78,7 @@ export async function openDisk(options: DiskOptions, parts: Closers): Promise<Di
         snapshots,
       }),
     ),
+    lost: parts.add(await watchDirectory(path, options.clock)).lost,
     ...(keepHistoryBytes > 0 && { retainFrom: () => startOfLast(log, keepHistoryBytes) }),
   }
 }

@@ -31,7 +31,7 @@ export async function openMember(
     // An address that is in use is found while nothing on disk was touched.
     const link = await openLink({ ...options, transport, listen }, parts)
     const joins = start === 'join' || id === undefined
-    const { scrubber, ...disk } =
+    const { scrubber, lost, ...disk } =
       path === undefined
         ? await openMemory(clusterId, parts)
         : await openDisk({ ...options, path, outline, nodeId: id, joins }, parts)
@@ -76,6 +76,7 @@ export async function openMember(
       open: (stateMachine, retainFrom, shouldLead, boundaries) =>
         (opened = openRaft({ ...node, stateMachine, retainFrom, shouldLead, boundaries })),
       scrubber,
+      lost,
       link: commands,
       peers: address === undefined ? peers : { ...peers, [disk.id]: address },
       ...(asksToVote && { onVoting: () => noteVoting(path) }),

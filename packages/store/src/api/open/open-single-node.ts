@@ -25,7 +25,7 @@ export async function openSingleNode(
   const parts = closers()
   try {
     const given = { ...options, clusterId: 'store', outline, nodeId, joins: false }
-    const { scrubber, ...disk } = await openDisk(given, parts)
+    const { scrubber, lost, ...disk } = await openDisk(given, parts)
     // Such a node never bootstraps a quorum, and has no peer to fetch from.
     if (disk.joins && disk.log.endOffset === 0) throw ofQuorum()
     const raft = { ...disk, voters: [nodeId], transport: noTransport, clock, random, logger }
@@ -34,6 +34,7 @@ export async function openSingleNode(
       open: (stateMachine, retainFrom, _, boundaries) =>
         openRaft({ ...raft, stateMachine, retainFrom, boundaries }),
       scrubber,
+      lost,
       timeoutMs: options.commandTimeoutMs,
       release: () => parts.closeAll(),
     })

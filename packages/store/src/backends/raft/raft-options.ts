@@ -41,6 +41,8 @@ export interface RaftOrderingOptions {
         unreadable?(): void
       }
     | undefined
+  /** Resolves with the error that stops the node once its files are gone. @default they are not watched */
+  readonly lost?: Promise<Error> | undefined
   /** A single node needs none. */
   readonly link?: CommandLink
   /** The initial addresses of this node and the others. @default none */

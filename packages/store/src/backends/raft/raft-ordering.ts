@@ -74,6 +74,7 @@ export class RaftOrdering implements Ordering {
     const isEmpty = (): boolean => this.raft.status().appliedOffset === 0
     reportHealth(this, { troubles: () => this.#troubles(), isReady: () => this.#isReady, isEmpty })
     this.#fail = failed.resolve
+    void options.lost?.then(this.#fail)
   }
 
   get members(): Members {
