@@ -33,9 +33,13 @@ function missingFor(raft: RaftNode, request: MembersRequest): string | undefined
     (request.do === 'add' && directoryOf(raft, request.id) === undefined)
   )
     return `node ${request.id} has not contacted the leader; start it first`
+  const { voters, replicas } = raft.status()
+  const needsName =
+    request.do === 'remove' ||
+    // A bootstrap voter asks to join at its first start, perhaps before the leader has recorded its directory.
+    (request.do === 'join' && replicas.some(({ id, voter }) => id === request.id && voter))
   const isUnnamed =
-    request.do === 'remove' &&
-    raft.status().voters.some(({ id, directoryId }) => id === request.id && directoryId === undefined)
+    needsName && voters.some(({ id, directoryId }) => id === request.id && directoryId === undefined)
   return isUnnamed ? 'the leader does not know the directory id of the voter yet' : undefined
 }
 
