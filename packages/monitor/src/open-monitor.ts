@@ -80,9 +80,11 @@ export async function openMonitor(given: MonitorOptions): Promise<Monitor> {
       // A store that has failed still has a status, which says why.
       if (watched === undefined || !(watched.isOpen || watched.hasFailed)) return undefined
       const { store, webConsole } = watched
-      const orStopping = (failure: unknown) =>
-        errorCode(failure) === 'STORE_CLOSED' ? notRunning : Promise.reject(failure)
-      return { webConsole, metrics: () => registry.scrape(store, logger).catch(orStopping) }
+      const orNotRunning = (failure: unknown) =>
+        ['NODE_NOT_READY', 'STORE_CLOSED'].includes(errorCode(failure) ?? '')
+          ? notRunning
+          : Promise.reject(failure)
+      return { webConsole, metrics: () => registry.scrape(store, logger).catch(orNotRunning) }
     },
   }
   const listener = await serveRoutes(options, served, logger)

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { isIP } from 'node:net'
+import { isIP, type Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import { errorCode, isInstance, type Logger } from '@quorate/base'
 import type { Access, Authentication, LoginMechanism } from '@quorate/transport'
@@ -25,6 +25,7 @@ export interface HttpSecurity {
 
 /** Password checks that may run at once. They share Node's four worker threads with the log's disk writes. */
 const maxLogins = 2
+const maxWaitingLogins = 32
 
 const unauthenticated: Reply = {
   status: 401,
@@ -37,6 +38,8 @@ export class AccessCheck {
   readonly #hosts: ReadonlySet<string>
   readonly #logger: Logger
   #logins = 0
+  /** Each starts a login that waits for its turn. */
+  readonly #waiting: (() => void)[] = []
 
   constructor(hosts: readonly string[], logger: Logger) {
     this.#hosts = new Set(['localhost', ...hosts].map((host) => host.toLowerCase()))
@@ -64,7 +67,7 @@ export class AccessCheck {
   checkSite({ headers: { host = '', origin }, socket }: IncomingMessage): Reply | undefined {
     const [, ipv6, other] = /^(?:\[([^\]]+)]|([^:]+))(?::\d+)?$/.exec(host) ?? []
     const name = (ipv6 ?? other ?? '').toLowerCase()
-    if (isIP(name) === 0 && !this.#hosts.has(name))
+    if (isIP(name) === 0 && !this.#hosts.has(name) && !isCertified(socket, name))
       return { status: 421, body: 'the Host header names an unknown host; add it to "allowedHosts"' }
     const own = `${socket instanceof TLSSocket ? 'https' : 'http'}://${host}`
     if (origin !== undefined && origin !== own)
@@ -85,7 +88,7 @@ export class AccessCheck {
       const identity = socket.authorized ? peerIdentity(socket) : undefined
       if (identity !== undefined && !isInstance(identity, Error)) principal = security.identify(identity)
     } else if (security.passwords !== undefined) {
-      if (this.#logins >= maxLogins)
+      if (this.#waiting.length >= maxWaitingLogins)
         return { status: 429, body: 'too many logins are in progress', headers: { 'retry-after': '1' } }
       principal = await this.#logIn(headers.authorization, security.passwords, remoteAddress)
     }
@@ -100,7 +103,7 @@ export class AccessCheck {
   async #logIn(header: string, plain: LoginMechanism, remoteAddress: string): Promise<string | undefined> {
     const [, encoded = ''] = /^basic +(\S+)$/i.exec(header) ?? []
     const message = Buffer.from(`\0${Buffer.from(encoded, 'base64').toString().replace(':', '\0')}`)
-    this.#logins += 1
+    if (++this.#logins > maxLogins) await new Promise<void>((start) => void this.#waiting.push(start))
     try {
       return (await plain.begin()(message)).principal
     } catch (error) {
@@ -109,6 +112,14 @@ export class AccessCheck {
       return undefined
     } finally {
       this.#logins -= 1
+      this.#waiting.shift()?.()
     }
   }
+}
+
+/** Whether the listener's own certificate has `name`. A page of another site cannot have that name in its address. */
+function isCertified(socket: Socket, name: string): boolean {
+  return (
+    socket instanceof TLSSocket && name !== '' && socket.getX509Certificate()?.checkHost(name) !== undefined
+  )
 }

@@ -6,7 +6,7 @@ export interface HttpOptions {
   readonly host?: string
   /** With 0 the system chooses a port. */
   readonly port: number
-  /** Names that `/metrics` and the console accept in the Host header, besides IP addresses, `localhost` and `host`. @default none */
+  /** Names that `/metrics` and the console accept in the Host header, besides IP addresses, `localhost`, `host` and those of the certificate. @default none */
   readonly allowedHosts?: readonly string[]
   /** Whether to serve the web console at `/`. @default true */
   readonly console?: boolean

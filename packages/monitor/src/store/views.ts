@@ -199,7 +199,7 @@ const consoleCodes: Readonly<Record<string, ConsoleError['code']>> = {
 /** An error of the store is expected, and the page shows it. */
 function explained(error: unknown): unknown {
   const code = errorCode(error)
-  if (code?.startsWith('STORE_') !== true) return error
+  if (code === undefined || !/^(?:STORE_|NODE_NOT_READY$)/.test(code)) return error
   return new ConsoleError(
     consoleCodes[code] ?? 'CONSOLE_UNAVAILABLE',
     `${code}: ${(error as Error).message}`,

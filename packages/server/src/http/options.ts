@@ -6,7 +6,7 @@ export interface NodeHttpOptions {
   readonly host?: string
   /** With 0 the system chooses a port; see `Node.httpAddress`. */
   readonly port: number
-  /** Names that `/metrics` and the console accept in the Host header, besides IP addresses, `localhost` and `host`. @default none */
+  /** Names that `/metrics` and the console accept in the Host header, besides IP addresses, `localhost`, `host` and those of the certificate. @default none */
   readonly allowedHosts?: readonly string[]
   /** Whether to serve the web console at `/`. It shows records to every client that may read them. @default true */
   readonly console?: boolean

@@ -47,7 +47,7 @@ export interface MonitoredStore extends MonitoredOptions {
   isReady(): boolean
   /** The node is never ready again. */
   drain(): void
-  /** @throws STORE_CLOSED */
+  /** @throws STORE_CLOSED; NODE_NOT_READY while a member opens */
   status(): Promise<StoreStatus>
   /** By this node's image. */
   consumers(): Promise<ConsumerInfo[]>

@@ -44,7 +44,7 @@ import { messageType } from '../../protocol/messages/message-type.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import { reportHealth } from '../../problems/backend-health.ts'
 import { type QuorumFacts, quorumTroubles } from './quorum-health.ts'
-import { afterExecution } from '../../protocol/not-executed.ts'
+import { afterExecution, nodeNotReady } from '../../protocol/not-executed.ts'
 
 /** The log backend on a Raft quorum. Raft's leader executes the commands. */
 export class RaftOrdering implements Ordering {
@@ -90,9 +90,9 @@ export class RaftOrdering implements Ordering {
     })
   }
 
-  /** The running Raft node. @throws Error before `follow` */
+  /** The running Raft node. @throws NODE_NOT_READY before `follow` */
   get raft(): RaftNode {
-    if (this.#raft === undefined) throw new Error('follow() has not been called')
+    if (this.#raft === undefined) throw nodeNotReady('the node is starting')
     return this.#raft
   }
 
