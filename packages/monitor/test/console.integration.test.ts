@@ -111,3 +111,22 @@ t.test('Chromium shows every page of a store with a million events', { skip, tim
   await shows('problems')
   t.same(faults, [])
 })
+
+t.test(
+  'Chromium marks a stuck consumer, and does not let a name reorder a row',
+  { skip, timeout },
+  async (t) => {
+    await using monitor = await openMonitor({ port: 0 })
+    await using store = await openStore(definition, { ...common, path: t.testdir(), monitor })
+    await store.execute.note({ name: 'a\u202Eb', text: '50' })
+    await store.consume('mail', {}, () => Promise.reject(new Error('no')), { retries: 1_000, stallMs: 1_000 })
+    await using browser = await chromium.launch({ executablePath: executablePath! })
+    const page = await browser.newPage()
+    await page.goto(`http://${monitor.address}/`)
+    const row = page.locator('tbody tr')
+    await page.getByRole('link', { name: 'Events' }).click()
+    t.match(await row.filter({ hasText: 'Noted' }).textContent(), 'a\\u202eb{"name":"a\\u202eb","text":"50"}')
+    await page.getByRole('link', { name: 'Consumers' }).click()
+    t.equal(await row.filter({ hasText: 'UTC' }).locator('.badge').textContent(), 'stuck')
+  },
+)

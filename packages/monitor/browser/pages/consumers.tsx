@@ -1,9 +1,9 @@
 import type { ConsumerRow } from '../../src/store/pages.ts'
-import { Actions, duration, type PageProps } from '../parts.tsx'
+import { Actions, duration, type PageProps, Plain } from '../parts.tsx'
 import { Badge, number, Search, Table, time } from '../shared/parts.tsx'
 import { href } from '../shared/route.ts'
 
-const tones = { held: 'good', free: 'warning', paused: 'critical' } as const
+const tones = { held: 'good', free: 'warning', paused: 'critical', stuck: 'critical' } as const
 
 export function Consumers({ query, data }: PageProps<'consumers'>) {
   return (
@@ -31,12 +31,12 @@ export function Consumers({ query, data }: PageProps<'consumers'>) {
                 'Consumer',
                 ({ name }) => (
                   <b>
-                    <bdi>{name}</bdi>
+                    <Plain text={name} />
                   </b>
                 ),
                 'wrap',
               ],
-              ['State', ({ state }) => <Badge tone={tones[state]}>{state}</Badge>],
+              ['State', (consumer) => <State {...consumer} />],
               ['Node', ({ nodeId }) => nodeId ?? '–'],
               ['Position', ({ position }) => position, 'number'],
               ['Lag', ({ lagMs }) => duration(lagMs), 'number'],
@@ -48,7 +48,7 @@ export function Consumers({ query, data }: PageProps<'consumers'>) {
           {data.consumers.map(({ name, actions }) => (
             <section key={name}>
               <h2>
-                <bdi>{name}</bdi>
+                <Plain text={name} />
               </h2>
               <Actions actions={actions} />
             </section>
@@ -59,10 +59,15 @@ export function Consumers({ query, data }: PageProps<'consumers'>) {
   )
 }
 
+function State({ state, isStuck }: ConsumerRow) {
+  const shown = isStuck && state === 'held' ? 'stuck' : state
+  return <Badge tone={tones[shown]}>{shown}</Badge>
+}
+
 function Failure({ offset, timeMs, code, message }: NonNullable<ConsumerRow['failure']>) {
   return (
     <>
-      <bdi>{message ?? code}</bdi>
+      <Plain text={message ?? code} />
       <br />
       <small>
         <a href={href('events', { until: offset })}>offset {offset}</a>, {time(timeMs).slice(0, 19)} UTC

@@ -1,4 +1,4 @@
-import { Actions, type PageProps } from '../parts.tsx'
+import { Actions, type PageProps, Plain } from '../parts.tsx'
 import { Table, time } from '../shared/parts.tsx'
 import { href } from '../shared/route.ts'
 
@@ -43,7 +43,10 @@ export function Events({ query, data }: PageProps<'events'>) {
                 'Data',
                 (event) => (
                   <>
-                    <bdi>{event.data}</bdi> <bdi class="muted">{event.metadata}</bdi>
+                    <Plain text={event.data} />{' '}
+                    <span class="muted">
+                      <Plain text={event.metadata} />
+                    </span>
                   </>
                 ),
                 'code wrap',
@@ -62,7 +65,7 @@ function Tags({ tags }: { readonly tags: readonly string[] }) {
     <div class="fields">
       {tags.map((tag) => (
         <a key={tag} href={href('events', { tag })}>
-          <bdi>{tag}</bdi>
+          <Plain text={tag} />
         </a>
       ))}
     </div>

@@ -1,5 +1,5 @@
 import type { MemberRow, OverviewPage } from '../../src/store/pages.ts'
-import { Actions, duration, type PageProps } from '../parts.tsx'
+import { Actions, duration, type PageProps, Plain } from '../parts.tsx'
 import { Badge, Notice, number, Stats, Table, time } from '../shared/parts.tsx'
 
 export function Overview({ data }: PageProps<'overview'>) {
@@ -30,7 +30,7 @@ export function Overview({ data }: PageProps<'overview'>) {
         {problems.length === 0 && <Notice severity="good">This node reports no problems.</Notice>}
         {problems.map(({ code, sinceMs, message }) => (
           <Notice key={code + message} severity="critical">
-            <b>{code}</b> since {time(sinceMs).slice(0, 19)} UTC: <bdi>{message}</bdi>
+            <b>{code}</b> since {time(sinceMs).slice(0, 19)} UTC: <Plain text={message} />
           </Notice>
         ))}
       </section>
@@ -80,7 +80,7 @@ export function Overview({ data }: PageProps<'overview'>) {
           rows={projections}
           keyOf={({ name }) => name}
           columns={[
-            ['Projection', ({ name }) => <bdi>{name}</bdi>, 'wrap'],
+            ['Projection', ({ name }) => <Plain text={name} />, 'wrap'],
             ['Offset', (each) => each.offset, 'number'],
             ['Lag, offsets', (each) => number(Math.max(0, offset - each.offset)), 'number'],
           ]}

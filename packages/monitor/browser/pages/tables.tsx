@@ -1,4 +1,4 @@
-import { Actions, type PageProps } from '../parts.tsx'
+import { Actions, type PageProps, Plain } from '../parts.tsx'
 import { number, Pager, Search, Table } from '../shared/parts.tsx'
 import { href } from '../shared/route.ts'
 
@@ -18,7 +18,7 @@ export function Tables({ data }: PageProps<'tables'>) {
               ({ name, projection }) => <a href={href('rows', { table: name, projection })}>{name}</a>,
               'wrap',
             ],
-            ['Projection', ({ projection }) => <bdi>{projection ?? '–'}</bdi>, 'wrap'],
+            ['Projection', ({ projection }) => <Plain text={projection ?? '–'} />, 'wrap'],
             ['Key', ({ key }) => key.join(', ') || '–', 'code wrap'],
             [
               'Indexes',
@@ -39,9 +39,9 @@ export function Rows({ query, data }: PageProps<'rows'>) {
   return (
     <>
       <h1>
-        <a href={href('tables')}>Tables</a> / <bdi>{table}</bdi>
+        <a href={href('tables')}>Tables</a> / <Plain text={table} />
         <small>
-          {projection !== undefined && <bdi>projection {projection} · </bdi>}
+          {projection !== undefined && <Plain text={`projection ${projection} · `} />}
           {data && `offset ${data.offset}`}
         </small>
       </h1>
@@ -57,7 +57,7 @@ export function Rows({ query, data }: PageProps<'rows'>) {
             empty="No rows."
             columns={data.fields.map((field, index) => [
               field,
-              ({ cells }) => <bdi>{cells[index]}</bdi>,
+              ({ cells }) => <Plain text={cells[index]} />,
               'code wrap',
             ])}
           />

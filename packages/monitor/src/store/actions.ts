@@ -35,16 +35,18 @@ export function storeActions({ members }: StoreStatus, bootstrap: string | undef
   ]
 }
 
-export function consumerActions(
-  { name, state, position, parked, failure }: ConsumerInfo,
-  bootstrap: string | undefined,
-): Action[] {
+/** Whether the event of its last failure is still unhandled. */
+export function isStuck({ position, parked, failure }: ConsumerInfo): boolean {
+  return failure !== undefined && failure.offset > position && !parked.includes(failure.offset)
+}
+
+export function consumerActions(consumer: ConsumerInfo, bootstrap: string | undefined): Action[] {
+  const { name, state, position, parked, failure } = consumer
   const of = (title: string, verb: string, flags: Flags = {}): Action =>
     action(title, `store consumers ${verb}`, { ...flags, bootstrap }, name)
-  const isStuck = failure !== undefined && failure.offset > position && !parked.includes(failure.offset)
   return [
     state === 'paused' ? of('Resume', 'resume') : of('Pause', 'pause'),
-    ...(isStuck ? [of(`Park the event ${failure.offset}`, 'skip', { position })] : []),
+    ...(isStuck(consumer) ? [of(`Park the event ${failure!.offset}`, 'skip', { position })] : []),
     ...(parked.length > 0
       ? [of(`Replay ${parked.length} parked`, 'replay'), of(`Discard ${parked.length} parked`, 'discard')]
       : []),

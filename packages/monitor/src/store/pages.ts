@@ -80,6 +80,8 @@ interface EventsPage {
 export interface ConsumerRow {
   readonly name: string
   readonly state: 'held' | 'free' | 'paused'
+  /** The event of its last failure is still unhandled. */
+  readonly isStuck: boolean
   readonly nodeId?: number | undefined
   readonly position: number
   readonly lagMs?: number | undefined

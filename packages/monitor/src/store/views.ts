@@ -7,7 +7,7 @@ import { ConsoleError } from '../web/errors.ts'
 import { pageSize, prepareView, type View, wholeNumber } from '../web/view.ts'
 import { onCluster, type Viewer } from '../web/viewer.ts'
 import type { ConsolePages } from '../web/web-console.ts'
-import { action, consumerActions, storeActions } from './actions.ts'
+import { action, consumerActions, isStuck, storeActions } from './actions.ts'
 import type { EventRow, Pages } from './pages.ts'
 
 interface Sources {
@@ -144,7 +144,18 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
         // The tags of its query can name a person, so they stay out.
         const { name, state, nodeId, position, lagMs, pending, parked, failure } = consumer
         const actions = consumerActions(consumer, store.address)
-        return { name, state, nodeId, position, lagMs, pending, parked: parked.length, failure, actions }
+        return {
+          name,
+          state,
+          isStuck: isStuck(consumer),
+          nodeId,
+          position,
+          lagMs,
+          pending,
+          parked: parked.length,
+          failure,
+          actions,
+        }
       })
       return { consumers, total: all.length }
     },
