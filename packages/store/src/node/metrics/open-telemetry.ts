@@ -47,7 +47,10 @@ export function openTelemetryTraces(api: OpenTelemetryApi): () => void {
   const tracer = trace.getTracer('quorate')
   const stops = [
     subscribe(commandChannel.tracing, ({ command }) =>
-      tracer.startSpan(`execute ${command}`, { kind: client, attributes: { 'quorate.command': command } }),
+      tracer.startSpan(`execute ${command}`, {
+        kind: client,
+        attributes: { 'db.system.name': 'quorate', 'quorate.command': command },
+      }),
     ),
     subscribe(handlerChannel.tracing, (message) => {
       const { consumer: name, events } = message
@@ -56,6 +59,7 @@ export function openTelemetryTraces(api: OpenTelemetryApi): () => void {
         .map(({ metadata }) => ({ context: trace.getSpanContext(propagation.extract(root, metadata)) }))
         .filter((link) => link.context !== undefined)
       const attributes = {
+        'messaging.system': 'quorate',
         'quorate.consumer': name,
         'quorate.offset': events[0]?.offset,
         'quorate.events': events.length,

@@ -121,6 +121,7 @@ t.test('three nodes', async (t) => {
         [traceId, request.spanContext().spanId],
       )
       t.match(order.attributes, {
+        'db.system.name': 'quorate',
         'quorate.node_id': 2,
         'quorate.waiting_ms': Number,
         'quorate.loading_ms': 0,
@@ -131,6 +132,7 @@ t.test('three nodes', async (t) => {
         [request.spanContext().spanId],
       )
       t.equal(handler.parentSpanContext, undefined)
+      t.equal(handler.attributes['messaging.system'], 'quorate')
       for (const name of ['SMTP', 'execute mail'])
         t.equal(span(name).parentSpanContext?.spanId, handler.spanContext().spanId, name)
 
