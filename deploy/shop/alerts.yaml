@@ -9,6 +9,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Prometheus cannot scrape {{ $labels.instance }}. Check the process and its log.'
+      - alert: StoreNotScraped
+        expr: (sum(up{job="shop"}) or vector(0)) == 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'Prometheus can scrape no node, so no other alert works. Run quorate store status. If the store is well, check the password and the certificate of the scrape.'
       - alert: StoreNodeNotReady
         expr: quorate_store_ready{job="shop"} == 0
         for: 5m
@@ -16,7 +22,8 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is running but not ready. Run quorate store status.'
       - alert: StoreNoLeader
-        expr: (sum(quorate_store_is_leader{job="shop"}) or vector(0)) == 0
+        # A ready node knows a leader, also one that Prometheus cannot scrape.
+        expr: max(quorate_store_is_leader{job="shop"}) == 0 and max(quorate_store_ready{job="shop"}) == 0
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -34,8 +41,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} reports {{ $labels.code }}. quorate store status has the message, and docs/reference/problems.md the remedy.'
       - alert: StoreCommandsFailing
-        expr: sum by (command) (rate(quorate_command_duration_ms_count{job="shop",outcome="failed"}[1m])) / sum by (command) (rate(quorate_command_duration_ms_count{job="shop"}[1m])) > 0.05
-        for: 2m
+        # The range has two samples even at the default interval of a minute. `for` is longer, so one failover does not fire it.
+        expr: sum by (command) (rate(quorate_command_duration_ms_count{job="shop",outcome="failed"}[2m])) / sum by (command) (rate(quorate_command_duration_ms_count{job="shop"}[2m])) > 0.05
+        for: 3m
         labels: { severity: critical }
         annotations:
           summary: 'More than 5% of the calls of {{ $labels.command }} fail. Refusals do not count.'

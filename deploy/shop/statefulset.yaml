@@ -66,7 +66,7 @@ spec:
                 matchLabels: { app: shop }
       containers:
         - name: shop
-          # Your image, with examples/shop as its working directory.
+          # Your image, with examples/shop as its working directory, and the program `quorate` on its PATH.
           image: shop:local
           imagePullPolicy: IfNotPresent
           command: [node, --max-old-space-size=1024, src/main.ts, $(NODE_ID)]
@@ -87,6 +87,9 @@ spec:
             - name: BOOTSTRAP_UNTIL
               valueFrom:
                 configMapKeyRef: { name: shop-bootstrap, key: until, optional: true }
+            - name: MAINTENANCE
+              valueFrom:
+                configMapKeyRef: { name: shop-maintenance, key: nodes, optional: true }
           # ARCHIVE, ARCHIVE_KEY, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
           envFrom:
             - secretRef: { name: shop-archive }

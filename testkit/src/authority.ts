@@ -9,6 +9,8 @@ interface Holder {
   readonly from?: Date
   /** @default tomorrow */
   readonly until?: Date
+  /** Host names that it is for. @default `name` followed by `.example` */
+  readonly hosts?: readonly string[]
   /** IP addresses that it is for. @default 127.0.0.1 */
   readonly addresses?: readonly string[]
 }
@@ -45,6 +47,7 @@ export async function makeAuthority(name = 'Test authority'): Promise<Authority>
       name: holder,
       from = inDays(-1),
       until = inDays(1),
+      hosts = [`${holder}.example`],
       addresses = ['127.0.0.1'],
       subject = { O: 'Example', CN: holder },
     }) {
@@ -62,7 +65,7 @@ export async function makeAuthority(name = 'Test authority'): Promise<Authority>
             {
               name: 'subjectAltName',
               altNames: [
-                { type: 2, value: `${holder}.example` },
+                ...hosts.map((value) => ({ type: 2, value }) as const),
                 ...addresses.map((ip) => ({ type: 7, ip }) as const),
               ],
             },

@@ -22,13 +22,18 @@ const logger = pino({ base: { node: id } })
 const stopped = Promise.race(['SIGINT', 'SIGTERM'].map((signal) => once(process, signal))).then(
   () => undefined,
 )
-const security: Security =
-  settings.SECRETS === undefined ? {} : await loadSecurity(logger.child({ audit: true }))
+const security: Security = settings.SECRETS === undefined ? {} : await loadSecurity(logger)
 if (settings.SECRETS === undefined && host !== '127.0.0.1')
   throw new Error('HOST needs SECRETS: anyone could read and change the store')
 
 // It opens first, so that the liveness probe succeeds during a long start.
 const monitor = await openMonitor({ host, port: MONITOR_PORT, ...security.monitor })
+
+if (settings.MAINTENANCE.split(',').includes(String(id))) {
+  logger.warn({ path }, 'MAINTENANCE lists this node, so it does not open its store')
+  await stopped
+  process.exit(0)
+}
 
 // The permission expires, so that a forgotten setting cannot turn lost volumes into an empty shop.
 const mayBootstrap = Date.now() < 1_000 * settings.BOOTSTRAP_UNTIL

@@ -15,6 +15,10 @@ const variables = z.object({
   OPERATOR_PORT: whole.optional(),
   DATA: text.optional(),
   BOOTSTRAP_UNTIL: whole.max(9_999_999_999, 'expected a Unix time in seconds').default(0),
+  MAINTENANCE: z
+    .string()
+    .regex(/^(?:\d+(?:,\d+)*)?$/, 'expected ids, such as 1,2,3')
+    .default(''),
   DRAIN_MS: whole.default(5_000),
   SLOW_COMMAND_MS: whole.positive().default(500),
   SECRETS: text.optional(),

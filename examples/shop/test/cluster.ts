@@ -1,11 +1,12 @@
 import { type ChildProcess, execFile } from 'node:child_process'
-import { randomBytes } from 'node:crypto'
+import { randomBytes, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { get } from 'node:https'
 import { join } from 'node:path'
 import { json, text } from 'node:stream/consumers'
+import type { TLSSocket } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import { freePort } from '@quorate/base/testing'
 import { eventually, launch, terminate } from '@quorate/testkit'
@@ -40,11 +41,29 @@ export const [livez, readyz] = [container.livenessProbe.httpGet.path, container.
 
 /** The pods of the StatefulSet as processes, with their secrets, an archive and a payment provider. */
 export async function shopCluster(cwd: string) {
-  const { certificate, key, authorities: ca } = await (await makeAuthority()).issue({ name: 'shop' })
-  const users = Object.fromEntries(['admin', 'support', 'monitor'].map((role) => [role, { password, role }]))
+  const authority = await makeAuthority()
+  const ca = authority.certificate
+  /** Writes the files of the secret, with a new certificate. */
+  const renew = async (supportPassword = password) => {
+    const hosts = [1, 2, 3].map((id) => `shop-${id}.shop-nodes`)
+    const { certificate, key } = await authority.issue({ name: 'shop', hosts })
+    const users = {
+      admin: { password, role: 'admin' },
+      support: { password: supportPassword, role: 'support' },
+      monitor: { password, role: 'monitor' },
+      prometheus: { password, role: 'monitor' },
+    }
+    const files = {
+      'ca.crt': ca,
+      'tls.crt': certificate,
+      'tls.key': key,
+      'users.json': JSON.stringify(users),
+    }
+    for (const [name, contents] of Object.entries(files)) writeFileSync(join(cwd, name), contents)
+    return new X509Certificate(certificate).fingerprint
+  }
+  await renew()
   const program = fileURLToPath(import.meta.resolve('@quorate/server/bin'))
-  const files = { 'ca.crt': ca, 'tls.crt': certificate, 'tls.key': key, 'users.json': JSON.stringify(users) }
-  for (const [name, contents] of Object.entries(files)) writeFileSync(join(cwd, name), contents)
   writeFileSync(join(cwd, 'quorate'), `#!/bin/sh\nexec '${process.execPath}' '${program}' "$@"\n`, {
     mode: 0o755,
   })
@@ -80,13 +99,19 @@ export async function shopCluster(cwd: string) {
   const [processes, logs] = [new Map<number, ChildProcess>(), new Map<number, string>()]
 
   const monitor = (id: number, path: string, user?: string) =>
-    new Promise<{ status: number; body: string }>((resolve) => {
+    new Promise<{ status: number; body: string; fingerprint?: string }>((resolve) => {
       const failed = (error: Error) => resolve({ status: 0, body: error.message })
       get(
         `https://${addressOf(id, 'MONITOR_PORT')}${path}`,
-        { ca, agent: false, ...(user && { auth: `${user}:${password}` }) },
+        {
+          ca,
+          agent: false,
+          headers: { host: `shop-${Math.min(id, 3)}.shop-nodes:9404` },
+          ...(user && { auth: `${user}:${password}` }),
+        },
         (response) => {
-          text(response).then((body) => resolve({ status: response.statusCode!, body }), failed)
+          const { fingerprint } = (response.socket as TLSSocket).getPeerCertificate()
+          text(response).then((body) => resolve({ status: response.statusCode!, body, fingerprint }), failed)
         },
       ).on('error', failed)
     })
@@ -96,6 +121,7 @@ export async function shopCluster(cwd: string) {
     provider,
     addressOf,
     monitor,
+    renew,
     stop,
     exitCodeOf: (id: number) => processes.get(id)!.exitCode,
     logOf: (id: number) => logs.get(id) ?? '',
@@ -114,6 +140,7 @@ export async function shopCluster(cwd: string) {
           SECRETS: cwd,
           DRAIN_MS: 3_000,
           BOOTSTRAP_UNTIL: 0,
+          MAINTENANCE: '',
         }
         const ofManifest = Object.fromEntries(container.env.map(({ name }) => [name, String(values[name])]))
         const env = { ...ofManifest, ...shared, PAYMENT_URL: `http://127.0.0.1:${paymentPort}`, ...more }

@@ -191,6 +191,16 @@ t.test(
       await paid(`rolling-${count - 1}`)
     })
 
+    await job('renew the certificate and a password', async () => {
+      const fingerprint = await cluster.renew('another long password')
+      for (const id of all)
+        await eventually(`node ${id} uses both`, async () => {
+          const response = await monitor(id, '/metrics', 'support')
+          return response.status === 401 && response.fingerprint === fingerprint
+        })
+      t.match(await run('quorate store status'), /report no problems/)
+    })
+
     await job('every panel of the dashboard has data', async () => {
       await order(1, 'panel')
       const { panels } = JSON.parse(readFileSync(fileOf('deploy/shop/dashboard.json'), 'utf8')) as {
@@ -290,7 +300,11 @@ t.test(
         '"lamp"',
       )
       await cluster.stop([1])
+      cluster.start([1], { MAINTENANCE: '1' })
+      await eventually('node 1 is in maintenance', () => cluster.logOf(1).includes('MAINTENANCE lists'))
+      t.equal((await monitor(1, livez)).status, 200)
       t.match(await run('quorate store recover'), /node 1 is now the only voter/)
+      await cluster.stop([1], 'SIGTERM')
       cluster.start(all)
       await run('quorate store status --wait')
       await cluster.ready(all)
@@ -340,6 +354,7 @@ t.test(
     await job('undo wrong writes', async () => {
       await cluster.stop(all)
       wipe(all)
+      await prometheus.fires('StoreNotScraped')
       // The recovery has started a second lineage.
       const [lineage] = (await run('quorate store archive')).trim().split('\n').at(-1)!.split(' ')
       await run('quorate store restore --archive', {

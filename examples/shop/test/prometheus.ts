@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
 import { eventually, launch, terminate } from '@quorate/testkit'
+import { parse } from 'yaml'
 import { fileOf, password } from './cluster.ts'
 
 export const isInstalled =
@@ -12,26 +13,35 @@ export const isInstalled =
 const shipped = readFileSync(fileOf('deploy/shop/alerts.yaml'), 'utf8')
 export const alertNames = Array.from(shipped.matchAll(/alert: (\w+)/g), ([, name]) => name!)
 
-/** Evaluates the shipped rules, and a copy of them that does not wait and whose limits for lag are three seconds. */
+const [block] = /^(?: {4}.*\n)* {4}rule_files:.*\n(?: {4}.*\n)*/m.exec(
+  readFileSync(fileOf('docs/production.md'), 'utf8'),
+)!
+
+/** The configuration in the manual. */
+export const documented = parse(block) as {
+  global?: { scrape_interval?: string; evaluation_interval?: string }
+  rule_files: string[]
+  scrape_configs: [Record<string, unknown>]
+}
+
+/**
+ * Runs Prometheus as the manual configures it, with `targets` in place of DNS. It evaluates the shipped rules, and a copy of them that
+ * does not wait and whose limits for lag are three seconds.
+ */
 export async function startPrometheus(cwd: string, targets: readonly string[]) {
   const quick = shipped
     .replaceAll(/for: \w+/g, 'for: 0s')
     .replaceAll(/> (5 \* )?60 \* 1000/g, '> 3000')
     .replaceAll('alert: ', 'alert: Quick')
-  const scrape = {
-    job_name: 'shop',
-    scheme: 'https',
-    tls_config: { ca_file: 'ca.crt' },
-    basic_auth: { username: 'monitor', password },
-    static_configs: [{ targets }],
-  }
+  const { dns_sd_configs: _, ...scrape } = documented.scrape_configs[0]
   const config = {
-    global: { scrape_interval: '2s', evaluation_interval: '1s' },
-    rule_files: ['shipped.yaml', 'quick.yaml'],
-    scrape_configs: [scrape],
+    ...documented,
+    rule_files: [...documented.rule_files, 'quick.yaml'],
+    scrape_configs: [{ ...scrape, static_configs: [{ targets }] }],
   }
   for (const [name, text] of Object.entries({
-    'shipped.yaml': shipped,
+    password,
+    'alerts.yaml': shipped,
     'quick.yaml': quick,
     'prometheus.yml': JSON.stringify(config),
   }))
