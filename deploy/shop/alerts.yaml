@@ -29,11 +29,11 @@ groups:
         annotations:
           summary: 'No node leads, so nothing can be written. Run quorate store status.'
       - alert: StoreNoSpareVoter
-        expr: max(quorate_store_spare_voters{job="shop"}) == 0
+        expr: min(quorate_store_spare_voters{job="shop"} and on (instance) quorate_store_ready{job="shop"} == 1) == 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'Writes stop if one more voter fails. Bring the missing one back, or replace it.'
+          summary: 'Writes may stop if one more voter fails. quorate store status says why.'
       - alert: StoreProblem
         expr: quorate_store_problem{job="shop"} > 0
         for: 1m

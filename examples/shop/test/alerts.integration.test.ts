@@ -25,6 +25,10 @@ const cases: Readonly<Record<string, readonly [Series, ...firing: string[]]>> = 
     { ...healthy, '1 quorate_command_duration_ms_count command="order",outcome="failed"': '+5' },
     'StoreCommandsFailing',
   ],
+  'only the leader counts a spare voter': [
+    { ...healthy, '1 quorate_store_spare_voters': 1, '2 quorate_store_spare_voters': 0 },
+    'StoreNoSpareVoter',
+  ],
   'Prometheus has an old password': [nodes([0], [0], [0]), 'StoreNodeDown', 'StoreNotScraped'],
   'only the leader cannot be scraped': [nodes([0], [1, 0, 1], [1, 0, 1]), 'StoreNodeDown'],
   'two nodes are down': [nodes([0], [0], [1, 0, 0]), 'StoreNodeDown', 'StoreNodeNotReady', 'StoreNoLeader'],

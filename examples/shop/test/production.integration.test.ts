@@ -88,7 +88,7 @@ t.test(
 
     await job('see who leads, events and rows', async () => {
       t.match(
-        await run('quorate store status'),
+        await run('quorate store status --wait'),
         /leader +yes[^]*one more node may stop[^]*report no problems/,
       )
       t.match(await run('quorate events'), /Ordered.*"order":"a".*\n.*Paid/)

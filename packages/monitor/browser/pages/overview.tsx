@@ -27,10 +27,10 @@ export function Overview({ data }: PageProps<'overview'>) {
         </small>
       </h1>
       <section aria-label="Problems">
-        {problems.length === 0 && <Notice severity="good">This node reports no problems.</Notice>}
-        {problems.map(({ code, sinceMs, message }) => (
-          <Notice key={code + message} severity="critical">
-            <b>{code}</b> since {time(sinceMs).slice(0, 19)} UTC: <Plain text={message} />
+        {problems.length === 0 && <Notice severity="good">No node that responds reports a problem.</Notice>}
+        {problems.map(({ nodeId: on, code, sinceMs, message }) => (
+          <Notice key={`${on} ${code} ${message}`} severity="critical">
+            <b>{code}</b> on node {on} since {time(sinceMs).slice(0, 19)} UTC: <Plain text={message} />
           </Notice>
         ))}
       </section>

@@ -40,7 +40,7 @@ const scraped: readonly Scraped[] = [
   },
   {
     name: 'store_spare_voters',
-    help: 'Voters that may stop while a majority stays ready',
+    help: 'Voters that may stop while a majority stays ready and connected',
     read: (status) => status.spareVoters,
   },
   {

@@ -24,6 +24,13 @@ export interface MemberRow {
   readonly ready?: boolean
 }
 
+interface ProblemRow {
+  readonly nodeId: number
+  readonly code: string
+  readonly sinceMs: number
+  readonly message: string
+}
+
 export interface OverviewPage {
   readonly nodeId: number
   readonly role: string
@@ -36,7 +43,8 @@ export interface OverviewPage {
   readonly purge: { readonly stepsRemaining: number; readonly unpurgedSinceMs?: number }
   readonly members: readonly MemberRow[]
   readonly projections: readonly { readonly name: string; readonly offset: number }[]
-  readonly problems: readonly { readonly code: string; readonly sinceMs: number; readonly message: string }[]
+  /** Of this node, and of the members that it reaches. */
+  readonly problems: readonly ProblemRow[]
   readonly actions: readonly Action[]
 }
 

@@ -1,6 +1,6 @@
 import { errorCode } from '@quorate/base'
 import type { Asker, ConsumerInfo } from '@quorate/store'
-import { inspectEvents, jsonOfEvent, type MonitoredStore } from '@quorate/store/internal'
+import { clusterProblems, inspectEvents, jsonOfEvent, type MonitoredStore } from '@quorate/store/internal'
 import { z } from 'zod'
 import { joinAddress } from '../http/address.ts'
 import { ConsoleError } from '../web/errors.ts'
@@ -45,12 +45,15 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
     needs: () => [onCluster('describe')],
     async read(_, sources, viewer) {
       const status = await sources.store.status()
-      const problems = status.problems.map(({ code, sinceMs, message }) => ({
+      const problems = clusterProblems([status]).map(({ nodeId, code, sinceMs, message }) => ({
+        nodeId,
         code,
         sinceMs,
         message: seesData(sources, viewer) ? message : hiddenMessage,
       }))
-      return { ...status, problems, actions: storeActions(status, sources.store.address) }
+      // The status of a member has its messages too.
+      const members = status.members.map((member) => Object.assign(member, { status: undefined }))
+      return { ...status, members, problems, actions: storeActions(status, sources.store.address) }
     },
   }),
   tables: view({

@@ -1,5 +1,6 @@
 import { errorCode, sleep } from '@quorate/base'
 import type { StoreClient, StoreStatus } from '@quorate/store'
+import { clusterProblems, type NodeProblem } from '@quorate/store/internal'
 import type { Address } from '@quorate/transport'
 import type { Waiting } from '../admin/waiting.ts'
 import { ServerError } from '../errors.ts'
@@ -22,7 +23,7 @@ type Client = Pick<StoreClient<{}>, 'status'>
 const pollMs = 500
 
 /**
- * Asks each of `addresses`, and then the other members that they name, because each node knows only its own problems.
+ * Asks each of `addresses`, which relay the status of the other members. It asks a member itself only if either is of release 84fcca8f.
  *
  * @throws what `client.status` throws, if none responds
  */
@@ -44,11 +45,15 @@ export async function survey(client: Client, addresses: readonly Address[]): Pro
       failures.find((error) => errorCode(error) !== 'STORE_UNREACHABLE' || (error as Error).cause) ??
       failures[0]
     )
-  const others = statuses
-    .flatMap(({ members }) => members)
-    .filter(({ id, offset }) => offset !== undefined && statuses.every(({ nodeId }) => nodeId !== id))
-    .flatMap(({ address }) => (address === undefined || addresses.includes(address) ? [] : address))
-  const nodes = [...given, ...(await Promise.all([...new Set(others)].map(ask)))]
+  const others = new Map<Address, StoreStatus | undefined>()
+  for (const { members, spareVoters } of statuses)
+    for (const { id, address, offset, status } of members) {
+      const isNew = address !== undefined && statuses.every(({ nodeId }) => nodeId !== id)
+      if (isNew && offset !== undefined && !addresses.includes(address) && others.get(address) === undefined)
+        others.set(address, status && { ...status, members, spareVoters: spareVoters! })
+    }
+  const more = Array.from(others, async ([address, status]) => (status ? { address, status } : ask(address)))
+  const nodes = [...given, ...(await Promise.all(more))]
   return { mayStopOne: mayStopOne(nodes), nodes }
 }
 
@@ -58,7 +63,12 @@ export function bestStatus(nodes: readonly NodeReport[]): StoreStatus {
   return statuses.find(({ role }) => role === 'leader') ?? statuses[0]!
 }
 
-/** On a quorum, every leader that responds has to agree, because one may have been replaced. A log backend has only the given nodes. */
+/** The problems of all nodes. */
+export function problemsIn(nodes: readonly NodeReport[]): NodeProblem[] {
+  return clusterProblems(nodes.flatMap(({ status }) => status ?? []))
+}
+
+/** On a quorum, all working voters have to agree, because one of release 84fcca8f knows only its own links. A log backend has only the given nodes. */
 function mayStopOne(nodes: readonly NodeReport[]): boolean {
   const statuses = nodes.flatMap(({ status }) => status ?? [])
   if (statuses[0]!.spareVoters === undefined)
@@ -66,8 +76,8 @@ function mayStopOne(nodes: readonly NodeReport[]): boolean {
       nodes.every(({ status }) => status?.ready === true) &&
       new Set(statuses.map(({ nodeId }) => nodeId)).size > 1
     )
-  const leaders = statuses.filter(({ role }) => role === 'leader')
-  return (leaders.length > 0 ? leaders : statuses).every(({ spareVoters = 0 }) => spareVoters > 0)
+  const working = statuses.filter(({ role, ready }) => role === 'leader' || (role === 'follower' && ready))
+  return (working.length > 0 ? working : statuses).every(({ spareVoters = 0 }) => spareVoters > 0)
 }
 
 /**
@@ -113,7 +123,10 @@ function obstacleIn({ nodes }: Survey): readonly [why: string, isFinal: boolean]
       ? nodes.filter(({ status }) => status?.ready !== true).map(({ address }) => address)
       : voters.filter(({ ready }) => ready !== true).map(({ id }) => `node ${id}`)
   if (late.length > 0) return [`${late.join(' and ')} ${late.length > 1 ? 'are' : 'is'} not ready`, false]
-  return spareVoters === undefined
-    ? ['--bootstrap names only one process', true]
-    : ['the nodes disagree about who is ready', false]
+  if (spareVoters === undefined) return ['--bootstrap names only one process', true]
+  const [first] = problemsIn(nodes)
+  return [
+    first?.message ?? 'the voters have not all been ready and in contact with each other for some seconds',
+    false,
+  ]
 }

@@ -4,7 +4,7 @@ import type { z } from 'zod'
 import { escapeControls } from '../render/escape.ts'
 import type { Column } from '../render/growing-table.ts'
 import { renderTable } from '../render/table.ts'
-import { bestStatus, type Survey } from './survey.ts'
+import { bestStatus, problemsIn, type Survey } from './survey.ts'
 
 const left = (title: string): Column => ({ title })
 const right = (title: string): Column => ({ title, align: 'right' })
@@ -48,10 +48,8 @@ export function surveyView({ nodes, mayStopOne }: Survey): string {
         '-',
         '-',
       ])
-  const problems = responding.flatMap(({ status }) =>
-    status.problems.map(
-      ({ code, sinceMs, message }) => `node ${status.nodeId}: ${code} since ${timeView(sinceMs)}: ${message}`,
-    ),
+  const problems = problemsIn(nodes).map(
+    ({ nodeId, code, sinceMs, message }) => `node ${nodeId}: ${code} since ${timeView(sinceMs)}: ${message}`,
   )
   const lines = [
     best.leaderId === undefined

@@ -18,19 +18,25 @@ interface Message {
   hasArrived: boolean
 }
 
+/** The first byte of the requests with which voters watch each other. */
+const readinessType = 0x88
+
 /** Carries commands between the processes of a simulated cluster: each message once at most, as a connection does. */
 export function commandLink(host: Host, { reach, answered, timeoutMs }: CommandLinkOptions): CommandLink {
   const channel = host.openChannel<Message, Uint8Array>('commands')
   return {
     maxFrameBytes: host.raftOptions.transport.maxFrameBytes,
-    ask: async (to, request) => {
+    ask: async (to, request, options) => {
+      const isWatch = request[0] === readinessType
       const message = { request, hasArrived: false }
-      const answer = await channel.request(to, message, { timeoutMs }).catch((error: unknown) => {
-        const isRefused = error instanceof DeliveryError && error.reason === 'refused'
-        // The same error as a real transport's.
-        throw isRefused ? Object.assign(new Error('refused'), { code: 'TRANSPORT_REFUSED' }) : error
-      })
-      reach.commandsForwarded += 1
+      const answer = await channel
+        .request(to, message, (isWatch && options) || { timeoutMs })
+        .catch((error: unknown) => {
+          const isRefused = error instanceof DeliveryError && error.reason === 'refused'
+          // The same error as a real transport's.
+          throw isRefused ? Object.assign(new Error('refused'), { code: 'TRANSPORT_REFUSED' }) : error
+        })
+      reach.commandsForwarded += Number(!isWatch)
       return answer
     },
     serve: (answer) => {

@@ -3,6 +3,7 @@ import type { StoreError } from '../errors.ts'
 import { healthOf } from '../problems/backend-health.ts'
 import { bounds, type StoreProblem, type Trouble } from '../problems/problem.ts'
 import type { Leadership } from '../protocol/ordering.ts'
+import type { QuorumView } from '../protocol/quorum-view.ts'
 import type { Readiness, StoreStatus } from '../protocol/status.ts'
 import type { DiskGuard } from './disk-guard.ts'
 import type { EventHistory } from './event-history.ts'
@@ -15,7 +16,8 @@ import type { Replica } from './replica/replica.ts'
 import type { CatchUp } from './schema/catch-up.ts'
 import type { MigrationRunner } from './schema/migration-runner.ts'
 import { Lag } from './status/lag.ts'
-import { MemberStatuses, spareVoters } from './status/member-statuses.ts'
+import { Lapses } from './status/lapses.ts'
+import { MemberStatuses } from './status/member-statuses.ts'
 import type { NodeTables } from './tables/node-tables.ts'
 
 /** The parts of a node that its status describes. */
@@ -34,6 +36,8 @@ export interface NodeStatusOptions extends PartOptions {
 const checkIntervalMs = 1_000
 /** A restart or a burst of writes delays the index for less than this, and is no reason for an election. */
 const maxLagMs = 2_000
+/** The status of each member carries those of the others, and must fit into one response. */
+const maxRelayedProblems = 20
 
 /** Decides whether a node is ready and fit to lead, checks its problems every second, and assembles its status. */
 export class NodeStatus {
@@ -42,6 +46,9 @@ export class NodeStatus {
   readonly #members: MemberStatuses
   readonly #indexLag: Lag
   readonly #rebuilding: Lag
+  readonly #readiness = new Lapses()
+  /** The result of the last check. */
+  #problems: StoreProblem[] = []
   #leadership: Leadership | undefined
   /** The index has had everything since it was opened. */
   #wasIndexed = false
@@ -70,6 +77,7 @@ export class NodeStatus {
       const view = this.#isOpen ? this.#options.ordering.members?.view() : undefined
       if (view !== undefined) this.#members.watch(view)
       this.#check()
+      this.#readiness.sample(!this.isReady)
     })
   }
 
@@ -119,23 +127,30 @@ export class NodeStatus {
 
   get readiness(): Readiness {
     const { ordering, replica } = this.#options
-    const { directoryId = '', quorumId } = ordering.members?.view() ?? {}
+    const view = ordering.members?.view()
+    const status = this.#ownStatus(view, this.#problems.slice(0, maxRelayedProblems))
     return {
-      directoryId,
-      offset: replica.folded.state.offset,
-      ready: this.isReady,
-      unreachable: this.#members.unreachable,
-      quorumId,
+      directoryId: view?.directoryId ?? '',
+      offset: status.offset,
+      ready: status.ready,
+      quorumId: view?.quorumId,
       restoredAt: replica.sessions.restoredAt,
+      isSteady: status.ready && this.#readiness.isSteady && this.isFit,
+      ...this.#members.links,
+      status,
     }
   }
 
   /** See `Store.status`. */
   async status(): Promise<StoreStatus> {
+    const view = this.#options.ordering.members?.view()
+    const quorum = view && (await this.#members.list(view, () => this.readiness))
+    const problems = this.#failure ? [this.#failure] : this.#isClosing ? [] : this.#check()
+    return { ...this.#ownStatus(view, structuredClone(problems)), members: [], ...quorum }
+  }
+
+  #ownStatus(view: QuorumView | undefined, problems: StoreProblem[]): NonNullable<Readiness['status']> {
     const { ordering, replica, history, purges, projections, disk, archiver } = this.#options
-    const view = ordering.members?.view()
-    const members = view && (await this.#members.list(view, () => this.readiness))
-    const problems = this.#failure ? [structuredClone(this.#failure)] : this.#isClosing ? [] : this.#check()
     const leaderId = this.#failure ? undefined : (view ?? this.#leadership)?.leaderId
     const own = view?.members.find(({ directoryId }) => directoryId === view.directoryId)
     const unpurgedSinceMs = replica.history?.erasure?.unpurgedSinceMs ?? 0
@@ -153,8 +168,6 @@ export class NodeStatus {
       offset: replica.folded.state.offset,
       ...(history.isOn && history.indexer && { indexedOffset: Math.max(0, history.indexer.offset) }),
       projections: projections.offsets,
-      members: members ?? [],
-      ...(members && { spareVoters: spareVoters(members) }),
       rewriteRemaining: history.rewriteRemaining,
       purge: {
         stepsRemaining: purges.local?.stepsRemaining ?? 0,
@@ -192,7 +205,7 @@ export class NodeStatus {
 
   #check(): StoreProblem[] {
     const { problems, meter, ordering } = this.#options
-    const found = problems.check()
+    const found = (this.#problems = problems.check())
     this.#isStale = found.some(
       ({ code, details }) => code === 'STORE_NODE_BEHIND' && details['nodeId'] === ordering.nodeId,
     )
@@ -212,6 +225,8 @@ export class NodeStatus {
         if (trouble && trouble.code === 'STORE_NODE_BEHIND') yield trouble
       return
     }
+    // The leader's backend reports an absent voter too, but without the error.
+    yield* this.#members.troubles()
     if (health !== undefined) yield* health.troubles()
     else if (ordering.appendFailure !== undefined)
       yield {
@@ -222,10 +237,6 @@ export class NodeStatus {
     // Raft tells a node that is loading a snapshot of its leader only afterwards.
     if (this.#leadership?.leaderId === undefined && (health === undefined || ordering.members === undefined))
       yield { code: 'STORE_NO_LEADER', message: 'no process leads the store; check the log backend', afterMs }
-    for (const nodeId of this.#members.unreachable) {
-      const message = `voter ${nodeId} does not respond at the leader's address for it; correct \`peers\` on the other nodes, or the network`
-      yield { code: 'STORE_VOTER_AWAY', message, details: { nodeId } }
-    }
     yield* history.troubles()
     yield* this.periodic.troubles()
     yield migrations.trouble

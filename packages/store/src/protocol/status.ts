@@ -10,6 +10,11 @@ export interface MemberStatus {
   readonly offset?: number
   /** Its own `ready`, under the same condition. A node of release 9bc87017 or earlier counts as ready if it knows a leader. */
   readonly ready?: boolean
+  /**
+   * What another member has last said about itself, with up to 20 of its problems. It is at most a few seconds old. Absent for this
+   * node, for a member that it does not reach, and for one of release 84fcca8f or earlier.
+   */
+  readonly status?: Omit<StoreStatus, 'members' | 'spareVoters'>
 }
 
 /** How far the archive is, as one node knows it. A follower's knowledge can be five seconds old. */
@@ -43,7 +48,10 @@ export interface StoreStatus {
   readonly projections: readonly { readonly name: string; readonly offset: number }[]
   /** The voters, this node, and on the leader the observers, ordered by id. Empty on a `log` backend. */
   readonly members: readonly MemberStatus[]
-  /** How many more voters may stop while a majority stays ready. Absent on a `log` backend. */
+  /**
+   * How many more voters may stop, whichever they are, while a majority stays ready and connected. A voter counts once it has been
+   * ready, fit to lead and in contact with the others for some seconds. Absent on a `log` backend.
+   */
   readonly spareVoters?: number
   /** The offsets that a rewrite of the history has yet to copy; 0 once the new index serves. */
   readonly rewriteRemaining: number
@@ -64,9 +72,13 @@ export interface StoreStatus {
 /** What a node tells another for its status. */
 export interface Readiness extends Pick<StoreStatus, 'offset' | 'ready'> {
   readonly directoryId: string
-  /** These two are sent only in version 2. */
+  /** The voters that have long not responded at their addresses. Release 84fcca8f knows them only on the leader. */
+  readonly unreachable?: readonly number[] | undefined
+  /** These two are sent from version 2 on. */
   readonly quorumId?: string | undefined
   readonly restoredAt?: number | undefined
-  /** From the leader: the voters that have long not responded at their addresses. */
-  readonly unreachable?: readonly number[] | undefined
+  /** The rest is sent from version 3 on. `VoterState` explains these two. */
+  readonly isSteady?: boolean | undefined
+  readonly doubts?: readonly number[] | undefined
+  readonly status?: MemberStatus['status'] | undefined
 }

@@ -1,5 +1,4 @@
 import { rmSync } from 'node:fs'
-import { setImmediate } from 'node:timers/promises'
 import { type Clock, silentLogger, systemClock } from '@quorate/base'
 import { until } from '@quorate/testkit'
 import t from 'tap'
@@ -14,17 +13,14 @@ import {
   type Store,
   table,
 } from '../../src/index.ts'
-import { MemberStatuses, spareVoters } from '../../src/node/status/member-statuses.ts'
 import {
   decodeReadiness,
   decodeStatus,
   encodeOriginQuestion,
   encodeReadiness,
-  encodeStatus,
   encodeStatusQuestion,
+  encodeWatchQuestion,
 } from '../../src/protocol/messages/status-message.ts'
-import { messageType } from '../../src/protocol/messages/message-type.ts'
-import { encodeView } from '../../src/protocol/messages/view-message.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { threePlaces } from '../programs/everywhere.ts'
 import { forgetting, people } from '../support/people.ts'
@@ -273,48 +269,24 @@ t.test('version 1 of the status keeps its bytes, and passes on what a later rele
   t.throws(() => decodeStatus(Buffer.from(text.replace('"version":1', '"version":2'))))
 })
 
-t.test('a readiness has version 2 only on request', async (t) => {
-  const readiness = { directoryId: 'd', offset: 3, ready: true, quorumId: 'q', restoredAt: 2 }
-  const encoded = (question: Uint8Array) => Buffer.from(encodeReadiness(readiness, question)).toString()
-  const second = '{"version":2,"directoryId":"d","offset":3,"ready":true,"quorumId":"q","restoredAt":2}'
-  t.same([...encodeOriginQuestion()], [0x88, 2])
-  t.equal(encoded(encodeOriginQuestion()), second)
-  t.equal(
-    encoded(encodeStatusQuestion('readiness')),
-    '{"version":1,"directoryId":"d","offset":3,"ready":true}',
+t.test('a readiness has the version that is asked for', async (t) => {
+  const own =
+    '{"nodeId":1,"role":"leader","ready":true,"offset":3,"projections":[],"rewriteRemaining":0,"purge":{"stepsRemaining":0},"problems":[]}'
+  const first = '"directoryId":"d","offset":3,"ready":true,"unreachable":[2]'
+  const second = `${first},"quorumId":"q","restoredAt":2`
+  const third = `${second},"isSteady":true,"doubts":[2],"status":${own}`
+  const readiness = JSON.parse(`{${third}}`)
+  const questions = [encodeStatusQuestion('readiness'), encodeOriginQuestion(), encodeWatchQuestion()]
+  t.same(
+    questions.map((question) => [...question]),
+    [[0x88], [0x88, 2], [0x88, 3]],
   )
-  t.match(decodeReadiness(Buffer.from(second)), readiness)
+  for (const [index, fields] of [first, second, third].entries()) {
+    const text = `{"version":${index + 1},${fields}}`
+    t.equal(Buffer.from(encodeReadiness(readiness, questions[index]!)).toString(), text)
+    t.same(decodeReadiness(Buffer.from(text)), JSON.parse(text))
+  }
 })
-
-t.test(
-  'the leader finds a voter that does not respond at its address, and that voter is no spare',
-  async (t) => {
-    const clock = skippingClock()
-    const members = [1, 2, 3].map((id) => ({ id, address: `${id}`, isVoter: true }))
-    const viewOf = (nodeId: number): Any => ({ nodeId, leaderId: 1, members })
-    const readiness = { directoryId: '', offset: 0, ready: true }
-    await using store = await openStore(people, { path: t.testdir() })
-    let isMoved = true
-    const ask = async (id: number, [type]: Uint8Array) => {
-      if (id === 3 && isMoved) throw new Error('refused')
-      if (type !== messageType.readiness)
-        return encodeView({ ...store.members.view(), offset: 0, stateHash: 0 })
-      return encodeStatus({ ...readiness, unreachable: id === 1 ? leader.unreachable : [] })
-    }
-    const [leader, moved] = [1, 3].map(() => new MemberStatuses({ ordering: { ask }, clock })) as Any[]
-    const spareAfter = async (seconds: number) => {
-      for (let second = 0; second < seconds; second++, await setImmediate()) {
-        clock.skip(1_000)
-        leader.watch(viewOf(1))
-      }
-      return [leader.unreachable, spareVoters(await moved.list(viewOf(3), () => readiness))]
-    }
-    t.same(await spareAfter(15), [[], 1])
-    t.same(await spareAfter(30), [[3], 0])
-    isMoved = false
-    t.same(await spareAfter(1), [[], 1])
-  },
-)
 
 t.test('joining changes nothing on the leader', async (t) => {
   const nodes = await threeNodes(t)

@@ -1,113 +1,113 @@
 import { type Clock, errorCode } from '@quorate/base'
 import { within } from '@quorate/base/internal'
-import { bounds } from '../../problems/problem.ts'
-import { decodeReadiness, encodeStatusQuestion } from '../../protocol/messages/status-message.ts'
-import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'
+import type { Trouble } from '../../problems/problem.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Member, QuorumView } from '../../protocol/quorum-view.ts'
-import type { MemberStatus, Readiness } from '../../protocol/status.ts'
+import type { MemberStatus, Readiness, StoreStatus } from '../../protocol/status.ts'
+import { Peer } from './peer.ts'
+import { spareVoters } from './spare-voters.ts'
 
 /** Milliseconds for which a status waits for the other members. */
 const waitMs = 1_000
-/** Milliseconds between the leader's requests to a voter that responds. */
-const watchMs = 10_000
 
-/** Asks the members of a quorum about themselves, which needs no leader. */
+/** Asks the members of a quorum about themselves, which needs no leader. A voter asks the other voters every second. */
 export class MemberStatuses {
-  readonly #ordering: Pick<Ordering, 'ask'>
+  readonly #ordering: Pick<Ordering, 'ask' | 'nodeId'>
   readonly #clock: Clock
-  /**
-   * The requests in flight, by node id. An unresponsive member gets one at a time, however often the status
-   * is read.
-   */
-  readonly #asking = new Map<number, Promise<Readiness | undefined>>()
-  /** On the leader, by voter: when to ask it next, and since when it has not responded. */
-  readonly #watched = new Map<number, { nextMs: number; silentSinceMs: number | undefined }>()
+  readonly #peers = new Map<number, Peer>()
+  /** The other voters, if this node is one. */
+  #watched: readonly Peer[] = []
 
-  constructor({ ordering, clock }: { readonly ordering: Pick<Ordering, 'ask'>; readonly clock: Clock }) {
-    this.#ordering = ordering
-    this.#clock = clock
+  constructor(options: { readonly ordering: Pick<Ordering, 'ask' | 'nodeId'>; readonly clock: Clock }) {
+    this.#ordering = options.ordering
+    this.#clock = options.clock
   }
 
-  /**
-   * The voters that the leader has failed to reach for too long. Such a voter may still fetch and so look
-   * healthy, but no voter could follow it if it were elected.
-   */
-  get unreachable(): number[] {
-    const sinceMs = this.#clock.now() - bounds.stallMs
-    return [...this.#watched]
-      .filter(([, { silentSinceMs = Infinity }]) => silentSinceMs <= sinceMs)
-      .map(([id]) => id)
+  /** This node's links to the other voters, for its readiness. */
+  get links(): Pick<Readiness, 'unreachable' | 'doubts'> {
+    return {
+      unreachable: this.#watched.filter(({ link }) => link.lasts).map(({ id }) => id),
+      doubts: this.#watched.filter(({ link }) => !link.isSteady).map(({ id }) => id),
+    }
   }
 
   /** Call it every second. */
-  watch({ nodeId, leaderId, members }: QuorumView): void {
-    const voters = members.filter(
-      ({ id, isVoter, address }) => nodeId === leaderId && id !== nodeId && isVoter && address !== undefined,
-    )
-    const nowMs = this.#clock.now()
-    for (const id of this.#watched.keys())
-      if (!voters.some((voter) => voter.id === id)) this.#watched.delete(id)
-    for (const { id } of voters) {
-      const watched = this.#watched.get(id) ?? { nextMs: nowMs + watchMs, silentSinceMs: undefined }
-      this.#watched.set(id, watched)
-      if (nowMs < watched.nextMs) continue
-      watched.nextMs = Infinity
-      watched.silentSinceMs = watched.silentSinceMs ?? nowMs
-      // Ask for the view rather than the readiness, because earlier releases know that request too.
-      void this.#requestView(id).then((response) => {
-        watched.nextMs = response === undefined ? 0 : this.#clock.now() + watchMs
-        if (response !== undefined) watched.silentSinceMs = undefined
-      })
-    }
+  watch({ nodeId, directoryId, members }: QuorumView): void {
+    const others = members.filter((member) => member.id !== nodeId && member.address !== undefined)
+    const votes = members.some((member) => member.isVoter && member.directoryId === directoryId)
+    for (const id of this.#peers.keys()) if (others.every((other) => other.id !== id)) this.#peers.delete(id)
+    this.#watched = others.filter(({ isVoter }) => votes && isVoter).map(({ id }) => this.#peer(id))
+    for (const peer of this.#watched) peer.check()
+  }
+
+  /** A voter that this node cannot reach may still follow the leader. But neither of the two could follow the other. */
+  troubles(): Trouble[] {
+    return this.#watched
+      .filter(({ link }) => link.lasts || link.repeats)
+      .map((peer) => ({
+        code: 'STORE_VOTER_AWAY',
+        message: this.#whyAway(peer),
+        details: { nodeId: peer.id },
+      }))
   }
 
   /** @param own - what this node would respond */
-  async list({ nodeId, members }: QuorumView, own: () => Readiness): Promise<MemberStatus[]> {
+  async list(
+    { nodeId, members }: QuorumView,
+    own: () => Readiness,
+  ): Promise<Pick<StoreStatus, 'members' | 'spareVoters'>> {
     const ask = ({ id, address }: Member): Promise<Readiness | undefined> | undefined =>
-      id === nodeId || address === undefined ? undefined : within(this.#clock, waitMs, this.#ask(id))
+      id === nodeId || address === undefined ? undefined : within(this.#clock, waitMs, this.#peer(id).ask())
     const responses = await Promise.all(members.map(async (member) => ask(member)))
-    const isUnreachable = responses.some((response) => response?.unreachable?.includes(nodeId))
-    return members.map(({ id, address, isVoter, isLeader, directoryId }, index) => {
-      const response = id === nodeId ? own() : responses[index]
-      // Use a response only if its directory id matches. A node on a new disk has the same id as the voter
-      // that it replaces, which would otherwise look ready.
-      const isIt = response !== undefined && response.directoryId === (directoryId ?? response.directoryId)
-      const known = isIt
-        ? { offset: response.offset, ready: response.ready && !(id === nodeId && isUnreachable) }
-        : {}
-      return { id, ...(address !== undefined && { address }), isVoter, isLeader, ...known }
+    const reports = members.map((member, index) =>
+      from(member, member.id === nodeId ? own() : responses[index]),
+    )
+    const listed = members.map((member, index): MemberStatus => {
+      const { id, address, isVoter, isLeader } = member
+      const report = reports[index]
+      // A member whose event loop is blocked responds late, and its last report says why.
+      const last = this.#watched.find((peer) => peer.id === id)?.report
+      const status = id === nodeId ? undefined : (report ?? from(member, last))?.status
+      return {
+        id,
+        ...(address !== undefined && { address }),
+        isVoter,
+        isLeader,
+        ...(report && { offset: report.offset, ready: report.ready }),
+        ...(status && { status: structuredClone(status) }),
+      }
     })
+    const voters = members.flatMap(({ id, isVoter }, index) => {
+      // An earlier release says only whether it is ready, and on the leader whom it cannot reach.
+      const { ready = false, isSteady = ready, unreachable = [], doubts = unreachable } = reports[index] ?? {}
+      return isVoter ? [{ id, isSteady, doubts }] : []
+    })
+    return { members: listed, spareVoters: spareVoters(voters) }
   }
 
-  #ask(id: number): Promise<Readiness | undefined> {
-    const asking = this.#asking.get(id) ?? this.#request(id).finally(() => this.#asking.delete(id))
-    this.#asking.set(id, asking)
-    return asking
+  #peer(id: number): Peer {
+    const peer = this.#peers.get(id) ?? new Peer(id, this.#ordering)
+    this.#peers.set(id, peer)
+    return peer
   }
 
-  /** @returns undefined without a response, which the status shows by leaving the member's fields out */
-  async #request(id: number): Promise<Readiness | undefined> {
-    try {
-      return decodeReadiness(await this.#ordering.ask(id, encodeStatusQuestion('readiness')))
-    } catch (error) {
-      // An earlier release responds with RPC_INTERNAL to a request that it does not know, so ask for its view instead.
-      return errorCode(error) === 'RPC_INTERNAL' ? this.#requestView(id) : undefined
-    }
-  }
-
-  async #requestView(id: number): Promise<Readiness | undefined> {
-    try {
-      const { directoryId, offset, leaderId } = decodeView(await this.#ordering.ask(id, encodeViewQuestion()))
-      return { directoryId, offset, ready: leaderId !== undefined }
-    } catch {
-      return undefined
-    }
+  #whyAway({ id, link, failure }: Peer): string {
+    const { nodeId } = this.#ordering
+    const witness = this.#watched.find(
+      (other) => other.id !== id && other.report?.doubts?.includes(id) === false,
+    )
+    const what = `node ${nodeId} ${link.lasts ? 'cannot reach' : 'keeps losing contact with'} voter ${id}`
+    const advice =
+      errorCode(failure) === 'TRANSPORT_UNTRUSTED'
+        ? 'Renew or correct that certificate'
+        : witness === undefined
+          ? `Check that node ${id} runs, and its network and its address in \`peers\`, or remove it`
+          : `Node ${witness.id} reaches it, so open the network between nodes ${nodeId} and ${id}, or correct \`peers\` on node ${nodeId}`
+    return `${what}: ${failure?.message ?? 'it responds late'}. ${advice}`
   }
 }
 
-/** See `StoreStatus.spareVoters`. */
-export function spareVoters(members: readonly MemberStatus[]): number {
-  const voters = members.filter(({ isVoter }) => isVoter)
-  return Math.max(0, voters.filter(({ ready }) => ready === true).length - Math.floor(voters.length / 2) - 1)
+/** A node on a new disk has the id of the voter that it replaces, which would otherwise look ready. */
+function from({ directoryId }: Member, report: Readiness | undefined): Readiness | undefined {
+  return report?.directoryId === (directoryId ?? report?.directoryId) ? report : undefined
 }

@@ -7,20 +7,11 @@ const count = z.number().nonnegative()
 
 /** The version of a readiness that also says where the node's log comes from. */
 const originVersion = 2
-
-const readiness = z.object({
-  version: version.or(z.literal(originVersion)),
-  directoryId: z.string(),
-  offset: count,
-  ready: z.boolean(),
-  unreachable: z.array(z.int()).optional(),
-  quorumId: z.string().optional(),
-  restoredAt: count.optional(),
-})
+/** The version of a readiness with which voters watch each other. */
+const watchVersion = 3
 
 /** It passes on the fields and the codes that a later release adds. */
-const status = z.looseObject({
-  version,
+const ownStatus = z.looseObject({
   nodeId: z.int(),
   role: z.string(),
   leaderId: z.int().optional(),
@@ -28,17 +19,6 @@ const status = z.looseObject({
   offset: count,
   indexedOffset: count.optional(),
   projections: z.array(z.looseObject({ name: z.string(), offset: count })),
-  members: z.array(
-    z.looseObject({
-      id: z.int(),
-      address: z.string().optional(),
-      isVoter: z.boolean(),
-      isLeader: z.boolean(),
-      offset: count.optional(),
-      ready: z.boolean().optional(),
-    }),
-  ),
-  spareVoters: count.optional(),
   rewriteRemaining: count,
   purge: z.looseObject({ stepsRemaining: count, unpurgedSinceMs: count.optional() }),
   freeBytes: count.optional(),
@@ -53,6 +33,35 @@ const status = z.looseObject({
   ),
 })
 
+const status = ownStatus.extend({
+  version,
+  members: z.array(
+    z.looseObject({
+      id: z.int(),
+      address: z.string().optional(),
+      isVoter: z.boolean(),
+      isLeader: z.boolean(),
+      offset: count.optional(),
+      ready: z.boolean().optional(),
+      status: ownStatus.optional(),
+    }),
+  ),
+  spareVoters: count.optional(),
+})
+
+const readiness = z.object({
+  version: z.literal([version.value, originVersion, watchVersion]),
+  directoryId: z.string(),
+  offset: count,
+  ready: z.boolean(),
+  unreachable: z.array(z.int()).optional(),
+  quorumId: z.string().optional(),
+  restoredAt: count.optional(),
+  isSteady: z.boolean().optional(),
+  doubts: z.array(z.int()).optional(),
+  status: ownStatus.optional(),
+})
+
 export function encodeStatusQuestion(kind: 'status' | 'readiness'): Uint8Array {
   return Uint8Array.of(messageType[kind])
 }
@@ -62,13 +71,18 @@ export function encodeOriginQuestion(): Uint8Array {
   return Uint8Array.of(messageType.readiness, originVersion)
 }
 
+/** Requests the whole readiness. An older release responds with an earlier version. */
+export function encodeWatchQuestion(): Uint8Array {
+  return Uint8Array.of(messageType.readiness, watchVersion)
+}
+
 /** Encodes a readiness in the version that `question` asks for. */
-export function encodeReadiness(
-  { quorumId, restoredAt, ...rest }: Readiness,
-  question: Uint8Array,
-): Uint8Array {
-  if ((question[1] ?? 0) < originVersion) return encodeStatus(rest)
-  return Buffer.from(JSON.stringify({ version: originVersion, ...rest, quorumId, restoredAt }))
+export function encodeReadiness(all: Readiness, [, asked = 0]: Uint8Array): Uint8Array {
+  if (asked >= watchVersion) return Buffer.from(JSON.stringify({ version: watchVersion, ...all }))
+  const { directoryId, offset, ready, unreachable, quorumId, restoredAt } = all
+  const first = { directoryId, offset, ready, unreachable }
+  if (asked < originVersion) return encodeStatus(first)
+  return Buffer.from(JSON.stringify({ version: originVersion, ...first, quorumId, restoredAt }))
 }
 
 /** Encodes version 1 of the response to either question. */
@@ -84,5 +98,5 @@ export function decodeStatus(bytes: Uint8Array): StoreStatus {
 
 /** @throws Error */
 export function decodeReadiness(bytes: Uint8Array): Readiness {
-  return readiness.parse(JSON.parse(Buffer.from(bytes).toString()))
+  return readiness.parse(JSON.parse(Buffer.from(bytes).toString())) as unknown as Readiness
 }

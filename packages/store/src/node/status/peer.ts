@@ -1,0 +1,73 @@
+import { errorCode } from '@quorate/base'
+import { decodeReadiness, encodeWatchQuestion } from '../../protocol/messages/status-message.ts'
+import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'
+import type { Ordering } from '../../protocol/ordering.ts'
+import type { Readiness } from '../../protocol/status.ts'
+import { Lapses } from './lapses.ts'
+
+const timeoutMs = 5_000
+/** Checks after which a request without a response counts as a lapse. */
+const lateChecks = 3
+/** A node of release 9bc87017 or earlier logs an error for each request of its readiness, so it gets this many for its view in between. */
+const viewRequests = 60
+
+/** Another member, as this node's requests for its readiness show it. */
+export class Peer {
+  readonly id: number
+  readonly link: Lapses = new Lapses()
+  /** Its last response, unless a later request has failed. */
+  report: Readiness | undefined
+  /** The last error, which may be old. */
+  failure: Error | undefined
+  readonly #ordering: Pick<Ordering, 'ask'>
+  /** It gets one request at a time, however often the status is read. */
+  #asking: Promise<Readiness | undefined> | undefined
+  #waitedChecks = 0
+  #viewsLeft = 0
+
+  constructor(id: number, ordering: Pick<Ordering, 'ask'>) {
+    this.id = id
+    this.#ordering = ordering
+  }
+
+  get isResponding(): boolean {
+    return this.report !== undefined && this.#waitedChecks < lateChecks
+  }
+
+  /** Call it every second. */
+  check(): void {
+    if (this.#asking !== undefined) this.#waitedChecks += 1
+    this.link.sample(!this.isResponding)
+    void this.ask()
+  }
+
+  /** @returns undefined without a response */
+  ask(): Promise<Readiness | undefined> {
+    return (this.#asking ??= this.#request()
+      .catch((error: unknown) => {
+        this.failure = error as Error
+        this.#viewsLeft = 0
+        return undefined
+      })
+      .then((report) => {
+        this.#asking = undefined
+        this.#waitedChecks = 0
+        return (this.report = report)
+      }))
+  }
+
+  async #request(): Promise<Readiness> {
+    if (this.#viewsLeft === 0) {
+      try {
+        return decodeReadiness(await this.#ordering.ask(this.id, encodeWatchQuestion(), { timeoutMs }))
+      } catch (error) {
+        // That is how an earlier release fails on a request that it does not know.
+        if (errorCode(error) !== 'RPC_INTERNAL') throw error
+        this.#viewsLeft = viewRequests
+      }
+    }
+    this.#viewsLeft -= 1
+    const view = decodeView(await this.#ordering.ask(this.id, encodeViewQuestion(), { timeoutMs }))
+    return { directoryId: view.directoryId, offset: view.offset, ready: view.leaderId !== undefined }
+  }
+}

@@ -1,0 +1,74 @@
+import t from 'tap'
+import { Peer } from '../../../src/node/status/peer.ts'
+import { messageType } from '../../../src/protocol/messages/message-type.ts'
+import { encodeView } from '../../../src/protocol/messages/view-message.ts'
+import { virtualQuorum } from '../../support/virtual-quorum.ts'
+
+t.test('no node may stop while the followers cannot reach each other, and every node says why', async (t) => {
+  const { time, network, status } = await virtualQuorum(t)
+  const spare = async () => [
+    (await status(1)).spareVoters,
+    (await status(2)).spareVoters,
+    (await status(3)).spareVoters,
+  ]
+  t.same(await spare(), [1, 1, 1])
+  network.partition(['node-2'], ['node-3'])
+  await time.advance(5_000)
+  t.same(await spare(), [0, 0, 0])
+  await time.advance(15_000)
+  const away = {
+    code: 'STORE_VOTER_AWAY',
+    details: { nodeId: 3 },
+    message: /cannot reach voter 3: .*node-3.*Node 1 reaches it/,
+  }
+  t.match(await status(2), { ready: true, problems: { length: 1, 0: away } })
+  t.match(await status(1), {
+    problems: { length: 0 },
+    members: [
+      { status: undefined },
+      { status: { problems: [away] } },
+      { status: { problems: [{ details: { nodeId: 2 } }] } },
+    ],
+  })
+  network.heal()
+  await time.advance(15_000)
+  t.same([await spare(), (await status(2)).problems], [[1, 1, 1], []])
+})
+
+t.test('a voter that keeps restarting or losing its link is not spare in its good moments', async (t) => {
+  const { time, network, status } = await virtualQuorum(t)
+  for (let round = 0; round < 6; round++) {
+    network.partition(['node-2'], ['node-3'])
+    await time.advance(5_000)
+    network.heal()
+    await time.advance(5_000)
+    if (round > 0) t.equal((await status(1)).spareVoters, 0)
+  }
+  t.match((await status(2)).problems, [
+    { code: 'STORE_VOTER_AWAY', message: /keeps losing contact with voter 3/ },
+  ])
+  await time.advance(15_000)
+  t.match(await status(2), { spareVoters: 1, problems: { length: 0 } })
+})
+
+t.test('a node that does not know the request for its readiness rarely gets it', async (t) => {
+  let refused = 0
+  const view = {
+    nodeId: 2,
+    directoryId: 'd',
+    clusterId: 'c',
+    term: 1,
+    leaderId: 1,
+    members: [],
+    offset: 7,
+    stateHash: 0,
+  }
+  const ask = async (_: number, [type]: Uint8Array) => {
+    if (type !== messageType.readiness) return encodeView(view)
+    refused += 1
+    throw Object.assign(new Error('unknown'), { code: 'RPC_INTERNAL' })
+  }
+  const peer = new Peer(2, { ask })
+  for (let second = 0; second < 100; second++) await peer.ask()
+  t.same([refused, peer.report], [2, { directoryId: 'd', offset: 7, ready: true }])
+})
