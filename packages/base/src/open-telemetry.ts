@@ -26,6 +26,9 @@ export interface DescribedMetric {
   readonly help: string
 }
 
+/** By the end of a metric's name. */
+const units: Readonly<Record<string, string>> = { _ms: 'ms', _seconds: 's', _bytes: 'By' }
+
 /**
  * Adapts an OpenTelemetry meter to the `metrics` option of any Quorate package. It creates one instrument for each of `metrics`, and
  * ignores values of other metrics.
@@ -43,7 +46,7 @@ export function openTelemetryMetrics(
   for (const { name, kind, help } of metrics) {
     const options = {
       description: help,
-      unit: name.endsWith('_ms') ? 'ms' : name.endsWith('_bytes') ? 'By' : '',
+      unit: units[name.slice(name.lastIndexOf('_'))] ?? '',
     }
     if (kind === 'counter') adders.set(name, meter.createCounter(name, options))
     else if (kind === 'level') adders.set(name, meter.createUpDownCounter(name, options))

@@ -76,6 +76,8 @@ export interface RaftStatus {
    * not received before, so a value that stays the same shows a stall.
    */
   readonly catchUpBytes?: number
+  /** Present while the node waits for a write of its log. It changes when one completes, so a value that stays the same shows a stall. */
+  readonly pendingWrite?: number
   /** Present on the leader while a follower needs this batch, which exceeds the frame limit, and cannot receive it in parts. */
   readonly oversizedBatch?: { readonly offset: Offset; readonly bytes: number }
   /** Voters and observers as the leader sees them; empty elsewhere. */

@@ -11,6 +11,7 @@ export interface NodeParts {
   readonly appliedOffset: Offset
   readonly isDamaged: boolean
   readonly catchUpBytes: number | undefined
+  readonly pendingWrite: number | undefined
   readonly oversizedBatch: RaftStatus['oversizedBatch']
   /** Milliseconds on the node's clock. */
   readonly nowMs: number
@@ -23,6 +24,7 @@ export function describeNode({
   appliedOffset,
   isDamaged,
   catchUpBytes,
+  pendingWrite,
   oversizedBatch,
   nowMs,
 }: NodeParts): RaftStatus {
@@ -55,6 +57,7 @@ export function describeNode({
     ...(core.isSkipping && { isSkipping: true }),
     ...(isDamaged && { isDamaged }),
     ...(catchUpBytes !== undefined && core.role !== 'leader' && { catchUpBytes }),
+    ...(pendingWrite !== undefined && { pendingWrite }),
     ...(oversizedBatch !== undefined && core.role === 'leader' && { oversizedBatch }),
     replicas: core.progress.map((replica) => ({
       id: replica.id,

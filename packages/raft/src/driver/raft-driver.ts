@@ -119,7 +119,7 @@ export class RaftDriver implements RaftNode {
   }
 
   status(): RaftStatus {
-    const { core, delivery, fitness, peers, requests } = this.#parts
+    const { core, delivery, fitness, peers, requests, storage } = this.#parts
     const nowMs = this.#options.clock.now()
     return describeNode({
       core,
@@ -127,6 +127,7 @@ export class RaftDriver implements RaftNode {
       appliedOffset: delivery.appliedOffset,
       isDamaged: fitness.isDamaged,
       catchUpBytes: peers.fetches.catchUpBytes,
+      pendingWrite: storage.pendingWrite,
       oversizedBatch: requests.oversizedBatch,
       nowMs,
     })

@@ -8,6 +8,7 @@ import type { Engine } from '../state-machine/engine.ts'
 import type { ScratchPlace } from '../client/events/spool.ts'
 import type { ExecutorLimits } from './leader/executor-options.ts'
 import type { StoreMetrics } from './metrics/metrics.ts'
+import type { MachinePorts } from './status/vitals.ts'
 import type { StepLimits } from './watch/steps.ts'
 import type { Problems } from '../problems/problems.ts'
 import type { Batch } from '../protocol/batch-codec.ts'
@@ -30,6 +31,8 @@ export interface StoreNodeOptions<D extends Definition> {
   /** @default 5_000 */
   readonly auditIntervalMs?: number
   readonly limits: ExecutorLimits & StepLimits
+  /** @default its time is that of `clock`, and only the log's writes show its disk */
+  readonly machine?: MachinePorts | undefined
   /** Authorizes commands. @default every command is allowed */
   readonly authorization?: StoreAuthorization
   /** Where the index of a permanent history is kept. @default the node reads events from the leader, and cannot lead such a store */

@@ -16,8 +16,8 @@ import type { Replica } from './replica/replica.ts'
 import type { CatchUp } from './schema/catch-up.ts'
 import type { MigrationRunner } from './schema/migration-runner.ts'
 import { Lag } from './status/lag.ts'
-import { Lapses } from './status/lapses.ts'
 import { MemberStatuses } from './status/member-statuses.ts'
+import { Vitals } from './status/vitals.ts'
 import type { NodeTables } from './tables/node-tables.ts'
 
 /** The parts of a node that its status describes. */
@@ -46,7 +46,7 @@ export class NodeStatus {
   readonly #members: MemberStatuses
   readonly #indexLag: Lag
   readonly #rebuilding: Lag
-  readonly #readiness = new Lapses()
+  readonly #vitals: Vitals
   /** The result of the last check. */
   #problems: StoreProblem[] = []
   #leadership: Leadership | undefined
@@ -64,6 +64,7 @@ export class NodeStatus {
     this.#options = options
     this.periodic = new PeriodicHealth(options, options.meter)
     this.#members = new MemberStatuses(options)
+    this.#vitals = new Vitals(options)
     this.#indexLag = new Lag(options.clock)
     this.#rebuilding = new Lag(options.clock)
     options.problems.watch(() => this.#troubles())
@@ -72,12 +73,17 @@ export class NodeStatus {
   /** Call it before the replay, so that one that hangs is reported. */
   start(): void {
     if (this.#isClosing) return
-    this.#cancel = this.#options.clock.setTimer(checkIntervalMs, () => {
+    const { clock, ordering } = this.#options
+    const dueMs = clock.now() + checkIntervalMs
+    this.#cancel = clock.setTimer(checkIntervalMs, () => {
+      const delayMs = Math.max(0, clock.now() - dueMs)
       this.start()
-      const view = this.#isOpen ? this.#options.ordering.members?.view() : undefined
+      const view = this.#isOpen ? ordering.members?.view() : undefined
       if (view !== undefined) this.#members.watch(view)
+      // A replay blocks the event loop, and holds up nothing else.
+      if (this.#isOpen)
+        this.#vitals.check({ delayMs, isReady: this.isReady, hasPeers: this.#members.hasPeers })
       this.#check()
-      this.#readiness.sample(!this.isReady)
     })
   }
 
@@ -135,7 +141,7 @@ export class NodeStatus {
       ready: status.ready,
       quorumId: view?.quorumId,
       restoredAt: replica.sessions.restoredAt,
-      isSteady: status.ready && this.#readiness.isSteady && this.isFit,
+      isSteady: status.ready && this.#vitals.isSteady && this.isFit,
       ...this.#members.links,
       status,
     }
@@ -225,6 +231,7 @@ export class NodeStatus {
         if (trouble && trouble.code === 'STORE_NODE_BEHIND') yield trouble
       return
     }
+    yield* this.#vitals.troubles()
     // The leader's backend reports an absent voter too, but without the error.
     yield* this.#members.troubles()
     if (health !== undefined) yield* health.troubles()

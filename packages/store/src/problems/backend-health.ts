@@ -7,6 +7,8 @@ export interface BackendHealth {
   readonly isReady: () => boolean
   /** True until this node has applied a record, including the backend's own. @default it has the log when it opens */
   readonly isEmpty?: () => boolean
+  /** See `RaftStatus.pendingWrite`. @default the log is not on this node's disk */
+  readonly pendingWrite?: () => number | undefined
 }
 
 const known = new WeakMap<object, BackendHealth>()

@@ -36,7 +36,10 @@ interface Faults {
 }
 
 /** Three voters on memory logs and in virtual time, with node 1 as their leader. */
-export async function virtualQuorum(t: Test, optionsOf: (id: number, faults: Faults) => object = () => ({})) {
+export async function virtualQuorum(
+  t: Test,
+  optionsOf: (id: number, faults: Faults, clock: Clock) => object = () => ({}),
+) {
   const time = manualClock()
   const random = seededRandom(1)
   const network = memoryNetwork({ clock: time })
@@ -77,7 +80,7 @@ export async function virtualQuorum(t: Test, optionsOf: (id: number, faults: Fau
       engine: engineOf(definition),
       ordering,
       limits,
-      ...optionsOf(id, faults),
+      ...optionsOf(id, faults, clock),
     })
     await store.open()
     return { store, faults }

@@ -21,6 +21,7 @@ export class LogStorage {
   readonly #meter: NodeMeter | undefined
   readonly #cache: TailCache
   #waiting: MergedWrite[] = []
+  #lastSent: WriteId = 0
   #lastReported: WriteId = 0
   /** Records before this offset were written before the last restart, which may have forgotten that they are committed. */
   #inheritedEnd: Offset
@@ -46,6 +47,11 @@ export class LogStorage {
   /** Bytes that were appended and are not committed. */
   get uncommittedBytes(): number {
     return this.#cache.bytesFrom(this.#loop.core.highWatermark)
+  }
+
+  /** See `RaftStatus.pendingWrite`. */
+  get pendingWrite(): number | undefined {
+    return this.#lastSent > this.#lastReported ? this.#lastReported + 1 : undefined
   }
 
   /** Whether {@link flush} has work. */
@@ -145,6 +151,7 @@ export class LogStorage {
   }
 
   #report(id: WriteId, written: Promise<void>): void {
+    this.#lastSent = id
     written.then(
       () => {
         // A reset resolves a few promise jobs later than the write after it, which has already reported it.

@@ -11,6 +11,7 @@ import type { Ordering } from '../../protocol/ordering.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
 import { StoreNode } from '../../node/store-node.ts'
 import { guardRollback } from './guard-rollback.ts'
+import { machineOf } from './machine-ports.ts'
 import { processHeap } from './process-heap.ts'
 import { openSingleNode } from './open-single-node.ts'
 import { scratchPlace } from './scratch-file.ts'
@@ -62,6 +63,7 @@ export async function openNode<D extends Definition>(
     auditIntervalMs: options.auditIntervalMs,
     entityCacheBytes: options.entityCacheBytes,
     limits,
+    machine: machineOf(options),
     indexPlace,
     tablePlace: indexPlace?.tables ?? temporaryTablePlace(),
     scratchPlace: scratchPlace(),

@@ -71,8 +71,12 @@ export class RaftOrdering implements Ordering {
     this.maxFrameBytes = options.link?.maxFrameBytes
     const failed = Promise.withResolvers<Error>()
     this.failed = failed.promise
-    const isEmpty = (): boolean => this.raft.status().appliedOffset === 0
-    reportHealth(this, { troubles: () => this.#troubles(), isReady: () => this.#isReady, isEmpty })
+    reportHealth(this, {
+      troubles: () => this.#troubles(),
+      isReady: () => this.#isReady,
+      isEmpty: () => this.raft.status().appliedOffset === 0,
+      pendingWrite: () => this.#raft?.status().pendingWrite,
+    })
     this.#fail = failed.resolve
     void options.lost?.then(this.#fail)
   }

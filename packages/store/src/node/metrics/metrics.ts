@@ -11,6 +11,12 @@ export const storeMetrics = [
   { name: 'store_ready', kind: 'gauge', help: '1 while `status().ready` is true' },
   { name: 'store_problems', kind: 'gauge', help: 'Length of `status().problems`. Alert when it is above 0' },
   {
+    name: 'store_disk_latency_seconds',
+    kind: 'gauge',
+    help: 'Duration of the last probe of the disk, or age of a sync that is still pending',
+  },
+  { name: 'store_event_loop_delay_seconds', kind: 'gauge', help: 'Delay of a timer that runs every second' },
+  {
     name: 'store_waiting_commands',
     kind: 'gauge',
     help: 'Commands called on this node that have no result yet',

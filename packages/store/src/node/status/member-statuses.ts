@@ -23,6 +23,11 @@ export class MemberStatuses {
     this.#clock = options.clock
   }
 
+  /** Whether this node votes beside others. */
+  get hasPeers(): boolean {
+    return this.#watched.length > 0
+  }
+
   /** This node's links to the other voters, for its readiness. */
   get links(): Pick<Readiness, 'unreachable' | 'doubts'> {
     return {

@@ -1,0 +1,21 @@
+import { utimes } from 'node:fs/promises'
+import { resolve } from 'node:path'
+import { systemClock } from '@quorate/base'
+import { syncDirectory } from '@quorate/base/durable-file'
+import type { MachinePorts } from '../../node/status/vitals.ts'
+import { layoutOf } from './identity.ts'
+import type { ValidOptions } from './options.ts'
+
+/** The real machine of a node. */
+export function machineOf(options: ValidOptions): MachinePorts {
+  const path = options.kind === 'member' ? options.path : undefined
+  const directory = path === undefined ? undefined : resolve(layoutOf(path).log)
+  return { clock: systemClock, probeDisk: directory === undefined ? undefined : () => touch(directory) }
+}
+
+/** A sync without a change need not reach the disk. This change takes no room. */
+async function touch(directory: string): Promise<void> {
+  const seconds = systemClock.wallTime() / 1_000
+  await utimes(directory, seconds, seconds)
+  await syncDirectory(directory)
+}
