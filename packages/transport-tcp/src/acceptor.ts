@@ -20,7 +20,7 @@ export class Acceptor {
     const { tls, logger, handshakeTimeoutMs } = settings.options
     this.#secure =
       tls &&
-      secureListener({ tls, logger, handshakeTimeoutMs }, (socket) => {
+      secureListener({ tls, newest: settings.credentials!, logger, handshakeTimeoutMs }, (socket) => {
         // Where certificates are optional, an unverified one gets this far.
         const identity = socket.authorized ? peerIdentity(socket) : undefined
         if (!isInstance(identity, Error)) return this.#accept(socket, identity)

@@ -8,6 +8,7 @@ import { disconnected } from './errors.ts'
 import type { ControlledConnection, FlowControl } from './flow-control.ts'
 import type { ResolvedTcpOptions } from './options.ts'
 import { ProgressWatch } from './progress-watch.ts'
+import type { NewestCredentials } from './tls/credentials.ts'
 
 /** The settings that all connections of a listener share. */
 export interface ServerSettings {
@@ -15,6 +16,8 @@ export interface ServerSettings {
   readonly options: ResolvedTcpOptions
   readonly listenOptions: ListenOptions
   readonly buffered: BufferedBytes
+  /** Present with the option `tls`. */
+  readonly credentials?: NewestCredentials | undefined
 }
 
 /** A connection that was accepted. */

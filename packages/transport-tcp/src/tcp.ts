@@ -7,6 +7,7 @@ import { openConnection } from './client-connection.ts'
 import { openListener } from './listener.ts'
 import { tcpOptions } from './options.ts'
 import type { TcpOptions } from './options.ts'
+import { NewestCredentials } from './tls/credentials.ts'
 import { SecureConnector } from './tls/secure-connector.ts'
 
 /**
@@ -17,12 +18,14 @@ import { SecureConnector } from './tls/secure-connector.ts'
  */
 export function tcp(options: TcpOptions = {}): Transport {
   const resolved = checkedOptions('tcp', tcpOptions, options)
-  const secure = resolved.tls && new SecureConnector(resolved.tls, resolved.logger)
+  const credentials = resolved.tls && new NewestCredentials(resolved.tls.credentials, resolved.logger)
+  const secure = resolved.tls && new SecureConnector(resolved.tls, credentials!)
   return {
     maxFrameBytes: resolved.maxFrameBytes,
+    ...(credentials && { certificateValidity: () => credentials.validity() }),
     async listen(address, handler, listenOptions = {}) {
       const buffered = new BufferedBytes(resolved.flowControl ? Infinity : resolved.maxBufferedBytes)
-      return openListener(address, { handler, options: resolved, listenOptions, buffered })
+      return openListener(address, { handler, options: resolved, listenOptions, buffered, credentials })
     },
     async connect(address, { signal } = {}) {
       if (resolved.framing === 'size-prefixed')

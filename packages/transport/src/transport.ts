@@ -102,6 +102,12 @@ export interface Transport {
    */
   readonly maxFrameBytes?: number | undefined
   /**
+   * The validity of the certificate that new connections rely on and that expires first, in milliseconds since 1970. A store calls it
+   * every few seconds, and reports one that is about to expire. It must not throw.
+   * @default there is none
+   */
+  certificateValidity?(): { readonly fromMs: number; readonly untilMs: number } | undefined
+  /**
    * @throws TRANSPORT_ADDRESS_IN_USE, TRANSPORT_ADDRESS_INVALID
    */
   listen(address: Address, handler: RequestHandler, options?: ListenOptions): Promise<Listener>

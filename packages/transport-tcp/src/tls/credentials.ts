@@ -1,7 +1,7 @@
 import { constants } from 'node:crypto'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import type { Logger } from '@quorate/base'
-import { pemFault } from './pem.ts'
+import { pemFault, validitiesIn, type Validity } from './pem.ts'
 
 /** The certificate that one side presents, and the authorities that it trusts, as PEM text. */
 export interface TlsCredentials {
@@ -20,6 +20,9 @@ export interface TlsCredentials {
  * Established connections are not affected by a change.
  */
 export type TlsCredentialsSource = TlsCredentials | (() => TlsCredentials)
+
+/** The functions of `tlsFiles`. Unlike a program's own, they may also be called without a new connection. */
+export const fileSources = new WeakSet<object>()
 
 /** The current credentials of a source. @throws whatever its function throws */
 export function currentCredentials(source: TlsCredentialsSource): TlsCredentials {
@@ -71,6 +74,7 @@ export class NewestCredentials {
   readonly #logger: Logger
   #given: TlsCredentials
   #usable: TlsCredentials
+  #parsed: { readonly of: TlsCredentials; readonly validity: Validity | undefined } | undefined
 
   /** @throws TypeError if the first credentials are unusable; any error of the source */
   constructor(source: TlsCredentialsSource, logger: Logger) {
@@ -79,6 +83,16 @@ export class NewestCredentials {
     this.#given = this.#usable = currentCredentials(source)
     const fault = credentialsFault(this.#usable)
     if (fault !== undefined) throw new TypeError(`tls.credentials cannot be used: ${fault}`)
+  }
+
+  /** See `Transport.certificateValidity`. A bundle may keep old authorities, so only the one that lasts longest counts. */
+  validity(): Validity | undefined {
+    const of = fileSources.has(this.#source) ? this.get() : this.#usable
+    if (this.#parsed?.of !== of) {
+      const all = [...validitiesIn(of.certificate), ...validitiesIn(of.authorities).slice(-1)]
+      this.#parsed = { of, validity: all.toSorted((one, other) => one.untilMs - other.untilMs)[0] }
+    }
+    return this.#parsed.validity
   }
 
   /** The same object while nothing has changed. */

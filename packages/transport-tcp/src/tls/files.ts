@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { type Clock, systemClock } from '@quorate/base'
-import type { TlsCredentials } from './credentials.ts'
+import { fileSources, type TlsCredentials } from './credentials.ts'
 import { pemFault } from './pem.ts'
 
 /** Paths of PEM files, each of at most 4 MiB. */
@@ -20,7 +20,7 @@ const lookIntervalMs = 1_000
 const maxFileBytes = 4 * 1024 * 1024
 
 /**
- * Reloadable credentials for the `tls.credentials` option of `tcp`. New connections trigger a check of the files, at most once
+ * Reloadable credentials for the `tls.credentials` option of `tcp`. New connections and a store's watch of the certificate trigger a check of the files, at most once
  * a second. While the files are unusable, for example half written, `tcp` logs a warning and keeps the previous credentials.
  *
  * @throws TypeError that names a file without usable PEM; the error of Node.js if a file cannot be read
@@ -44,7 +44,7 @@ export function tlsFiles(
   let state = look()
   let credentials = read()
   let lookedAtMs = clock.now()
-  return () => {
+  const source = (): TlsCredentials => {
     if (clock.now() - lookedAtMs < lookIntervalMs) return credentials
     lookedAtMs = clock.now()
     const current = look()
@@ -53,6 +53,8 @@ export function tlsFiles(
     state = current
     return credentials
   }
+  fileSources.add(source)
+  return source
 }
 
 function readPem(field: string, path: string, passphrase: string | undefined): string {

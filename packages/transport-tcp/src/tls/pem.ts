@@ -14,6 +14,20 @@ export function pemFault(field: string, text: string, passphrase?: string): stri
   return field === 'key' ? keyFault(text, passphrase) : certificatesFault(text)
 }
 
+/** When a certificate is valid, in milliseconds since 1970. */
+export interface Validity {
+  readonly fromMs: number
+  readonly untilMs: number
+}
+
+/** Of each certificate in a usable text, by its end. */
+export function validitiesIn(text: string = ''): Validity[] {
+  return (text.match(certificateBlock) ?? [])
+    .map((block) => new X509Certificate(block))
+    .map(({ validFrom, validTo }) => ({ fromMs: Date.parse(validFrom), untilMs: Date.parse(validTo) }))
+    .toSorted((one, other) => one.untilMs - other.untilMs)
+}
+
 function keyFault(key: string, passphrase: string | undefined): string | undefined {
   if (!key.includes('PRIVATE KEY-----')) return 'contains no PEM private key'
   if (!/BEGIN ENCRYPTED PRIVATE KEY|Proc-Type: *4,ENCRYPTED/.test(key)) return undefined

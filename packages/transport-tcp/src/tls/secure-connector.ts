@@ -6,9 +6,8 @@ import {
   type SecureContext,
   type TLSSocket,
 } from 'node:tls'
-import type { Logger } from '@quorate/base'
 import { type Address, type PeerIdentity, TransportError } from '@quorate/transport'
-import { contextOptions, NewestCredentials, type TlsCredentials } from './credentials.ts'
+import { contextOptions, type NewestCredentials, type TlsCredentials } from './credentials.ts'
 import { peerIdentity } from './identity.ts'
 import type { ResolvedTlsOptions } from './options.ts'
 
@@ -19,10 +18,10 @@ export class SecureConnector {
   readonly #newest: NewestCredentials
   #made: { readonly of: TlsCredentials; readonly context: SecureContext } | undefined
 
-  constructor({ credentials, serverName, minVersion }: ResolvedTlsOptions, logger: Logger) {
+  constructor({ serverName, minVersion }: ResolvedTlsOptions, newest: NewestCredentials) {
     this.#serverName = serverName
     this.#minVersion = minVersion
-    this.#newest = new NewestCredentials(credentials, logger)
+    this.#newest = newest
   }
 
   /** Starts connecting. The socket emits `secureConnect` once the server is authenticated. */

@@ -1,12 +1,13 @@
 import type { Socket } from 'node:net'
 import { createServer, type TLSSocket } from 'node:tls'
 import type { Logger } from '@quorate/base'
-import { contextOptions, NewestCredentials } from './credentials.ts'
+import { contextOptions, currentCredentials, type NewestCredentials } from './credentials.ts'
 import type { ResolvedTlsOptions } from './options.ts'
 
 /** Options of {@link secureListener}. */
 export interface SecureListenerOptions {
   readonly tls: ResolvedTlsOptions
+  readonly newest: NewestCredentials
   readonly logger: Logger
   /** Milliseconds a handshake may take. */
   readonly handshakeTimeoutMs: number
@@ -19,12 +20,11 @@ export interface SecureListenerOptions {
  * @returns a function to call with each socket. A socket that fails or times out is closed
  */
 export function secureListener(
-  { tls, logger, handshakeTimeoutMs }: SecureListenerOptions,
+  { tls, newest, logger, handshakeTimeoutMs }: SecureListenerOptions,
   onSecure: (socket: TLSSocket) => void,
 ): (socket: Socket) => void {
-  const newest = new NewestCredentials(tls.credentials, logger)
   let credentials = newest.get()
-  if (tls.requireClientCertificate && credentials.authorities === undefined)
+  if (tls.requireClientCertificate && currentCredentials(tls.credentials).authorities === undefined)
     throw new TypeError('mutual TLS requires tls.credentials.authorities')
   // It never listens. Sockets are passed to it, so that limits apply before the first byte is decrypted.
   const server = createServer({

@@ -8,9 +8,13 @@ import type { ValidOptions } from './options.ts'
 
 /** The real machine of a node. */
 export function machineOf(options: ValidOptions): MachinePorts {
-  const path = options.kind === 'member' ? options.path : undefined
-  const directory = path === undefined ? undefined : resolve(layoutOf(path).log)
-  return { clock: systemClock, probeDisk: directory === undefined ? undefined : () => touch(directory) }
+  const member = options.kind === 'member' ? options : undefined
+  const directory = member?.path === undefined ? undefined : resolve(layoutOf(member.path).log)
+  return {
+    clock: systemClock,
+    probeDisk: directory === undefined ? undefined : () => touch(directory),
+    transports: [member, ...options.clientListeners].flatMap((listener) => listener?.transport ?? []),
+  }
 }
 
 /** A sync without a change need not reach the disk. This change takes no room. */

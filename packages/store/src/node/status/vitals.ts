@@ -1,17 +1,21 @@
 import type { Clock } from '@quorate/base'
+import type { Transport } from '@quorate/transport'
 import { healthOf } from '../../problems/backend-health.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { StoreMeter } from '../metrics/store-meter.ts'
+import { certificateTroubles } from './certificates.ts'
 import { DiskLatency } from './disk-latency.ts'
 import { Lapses } from './lapses.ts'
 
 /** What a node can learn about its machine. */
 export interface MachinePorts {
-  /** The time in which disks work. It passes also while a program's manual clock stands still, and does not race with it. */
+  /** The time by which disks work and certificates expire. It passes also while a program's manual clock stands still, and does not race with it. */
   readonly clock: Pick<Clock, 'now' | 'wallTime'>
   /** Makes a small change durable. */
   readonly probeDisk?: (() => Promise<void>) | undefined
+  /** Those whose certificates are watched. */
+  readonly transports?: readonly Transport[]
 }
 
 /** Dependencies of {@link Vitals}. */
@@ -35,14 +39,18 @@ export interface Observation {
 const slowMs = 1_000
 /** A delay of the event loop that distorts the disk's latency. */
 const distortingMs = 250
+/** Checks from one look at the certificates to the next, which may read their files. */
+const certificateChecks = 5
 
-/** Watches a node's own disk, event loop and readiness. */
+/** Watches a node's own disk, event loop, certificates and readiness. */
 export class Vitals {
   readonly #options: VitalsOptions
   readonly #latency: DiskLatency
   readonly #disk = new Lapses()
   readonly #loop = new Lapses()
   readonly #readiness = new Lapses()
+  #certificates: readonly Trouble[] = []
+  #checks = 0
 
   constructor(options: VitalsOptions) {
     this.#options = options
@@ -50,6 +58,8 @@ export class Vitals {
   }
 
   get isSteady(): boolean {
+    // Its open connections still work, but it could not reach a node that restarts.
+    if (this.#certificates.some(({ code }) => code === 'STORE_CERTIFICATE_EXPIRED')) return false
     return this.#disk.isSteady && this.#loop.isSteady && this.#readiness.isSteady
   }
 
@@ -64,6 +74,8 @@ export class Vitals {
     this.#disk.sample(latencyMs >= slowMs)
     this.#loop.sample(delayMs >= slowMs, true)
     this.#readiness.sample(!isReady)
+    if (machine?.transports !== undefined && this.#checks++ % certificateChecks === 0)
+      this.#certificates = certificateTroubles(machine.transports, ordering.nodeId, machine.clock.wallTime())
     meter?.set('store_disk_latency_seconds', latencyMs / 1_000)
     meter?.set('store_event_loop_delay_seconds', delayMs / 1_000)
   }
@@ -82,6 +94,7 @@ export class Vitals {
       const message = `${node} keeps losing its readiness for seconds at a time; check its network and its load, and whether the leader keeps changing`
       yield { code: 'STORE_NODE_FLAPPING', message }
     }
+    yield* this.#certificates
     yield this.#latency.trouble
   }
 }

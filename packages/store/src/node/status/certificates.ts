@@ -1,0 +1,26 @@
+import type { Transport } from '@quorate/transport'
+import type { Trouble } from '../../problems/problem.ts'
+
+/** A certificate expires soon in the last fifth of its life, and at most in its last 30 days. Automatic renewals come earlier. */
+const soon = { share: 1 / 5, maxMs: 30 * 86_400_000 }
+
+/** The certificates of `transports` that have expired, or soon will. */
+export function certificateTroubles(
+  transports: readonly Transport[],
+  nodeId: number,
+  nowMs: number,
+): Trouble[] {
+  return transports.flatMap((transport): Trouble[] => {
+    const { fromMs = 0, untilMs = Infinity } = transport.certificateValidity?.() ?? {}
+    if (untilMs - nowMs > Math.min(soon.maxMs, soon.share * (untilMs - fromMs))) return []
+    const hasExpired = nowMs > untilMs
+    const what = `${hasExpired ? 'has expired' : 'expires'} at ${new Date(untilMs).toISOString()}`
+    return [
+      {
+        code: hasExpired ? 'STORE_CERTIFICATE_EXPIRED' : 'STORE_CERTIFICATE_EXPIRING',
+        message: `the certificate of node ${nodeId}, or of its authority, ${what}, and new connections fail from then on; renew it`,
+        details: { expiresAtMs: untilMs },
+      },
+    ]
+  })
+}
