@@ -87,6 +87,7 @@ t.test(
       'quorate_consumer_parked_events{consumer="mail"} 1',
       'quorate_projection_lag_offsets{projection="a \\"b\\""} ',
       'quorate_store_problem{code="STORE_PROJECTION_FAILED"} 1',
+      'quorate_store_root_problem{code="STORE_PROJECTION_FAILED"} 1',
       'quorate_store_is_leader 1',
     ])
       t.match(body, `\n${line}`)

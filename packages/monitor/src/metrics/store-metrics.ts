@@ -30,6 +30,12 @@ const byConsumer = (
   read: (_, consumers) => consumers.map((consumer) => [consumer.name, read(consumer)]),
 })
 
+const byCode = (problems: StoreStatus['problems']): Samples =>
+  Array.from(
+    Map.groupBy(problems, ({ code }) => code),
+    ([code, all]) => [code, all.length],
+  )
+
 /** The gauges that a scrape takes from `status()` and from the list of consumers. */
 const scraped: readonly Scraped[] = [
   {
@@ -52,11 +58,13 @@ const scraped: readonly Scraped[] = [
     name: 'store_problem',
     help: 'Problems with this code',
     label: 'code',
-    read: ({ problems }) =>
-      Array.from(
-        Map.groupBy(problems, ({ code }) => code),
-        ([code, all]) => [code, all.length],
-      ),
+    read: ({ problems }) => byCode(problems),
+  },
+  {
+    name: 'store_root_problem',
+    help: 'Problems with this code that follow from no other',
+    label: 'code',
+    read: ({ problems }) => byCode(problems.filter(({ cause }) => cause === undefined)),
   },
   {
     name: 'archive_offset',

@@ -29,6 +29,7 @@ interface ProblemRow {
   readonly code: string
   readonly sinceMs: number
   readonly message: string
+  readonly cause?: { readonly code: string; readonly nodeId: number } | undefined
 }
 
 export interface OverviewPage {

@@ -45,9 +45,10 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
     needs: () => [onCluster('describe')],
     async read(_, sources, viewer) {
       const status = await sources.store.status()
-      const problems = clusterProblems([status]).map(({ nodeId, code, sinceMs, message }) => ({
+      const problems = clusterProblems([status]).map(({ nodeId, code, sinceMs, message, cause }) => ({
         nodeId,
         code,
+        cause,
         sinceMs,
         message: seesData(sources, viewer) ? message : hiddenMessage,
       }))

@@ -48,8 +48,10 @@ export function surveyView({ nodes, mayStopOne }: Survey): string {
         '-',
         '-',
       ])
+  // The message of a consequence would advise the wrong repair.
   const problems = problemsIn(nodes).map(
-    ({ nodeId, code, sinceMs, message }) => `node ${nodeId}: ${code} since ${timeView(sinceMs)}: ${message}`,
+    ({ nodeId, code, sinceMs, message, cause }) =>
+      `node ${nodeId}: ${code} since ${timeView(sinceMs)}: ${cause ? `follows from ${cause.code} on node ${cause.nodeId}` : message}`,
   )
   const lines = [
     best.leaderId === undefined

@@ -1,6 +1,7 @@
 import type { Cancel } from '@quorate/base'
 import type { StoreError } from '../errors.ts'
 import { healthOf } from '../problems/backend-health.ts'
+import { withCauses } from '../problems/causes.ts'
 import { bounds, type StoreProblem, type Trouble } from '../problems/problem.ts'
 import type { Leadership } from '../protocol/ordering.ts'
 import type { QuorumView } from '../protocol/quorum-view.ts'
@@ -15,6 +16,7 @@ import type { Purges } from './purge/purges.ts'
 import type { Replica } from './replica/replica.ts'
 import type { CatchUp } from './schema/catch-up.ts'
 import type { MigrationRunner } from './schema/migration-runner.ts'
+import { rankOf } from './status/cluster-problems.ts'
 import { Lag } from './status/lag.ts'
 import { MemberStatuses } from './status/member-statuses.ts'
 import { Vitals } from './status/vitals.ts'
@@ -47,8 +49,8 @@ export class NodeStatus {
   readonly #indexLag: Lag
   readonly #rebuilding: Lag
   readonly #vitals: Vitals
-  /** The result of the last check. */
-  #problems: StoreProblem[] = []
+  /** The problems of the last check that other members get. */
+  #relayed: StoreProblem[] = []
   #leadership: Leadership | undefined
   /** The index has had everything since it was opened. */
   #wasIndexed = false
@@ -134,7 +136,7 @@ export class NodeStatus {
   get readiness(): Readiness {
     const { ordering, replica } = this.#options
     const view = ordering.members?.view()
-    const status = this.#ownStatus(view, this.#problems.slice(0, maxRelayedProblems))
+    const status = this.#ownStatus(view, this.#relayed)
     return {
       directoryId: view?.directoryId ?? '',
       offset: status.offset,
@@ -211,7 +213,8 @@ export class NodeStatus {
 
   #check(): StoreProblem[] {
     const { problems, meter, ordering } = this.#options
-    const found = (this.#problems = problems.check())
+    const found = withCauses({ nodeId: ordering.nodeId, problems: problems.check() }, this.#members.reports)
+    this.#relayed = found.toSorted((one, other) => rankOf(one) - rankOf(other)).slice(0, maxRelayedProblems)
     this.#isStale = found.some(
       ({ code, details }) => code === 'STORE_NODE_BEHIND' && details['nodeId'] === ordering.nodeId,
     )

@@ -46,6 +46,8 @@ export interface StoreProblem {
   readonly message: string
   /** What it concerns, such as `nodeId`, `projection` or `task`. */
   readonly details: Readonly<Record<string, string | number | readonly number[]>>
+  /** Present if it follows from another problem, which is listed on the node `nodeId`. Repair that one, and disregard the advice in `message`. */
+  readonly cause?: { readonly code: StoreProblemCode; readonly nodeId: number }
 }
 
 /** A condition that holds now. It is a problem once it has lasted for `afterMs`. Its code and details identify it. */

@@ -11,7 +11,7 @@ export interface MemberStatus {
   /** Its own `ready`, under the same condition. A node of release 9bc87017 or earlier counts as ready if it knows a leader. */
   readonly ready?: boolean
   /**
-   * What another member has last said about itself, with up to 20 of its problems. It is at most a few seconds old. Absent for this
+   * What another member has last said about itself, with up to 20 of its problems, causes first. It is at most a few seconds old. Absent for this
    * node, for a member that it does not reach, and for one of release 84fcca8f or earlier.
    */
   readonly status?: Omit<StoreStatus, 'members' | 'spareVoters'>

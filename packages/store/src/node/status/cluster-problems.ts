@@ -1,14 +1,29 @@
+import { machineFaults, withCauses } from '../../problems/causes.ts'
 import type { StoreProblem } from '../../problems/problem.ts'
 import type { StoreStatus } from '../../protocol/status.ts'
 
 /** A problem, and the node that lists it. */
 export type NodeProblem = StoreProblem & { readonly nodeId: number }
 
-/** The problems of these nodes and of the members that they reach, each once. */
+/** The problems of these nodes and of the members that they reach, each once. Causes come first, and their consequences last. */
 export function clusterProblems(statuses: readonly StoreStatus[]): NodeProblem[] {
   const relayed = statuses.flatMap(({ members }) => members.flatMap(({ status }) => status ?? []))
-  const reports = [...new Map([...relayed, ...statuses].map((status) => [status.nodeId, status])).values()]
-  return reports
-    .toSorted((one, other) => one.nodeId - other.nodeId)
-    .flatMap(({ nodeId, problems }) => problems.map((problem) => ({ ...problem, nodeId })))
+  // A node that is cut off blames all the others, so those that are ready come first.
+  const reports = [
+    ...new Map([...relayed, ...statuses].map((status) => [status.nodeId, status])).values(),
+  ].toSorted((one, other) => Number(other.ready) - Number(one.ready) || one.nodeId - other.nodeId)
+  // Together, the nodes may know a cause that one of them does not. Release 84fcca8f names none.
+  const explained = (own: (typeof reports)[number]): NodeProblem[] =>
+    withCauses(
+      own,
+      reports.filter((other) => other !== own),
+    ).map((problem) => Object.assign({ nodeId: own.nodeId }, problem))
+  return reports.flatMap(explained).toSorted((one, other) => rankOf(one) - rankOf(other))
+}
+
+/** Lower for what an operator should read first. */
+export function rankOf({ code, cause }: StoreProblem): number {
+  if (cause !== undefined) return 3
+  if (code === 'STORE_CERTIFICATE_EXPIRING') return 2
+  return machineFaults.includes(code) || code === 'STORE_FAILED' ? 0 : 1
 }

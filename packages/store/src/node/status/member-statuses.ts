@@ -1,5 +1,6 @@
 import { type Clock, errorCode } from '@quorate/base'
 import { within } from '@quorate/base/internal'
+import type { Report } from '../../problems/causes.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Member, QuorumView } from '../../protocol/quorum-view.ts'
@@ -26,6 +27,11 @@ export class MemberStatuses {
   /** Whether this node votes beside others. */
   get hasPeers(): boolean {
     return this.#watched.length > 0
+  }
+
+  /** What the other voters have last said about themselves. */
+  get reports(): Report[] {
+    return this.#watched.flatMap(({ report }) => report?.status ?? [])
   }
 
   /** This node's links to the other voters, for its readiness. */

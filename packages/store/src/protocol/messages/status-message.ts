@@ -29,6 +29,7 @@ const ownStatus = z.looseObject({
       sinceMs: z.number(),
       message: z.string(),
       details: z.record(z.string(), z.unknown()),
+      cause: z.looseObject({ code: z.string(), nodeId: z.int() }).optional(),
     }),
   ),
 })

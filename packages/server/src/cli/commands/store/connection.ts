@@ -1,5 +1,6 @@
 import { errorCode, raceSignal, silentLogger } from '@quorate/base'
 import { type ClientOptions, connectStore, type StoreClient, StoreError } from '@quorate/store'
+import { clusterProblems } from '@quorate/store/internal'
 import { parseBootstrap } from '../../../client/bootstrap.ts'
 import { readAccess } from '../../../client/cluster-access.ts'
 import type { ClusterCommandOptions } from '../../cluster-command.ts'
@@ -47,9 +48,11 @@ async function upgraded(client: Connection['client'], peers: readonly string[]):
 export async function diagnosed(error: unknown, client: Connection['client']): Promise<unknown> {
   if (errorCode(error) !== 'STORE_NO_LEADER' && errorCode(error) !== 'STORE_UNREACHABLE') return error
   try {
-    const { nodeId, leaderId, ready, problems } = await client.status()
+    const status = await client.status()
+    const { nodeId, leaderId, ready } = status
     const why =
-      problems[0]?.message ?? (leaderId === undefined ? 'the store has no leader' : 'it is not ready')
+      clusterProblems([status])[0]?.message ??
+      (leaderId === undefined ? 'the store has no leader' : 'it is not ready')
     return ready
       ? error
       : new StoreError(
