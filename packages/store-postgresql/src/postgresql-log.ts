@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { assertInvariant, errorCode, type Logger } from '@quorate/base'
+import { assertInvariant, errorCode, type Logger, systemClock } from '@quorate/base'
 import {
   type EntryName,
   type LogEntry,
@@ -46,6 +46,8 @@ export class PostgresqlLog implements PagedSharedLog {
   readonly #unconfirmed = new Map<number, Unconfirmed>()
   /** The timeline of the server at the last read, and the one that the store has accepted. */
   #timelines = { current: 0, accepted: 0 }
+  /** The lead of the server's clock over this process's monotonic one, at the last read. */
+  #leadMs: number | undefined
   #found: { readonly tables: Tables; readonly statements: Statements } | undefined
 
   constructor(pool: PostgresqlPool, name: string, timeoutMs: number) {
@@ -57,6 +59,10 @@ export class PostgresqlLog implements PagedSharedLog {
 
   get mayBeRolledBack(): boolean {
     return this.#timelines.current !== this.#timelines.accepted
+  }
+
+  wallTime(): number | undefined {
+    return this.#leadMs === undefined ? undefined : systemClock.now() + this.#leadMs
   }
 
   async open(context?: { readonly logger: Logger }): Promise<void> {
@@ -124,6 +130,7 @@ export class PostgresqlLog implements PagedSharedLog {
   async readPage(number: number): Promise<LogPage> {
     const result = await this.#query('read', number)
     const page = pageOf(result)
+    this.#leadMs = 1_000 * Number(result.rows[0]?.['seconds']) - systemClock.now()
     const current = Number(result.rows[0]?.['timeline'])
     this.#timelines = { current, accepted: current && Number(result.rows[0]?.['accepted'] ?? current) }
     if (this.#unconfirmed.size > 0) await this.#settle(page.entries, number)

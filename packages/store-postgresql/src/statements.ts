@@ -131,7 +131,15 @@ export function statementsFor({ log, snapshots, oid }: Tables, hasTimeline: bool
         update ${log} set id = id
         where store = $1 and number = (select min(number) from ${log} where store = $1) returning ${durably}`,
     },
-    read: { name: `quorate-read-${suffix}`, text: page(log, '$1::text', '$2::bigint', timelines) },
+    read: {
+      name: `quorate-read-${suffix}-timed`,
+      text: page(
+        log,
+        '$1::text',
+        '$2::bigint',
+        `${timelines} extract(epoch from clock_timestamp()) as seconds,`,
+      ),
+    },
     deleteEntries: {
       text: `
         with deleted as (

@@ -25,6 +25,8 @@ export class SimulatedNode implements MonitoredNode {
   readonly id: NodeId
   disk: Disk
   readonly clockFault: ClockFault
+  /** The furthest that its wall clock was ever set forward. */
+  maxWallOffsetMs = 0
   speed: DiskSpeed
   starts = 0
   /** How many disks it has had. */

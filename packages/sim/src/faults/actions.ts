@@ -133,6 +133,7 @@ function jumpClock({ cluster, random }: FaultContext): void {
   cluster.traceFault(node.id, 'clock jump')
   cluster.reach.clockJumps += 1
   node.clockFault.wallOffsetMs += random.between(-3_600_000, 3_600_000)
+  node.maxWallOffsetMs = Math.max(node.maxWallOffsetMs, node.clockFault.wallOffsetMs)
 }
 
 /** Restarts the nodes gracefully, one at a time, as an upgrade does. */

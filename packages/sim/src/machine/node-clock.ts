@@ -10,6 +10,8 @@ export interface ClockFault {
   readonly rate: number
   /** How far the wall clock was set forward or back. Timeouts must not notice. */
   wallOffsetMs: number
+  /** Once set, a time daemon keeps the wall clock this far ahead of the true time, whatever the two others are. */
+  syncedOffsetMs?: number
 }
 
 /**
@@ -40,7 +42,10 @@ export class NodeClock implements Clock {
   }
 
   wallTime(): number {
-    return Math.max(0, Math.floor(startWallTimeMs + this.now() + this.#fault.wallOffsetMs))
+    const { wallOffsetMs, syncedOffsetMs } = this.#fault
+    const elapsedMs =
+      syncedOffsetMs === undefined ? this.now() + wallOffsetMs : this.#time.nowMs + syncedOffsetMs
+    return Math.max(0, Math.floor(startWallTimeMs + elapsedMs))
   }
 
   setTimer(delayMs: number, callback: () => void): Cancel {

@@ -2,6 +2,7 @@ import { check } from '../checks/violation.ts'
 import type { LastingFault } from '../cluster/application.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { SimulatedNode } from '../cluster/node.ts'
+import { synchronizeClocks } from '../faults/clocks.ts'
 import type { FaultContext } from '../faults/fault-context.ts'
 import { impair, keepImpaired, shutDownImpaired, silenceConnections } from '../faults/lasting-faults.ts'
 import {
@@ -22,6 +23,8 @@ export async function recover(context: FaultContext): Promise<void> {
   cluster.traceFault(0, 'healing')
   cluster.monitor.listener = undefined
   cluster.application.heal?.()
+  // A store reports clocks that differ.
+  if (cluster.application.outlastsFaults === true) synchronizeClocks(cluster)
   const survivors = chooseSurvivors(context)
   if (network.tampering !== undefined) dropObserversAhead(cluster, survivors)
   network.tampering = undefined

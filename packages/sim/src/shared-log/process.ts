@@ -71,7 +71,11 @@ export class Process {
     const { time, random, reach, database, network } = site
     this.machine = machine
     this.#site = site
-    const clock = (this.clock = new NodeClock(time, { rate: random.between(0.98, 1.02), wallOffsetMs: 0 }))
+    const clock = (this.clock = new NodeClock(time, {
+      rate: random.between(0.98, 1.02),
+      wallOffsetMs: 0,
+      syncedOffsetMs: 0,
+    }))
     const ports = { clock, random, logger: silentLogger }
     const listening = network && { listen: `node-${machine.id}`, transport: this.#through(network) }
     const log = database.connect(clock, () => machine.link)

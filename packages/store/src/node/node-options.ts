@@ -8,9 +8,10 @@ import type { Engine } from '../state-machine/engine.ts'
 import type { ScratchPlace } from '../client/events/spool.ts'
 import type { ExecutorLimits } from './leader/executor-options.ts'
 import type { StoreMetrics } from './metrics/metrics.ts'
+import { ClockWatch } from './status/clock-watch.ts'
 import type { MachinePorts } from './status/vitals.ts'
 import type { StepLimits } from './watch/steps.ts'
-import type { Problems } from '../problems/problems.ts'
+import { Problems } from '../problems/problems.ts'
 import type { Batch } from '../protocol/batch-codec.ts'
 import type { ArchiveStatus } from '../protocol/status.ts'
 import type { Replica } from './replica/replica.ts'
@@ -25,6 +26,8 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly archiver?: NodeArchiver | undefined
   readonly ordering: Ordering
   readonly clock: Clock
+  /** The watch of `clock`, if the archiver shares it. @default the node makes one */
+  readonly clocks?: ClockWatch
   readonly random: Random
   readonly logger: Logger
   readonly commandTimeoutMs: number
@@ -70,6 +73,15 @@ export interface StoreNodeOptions<D extends Definition> {
 /** The options of a node's parts. */
 export interface PartOptions<D extends Definition = any> extends StoreNodeOptions<D> {
   readonly problems: Problems
+}
+
+/** Every part gets the clock that has the majority's time. */
+export function partOptions<D extends Definition>(
+  given: StoreNodeOptions<D>,
+): PartOptions<D> & { readonly clocks: ClockWatch } {
+  const { clocks = new ClockWatch(given.clock), logger } = given
+  const clock = clocks.agreed
+  return { ...given, clock, clocks, problems: new Problems({ clock, logger }) }
 }
 
 /** What a node tells the archiver of its store. */

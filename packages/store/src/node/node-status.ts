@@ -16,6 +16,7 @@ import type { Purges } from './purge/purges.ts'
 import type { Replica } from './replica/replica.ts'
 import type { CatchUp } from './schema/catch-up.ts'
 import type { MigrationRunner } from './schema/migration-runner.ts'
+import type { ClockWatch } from './status/clock-watch.ts'
 import { rankOf } from './status/cluster-problems.ts'
 import { Lag } from './status/lag.ts'
 import { MemberStatuses } from './status/member-statuses.ts'
@@ -24,6 +25,7 @@ import type { NodeTables } from './tables/node-tables.ts'
 
 /** The parts of a node that its status describes. */
 export interface NodeStatusOptions extends PartOptions {
+  readonly clocks: ClockWatch
   readonly replica: Replica
   readonly tables: NodeTables
   readonly history: EventHistory
@@ -75,13 +77,12 @@ export class NodeStatus {
   /** Call it before the replay, so that one that hangs is reported. */
   start(): void {
     if (this.#isClosing) return
-    const { clock, ordering } = this.#options
+    const { clock } = this.#options
     const dueMs = clock.now() + checkIntervalMs
     this.#cancel = clock.setTimer(checkIntervalMs, () => {
       const delayMs = Math.max(0, clock.now() - dueMs)
       this.start()
-      const view = this.#isOpen ? ordering.members?.view() : undefined
-      if (view !== undefined) this.#members.watch(view)
+      if (this.#isOpen) this.#watchMembers()
       // A replay blocks the event loop, and holds up nothing else.
       if (this.#isOpen)
         this.#vitals.check({ delayMs, isReady: this.isReady, hasPeers: this.#members.hasPeers })
@@ -94,6 +95,8 @@ export class NodeStatus {
     this.#isOpen = true
     if (this.#isClosing) return
     this.#options.archiver?.start(this.#options.problems)
+    // At once, so that the node has compared its clock before it can be elected.
+    this.#watchMembers()
     this.#check()
   }
 
@@ -123,10 +126,11 @@ export class NodeStatus {
 
   /** See `Follower.shouldLead`. */
   get isFit(): boolean {
-    const { history, disk, tables, replica, migrations } = this.#options
+    const { history, disk, tables, replica, migrations, clocks } = this.#options
     const isRebuilding = replica.lacksIndexes || migrations.isConverting
     const lagMs = Math.max(this.#indexLagMs, this.#rebuilding.measure(0, Number(isRebuilding)))
     const isImpaired =
+      clocks.isWrong ||
       history.indexer?.failure !== undefined ||
       disk?.isFull === true ||
       tables.store?.writeFailure !== undefined
@@ -134,7 +138,7 @@ export class NodeStatus {
   }
 
   get readiness(): Readiness {
-    const { ordering, replica } = this.#options
+    const { ordering, replica, clocks } = this.#options
     const view = ordering.members?.view()
     const status = this.#ownStatus(view, this.#relayed)
     return {
@@ -145,6 +149,7 @@ export class NodeStatus {
       restoredAt: replica.sessions.restoredAt,
       isSteady: status.ready && this.#vitals.isSteady && this.isFit,
       ...this.#members.links,
+      timeMs: clocks.own.wallTime(),
       status,
     }
   }
@@ -211,6 +216,11 @@ export class NodeStatus {
     return this.#wasIndexed && !replica.lacksIndexes
   }
 
+  #watchMembers(): void {
+    const view = this.#options.ordering.members?.view()
+    if (view !== undefined) this.#members.watch(view)
+  }
+
   #check(): StoreProblem[] {
     const { problems, meter, ordering } = this.#options
     const found = withCauses({ nodeId: ordering.nodeId, problems: problems.check() }, this.#members.reports)
@@ -225,7 +235,7 @@ export class NodeStatus {
   }
 
   *#troubles(): Generator<Trouble | undefined | false, void, undefined> {
-    const { ordering, history, migrations, disk } = this.#options
+    const { ordering, history, migrations, disk, clocks } = this.#options
     const afterMs = bounds.outageMs
     const health = healthOf(ordering)
     if (!this.#isOpen) {
@@ -235,6 +245,7 @@ export class NodeStatus {
       return
     }
     yield* this.#vitals.troubles()
+    yield clocks.trouble ?? clocks.troubleBeside(health?.wallTime?.())
     // The leader's backend reports an absent voter too, but without the error.
     yield* this.#members.troubles()
     if (health !== undefined) yield* health.troubles()

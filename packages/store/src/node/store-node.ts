@@ -1,5 +1,5 @@
 import type { Asker } from '../protocol/asker.ts'
-import type { StoreNodeOptions } from './node-options.ts'
+import { partOptions, type StoreNodeOptions } from './node-options.ts'
 import { Auditor, defaultAuditIntervalMs } from './audit/auditor.ts'
 import { dispatchMessage, isRead } from './rpc/dispatch-message.ts'
 import type { Caller } from '../client/calls/caller.ts'
@@ -48,7 +48,6 @@ import { MigrationRunner } from './schema/migration-runner.ts'
 import { SchemaGuard } from './schema/schema-guard.ts'
 import { NodeTables } from './tables/node-tables.ts'
 import type { Store } from './store.ts'
-import { Problems } from '../problems/problems.ts'
 import type { StoreStatus } from '../protocol/status.ts'
 import { type DiskGuard, diskGuardOf } from './disk-guard.ts'
 import { NodeStatus } from './node-status.ts'
@@ -114,7 +113,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   #term: LeaderTerm | undefined
 
   constructor(given: StoreNodeOptions<D>) {
-    const options = { ...given, problems: new Problems(given) }
+    const options = partOptions(given)
     const { engine, ordering, clock, logger, metrics } = options
     this.#options = given
     this.#lifetime = new NodeLifetime({
@@ -214,6 +213,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       this.#caller.trouble,
       this.#auditor.trouble,
       this.#term?.executor.memory.trouble,
+      this.#term && time.trouble,
       ...survey.troubles(),
     ])
     const replicated = (): Replicated => this.replicated()

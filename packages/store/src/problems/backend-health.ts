@@ -9,6 +9,8 @@ export interface BackendHealth {
   readonly isEmpty?: () => boolean
   /** See `RaftStatus.pendingWrite`. @default the log is not on this node's disk */
   readonly pendingWrite?: () => number | undefined
+  /** See `SharedLog.wallTime`. */
+  readonly wallTime?: () => number | undefined
 }
 
 const known = new WeakMap<object, BackendHealth>()

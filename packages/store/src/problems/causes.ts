@@ -52,6 +52,8 @@ function causesOf({ code, details }: StoreProblem, own: Report, others: readonly
         ...listedBy(others, machineFaults),
         ...here('STORE_VOTER_AWAY'),
       ]
+    case 'STORE_LOG_TIME_AHEAD':
+      return here('STORE_CLOCK_SKEW')
     case 'STORE_NODE_BEHIND':
       return details['nodeId'] === own.nodeId
         ? here(...outages)

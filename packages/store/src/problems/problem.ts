@@ -6,6 +6,7 @@ export type StoreProblemCode =
   | 'STORE_BATCH_EXCEEDS_FRAME'
   | 'STORE_CERTIFICATE_EXPIRED'
   | 'STORE_CERTIFICATE_EXPIRING'
+  | 'STORE_CLOCK_SKEW'
   | 'STORE_CLUSTER_SPLIT'
   | 'STORE_COMMANDS_STALLED'
   | 'STORE_CONSUMER_FULL'
@@ -17,6 +18,7 @@ export type StoreProblemCode =
   | 'STORE_INDEX_FAILED'
   | 'STORE_INDEX_PENDING'
   | 'STORE_LOG_DAMAGED'
+  | 'STORE_LOG_TIME_AHEAD'
   | 'STORE_LOG_UNAVAILABLE'
   | 'STORE_MAINTENANCE_FAILED'
   | 'STORE_MEMORY_LOW'
@@ -81,3 +83,6 @@ export const bounds = {
   /** For work that shows little progress, and for what waits for an operator's next step. */
   longMs: 120_000,
 } as const
+
+/** Clocks agree if they differ by at most this many milliseconds. */
+export const maxSkewMs = 30_000

@@ -80,5 +80,7 @@ export interface Readiness extends Pick<StoreStatus, 'offset' | 'ready'> {
   /** The rest is sent from version 3 on. `VoterState` explains these two. */
   readonly isSteady?: boolean | undefined
   readonly doubts?: readonly number[] | undefined
+  /** Its own wall clock, even if it knows that to be wrong. */
+  readonly timeMs?: number | undefined
   readonly status?: MemberStatus['status'] | undefined
 }

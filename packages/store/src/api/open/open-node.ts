@@ -9,6 +9,7 @@ import type { IndexPlace } from '../../event-index/storage.ts'
 import { assertRetainsHistory } from '../../protocol/history/history-state.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Outline } from '../../schema/codecs/shape.ts'
+import { ClockWatch } from '../../node/status/clock-watch.ts'
 import { StoreNode } from '../../node/store-node.ts'
 import { guardRollback } from './guard-rollback.ts'
 import { machineOf } from './machine-ports.ts'
@@ -52,13 +53,16 @@ export async function openNode<D extends Definition>(
   const ports = { clock, random, logger, ...(metrics === undefined ? {} : { metrics }) }
   const served = closers()
   const indexPlace = indexPlaceOf(options)
+  const clocks = new ClockWatch(clock)
   const archiver =
-    options.archive && new Archiver({ ...options.archive, clock, random, logger, node: () => store })
+    options.archive &&
+    new Archiver({ ...options.archive, clock: clocks.agreed, random, logger, node: () => store })
   const store: StoreNode<D> = new StoreNode<D>({
     archiver,
     engine,
     ordering,
     ...ports,
+    clocks,
     commandTimeoutMs,
     auditIntervalMs: options.auditIntervalMs,
     entityCacheBytes: options.entityCacheBytes,

@@ -58,6 +58,12 @@ export interface SharedLog {
    * @default false: the system cannot tell
    */
   readonly mayBeRolledBack?: boolean
+  /**
+   * Estimates the system's clock now, in milliseconds since 1970, without a request. The store only reports a difference from its own.
+   *
+   * @default absent: the system does not tell its time
+   */
+  wallTime?(): number | undefined
   /** Durably records that the store has dealt with `mayBeRolledBack`. */
   acceptRollback?(): Promise<void>
   /**

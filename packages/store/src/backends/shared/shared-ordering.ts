@@ -129,7 +129,8 @@ class SharedOrdering implements Ordering {
     this.#snapshots = new SnapshotTaker(settings.snapshotIntervalBytes)
     this.#probe = new ReleaseProbe(clock, () => this.#claim())
     ;({ promise: this.failed, resolve: this.#fail } = Promise.withResolvers<Error>())
-    reportHealth(this, { troubles: () => this.#troubles(), isReady: () => this.#outage === undefined })
+    const isReady = (): boolean => this.#outage === undefined
+    reportHealth(this, { troubles: () => this.#troubles(), isReady, wallTime: () => log.wallTime?.() })
   }
 
   /** A batch holds up to this many bytes of records and of results, and one record and one result may exceed that. */

@@ -1,4 +1,5 @@
 import type { Clock, Logger } from '@quorate/base'
+import { bounds, maxSkewMs, type Trouble } from '../../problems/problem.ts'
 
 /** Times that differ by more than this are not clock skew. */
 const farMs = 3_600_000
@@ -26,6 +27,17 @@ export class LogTime {
     this.#offsetMs = clock.wallTime() - clock.now()
   }
 
+  /** For the leader: the time stands still until its clock has caught up with the log. */
+  get trouble(): Trouble | undefined {
+    const wallMs = this.#clock.wallTime()
+    const aheadMs = this.#lastMs - wallMs
+    if (aheadMs <= maxSkewMs || (aheadMs > farMs && this.#undoesJump(wallMs))) return undefined
+    const message =
+      `the log is ${Math.round(aheadMs / 1_000)} s ahead of the leader's clock, so all writes get the time ${new Date(this.#lastMs).toISOString()}, and new deadlines are late. ` +
+      `Correct that clock. If it is right, an earlier one was ahead: ${aheadMs > farMs ? 'call advanceStore' : 'wait until that time'}`
+    return { code: 'STORE_LOG_TIME_AHEAD', message, afterMs: bounds.outageMs }
+  }
+
   /** A batch with this time was committed. @param isGap - the batches before it were not seen */
   passed(timeMs: number, isGap = false): void {
     if (!isGap && this.#lastMs > 0 && timeMs - this.#lastMs > farMs)
@@ -44,7 +56,7 @@ export class LogTime {
       this.#hasWarned = false
       return Math.max(lastMs, wallMs)
     }
-    if (this.#jumps.some(({ fromMs, toMs }) => fromMs - farMs <= wallMs && wallMs < toMs - farMs)) {
+    if (this.#undoesJump(wallMs)) {
       this.#warn(lastMs, wallMs, 'an earlier write had a clock that was ahead, so the time goes back')
       return wallMs
     }
@@ -54,6 +66,10 @@ export class LogTime {
       'the time stands still. Correct this clock, or if it is right, call advanceStore',
     )
     return lastMs
+  }
+
+  #undoesJump(wallMs: number): boolean {
+    return this.#jumps.some(({ fromMs, toMs }) => fromMs - farMs <= wallMs && wallMs < toMs - farMs)
   }
 
   #warn(logMs: number, wallMs: number, consequence: string): void {

@@ -1,10 +1,11 @@
-import { type Clock, errorCode } from '@quorate/base'
+import { errorCode } from '@quorate/base'
 import { within } from '@quorate/base/internal'
 import type { Report } from '../../problems/causes.ts'
 import type { Trouble } from '../../problems/problem.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Member, QuorumView } from '../../protocol/quorum-view.ts'
 import type { MemberStatus, Readiness, StoreStatus } from '../../protocol/status.ts'
+import type { ClockWatch } from './clock-watch.ts'
 import { Peer } from './peer.ts'
 import { spareVoters } from './spare-voters.ts'
 
@@ -14,14 +15,14 @@ const waitMs = 1_000
 /** Asks the members of a quorum about themselves, which needs no leader. A voter asks the other voters every second. */
 export class MemberStatuses {
   readonly #ordering: Pick<Ordering, 'ask' | 'nodeId'>
-  readonly #clock: Clock
+  readonly #clocks: ClockWatch
   readonly #peers = new Map<number, Peer>()
   /** The other voters, if this node is one. */
   #watched: readonly Peer[] = []
 
-  constructor(options: { readonly ordering: Pick<Ordering, 'ask' | 'nodeId'>; readonly clock: Clock }) {
+  constructor(options: { readonly ordering: Pick<Ordering, 'ask' | 'nodeId'>; readonly clocks: ClockWatch }) {
     this.#ordering = options.ordering
-    this.#clock = options.clock
+    this.#clocks = options.clocks
   }
 
   /** Whether this node votes beside others. */
@@ -48,7 +49,12 @@ export class MemberStatuses {
     const votes = members.some((member) => member.isVoter && member.directoryId === directoryId)
     for (const id of this.#peers.keys()) if (others.every((other) => other.id !== id)) this.#peers.delete(id)
     this.#watched = others.filter(({ isVoter }) => votes && isVoter).map(({ id }) => this.#peer(id))
-    for (const peer of this.#watched) peer.check()
+    const compare = (): void => this.#clocks.compare(nodeId, this.#watched)
+    for (const peer of this.#watched) {
+      peer.check()
+      void peer.ask().then(compare)
+    }
+    compare()
   }
 
   /** A voter that this node cannot reach may still follow the leader. But neither of the two could follow the other. */
@@ -68,7 +74,9 @@ export class MemberStatuses {
     own: () => Readiness,
   ): Promise<Pick<StoreStatus, 'members' | 'spareVoters'>> {
     const ask = ({ id, address }: Member): Promise<Readiness | undefined> | undefined =>
-      id === nodeId || address === undefined ? undefined : within(this.#clock, waitMs, this.#peer(id).ask())
+      id === nodeId || address === undefined
+        ? undefined
+        : within(this.#clocks.own, waitMs, this.#peer(id).ask())
     const responses = await Promise.all(members.map(async (member) => ask(member)))
     const reports = members.map((member, index) =>
       from(member, member.id === nodeId ? own() : responses[index]),
@@ -97,7 +105,7 @@ export class MemberStatuses {
   }
 
   #peer(id: number): Peer {
-    const peer = this.#peers.get(id) ?? new Peer(id, this.#ordering)
+    const peer = this.#peers.get(id) ?? new Peer(id, this.#ordering, this.#clocks.own)
     this.#peers.set(id, peer)
     return peer
   }

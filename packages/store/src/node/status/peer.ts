@@ -1,8 +1,9 @@
-import { errorCode } from '@quorate/base'
+import { type Clock, errorCode } from '@quorate/base'
 import { decodeReadiness, encodeWatchQuestion } from '../../protocol/messages/status-message.ts'
 import { decodeView, encodeViewQuestion } from '../../protocol/messages/view-message.ts'
 import type { Ordering } from '../../protocol/ordering.ts'
 import type { Readiness } from '../../protocol/status.ts'
+import type { ClockSample } from './clock-watch.ts'
 import { Lapses } from './lapses.ts'
 
 const timeoutMs = 5_000
@@ -19,15 +20,19 @@ export class Peer {
   report: Readiness | undefined
   /** The last error, which may be old. */
   failure: Error | undefined
+  /** The last sample, which may be old. */
+  clock: ClockSample | undefined
   readonly #ordering: Pick<Ordering, 'ask'>
+  readonly #ownClock: Clock
   /** It gets one request at a time, however often the status is read. */
   #asking: Promise<Readiness | undefined> | undefined
   #waitedChecks = 0
   #viewsLeft = 0
 
-  constructor(id: number, ordering: Pick<Ordering, 'ask'>) {
+  constructor(id: number, ordering: Pick<Ordering, 'ask'>, ownClock: Clock) {
     this.id = id
     this.#ordering = ordering
+    this.#ownClock = ownClock
   }
 
   get isResponding(): boolean {
@@ -38,7 +43,6 @@ export class Peer {
   check(): void {
     if (this.#asking !== undefined) this.#waitedChecks += 1
     this.link.sample(!this.isResponding)
-    void this.ask()
   }
 
   /** @returns undefined without a response */
@@ -59,7 +63,7 @@ export class Peer {
   async #request(): Promise<Readiness> {
     if (this.#viewsLeft === 0) {
       try {
-        return decodeReadiness(await this.#ordering.ask(this.id, encodeWatchQuestion(), { timeoutMs }))
+        return await this.#requestReadiness()
       } catch (error) {
         // That is how an earlier release fails on a request that it does not know.
         if (errorCode(error) !== 'RPC_INTERNAL') throw error
@@ -69,5 +73,16 @@ export class Peer {
     this.#viewsLeft -= 1
     const view = decodeView(await this.#ordering.ask(this.id, encodeViewQuestion(), { timeoutMs }))
     return { directoryId: view.directoryId, offset: view.offset, ready: view.leaderId !== undefined }
+  }
+
+  async #requestReadiness(): Promise<Readiness> {
+    const askedMs = this.#ownClock.wallTime()
+    const report = decodeReadiness(await this.#ordering.ask(this.id, encodeWatchQuestion(), { timeoutMs }))
+    const answeredMs = this.#ownClock.wallTime()
+    // After a pause of this process or a jump of its clock, the time of the response could be of any moment in between.
+    if (report.timeMs === undefined || Math.abs(answeredMs - askedMs) > timeoutMs) return report
+    const timeMs = report.timeMs + (answeredMs - askedMs) / 2
+    this.clock = { offsetMs: timeMs - answeredMs, leadMs: timeMs - this.#ownClock.now() }
+    return report
   }
 }

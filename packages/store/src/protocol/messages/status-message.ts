@@ -60,6 +60,7 @@ const readiness = z.object({
   restoredAt: count.optional(),
   isSteady: z.boolean().optional(),
   doubts: z.array(z.int()).optional(),
+  timeMs: z.number().optional(),
   status: ownStatus.optional(),
 })
 

@@ -1,3 +1,4 @@
+import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { Peer } from '../../../src/node/status/peer.ts'
 import { messageType } from '../../../src/protocol/messages/message-type.ts'
@@ -68,7 +69,7 @@ t.test('a node that does not know the request for its readiness rarely gets it',
     refused += 1
     throw Object.assign(new Error('unknown'), { code: 'RPC_INTERNAL' })
   }
-  const peer = new Peer(2, { ask })
+  const peer = new Peer(2, { ask }, manualClock())
   for (let second = 0; second < 100; second++) await peer.ask()
   t.same([refused, peer.report], [2, { directoryId: 'd', offset: 7, ready: true }])
 })
