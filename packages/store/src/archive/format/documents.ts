@@ -28,6 +28,11 @@ const pointSchema = z.object({
 /** The state of a store after one batch. */
 export type Point = z.output<typeof pointSchema>
 
+const overlapSchema = z.object({ offset: count, fromMs: count, toMs: count })
+
+/** The write at `offset` has the time `toMs`, although a clock has shown `fromMs` since. Times between the two do not order the writes. */
+export type Overlap = z.output<typeof overlapSchema>
+
 export const headSchema = z.object({
   /** The last batch of the last chunk, or the one after which the run begins. */
   last: pointSchema,
@@ -36,6 +41,7 @@ export const headSchema = z.object({
   chunk: z.string().optional(),
   base: z.string().optional(),
   retainMs: count,
+  overlaps: z.array(overlapSchema).optional(),
 })
 
 /** Says how far a lineage is archived. A restore needs it only to notice that the newest object is missing. */

@@ -11,6 +11,7 @@ import {
 } from '../format/documents.ts'
 import { damaged } from '../format/envelope.ts'
 import type { ArchiveObjects } from '../objects.ts'
+import { assertLastBefore } from '../overlaps.ts'
 import { basesFor, isBeyond, type Until } from '../planner.ts'
 import { Chain, missingBases } from './chain.ts'
 import { rivalsAt } from './fork-detector.ts'
@@ -35,7 +36,7 @@ export interface Route {
 
 const stepBytes = 2_097_152
 
-/** Reads and verifies the chunks from `base` to the destination, and keeps their batches in `spool`. @throws STORE_ARCHIVE_GAP, STORE_ARCHIVE_DAMAGED, STORE_ARCHIVE_LINEAGES */
+/** Reads and verifies the chunks from `base` to the destination, and keeps their batches in `spool`. @throws STORE_ARCHIVE_GAP, STORE_ARCHIVE_DAMAGED, STORE_ARCHIVE_LINEAGES, STORE_ARCHIVE_TIME_AMBIGUOUS */
 export async function findRoute(
   objects: ArchiveObjects,
   base: Manifest,
@@ -76,6 +77,7 @@ export async function findRoute(
   // Otherwise writes may be missing.
   const target = until.offset ?? basesFor(lineage.bases, until).next?.offset ?? end.offset
   if (!chain.hasPassed && point.offset < target) throw await chain.whyEnded(target)
+  if (until.timeMs !== undefined) assertLastBefore(until.timeMs, point, lineage.head, [...lineage.bases, end])
   if (step.length > 0) await endStep()
   assertInvariant(
     point.offset >= base.point.offset && !isBeyond(point, until),

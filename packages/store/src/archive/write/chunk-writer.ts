@@ -2,6 +2,7 @@ import { assertInvariant } from '@quorate/base'
 import { encodeChunk, type Head, unknownHash } from '../format/documents.ts'
 import { type BaseName, chunkName, singleName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
+import { withOverlap } from '../overlaps.ts'
 import { pointIn } from './backlog.ts'
 import type { WriterPorts } from './ports.ts'
 
@@ -129,6 +130,7 @@ export class ChunkWriter {
       run: { id: Math.floor(random() * 2 ** 52), sinceMs, restorable },
       base: before?.base,
       retainMs,
+      ...(before?.overlaps && { overlaps: before.overlaps }),
     }
     backlog.sent(last)
     assertInvariant(backlog.start.id === last.id, 'a run begins at the start of the backlog')
@@ -167,7 +169,7 @@ export class ChunkWriter {
 
   /** Sends what the backlog has now, and then the head. */
   async send(): Promise<void> {
-    const { objects, backlog, retainMs } = this.#ports
+    const { objects, backlog, retainMs, clock } = this.#ports
     if (this.rivals !== undefined) return
     for (const { position } = backlog.last; ;) {
       // Check before each chunk: the last request may have taken minutes, in which a purge's grace period may
@@ -183,13 +185,19 @@ export class ChunkWriter {
       const from = { run: before.run.id, fromOffset: before.last.offset, batchId: last.id }
       const chunk = chunkName(this.lineage, { ...last, ...from })
       await objects.put(chunk, encodeChunk({ previous: before.chunk, last, batches }))
-      this.head = { ...before, last, chunk, retainMs }
+      this.head = batches.reduce<Head>(
+        (head, { timeMs }, index) => withOverlap(head, batches[index - 1] ?? before.last, timeMs),
+        { ...before, last, chunk, retainMs },
+      )
       this.confirmed = this.head
       this.sentCount += 1
     }
     const base = this.bases.at(-1)?.name
     if (this.head !== undefined && base !== undefined && this.head.base !== base)
       this.head = { ...this.head, base }
+    // A clock that is behind the whole archive is wrong, and has not been corrected.
+    if (this.head !== undefined && clock.wallTime() >= (this.bases[0]?.timeMs ?? 0))
+      this.head = withOverlap(this.head, this.head.last, clock.wallTime())
     const { head } = this
     if (head === undefined || head === this.#stored) return
     // Without conditional writes, only this read keeps another log's head from being replaced unseen.
