@@ -1,6 +1,7 @@
 import type { Clock } from '@quorate/base'
 import type { SeededRandom } from '@quorate/base/testing'
 import type { NodeId, RaftNode, RaftOptions, StateMachine } from '@quorate/raft'
+import type { DiskSpeed } from '../machine/disk-speed.ts'
 import type { Channel, SimulatedNetwork } from '../machine/network.ts'
 import type { ClockFault } from '../machine/node-clock.ts'
 import type { VirtualTime } from '../machine/virtual-time.ts'
@@ -22,6 +23,8 @@ export interface Application {
   heal?(): void
   /** Whether it converges beside nodes that keep any {@link LastingFault}. @default they stay down */
   readonly outlastsFaults?: boolean
+  /** Whether its stores know each other's addresses, and so watch each other. @default false */
+  readonly watchesVoters?: boolean
   /** What has not converged after the faults end; undefined if everything has. It leaves out the nodes that are `isImpaired`. */
   missing?(): string | undefined
   /** Whether it is copying data through the log, in pieces so small that this takes longer than a recovery. */
@@ -40,8 +43,25 @@ export interface Application {
  * - `stuck`: it votes and acknowledges, but its state machine applies nothing.
  * - `deaf`, `mute`: nothing reaches it, or nothing leaves it.
  * - `patchy`: some of its links are blocked, each in one direction.
+ *
+ * A drill gives one of these to a voter of a healthy store, or one of the following.
+ *
+ * - `skewed`: its wall clock is wrong.
+ * - `cut`: it cannot reach one other follower.
+ * - `blocked`, `flapping`: its event loop or its network fails again and again.
  */
-export type LastingFault = 'down' | 'paused' | 'slow' | 'stuck' | 'deaf' | 'mute' | 'patchy'
+export type LastingFault =
+  | 'down'
+  | 'paused'
+  | 'slow'
+  | 'stuck'
+  | 'deaf'
+  | 'mute'
+  | 'patchy'
+  | 'skewed'
+  | 'cut'
+  | 'blocked'
+  | 'flapping'
 
 /** The part of the cluster that an application may control. */
 export interface Stage {
@@ -93,6 +113,7 @@ export interface Host {
   readonly node: MonitoredNode & {
     readonly lastingFault: LastingFault | undefined
     readonly clockFault: ClockFault
+    readonly speed: DiskSpeed
     /** It has a lasting fault, or a leader that has one is out of its reach. */
     readonly isImpaired: boolean
     restart(): void
@@ -130,6 +151,8 @@ export interface Service {
   readonly openWrites: number
   /** The status of its store, if it has one that is open. */
   status?(): Promise<StoreStatus> | undefined
+  /** The time of the last batch that its store has applied. */
+  logTimeMs?(): number
   /** Whether the application itself gives cause for the problem `code`, as mixed versions do. */
   explains?(code: string): boolean
   /** The problems that committed rows make every node list until an operator acts, as for a consumer that a failure has paused. */

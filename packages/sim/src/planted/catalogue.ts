@@ -17,6 +17,7 @@ import { recordBugs } from './bugs/records.ts'
 import { replicationBugs } from './bugs/replication.ts'
 import { sessionBugs } from './bugs/sessions.ts'
 import { snapshotBugs } from './bugs/snapshots.ts'
+import { statusBugs } from './bugs/status.ts'
 import { storeBugs } from './bugs/stores.ts'
 import { transactionBugs } from './bugs/transactions.ts'
 import { voterBugs } from './bugs/voters.ts'
@@ -41,6 +42,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...archiveBugs,
   ...copyBugs,
   ...progressBugs,
+  ...statusBugs,
   ...coordinationBugs,
   ...fleetBugs,
   ...brokerBugs,

@@ -14,10 +14,15 @@ import {
   votersInPlay,
 } from '../faults/membership.ts'
 import { messageFaults } from '../faults/message-faults.ts'
+import { checkDiagnosis } from './diagnosis.ts'
 import { checkSignals } from './signals.ts'
 
-/** Repairs a random majority of voters with intact disks, which must make progress. Every other node keeps a fault for good. */
-export async function recover(context: FaultContext): Promise<void> {
+/**
+ * Repairs a random majority of voters with intact disks, which must make progress. Every other node keeps a fault for good.
+ *
+ * @param endsRun - whether no later part of the run needs that majority
+ */
+export async function recover(context: FaultContext, endsRun = false): Promise<void> {
   const { cluster, electionTimeoutMs } = context
   const { reach, network, nodes } = cluster
   cluster.traceFault(0, 'healing')
@@ -48,6 +53,7 @@ export async function recover(context: FaultContext): Promise<void> {
   await silenceConnections(context)
   await makeProgress(cluster, [...survivors], electionTimeoutMs)
   await checkSignals(context)
+  if (endsRun) await checkDiagnosis(context)
   shutDownImpaired(context)
 }
 

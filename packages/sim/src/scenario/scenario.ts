@@ -65,7 +65,7 @@ export async function runScenario(
   else {
     if (configuration.profile === 'flapping') await flap(context, configuration)
     else await injectFaults(context, configuration)
-    await recover(context)
+    await recover(context, !hasLiar && !configuration.losesMajority)
   }
   if (hasLiar) await copyDirectory(context)
   if (configuration.losesMajority) await loseMajority(context)

@@ -1,9 +1,10 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Offset, silentLogger } from '@quorate/base'
+import { errorCode, type Offset, silentLogger } from '@quorate/base'
 import { restoreStore, verifyBackup } from '@quorate/store'
 import { backupOf, type StoreNode } from '@quorate/store/internal'
+import { Violation } from '../checks/violation.ts'
 import type { ApplicationOptions } from '../cluster/application.ts'
 import { type ErasureModel, rowOf } from './erasure-model.ts'
 import { everyRecord } from './ledger.ts'
@@ -41,6 +42,19 @@ export class Copies {
       ? this.#backUp(`a backup of ${node}`, store)
       : this.#export(`an export of ${node}`, store, after))
     monitor.reach.copiesExtended += Number(offset > began)
+  }
+
+  /** Asks for the backup of a node that has just started on an empty disk. */
+  checkEmpty(node: string, store: Store): void {
+    const { monitor } = this.#options
+    const report = (what: string): void =>
+      monitor.report(new Violation('an empty node gives no backup', `${node} ${what}`))
+    backupOf(store)
+      .next()
+      .then(
+        () => report('has given one'),
+        (error: unknown) => errorCode(error) === 'STORE_NODE_EMPTY' || report(`has failed: ${String(error)}`),
+      )
   }
 
   /** Restores backups on the real disk. @throws Violation */

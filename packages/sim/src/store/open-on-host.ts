@@ -1,4 +1,4 @@
-import { silentLogger } from '@quorate/base'
+import { silentLogger, sleep } from '@quorate/base'
 import type { RaftNode, StateMachine } from '@quorate/raft'
 import { type Definition, StoreError } from '@quorate/store'
 import { LogScrubber, StoreNode, type StoreNodeOptions } from '@quorate/store/internal'
@@ -62,7 +62,16 @@ export function openOnHost<D extends Definition>(host: Host, options: HostedStor
     }
   }
   const ports = { clock: host.clock, random, logger: silentLogger }
-  const store = new StoreNode<D>({ engine, ordering, ...ports, commandTimeoutMs, limits, ...options.events })
+  const machine = { clock: host.clock, probeDisk: () => sleep(host.clock, host.node.speed.minSyncMs) }
+  const store = new StoreNode<D>({
+    engine,
+    ordering,
+    ...ports,
+    machine,
+    commandTimeoutMs,
+    limits,
+    ...options.events,
+  })
   const onStop = (error: unknown): void => {
     // The node itself reports a failed disk.
     if (host.isCurrent && error instanceof StoreError)

@@ -133,6 +133,8 @@ export class StoreService implements Service {
     monitor.reach.startsWithDiskTables += Number(isOnDisk)
     const engine = engineOf(definitionOf(this.#release, isOnDisk ? 'disk' : 'memory', this.#nextStampForm()))
     const store = (this.#store = openOnHost(host, { ...hosted, engine }))
+    if (host.raftOptions.log.endOffset === 0)
+      options.copies.checkEmpty(`node ${host.node.id}`, store as never)
     this.#streams = new StreamUser(host, options, {
       name: `node ${host.node.id}`,
       release: this.#release,
@@ -189,6 +191,10 @@ export class StoreService implements Service {
 
   status(): Promise<StoreStatus> {
     return this.#store.status()
+  }
+
+  logTimeMs(): number {
+    return this.#store.replicated().last.now
   }
 
   explains(code: string): boolean {

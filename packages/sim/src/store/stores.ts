@@ -71,6 +71,7 @@ export const stores: ApplicationFactory = (options) => {
       return service
     },
     outlastsFaults: true,
+    watchesVoters: true,
     afterRun: () => copies.restore().then(() => archives?.restore()),
     heal() {
       entities.hasFaults = false

@@ -40,6 +40,8 @@ t.test('stores lose and repeat nothing under node faults and upgrades', async (t
     ...migration,
     ...versions,
     'commandsAheadOfMember',
+    'causesNamed',
+    'spareVotersStopped',
   ] as const)
     t.ok(
       runs.some(({ reach }) => reach[name] > 0),
