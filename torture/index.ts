@@ -5,6 +5,7 @@ import { clusterScenarios } from './cluster/scenarios/command.ts'
 import { deadlines } from './consumers/deadlines.ts'
 import { consumerUpgrade } from './consumers/upgrade.ts'
 import { coordination } from './coordination/command.ts'
+import { diagnosis } from './diagnosis/command.ts'
 import { erasure, shedding } from './erasure/command.ts'
 import { events, eventsRewrite, eventsTransfer, eventsVersions } from './events/command.ts'
 import { fleet } from './fleet/command.ts'
@@ -33,6 +34,7 @@ await main('pnpm torture', [
   store,
   service,
   serviceMailOutage,
+  diagnosis,
   deadlines,
   consumerUpgrade,
   coordination,

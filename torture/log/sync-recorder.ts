@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
-const source = fileURLToPath(new URL('sync-recorder.c', import.meta.url))
+const recorder = fileURLToPath(new URL('sync-recorder.c', import.meta.url))
 
 /** Where the recorder is to write. */
 export interface Recording {
@@ -14,18 +14,21 @@ export interface Recording {
   readonly graves: string
 }
 
+/** Compiles the recorder into `directory`. See {@link compileLibrary}. */
+export function compileRecorder(directory: string): Promise<string> {
+  return compileLibrary(recorder, directory)
+}
+
 /**
- * Compiles the recorder into `directory`.
+ * Compiles the C file `source` into `directory`.
  *
  * @returns the library, to be preloaded
  * @throws if there is no C compiler, or no way to preload a library
  */
-export async function compileRecorder(directory: string): Promise<string> {
+export async function compileLibrary(source: string, directory: string): Promise<string> {
   if (process.platform !== 'linux')
-    throw new Error(
-      'the power-cut campaign preloads a library into the process that writes: it runs on Linux only',
-    )
-  const library = join(directory, 'sync-recorder.so')
+    throw new Error('this campaign preloads a library into the process that writes: it runs on Linux only')
+  const library = join(directory, `${basename(source, '.c')}.so`)
   const compiler = process.env['CC'] ?? 'cc'
   try {
     await promisify(execFile)(compiler, [
@@ -40,7 +43,7 @@ export async function compileRecorder(directory: string): Promise<string> {
     ])
   } catch (cause) {
     throw new Error(
-      `the power-cut campaign needs a C compiler, and '${compiler}' failed: install gcc or clang, or set CC`,
+      `this campaign needs a C compiler, and '${compiler}' failed: install gcc or clang, or set CC`,
       { cause },
     )
   }
