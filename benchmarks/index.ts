@@ -3,7 +3,7 @@
  *
  * Every other file in this folder that exports `benchmark` is one. `store --log all` is `orderings`: the store on each place that can
  * keep its log. `log --sustained` is `log-sustained`; `quorum --counts` and `event-store --entities` are named likewise.
- * `event-store --release PATH` also runs three nodes of another installed checkout.
+ * `--release PATH` compares with another installed checkout. `instructions --path NAME` counts one path.
  * `--plot` writes the result to docs/performance/NAME.md and docs/plots.
  */
 import { readdirSync } from 'node:fs'
@@ -27,6 +27,7 @@ const { positionals, values } = parseArgs({
     rounds: { type: 'string', default: '100' },
     log: { type: 'string' },
     release: { type: 'string' },
+    path: { type: 'string' },
     storage: { type: 'string' },
     partitions: { type: 'string', default: '1000000' },
     rows: { type: 'string', default: '1000000' },
@@ -52,7 +53,9 @@ if (values.log !== undefined && name !== 'orderings') fail('--log takes "all", o
 const [part, secondPart] = (['transactions', 'growth'] as const).filter((option) => values[option])
 if (part !== undefined && (name !== 'kafka' || values.plot || secondPart !== undefined))
   fail(`--${part} selects rows of the benchmark "kafka", and cannot be used with --plot or another selection`)
-if (values.release !== undefined && name !== 'event-store') fail('--release is an option of "event-store"')
+if (values.release !== undefined && !['event-store', 'instructions'].includes(name))
+  fail('--release is an option of "event-store" and "instructions"')
+if (values.path !== undefined && name !== 'instructions') fail('--path is an option of "instructions"')
 if (values.storage !== undefined && (name !== 'store-tables' || !['memory', 'disk'].includes(values.storage)))
   fail('--storage takes "memory" or "disk", of the benchmark "store-tables"')
 if (!Number.isInteger(runs) || runs < 1) fail('--runs must be a whole number from 1')
@@ -67,7 +70,7 @@ if (!(tableRows > 0) || tableRows % 10 !== 0) fail('--rows must be a multiple of
 const { benchmark } = (await import(`./${name}.ts`)) as { benchmark: Benchmark }
 const rows: Verdict[] = []
 const options = { runs, seconds, gigabytes, rounds, partitions, rows: tableRows, release: values.release }
-for await (const row of benchmark({ ...options, part, storage: values.storage })) {
+for await (const row of benchmark({ ...options, part, storage: values.storage, path: values.path })) {
   const line = verdict(row)
   rows.push(line)
   if (values.json) process.stdout.write(`${JSON.stringify(line)}\n`)

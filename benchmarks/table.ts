@@ -42,6 +42,8 @@ export interface BenchmarkOptions {
   readonly storage?: string | undefined
   /** An installed checkout of an earlier release, to compare with. */
   readonly release?: string | undefined
+  /** Selects one row of the benchmark "instructions". */
+  readonly path?: string | undefined
   /** Selects other rows of the Kafka benchmark. */
   readonly part?: 'growth' | 'transactions' | undefined
 }

@@ -19,3 +19,8 @@ export const accounts = {
     for (let index = 0; index < count; index++) tx.Booked(input)
   }),
 }
+
+/** A deposit to one of 1,000 accounts. */
+export function bookingOf(index: number): { account: string; cents: number; note: string } {
+  return { account: `account-${(index * 7_919) % 1_000}`, cents: 1 + (index % 500), note: 'a deposit' }
+}

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { directoryBucket, restoreStore, type Store } from '@quorate/store'
-import { callsOf, openOrders, ordersIn } from './on-quorate.ts'
+import { callsOf, definition, openOrders } from './on-quorate.ts'
 import { appendOf, idOf, ownCpu } from './workload.ts'
 
 const [step, directory, events] = [process.argv[2]!, process.argv[3]!, Number(process.argv[4])]
-const [checkout, path] = [join(import.meta.dirname, '..', '..', '..'), join(directory, 'store')]
+const path = join(directory, 'store')
 const archive = { bucket: directoryBucket(join(directory, 'bucket')), key: new Uint8Array(32).fill(7) }
 const [callers, sliceEvents] = [64, 5_000]
 
@@ -41,18 +41,18 @@ async function archived(store: Pick<Store<never>, 'status' | 'offset'>): Promise
 
 const steps: Record<string, () => Promise<number>> = {
   async append() {
-    await using store = await openOrders(checkout, { path })
+    await using store = await openOrders({ path })
     await append(store, sliceEvents)
     return await append(store, events)
   },
   async 'append with an archive'() {
-    await using store = await openOrders(checkout, { path, archive })
+    await using store = await openOrders({ path, archive })
     await append(store, sliceEvents)
     return await append(store, events)
   },
   /** It follows `append`, and leaves a base and as many events in chunks. */
   async base() {
-    await using store = await openOrders(checkout, { path, archive })
+    await using store = await openOrders({ path, archive })
     const before = ownCpu()
     await archived(store)
     const cpu = ownCpu() - before
@@ -60,7 +60,7 @@ const steps: Record<string, () => Promise<number>> = {
     return cpu
   },
   async restore() {
-    const [{ definition }, before] = [await ordersIn(checkout), ownCpu()]
+    const before = ownCpu()
     await using store = await restoreStore(definition, archive, { path: join(directory, 'restored') })
     const cpu = ownCpu() - before
     let count = 0

@@ -1,4 +1,4 @@
-/** Runs the workload on one store: `measure.ts STORE DIRECTORY CHECKOUT`. It sends its {@link Figures}, or prints them. */
+/** Runs the workload on one store: `measure.ts STORE DIRECTORY`. It sends its {@link Figures}, or prints them. */
 import { existsSync, readFileSync } from 'node:fs'
 import { cpuWhenIdle } from '../../store/processor.ts'
 import { type Append, appendOf, idOf, randomBelow, type Subject } from './workload.ts'
@@ -11,12 +11,12 @@ export type Figures = Partial<
   >
 >
 
-const [kind, path = '', checkout = ''] = process.argv.slice(2)
+const [kind, path = ''] = process.argv.slice(2)
 const [stored, coldEvents, streamLength] = [200_000, 100_000, 10]
 const customers = stored / streamLength
 const subjects = {
-  'one node': async () => (await import('./on-quorate.ts')).onOneNode(path, checkout),
-  'three nodes': async () => (await import('./on-quorate.ts')).onThreeNodes(path, checkout),
+  'one node': async () => (await import('./on-quorate.ts')).onOneNode(path),
+  'three nodes': async () => (await import('./on-quorate.ts')).onThreeNodes(path),
   sqlite: async () => (await import('./on-sqlite.ts')).onSqlite(path),
   umadb: async () => (await import('./on-umadb.ts')).onUmadb(path),
 }

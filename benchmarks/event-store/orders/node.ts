@@ -1,10 +1,10 @@
-/** One of the other two nodes: `node.ts CHECKOUT OPTIONS`. It responds to each message with its CPU time. */
+/** One of the other two nodes: `node.ts OPTIONS`. It responds to each message with its CPU time. */
 import type { StoreOptions } from '@quorate/store'
 import { openOrders } from './on-quorate.ts'
 import { ownCpu } from './workload.ts'
 
-const [checkout = '', options = ''] = process.argv.slice(2)
-await openOrders(checkout, JSON.parse(options) as StoreOptions)
+const [options = ''] = process.argv.slice(2)
+await openOrders(JSON.parse(options) as StoreOptions)
 process.on('message', () => process.send?.(ownCpu()))
 process.on('disconnect', () => process.exit())
 process.send?.('open')

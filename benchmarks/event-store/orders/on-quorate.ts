@@ -1,42 +1,37 @@
 import { rm } from 'node:fs/promises'
-import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
-import type * as quorate from '@quorate/store'
+import { command, event, openStore, type StoreOptions } from '@quorate/store'
 import { ask, nextMessage, startChild, terminate } from '@quorate/testkit'
-import type * as zod from 'zod'
+import { z } from 'zod'
 import { ownCpu, type Subject, tagsOf } from './workload.ts'
 
-/** The definition of the workload, from the packages of `checkout`. */
-export async function ordersIn(checkout: string) {
-  const load = createRequire(join(checkout, 'benchmarks', 'package.json'))
-  const { command, event, openStore } = (await import(load.resolve('@quorate/store'))) as typeof quorate
-  const { z } = (await import(load.resolve('zod').replace(/cjs$/, 'js'))) as typeof zod
-  const text = z.string()
-  const address = z.object({ street: text, city: text, postcode: text })
-  const amounts = { quantity: z.int().positive(), cents: z.int().positive(), currency: text }
-  const line = { order: text, customer: text, product: text, ...amounts, description: text, address }
-  const LineAdded = event(1, line, { tags: tagsOf })
-  const addLine = command({ LineAdded }, line, (tx, input) => tx.LineAdded(input))
-  return { definition: { LineAdded, addLine }, openStore }
+const text = z.string()
+const address = z.object({ street: text, city: text, postcode: text })
+const amounts = { quantity: z.int().positive(), cents: z.int().positive(), currency: text }
+const fields = { order: text, customer: text, product: text, ...amounts, description: text, address }
+const LineAdded = event(1, fields, { tags: tagsOf })
+
+export const definition = {
+  LineAdded,
+  addLine: command({ LineAdded }, fields, (tx, input) => tx.LineAdded(input)),
 }
 
-export async function openOrders(checkout: string, options: quorate.StoreOptions) {
-  const { definition, openStore } = await ordersIn(checkout)
-  return openStore(definition, { ...options, history: 'permanent', commandTimeoutMs: 120_000 })
+export function openOrders(options: StoreOptions) {
+  return openStore(definition, { history: 'permanent', commandTimeoutMs: 120_000, ...options })
 }
 
 type Orders = Awaited<ReturnType<typeof openOrders>>
 
-export async function onOneNode(path: string, checkout: string): Promise<Subject> {
-  let store = await openOrders(checkout, { path })
+export async function onOneNode(path: string): Promise<Subject> {
+  let store = await openOrders({ path })
   return {
     ...callsOf(() => store),
     cpu: ownCpu,
     async rebuild() {
       await store.close()
       await rm(join(path, 'event-index'), { recursive: true })
-      store = await openOrders(checkout, { path })
+      store = await openOrders({ path })
       await Array.fromAsync(store.events({ backwards: true, limit: 1 }))
     },
     close: () => store.close(),
@@ -44,16 +39,13 @@ export async function onOneNode(path: string, checkout: string): Promise<Subject
 }
 
 /** Each node has a process of its own. The callers are on a follower. */
-export async function onThreeNodes(path: string, checkout: string): Promise<Subject> {
+export async function onThreeNodes(path: string): Promise<Subject> {
   const peers = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() }
   const optionsOf = (id: number) => ({ id, peers, path: join(path, `${id}`) })
   const others = [2, 3].map((id) =>
-    startChild(join(import.meta.dirname, 'node.ts'), [checkout, JSON.stringify(optionsOf(id))]),
+    startChild(join(import.meta.dirname, 'node.ts'), [JSON.stringify(optionsOf(id))], process.execArgv),
   )
-  const [store] = await Promise.all([
-    openOrders(checkout, optionsOf(1)),
-    ...others.map((child) => nextMessage(child)),
-  ])
+  const [store] = await Promise.all([openOrders(optionsOf(1)), ...others.map((child) => nextMessage(child))])
   await store.barrier()
   if (store.members.view().leaderId === 1) await store.members.transferLeadership(2)
   return {

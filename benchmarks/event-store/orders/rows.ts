@@ -1,12 +1,12 @@
 /** Events with random streams, three tags, a condition, a key and metadata, in a store that has 200,000. */
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { nextMessage, startChild, terminate } from '@quorate/testkit'
+import { onCheckout, thisCheckout } from '../../report/checkout.ts'
 import { isInstalled } from '../../report/installed.ts'
 import { type Benchmark, median, type Row } from '../../table.ts'
 import { inDirectory } from '../emmett.ts'
 import type { Figures } from './measure.ts'
 
-const here = join(import.meta.dirname, '..', '..', '..')
 const unit = 'µs of CPU'
 
 /** With the ratio that is promised against SQLite. */
@@ -24,7 +24,7 @@ const rows: readonly (readonly [keyof Figures, row: string, target: number | und
 export const orders: Benchmark = async function* ({ runs, release }) {
   const hasUmadb = isInstalled('umadb', { peer: 'UmaDB', needs: 'it with `pip install umadb`' })
   const [ours, sqlite, umadb] = await interleaved(runs, [
-    ['one node', here],
+    ['one node'],
     ['sqlite'],
     ...(hasUmadb ? [['umadb']] : []),
   ])
@@ -43,14 +43,11 @@ export const orders: Benchmark = async function* ({ runs, release }) {
   yield { ...written, peer: 'limit', peerValue: 1_500, target: 1, promise: 'at most' }
   for (const [key, row] of umadb ? rows.filter(([name]) => name !== 'rebuild') : [])
     yield { row, unit, value: ours!(key), peer: "UmaDB's server", peerValue: umadb!(key) }
-  if (release !== undefined) yield await besideRelease(runs, resolve(release))
+  if (release !== undefined) yield await besideRelease(runs, release)
 }
 
 async function besideRelease(runs: number, release: string): Promise<Row> {
-  const [ours, earlier] = await interleaved(runs, [
-    ['three nodes', here],
-    ['three nodes', release],
-  ])
+  const [ours, earlier] = await interleaved(runs, [['three nodes'], ['three nodes', release]])
   const values = { value: ours!('append64'), peerValue: earlier!('append64') }
   return {
     row: 'three nodes together: append, 64 callers',
@@ -69,12 +66,12 @@ async function interleaved(
 ): Promise<((key: keyof Figures) => number)[]> {
   const results = stores.map((): Figures[] => [])
   for (let run = 0; run < runs; run += 1) {
-    for (const [index, [kind = '', checkout = '']] of stores.entries()) {
+    for (const [index, [kind = '', checkout = thisCheckout]] of stores.entries()) {
       await inDirectory(async (path) => {
         const child = startChild(
           join(import.meta.dirname, 'measure.ts'),
-          [kind, path, checkout],
-          ['--no-warnings'],
+          [kind, path],
+          ['--no-warnings', ...onCheckout(checkout)],
         )
         results[index]!.push((await nextMessage(child)) as Figures)
         await terminate(child)
