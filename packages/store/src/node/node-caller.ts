@@ -1,4 +1,4 @@
-import type { CommandRequest, Reply } from '../protocol/reply.ts'
+import { type CommandRequest, passOn, type Recipient, type Reply, replyOf } from '../protocol/reply.ts'
 import type { StoreMeter } from './metrics/store-meter.ts'
 import type { StoreNodeOptions } from './node-options.ts'
 import { Caller } from '../client/calls/caller.ts'
@@ -13,7 +13,7 @@ export interface CallingParts {
   readonly migrations: Pick<MigrationRunner, 'hold'>
   readonly offset: () => number
   /** Handles a request while this node leads. */
-  readonly answer: (request: CommandRequest) => Promise<Reply>
+  readonly answer: (request: CommandRequest, recipient: Recipient) => void
   /** See `EventHistory.beforeSending`. */
   readonly beforeSending: (request: CommandRequest) => Promise<unknown> | undefined
 }
@@ -36,10 +36,12 @@ export function nodeCaller(
     timeoutMs: commandTimeoutMs,
     offset,
     appendFailure: () => ordering.appendFailure,
-    send: (leaderId, request) => {
-      if (leaderId === ordering.nodeId) return answer(request)
-      const send = (): Promise<Reply> => forward(leaderId, request)
-      return beforeSending(request)?.then(send) ?? migrations.hold(request.command, send) ?? send()
+    send: (leaderId, request, recipient) => {
+      if (leaderId === ordering.nodeId) return answer(request, recipient)
+      const resume = (): Promise<Reply> => replyOf((later) => forward(leaderId, request, later))
+      const held = beforeSending(request)?.then(resume) ?? migrations.hold(request.command, resume)
+      if (held === undefined) forward(leaderId, request, recipient)
+      else passOn(held, recipient)
     },
   })
 }

@@ -1,6 +1,6 @@
 import { limitRepeats } from '@quorate/base'
 import { askedBy, type Asker } from '../protocol/asker.ts'
-import type { CommandRequest, Reply } from '../protocol/reply.ts'
+import { type CommandRequest, passOn, type Recipient, type Reply, replyOf } from '../protocol/reply.ts'
 import { unwrapped } from '../protocol/system-requests.ts'
 import type { State } from '../state-machine/image/state.ts'
 import { type BuiltInParts, type BuiltInRequest, builtInRequests } from './built-in-requests.ts'
@@ -56,32 +56,31 @@ export class RequestHandler {
   }
 
   /** Handles a command that was addressed to this node as the leader. */
-  answer(given: CommandRequest, asker?: Asker): Promise<Reply> {
+  answer(given: CommandRequest, asker: Asker | undefined, recipient: Recipient): void {
     const { engine, replica, history, migrations, meter } = this.#options
     const request = unwrapped(given, engine)
     const found = this.#builtIn.get(request.command)
     // The name of a read is unknown here. Its rights do not cover the options of a command, such as a condition.
     const builtIn = found?.runsOn === 'leader' ? found : undefined
     const refusal = this.#guard?.refusal(request, asker, builtIn)
-    if (refusal !== undefined) return Promise.resolve(refusal)
+    if (refusal !== undefined) return recipient.resolve(refusal)
     const term = this.#options.term()
-    if (term?.number !== request.term) return Promise.resolve({ kind: 'not-leader' })
+    if (term?.number !== request.term) return recipient.resolve({ kind: 'not-leader' })
     const known = replica.sessions.recall(request.session, request.sequence)
     const { offset } = replica.folded.state
     if (known.kind === 'answered' || known.kind === 'session-expired')
-      return Promise.resolve({ ...known, offset })
-    if (known.kind === 'acknowledged') return Promise.resolve({ kind: 'not-leader' })
-    if (builtIn?.serve !== undefined) return builtIn.serve(request)
-    const resume = (): Promise<Reply> => this.answer(given, asker)
+      return recipient.resolve({ ...known, offset })
+    if (known.kind === 'acknowledged') return recipient.resolve({ kind: 'not-leader' })
+    if (builtIn?.serve !== undefined) return passOn(builtIn.serve(request), recipient)
+    const resume = (): Promise<Reply> => replyOf((later) => this.answer(given, asker, later))
     const held =
       history.hold(request, resume) ??
       this.#defaults.hold(request.command, resume) ??
       migrations.hold(request.command, resume)
-    if (held !== undefined) return held
+    if (held !== undefined) return passOn(held, recipient)
     const asked = askedBy(request, asker)
     const screened = builtIn?.screen?.(asked)
-    if (screened !== undefined) return Promise.resolve(screened)
-    const reply = term.executor.answer(asked)
-    return meter?.executes(reply) ?? reply
+    if (screened !== undefined) return recipient.resolve(screened)
+    term.executor.answer(asked, meter?.executes(recipient) ?? recipient)
   }
 }

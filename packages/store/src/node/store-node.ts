@@ -175,7 +175,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       tracer,
       migrations: this.#migrations,
       offset: () => this.offset,
-      answer: (request) => this.#requests.answer(request),
+      answer: (request, recipient) => this.#requests.answer(request, undefined, recipient),
       beforeSending: (request) => this.eventHistory.beforeSending(request),
     })
     const shared = {
@@ -293,7 +293,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   async answer(message: Uint8Array, asker: Asker | undefined): Promise<Uint8Array> {
     const maxFrameBytes = asker?.maxFrameBytes ?? this.#options.limits.maxFrameBytes
     const response = await dispatchMessage(message, {
-      command: (request) => this.#requests.answer(request, asker),
+      command: (request, recipient) => this.#requests.answer(request, asker, recipient),
       read: (read) =>
         this.#reads.answer(read, asker, payloadBytes(maxFrameBytes), (request, room) => {
           // Every waiting client of `changes` asks again when the node closes. That is no failure to log.

@@ -63,6 +63,29 @@ export type Reply =
   /** Its session was evicted. A session born at `offset` is accepted. */
   | { readonly kind: 'session-expired'; readonly offset: number }
 
+/**
+ * Gets the outcome of one request, once. It takes the place of a promise, which each stage of each call would cost. It may be called
+ * before the function that was given it has returned, and in the middle of a commit, so it must only take note.
+ */
+export interface Recipient {
+  resolve(reply: Reply): void
+  /** No response has arrived. See `wasNotExecuted`. */
+  reject(error: unknown): void
+}
+
+/** The reply that `send` passes to its recipient. */
+export function replyOf(send: (recipient: Recipient) => void): Promise<Reply> {
+  return new Promise((resolve, reject) => send({ resolve, reject }))
+}
+
+/** Passes the outcome of `reply` to `recipient`. */
+export function passOn(reply: Promise<Reply>, recipient: Recipient): void {
+  reply.then(
+    (arrived) => recipient.resolve(arrived),
+    (error: unknown) => recipient.reject(error),
+  )
+}
+
 /** See {@link Reply}. It is compared by identity. */
 export const notLeader = { kind: 'not-leader' } as const
 /** See {@link Reply}. It is compared by identity. */

@@ -94,7 +94,7 @@ export const coordinationBugs: readonly PlantedBug[] = [
         file: 'node/leader/command-executor.ts',
         find: 'if (count === 0 && hasReceipt !== true) {',
         replace: `if (count === 0 && request.command === 'renew')
-        return this.#reply(waiting, { kind: 'answered', answer, offset: 0 })
+        return this.#pending.reply(waiting, { kind: 'answered', answer, offset: 0 })
       if (count === 0 && hasReceipt !== true) {`,
       },
     ],

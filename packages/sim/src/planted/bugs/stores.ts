@@ -18,9 +18,9 @@ export const storeBugs: readonly PlantedBug[] = [
     package: 'store',
     edits: [
       {
-        file: 'node/leader/command-executor.ts',
-        find: "if (known.kind === 'answered') return known.answer",
-        replace: '',
+        file: 'node/leader/pending-commands.ts',
+        find: "if (known.kind === 'answered') return",
+        replace: 'if (false) return',
       },
     ],
   },
@@ -32,7 +32,7 @@ export const storeBugs: readonly PlantedBug[] = [
         file: 'node/leader/command-executor.ts',
         find: 'if (!again && isOfSession(request)) {',
         replace:
-          'if (!again) this.#reply(waiting, waiting.outcome)\n      if (!again && isOfSession(request)) {',
+          'if (!again) this.#pending.reply(waiting, waiting.outcome)\n      if (!again && isOfSession(request)) {',
       },
     ],
   },
@@ -93,8 +93,20 @@ export const storeBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: 'node/replica/replica.ts',
-        find: 'this.#keepAnswers(batch.answered.map(',
-        replace: 'void (batch.answered.map(',
+        find: 'own?.executed?.answered ?? batch.answered',
+        replace: 'own?.executed?.answered ?? []',
+      },
+    ],
+  },
+  {
+    name: 'repeats part of a run after an election',
+    package: 'store',
+    edits: [
+      {
+        file: 'node/replica/replica.ts',
+        find: 'own?.executed?.answered ?? batch.answered',
+        replace:
+          'own?.executed?.answered ?? batch.answered.filter((each, i, all) => each.session.id !== all[i - 1]?.session.id)',
       },
     ],
   },

@@ -20,7 +20,7 @@ import { Forwarder } from '../../client/calls/forwarder.ts'
 import { remoteSurvey } from '../../protocol/consumer-reads.ts'
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import type { Execute } from '../../state-machine/commands/execute.ts'
-import { type CommandRequest, errorOf, type Reply } from '../../protocol/reply.ts'
+import { type CommandRequest, errorOf, type Recipient } from '../../protocol/reply.ts'
 import type { Complete, Definition, Entity } from '../../schema/definition/parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
@@ -134,34 +134,38 @@ export function connectStore<D extends Definition>(
     },
   })
   const forwarder = new Forwarder(
-    (leaderId, request) => {
+    async (leaderId, request) => {
       if (leader?.leaderId !== leaderId)
         throw new TransportError('TRANSPORT_UNREACHABLE', `the address of node ${leaderId} is unknown`)
-      return ask(leader.address, request)
+      // A silent leader may have been replaced. Asking it again is harmless.
+      const late = repeat(clock, lateAnswerMs, () => finder.search())
+      try {
+        return await ask(leader.address, request)
+      } finally {
+        late()
+      }
     },
     undefined,
     transport.maxFrameBytes,
   )
-  const send = async (leaderId: number, request: CommandRequest): Promise<Reply> => {
-    // A silent leader may have been replaced. Asking it again is harmless.
-    const late = repeat(clock, lateAnswerMs, () => finder.search())
+  const send = (leaderId: number, request: CommandRequest, recipient: Recipient): void => {
     const addressed = leader
-    try {
-      const reply = await forwarder.forward(leaderId, request)
-      if (reply.kind === 'not-leader') finder.search()
-      // A client has no image that must catch up before the result is returned.
-      return reply.kind === 'answered' ? { ...reply, offset: 0 } : reply
-    } catch (error) {
-      // Until a node names a leader again, nothing is sent, so that a call that times out was certainly not executed.
-      if (leader === addressed) {
-        leader = undefined
-        caller.leadership({ term: request.term, leaderId: undefined, isOwn: false })
-      }
-      finder.search()
-      throw error
-    } finally {
-      late()
-    }
+    forwarder.forward(leaderId, request, {
+      resolve(reply) {
+        if (reply.kind === 'not-leader') finder.search()
+        // A client has no image that must catch up before the result is returned.
+        recipient.resolve(reply.kind === 'answered' ? { ...reply, offset: 0 } : reply)
+      },
+      reject(error) {
+        // Until a node names a leader again, nothing is sent, so that a call that times out was certainly not executed.
+        if (leader === addressed) {
+          leader = undefined
+          caller.leadership({ term: request.term, leaderId: undefined, isOwn: false })
+        }
+        finder.search()
+        recipient.reject(error)
+      },
+    })
   }
   const caller = new Caller({ clock, random, timeoutMs: commandTimeoutMs, offset: () => 0, send })
 

@@ -1,9 +1,16 @@
 import { backoffMs, type Clock, EarliestTimer, type Random } from '@quorate/base'
 import type { Asker } from '../../protocol/asker.ts'
-import { type CommandRequest, errorOf, type LeaderTimes, type Reply } from '../../protocol/reply.ts'
+import {
+  type CommandRequest,
+  errorOf,
+  type LeaderTimes,
+  type Recipient,
+  type Reply,
+} from '../../protocol/reply.ts'
 import type { SessionName } from '../../protocol/batch-codec.ts'
 import { assertNotRejected } from '../../protocol/history/rejection.ts'
 import { type Ending, InFlight } from './in-flight.ts'
+import { Attempt, Runs } from './run.ts'
 import { StoreError } from '../../errors.ts'
 import type { Leadership } from '../../protocol/ordering.ts'
 import type { Trouble } from '../../problems/problem.ts'
@@ -19,8 +26,8 @@ export interface CallerOptions {
   readonly offset: () => number
   /** Why the log backend currently cannot append, if it knows. */
   readonly appendFailure?: () => Error | undefined
-  /** Sends a command to the leader. Rejects if no response arrived; see `wasNotExecuted`. */
-  readonly send: (leaderId: number, request: CommandRequest) => Promise<Reply>
+  /** Sends a command to the leader. */
+  readonly send: (leaderId: number, request: CommandRequest, recipient: Recipient) => void
 }
 
 type Answered = Extract<Reply, { readonly kind: 'answered' }>
@@ -70,6 +77,7 @@ export class Caller {
   readonly #timer: EarliestTimer
   /** In the order of their sequences. */
   readonly #calls = new InFlight<Call>()
+  readonly #runs = new Runs<Call>((attempt) => this.#ended(attempt))
   /** Calls that have their result, and wait until their writes are visible here. */
   #unseen: Call[] = []
   #leadership: Leadership | undefined
@@ -203,24 +211,26 @@ export class Caller {
       wantsTimes: this.#leadership?.isOwn,
     }
     call.doubts += 1
-    this.#options.send(leaderId, request).then(
-      (reply) => {
-        const isRefused = reply.kind === 'failed' && reply.code === 'STORE_INPUT_TOO_LARGE'
-        if (isRefused) call.doubts -= 1
-        if (call.attempt !== attempt || call.isOver) return
-        call.wasUnsent = false
-        if (isRefused && call.doubts > 0)
-          return this.#settle(call).reject(unknown(call, 'its input is too large to be sent again'))
-        const wasUncertain = call.doubts > 1
-        if (reply.kind === 'not-leader') call.doubts -= 1
-        this.#take(call, reply, wasUncertain)
-      },
-      (error: unknown) => {
-        call.wasUnsent = wasNotExecuted(error)
-        if (call.wasUnsent) call.doubts -= 1
-        if (call.attempt === attempt && !call.isOver) this.#sendLater(call)
-      },
-    )
+    this.#options.send(leaderId, request, new Attempt(this.#runs, call, attempt))
+  }
+
+  #ended({ call, number, reply, error }: Attempt<Call>): void {
+    const isCurrent = call.attempt === number && !call.isOver
+    if (reply === undefined) {
+      call.wasUnsent = wasNotExecuted(error)
+      if (call.wasUnsent) call.doubts -= 1
+      if (isCurrent) this.#sendLater(call)
+      return
+    }
+    const isRefused = reply.kind === 'failed' && reply.code === 'STORE_INPUT_TOO_LARGE'
+    if (isRefused) call.doubts -= 1
+    if (!isCurrent) return
+    call.wasUnsent = false
+    if (isRefused && call.doubts > 0)
+      return this.#settle(call).reject(unknown(call, 'its input is too large to be sent again'))
+    const wasUncertain = call.doubts > 1
+    if (reply.kind === 'not-leader') call.doubts -= 1
+    this.#take(call, reply, wasUncertain)
   }
 
   /** An attempt that is still in flight at the deadline would turn a certain failure into an unknown outcome. */

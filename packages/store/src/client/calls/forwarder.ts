@@ -1,6 +1,13 @@
 import { errorCode, Turn } from '@quorate/base'
 import { inputTooLarge, payloadBytes } from '../../protocol/frame-limit.ts'
-import { type CommandRequest, failure, type Reply } from '../../protocol/reply.ts'
+import {
+  type CommandRequest,
+  failure,
+  passOn,
+  type Recipient,
+  type Reply,
+  replyOf,
+} from '../../protocol/reply.ts'
 import {
   bundledBytes,
   type BundledReply,
@@ -8,14 +15,14 @@ import {
   decodeRequests,
   encodeReplies,
   encodeRequests,
+  withOptionsInInput,
 } from '../../protocol/messages/command-messages.ts'
 import { afterExecution } from '../../protocol/not-executed.ts'
 
 interface PendingCommand {
   readonly request: CommandRequest
   readonly bytes: number
-  readonly resolve: (reply: Reply) => void
-  readonly reject: (error: Error) => void
+  readonly recipient: Recipient
 }
 
 /** Forwards commands to the leader. Those of one event-loop tick, session and caller share a message, as far as they fit a frame. */
@@ -39,21 +46,20 @@ export class Forwarder {
     this.#maxBytes = payloadBytes(maxFrameBytes)
   }
 
-  /** @throws the error that prevented a response; the command may still have been executed, unless `wasNotExecuted` holds */
-  forward(leaderId: number, request: CommandRequest): Promise<Reply> {
-    const { command } = request
+  /** If `recipient` gets an error, the command may still have been executed, unless `wasNotExecuted` holds. */
+  forward(leaderId: number, given: CommandRequest, recipient: Recipient): void {
+    const { command } = given
+    const request = withOptionsInInput(given)
     const bytes = bundledBytes(request)
     if (bytes > this.#maxBytes)
-      return Promise.resolve(
+      return recipient.resolve(
         failure(command, inputTooLarge(`the input of ${command}`, bytes, this.#maxBytes)),
       )
-    return new Promise((resolve, reject) => {
-      const others = this.#waiting.get(leaderId)
-      const waiting = { request, bytes, resolve, reject }
-      if (others === undefined) this.#waiting.set(leaderId, [waiting])
-      else others.push(waiting)
-      this.#turn.touch()
-    })
+    const others = this.#waiting.get(leaderId)
+    const waiting = { request, bytes, recipient }
+    if (others === undefined) this.#waiting.set(leaderId, [waiting])
+    else others.push(waiting)
+    this.#turn.touch()
   }
 
   /**
@@ -61,7 +67,9 @@ export class Forwarder {
    * before that node resigned or crashed.
    */
   async #forwardAgain(leaderId: number, request: CommandRequest): Promise<Reply> {
-    const reply = await this.forward(leaderId, request).catch(afterExecution)
+    const reply = await replyOf((recipient) => this.forward(leaderId, request, recipient)).catch(
+      afterExecution,
+    )
     return reply.kind === 'not-leader' ? { kind: 'outcome-unknown' } : reply
   }
 
@@ -103,14 +111,14 @@ export class Forwarder {
       const replies = decodeReplies(bytes)
       if (replies.length !== bundle.length)
         throw new RangeError(`${replies.length} replies to ${bundle.length} commands`)
-      bundle.forEach(({ request, resolve, reject }, index) => {
+      bundle.forEach(({ request, recipient }, index) => {
         const reply = replies[index] as BundledReply
-        if (reply.kind === 'pending') this.#forwardAgain(leaderId, request).then(resolve, reject)
-        else resolve(reply)
+        if (reply.kind === 'pending') passOn(this.#forwardAgain(leaderId, request), recipient)
+        else recipient.resolve(reply)
       })
     } catch (error) {
       if (wantsTimes && errorCode(error) === 'RPC_INTERNAL') this.#plainTerm = term
-      for (const { reject } of bundle) reject(error as Error)
+      for (const { recipient } of bundle) recipient.reject(error)
     }
   }
 }
@@ -123,19 +131,20 @@ export class Forwarder {
  */
 export async function answerForwarded(
   bytes: Uint8Array,
-  answer: (request: CommandRequest) => Promise<Reply>,
+  answer: (request: CommandRequest, recipient: Recipient) => void,
 ): Promise<Uint8Array> {
   const requests = decodeRequests(bytes)
   const replies: BundledReply[] = requests.map(() => ({ kind: 'pending' }))
   if (requests.length === 0) return encodeReplies(replies)
-  return new Promise((resolve) => {
+  return new Promise((respond, reject) => {
     // Commands that were executed in one tick get their replies in one tick.
-    const turn = new Turn(() => resolve(encodeReplies(replies, requests[0]!.wantsTimes)))
-    for (const [index, request] of requests.entries()) {
-      void answer(request).then((reply) => {
+    const turn = new Turn(() => respond(encodeReplies(replies, requests[0]!.wantsTimes)))
+    requests.forEach((request, index) => {
+      const resolve = (reply: Reply): void => {
         replies[index] = reply
         turn.touch()
-      })
-    }
+      }
+      answer(request, { resolve, reject })
+    })
   })
 }

@@ -116,7 +116,9 @@ export class Tracer {
     const times = { loadingMs, executingMs, committingMs: Math.max(0, nowMs - this.#busyMs - executedMs) }
     if (nowMs - enteredMs >= this.#slowMs && request.wantsTimes !== true)
       this.#logSlow(request.command, nowMs - enteredMs, withWaiting(times, nowMs - enteredMs))
-    return request.wantsTimes === true ? { ...reply, times } : reply
+    return request.wantsTimes === true
+      ? { kind: 'answered', answer: reply.answer, offset: reply.offset, times }
+      : reply
   }
 
   #logSlow(command: string, totalMs: number, times: CommandTimes | undefined): void {

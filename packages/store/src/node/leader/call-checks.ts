@@ -72,7 +72,7 @@ export class CallChecks {
     const { condition, idempotencyKey, erase } = options
     const checked = (pending.checked ??= this.#begin(pending))
     if (checked.isAdmitted || (condition ?? idempotencyKey ?? erase) === undefined) return undefined
-    const key = checked.hashes?.key.toString('latin1')
+    const key = checked.hashes?.name
     const first = key === undefined ? undefined : this.#running.get(key)
     if (first !== pending && first?.isOver === false) return first.reply
     const index = indexer.isCurrent ? indexer.index : undefined
@@ -94,10 +94,14 @@ export class CallChecks {
       return Promise.resolve()
     }
     checked.isAdmitted = true
-    if (key === undefined) return undefined
-    this.#running.set(key, pending)
-    void pending.reply.then(() => this.#running.get(key) === pending && this.#running.delete(key))
+    if (key !== undefined) this.#running.set(key, pending)
     return undefined
+  }
+
+  /** The call has its reply. */
+  ended(pending: PendingCommand): void {
+    const key = pending.checked?.hashes?.name
+    if (key !== undefined && this.#running.get(key) === pending) this.#running.delete(key)
   }
 
   /**

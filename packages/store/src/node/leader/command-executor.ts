@@ -8,12 +8,10 @@ import type { Memories } from '../../state-machine/commands/transaction.ts'
 import type { StoreError } from '../../errors.ts'
 import { migrateCommand } from '../../state-machine/migrations/migrations.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
-import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
 import {
   announceCommand,
   decodeAnnouncement,
   endCommand,
-  peerSchemasOf,
   recordedSchemaId,
   schemaUpdate,
   withAnnouncements,
@@ -24,6 +22,7 @@ import {
   notLeader,
   outcomeUnknown,
   moved,
+  type Recipient,
   type Reply,
 } from '../../protocol/reply.ts'
 import { logCommandError } from '../../client/calls/node-errors.ts'
@@ -31,15 +30,15 @@ import { Confirmations } from './confirmations.ts'
 import type { CommandExecutorOptions } from './executor-options.ts'
 import type { Folded } from '../replica/folded.ts'
 import type { OwnBatch } from '../replica/replica.ts'
-import { Sessions } from '../replica/sessions.ts'
 import { type Piece, piecesOf } from '../../protocol/batch-pieces.ts'
 import { BatchRoom } from './batch-room.ts'
 import { emptyBatch, type ExecutedBatch } from './executed-batch.ts'
-import { InFlight } from '../../client/calls/in-flight.ts'
+import { MemberSchemas } from './member-schemas.ts'
 import { MemoryGuard, smallestLimit } from './memory-guard.ts'
 import { RuleCheck } from './rule-check.ts'
 import { SentBatches } from './sent-batches.ts'
 import { maxStepsInFlight, PendingCommand } from './pending-command.ts'
+import { PendingCommands } from './pending-commands.ts'
 
 /**
  * Executes commands on the leader for one term. Each runs on the latest state, including uncommitted writes, and its records
@@ -50,9 +49,7 @@ export class CommandExecutor {
   readonly #options: CommandExecutorOptions
   readonly #turn = new Turn(() => this.#endTurn())
   readonly #memories: Memories = new Map()
-  /** Replies of this term, for retried commands. The log has no result for a command that wrote nothing. */
-  readonly #replies = new Sessions<Promise<Reply>>()
-  readonly #waiting = new InFlight<PendingCommand>()
+  readonly #pending: PendingCommands
   readonly #sent: SentBatches
   readonly #room: BatchRoom
   /** The state after every appended batch. */
@@ -62,9 +59,7 @@ export class CommandExecutor {
   #openTimeMs: number | undefined
   readonly #records = new ByteWriter(65_536)
   #newest: State
-  #memberSchemas: Folded['memberSchemas'] = new Map()
-  /** The members' schemas that differ from this node's. */
-  #others: readonly PeerSchema[] = []
+  #schemas: MemberSchemas
   /** Commands of this tick that wrote nothing. */
   #unwritten: PendingCommand[] = []
   readonly #confirmations: Confirmations
@@ -73,44 +68,36 @@ export class CommandExecutor {
 
   constructor(options: CommandExecutorOptions, { state, last, memberSchemas }: Folded) {
     this.#options = options
+    this.#pending = new PendingCommands(options)
     this.#confirmations = new Confirmations(options, {
       confirmed: (waiting) => this.#settle(waiting),
       failed: (waiting) => this.#requestRetry(waiting),
     })
-    this.#know(memberSchemas)
+    this.#schemas = new MemberSchemas(options.engine, memberSchemas)
     this.#newest = state
     this.#sentState = state
     this.#sentSchemas = memberSchemas
     this.#sent = new SentBatches(options, last)
     this.#room = new BatchRoom(options.limits)
     const ports = { ...options, logger: options.logger ?? silentLogger }
-    const latest = () => ({ state: this.#newest, recorded: this.#memberSchemas.get(recordedSchemaId) })
+    const latest = () => ({ state: this.#newest, recorded: this.#schemas.recorded })
     this.#rules = new RuleCheck({ ...ports, latest })
     this.#rules.start()
     const limit = (): number =>
-      smallestLimit(options.limits.maxImageBytes, options.ordering, this.#memberSchemas)
+      smallestLimit(options.limits.maxImageBytes, options.ordering, this.#schemas.byNode)
     this.memory = new MemoryGuard({ ...ports, ...options.limits, limit }, state)
   }
 
   /** Executes a command of a session once, however often it is retried. */
-  answer(request: CommandRequest): Promise<Reply> {
-    const { session, sequence, acknowledged } = request
-    const known = this.#replies.recall(session, sequence)
-    if (known.kind === 'answered') return known.answer
-    if (known.kind === 'acknowledged') return Promise.resolve(notLeader)
-    if (known.kind === 'session-expired')
-      return Promise.resolve({ kind: 'session-expired', offset: this.#newest.offset })
-    const waiting = new PendingCommand(request)
-    // Before executing: an immediate `not-leader` must find this entry to drop it.
-    this.#replies.keep(session, sequence, acknowledged, waiting.reply, this.#newest.offset)
-    this.#enter(waiting)
-    return waiting.reply
+  answer(request: CommandRequest, recipient: Pick<Recipient, 'resolve'>): void {
+    const waiting = this.#pending.admitOnce(request, recipient, this.#newest.offset)
+    if (waiting !== undefined) this.#execute(waiting)
   }
 
   /** Executes a command without deduplication. */
   run(request: PendingCommand['request']): Promise<Reply> {
     const waiting = new PendingCommand(request)
-    this.#enter(waiting)
+    if (this.#pending.admit(waiting)) this.#execute(waiting)
     return waiting.reply
   }
 
@@ -137,8 +124,8 @@ export class CommandExecutor {
 
   /** Resumes from the committed state. Pending commands are told to retry. */
   restart({ state, last, memberSchemas }: Folded): void {
-    const hasOtherWriter = memberSchemas.get(recordedSchemaId) !== this.#memberSchemas.get(recordedSchemaId)
-    this.#know(memberSchemas)
+    const hasOtherWriter = memberSchemas.get(recordedSchemaId) !== this.#schemas.recorded
+    this.#schemas = this.#schemas.at(memberSchemas)
     this.#sent.restart(last)
     this.#open = undefined
     this.#records.length = 0
@@ -150,50 +137,30 @@ export class CommandExecutor {
     this.#sentState = state
     this.#sentSchemas = memberSchemas
     if (hasOtherWriter) this.#rules.start()
-    for (const waiting of this.#waiting) this.#reply(waiting, outcomeUnknown)
+    this.#pending.replyToAll(outcomeUnknown)
   }
 
   /** The term is over. */
   end(): void {
     this.#isOver = true
+    this.#pending.close()
     this.#rules.stop()
     this.memory.stop()
-    this.restart({ state: this.#newest, last: this.#sent.last, memberSchemas: this.#memberSchemas })
-  }
-
-  #enter(waiting: PendingCommand): void {
-    const { maxPendingCommands } = this.#options.limits
-    const isFull = this.#waiting.size >= maxPendingCommands
-    this.#waiting.add(waiting)
-    waiting.enteredMs = this.#options.clock.now()
-    if (this.#isOver) return this.#reply(waiting, notLeader)
-    if (!isFull) return this.#execute(waiting)
-    const message = `${maxPendingCommands} commands are pending on the leader (maxPendingCommands); retry later`
-    this.#reply(waiting, { kind: 'failed', code: 'STORE_OVERLOADED', message })
-  }
-
-  #reply(waiting: PendingCommand, reply: Reply): void {
-    if (waiting.isOver) return
-    this.#waiting.end(waiting)
-    const { session, sequence = 0 } = waiting.request
-    // A retry must be executed, not answered from the cache.
-    if ((reply === notLeader || reply === outcomeUnknown) && session !== undefined)
-      this.#replies.drop(session, sequence)
-    waiting.resolve(this.#options.tracer?.replied(waiting, waiting.request, reply) ?? reply)
+    this.restart({ state: this.#newest, last: this.#sent.last, memberSchemas: this.#schemas.byNode })
   }
 
   /** The oldest unsettled step of `waiting` is committed or confirmed. */
   #settle(waiting: PendingCommand): void {
     waiting.unsettled -= 1
     if (waiting.outcome === undefined) this.#scheduleStep(waiting)
-    else if (waiting.unsettled === 0) this.#reply(waiting, waiting.outcome)
+    else if (waiting.unsettled === 0) this.#pending.reply(waiting, waiting.outcome)
   }
 
   #execute(waiting: PendingCommand): void {
     const { request } = waiting
     const { engine, up, restoredAt, random, calls, disk, tables } = this.#options
     if (this.#sent.last.id === finalBatch)
-      return this.#reply(waiting, isOfSession(request) ? moved : notLeader)
+      return this.#pending.reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
     if (request.mark !== undefined) return this.#mark(waiting, request.mark)
     const pause = tables?.writeFailure === undefined ? tables?.ready() : undefined
@@ -216,13 +183,13 @@ export class CommandExecutor {
         restoredAt,
         random,
         memories: this.#memories,
-        others: this.#others,
+        others: this.#schemas.others,
         call: request,
         entities,
       }
       let decision = engine.decide(this.#newest, request, leading, this.#records)
       if (request.options?.erase && calls)
-        decision = calls.eraser.write(waiting, decision, batch, this.#records, this.#others)
+        decision = calls.eraser.write(waiting, decision, batch, this.#records, this.#schemas.others)
       this.#options.tracer?.executed(waiting, startMs)
       const { state, count, answer, again } = decision
       const writes = count > 0 || (request.options?.idempotencyKey !== undefined && !again)
@@ -310,7 +277,7 @@ export class CommandExecutor {
   }
 
   #schemaUpdate(state: State): Announcement | undefined {
-    const update = schemaUpdate(this.#options.engine, this.#memberSchemas, state, this.#rules.hasPassed)
+    const update = schemaUpdate(this.#options.engine, this.#schemas.byNode, state, this.#rules.hasPassed)
     const refusal = update && this.#room.refusalOf('the definition', Buffer.byteLength(update.outline))
     if (refusal !== undefined) throw refusal
     return update
@@ -319,13 +286,7 @@ export class CommandExecutor {
   /** It takes effect before it is committed: that version folds everything that follows in the log. */
   #record(announcement: Announcement, { announced }: ExecutedBatch): void {
     announced.push(announcement)
-    this.#know(withAnnouncements(this.#memberSchemas, [announcement]))
-  }
-
-  #know(memberSchemas: Folded['memberSchemas']): void {
-    if (memberSchemas === this.#memberSchemas) return
-    this.#memberSchemas = memberSchemas
-    this.#others = peerSchemasOf(this.#options.engine, memberSchemas)
+    this.#schemas = this.#schemas.with(announcement)
   }
 
   #announce(waiting: PendingCommand, batch: ExecutedBatch): void {
@@ -342,7 +303,7 @@ export class CommandExecutor {
   }
 
   #refuse(waiting: PendingCommand, error: StoreError): void {
-    this.#reply(waiting, failure(waiting.request.command, error))
+    this.#pending.reply(waiting, failure(waiting.request.command, error))
   }
 
   /** Appends the final batch of a store that has moved. */
@@ -420,7 +381,7 @@ export class CommandExecutor {
   /** The backend refused the batch, for example during a leadership transfer. Its commands are void. */
   #rollBack({ commands }: ExecutedBatch): void {
     this.#newest = this.#sentState
-    this.#know(this.#sentSchemas)
+    this.#schemas = this.#schemas.at(this.#sentSchemas)
     this.#options.calls?.entities.rolledBack()
     const taken = [...commands, ...this.#unwritten]
     this.#unwritten = []
@@ -428,7 +389,7 @@ export class CommandExecutor {
   }
 
   #requestRetry(executed: readonly PendingCommand[]): void {
-    for (const waiting of executed) this.#reply(waiting, notLeader)
+    for (const waiting of executed) this.#pending.reply(waiting, notLeader)
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Request } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
-import { type CommandRequest, failure, type Reply } from '../../protocol/reply.ts'
+import { type CommandRequest, failure, type Recipient, type Reply } from '../../protocol/reply.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Ending } from '../../client/calls/in-flight.ts'
 import type { CallHashes } from './receipts.ts'
@@ -29,11 +29,34 @@ export interface CheckedOptions {
   isAdmitted: boolean
 }
 
+/** The reply to a command, for its caller and for all else that waits for it. It outlives the command, and so does not refer to it. */
+export class SharedReply {
+  #recipient: Pick<Recipient, 'resolve'> | undefined
+  #reply: Reply | undefined
+  #awaited: PromiseWithResolvers<Reply> | undefined
+
+  constructor(recipient: Pick<Recipient, 'resolve'> | undefined) {
+    this.#recipient = recipient
+  }
+
+  /** It is made on demand: most commands have only their recipient. */
+  get promise(): Promise<Reply> {
+    return this.#reply ? Promise.resolve(this.#reply) : (this.#awaited ??= Promise.withResolvers()).promise
+  }
+
+  resolve(reply: Reply): void {
+    this.#reply = reply
+    this.#recipient?.resolve(reply)
+    this.#recipient = undefined
+    this.#awaited?.resolve(reply)
+  }
+}
+
 /** A command whose caller is waiting. */
 export class PendingCommand extends Stopwatch implements Ending {
   /** With a `mark`, it appends that instead of running a command. */
   readonly request: Request & Partial<CommandRequest> & { readonly mark?: HistoryMark }
-  readonly reply: Promise<Reply>
+  readonly shared: SharedReply
   /** The result, which is sent once it is committed. Undefined before execution, and between the steps of a multi-step command. */
   outcome: Reply | undefined
   /** Steps that were executed and may still be lost. */
@@ -43,12 +66,15 @@ export class PendingCommand extends Stopwatch implements Ending {
   isOver = false
   /** How far its options are checked. */
   checked: CheckedOptions | undefined
-  #resolve!: (reply: Reply) => void
 
-  constructor(request: PendingCommand['request']) {
+  constructor(request: PendingCommand['request'], recipient?: Pick<Recipient, 'resolve'>) {
     super()
     this.request = request
-    this.reply = new Promise((resolve) => (this.#resolve = resolve))
+    this.shared = new SharedReply(recipient)
+  }
+
+  get reply(): Promise<Reply> {
+    return this.shared.promise
   }
 
   /** The reply for an error of the command at `offset`. Only a rejection takes the offset of an event to another process. */
@@ -58,9 +84,5 @@ export class PendingCommand extends Stopwatch implements Ending {
     return isOfEvent
       ? { kind: 'answered', answer: encodeRejection(error), offset }
       : failure(this.request.command, error)
-  }
-
-  resolve(reply: Reply): void {
-    this.#resolve(reply)
   }
 }

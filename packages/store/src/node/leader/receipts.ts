@@ -11,6 +11,8 @@ import { inCanonicalOrder } from '../../schema/codecs/canonical-order.ts'
 /** The hashes of a call with an idempotency key. */
 export interface CallHashes {
   readonly key: Buffer
+  /** The hash that `key` is the start of, as text. */
+  readonly name: string
   /** Of the input as it was sent. */
   readonly input: Buffer
   /** Of the input in canonical order, if that differs. */
@@ -49,9 +51,11 @@ export function hashesOf(name: readonly (string | null)[], input: Uint8Array, er
       ]),
     )
   const inputHashOf = (bytes: Uint8Array): Buffer => hashOf(erased ? Buffer.concat([bytes, erased]) : bytes)
-  const isSorted = Buffer.compare(sorted, input) === 0
+  const isSorted = sorted === input || Buffer.compare(sorted, input) === 0
+  const digest = hash('sha256', JSON.stringify(name), 'binary')
   return {
-    key: hashOf(JSON.stringify(name)),
+    key: startOf(digest),
+    name: digest,
     input: inputHashOf(input),
     sorted: isSorted ? undefined : inputHashOf(sorted),
   }
@@ -87,7 +91,13 @@ export function firstResult(
   return receipt.answer
 }
 
-function hashOf(data: string | Uint8Array): Buffer {
-  // A string and a buffer from the pool cost less than a buffer of its own.
-  return Buffer.from(hash('sha256', data, 'binary').slice(0, hashBytes), 'latin1')
+function hashOf(data: Uint8Array): Buffer {
+  return startOf(hash('sha256', data, 'binary'))
+}
+
+/** A string and a buffer from the pool cost less than a digest with a buffer of its own. */
+function startOf(digest: string): Buffer {
+  const bytes = Buffer.allocUnsafe(hashBytes)
+  for (let i = 0; i < hashBytes; i++) bytes[i] = digest.charCodeAt(i)
+  return bytes
 }

@@ -1,4 +1,5 @@
 import { type Clock, guardedMetrics, type Logger, Turn } from '@quorate/base'
+import type { Recipient } from '../../protocol/reply.ts'
 import { Refusal } from '../../state-machine/commands/refusal.ts'
 import type { StoreCounter, StoreDistribution, StoreGauge, StoreMetrics } from './metrics.ts'
 
@@ -36,28 +37,30 @@ export class StoreMeter {
   }
 
   /** Times a command that was called on this node. @returns the result of `answer` */
-  async called<Answer>(answer: Promise<Answer>): Promise<Answer> {
+  called<Answer>(answer: Promise<Answer>): Promise<Answer> {
     const calledMs = this.#clock.now()
-    const answered = (outcome: unknown): void => {
-      this.record('store_command_latency_ms', this.#clock.now() - calledMs)
+    const ended = <Outcome>(outcome: Outcome, hasFailed: boolean = false): Outcome => {
+      this.#change('store_waiting_commands', -1)
+      if (hasFailed) this.add('store_failed_commands', 1)
+      else this.record('store_command_latency_ms', this.#clock.now() - calledMs)
       if (outcome instanceof Refusal) this.add('store_refused_commands', 1)
+      return outcome
     }
-    return this.#during('store_waiting_commands', async () => {
-      try {
-        const outcome = await answer
-        answered(outcome)
-        return outcome
-      } catch (error) {
-        if (error instanceof Refusal) answered(error)
-        else this.add('store_failed_commands', 1)
-        throw error
-      }
+    this.#change('store_waiting_commands', 1)
+    return answer.then(ended, (error: unknown) => {
+      throw ended(error, !(error instanceof Refusal))
     })
   }
 
-  /** Counts a command as in flight on this leader until `reply` settles. */
-  executes<Reply>(reply: Promise<Reply>): Promise<Reply> {
-    return this.#during('store_pending_commands', () => reply)
+  /** Counts a command as in flight on this leader until the result of this call has passed its reply to `recipient`. */
+  executes(recipient: Pick<Recipient, 'resolve'>): Pick<Recipient, 'resolve'> {
+    this.#change('store_pending_commands', 1)
+    return {
+      resolve: (reply) => {
+        this.#change('store_pending_commands', -1)
+        recipient.resolve(reply)
+      },
+    }
   }
 
   /** So many records came into the image. */
@@ -76,13 +79,8 @@ export class StoreMeter {
     this.add('store_fold_ms', this.#clock.now() - startedMs)
   }
 
-  async #during<Value>(gauge: StoreGauge, work: () => Promise<Value>): Promise<Value> {
-    this.set(gauge, (this.#gauges.get(gauge) ?? 0) + 1)
-    try {
-      return await work()
-    } finally {
-      this.set(gauge, (this.#gauges.get(gauge) ?? 0) - 1)
-    }
+  #change(gauge: StoreGauge, by: number): void {
+    this.set(gauge, (this.#gauges.get(gauge) ?? 0) + by)
   }
 
   #endTurn(): void {

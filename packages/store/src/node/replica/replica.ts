@@ -271,9 +271,7 @@ export class Replica {
         memberSchemas: withAnnouncements(memberSchemas, own?.executed?.announced ?? batch.announced),
       }
       this.#options.onChange?.(this.#folded.state)
-      if (own?.executed !== undefined) this.#keepAnswers(own.executed.answered)
-      // Views would keep their whole batch in memory.
-      else this.#keepAnswers(batch.answered.map((each) => ({ ...each, answer: copyResult(each.answer) })))
+      this.#keepAnswers(own?.executed?.answered ?? batch.answered, own?.executed === undefined)
     }
     if (own === undefined) this.#executor?.restart(this.#folded)
     return own?.settle
@@ -360,10 +358,11 @@ export class Replica {
     this.#replacement = undefined
   }
 
-  #keepAnswers(answered: readonly Answered[]): void {
+  /** @param areViews - of their batch, which they would keep in memory */
+  #keepAnswers(answered: readonly Answered[], areViews: boolean): void {
     const { offset } = this.#folded.state
     for (const { session, sequence, acknowledged, answer } of answered)
-      this.#sessions.keep(session, sequence, acknowledged, answer, offset)
+      this.#sessions.keep(session, sequence, acknowledged, areViews ? copyResult(answer) : answer, offset)
   }
 }
 

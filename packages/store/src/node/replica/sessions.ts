@@ -29,9 +29,11 @@ export class Sessions<Answer> {
   /** In the order in which they were first heard of, on every node alike. */
   readonly #sessions = new Map<number, Session<Answer>>()
   #forgottenBefore: Offset = 0
+  /** The calls of a run share one lookup. */
+  #last: { readonly id: number; readonly session: Session<Answer> } | undefined
 
   recall({ id, bornAt }: SessionName, sequence: number): Recollection<Answer> {
-    const session = this.#sessions.get(id)
+    const session = this.#find(id)
     if (session === undefined) return bornAt < this.#forgottenBefore ? { kind: 'session-expired' } : isNew
     if (sequence < session.acknowledged) return { kind: 'acknowledged' }
     const answer = session.get(sequence)
@@ -40,7 +42,7 @@ export class Sessions<Answer> {
 
   /** Retains `answer` until its sender acknowledges it. `acknowledged` is the sender's current acknowledgement. */
   keep(name: SessionName, sequence: number, acknowledged: number, answer: Answer, offset: Offset): void {
-    const session = this.#sessions.get(name.id) ?? this.#begin(name, offset)
+    const session = this.#find(name.id) ?? this.#begin(name, offset)
     session.lastUsedAt = offset
     session.set(sequence, answer)
     session.acknowledge(acknowledged)
@@ -98,6 +100,13 @@ export class Sessions<Answer> {
     return sessions
   }
 
+  #find(id: number): Session<Answer> | undefined {
+    if (this.#last?.id === id) return this.#last.session
+    const session = this.#sessions.get(id)
+    this.#last = session && { id, session }
+    return session
+  }
+
   #begin({ id, bornAt }: SessionName, offset: Offset): Session<Answer> {
     if (this.#sessions.size >= maxSessions) this.#forgetOldest()
     const session = new Session<Answer>(bornAt, 0, offset)
@@ -115,6 +124,7 @@ export class Sessions<Answer> {
         oldestAt = lastUsedAt
       }
     this.#sessions.delete(oldestId)
+    this.#last = undefined
     this.#forgottenBefore = oldestAt
   }
 }

@@ -1,5 +1,5 @@
 import { encodeView, type NodeView } from '../../protocol/messages/view-message.ts'
-import type { CommandRequest, Reply } from '../../protocol/reply.ts'
+import type { CommandRequest, Recipient } from '../../protocol/reply.ts'
 import { answerForwarded } from '../../client/calls/forwarder.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
 import { encodeReadiness, encodeStatus } from '../../protocol/messages/status-message.ts'
@@ -8,7 +8,7 @@ import type { Readiness, StoreStatus } from '../../protocol/status.ts'
 /** The handlers of a node's requests, other than those of the log backend. */
 export interface MessageHandlers {
   /** Executes a command, if this node is the leader. */
-  command(request: CommandRequest): Promise<Reply>
+  command(request: CommandRequest, recipient: Recipient): void
   /** Runs a command on what this node has. */
   read(message: Uint8Array): Promise<Uint8Array>
   view(): NodeView
@@ -32,7 +32,7 @@ export async function dispatchMessage(message: Uint8Array, answers: MessageHandl
     case messageType.readiness:
       return encodeReadiness(answers.readiness(), message)
     default:
-      return answerForwarded(message, (request) => answers.command(request))
+      return answerForwarded(message, (request, recipient) => answers.command(request, recipient))
   }
 }
 

@@ -18,9 +18,9 @@ export function forwardThrough(
   const withFetch = ordering.askWithFetch
     ? new Forwarder(ordering.askWithFetch.bind(ordering), undefined, maxFrameBytes)
     : usual
-  return (leaderId, request) => {
+  return (leaderId, request, recipient) => {
     onForwarded()
     const forwarder = commands.get(request.command)?.withFetch === true ? withFetch : usual
-    return forwarder.forward(leaderId, request)
+    forwarder.forward(leaderId, request, recipient)
   }
 }

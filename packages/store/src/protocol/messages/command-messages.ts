@@ -33,7 +33,7 @@ export function encodeRequests(requests: readonly CommandRequest[], wantsTimes =
   for (const number of [version, term, session.id, session.bornAt, acknowledged]) writeVarint(out, number)
   let last = { command: first.command, bytes: Buffer.from(first.command) }
   for (const request of requests) {
-    const { sequence, command, input } = wrapped(request)
+    const { sequence, command, input } = withOptionsInInput(request)
     writeVarint(out, sequence)
     if (command !== last.command) last = { command, bytes: Buffer.from(command) }
     writeBytes(out, last.bytes)
@@ -44,7 +44,7 @@ export function encodeRequests(requests: readonly CommandRequest[], wantsTimes =
 
 /** At least the bytes that `request` adds to a bundle. */
 export function bundledBytes(request: CommandRequest): number {
-  const { command, input } = wrapped(request)
+  const { command, input } = withOptionsInInput(request)
   return input.length + Buffer.byteLength(command) + 16
 }
 
@@ -144,19 +144,17 @@ function decodeReply(reader: VarintReader, isWithTimes: boolean): BundledReply {
   throw new RangeError(`unknown reply kind ${number}`)
 }
 
-function wrapped(request: CommandRequest): Pick<CommandRequest, 'sequence' | 'command' | 'input'> {
-  const { sequence, command, input, options } = request
+/** The request as it is sent. */
+export function withOptionsInInput(request: CommandRequest): CommandRequest {
+  const { term, session, sequence, acknowledged, onBehalfOf, options } = request
   if (options === undefined) return request
   scratch.length = 0
-  writeText(scratch, command)
-  writeBytes(scratch, input)
+  writeText(scratch, request.command)
+  writeBytes(scratch, request.input)
   if (options.erase !== undefined) writeBytes(scratch, encodeErase(options.erase))
   writeCall(scratch, options)
-  return {
-    sequence,
-    command: options.erase === undefined ? withOptions : options.erase.removes ? withRemove : withErase,
-    input: scratch.written(),
-  }
+  const command = options.erase === undefined ? withOptions : options.erase.removes ? withRemove : withErase
+  return { term, session, sequence, acknowledged, command, input: scratch.copy(), onBehalfOf }
 }
 
 function unwrapped(request: CommandRequest): CommandRequest {

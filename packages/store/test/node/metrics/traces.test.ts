@@ -22,6 +22,7 @@ import {
   refuse,
 } from '../../../src/index.ts'
 import { answerForwarded, Forwarder } from '../../../src/client/calls/forwarder.ts'
+import { replyOf } from '../../../src/protocol/reply.ts'
 import { threeNodes } from '../../support/three-nodes.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 
@@ -177,7 +178,7 @@ t.test('a node stops asking for times when the leader of a term does not underst
   const ofEarlierRelease = async (_: number, bytes: Uint8Array) => {
     if (versions.push(bytes[0]!) && bytes[0] !== 1)
       throw new RpcError('RPC_INTERNAL', 'the handler has failed')
-    return answerForwarded(bytes, async () => ({ kind: 'not-leader' }))
+    return answerForwarded(bytes, (_, recipient) => recipient.resolve({ kind: 'not-leader' }))
   }
   const forwarder = new Forwarder(ofEarlierRelease, () => true)
   const request = {
@@ -187,7 +188,8 @@ t.test('a node stops asking for times when the leader of a term does not underst
     command: 'a',
     input: new Uint8Array(),
   }
-  for (const term of [1, 1, 1, 2]) await forwarder.forward(1, { ...request, term }).catch(() => undefined)
+  for (const term of [1, 1, 1, 2])
+    await replyOf((recipient) => forwarder.forward(1, { ...request, term }, recipient)).catch(() => undefined)
   t.same(versions, [2, 1, 1, 2])
 })
 

@@ -1,11 +1,11 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
-import { Caller } from '../../../src/client/calls/caller.ts'
+import { Caller, type CallerOptions } from '../../../src/client/calls/caller.ts'
 
 t.test('a call backs off when its node has lost a second term, and for longer each time', async (t) => {
   const [clock, own, other] = [manualClock(), 1, 2]
   const sentTo: number[] = []
-  const send = (leaderId: number) => new Promise<never>(() => void sentTo.push(leaderId))
+  const send = (leaderId: number) => void sentTo.push(leaderId)
   const caller = new Caller({ clock, random: () => 0, timeoutMs: 60_000, offset: () => 0, send })
   let term = 0
   const lead = (leaderId: number) => caller.leadership({ term: ++term, leaderId, isOwn: leaderId === own })
@@ -25,7 +25,10 @@ t.test('a call backs off when its node has lost a second term, and for longer ea
 t.test('a call that one leader keeps refusing backs off, and goes to the next leader at once', async (t) => {
   const clock = manualClock()
   const sentMs: number[] = []
-  const send = async () => (sentMs.push(clock.now()), { kind: 'not-leader' } as const)
+  const send: CallerOptions['send'] = (_, __, recipient) => {
+    sentMs.push(clock.now())
+    recipient.resolve({ kind: 'not-leader' })
+  }
   const caller = new Caller({ clock, random: () => 0, timeoutMs: 60_000, offset: () => 0, send })
   const waits = () => sentMs.slice(1).map((ms, index) => ms - sentMs[index]!)
   caller.leadership({ term: 1, leaderId: 1, isOwn: false })

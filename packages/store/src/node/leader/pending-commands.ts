@@ -1,0 +1,77 @@
+import { InFlight } from '../../client/calls/in-flight.ts'
+import {
+  type CommandRequest,
+  notLeader,
+  outcomeUnknown,
+  type Recipient,
+  type Reply,
+} from '../../protocol/reply.ts'
+import { Sessions } from '../replica/sessions.ts'
+import type { CommandExecutorOptions } from './executor-options.ts'
+import { PendingCommand, type SharedReply } from './pending-command.ts'
+
+/** The commands that a leader has taken in its term. It admits each once, within a limit, and sends its reply. */
+export class PendingCommands {
+  readonly #options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>
+  /** For retried commands. The log has no result for a command that wrote nothing. */
+  readonly #replies = new Sessions<SharedReply>()
+  readonly #waiting = new InFlight<PendingCommand>()
+  #isClosed = false
+
+  constructor(options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>) {
+    this.#options = options
+  }
+
+  /** @param offset - of the leader's newest state @returns undefined if the command must not run; `recipient` gets a reply regardless */
+  admitOnce(
+    request: CommandRequest,
+    recipient: Pick<Recipient, 'resolve'>,
+    offset: number,
+  ): PendingCommand | undefined {
+    const { session, sequence, acknowledged } = request
+    const known = this.#replies.recall(session, sequence)
+    if (known.kind === 'answered') return void known.answer.promise.then((reply) => recipient.resolve(reply))
+    if (known.kind === 'acknowledged') return void recipient.resolve(notLeader)
+    if (known.kind === 'session-expired') return void recipient.resolve({ kind: 'session-expired', offset })
+    const waiting = new PendingCommand(request, recipient)
+    // Before it is admitted: an immediate `not-leader` must find this entry to drop it.
+    this.#replies.keep(session, sequence, acknowledged, waiting.shared, offset)
+    return this.admit(waiting) ? waiting : undefined
+  }
+
+  /** @returns whether the command may run. Otherwise it has its reply */
+  admit(waiting: PendingCommand): boolean {
+    const { maxPendingCommands } = this.#options.limits
+    const isFull = this.#waiting.size >= maxPendingCommands
+    this.#waiting.add(waiting)
+    waiting.enteredMs = this.#options.clock.now()
+    if (this.#isClosed) this.reply(waiting, notLeader)
+    else if (isFull) {
+      const message = `${maxPendingCommands} commands are pending on the leader (maxPendingCommands); retry later`
+      this.reply(waiting, { kind: 'failed', code: 'STORE_OVERLOADED', message })
+    }
+    return !waiting.isOver
+  }
+
+  /** Only the first reply of a command counts. */
+  reply(waiting: PendingCommand, reply: Reply): void {
+    if (waiting.isOver) return
+    this.#waiting.end(waiting)
+    const { calls, tracer } = this.#options
+    const { session, sequence = 0 } = waiting.request
+    // A retry must be executed, not answered from the cache.
+    if ((reply === notLeader || reply === outcomeUnknown) && session !== undefined)
+      this.#replies.drop(session, sequence)
+    calls?.ended(waiting)
+    waiting.shared.resolve(tracer?.replied(waiting, waiting.request, reply) ?? reply)
+  }
+
+  replyToAll(reply: Reply): void {
+    for (const waiting of this.#waiting) this.reply(waiting, reply)
+  }
+
+  /** Refuses all later commands. */
+  close(): void {
+    this.#isClosed = true
+  }
+}
