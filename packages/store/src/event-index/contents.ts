@@ -1,5 +1,6 @@
 import type { EventEntry, ReceiptEntry } from '../protocol/history/history-entry.ts'
 import type { Query } from '../protocol/history/query.ts'
+import type { TagList } from '../protocol/history/tag-list.ts'
 import type { TypeId } from '../state-machine/events/taggers.ts'
 
 /** A range of offsets to search: after `after`, up to and including `until`. */
@@ -59,7 +60,7 @@ export interface IndexContents {
   /** The receipts up to number `count` have been deleted. None of them was written after `timeMs`. */
   readonly expired: { readonly count: number; readonly timeMs: number }
   /** @param storesTags - whether `tags` come from the log, and not from this node's definition */
-  addEvent(event: EventEntry, typeId: TypeId, tags: readonly string[], storesTags: boolean): void
+  addEvent(event: EventEntry, typeId: TypeId, tags: TagList, storesTags: boolean): void
   addReceipt(receipt: ReceiptEntry): void
   /** Searches part of a range, for about a millisecond. It may return before it has found anything. */
   search(query: Query, range: SearchRange, storesTags: boolean): Found

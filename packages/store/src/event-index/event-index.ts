@@ -2,6 +2,7 @@ import { assertInvariant } from '@quorate/base'
 import { type EventEntry, type ReceiptEntry, sizeOf } from '../protocol/history/history-entry.ts'
 import { decodeErasure, erasuresFilter, erasureTypeId } from '../protocol/history/erasure.ts'
 import { everything, type Query } from '../protocol/history/query.ts'
+import type { TagList } from '../protocol/history/tag-list.ts'
 import { TypeRegistry } from '../protocol/history/type-registry.ts'
 import { type TypeId, unknownTag } from '../state-machine/events/taggers.ts'
 import type { CheckpointStore, Found, IndexContents, SearchRange } from './contents.ts'
@@ -61,11 +62,12 @@ export class EventIndex {
     return this.#contents.expired.count
   }
 
-  addEvent(event: EventEntry, typeId: TypeId, tags: readonly string[]): void {
+  /** @param tags - under which it is listed. They take the place of `event.tags` */
+  addEvent(event: EventEntry, typeId: TypeId, tags: TagList): void {
     assertInvariant(event.offset > this.#lastOffset, 'events are indexed in the order of their offsets')
     this.#lastOffset = event.offset
     this.#hasErasures ||= typeId === erasureTypeId
-    this.sizes.keptBytes += sizeOf(event)
+    this.sizes.keptBytes += sizeOf(event) + (this.storesTags && !event.tags ? tags.bytes.length - 1 : 0)
     this.#contents.addEvent(event, typeId, tags, this.storesTags)
   }
 

@@ -50,7 +50,7 @@ export class Indexer {
           onChange: (isOfState) => this.#changed(isOfState),
           onEvent: (index, typeId, tags) => {
             if (index === this.#searched && !this.#subscribers.isEmpty)
-              this.#subscribers.wake(index.registry.linkedWith(typeId), tags)
+              this.#subscribers.wake(index.registry.linkedWith(typeId), tags.texts())
           },
         }),
     )

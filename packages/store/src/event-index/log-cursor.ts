@@ -1,10 +1,11 @@
 import { batchHeaderBytes } from '@quorate/base'
 import { StoreError } from '../errors.ts'
-import { type Batch, readBatch } from '../protocol/batch-codec.ts'
+import { type Batch, type DecodedBatch, readBatch } from '../protocol/batch-codec.ts'
 import { type EventEntry, type HistoryEntry, decodeEntries } from '../protocol/history/history-entry.ts'
 import { decodeErasure, erasureTypeId, isErasure } from '../protocol/history/erasure.ts'
 import type { Generation } from '../protocol/history/history-state.ts'
-import { readStoredTags, type WrittenType } from '../protocol/history/stored-tags.ts'
+import { readStoredTags, type StoredTags } from '../protocol/history/stored-tags.ts'
+import { TagList } from '../protocol/history/tag-list.ts'
 import { decodeReport, TypeRegistry } from '../protocol/history/type-registry.ts'
 import type { OrderedBatch } from '../protocol/ordering.ts'
 import type { EventCatalog } from '../state-machine/events/event-catalog.ts'
@@ -30,9 +31,10 @@ export interface Progress {
 }
 
 /** An event was added to `index`, which lists it under `tags`. */
-export type OnEvent = (index: EventIndex, typeId: TypeId, tags: readonly string[]) => void
+export type OnEvent = (index: EventIndex, typeId: TypeId, tags: TagList) => void
 
 const noBytes = new Uint8Array()
+const noTags = TagList.of([])
 
 /** Adds the events and receipts in consecutive batches to an index. */
 export class LogCursor {
@@ -89,8 +91,8 @@ export class LogCursor {
    * @returns false if the cursor has moved back or not at all, so that the log must be read again from {@link last}
    * @throws IndexDamagedError, also if the batch does not continue the index
    */
-  take({ position, bytes }: OrderedBatch): boolean {
-    const batch = readBatch(bytes)
+  take({ position, bytes, decoded }: OrderedBatch & Partial<DecodedBatch>): boolean {
+    const batch = decoded ?? readBatch(bytes)
     const { mark } = batch.history ?? {}
     const { begin, isImporting } = this.#progress
     if ((position === this.#last.position ? batch.id : batch.previous) !== this.#last.id)
@@ -169,10 +171,10 @@ export class LogCursor {
       const offset = after + index + 1
       while ((ranges[range]?.until ?? Infinity) < offset) range += 1
       const metadata = (ranges[range]?.after ?? Infinity) < offset ? ranges[range]!.bytes : noBytes
-      const { tags, commandEnd, type } = (isListed(index) ? stored[next++] : undefined) ?? {}
+      const listed = isListed(index) ? stored[next++] : undefined
       if (isErasure(record))
         this.#erase({ offset, timeMs, record, metadata: noBytes, tags: [], commandEnd: offset })
-      else this.#addEvent({ offset, timeMs, record, metadata, tags, commandEnd }, type)
+      else this.#addEvent({ offset, timeMs, record, metadata, commandEnd: listed?.commandEnd }, listed)
     }
     const count = this.#catalog.scan(joined(this.#parts), add, isListed)
     if (next < stored.length)
@@ -184,11 +186,14 @@ export class LogCursor {
     this.#reach(after + count, false)
   }
 
-  /** @param type - absent for an import, which a registry follows */
-  #addEvent(event: EventEntry, type: WrittenType | undefined): void {
+  /** @param stored - absent for an import, which has its tags in it, and which a registry follows */
+  #addEvent(event: EventEntry, stored: StoredTags | undefined): void {
     const index = this.#index
+    const type = stored?.type
     const typeId = type?.typeId ?? this.#catalog.typeIdOf(event.record)
-    const tags = (index.storesTags ? event.tags : this.#catalog.tagsOf(event.record)) ?? [unknownTag]
+    const tags = index.storesTags
+      ? (stored?.tags ?? TagList.of(event.tags ?? [unknownTag]))
+      : TagList.of(this.#catalog.tagsOf(event.record) ?? [unknownTag])
     const tagger = index.storesTags ? type?.tagger : this.#taggers.get(typeId)
     index.addEvent(event, typeId, tags)
     index.registry.written(typeId, tagger ?? noTagger, event.offset)
@@ -201,11 +206,11 @@ export class LogCursor {
     const index = this.#index
     const erasure = decodeErasure(event.record)
     const typeIdOf = (record: Uint8Array): TypeId => this.#catalog.typeIdOf(record)
-    index.addEvent(event, erasureTypeId, [])
+    index.addEvent(event, erasureTypeId, noTags)
     index.erased.add(event.offset, erasure, typeIdOf)
     for (const [place, { record, tagger }] of erasure.masks.entries())
       index.registry.masked(typeIdOf(record), tagger, erasure.masked[place]!)
-    this.#onEvent?.(index, erasureTypeId, [])
+    this.#onEvent?.(index, erasureTypeId, noTags)
   }
 
   #reach(offset: number, isImporting: boolean): void {

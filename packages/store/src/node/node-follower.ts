@@ -38,7 +38,7 @@ export function followerOf(parts: FollowingParts): Follower {
     shouldLead,
   } = parts
   const { store } = tables
-  const fold = (batches: readonly OrderedBatch[]): void =>
+  const fold = (batches: readonly OrderedBatch[]): readonly OrderedBatch[] =>
     meter === undefined ? replica.apply(batches) : meter.timeFold(() => replica.apply(batches))
   const loaded = (): void => {
     tables.changed()
@@ -57,10 +57,9 @@ export function followerOf(parts: FollowingParts): Follower {
     }),
     apply: (batches) => {
       milestones.pass(batches, replica)
-      if (store === undefined) fold(batches)
-      else store.applying(() => fold(batches))
+      const decoded = store === undefined ? fold(batches) : store.applying(() => fold(batches))
       tables.changed()
-      history.applied(batches)
+      history.applied(decoded)
       purges.local?.changed()
       mover.applied(batches)
     },

@@ -63,6 +63,13 @@ export interface Batch extends BatchHeader {
   readonly history?: BatchHistory | undefined
 }
 
+/** A committed batch that was decoded once, for the replica and for the index. */
+export interface DecodedBatch {
+  readonly position: number
+  readonly bytes: Uint8Array
+  readonly decoded: Batch
+}
+
 const versions = { plain: 1, withHistory: 2, withTags: 3 } as const
 const flag = { continues: 1, isContinued: 2, replaces: 4, beginsPurge: 8 } as const
 

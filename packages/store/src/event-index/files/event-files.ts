@@ -1,6 +1,6 @@
-import { type EventEntry, readEntry, writeEntry } from '../../protocol/history/history-entry.ts'
-import { matches, type Query } from '../../protocol/history/query.ts'
-import { hasText } from '../../protocol/history/stored-tags.ts'
+import { type EventEntry, readEntry, writeEventUntilTags } from '../../protocol/history/history-entry.ts'
+import { type Filter, matches, type Query } from '../../protocol/history/query.ts'
+import { hasText, TagList } from '../../protocol/history/tag-list.ts'
 import { VarintReader } from '../../schema/bytes/varint.ts'
 import type { BlockReader } from '../../sorted-files/block-reader.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
@@ -52,23 +52,28 @@ export class EventFiles {
     this.#catalog = catalog
   }
 
-  /** @param event - has its tags */
-  add(event: EventEntry, typeId: TypeId, postings: RecentPostings): void {
+  add(event: EventEntry, typeId: TypeId, tags: TagList, postings: RecentPostings): void {
     const position = this.frames.end
-    writeEntry(this.frames.begin(), event)
-    this.#list(postings, event, typeId, position, this.frames.finish(position))
+    const out = this.frames.begin()
+    writeEventUntilTags(out, event, true)
+    out.raw(tags.bytes)
+    this.#list(postings, event.offset, typeId, tags, position, this.frames.finish(position))
   }
 
   /** Lists the stored events from position `from` on again. */
   replay(from: number, postings: RecentPostings): void {
     for (const { position, length, payload } of this.frames.scan(from)) {
-      const event = readEntry(new VarintReader(payload)) as EventEntry
-      this.#list(postings, event, this.#catalog.typeIdOf(event.record), position, length)
+      const from = new VarintReader(payload)
+      const { offset, record } = readEntry(from, true) as EventEntry
+      this.#list(postings, offset, this.#catalog.typeIdOf(record), TagList.read(from), position, length)
     }
   }
 
   /** See `IndexContents.search`. Each event is compared with the query, by its stored tags. */
   search(from: EventSources, query: Query, range: SearchRange): Found {
+    // A condition asks for one event, and usually there is none.
+    if (range.limit === 1 && !range.backwards && query.every((filter) => this.#lacksTag(from, filter, range)))
+      return { events: [], reached: range.until }
     if (!query.some(({ tags, typeIds }) => tags.length > 0 && typeIds.length > 0))
       return this.#search(from, query, query, range)
     const untyped = query.map((filter) =>
@@ -84,6 +89,13 @@ export class EventFiles {
     }
     const { events, reached } = this.#search(from, query, query, rest, first.bytes)
     return { events: [...first.events, ...events], reached }
+  }
+
+  /** Whether no event in the range has the first tag of the filter. */
+  #lacksTag({ sources }: EventSources, { tags }: Filter, { after, until }: SearchRange): boolean {
+    return (
+      tags.length > 0 && new PostingCursor(sources, this.#terms.tag(tags[0]!), false).move(after + 1) > until
+    )
   }
 
   /** Reads up to `range.limit` events that the lists have for `listed`, and keeps those that match `query`. */
@@ -136,8 +148,8 @@ export class EventFiles {
   #read(candidates: readonly Candidate[], query: Query, omitsTags: boolean): EventEntry[] {
     const events: EventEntry[] = []
     // Most queries name one tag or none. Its bytes are compared, and no tag is decoded.
-    const [tag, ...others] = query.flatMap(({ tags }) => tags)
-    const skipsTags = omitsTags && others.length === 0
+    const tag = query.find(({ tags }) => tags.length > 0)?.tags[0]
+    const skipsTags = omitsTags && query.reduce((sum, { tags }) => sum + tags.length, 0) <= 1
     const wanted = skipsTags && tag !== undefined ? Buffer.from(tag) : undefined
     const withTag = [tag ?? '']
     const withoutTag: string[] = []
@@ -156,14 +168,17 @@ export class EventFiles {
 
   #list(
     postings: RecentPostings,
-    { offset, tags }: EventEntry,
+    offset: number,
     typeId: TypeId,
+    { bytes }: TagList,
     position: number,
     length: number,
   ): void {
     const terms = this.#terms
     postings.add(allEvents, offset, position, length)
     postings.add(terms.type(typeId) ?? terms.addType(typeId), offset, position, length)
-    for (const tag of tags!) postings.add(terms.tag(tag), offset, position, length)
+    const from = new VarintReader(bytes)
+    for (let left = from.varint(); left > 0; left--)
+      postings.add(terms.tagIn(bytes, from.skip(from.varint()), from.at), offset, position, length)
   }
 }

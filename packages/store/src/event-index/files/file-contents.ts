@@ -1,6 +1,7 @@
 import type { Clock, Random } from '@quorate/base'
 import type { EventEntry, ReceiptEntry } from '../../protocol/history/history-entry.ts'
 import type { Query } from '../../protocol/history/query.ts'
+import type { TagList } from '../../protocol/history/tag-list.ts'
 import { fileIds } from '../../sorted-files/files.ts'
 import { readManifest } from '../../sorted-files/manifest.ts'
 import type { Entry } from '../../sorted-files/page.ts'
@@ -147,15 +148,10 @@ export class FileContents implements IndexContents {
     return this.#receipts.expired
   }
 
-  addEvent(event: EventEntry, typeId: TypeId, tags: readonly string[], storesTags: boolean): void {
-    const commandEnd = storesTags ? event.commandEnd : undefined
-    this.#events.add(
-      event.tags === tags && storesTags ? event : { ...event, tags, commandEnd },
-      typeId,
-      this.#recent,
-    )
+  addEvent(event: EventEntry, typeId: TypeId, tags: TagList, storesTags: boolean): void {
+    this.#events.add(storesTags ? event : { ...event, commandEnd: undefined }, typeId, tags, this.#recent)
     this.#lastOffset = event.offset
-    this.hasUnknownTags ||= tags[0] === unknownTag
+    this.hasUnknownTags ||= tags.areUnknown
   }
 
   addReceipt(receipt: ReceiptEntry): void {

@@ -17,6 +17,7 @@ export const allReceipts = 1
 const firstType = 2
 const firstTag = 2 ** 46
 const firstKey = 2 ** 47
+let units = new Uint16Array(256)
 
 /** Whether the list of `term` refers to receipts, and not to events. */
 export function isOfReceipts(term: number): boolean {
@@ -54,14 +55,25 @@ export class Terms {
   }
 
   tag(tag: string): number {
-    return firstTag + this.#hash(tag)
+    if (tag.length > units.length) units = new Uint16Array(tag.length)
+    for (let i = 0; i < tag.length; i++) units[i] = tag.charCodeAt(i)
+    return firstTag + this.#hash(units, 0, tag.length)
+  }
+
+  /** The term of the tag whose UTF-8 is in `bytes`, from `start` to before `end`. */
+  tagIn(bytes: Uint8Array, start: number, end: number): number {
+    for (let at = start; at < end; at++)
+      if (bytes[at]! >= 0x80) return this.tag(Buffer.from(bytes.subarray(start, end)).toString())
+    return firstTag + this.#hash(bytes, start, end)
   }
 
   key(key: Uint8Array): number {
-    return firstKey + this.#hash(String.fromCharCode.apply(undefined, key as never))
+    return firstKey + this.#hash(key, 0, key.length)
   }
 
-  #hash(text: string): number {
-    return keyedHash(this.saved.secret, text) % this.#hashLimit
+  #hash(text: Uint8Array | Uint16Array, start: number, end: number): number {
+    const hash = keyedHash(this.saved.secret, text, start, end)
+    // `%` takes as long as the hash, for a number of this size.
+    return hash - Math.floor(hash / this.#hashLimit) * this.#hashLimit
   }
 }

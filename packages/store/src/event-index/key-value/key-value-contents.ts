@@ -6,6 +6,7 @@ import {
   readEntry,
   writeEntry,
 } from '../../protocol/history/history-entry.ts'
+import type { TagList } from '../../protocol/history/tag-list.ts'
 import type { Query } from '../../protocol/history/query.ts'
 import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
@@ -74,8 +75,9 @@ export class KeyValueContents implements IndexContents {
     return this.#postings.last(terms.receipts)
   }
 
-  addEvent(event: EventEntry, typeId: TypeId, tags: readonly string[], storesTags: boolean): void {
+  addEvent(event: EventEntry, typeId: TypeId, list: TagList, storesTags: boolean): void {
     const { offset } = event
+    const tags = list.texts()
     const entry = { ...event, tags: storesTags ? tags : undefined }
     this.#put(keyOf('e', offset), entry, storesTags ? 0 : checksumOf(tags))
     for (const term of [terms.all, terms.type(typeId), ...tags.map(terms.tag)])

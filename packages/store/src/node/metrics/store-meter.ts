@@ -73,10 +73,11 @@ export class StoreMeter {
   }
 
   /** Adds up the time that folding takes. */
-  timeFold(fold: () => void): void {
+  timeFold<Result>(fold: () => Result): Result {
     const startedMs = this.#clock.now()
-    fold()
+    const result = fold()
     this.add('store_fold_ms', this.#clock.now() - startedMs)
+    return result
   }
 
   #change(gauge: StoreGauge, by: number): void {

@@ -6,6 +6,7 @@ import {
   type Answered,
   type Batch,
   type BatchId,
+  type DecodedBatch,
   noBatch,
   readBatch,
 } from '../../protocol/batch-codec.ts'
@@ -197,11 +198,13 @@ export class Replica {
   }
 
   /** Folds committed batches. @throws StoreError, which stops the node */
-  apply(batches: readonly OrderedBatch[]): void {
+  apply(batches: readonly OrderedBatch[]): DecodedBatch[] {
+    const decoded: DecodedBatch[] = []
     const records: Uint8Array[] = []
     const settle: (() => void)[] = []
     for (const ordered of batches) {
       const batch = read(ordered.bytes)
+      decoded.push({ position: ordered.position, bytes: ordered.bytes, decoded: batch })
       const own = this.#fold(batch, records)
       this.#takeMark(batch, ordered.position)
       this.#options.onBatch?.(batch, ordered)
@@ -209,6 +212,7 @@ export class Replica {
     }
     if (records.length > 0) this.#options.onStep({ state: this.#folded.state, records })
     for (const answer of settle) answer()
+    return decoded
   }
 
   /** See `Follower.snapshot`. @throws STORE_RESTORE_INCOMPLETE unless {@link canSnapshot} */

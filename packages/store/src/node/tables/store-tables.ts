@@ -105,13 +105,17 @@ export class StoreTables {
   }
 
   /** Runs the replica's `apply`, and afterwards begins a commit if one is due. */
-  applying(apply: () => void): void {
+  applying<Result>(apply: () => Result): Result {
     const before = this.#disk
     this.#isBehind = true
-    apply()
+    const result = apply()
     this.#isBehind = false
     if (this.#disk !== before) this.loaded()
-    if (this.#isOffered) return
+    if (!this.#isOffered) this.#offer()
+    return result
+  }
+
+  #offer(): void {
     this.#isOffered = true
     // The backend's position is final only after its call has returned.
     defer.microtask(() => {

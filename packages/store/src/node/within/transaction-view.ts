@@ -104,7 +104,14 @@ function eventsOf(
       history?.metadata.find((range) => range.after < offset && offset <= range.until)?.bytes ?? noBytes
     const written = stored.get(offset)
     const typeIds = [typeId, ...(catalog.taggers.has(typeId) ? [] : (written?.type.links ?? []))]
-    events.push({ offset, timeMs, record, metadata, typeIds, tags: catalog.tagsOf(record) ?? written?.tags })
+    events.push({
+      offset,
+      timeMs,
+      record,
+      metadata,
+      typeIds,
+      tags: catalog.tagsOf(record) ?? written?.tags.texts(),
+    })
   }
   catalog.scan(records, add, (index) => stored.has(after + index + 1))
   return events

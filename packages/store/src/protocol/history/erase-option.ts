@@ -4,7 +4,7 @@ import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import { invalidQuery, offsetOf, parseQuery, type Query, readQuery, writeQuery } from './query.ts'
-import { readTexts, writeTexts } from './stored-tags.ts'
+import { readTexts, writeTexts } from './tag-list.ts'
 import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
 
 /** The option `erase`. */

@@ -4,7 +4,7 @@ import { action } from '../../schema/record.ts'
 import type { Tagger, TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
 import type { Filter } from './query.ts'
-import { readTexts, writeTexts } from './stored-tags.ts'
+import { readTexts, writeTexts } from './tag-list.ts'
 
 /** What takes the place of a masked event. */
 export interface Mask {

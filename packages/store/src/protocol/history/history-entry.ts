@@ -1,6 +1,6 @@
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { VarintReader, writeBytes, writeVarint } from '../../schema/bytes/varint.ts'
-import { readTexts, writeTexts } from './stored-tags.ts'
+import { readTexts, writeTexts } from './tag-list.ts'
 
 /** The result of a command that was called with an idempotency key. */
 export interface Receipt {
@@ -48,16 +48,26 @@ const kinds = { event: 1, receipt: 2, taggedEvent: 3, registry: 4 } as const
 
 /** Appends one entry. docs/formats/events.md describes its bytes. */
 export function writeEntry(out: ByteWriter, entry: HistoryEntry): void {
-  writeVarint(out, kindOf(entry))
+  if ('record' in entry) {
+    writeEventUntilTags(out, entry, entry.tags !== undefined)
+    if (entry.tags !== undefined) writeTexts(out, entry.tags)
+    return
+  }
+  writeVarint(out, 'registry' in entry ? kinds.registry : kinds.receipt)
   writeVarint(out, entry.timeMs)
   writeVarint(out, entry.offset)
-  if ('registry' in entry) return writeBytes(out, entry.registry)
-  if (!('record' in entry)) return writeReceipt(out, entry)
-  writeBytes(out, entry.record)
-  writeBytes(out, entry.metadata)
-  if (entry.tags === undefined) return
-  writeVarint(out, entry.commandEnd === undefined ? 0 : 1 + entry.commandEnd - entry.offset)
-  writeTexts(out, entry.tags)
+  if ('registry' in entry) writeBytes(out, entry.registry)
+  else writeReceipt(out, entry)
+}
+
+/** Appends the entry of an event. With `hasTags`, the caller must then append those. */
+export function writeEventUntilTags(out: ByteWriter, event: EventEntry, hasTags: boolean): void {
+  writeVarint(out, hasTags ? kinds.taggedEvent : kinds.event)
+  writeVarint(out, event.timeMs)
+  writeVarint(out, event.offset)
+  writeBytes(out, event.record)
+  writeBytes(out, event.metadata)
+  if (hasTags) writeVarint(out, event.commandEnd === undefined ? 0 : 1 + event.commandEnd - event.offset)
 }
 
 /** The entry as a history without stored tags has it. */
@@ -68,11 +78,6 @@ export function withoutTags(entry: HistoryEntry): HistoryEntry {
 /** Roughly the bytes of an event in an import. */
 export function sizeOf({ record, metadata, tags = [] }: EventEntry): number {
   return tags.reduce((sum, tag) => sum + tag.length + 1, record.length + metadata.length + 16)
-}
-
-function kindOf(entry: HistoryEntry): number {
-  if ('record' in entry) return entry.tags === undefined ? kinds.event : kinds.taggedEvent
-  return 'registry' in entry ? kinds.registry : kinds.receipt
 }
 
 /**

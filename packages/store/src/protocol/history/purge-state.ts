@@ -2,7 +2,7 @@ import type { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { type VarintReader, writeVarint } from '../../schema/bytes/varint.ts'
 import type { HistoryMark } from './batch-history.ts'
 import type { HistoryState } from './history-state.ts'
-import { readTexts, writeTexts } from './stored-tags.ts'
+import { readTexts, writeTexts } from './tag-list.ts'
 
 /** A batch with the mark `purge` or `shed`. */
 export interface PurgeStart {

@@ -2,6 +2,7 @@ import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import type { EventCatalog, WrittenEvent } from '../../state-machine/events/event-catalog.ts'
 import { noTagger, type Tagger, type Taggers, type TypeId } from '../../state-machine/events/taggers.ts'
 import { VarintReader, writeText, writeVarint } from '../../schema/bytes/varint.ts'
+import { readTexts, TagList, writeTexts } from './tag-list.ts'
 
 /** What a transaction says about a record id that it has events of. */
 export interface WrittenType {
@@ -17,7 +18,7 @@ export interface StoredTags {
   /** The offset of the last record of its command. */
   readonly commandEnd: number
   readonly type: WrittenType
-  readonly tags: readonly string[]
+  readonly tags: TagList
 }
 
 /** Collects the tags of the events of one transaction. docs/formats/events.md describes the bytes. */
@@ -78,23 +79,7 @@ export function readStoredTags(bytes: Uint8Array): StoredTags[] {
       types.push({ typeId: from.text(), tagger: from.text(), links: readTexts(from) })
     const type = types[number]
     if (type === undefined) throw new RangeError(`the tags at offset ${offset} name no type`)
-    events.push({ offset, commandEnd, type, tags: readTexts(from) })
+    events.push({ offset, commandEnd, type, tags: TagList.read(from) })
   }
   return events
-}
-
-export function writeTexts(out: ByteWriter, texts: readonly string[]): void {
-  writeVarint(out, texts.length)
-  for (const text of texts) writeText(out, text)
-}
-
-/** Whether the list that {@link writeTexts} wrote has the text with these bytes. @throws RangeError */
-export function hasText(from: VarintReader, text: Uint8Array): boolean {
-  for (let left = from.varint(); left > 0; left--) if (from.bytes(text) === text) return true
-  return false
-}
-
-/** @throws RangeError */
-export function readTexts(from: VarintReader): string[] {
-  return from.list(() => from.text())
 }

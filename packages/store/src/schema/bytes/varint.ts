@@ -49,6 +49,10 @@ export class VarintReader {
     this.#at = at
   }
 
+  get at(): number {
+    return this.#at
+  }
+
   /** Bytes that are left. */
   get left(): number {
     return this.#bytes.length - this.#at
@@ -71,7 +75,7 @@ export class VarintReader {
 
   /** The next `count` bytes, not copied. @throws RangeError if there are fewer */
   take(count: number): Uint8Array {
-    return this.#bytes.subarray(this.#skip(count), this.#at)
+    return this.#bytes.subarray(this.skip(count), this.#at)
   }
 
   /**
@@ -95,7 +99,7 @@ export class VarintReader {
     this.#buffer ??= Buffer.isBuffer(bytes)
       ? bytes
       : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-    return decodeString(this.#buffer, this.#skip(count), count)
+    return decodeString(this.#buffer, this.skip(count), count)
   }
 
   /** Reads a count, and then that many items. The available bytes bound it, whatever the count claims. @throws RangeError */
@@ -107,8 +111,13 @@ export class VarintReader {
     return items
   }
 
-  /** @returns where the skipped bytes start */
-  #skip(count: number): number {
+  /** The bytes that were read from position `start` on, not copied. */
+  since(start: number): Uint8Array {
+    return this.#bytes.subarray(start, this.#at)
+  }
+
+  /** @returns where the skipped bytes start @throws RangeError */
+  skip(count: number): number {
     if (count > this.left) throw new RangeError(`expected ${count} bytes, but only ${this.left} are left`)
     return (this.#at += count) - count
   }
