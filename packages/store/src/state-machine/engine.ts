@@ -143,15 +143,7 @@ export class Engine<D extends Definition = Definition> {
         const message = `the leader runs a definition that does not accept this call of '${command}'; retry when all members are upgraded`
         throw upgradePending('older-definition', message, { command })
       }
-      const start = out.length
-      const decision = run(this.#compiled, this.entities, found, given, state, leading, out)
-      if (decision.count === 0 || !this.events.hasTags) return decision
-      try {
-        return { ...decision, events: this.events.written(out.written(start), state.offset) }
-      } catch (error) {
-        out.length = start
-        throw error
-      }
+      return run(this.#compiled, this.entities, found, given, state, leading, out)
     })
   }
 

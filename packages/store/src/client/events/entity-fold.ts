@@ -54,7 +54,7 @@ export class EntityFold {
 
   /** The request for the events that follow `from`. */
   requestAfter({ reached: after }: EntityState, until: number, limit: number = Infinity): PageRequest {
-    return { query: this.query, after, until, limit, waitMs: 0, omitsTags: true }
+    return { query: this.query, after, until, limit, waitMs: 0, omitsTags: true, claim: undefined }
   }
 
   /** @param page - has the events of the query that follow `from` @throws STORE_EVENT_UNREADABLE, and what `evolve` throws */

@@ -17,7 +17,8 @@ export const allReceipts = 1
 const firstType = 2
 const firstTag = 2 ** 46
 const firstKey = 2 ** 47
-let units = new Uint16Array(256)
+/** Longer than any tag. */
+const scratch = Buffer.alloc(1_024)
 
 /** Whether the list of `term` refers to receipts, and not to events. */
 export function isOfReceipts(term: number): boolean {
@@ -55,8 +56,8 @@ export class Terms {
   }
 
   tag(tag: string): number {
-    if (tag.length > units.length) units = new Uint16Array(tag.length)
-    for (let i = 0; i < tag.length; i++) units[i] = tag.charCodeAt(i)
+    const isAscii = scratch.write(tag) === tag.length
+    const units = isAscii ? scratch : Uint16Array.from(tag.split(''), (unit) => unit.charCodeAt(0))
     return firstTag + this.#hash(units, 0, tag.length)
   }
 

@@ -80,10 +80,11 @@ export class LeaderEntities {
     if (from === false) throw this.#pending(pending, this.#await(pending, entry, key))
     this.#uncommitted.retain(committed, newest)
     const entries = this.#uncommitted.matching(fold.query[0]!, from.reached)
-    entry.ahead = { ...fold.advance(key, from, { entries, reached: newest }), epoch: this.#epoch }
+    const { state, last, reached } = fold.advance(key, from, { entries, reached: newest })
+    entry.ahead = { state, last, reached, epoch: this.#epoch }
     cache.keep(entry)
     wait?.held.set(entry.name, entry)
-    return entry.ahead.state
+    return state
   }
 
   /** Other commands run during the wait, so the options of the call are checked again. */

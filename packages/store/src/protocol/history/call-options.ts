@@ -6,7 +6,7 @@ import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { TextWindow } from '../../schema/bytes/text-window.ts'
 import { isPlainObject, readPlain, writePlain } from '../../schema/codecs/plain-value.ts'
 import { ValueError } from '../../schema/codecs/value-error.ts'
-import type { CallOptions, EventMetadata } from '../../schema/definition/events.ts'
+import type { CallOptions, EventMetadata, EventQuery } from '../../schema/definition/events.ts'
 import { nameFault } from '../../schema/tags.ts'
 import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import type { TypeId } from '../../state-machine/events/taggers.ts'
@@ -64,19 +64,7 @@ export function parseCall(
   logger: Logger,
 ): Call | undefined {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) return undefined
-  if (isMisplacedQuery(given))
-    throw invalid(
-      `a command has no option ${inspect(Object.keys(given)[0])}; put a condition under \`unchanged\``,
-    )
-  if (isForeignArgument(given, optionKeys)) {
-    warnOfIgnored(given, optionKeys, catalog, logger)
-    return undefined
-  }
-  const unknown = isPlainObject(given)
-    ? Object.keys(given).find((key) => !optionKeys.includes(key))
-    : undefined
-  if (unknown !== undefined)
-    throw invalid(`a command has no option ${inspect(unknown)}; its options are ${optionKeys.join(', ')}`)
+  if (!hasOnlyOptions(given) && isIgnored(given, catalog, logger)) return undefined
   const { unchanged, idempotencyKey, metadata, erase } = given as CallOptions
   if (
     unchanged === undefined &&
@@ -85,10 +73,7 @@ export function parseCall(
     erase === undefined
   )
     return undefined
-  const condition =
-    unchanged === undefined
-      ? undefined
-      : { ...parseQuery(unchanged, catalog, 'unchanged'), sampleTags: encodeSampleTags(catalog) }
+  const condition = unchanged === undefined ? undefined : parseCondition(unchanged, catalog)
   return {
     isFromNode,
     condition,
@@ -96,6 +81,33 @@ export function parseCall(
     metadata: encodeMetadata(metadata),
     erase: erase === undefined ? undefined : parseErase(erase, catalog),
   }
+}
+
+function hasOnlyOptions(given: object): boolean {
+  for (const key in given) if (!optionKeys.includes(key)) return false
+  return true
+}
+
+/** Whether an argument with other keys than options is not meant for the command. @throws STORE_INPUT_INVALID */
+function isIgnored(given: object, catalog: EventCatalog, logger: Logger): boolean {
+  if (isMisplacedQuery(given))
+    throw invalid(
+      `a command has no option ${inspect(Object.keys(given)[0])}; put a condition under \`unchanged\``,
+    )
+  if (isForeignArgument(given, optionKeys)) {
+    warnOfIgnored(given, optionKeys, catalog, logger)
+    return true
+  }
+  const unknown = isPlainObject(given)
+    ? Object.keys(given).find((key) => !optionKeys.includes(key))
+    : undefined
+  if (unknown === undefined) return false
+  throw invalid(`a command has no option ${inspect(unknown)}; its options are ${optionKeys.join(', ')}`)
+}
+
+function parseCondition(unchanged: EventQuery, catalog: EventCatalog): Condition {
+  const { query, after } = parseQuery(unchanged, catalog, 'unchanged')
+  return { query, after, sampleTags: encodeSampleTags(catalog), claim: undefined, wantsTurn: false }
 }
 
 /** docs/formats/events.md describes the bytes. */

@@ -3,7 +3,7 @@ import { decodeString } from './string-cache.ts'
 
 /** Most bytes of a number below 2^53. */
 const maxBytes = 8
-/** Up to this many ASCII characters, a loop is faster than a call into the runtime. */
+/** The length of a text up to this size takes one byte. */
 const maxShortText = 127
 
 /** Writes a whole number below 2^53, seven bits a byte, the low ones first. */
@@ -29,13 +29,11 @@ export function writeBytes(out: ByteWriter, bytes: Uint8Array): void {
 
 /** The same for UTF-8. */
 export function writeText(out: ByteWriter, text: string): void {
-  out.reserve(1 + maxShortText)
-  const { bytes, length } = out
-  let all = text.length > maxShortText ? 0x80 : 0
-  for (let i = 0; i < text.length && all < 0x80; i++) all |= bytes[length + 1 + i] = text.charCodeAt(i)
-  if (all >= 0x80) return writeBytes(out, Buffer.from(text))
-  bytes[length] = text.length
-  out.length += 1 + text.length
+  out.reserve(1 + 3 * maxShortText)
+  const size = text.length > maxShortText ? Infinity : out.bytes.write(text, out.length + 1)
+  if (size > maxShortText) return writeBytes(out, Buffer.from(text))
+  out.bytes[out.length] = size
+  out.length += 1 + size
 }
 
 /** Reads what others wrote, and trusts none of it. */

@@ -1,13 +1,16 @@
 import { ByteReader, maxDepth, UnreadableBytesError } from '../bytes/byte-reader.ts'
 import { packedExtension, tag } from './packed-codec.ts'
 
+const reader = new ByteReader()
+
 /**
- * A copy of an encoded value in which the keys of objects and maps, and the elements of sets, are sorted by their bytes. It needs
+ * An encoded value in a form in which the keys of objects and maps, and the elements of sets, are sorted by their bytes. It needs
  * no definition, so every version of an application gets the same result. Unreadable bytes are returned as they are.
  */
 export function inCanonicalOrder(encoded: Uint8Array): Uint8Array {
-  const bytes = Buffer.from(encoded)
   try {
+    if (!mayBeUnordered(reader.reset(encoded))) return encoded
+    const bytes = Buffer.from(encoded)
     sort(bytes, new ByteReader().reset(bytes), 0, false)
     return bytes
   } catch (error) {
@@ -16,13 +19,31 @@ export function inCanonicalOrder(encoded: Uint8Array): Uint8Array {
   }
 }
 
+/** Most inputs have neither a map nor a packed value. */
+function mayBeUnordered(from: ByteReader): boolean {
+  while (!from.isAtEnd) {
+    if (isMapAt(from) || from.extensionType === packedExtension) return true
+    if (isArrayAt(from)) from.array()
+    else from.skip()
+  }
+  return false
+}
+
+function isMapAt({ next }: ByteReader): boolean {
+  return (next >= 0x80 && next < 0x90) || next === 0xde || next === 0xdf
+}
+
+function isArrayAt({ next }: ByteReader): boolean {
+  return (next >= 0x90 && next < 0xa0) || next === 0xdc || next === 0xdd
+}
+
 /** Sorts the next value of `from` in place. @param isPacked - its arrays start with a tag */
 function sort(bytes: Buffer, from: ByteReader, depth: number, isPacked: boolean): void {
   // A packed value, and the input as a whole, each add a level.
   if (depth > 2 * maxDepth) throw new UnreadableBytesError('they are nested too deeply')
   const { next, at } = from
-  const isMap = (next >= 0x80 && next < 0x90) || next === 0xde || next === 0xdf
-  if (!isMap && !(next >= 0x90 && next < 0xa0) && next !== 0xdc && next !== 0xdd) {
+  const isMap = isMapAt(from)
+  if (!isMap && !isArrayAt(from)) {
     from.skip()
     const type = next >= 0xd4 && next <= 0xd8 ? 1 : next >= 0xc7 && next <= 0xc9 ? 1 + 2 ** (next - 0xc7) : 0
     if (type > 0 && bytes[at + type] === packedExtension)

@@ -30,6 +30,7 @@ export class RecordApplier implements Folding {
   images: unknown[]
   owner: object = {}
   recordStart = 0
+  told: unknown
   /** The part whose record was folded last; `undefined`: it is unknown here. */
   lastSlot: Slot | undefined
 

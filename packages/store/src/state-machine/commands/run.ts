@@ -24,7 +24,7 @@ export interface Decision {
   /** Commit these writes, let other commands run, then run it again with the same input. `answer` is then meaningless. */
   readonly again: boolean
   /** The events among the records, if the definition has tags. */
-  readonly events?: readonly WrittenEvent[]
+  readonly events?: readonly WrittenEvent[] | undefined
 }
 
 const none: readonly never[] = []
@@ -60,12 +60,16 @@ export function run(
     const result = encodeResult(isAgain ? undefined : answer)
     const isUncommitted = consumer !== undefined && !commits && !(answer instanceof Refusal)
     const { count } = transaction
+    const { catalog } = entities
+    // What `tags` reads is no read of the command.
+    transaction.end()
     return {
       state: count === 0 ? state : transaction.finish(out.bytes, start, out.length),
       count,
       answer: isUncommitted ? Buffer.concat([Uint8Array.of(uncommitted), result]) : result,
       refused: answer instanceof Refusal,
       again: isAgain,
+      events: catalog.hasTags ? transaction.events.map((event) => catalog.told(event, out.bytes)) : undefined,
     }
   } catch (error) {
     out.length = start

@@ -8,6 +8,8 @@ import { writesOutput } from '../../schema/definition/writes.ts'
 import type { Schema } from '../../schema/zod/walk.ts'
 import type { Compiled } from '../apply/compiled.ts'
 import { RecordApplier } from '../apply/record-applier.ts'
+import type { ToldEvent } from '../events/event-catalog.ts'
+import { EventHandler } from '../parts/event-handler.ts'
 import { appendRecord, type PartHandler, type Shown } from '../parts/part-handler.ts'
 import { type Call, Provenance } from '../deprecated-inference/provenance.ts'
 import { type Read, reportReadsTo } from '../deprecated-inference/tracked.ts'
@@ -67,6 +69,8 @@ type Inference = 'none' | 'caller' | 'own'
 export class Transaction extends RecordApplier {
   override readonly isExecuting = true
   readonly at: Moment
+  /** The events among its records. */
+  readonly events: ToldEvent[] = []
   readonly #before: State
   readonly #leading: Leading
   readonly #out: ByteWriter
@@ -211,6 +215,7 @@ export class Transaction extends RecordApplier {
     this.carried = carried
     this.effectsHash = effectsHash
     this.#out.length = length
+    while ((this.events.at(-1)?.offset ?? 0) > offset) this.events.pop()
     this.#entities?.rollBack(length - this.#start)
   }
 
@@ -259,6 +264,9 @@ export class Transaction extends RecordApplier {
       throw cause
     }
     this.offset += 1
+    if (!(handler instanceof EventHandler)) return
+    const data = handler.keepsData ? this.told : undefined
+    this.events.push({ handler, offset: this.offset, start, end: this.#out.length, data })
   }
 
   #append(handler: PartHandler, record: Shown): void {

@@ -13,6 +13,13 @@ import { type Copy, type Fields, snapshotOf, watchKey } from './key-reads.ts'
 /** `evolve` may compute the name of a field, and each new one loads every state again. With more, all fields count. */
 const maxFields = 16
 
+/** `inspect` does not go through the traps of a proxy, but calls this method of its target with the proxy. */
+const inspectable = {
+  [inspect.custom](this: object): object {
+    return { ...this }
+  },
+}
+
 /** The fields of its keys that the `evolve` functions of one entity have read. */
 export class UsedFields {
   /** Grows with each change; 0 until the first read. */
@@ -100,8 +107,7 @@ export class EntityKey {
   }
 
   #reportingObject(): unknown {
-    // `inspect` does not go through the traps of a proxy, but shows its target.
-    const target = Object.create({ [inspect.custom]: () => ({ ...proxy }) }) as object
+    const target = Object.create(inspectable) as object
     /** Notes a read of one field, or of all. A frozen proxy must agree with its target, so the latter fills that. */
     const use = (field?: string | symbol): object => {
       if (typeof field === 'string') this.#used.add(field)
@@ -111,7 +117,7 @@ export class EntityKey {
         Object.freeze(Object.assign(Object.setPrototypeOf(target, Object.prototype) as object, copy))
       return field === undefined ? target : copy
     }
-    const proxy: object = new Proxy(target, {
+    return new Proxy(target, {
       get: (_, field) => Reflect.get(use(field), field),
       has: (_, field) => Reflect.has(use(field), field),
       getPrototypeOf: () => Object.prototype,
@@ -124,6 +130,5 @@ export class EntityKey {
       set: () => false,
       setPrototypeOf: () => false,
     })
-    return proxy
   }
 }

@@ -24,6 +24,17 @@ export interface WrittenEvent extends EventTerms {
   readonly record: Uint8Array
 }
 
+/** An event in the records of a running command. */
+export interface ToldEvent {
+  readonly handler: EventHandler
+  readonly offset: number
+  /** The positions of its record. */
+  readonly start: number
+  readonly end: number
+  /** Undefined unless it is decoded already. */
+  readonly data: unknown
+}
+
 /** An event as this definition reads it. */
 export type DecodedEvent = Pick<StoredEvent, 'type' | 'data' | 'tags'> & { readonly typeId: TypeId }
 
@@ -111,13 +122,18 @@ export class EventCatalog {
   /** The events among the records that a command has written after offset `after`. @throws STORE_TAGS_INVALID */
   written(records: Uint8Array, after: number): WrittenEvent[] {
     const events: WrittenEvent[] = []
-    this.scan(records, (record, index) => {
-      const { typeId, tags } = this.termsOf(record)
-      const fault = tagsFault(tags)
-      if (fault !== undefined) throw invalidTags(this.nameOf(typeId), fault)
-      events.push({ typeId, tags, offset: after + index + 1, record })
-    })
+    this.scan(records, (record, index) =>
+      events.push(this.#checked(this.termsOf(record), after + index + 1, record)),
+    )
     return events
+  }
+
+  /** The same for one event, whose record is in `bytes`. @throws STORE_TAGS_INVALID */
+  told({ handler, offset, start, end, data }: ToldEvent, bytes: Uint8Array): WrittenEvent {
+    const record = bytes.subarray(start, end)
+    const terms =
+      data === undefined ? this.termsOf(record) : { typeId: handler.typeId, tags: tagsOf(handler, data) }
+    return this.#checked(terms, offset, record)
   }
 
   /** The tags that queries could find an old event by; undefined if this definition cannot compute them. */
@@ -235,6 +251,12 @@ export class EventCatalog {
   sourceOf(typeId: TypeId): string {
     const { tags, tagsVersion, up } = this.#handlers.get(typeId) ?? {}
     return `${String(tagsVersion ?? tags)} ${String(up)}`
+  }
+
+  #checked({ typeId, tags }: EventTerms, offset: number, record: Uint8Array): WrittenEvent {
+    const fault = tagsFault(tags)
+    if (fault !== undefined) throw invalidTags(this.nameOf(typeId), fault)
+    return { typeId, tags, offset, record }
   }
 
   #handlerOf(record: Uint8Array): EventHandler | undefined {

@@ -29,6 +29,8 @@ export class EventHandler extends DataHandler implements PartHandler {
   readonly up: Upcast['up'] | undefined
   /** A member that does not know this event would leave it out of streams and conditions. */
   readonly mustBeKnown: boolean
+  /** A command's fold of it leaves in `Folding.told` what `tags` gets. No other function has seen that. */
+  readonly keepsData: boolean
   readonly #follow: Followed['follow'] | undefined
   readonly #currentFields: FieldsCodec | undefined
 
@@ -41,6 +43,7 @@ export class EventHandler extends DataHandler implements PartHandler {
     this.erased = event.erased
     this.up = event.readAs?.up
     this.mustBeKnown = event.tags !== undefined || event.upcasts !== undefined
+    this.keepsData = event.tags !== undefined && event.follow === undefined && event.readAs === undefined
     this.#follow = event.follow
     this.#currentFields = event.readAs && fieldsCodecOf(event.readAs.event)
     const changes = event.follow !== undefined
@@ -92,6 +95,11 @@ export class EventHandler extends DataHandler implements PartHandler {
   }
 
   fold(itsAction: number, count: number, from: ByteReader, folding: Folding): void {
+    if (folding.isExecuting && this.keepsData) {
+      from.isImage = false
+      folding.told = this.read(itsAction, count, from)
+      return
+    }
     // It is made for `changes` alone, and what they write is copied.
     from.freezes = false
     const data = this.read(itsAction, count, from)

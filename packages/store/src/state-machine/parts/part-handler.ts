@@ -25,6 +25,8 @@ export interface Folding {
   readonly isExecuting: boolean
   /** The record is an effect of an event, and not in the log. */
   readonly isFollowing: boolean
+  /** Where a command gets the data of an event back, so that its tags need no second read. See `EventHandler.keepsData`. */
+  told: unknown
   /** Makes the hash of the effects equal on all nodes again. */
   resetEffectsHash(): void
   /** Runs the `changes` of an event. */
