@@ -12,7 +12,7 @@ export type Layer = OrderedMap<Bytes>
 /** The value of a deleted key. It hides the older layers and files. */
 export const tombstone: Bytes = ''
 
-/** The value of an index entry, whose key says everything. */
+/** The value of an index entry whose key says everything. That of a covering index is the row. */
 export const present: Bytes = '\x01'
 
 export function keyOfEntry({ bytes, keyStart, valueStart }: Entry): Bytes {

@@ -84,8 +84,9 @@ export class DiskRows extends TableRows {
   }
 
   protected *scan(order: Order, selection: Selection): Generator<AnyRow, void, undefined> {
+    const holdsRows = order === byKey || this.#format.layout.covering.includes(order)
     for (const entry of this.#map.scan(rangeOf(this.#sectionOf(order), selection)))
-      yield order === byKey ? this.#format.codec.decodeEntry(entry).row : this.#indexedBy(entry, order)
+      yield holdsRows ? this.#format.codec.decodeEntry(entry).row : this.#indexedBy(entry, order)
   }
 
   protected count(order: Order, prefix: readonly KeyPart[], enough: number): number {
@@ -99,21 +100,22 @@ export class DiskRows extends TableRows {
   #with(key: Bytes, row: AnyRow | undefined, value: Bytes, owner: object): DiskRows {
     const old = this.#stored(key)
     if (old === value) return this
-    const { indexes } = this.#format.layout
+    const { indexes, covering } = this.#format.layout
     const before =
       indexes.length === 0 || old === tombstone ? undefined : this.#format.codec.decode(old, false).row
     const pairs = [key, value]
     for (let order = 0; order < indexes.length; order++) {
       const from = before && this.#indexKey(order, before, key)
       const to = row && this.#indexKey(order, row, key)
-      if (from === to) continue
-      if (from !== undefined) pairs.push(from, tombstone)
-      if (to !== undefined) pairs.push(to, present)
+      if (from !== undefined && from !== to) pairs.push(from, tombstone)
+      if (to === undefined) continue
+      if (covering.includes(order)) pairs.push(to, value)
+      else if (from !== to) pairs.push(to, present)
     }
     const size = this.size + Number(old === tombstone) - Number(value === tombstone)
     return new DiskRows(
       this.#format,
-      this.#map.with(pairs, old, owner),
+      this.#map.with(pairs, old, owner, covering.length),
       size,
       this.#bytes + value.length - old.length,
       key > this.#highest ? key : this.#highest,

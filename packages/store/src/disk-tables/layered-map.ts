@@ -52,7 +52,7 @@ export class LayeredMap {
   readonly lineage: Lineage
   #base: Base
   /**
-   * The changes over the base. They repeat no tombstone and no index entry of the base, which lets `#write`
+   * The changes over the base. They repeat no tombstone and no `present` entry of the base, which lets `#write`
    * recognize an undone change.
    */
   #changes: Changes
@@ -86,10 +86,11 @@ export class LayeredMap {
   /**
    * Changes a row. See `OrderedMap` for `owner`.
    *
-   * @param pairs - keys, each followed by its value or by {@link tombstone}: the row, and then the entries that its indexes gain or lose
+   * @param pairs - keys, each followed by its value or by {@link tombstone}: the row, and then the entries that change in its indexes
    * @param old - the value that the row has now
+   * @param copies - how many indexes have that value too
    */
-  with(pairs: readonly Bytes[], old: Bytes, owner: object): LayeredMap {
+  with(pairs: readonly Bytes[], old: Bytes, owner: object, copies = 0): LayeredMap {
     this.#catchUp()
     const changes = this.#changes
     const next = new LayeredMap(this.lineage, this.#base, changes)
@@ -100,7 +101,7 @@ export class LayeredMap {
       next.#unsavedBytes += run.add(pairs)
     } else {
       next.#changes = this.#top
-      next.#write(pairs, old, owner)
+      next.#write(pairs, old, owner, copies)
     }
     next.#gaps = this.#gaps
     for (let i = 0; i < pairs.length; i += 2)
@@ -197,19 +198,22 @@ export class LayeredMap {
   }
 
   /** Applies the arguments of {@link with} to a new version. A change that undoes one in the tree leaves no entry. */
-  #write(pairs: readonly Bytes[], old: Bytes, owner: object): void {
+  #write(pairs: readonly Bytes[], old: Bytes, owner: object, copies: number): void {
     let top = this.#top
     const isInTree = top.get(pairs[0]!) !== undefined
+    if (!isInTree) this.#obsoleteBytes += obsoleteBytesOf(pairs[0]!, old, pairs[1]!) + copies * old.length
     for (let i = 0; i < pairs.length; i += 2) {
       const key = pairs[i]!
       const value = pairs[i + 1]!
+      const prior = isInTree ? top.get(key) : undefined
+      // An entry that is `present` can only come or go. One with a row may also hide another value in the base.
       const isUndone =
-        isInTree &&
-        (i === 0 ? value === tombstone && this.#below(key) === tombstone : top.get(key) !== undefined)
+        prior !== undefined &&
+        (prior === present || value === present || (value === tombstone && this.#below(key) === tombstone))
       top = isUndone ? top.delete(key, owner) : top.set(key, value, owner)
       this.#unsavedBytes += entryBytes + key.length + value.length
-      if (i === 0 ? !isInTree : !isUndone && value === tombstone)
-        this.#obsoleteBytes += obsoleteBytesOf(key, i === 0 ? old : present, value)
+      if (i > 0 && !isUndone && value === tombstone)
+        this.#obsoleteBytes += obsoleteBytesOf(key, present, value)
     }
     this.#changes = top
   }

@@ -26,7 +26,11 @@ interface TableLayout {
   readonly name: string
   readonly shape: TableShape
   /** For each index, the positions of its fields. */
-  readonly indexes: readonly { readonly fields: readonly number[]; readonly isUnique: boolean }[]
+  readonly indexes: readonly {
+    readonly fields: readonly number[]
+    readonly isUnique: boolean
+    readonly isCovering?: true
+  }[]
 }
 
 /** The definition that a checkpoint was written with. */
@@ -60,7 +64,8 @@ export interface Placement {
   readonly sections: readonly Section[]
 }
 
-const version = 2
+/** Release 84fcca8f would leave stale rows in a covering index. It knows only `plain`, and builds other files again. */
+const versions = { plain: 2, covering: 3 } as const
 /** A key has two bytes for its section. */
 const maxSections = 65_535
 /** What a row costs on the heap beside its record, when the definition does not know its table. */
@@ -95,8 +100,9 @@ export function headerOf(
   state: State,
   tables: readonly SavedTable[],
 ): TablesHeader {
+  const hasCovering = engine.diskTables.some((table) => table.layout.covering.length > 0)
   const layout: StoredLayout = {
-    version,
+    version: hasCovering ? versions.covering : versions.plain,
     tables: engine.diskTables.map((handler, i) =>
       Object.assign(layoutOf(handler), { first: placement.firsts[i]! }),
     ),
@@ -119,8 +125,7 @@ export function savedTablesFor(
 ): readonly (SavedTable | undefined)[] | undefined {
   const { layout, tables } = header
   if (layout === undefined) return header.fingerprint === fingerprintOf(engine) ? tables : undefined
-  if (layout.version !== version || placementOf(engine, layout).sections.length > maxSections)
-    return undefined
+  if (!isKnown(layout) || placementOf(engine, layout).sections.length > maxSections) return undefined
   // If an event's `changes` use other parts now, the files could differ from a replay from the snapshot,
   // which applies the new `changes` to earlier events.
   const hasOtherChanges = Object.entries(partsOf(engine)).some(
@@ -150,7 +155,7 @@ export function leavingDisk(
   { diskTables }: Machine,
   { layout, tables }: TablesHeader,
 ): readonly { readonly name: string; readonly heapBytes: number }[] {
-  if (layout?.version !== version) return []
+  if (layout === undefined || !isKnown(layout)) return []
   return layout.tables.flatMap(({ id, name }, i) => {
     const { size, bytes = 0, pending } = tables[i]!
     const rows = size + (pending?.oldSize ?? 0)
@@ -159,6 +164,10 @@ export function leavingDisk(
     if (isEmpty || diskTables.some(({ slot }) => slot.ids.join('.') === id)) return []
     return [{ name, heapBytes: rows * heapBytesPerRow + Math.max(0, bytes) }]
   })
+}
+
+function isKnown({ version }: StoredLayout): boolean {
+  return version === versions.plain || version === versions.covering
 }
 
 /** Whether `now` reads the stored rows, and derives the same index entries from them. It may lack their last fields. */
@@ -178,9 +187,10 @@ function hasSameEntries(was: TableLayout, now: TableLayout): boolean {
 }
 
 function layoutOf({ slot, shape, layout, fields }: TableHandler): TableLayout {
-  const indexes = layout.indexes.map((index) => ({
+  const indexes = layout.indexes.map((index, order) => ({
     fields: index.map((name) => fields.fields.findIndex((field) => field.name === name)),
     isUnique: layout.unique.some((other) => String(other) === String(index)),
+    ...(layout.covering.includes(order) && { isCovering: true as const }),
   }))
   return { id: slot.ids.join('.'), name: slot.name, shape, indexes }
 }
@@ -195,7 +205,13 @@ function partsOf({ outline }: Machine): StoredLayout['parts'] {
 }
 
 function fingerprintOf({ diskTables, outline }: Machine): string {
-  const tables = diskTables.map(({ slot, shape, layout }) => [slot.ids, shape, layout.indexes, layout.unique])
+  const tables = diskTables.map(({ slot, shape, layout }) => [
+    slot.ids,
+    shape,
+    layout.indexes,
+    layout.unique,
+    ...layout.covering,
+  ])
   const events = Object.entries(outline).flatMap(([id, part]) =>
     part.kind === 'event' && part.changes ? [[id, part.uses]] : [],
   )

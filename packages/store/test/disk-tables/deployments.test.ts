@@ -68,6 +68,7 @@ const changes: [string, Any, boolean][] = [
   ['a disk table before it, with an event', release({}, { notes, Noted }), true],
   ['a default of an indexed field', release({ size: z.int().default(7) }), false],
   ['an index', release({}, {}, { index: ['tier', 'size', 'name'] }), false],
+  ['rows to an index', release({}, {}, { covering: ['size'] }), false],
 ]
 
 for (const [name, definition, isKept] of changes)

@@ -41,6 +41,7 @@ function engineWith(storage: 'memory' | 'disk'): Any {
     key: ['group', 'id'],
     index: indexes.slice(0, 3),
     unique: ['code'],
+    covering: ['size', 'code'],
     storage,
   })
   const queue = table(2, { id: z.int() }, { key: 'id', storage })

@@ -31,6 +31,7 @@ const tableOptions: ReadonlySet<string> = new Set([
   'key',
   'index',
   'unique',
+  'covering',
   'migrations',
   'rows',
   'storage',
@@ -62,6 +63,11 @@ export function table<
     readonly index?: readonly Index[]
     /** Indexes in which no two rows may have the same values. Rows with an absent value are exempt. */
     readonly unique?: readonly Unique[]
+    /**
+     * Those of `index` and `unique` that hold a copy of each row on disk, so that a range needs no lookup for each. Each copy takes
+     * space, and every update rewrites it. A change builds the files again. It has no effect on the heap. @default none
+     */
+    readonly covering?: readonly NoInfer<Index | Unique>[]
     /** Earlier versions of the table, oldest first. See `migration`. */
     readonly migrations?: readonly Migration[]
     /** A custom, empty container for the rows. */
@@ -76,7 +82,7 @@ export function table<
     readonly writes?: Writes
   },
 ): Table<F, K, Id, Own, Index | Unique> & Writing<Writes> {
-  const { key, index = [], unique = [], migrations = [], rows, storage, writes } = options
+  const { key, index = [], unique = [], covering, migrations = [], rows, storage, writes } = options
   const unknownOptions = Object.keys(options).filter((name) => !tableOptions.has(name))
   const made: Table<F, K, Id, Own, Index | Unique> = {
     kind: 'table',
@@ -87,6 +93,7 @@ export function table<
     unique,
     migrations,
     rows: rows as Own,
+    ...(covering !== undefined && { covering }),
     ...(storage !== undefined && { storage }),
     unknownOptions,
   }

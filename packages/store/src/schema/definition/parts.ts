@@ -61,6 +61,7 @@ export interface Table<
   readonly key: K
   readonly index: readonly Index[]
   readonly unique?: readonly FieldNames[]
+  readonly covering?: readonly FieldNames[]
   readonly migrations?: readonly Migration[]
   readonly rows: Own
   readonly storage?: 'memory' | 'disk' | undefined

@@ -18,6 +18,8 @@ export interface Layout {
   readonly indexKeys: readonly DerivedKey<AnyRow>[]
   /** The indexes among them that are unique. */
   readonly unique: readonly (readonly string[])[]
+  /** The positions of those that hold their rows on disk, in ascending order. */
+  readonly covering: readonly number[]
 }
 
 /** For each index of a layout: the rows, in its order. */

@@ -25,6 +25,12 @@ export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): La
     if (unique.flat().includes(field)) throw inside(field, new ValueError(problem))
     warn(`${name}.${field}: ${problem}; the index orders these rows by key`)
   }
+  const covered = new Set(table.covering?.map(String))
+  const covering = indexes.flatMap((index, order) => (covered.delete(String(index)) ? [order] : []))
+  if (covered.size > 0)
+    throw new ValueError(
+      `\`covering\` names ${[...covered][0]}, which is in neither \`index\` nor \`unique\``,
+    )
   if (table.rows !== undefined && (unique.length > 0 || table.migrations?.length))
     throw new ValueError('a table with custom `rows` cannot have `unique` or `migrations`')
   if (![undefined, 'memory', 'disk'].includes(table.storage))
@@ -33,9 +39,15 @@ export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): La
     throw new ValueError("a table with custom `rows` cannot have `storage: 'disk'`")
   for (const option of table.unknownOptions ?? [])
     warn(
-      `${name}: unknown table option '${option}' is ignored; the options are key, index, unique, migrations, rows, storage and writes`,
+      `${name}: unknown table option '${option}' is ignored; the options are key, index, unique, covering, migrations, rows, storage and writes`,
     )
-  return { key: table.key, indexes, indexKeys: indexes.map((index) => indexKeyOf(key, index)), unique }
+  return {
+    key: table.key,
+    indexes,
+    indexKeys: indexes.map((index) => indexKeyOf(key, index)),
+    unique,
+    covering,
+  }
 }
 
 function listOf(names: FieldNames): readonly string[] {
