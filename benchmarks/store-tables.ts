@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { onCheckout, thisCheckout } from './report/checkout.ts'
 import { diskTableRows } from './store/disk-tables.ts'
 import type { Measured } from './store/table-process.ts'
 import { workloads } from './store/tables.ts'
@@ -14,6 +15,8 @@ type Costs = Record<(typeof tasks)[number], Measured>
 /** Tables on the heap, and then the catalogue on disk with three times the rows. */
 export const benchmark: Benchmark = async function* (options) {
   if (options.storage !== 'disk') yield* heapTableRows(options)
+  if (options.storage !== 'disk' && options.release !== undefined)
+    yield await loadBeside(options.release, options.runs, options.rows)
   if (options.storage !== 'memory') yield* diskTableRows(options.runs, 3 * options.rows)
 }
 
@@ -42,6 +45,22 @@ export const heapTableRows: Benchmark = async function* ({ runs, rows }) {
   }
 }
 
+async function loadBeside(release: string, runs: number, rows: number): Promise<Row> {
+  const loads: [number[], number[]] = [[], []]
+  for (let run = 0; run < runs; run++)
+    for (const [side, checkout] of [thisCheckout, release].entries())
+      loads[side]!.push((1000 * (await measure('orders', rows, ['load'], checkout)).load.processorMs) / rows)
+  return {
+    row: `orders, ${rows.toLocaleString('en')} rows: load`,
+    value: median(loads[0]),
+    unit: 'us/row',
+    peer: 'the earlier release',
+    peerValue: median(loads[1]),
+    target: 0.8,
+    promise: 'at most',
+  }
+}
+
 function rowsOf(name: string, perRow: (task: keyof Costs, cost: keyof Measured) => number): Row[] {
   const microseconds = (task: keyof Costs): number => 1000 * perRow(task, 'processorMs')
   const load = {
@@ -64,16 +83,22 @@ function rowsOf(name: string, perRow: (task: keyof Costs, cost: keyof Measured) 
   ]
 }
 
-async function measure(table: string, rows: number): Promise<Costs> {
+async function measure(
+  table: string,
+  rows: number,
+  chosen: readonly (keyof Costs)[] = tasks,
+  checkout: string = thisCheckout,
+): Promise<Costs> {
   // On the disk that the repository is on: the system's temporary directory may be memory.
   const directory = await mkdtemp(join(import.meta.dirname, 'node_modules', '.store-'))
   const script = join(import.meta.dirname, 'store', 'table-process.ts')
   const costs: Partial<Costs> = {}
   try {
-    for (const task of tasks) {
+    for (const task of chosen) {
       const path = join(directory, task === 'sqlite' ? 'sqlite' : 'store')
       const { stdout } = await promisify(execFile)(process.execPath, [
         '--expose-gc',
+        ...onCheckout(checkout),
         script,
         task,
         table,

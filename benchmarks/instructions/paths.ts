@@ -8,7 +8,7 @@ import { callsOf, openOrders } from '../event-store/orders/on-quorate.ts'
 import { appendOf, idOf } from '../event-store/orders/workload.ts'
 import { openInProcess } from '../quorum/in-process.ts'
 import { fillStore } from '../store/fill-table.ts'
-import { catalogueOnDisk, mixed, workloads } from '../store/tables.ts'
+import { catalogueOnDisk, coveredCatalogue, mixed, workloads } from '../store/tables.ts'
 
 /** Prepares the operation with this number. Only what it returns is counted. */
 type Operations = (index: number) => () => unknown
@@ -33,7 +33,7 @@ const patient = { commandTimeoutMs: 600_000, minFreeBytes: 0 }
 const storedEvents = 5_000
 const streamLength = 10
 const customers = storedEvents / streamLength
-const storedRows = 20_000
+const storedRows = 10_000
 
 async function appends(place: Place): Promise<Operations> {
   const store = await openOrders({ ...place, ...patient })
@@ -55,6 +55,19 @@ async function reads(place: Place, tagOf: (index: number) => string | undefined)
       await read(tag, () => (count += 1))
       assert.equal(count, tag === undefined ? storedEvents : streamLength)
     }
+  }
+}
+
+async function ranges(place: Place, definition: typeof catalogueOnDisk): Promise<Operations> {
+  const options = { ...place, ...patient }
+  {
+    await using loading = await openStore(definition, options)
+    await fillStore(loading, workloads.catalogue.rowOf, storedRows)
+  }
+  const bySize = (await openStore(definition, options)).image.rows.by('size' as never)
+  return (index) => {
+    const from = mixed(index, 1) % 90_000_000
+    return () => assert.equal([...bySize.range({ from, limit: 100 } as never)].length, 100)
   }
 }
 
@@ -125,19 +138,13 @@ export const paths: Readonly<Record<string, Path>> = {
     row: '100 rows by an index of a disk table',
     callers: 1,
     sizes: [600, 300],
-    async open(place) {
-      const { rowOf } = workloads.catalogue
-      const options = { ...place, ...patient }
-      {
-        await using loading = await openStore(catalogueOnDisk, options)
-        await fillStore(loading, rowOf, storedRows)
-      }
-      const bySize = (await openStore(catalogueOnDisk, options)).image.rows.by('size' as never)
-      return (index) => {
-        const from = mixed(index, 1) % 90_000_000
-        return () => assert.equal([...bySize.range({ from, limit: 100 } as never)].length, 100)
-      }
-    },
+    open: (place) => ranges(place, catalogueOnDisk),
+  },
+  'covering-range': {
+    row: 'the same by a covering index',
+    callers: 1,
+    sizes: [600, 300],
+    open: (place) => ranges(place, coveredCatalogue),
   },
   commit: {
     row: 'Raft commit on three voters, 1 in flight',

@@ -1,4 +1,4 @@
-/** Does one task on the catalogue, and prints what it cost. Started with the task, the number of rows and a directory. */
+/** Does one task on the catalogue, and prints what it cost. Started with the task, the number of rows, a directory, and the side. */
 import assert from 'node:assert/strict'
 import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { openStore } from '@quorate/store'
 import { fillSqlite, fillStore } from './fill-table.ts'
 import { costOf } from './processor.ts'
-import { catalogueOnDisk, mixed, workloads } from './tables.ts'
+import { catalogueOnDisk, coveredCatalogue, mixed, workloads } from './tables.ts'
 
 /** What loading cost. */
 export interface Loaded {
@@ -28,7 +28,8 @@ export interface Read {
 const sqliteCache = 'PRAGMA cache_size = -65536'
 const [keyReads, indexReads] = [200_000, 2_000]
 
-const [task, count, path = ''] = process.argv.slice(2)
+const [task, count, path = '', side] = process.argv.slice(2)
+const definition = side === 'covering' ? coveredCatalogue : catalogueOnDisk
 const { sql, rowOf } = workloads.catalogue
 const rows = Number(count)
 const options = { path, commandTimeoutMs: 300_000 }
@@ -75,7 +76,7 @@ const tasks = {
     }),
   'load-store': () =>
     loaded(async () => {
-      await using store = await openStore(catalogueOnDisk, options)
+      await using store = await openStore(definition, options)
       await fillStore(store, rowOf, rows)
     }),
   async 'read-sqlite'(): Promise<Read> {
@@ -96,7 +97,7 @@ const tasks = {
   },
   async 'read-store'(): Promise<Read> {
     const startMs = performance.now()
-    await using store = await openStore(catalogueOnDisk, options)
+    await using store = await openStore(definition, options)
     const table = store.image.rows
     const bySize = table.by('size' as never)
     assert.ok(bySize.first())

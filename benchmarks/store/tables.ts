@@ -40,6 +40,7 @@ const statuses = ['open', 'paid', 'shipped', 'returned'] as const
 export function catalogueIn(
   storage: 'memory' | 'disk',
   more: Record<string, z.ZodType> = {},
+  options: object = {},
 ): Workload['definition'] {
   return definitionOf(
     {
@@ -52,11 +53,14 @@ export function catalogueIn(
       meta: z.record(z.string(), z.string()),
       ...more,
     },
-    { key: ['bucket', 'key'], index: [['bucket', 'mtime'], 'size'], unique: ['etag'], storage },
+    { key: ['bucket', 'key'], index: [['bucket', 'mtime'], 'size'], unique: ['etag'], storage, ...options },
   )
 }
 
 export const catalogueOnDisk = catalogueIn('disk')
+
+/** The same, with its rows also in the index by size. */
+export const coveredCatalogue = catalogueIn('disk', {}, { covering: ['size'] })
 
 /** The objects of a storage service: a compound text key, and every index in random order. */
 const catalogue: Workload = {

@@ -16,7 +16,6 @@ const [stored, coldEvents, streamLength] = [200_000, 100_000, 10]
 const customers = stored / streamLength
 const subjects = {
   'one node': async () => (await import('./on-quorate.ts')).onOneNode(path),
-  'three nodes': async () => (await import('./on-quorate.ts')).onThreeNodes(path),
   sqlite: async () => (await import('./on-sqlite.ts')).onSqlite(path),
   umadb: async () => (await import('./on-umadb.ts')).onUmadb(path),
 }
@@ -81,19 +80,15 @@ for (let first = 0; first < stored; first += customers) {
 }
 figures.bytes = writtenBytes() / stored
 await scan()
-if (kind === 'three nodes') figures.append64 = await cost(appends(40_000), 64, append)
-else {
-  figures.scan = (await cost([1, 2], 1, () => subject.read(undefined, () => undefined))) / stored
-  const streams = Array.from({ length: 20_000 }, () => `customer:${idOf('customer', randomBelow(customers))}`)
-  figures.stream = await cost(streams, 1, readStream)
-  await cost(appends(2_000), 1, append)
-  figures.append1 = await cost(appends(4_000), 1, append)
-  figures.append64 = await cost(appends(30_000), 64, append)
-  figures.append1000 = await cost(appends(30_000), 1_000, append)
-  figures.decide = await cost(appends(20_000), 64, decide)
-  if (subject.rebuild)
-    figures.rebuild = (await cost([1], 1, () => subject.rebuild?.())) / (stored + usedOrders)
-}
+figures.scan = (await cost([1, 2], 1, () => subject.read(undefined, () => undefined))) / stored
+const streams = Array.from({ length: 20_000 }, () => `customer:${idOf('customer', randomBelow(customers))}`)
+figures.stream = await cost(streams, 1, readStream)
+await cost(appends(2_000), 1, append)
+figures.append1 = await cost(appends(4_000), 1, append)
+figures.append64 = await cost(appends(30_000), 64, append)
+figures.append1000 = await cost(appends(30_000), 1_000, append)
+figures.decide = await cost(appends(20_000), 64, decide)
+if (subject.rebuild) figures.rebuild = (await cost([1], 1, () => subject.rebuild?.())) / (stored + usedOrders)
 await subject.close()
 if (process.send === undefined) process.stdout.write(`${JSON.stringify(figures)}\n`)
 else process.send(figures)

@@ -1,8 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { freeAddress } from '@quorate/base/testing'
 import { command, event, openStore, type StoreOptions } from '@quorate/store'
-import { ask, nextMessage, startChild, terminate } from '@quorate/testkit'
 import { z } from 'zod'
 import { ownCpu, type Subject, tagsOf } from './workload.ts'
 
@@ -35,30 +33,6 @@ export async function onOneNode(path: string): Promise<Subject> {
       await Array.fromAsync(store.events({ backwards: true, limit: 1 }))
     },
     close: () => store.close(),
-  }
-}
-
-/** Each node has a process of its own. The callers are on a follower. */
-export async function onThreeNodes(path: string): Promise<Subject> {
-  const peers = { 1: await freeAddress(), 2: await freeAddress(), 3: await freeAddress() }
-  const optionsOf = (id: number) => ({ id, peers, path: join(path, `${id}`) })
-  const others = [2, 3].map((id) =>
-    startChild(join(import.meta.dirname, 'node.ts'), [JSON.stringify(optionsOf(id))], process.execArgv),
-  )
-  const [store] = await Promise.all([openOrders(optionsOf(1)), ...others.map((child) => nextMessage(child))])
-  await store.barrier()
-  if (store.members.view().leaderId === 1) await store.members.transferLeadership(2)
-  return {
-    ...callsOf(() => store),
-    cpu: async () =>
-      ((await Promise.all(others.map((child) => ask(child)))) as number[]).reduce(
-        (sum, cpu) => sum + cpu,
-        ownCpu(),
-      ),
-    async close() {
-      await store.close()
-      await Promise.all(others.map((child) => terminate(child)))
-    },
   }
 }
 
