@@ -69,7 +69,7 @@ import { SizedReads } from './rpc/sized-reads.ts'
  *    {@link LeaderTerm} runs the command and appends its records to the log backend.
  * 3. The backend passes each committed batch to `apply` on every node. {@link Replica} folds it and `#onStep` publishes
  *    the new image. The leader then sends the response.
- * 4. `Caller` resolves the call once the node has published an image that contains the write.
+ * 4. `Caller` takes the replies as one run, and resolves each call once the node has published an image that contains the write.
  */
 export class StoreNode<D extends Definition> implements Store<D> {
   readonly execute: Execute<D>
