@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks'
 import { type Clock, limitRepeats, type Logger } from '@quorate/base'
 import type { CommandRequest, LeaderTimes, Reply } from '../../protocol/reply.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
@@ -73,11 +74,13 @@ export class Tracer {
     const { clock, nodeId, callMetrics } = this.#options
     const startMs = clock.now()
     const trace: CommandTrace = { command, nodeId }
+    // The calls of a run end in one job, and a logger may add the request or the trace that it finds in the context.
+    const context = new AsyncResource('quorate.command')
     const timed: Take<Answer> = (answer, leader) => {
       const totalMs = clock.now() - startMs
       if (leader !== undefined) trace.times = withWaiting(leader, totalMs)
       if (totalMs >= this.#slowMs && (leader !== undefined || this.#options.slowCommandMs !== undefined))
-        this.#logSlow(command, totalMs, trace.times)
+        context.runInAsyncScope(this.#logSlow, this, command, totalMs, trace.times)
       return take(answer)
     }
     if (callMetrics === undefined && !commandChannel.hasSubscribers) return send(timed)

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { tracingChannel } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
@@ -48,10 +49,14 @@ const shop = {
   }),
 }
 
+const requests = new AsyncLocalStorage<string>()
+
 function slowLog() {
   const lines: Any[] = []
   const at = (level: string) => (fields: Any) =>
-    void (fields.code === 'STORE_COMMAND_SLOW' && lines.push({ level, ...fields }))
+    void (
+      fields.code === 'STORE_COMMAND_SLOW' && lines.push({ level, request: requests.getStore(), ...fields })
+    )
   return { lines, logger: { ...silentLogger, info: at('info'), warn: at('warn') } }
 }
 
@@ -79,6 +84,15 @@ t.test('three nodes', async (t) => {
     await using client = connectStore(shop, { peers: nodes.peers, commandTimeoutMs: 30_000 })
     await client.execute.think({ ms: 600 })
     t.match(slow(3, 'think'), [{ level: 'info' }], 'the leader logs for a caller that has no times')
+  })
+
+  await t.test('each slow call of a run is logged in its own context', async (t) => {
+    const think = (request: string) => requests.run(request, () => nodes.node(1).execute.think({ ms: 100 }))
+    await Promise.all([think('a'), think('b')])
+    t.same(
+      slow(1, 'think').flatMap(({ request }) => request ?? []),
+      ['a', 'b'],
+    )
   })
 
   await t.test(
