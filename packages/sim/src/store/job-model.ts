@@ -32,8 +32,6 @@ export class JobModel {
   resets = 0
   /** No process starts it unless the history has every event. */
   isStarted = false
-  /** The latest time of an event that has been given a deadline. */
-  latestMs = 0
   readonly #reach: Reach
   /** The events that were not erased, by offset. */
   readonly #all = new Map<Offset, Job>()

@@ -40,9 +40,6 @@ export function runJobs(host: Host, options: Options, store: Store): void {
     consume(host, options, store, leaseMs).catch(onError)
     for (;;) {
       await sleep(host.clock, options.entities.hasFaults ? random.between(1, 8) * fetchTimeoutMs : leaseMs)
-      // A deadline waits for as long as the leader's clock is behind that of an earlier leader, so the operator corrects the clocks.
-      const behindMs = options.jobs.latestMs - host.clock.wallTime()
-      if (!options.entities.hasFaults && behindMs > 0) host.node.clockFault.wallOffsetMs += behindMs
       await manage(options, store).catch(onError)
     }
   }
@@ -52,10 +49,7 @@ export function runJobs(host: Host, options: Options, store: Store): void {
 async function consume(host: Host, options: Options, store: Store, leaseMs: number): Promise<void> {
   const { clock } = host
   const { random, entities, jobs, handlerFaults } = options
-  const dueAt = ({ timeMs, data }: Job): number => {
-    jobs.latestMs = Math.max(jobs.latestMs, timeMs)
-    return timeMs + (data.id % leaseMs)
-  }
+  const dueAt = ({ timeMs, data }: Job): number => timeMs + (data.id % leaseMs)
   const maxPending = random.pick([6, 1_000])
   const own = {
     batch: { batch: 5 },
