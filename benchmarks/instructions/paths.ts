@@ -26,7 +26,7 @@ interface Path {
   readonly sizes: readonly [warming: number, counted: number]
   /** What one counted operation stands for. @default 1 */
   readonly items?: number
-  open(place: Place): Promise<Operations>
+  readonly open: (place: Place) => Promise<Operations>
 }
 
 const patient = { commandTimeoutMs: 600_000, minFreeBytes: 0 }

@@ -78,5 +78,7 @@ export async function measureInProcess(inFlight: number, seconds: number): Promi
     while (raft.nextOffset - committedOffset < inFlight) raft.propose(value)
   }
   for (let count = 0; count < inFlight; count += 1) raft.propose(value)
-  return done.promise.finally(() => quorum.close())
+  const commitsPerSecond = await done.promise
+  await quorum.close()
+  return commitsPerSecond
 }

@@ -72,7 +72,11 @@ function resultOf<Result>(script: string, args: readonly string[], checkout: str
   return inDirectory(async (path) => {
     const flags = ['--no-warnings', ...onCheckout(checkout)]
     const child = startChild(join(import.meta.dirname, script), [...args, path], flags)
-    return (await nextMessage(child).finally(() => terminate(child))) as Result
+    try {
+      return (await nextMessage(child)) as Result
+    } finally {
+      await terminate(child)
+    }
   })
 }
 

@@ -20,7 +20,7 @@ function contentsOf(path: string, kind: string): string {
 t.test('a range of a covering index looks no row up', async (t) => {
   await using store = await openStore(covered, { path: t.testdir(), ...small })
   await fill(store, 0, 200)
-  const lookups = t.capture(LayeredMap.prototype, 'get', LayeredMap.prototype.get)
+  const lookups = t.capture(LayeredMap.prototype, 'get', Reflect.get(LayeredMap.prototype, 'get'))
   t.strictSame(bySize(store), sorted(rowsOf(0, 200)))
   t.equal(lookups().length, 0)
 })

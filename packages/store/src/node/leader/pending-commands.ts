@@ -31,8 +31,10 @@ export class PendingCommands {
     const { session, sequence, acknowledged } = request
     const known = this.#replies.recall(session, sequence)
     if (known.kind === 'answered') return void known.answer.promise.then((reply) => recipient.resolve(reply))
-    if (known.kind === 'acknowledged') return void recipient.resolve(notLeader)
-    if (known.kind === 'session-expired') return void recipient.resolve({ kind: 'session-expired', offset })
+    if (known.kind !== 'new') {
+      recipient.resolve(known.kind === 'acknowledged' ? notLeader : { kind: 'session-expired', offset })
+      return undefined
+    }
     const waiting = new PendingCommand(request, recipient)
     // Before it is admitted: an immediate `not-leader` must find this entry to drop it.
     this.#replies.keep(session, sequence, acknowledged, waiting.shared, offset)
