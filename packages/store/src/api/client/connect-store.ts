@@ -128,7 +128,9 @@ export function connectStore<D extends Definition>(
     places,
     clock,
     ask: (address) => nodes.leaderAt(address),
-    onFound: (found) => {
+    onFound: (found, isLate) => {
+      // The link is slow, and the calls in flight are not lost. Sending them again would make it slower.
+      if (isLate && found.term === leader?.term && found.address === leader.address) return
       leader = found
       caller.leadership({ ...found, isOwn: false })
     },

@@ -9,7 +9,8 @@ export interface LeaderFinderOptions<Place> {
   readonly clock: Clock
   /** @returns the leader that the node there knows, if any @throws if it does not respond */
   readonly ask: (place: Place) => Promise<KnownLeader | undefined>
-  readonly onFound: (leader: KnownLeader) => void
+  /** @param isLate - the response came after the next node was due to be asked */
+  readonly onFound: (leader: KnownLeader, isLate: boolean) => void
 }
 
 /** Milliseconds between two questions: nodes need a while to notice that a leader is gone. */
@@ -45,22 +46,26 @@ export class LeaderFinder<Place> {
     const { places, clock, ask, onFound } = this.#options
     const { signal } = this.#closed
     const isOver = (): boolean => signal.aborted || this.#current !== search
-    const take = (leader: KnownLeader | undefined): void => {
+    const take = (leader: KnownLeader | undefined, askedMs: number): void => {
       if (leader === undefined || isOver()) return
       this.#current = undefined
-      onFound(leader)
+      onFound(leader, clock.now() - askedMs >= answerTimeoutMs)
     }
     while (!isOver()) {
       if (this.#next > 0) await sleep(clock, askAgainMs, signal).catch(() => undefined)
       if (isOver()) return
       const place = places[this.#next % places.length] as Place
       this.#next += 1
+      const askedMs = clock.now()
       // A node that fails is skipped, and the caller's deadline reports that no leader was found. A late response still counts,
       // because on a slow link every one is late.
       await within(
         clock,
         answerTimeoutMs,
-        ask(place).then(take, () => undefined),
+        ask(place).then(
+          (leader) => take(leader, askedMs),
+          () => undefined,
+        ),
       )
     }
   }

@@ -45,6 +45,9 @@ interface Call extends Ending {
   readonly sequence: number
   /** The try whose reply counts. Replies to earlier ones may be out of date. */
   attempt: number
+  /** The term of that attempt, and the first attempt in it. */
+  term: number | undefined
+  firstOfTerm: number
   /** The attempts that may have been executed, including those in flight. */
   doubts: number
   /** The last attempt that ended did not reach the leader. */
@@ -124,6 +127,8 @@ export class Caller {
         session,
         sequence,
         attempt: 0,
+        term: undefined,
+        firstOfTerm: 0,
         doubts: 0,
         wasUnsent: false,
         answered: undefined,
@@ -211,6 +216,8 @@ export class Caller {
       wantsTimes: this.#leadership?.isOwn,
     }
     call.doubts += 1
+    if (call.term !== term) call.firstOfTerm = attempt
+    call.term = term
     this.#options.send(leaderId, request, new Attempt(this.#runs, call, attempt))
   }
 
@@ -224,7 +231,9 @@ export class Caller {
     }
     const isRefused = reply.kind === 'failed' && reply.code === 'STORE_INPUT_TOO_LARGE'
     if (isRefused) call.doubts -= 1
-    if (!isCurrent) return
+    // A leader gives every attempt of its term the same result. On a slow link, each is overtaken by the next.
+    const isResult = reply.kind === 'answered' && number >= call.firstOfTerm && call.answered === undefined
+    if (call.isOver || !(isCurrent || isResult)) return
     call.wasUnsent = false
     if (isRefused && call.doubts > 0)
       return this.#settle(call).reject(unknown(call, 'its input is too large to be sent again'))

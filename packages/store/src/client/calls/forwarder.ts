@@ -17,7 +17,7 @@ import {
   encodeRequests,
   withOptionsInInput,
 } from '../../protocol/messages/command-messages.ts'
-import { afterExecution } from '../../protocol/not-executed.ts'
+import { afterExecution, wasNotExecuted } from '../../protocol/not-executed.ts'
 
 interface PendingCommand {
   readonly request: CommandRequest
@@ -35,6 +35,8 @@ export class Forwarder {
   readonly #maxBytes: number
   /** The term of a leader whose release does not understand a request for times. */
   #plainTerm: number | undefined
+  /** It shrinks while responses are lost. A leader of release 84fcca8f drops the connection instead of splitting a large one. */
+  #maxCommands = Infinity
 
   constructor(
     ask: (leaderId: number, request: Uint8Array) => Promise<Uint8Array>,
@@ -89,7 +91,7 @@ export class Forwarder {
     let bytes = 0
     for (const [index, command] of commands.entries()) {
       bytes += command.bytes
-      if (bytes <= this.#maxBytes) continue
+      if (bytes <= this.#maxBytes && index - first < this.#maxCommands) continue
       void this.#exchange(leaderId, commands.slice(first, index))
       first = index
       bytes = command.bytes
@@ -108,6 +110,7 @@ export class Forwarder {
           wantsTimes,
         ),
       )
+      this.#maxCommands *= 2
       const replies = decodeReplies(bytes)
       if (replies.length !== bundle.length)
         throw new RangeError(`${replies.length} replies to ${bundle.length} commands`)
@@ -117,6 +120,8 @@ export class Forwarder {
         else recipient.resolve(reply)
       })
     } catch (error) {
+      if (!wasNotExecuted(error))
+        this.#maxCommands = Math.min(this.#maxCommands, Math.ceil(bundle.length / 2))
       if (wantsTimes && errorCode(error) === 'RPC_INTERNAL') this.#plainTerm = term
       for (const { recipient } of bundle) recipient.reject(error)
     }

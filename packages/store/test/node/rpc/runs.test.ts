@@ -1,7 +1,9 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { Caller } from '../../../src/client/calls/caller.ts'
-import type { CommandRequest, Recipient } from '../../../src/protocol/reply.ts'
+import { answerForwarded, Forwarder } from '../../../src/client/calls/forwarder.ts'
+import { decodeRequests } from '../../../src/protocol/messages/command-messages.ts'
+import { type CommandRequest, type Recipient, replyOf } from '../../../src/protocol/reply.ts'
 import { command, openStore, table } from '../../../src/index.ts'
 import { createHook } from 'node:async_hooks'
 import { z } from 'zod'
@@ -20,7 +22,7 @@ function openCaller() {
   caller.leadership({ term: 1, leaderId: 1, isOwn: false })
   const call = (name: string): Promise<string> =>
     caller.call(name, new Uint8Array(), () => 'done').catch(({ code }) => code)
-  return { clock, sent, call }
+  return { caller, clock, sent, call }
 }
 
 const answered = { kind: 'answered', answer: new Uint8Array(), offset: 0 } as const
@@ -42,6 +44,37 @@ t.test('each call of a run has its own outcome, and only the open ones are sent 
   sent[0]!.recipient.resolve(answered)
   await clock.advance(1_000)
   t.same(await Promise.all(calls), ['done', 'done', 'STORE_OVERLOADED', 'STORE_OUTCOME_UNKNOWN'])
+})
+
+t.test('the result of an earlier attempt counts within its term', async (t) => {
+  const { caller, clock, sent, call } = openCaller()
+  const calls = ['a', 'b'].map(call)
+  caller.leadership({ term: 1, leaderId: 1, isOwn: false })
+  sent[0]!.recipient.resolve(answered)
+  await clock.advance(1)
+  caller.leadership({ term: 2, leaderId: 2, isOwn: false })
+  sent[1]!.recipient.resolve(answered)
+  await clock.advance(1_000)
+  t.same(await Promise.all(calls), ['done', 'STORE_OUTCOME_UNKNOWN'], 'a new leader may decide otherwise')
+})
+
+t.test('bundles shrink while their responses are lost', async (t) => {
+  const sizes: number[] = []
+  const forwarder = new Forwarder(async (_, bytes) => {
+    if (sizes.push(decodeRequests(bytes).length) && sizes.at(-1)! > 2)
+      throw new Error('the response is too large')
+    return answerForwarded(bytes, (_request, recipient) => recipient.resolve(answered))
+  })
+  const request = {
+    term: 1,
+    session: { id: 1, bornAt: 0 },
+    acknowledged: 0,
+    command: 'a',
+    input: new Uint8Array(),
+  }
+  const send = (sequence: number) => replyOf((to) => forwarder.forward(1, { ...request, sequence }, to))
+  for (let round = 0; round < 3; round++) await Promise.allSettled([0, 1, 2, 3, 4, 5, 6, 7].map(send))
+  t.same(sizes, [8, 4, 4, 2, 2, 2, 2])
 })
 
 t.test('a call costs one promise, and its function runs at once', async (t) => {
