@@ -95,6 +95,10 @@ t.test('only files with a covering index have a layout that earlier releases do 
 })
 
 t.test('a covering index must be an index', async (t) => {
+  t.throws(() => engineOf(catalogue({ covering: true })), {
+    code: 'STORE_DEFINITION_INVALID',
+    message: /`covering` must be a list/,
+  })
   t.throws(() => engineOf(catalogue({ covering: [['size', 'id']] })), {
     code: 'STORE_DEFINITION_INVALID',
     message: /`covering` names size,id, which is in neither/,

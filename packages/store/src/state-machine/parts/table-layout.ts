@@ -25,6 +25,7 @@ export function layoutOf(name: string, table: AnyTable, fields: FieldsCodec): La
     if (unique.flat().includes(field)) throw inside(field, new ValueError(problem))
     warn(`${name}.${field}: ${problem}; the index orders these rows by key`)
   }
+  if (!Array.isArray(table.covering ?? [])) throw new ValueError('`covering` must be a list of indexes')
   const covered = new Set(table.covering?.map(String))
   const covering = indexes.flatMap((index, order) => (covered.delete(String(index)) ? [order] : []))
   if (covered.size > 0)
