@@ -39,8 +39,31 @@ for (const [name, aheadMs] of [
     t.equal(restored.image.profiles.size, 1, 'a time before the fault still works')
   })
 
+for (const behindMs of [2 * minuteMs, 1_440 * minuteMs])
+  t.test(`a restore by time includes no later write where a clock was ${behindMs} ms behind`, async (t) => {
+    const { root, options, clock, skip, restore } = archiving(t)
+    let skewMs = 0
+    const skewed = { ...clock, wallTime: () => clock.wallTime() + skewMs }
+    await using store: Any = await openStore(people, { ...options, path: `${root}/store`, clock: skewed })
+    const write = (user: string) => store.execute.describe({ user, text: '' }).then(() => archived(store))
+    await write('before')
+    const between = new Date(clock.wallTime() + 10_000)
+    skip(minuteMs)
+    skewMs = -behindMs
+    await write('during')
+    skewMs = 0
+    await write('after')
+    const later = new Date(clock.wallTime() + minuteMs)
+    skip(5 * minuteMs)
+    await write('last')
+
+    await t.rejects(restore({ until: between }), { code: 'STORE_ARCHIVE_TIME_AMBIGUOUS' })
+    await using restored = await restore({ until: later })
+    t.equal(restored.image.profiles.size, 3, 'a time after the correction still works')
+  })
+
 t.test('a head keeps its overlaps', async (t) => {
   const last = '{"id":1,"position":2,"timeMs":3,"offset":4,"hash":5,"erasureOffset":0}'
-  const text = `{"last":${last},"run":{"id":6,"sinceMs":3,"restorable":0},"retainMs":7,"overlaps":[{"offset":4,"fromMs":1,"toMs":3}]}`
+  const text = `{"last":${last},"run":{"id":6,"sinceMs":3,"restorable":0},"retainMs":7,"overlaps":[{"offset":4,"fromMs":1,"toMs":3,"endMs":8}]}`
   t.equal(JSON.stringify(headSchema.parse(JSON.parse(text))), text)
 })

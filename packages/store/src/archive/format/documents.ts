@@ -28,9 +28,12 @@ const pointSchema = z.object({
 /** The state of a store after one batch. */
 export type Point = z.output<typeof pointSchema>
 
-const overlapSchema = z.object({ offset: count, fromMs: count, toMs: count })
+const overlapSchema = z.object({ offset: count, fromMs: count, toMs: count, endMs: count.optional() })
 
-/** The write at `offset` has the time `toMs`, although a clock has shown `fromMs` since. Times between the two do not order the writes. */
+/**
+ * The write at `offset` has the time `toMs`, although a clock has shown `fromMs` since. Times between the two do not order the writes.
+ * Later writes got the time `toMs` too, until the clock agreed with the log again at `endMs`.
+ */
 export type Overlap = z.output<typeof overlapSchema>
 
 export const headSchema = z.object({

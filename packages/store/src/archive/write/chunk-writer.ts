@@ -2,7 +2,7 @@ import { assertInvariant } from '@quorate/base'
 import { encodeChunk, type Head, unknownHash } from '../format/documents.ts'
 import { type BaseName, chunkName, singleName } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
-import { withOverlap } from '../overlaps.ts'
+import { withClock, withOverlap } from '../overlaps.ts'
 import { pointIn } from './backlog.ts'
 import type { WriterPorts } from './ports.ts'
 
@@ -195,9 +195,7 @@ export class ChunkWriter {
     const base = this.bases.at(-1)?.name
     if (this.head !== undefined && base !== undefined && this.head.base !== base)
       this.head = { ...this.head, base }
-    // A clock that is behind the whole archive is wrong, and has not been corrected.
-    if (this.head !== undefined && clock.wallTime() >= (this.bases[0]?.timeMs ?? 0))
-      this.head = withOverlap(this.head, this.head.last, clock.wallTime())
+    this.head &&= withClock(this.head, clock.wallTime(), this.bases[0]?.timeMs ?? 0)
     const { head } = this
     if (head === undefined || head === this.#stored) return
     // Without conditional writes, only this read keeps another log's head from being replaced unseen.
