@@ -1,4 +1,4 @@
-import { cpSync, renameSync, rmSync } from 'node:fs'
+import { cpSync, globSync, renameSync, rmSync } from 'node:fs'
 import { silentLogger, systemClock } from '@quorate/base'
 import { within } from '@quorate/base/internal'
 import t from 'tap'
@@ -9,6 +9,7 @@ const ann = { user: 'ann', text: 'hello' }
 const losses = {
   deleted: (path: string) => rmSync(path, { recursive: true }),
   'without its log': (path: string) => rmSync(`${path}/log/leveldb`, { recursive: true }),
+  'cleared of *.log': (path: string) => globSync(`${path}/**/*.log`).forEach((file) => rmSync(file)),
   'replaced by a copy'(path: string) {
     renameSync(path, `${path}.old`)
     cpSync(`${path}.old`, path, { recursive: true })
