@@ -29,13 +29,13 @@ function inDays(days: number): Date {
   return new Date(Date.now() + days * dayMs)
 }
 
-/** Makes an authority of its own. */
-export async function makeAuthority(name = 'Test authority'): Promise<Authority> {
+/** Makes an authority of its own, which expires after `days`. */
+export async function makeAuthority(name = 'Test authority', days = 10): Promise<Authority> {
   const own = await generate([{ name: 'commonName', value: name }], {
     keyType: 'ec',
     algorithm: 'sha256',
     notBeforeDate: inDays(-10),
-    notAfterDate: inDays(10),
+    notAfterDate: inDays(days),
     extensions: [
       { name: 'basicConstraints', cA: true, critical: true },
       { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },

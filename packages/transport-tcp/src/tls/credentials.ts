@@ -1,7 +1,7 @@
 import { constants } from 'node:crypto'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import type { Logger } from '@quorate/base'
-import { pemFault, validitiesIn, type Validity } from './pem.ts'
+import { firstToExpire, pemFault, type Validity } from './pem.ts'
 
 /** The certificate that one side presents, and the authorities that it trusts, as PEM text. */
 export interface TlsCredentials {
@@ -85,13 +85,11 @@ export class NewestCredentials {
     if (fault !== undefined) throw new TypeError(`tls.credentials cannot be used: ${fault}`)
   }
 
-  /** See `Transport.certificateValidity`. A bundle may keep old authorities, so only the one that lasts longest counts. */
+  /** See `Transport.certificateValidity`. */
   validity(): Validity | undefined {
     const of = fileSources.has(this.#source) ? this.get() : this.#usable
-    if (this.#parsed?.of !== of) {
-      const all = [...validitiesIn(of.certificate), ...validitiesIn(of.authorities).slice(-1)]
-      this.#parsed = { of, validity: all.toSorted((one, other) => one.untilMs - other.untilMs)[0] }
-    }
+    if (this.#parsed?.of !== of)
+      this.#parsed = { of, validity: firstToExpire(of.certificate, of.authorities) }
     return this.#parsed.validity
   }
 

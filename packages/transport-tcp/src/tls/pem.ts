@@ -20,12 +20,30 @@ export interface Validity {
   readonly untilMs: number
 }
 
-/** Of each certificate in a usable text, by its end. */
-export function validitiesIn(text: string = ''): Validity[] {
-  return (text.match(certificateBlock) ?? [])
-    .map((block) => new X509Certificate(block))
-    .map(({ validFrom, validTo }) => ({ fromMs: Date.parse(validFrom), untilMs: Date.parse(validTo) }))
-    .toSorted((one, other) => one.untilMs - other.untilMs)
+/**
+ * Of the certificate that expires first, in a usable chain and its authority. A bundle may keep old authorities and have future
+ * ones, so only one counts: that which lasts longest among the issuers of the chain, or else among all.
+ */
+export function firstToExpire(chain: string | undefined, bundle: string | undefined): Validity | undefined {
+  const own = certificatesIn(chain)
+  const authorities = certificatesIn(bundle)
+  const issuers = authorities.filter((authority) =>
+    own.some((each) => each.checkIssued(authority) && each.verify(authority.publicKey)),
+  )
+  const authority = byEnd((issuers.length > 0 ? issuers : authorities).map(validityOf)).slice(-1)
+  return byEnd([...own.map(validityOf), ...authority])[0]
+}
+
+function certificatesIn(text: string = ''): X509Certificate[] {
+  return (text.match(certificateBlock) ?? []).map((block) => new X509Certificate(block))
+}
+
+function validityOf({ validFrom, validTo }: X509Certificate): Validity {
+  return { fromMs: Date.parse(validFrom), untilMs: Date.parse(validTo) }
+}
+
+function byEnd(validities: readonly Validity[]): Validity[] {
+  return validities.toSorted((one, other) => one.untilMs - other.untilMs)
 }
 
 function keyFault(key: string, passphrase: string | undefined): string | undefined {

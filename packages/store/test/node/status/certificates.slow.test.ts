@@ -27,6 +27,18 @@ t.test('a certificate is a problem near its end, and so is its authority', async
   }
 })
 
+t.test('in a bundle, the authority that has signed the certificate counts', async (t) => {
+  const successor = await makeAuthority('Test authority', 1_000)
+  const authorities = authority.certificate + '\n' + successor.certificate
+  for (const [signer, code] of [
+    [authority, 'STORE_CERTIFICATE_EXPIRED'],
+    [successor, undefined],
+  ] as const) {
+    const credentials = { ...(await signer.issue({ name: 'node', until: inDays(400) })), authorities }
+    t.equal(certificateTroubles([tcp({ tls: { credentials } })], 1, inDays(11).getTime())[0]?.code, code)
+  }
+})
+
 t.test("the watch does not call a program's own function", async (t) => {
   const issued = await authority.issue({ name: 'node' })
   const credentials = t.captureFn(() => issued)
