@@ -51,6 +51,7 @@ export class NodeStatus {
   readonly #indexLag: Lag
   readonly #rebuilding: Lag
   readonly #vitals: Vitals
+  readonly #startedMs: number
   /** The problems of the last check that other members get. */
   #relayed: StoreProblem[] = []
   #leadership: Leadership | undefined
@@ -69,6 +70,7 @@ export class NodeStatus {
     this.periodic = new PeriodicHealth(options, options.meter)
     this.#members = new MemberStatuses(options)
     this.#vitals = new Vitals(options)
+    this.#startedMs = options.clock.wallTime()
     this.#indexLag = new Lag(options.clock)
     this.#rebuilding = new Lag(options.clock)
     options.problems.watch(() => this.#troubles())
@@ -150,6 +152,7 @@ export class NodeStatus {
       isSteady: status.ready && this.#vitals.isSteady && this.isFit,
       ...this.#members.links,
       timeMs: clocks.own.wallTime(),
+      startedMs: this.#startedMs,
       status,
     }
   }

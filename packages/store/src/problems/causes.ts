@@ -3,6 +3,7 @@ import type { StoreProblem, StoreProblemCode } from './problem.ts'
 /** The problems that one node lists. */
 export interface Report {
   readonly nodeId: number
+  readonly role?: string
   readonly problems: readonly StoreProblem[]
 }
 
@@ -64,7 +65,11 @@ function causesOf({ code, details }: StoreProblem, own: Report, others: readonly
       return 'members' in details ? here(...halts, 'STORE_VOTER_AWAY') : here(...halts)
     case 'STORE_CONSUMER_STALLED':
       // With an offset, its handler has failed.
-      return 'offset' in details ? [] : here(...halts, 'STORE_INDEX_FAILED')
+      if ('offset' in details) return []
+      return [
+        ...here(...halts, 'STORE_INDEX_FAILED'),
+        ...listedBy([own, ...others.filter(({ role }) => role === 'leader')], ['STORE_DISK_FULL']),
+      ]
     case 'STORE_INDEX_PENDING':
     case 'STORE_PROJECTION_STALLED':
       return here(...halts, 'STORE_INDEX_FAILED')

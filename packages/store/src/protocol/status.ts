@@ -82,5 +82,7 @@ export interface Readiness extends Pick<StoreStatus, 'offset' | 'ready'> {
   readonly doubts?: readonly number[] | undefined
   /** Its own wall clock, even if it knows that to be wrong. */
   readonly timeMs?: number | undefined
+  /** Its wall clock at its start. Another value shows a restart. */
+  readonly startedMs?: number | undefined
   readonly status?: MemberStatus['status'] | undefined
 }

@@ -274,7 +274,7 @@ t.test('a readiness has the version that is asked for', async (t) => {
     '{"nodeId":1,"role":"leader","ready":true,"offset":3,"projections":[],"rewriteRemaining":0,"purge":{"stepsRemaining":0},"problems":[]}'
   const first = '"directoryId":"d","offset":3,"ready":true,"unreachable":[2]'
   const second = `${first},"quorumId":"q","restoredAt":2`
-  const third = `${second},"isSteady":true,"doubts":[2],"timeMs":5,"status":${own}`
+  const third = `${second},"isSteady":true,"doubts":[2],"timeMs":5,"startedMs":4,"status":${own}`
   const readiness = JSON.parse(`{${third}}`)
   const questions = [encodeStatusQuestion('readiness'), encodeOriginQuestion(), encodeWatchQuestion()]
   t.same(

@@ -33,7 +33,7 @@ export class LogTime {
     const aheadMs = this.#lastMs - wallMs
     if (aheadMs <= maxSkewMs || (aheadMs > farMs && this.#undoesJump(wallMs))) return undefined
     const message =
-      `the log is ${Math.round(aheadMs / 1_000)} s ahead of the leader's clock, so all writes get the time ${new Date(this.#lastMs).toISOString()}, and new deadlines are late. ` +
+      `the log is ${Math.round(aheadMs / 1_000)} s ahead of the leader's clock, so all writes get the time ${new Date(this.#lastMs).toISOString()}. Deadlines before it are due at once, and those that count from a write are late. ` +
       `Correct that clock. If it is right, an earlier one was ahead: ${aheadMs > farMs ? 'call advanceStore' : 'wait until that time'}`
     return { code: 'STORE_LOG_TIME_AHEAD', message, afterMs: bounds.outageMs }
   }

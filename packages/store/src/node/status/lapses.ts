@@ -27,6 +27,11 @@ export class Lapses {
     return this.#badChecks >= lastingChecks
   }
 
+  /** Whether no lapse is recent. */
+  get isCalm(): boolean {
+    return this.#count === 0
+  }
+
   get repeats(): boolean {
     return this.#count >= repeated.lapses
   }

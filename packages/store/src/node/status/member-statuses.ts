@@ -110,7 +110,9 @@ export class MemberStatuses {
     return peer
   }
 
-  #whyAway({ id, link, failure }: Peer): string {
+  #whyAway({ id, link, failure, restarts }: Peer): string {
+    if (!link.lasts && restarts > 1)
+      return `voter ${id} keeps restarting; read its log, and check its memory limit and its liveness probe`
     const { nodeId } = this.#ordering
     const witness = this.#watched.find(
       (other) => other.id !== id && other.report?.doubts?.includes(id) === false,

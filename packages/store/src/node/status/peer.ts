@@ -22,12 +22,16 @@ export class Peer {
   failure: Error | undefined
   /** The last sample, which may be old. */
   clock: ClockSample | undefined
+  /** Its restarts since the link was last steady for long. */
+  restarts = 0
   readonly #ordering: Pick<Ordering, 'ask'>
   readonly #ownClock: Clock
   /** It gets one request at a time, however often the status is read. */
   #asking: Promise<Readiness | undefined> | undefined
   #waitedChecks = 0
   #viewsLeft = 0
+  #startedMs: number | undefined
+  #hasRestarted = false
 
   constructor(id: number, ordering: Pick<Ordering, 'ask'>, ownClock: Clock) {
     this.id = id
@@ -42,7 +46,10 @@ export class Peer {
   /** Call it every second. */
   check(): void {
     if (this.#asking !== undefined) this.#waitedChecks += 1
-    this.link.sample(!this.isResponding)
+    // A restart is a lapse, even if it fits between two requests.
+    this.link.sample(!this.isResponding || this.#hasRestarted)
+    this.restarts = this.link.isCalm ? 0 : this.restarts + Number(this.#hasRestarted)
+    this.#hasRestarted = false
   }
 
   /** @returns undefined without a response */
@@ -79,6 +86,8 @@ export class Peer {
     const askedMs = this.#ownClock.wallTime()
     const report = decodeReadiness(await this.#ordering.ask(this.id, encodeWatchQuestion(), { timeoutMs }))
     const answeredMs = this.#ownClock.wallTime()
+    this.#hasRestarted ||= (this.#startedMs ?? report.startedMs) !== report.startedMs
+    this.#startedMs = report.startedMs
     // After a pause of this process or a jump of its clock, the time of the response could be of any moment in between.
     if (report.timeMs === undefined || Math.abs(answeredMs - askedMs) > timeoutMs) return report
     const timeMs = report.timeMs + (answeredMs - askedMs) / 2

@@ -61,6 +61,7 @@ const readiness = z.object({
   isSteady: z.boolean().optional(),
   doubts: z.array(z.int()).optional(),
   timeMs: z.number().optional(),
+  startedMs: z.number().optional(),
   status: ownStatus.optional(),
 })
 

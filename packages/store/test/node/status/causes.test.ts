@@ -22,6 +22,13 @@ t.test('every address leads with the disk that hangs, and the other problems nam
   hung.resolve()
 })
 
+t.test("a stalled consumer follows from the leader's full disk, and not from a follower's", async (t) => {
+  const own = { nodeId: 1, problems: [listed('STORE_CONSUMER_STALLED')] }
+  const causeBeside = (role: string) =>
+    withCauses(own, [{ nodeId: 2, role, problems: [listed('STORE_DISK_FULL')] }])[0]!.cause
+  t.same(['leader', 'follower'].map(causeBeside), [{ code: 'STORE_DISK_FULL', nodeId: 2 }, undefined])
+})
+
 t.test('without a leader, the voters that do not respond come first', async (t) => {
   const { time, network, status } = await virtualQuorum(t)
   network.kill('node-1')

@@ -1,8 +1,12 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
+import { ClockWatch } from '../../../src/node/status/clock-watch.ts'
+import { MemberStatuses } from '../../../src/node/status/member-statuses.ts'
 import { Peer } from '../../../src/node/status/peer.ts'
 import { messageType } from '../../../src/protocol/messages/message-type.ts'
+import { encodeReadiness, encodeWatchQuestion } from '../../../src/protocol/messages/status-message.ts'
 import { encodeView } from '../../../src/protocol/messages/view-message.ts'
+import type { Any } from '../../../src/schema/definition/any.ts'
 import { virtualQuorum } from '../../support/virtual-quorum.ts'
 
 t.test('no node may stop while the followers cannot reach each other, and every node says why', async (t) => {
@@ -50,6 +54,21 @@ t.test('a voter that keeps restarting or losing its link is not spare in its goo
   ])
   await time.advance(15_000)
   t.match(await status(2), { spareVoters: 1, problems: { length: 0 } })
+})
+
+t.test('a voter that restarts between two requests is reported as such', async (t) => {
+  const clock = manualClock()
+  const ask = async () => {
+    const startedMs = Math.floor(clock.now() / 7_000)
+    return encodeReadiness({ directoryId: 'd2', offset: 0, ready: true, startedMs }, encodeWatchQuestion())
+  }
+  const statuses = new MemberStatuses({ ordering: { nodeId: 1, ask }, clocks: new ClockWatch(clock) })
+  const members = [1, 2].map((id) => ({ id, directoryId: `d${id}`, address: `node-${id}`, isVoter: true }))
+  for (let second = 0; second < 40; second++) {
+    statuses.watch({ nodeId: 1, directoryId: 'd1', members } as Any)
+    await clock.advance(1_000)
+  }
+  t.match(statuses.troubles(), [{ code: 'STORE_VOTER_AWAY', message: /voter 2 keeps restarting/ }])
 })
 
 t.test('a node that does not know the request for its readiness rarely gets it', async (t) => {
