@@ -144,7 +144,7 @@ t.test('a diverging follower still counts for check-quorum', async (t) => {
 })
 
 t.test('a follower that gets no responses does not count for check-quorum', async (t) => {
-  const roleAfter = (waits) => {
+  const roleAfter = (waits: number[]) => {
     const node = new CoreHarness()
     node.lead()
     for (const maxWaitMs of waits) {

@@ -94,7 +94,8 @@ t.test(
         versions.push(rows)
         if (random.chance(0.05)) random.pick(versions).by('price').first()
       }
-      for (const rows of random.shuffled(versions).slice(0, 60)) assertSameIndexes(rows, rows.withoutIndexes())
+      for (const rows of random.shuffled(versions).slice(0, 60))
+        assertSameIndexes(rows, rows.withoutIndexes())
     }
     t.pass()
   },

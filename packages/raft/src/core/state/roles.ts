@@ -65,7 +65,7 @@ export interface ReplicaProgress extends Disk {
   /** Newest round of reads that it has echoed. */
   readRound: number
   lastFetchMs: number
-  /** The first of its latest requests, if each of them said that it doubts the leader: it gets no responses. */
+  /** The first of its latest requests, if each of them said that it doubts the leader: it gets no responses. @internal */
   doubtsSinceMs?: number | undefined
   /** The follower grants no vote before this time, on the leader's clock. */
   leaseEndMs: number
