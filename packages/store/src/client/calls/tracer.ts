@@ -80,7 +80,7 @@ export class Tracer {
       const totalMs = clock.now() - startMs
       if (leader !== undefined) trace.times = withWaiting(leader, totalMs)
       if (totalMs >= this.#slowMs && (leader !== undefined || this.#options.slowCommandMs !== undefined))
-        context.runInAsyncScope(this.#logSlow, this, command, totalMs, trace.times)
+        context.runInAsyncScope(() => this.#logSlow(command, totalMs, trace.times))
       return take(answer)
     }
     if (callMetrics === undefined && !commandChannel.hasSubscribers) return send(timed)

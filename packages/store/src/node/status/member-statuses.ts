@@ -39,7 +39,10 @@ export class MemberStatuses {
   get links(): Pick<Readiness, 'unreachable' | 'doubts'> {
     return {
       unreachable: this.#watched.filter(({ link }) => link.lasts).map(({ id }) => id),
-      doubts: this.#watched.filter(({ link }) => !link.isSteady).map(({ id }) => id),
+      // A node of another store may respond at the address of a voter, even with its id.
+      doubts: this.#watched
+        .filter((peer) => !peer.link.isSteady || !from(peer, peer.report))
+        .map(({ id }) => id),
     }
   }
 
@@ -48,7 +51,9 @@ export class MemberStatuses {
     const others = members.filter((member) => member.id !== nodeId && member.address !== undefined)
     const votes = members.some((member) => member.isVoter && member.directoryId === directoryId)
     for (const id of this.#peers.keys()) if (others.every((other) => other.id !== id)) this.#peers.delete(id)
-    this.#watched = others.filter(({ isVoter }) => votes && isVoter).map(({ id }) => this.#peer(id))
+    this.#watched = others
+      .filter(({ isVoter }) => votes && isVoter)
+      .map(({ id, directoryId: its }) => Object.assign(this.#peer(id), { directoryId: its }))
     const compare = (): void => this.#clocks.compare(nodeId, this.#watched)
     for (const peer of this.#watched) {
       peer.check()
@@ -86,7 +91,8 @@ export class MemberStatuses {
       const report = reports[index]
       // A member whose event loop is blocked responds late, and its last report says why.
       const last = this.#watched.find((peer) => peer.id === id)?.report
-      const status = id === nodeId ? undefined : (report ?? from(member, last))?.status
+      // One on a new disk is not this member yet, and its problems say so.
+      const status = id === nodeId ? undefined : (responses[index] ?? last)?.status
       return {
         id,
         ...(address !== undefined && { address }),
@@ -129,6 +135,6 @@ export class MemberStatuses {
 }
 
 /** A node on a new disk has the id of the voter that it replaces, which would otherwise look ready. */
-function from({ directoryId }: Member, report: Readiness | undefined): Readiness | undefined {
+function from({ directoryId }: Member | Peer, report: Readiness | undefined): Readiness | undefined {
   return report?.directoryId === (directoryId ?? report?.directoryId) ? report : undefined
 }

@@ -16,6 +16,8 @@ const viewRequests = 60
 export class Peer {
   readonly id: number
   readonly link: Lapses = new Lapses()
+  /** The directory with which it votes, if that is known. */
+  directoryId: string | undefined
   /** Its last response, unless a later request has failed. */
   report: Readiness | undefined
   /** The last error, which may be old. */
@@ -79,6 +81,7 @@ export class Peer {
     }
     this.#viewsLeft -= 1
     const view = decodeView(await this.#ordering.ask(this.id, encodeViewQuestion(), { timeoutMs }))
+    this.#assertIs(view.nodeId)
     return { directoryId: view.directoryId, offset: view.offset, ready: view.leaderId !== undefined }
   }
 
@@ -86,6 +89,7 @@ export class Peer {
     const askedMs = this.#ownClock.wallTime()
     const report = decodeReadiness(await this.#ordering.ask(this.id, encodeWatchQuestion(), { timeoutMs }))
     const answeredMs = this.#ownClock.wallTime()
+    this.#assertIs(report.status?.nodeId ?? this.id)
     this.#hasRestarted ||= (this.#startedMs ?? report.startedMs) !== report.startedMs
     this.#startedMs = report.startedMs
     // After a pause of this process or a jump of its clock, the time of the response could be of any moment in between.
@@ -93,5 +97,9 @@ export class Peer {
     const timeMs = report.timeMs + (answeredMs - askedMs) / 2
     this.clock = { offsetMs: timeMs - answeredMs, leadMs: timeMs - this.#ownClock.now() }
     return report
+  }
+
+  #assertIs(nodeId: number): void {
+    if (nodeId !== this.id) throw new Error(`node ${nodeId} responds at its address`)
   }
 }

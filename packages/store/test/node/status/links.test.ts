@@ -1,4 +1,4 @@
-import { manualClock } from '@quorate/base/testing'
+import { type ManualClock, manualClock } from '@quorate/base/testing'
 import t from 'tap'
 import { ClockWatch } from '../../../src/node/status/clock-watch.ts'
 import { MemberStatuses } from '../../../src/node/status/member-statuses.ts'
@@ -56,19 +56,49 @@ t.test('a voter that keeps restarting or losing its link is not spare in its goo
   t.match(await status(2), { spareVoters: 1, problems: { length: 0 } })
 })
 
-t.test('a voter that restarts between two requests is reported as such', async (t) => {
-  const clock = manualClock()
-  const ask = async () => {
-    const startedMs = Math.floor(clock.now() / 7_000)
-    return encodeReadiness({ directoryId: 'd2', offset: 0, ready: true, startedMs }, encodeWatchQuestion())
-  }
+/** Node 1, after it has watched node 2 for 40 seconds. */
+async function watched(clock: ManualClock, ask: () => Promise<Uint8Array>) {
   const statuses = new MemberStatuses({ ordering: { nodeId: 1, ask }, clocks: new ClockWatch(clock) })
   const members = [1, 2].map((id) => ({ id, directoryId: `d${id}`, address: `node-${id}`, isVoter: true }))
   for (let second = 0; second < 40; second++) {
     statuses.watch({ nodeId: 1, directoryId: 'd1', members } as Any)
     await clock.advance(1_000)
   }
+  return statuses
+}
+
+t.test('a voter that restarts between two requests is reported as such', async (t) => {
+  const clock = manualClock()
+  const ask = async () => {
+    const startedMs = Math.floor(clock.now() / 7_000)
+    return encodeReadiness({ directoryId: 'd2', offset: 0, ready: true, startedMs }, encodeWatchQuestion())
+  }
+  const statuses = await watched(clock, ask)
   t.match(statuses.troubles(), [{ code: 'STORE_VOTER_AWAY', message: /voter 2 keeps restarting/ }])
+})
+
+t.test('a voter at whose address another node responds is in doubt', async (t) => {
+  const status = {
+    role: 'follower',
+    ready: true,
+    offset: 0,
+    projections: [],
+    rewriteRemaining: 0,
+    purge: { stepsRemaining: 0 },
+    problems: [],
+  }
+  for (const [nodeId, directoryId, doubts, why] of [
+    [2, 'd2', [], undefined],
+    [3, 'd3', [2], /node 3 responds at its address/],
+    [2, 'staging', [2], undefined],
+  ] as const) {
+    const clock = manualClock()
+    const report: Any = { directoryId, offset: 0, ready: true, status: { ...status, nodeId } }
+    const ask = async () => encodeReadiness(report, encodeWatchQuestion())
+    const statuses = await watched(clock, ask)
+    t.same(statuses.links.doubts, doubts)
+    t.match(statuses.troubles()[0]?.message, why)
+  }
 })
 
 t.test('a node that does not know the request for its readiness rarely gets it', async (t) => {
