@@ -72,31 +72,3 @@ t.test('the indexes of a table that an event uses are not postponed', async (t) 
   const [ofItems, ofSold] = indexes.postpone(empty).images as RowMap[]
   t.same([ofItems?.lacksIndexes, ofSold?.lacksIndexes], [true, false])
 })
-
-t.test(
-  'every version indexes its own rows, however many writes share an owner, and whichever is read first',
-  async (t) => {
-    for (let seed = 0; seed < 10; seed++) {
-      const random = seededRandom(seed)
-      const versions = [empty]
-      for (let command = 0; command < 600; command++) {
-        const owner = {}
-        // A rollback continues from an earlier version.
-        let rows = random.chance(0.01) ? random.pick(versions) : versions.at(-1)!
-        const isQuiet = command % 300 < 200
-        for (let left = isQuiet ? 1 : 1 + random.upTo(3); left > 0; left--) {
-          const id = isQuiet ? 1_000 + command : random.upTo(100)
-          const row = { shop: 'a', id, price: random.upTo(5), code: `${id % 7}` }
-          const isDeleted = !isQuiet && random.chance(0.2)
-          rows = isDeleted ? rows.delete(['a', id], owner) : rows.set(['a', id], row, owner)
-          if (!isQuiet && random.chance(0.2)) rows.by('price').first()
-        }
-        versions.push(rows)
-        if (random.chance(0.05)) random.pick(versions).by('price').first()
-      }
-      for (const rows of random.shuffled(versions).slice(0, 60))
-        assertSameIndexes(rows, rows.withoutIndexes())
-    }
-    t.pass()
-  },
-)

@@ -8,7 +8,6 @@ import { ConditionCheck } from './condition-check.ts'
 import { Eraser, type EraserOptions } from './eraser.ts'
 import type { ExecutedBatch } from './executed-batch.ts'
 import { LeaderEntities, type LeaderEntitiesOptions } from './leader-entities.ts'
-import { PassingMap } from './passing-map.ts'
 import type { CheckedOptions, PendingCommand } from './pending-command.ts'
 import { assertKeepable, firstResult, hashBytes, hashesOf, receiptsOf } from './receipts.ts'
 import { UncommittedEvents } from './uncommitted-events.ts'
@@ -30,7 +29,7 @@ export class CallChecks {
   readonly #options: CallChecksOptions
   readonly #uncommitted = new UncommittedEvents()
   /** The calls in flight, by their idempotency keys. */
-  readonly #running = new PassingMap<string, PendingCommand>()
+  readonly #running = new Map<string, PendingCommand>()
   readonly #conditions: ConditionCheck
   readonly eraser: Eraser
   readonly #tags: TagWriter

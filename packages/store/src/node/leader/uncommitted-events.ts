@@ -1,7 +1,6 @@
 import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { type Filter, matches, type Query } from '../../protocol/history/query.ts'
 import type { EventTerms } from '../../state-machine/events/event-catalog.ts'
-import { PassingMap } from './passing-map.ts'
 
 type WrittenEvent = EventEntry & EventTerms
 
@@ -9,7 +8,7 @@ type WrittenEvent = EventEntry & EventTerms
 export class UncommittedEvents {
   /** In the order of their offsets, as is each list. */
   readonly #all: WrittenEvent[] = []
-  readonly #byTag = new PassingMap<string, WrittenEvent[]>()
+  readonly #byTag = new Map<string, WrittenEvent[]>()
 
   add(event: WrittenEvent): void {
     this.#all.push(event)

@@ -31,17 +31,8 @@ export interface IndexedRows {
   readonly indexes: Indexes
 }
 
-/** The last of some new rows that the indexes lack. Versions of a table share the earlier ones. */
-export interface Unindexed {
-  readonly row: AnyRow
-  readonly previous: Unindexed | undefined
-  readonly count: number
-  /** The indexes with this row and those before it, once a read has needed them. */
-  indexes: Indexes | undefined
-}
-
 /** The rows that are reindexed in one step: a few milliseconds of work. */
-export const changesPerStep = 128
+const changesPerStep = 128
 
 /** The key of a row. */
 export function keyOf({ key }: Pick<Layout, 'key'>, row: AnyRow): Key {
@@ -68,18 +59,6 @@ export function reindexed(
     const left = hasMoved ? rows.delete(from, owner) : rows
     return to === undefined ? left : left.set(to, after as AnyRow, owner)
   })
-}
-
-/** The indexes with the rows up to `last`. */
-export function withUnindexed(
-  keys: readonly DerivedKey<AnyRow>[],
-  indexes: Indexes,
-  last: Unindexed | undefined,
-  owner: object,
-): Indexes {
-  if (last === undefined) return indexes
-  if (last.indexes !== undefined) return last.indexes
-  return reindexed(keys, withUnindexed(keys, indexes, last.previous, owner), undefined, last.row, owner)
 }
 
 /** Builds the indexes of `rows` in short steps: from those of an `other` version if there is one, and otherwise in bulk. */

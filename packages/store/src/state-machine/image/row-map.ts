@@ -6,15 +6,12 @@ import { mayHavePrefix, orderedBy, type OrderedMap, orderedMap } from './ordered
 import {
   type AnyRow,
   buildIndexes,
-  changesPerStep,
   emptyIndexes,
   type IndexedRows,
   type Indexes,
   keyOf,
   type Layout,
   reindexed,
-  type Unindexed,
-  withUnindexed,
 } from './row-indexes.ts'
 import { isSame } from './same.ts'
 import { byKey, type Order, type Selection, TableRows } from './table-rows.ts'
@@ -25,21 +22,13 @@ interface Postponed {
   built?: IndexedRows
 }
 
-/**
- * The rows of a table on the heap, with their indexes.
- *
- * Each owner copies its path through every index. Most commands add one row, so those rows wait until an index is read or enough
- * have gathered, and then share one owner.
- */
+/** The rows of a table on the heap, with their indexes. */
 export class RowMap extends TableRows {
   readonly #layout: Layout
   readonly #rows: OrderedMap<AnyRow>
   /** Empty while they are postponed. */
   #indexes: Indexes
   #postponed: Postponed | undefined
-  #unindexed: Unindexed | undefined
-  /** Of the write that made this version. */
-  #owner: object | undefined
 
   constructor(
     layout: Layout,
@@ -63,22 +52,13 @@ export class RowMap extends TableRows {
   }
 
   set(key: Key, row: AnyRow, owner: object): RowMap {
-    if (this.#indexes.length === 0) return this.#with(this.#rows.set(key, row, owner), this.#indexes, owner)
-    const before = this.#rows.get(key)
-    const rows = this.#rows.set(key, row, owner)
-    const count = (this.#unindexed?.count ?? 0) + 1
-    // A replaced row must not stay in memory.
-    if (before !== undefined || owner === this.#owner || count > changesPerStep)
-      return this.#with(rows, this.#reindexed(before, row, owner), owner)
-    const next = this.#with(rows, this.#indexes, owner)
-    next.#unindexed = { row, previous: this.#unindexed, count, indexes: undefined }
-    return next
+    const indexes = this.#indexes.length === 0 ? this.#indexes : this.#reindexed(key, row, owner)
+    return this.#with(this.#rows.set(key, row, owner), indexes)
   }
 
   delete(key: Key, owner: object): RowMap {
-    const indexes =
-      this.#indexes.length === 0 ? this.#indexes : this.#reindexed(this.#rows.get(key), undefined, owner)
-    return this.#with(this.#rows.delete(key, owner), indexes, owner)
+    const indexes = this.#indexes.length === 0 ? this.#indexes : this.#reindexed(key, undefined, owner)
+    return this.#with(this.#rows.delete(key, owner), indexes)
   }
 
   /**
@@ -126,11 +106,6 @@ export class RowMap extends TableRows {
 
   #builtIndexes(): Indexes {
     if (this.#postponed !== undefined) Array.from(this.#build(this.#postponed))
-    if (this.#unindexed !== undefined) {
-      this.#indexes = withUnindexed(this.#layout.indexKeys, this.#indexes, this.#unindexed, {})
-      this.#unindexed.indexes = this.#indexes
-      this.#unindexed = undefined
-    }
     return this.#indexes
   }
 
@@ -139,22 +114,13 @@ export class RowMap extends TableRows {
     this.#postponed = undefined
   }
 
-  #reindexed(before: AnyRow | undefined, after: AnyRow | undefined, owner: object): Indexes {
-    const { indexKeys } = this.#layout
-    return reindexed(
-      indexKeys,
-      withUnindexed(indexKeys, this.#indexes, this.#unindexed, owner),
-      before,
-      after,
-      owner,
-    )
+  #reindexed(key: Key, after: AnyRow | undefined, owner: object): Indexes {
+    return reindexed(this.#layout.indexKeys, this.#indexes, this.#rows.get(key), after, owner)
   }
 
-  #with(rows: OrderedMap<AnyRow>, indexes: Indexes, owner: object): RowMap {
+  #with(rows: OrderedMap<AnyRow>, indexes: Indexes): RowMap {
     if (rows === this.#rows && indexes === this.#indexes) return this
-    const next = new RowMap(this.#layout, rows, indexes, this.#postponed)
-    next.#owner = owner
-    return next
+    return new RowMap(this.#layout, rows, indexes, this.#postponed)
   }
 }
 
