@@ -92,6 +92,8 @@ for (const way of ['execute', 'within'] as const)
     const { pool, open, advances, stopStandby, stopPrimary, promote } = await setUp(t)
     await using store = await open()
     await deposit(store, 1, 2, 3)
+    // An index that is still reading the log would fail with the primary, until its next attempt.
+    await centsAfter(store, 0)
     // The lock holds back heartbeats, which the standby would lack.
     const lock = await pool.connect()
     lock.on('error', () => undefined)
