@@ -19,9 +19,10 @@ export function killAt(step: string | undefined) {
     return run()
   })
   wrap(Replica.prototype, 'apply', (replica: Replica, run) => {
-    run()
+    const decoded = run()
     at('begun', replica.purge?.next !== undefined)
     at('switched', replica.purge?.ready !== undefined)
+    return decoded
   })
   return at
 }
