@@ -291,7 +291,9 @@ export class Attempts {
     if (trial.isOn && !isScheduled) own.reportedMs = -Infinity
     if (!this.breaker.gate(this.#ports.clock.now()).holdsRetries) this.#countUnwatched(own)
     const isBatch = own.offsets.length > 1
-    const failing = isBatch ? this.#batchStalled(term, own, stall) : this.#failed(term, attempt, own, stall)
+    const failing = isBatch
+      ? this.#batchStalled(term, attempt, own, stall)
+      : this.#failed(term, attempt, own, stall)
     const outcome = await failing.finally(() => isScheduled || term.end())
     if (typeof outcome !== 'number') return outcome
     if (isScheduled) return 0
@@ -311,11 +313,17 @@ export class Attempts {
   }
 
   /** No event is to blame yet. The batch waits for its call as an event does, and its events then have their own retries. */
-  async #batchStalled(term: ConsumerTerm, own: Unhandled, { cause }: Failure): Promise<Outcome> {
+  async #batchStalled(
+    term: ConsumerTerm,
+    attempt: Attempt,
+    own: Unhandled,
+    { cause }: Failure,
+  ): Promise<Outcome> {
     own.failures += 1
     own.stallMs = this.#ports.clock.now() + this.#spec.stallMs
     if (this.#overlapsAt(own.failures)) this.#split(own)
-    await term.report(own.offset, cause, { isBatch: true })
+    // Another holder may have handled the first events of the batch. Naming one of those would end the problem.
+    await term.report(attempt.offsets[0]!, cause, { isBatch: true })
     return 0
   }
 
