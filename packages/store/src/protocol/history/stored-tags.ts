@@ -5,7 +5,7 @@ import { VarintReader, writeText, writeVarint } from '../../schema/bytes/varint.
 import { readTexts, TagList, writeTexts } from './tag-list.ts'
 
 /** What a transaction says about a record id that it has events of. */
-export interface WrittenType {
+interface WrittenType {
   readonly typeId: TypeId
   readonly tagger: Tagger
   /** The other record ids of the same event, which upcasts link. */
