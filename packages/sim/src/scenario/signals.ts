@@ -34,7 +34,12 @@ export async function checkSignals({ cluster, electionTimeoutMs }: FaultContext)
   const wereAway = awayVoters(cluster)
   const wereLasting = lastingProblems(cluster)
   await cluster.run(waitMs.outage)
-  const statuses = await statusesOf(cluster)
+  let statuses = await statusesOf(cluster)
+  // Repeated trouble stays a problem for 15 checks after its last lapse, which a short run may not have waited for.
+  if (!isLong && [...statuses].some(([node, status]) => hasPastLapses(cluster, node, status))) {
+    await cluster.run(waitMs.outage)
+    statuses = await statusesOf(cluster)
+  }
   if (leader === undefined || cluster.leader !== leader || leader.status?.epoch !== epoch) return
   const absent = awayVoters(cluster).filter((id) => wereAway.includes(id))
   const lasting = lastingProblems(cluster).filter((code) => wereLasting.includes(code))
@@ -97,6 +102,11 @@ function checkHealthy(
     'stalled work is reported',
     () => `node ${node.id} counts ${status.spareVoters} spare voters, and ${present} of ${voters.length} run`,
   )
+}
+
+function hasPastLapses(cluster: Cluster, node: SimulatedNode, { problems }: StoreStatus): boolean {
+  const patterns = problems.filter(({ code }) => /VOTER_AWAY|FLAPPING|DISK_STALLED|LOOP_BLOCKED/.test(code))
+  return !node.isImpaired && patterns.some((problem) => !hasCause(cluster, node, problem))
 }
 
 function lastingProblems({ leader }: Cluster): readonly string[] {
