@@ -60,11 +60,21 @@ export class ForkedArchive {
     const { time, random, report } = this.#options
     const wallTime = (): number => Math.floor(1_700_000_000_000 + time.nowMs)
     const warn = (fields: object, message?: string): void => {
-      if ('code' in fields && fields.code === 'STORE_ARCHIVE_DAMAGED')
+      if ('code' in fields && fields.code === 'STORE_ARCHIVE_DAMAGED' && !this.#hasLapsed(side))
         report(new Violation(restoreRule, `${side.name}: ${message}`))
     }
+    const bucket = this.#bucket.on(own)
+    const put: typeof bucket.put = (name, bytes) => {
+      const stored = bucket.put(name, bytes)
+      if (/^claims.*\d$/.test(name))
+        stored.then(
+          () => side.onClaimed(time.nowMs),
+          () => undefined,
+        )
+      return stored
+    }
     const archiver = new Archiver({
-      bucket: this.#bucket.on(own),
+      bucket: { ...bucket, put },
       node,
       clock: { now: () => own.now(), setTimer: own.setTimer.bind(own), wallTime },
       random,
@@ -136,6 +146,12 @@ export class ForkedArchive {
     const side = random.pick(sides)
     const early = [...side.points.values()].filter(({ atMs }) => atMs >= copiedMs).slice(0, 4)
     if (early.length > 0) await this.#restore(side, random.pick(early), true)
+  }
+
+  /** A store that has not renewed its claim for a whole retention counts as stopped, so its relative may have deleted its lineage. */
+  #hasLapsed(side: Side): boolean {
+    const retainMs = side === this.copy ? shortRetainMs : this.#retainMs
+    return this.#copiedMs !== undefined && side.longestUnclaimedMs(this.#options.time.nowMs) >= retainMs
   }
 
   async #restore(side: Side, point: ReportedPoint, mayRefuse: boolean): Promise<void> {

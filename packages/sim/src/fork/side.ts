@@ -24,6 +24,8 @@ export class Side {
   /** The batches of both sides, by id. A copy that starts from a snapshot never applies the earlier ones. */
   readonly #batches: Map<number, KnownBatch>
   #last = { id: 0, position: -1 }
+  #claimedMs = Infinity
+  #unclaimedMs = 0
 
   constructor(name: string, batches: Map<number, KnownBatch>) {
     this.name = name
@@ -60,6 +62,16 @@ export class Side {
   onApplied(position: number, batch: KnownBatch): void {
     this.#batches.set(batch.header.id, batch)
     this.#last = { id: batch.header.id, position }
+  }
+
+  /** The longest time without a renewal of its claim, since the first. */
+  longestUnclaimedMs(nowMs: number): number {
+    return Math.max(this.#unclaimedMs, nowMs - this.#claimedMs)
+  }
+
+  onClaimed(nowMs: number): void {
+    this.#unclaimedMs = this.longestUnclaimedMs(nowMs)
+    this.#claimedMs = nowMs
   }
 
   /** @param applied - the offset of the reporting node */
