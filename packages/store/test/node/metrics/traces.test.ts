@@ -60,6 +60,22 @@ function slowLog() {
   return { lines, logger: { ...silentLogger, info: at('info'), warn: at('warn') } }
 }
 
+t.test('each slow call of a run is logged in its own context', async (t) => {
+  const { lines, logger } = slowLog()
+  await using store = await openStore(shop, {
+    path: t.testdir(),
+    history: 'permanent',
+    logger,
+    slowCommandMs: 50,
+  })
+  await store.barrier()
+  await Promise.all([
+    requests.run('a', () => store.execute.mail({ order: 'a' })),
+    requests.run('b', () => store.execute.think({ ms: 100 })),
+  ])
+  t.same(Object.fromEntries(lines.map((line) => [line.command, line.request])), { mail: 'a', think: 'b' })
+})
+
 t.test('three nodes', async (t) => {
   const [nodes, logs] = [await threeNodes(t), [slowLog(), slowLog(), slowLog(), slowLog()]]
   await nodes.openAll(shop, (id) => ({
@@ -84,15 +100,6 @@ t.test('three nodes', async (t) => {
     await using client = connectStore(shop, { peers: nodes.peers, commandTimeoutMs: 30_000 })
     await client.execute.think({ ms: 600 })
     t.match(slow(3, 'think'), [{ level: 'info' }], 'the leader logs for a caller that has no times')
-  })
-
-  await t.test('each slow call of a run is logged in its own context', async (t) => {
-    const think = (request: string) => requests.run(request, () => nodes.node(1).execute.think({ ms: 100 }))
-    await Promise.all([think('a'), think('b')])
-    t.same(
-      slow(1, 'think').flatMap(({ request }) => request ?? []),
-      ['a', 'b'],
-    )
   })
 
   await t.test(
