@@ -79,10 +79,12 @@ export class NodeStatus {
   /** Call it before the replay, so that one that hangs is reported. */
   start(): void {
     if (this.#isClosing) return
-    const { clock } = this.#options
+    const { clock, machine = this.#options } = this.#options
+    const setMs = machine.clock.now()
     const dueMs = clock.now() + checkIntervalMs
     this.#cancel = clock.setTimer(checkIntervalMs, () => {
-      const delayMs = Math.max(0, clock.now() - dueMs)
+      // A program's clock may skip ahead, which blocks nothing.
+      const delayMs = Math.max(0, Math.min(clock.now() - dueMs, machine.clock.now() - setMs))
       this.start()
       if (this.#isOpen) this.#watchMembers()
       // A replay blocks the event loop, and holds up nothing else.

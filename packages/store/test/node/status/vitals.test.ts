@@ -1,6 +1,8 @@
-import { sleep } from '@quorate/base'
+import { silentLogger, sleep, systemClock } from '@quorate/base'
+import { until } from '@quorate/testkit'
 import t, { type Test } from 'tap'
-import type { StoreStatus } from '../../../src/index.ts'
+import { openStore, type StoreStatus } from '../../../src/index.ts'
+import { people } from '../../support/people.ts'
 import { virtualQuorum } from '../../support/virtual-quorum.ts'
 import { collect } from '../metrics/collect.ts'
 
@@ -70,4 +72,18 @@ t.test('a node whose network keeps failing is flapping', async (t) => {
   }
   t.match(await status(2), { ready: true, spareVoters: 0 })
   t.ok(codesOf(await status(2)).includes('STORE_NODE_FLAPPING'))
+})
+
+t.test("a program's clock that skips ahead is not taken for a blocked event loop", async (t) => {
+  let nowMs = 0
+  const clock = {
+    ...systemClock,
+    now: () => systemClock.now() + nowMs,
+    setTimer: (ms: number, run: () => void) =>
+      systemClock.setTimer(ms === 1_000 ? 5 : ms, () => ((nowMs += ms === 1_000 ? 3_000 : 0), run())),
+  }
+  await using store = await openStore(people, { path: t.testdir(), clock, logger: silentLogger })
+  const fromMs = nowMs
+  await until(() => nowMs > fromMs + 60_000)
+  t.same((await store.status()).problems, [])
 })
