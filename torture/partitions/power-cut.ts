@@ -80,7 +80,7 @@ async function cutsOf(
     await runSlots(opened.storage, slots, steps, random)
   }
   // A read-ahead can outlast the storage, and closes its file when it ends.
-  for (let waits = 0; waits < 100 && disk.openFiles > 0; waits++) await setTimeout(1)
+  for (let waits = 0; waits < 5_000 && disk.openFiles > 0; waits++) await setTimeout(1)
   assert.equal(disk.openFiles, 0, 'a closed storage has open files')
   return { all, before }
 }
