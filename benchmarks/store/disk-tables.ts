@@ -42,13 +42,7 @@ export async function* diskTableRows(runs: number, rows: number): AsyncGenerator
   yield beside('read by key', 'byKeyUs', 'us', 1.5)
   yield beside('100 rows by an index', 'byIndexUs', 'us', 3.3)
   yield beside('disk, with log and snapshots', 'bytes', 'bytes/row', 2.5, 1 / rows)
-  const covering = (
-    what: string,
-    cost: keyof Costs,
-    unit: string,
-    target: number | undefined,
-    scale = 1,
-  ): Row => ({
+  const covering = (what: string, cost: keyof Costs, unit: string, target?: number, scale = 1): Row => ({
     ...beside(`${what}, with a covering index`, cost, unit, target, scale),
     value: scale * middle('covering', cost),
   })
