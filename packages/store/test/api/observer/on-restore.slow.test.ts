@@ -304,6 +304,8 @@ t.test('an observer whose voters return from old copies fails as it does by defa
   const cluster = await setUp(t)
   await cluster.keepCopies()
   const observer = await cluster.observer({ ...reset, path: `${cluster.root}/observer` })
+  // The copies may repeat the term. If they also wrote as many batches in it, Raft would take the logs for equal.
+  for (let count = 0; count < 10; count++) await observer.execute.raise({ name: 'lost' })
   await cluster.stop()
   const [first] = await Promise.all(
     [1, 2].map((id) => cluster.voter(id, { path: `${cluster.root}/copy-${id}` })),
