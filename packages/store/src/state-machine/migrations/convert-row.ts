@@ -38,8 +38,8 @@ export function convertRow(
   return sharing(row, to.fields.read(reader.reset(scratch.bytes, 0, scratch.length), count))
 }
 
-/** `converted` with the long strings of `row` in place of their copies. A node holds both versions until the rewrite. */
-function sharing(row: AnyRow, converted: AnyRow): AnyRow {
+/** `converted` with the long strings of `row` in place of their copies, because a node holds both versions for a time. */
+export function sharing(row: AnyRow, converted: AnyRow): AnyRow {
   const long = Object.values(row).filter((value) => typeof value === 'string' && value.length >= sharedLength)
   if (long.length === 0) return converted
   const shared: Record<string, unknown> = { ...converted }

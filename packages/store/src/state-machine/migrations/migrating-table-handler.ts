@@ -16,7 +16,7 @@ import type { TableRows } from '../image/table-rows.ts'
 import type { Folding, Shown } from '../parts/part-handler.ts'
 import { RowRecords } from '../parts/row-records.ts'
 import { TableHandler } from '../parts/table-handler.ts'
-import { convertRow } from './convert-row.ts'
+import { convertRow, sharing } from './convert-row.ts'
 import { PendingRows } from './pending-rows.ts'
 import { heapStorage, type OldRow } from './row-storage.ts'
 
@@ -75,10 +75,12 @@ export class MigratingTableHandler extends TableHandler {
     else if (itsAction === records.setAction) {
       const { version } = records
       const row = records.fields.read(from, count)
+      const key = this.keyOf(row)
+      // A snapshot in progress keeps the rows that the rewrite replaces.
+      const replaced = isLatest && !this.isOnDisk ? rows.contents.old.get(key) : undefined
       const entry: OldRow = this.isOnDisk
         ? { version, row, record: from.latin1(folding.recordStart) }
-        : { version, row }
-      const key = this.keyOf(entry.row)
+        : { version, row: replaced === undefined ? row : sharing(replaced.row, row) }
       if (folding.isExecuting && this.hasConstraints) {
         entry.upgraded = this.upgrade(key, entry)
         const indexed = this.layout.unique.length > 0 ? rows.convertible : undefined

@@ -46,7 +46,7 @@ function shapeOf(depth: number): Shape {
 
 const texts: Record<string, readonly [length: number, rows: number]> = {
   text: [10_000, 15_000],
-  migrate: [1000, 42_000],
+  migrate: [1000, 45_000],
 }
 const [length, maxRows = Infinity] = texts[task] ?? []
 const [schema, make]: Shape = length ? [z.string(), (id) => String(id).padEnd(length, 'x')] : shapeOf(0)

@@ -29,8 +29,8 @@ t.test('a node without peers stores more than half of its heap', async (t) => {
   t.equal(run(256, 'text', t.testdir()).size, 15_000)
 })
 
-t.test('a table that takes a third of the heap is migrated', async (t) => {
+t.test('a table that takes half of the heap is migrated', async (t) => {
   const path = t.testdir()
   run(128, 'migrate', path)
-  t.equal(run(128, 'migrate', path, 'reopen').size, 42_000)
+  t.equal(run(128, 'migrate', path, 'reopen').size, 45_000)
 })
