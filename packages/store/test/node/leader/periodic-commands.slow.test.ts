@@ -110,7 +110,12 @@ t.test('a refusal is not a failure', async (t) => {
 t.test('a run that never ends is a problem, and so is an overload once it lasts', async (t) => {
   const { metrics, totals } = collect()
   let isEndless = true
-  const endless = command({}, {}, () => (isEndless ? again : undefined), { every: 10 })
+  const hasBegun = Promise.withResolvers<void>()
+  const run = () => {
+    hasBegun.resolve()
+    return isEndless ? again : undefined
+  }
+  const endless = command({}, {}, run, { every: 10 })
   const starved = command({}, {}, () => {}, { every: 50 })
   const opened = await open(t, { endless, starved }, { maxPendingCommands: 1, metrics, logger: silentLogger })
   await using store = opened.store
@@ -118,6 +123,8 @@ t.test('a run that never ends is a problem, and so is an overload once it lasts'
     const before = totals.store_failed_commands ?? 0
     await until(() => totals.store_failed_commands! > before)
   }
+  // Until then, the node's own announcement may take the only place.
+  await hasBegun.promise
   await failsAgain()
   opened.clock.skip(15_000)
   await failsAgain()
