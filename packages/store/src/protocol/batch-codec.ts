@@ -23,12 +23,19 @@ export interface SessionName {
 }
 
 /** A session's command that wrote, and its result. */
-export interface Answered {
+export class Answered {
   readonly session: SessionName
   readonly sequence: number
   /** The caller has received the results before it. */
   readonly acknowledged: number
   readonly answer: Uint8Array
+
+  constructor(session: SessionName, sequence: number, acknowledged: number, answer: Uint8Array) {
+    this.session = session
+    this.sequence = sequence
+    this.acknowledged = acknowledged
+    this.answer = answer
+  }
 }
 
 /** The definition that a member runs, so that nothing is written that it cannot fold. */
@@ -147,7 +154,7 @@ export function readBatch(bytes: Uint8Array): Batch {
     const sequence = reader.varint()
     const acknowledged = reader.varint()
     // Most commands return nothing.
-    answered.push({ session, sequence, acknowledged, answer: reader.bytes(answered.at(-1)?.answer) })
+    answered.push(new Answered(session, sequence, acknowledged, reader.bytes(answered.at(-1)?.answer)))
   }
   const history =
     version === versions.plain ? undefined : readBatchHistory(reader, version === versions.withTags)

@@ -27,6 +27,36 @@ export interface CommandRequest {
   readonly timeMs?: number | undefined
 }
 
+/** A {@link CommandRequest}. Like the other objects that last as long as a call, it is no literal: see decision 85. */
+export class SessionRequest implements CommandRequest {
+  readonly term: number
+  readonly session: SessionName
+  readonly sequence: number
+  readonly acknowledged: number
+  readonly command: string
+  readonly input: Uint8Array
+  readonly onBehalfOf: Asker | undefined
+  readonly options: Call | undefined
+  readonly wantsTimes: boolean | undefined
+
+  constructor(
+    term: number,
+    acknowledged: number,
+    call: Omit<CommandRequest, 'term' | 'acknowledged'>,
+    wantsTimes: boolean | undefined,
+  ) {
+    this.term = term
+    this.session = call.session
+    this.sequence = call.sequence
+    this.acknowledged = acknowledged
+    this.command = call.command
+    this.input = call.input
+    this.onBehalfOf = call.onBehalfOf
+    this.options = call.options
+    this.wantsTimes = wantsTimes
+  }
+}
+
 /** The command threw or was not admitted. Nothing was written. */
 export interface Failure {
   readonly kind: 'failed'
@@ -46,15 +76,23 @@ export interface LeaderTimes {
   readonly committingMs: number
 }
 
+/** Executed, or refused by the command itself. A node sees its writes once it has folded up to `offset`. */
+export class Answer {
+  readonly kind = 'answered'
+  readonly answer: Uint8Array
+  readonly offset: number
+  readonly times?: LeaderTimes | undefined
+
+  constructor(answer: Uint8Array, offset: number, times?: LeaderTimes) {
+    this.answer = answer
+    this.offset = offset
+    this.times = times
+  }
+}
+
 /** A node's reply to a command. */
 export type Reply =
-  /** Executed, or refused by the command itself. A node sees its writes once it has folded up to `offset`. */
-  | {
-      readonly kind: 'answered'
-      readonly answer: Uint8Array
-      readonly offset: number
-      readonly times?: LeaderTimes
-    }
+  | Answer
   | Failure
   /** This node is not the leader of that term. Nothing was executed. */
   | { readonly kind: 'not-leader' }

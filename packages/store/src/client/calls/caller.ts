@@ -1,15 +1,18 @@
 import { backoffMs, type Clock, EarliestTimer, type Random } from '@quorate/base'
 import type { Asker } from '../../protocol/asker.ts'
 import {
+  type Answer,
   type CommandRequest,
   errorOf,
   type LeaderTimes,
   type Recipient,
   type Reply,
+  SessionRequest,
 } from '../../protocol/reply.ts'
 import type { SessionName } from '../../protocol/batch-codec.ts'
 import { assertNotRejected } from '../../protocol/history/rejection.ts'
-import { type Ending, InFlight } from './in-flight.ts'
+import { SentCall } from './sent-call.ts'
+import { InFlight } from './in-flight.ts'
 import { Attempt, Runs } from './run.ts'
 import { StoreError } from '../../errors.ts'
 import type { Leadership } from '../../protocol/ordering.ts'
@@ -30,40 +33,6 @@ export interface CallerOptions {
   readonly send: (leaderId: number, request: CommandRequest, recipient: Recipient) => void
 }
 
-type Answered = Extract<Reply, { readonly kind: 'answered' }>
-
-interface Call extends Ending {
-  readonly command: string
-  readonly input: Uint8Array
-  readonly options: CommandRequest['options']
-  readonly onBehalfOf: Asker | undefined
-  readonly dueMs: number
-  readonly take: (answer: Uint8Array, times?: LeaderTimes) => unknown
-  readonly resolve: (answer: unknown) => void
-  readonly reject: (error: unknown) => void
-  readonly session: SessionName
-  readonly sequence: number
-  /** The try whose reply counts. Replies to earlier ones may be out of date. */
-  attempt: number
-  /** The term of that attempt, and the first attempt in it. */
-  term: number | undefined
-  firstOfTerm: number
-  /** The attempts that may have been executed, including those in flight. */
-  doubts: number
-  /** The last attempt that ended did not reach the leader. */
-  wasUnsent: boolean
-  /** It has its result, and waits until this node has folded its writes. */
-  answered: Answered | undefined
-  /** Attempts that the current leader has refused. */
-  refusals: number
-  /** The last attempt went to this node as the leader. */
-  wasLocal: boolean
-  /** How often this node has lost its leadership during an attempt. */
-  lostTerms: number
-  /** Until then, it is sent to no other leader. */
-  heldUntilMs: number
-}
-
 /** Milliseconds before a node that could not serve a command is tried again. */
 const retryMs = 20
 /** The wait doubles after this many refusals by one leader, up to {@link maxRetryMs}. */
@@ -79,10 +48,10 @@ export class Caller {
   readonly #options: CallerOptions
   readonly #timer: EarliestTimer
   /** In the order of their sequences. */
-  readonly #calls = new InFlight<Call>()
-  readonly #runs = new Runs<Call>((attempt) => this.#ended(attempt))
+  readonly #calls = new InFlight<SentCall>()
+  readonly #runs = new Runs<SentCall>((attempt) => this.#ended(attempt))
   /** Calls that have their result, and wait until their writes are visible here. */
-  #unseen: Call[] = []
+  #unseen: SentCall[] = []
   #leadership: Leadership | undefined
   #session: SessionName | undefined
   #sequence = 0
@@ -103,41 +72,23 @@ export class Caller {
    * @throws STORE_NO_LEADER (certainly not executed), STORE_OUTCOME_UNKNOWN, STORE_OVERLOADED, STORE_CLOSED, the command's own
    *   error under its code, and what `take` throws
    */
-  call<Answer>(
+  call<Result>(
     command: string,
     input: Uint8Array,
-    take: (answer: Uint8Array, times?: LeaderTimes) => Answer,
+    take: (answer: Uint8Array, times?: LeaderTimes) => Result,
     options?: CommandRequest['options'],
     onBehalfOf?: Asker,
-  ): Promise<Answer> {
+  ): Promise<Result> {
     return new Promise<any>((resolve, reject) => {
       if (this.#closed !== undefined) return reject(this.#closed)
       const session = (this.#session ??= this.#newSession())
       const sequence = this.#sequence++
       const dueMs = this.#options.clock.now() + this.#options.timeoutMs
-      const call: Call = {
-        command,
-        input,
-        options,
-        onBehalfOf,
-        dueMs,
-        take,
-        resolve,
-        reject,
+      const call = new SentCall(
+        { command, input, options, onBehalfOf, dueMs, take, resolve, reject },
         session,
         sequence,
-        attempt: 0,
-        term: undefined,
-        firstOfTerm: 0,
-        doubts: 0,
-        wasUnsent: false,
-        answered: undefined,
-        refusals: 0,
-        wasLocal: false,
-        lostTerms: 0,
-        heldUntilMs: 0,
-        isOver: false,
-      }
+      )
       this.#calls.add(call)
       this.#timer.arm(dueMs)
       this.#send(call)
@@ -195,33 +146,21 @@ export class Caller {
     return { id: Math.floor(this.#options.random() * 2 ** 53), bornAt: this.#options.offset() }
   }
 
-  #send(call: Call): void {
+  #send(call: SentCall): void {
     const { leaderId, term } = this.#leadership ?? {}
     if (leaderId === undefined || term === undefined) return
     if (call.wasUnsent && call.doubts === 0 && this.#isAboutToExpire(call)) return
     const attempt = ++call.attempt
     const holdMs = this.#holdMs(call)
     if (holdMs > 0) return this.#sendLater(call, holdMs)
-    const { session, sequence, command, input, options, onBehalfOf } = call
-    const acknowledged = this.#acknowledged(call)
-    const request = {
-      term,
-      session,
-      sequence,
-      acknowledged,
-      command,
-      input,
-      options,
-      onBehalfOf,
-      wantsTimes: this.#leadership?.isOwn,
-    }
+    const request = new SessionRequest(term, this.#acknowledged(call), call, this.#leadership?.isOwn)
     call.doubts += 1
     if (call.term !== term) call.firstOfTerm = attempt
     call.term = term
     this.#options.send(leaderId, request, new Attempt(this.#runs, call, attempt))
   }
 
-  #ended({ call, number, reply, error }: Attempt<Call>): void {
+  #ended({ call, number, reply, error }: Attempt<SentCall>): void {
     const isCurrent = call.attempt === number && !call.isOver
     if (reply === undefined) {
       call.wasUnsent = wasNotExecuted(error)
@@ -243,7 +182,7 @@ export class Caller {
   }
 
   /** An attempt that is still in flight at the deadline would turn a certain failure into an unknown outcome. */
-  #isAboutToExpire({ dueMs }: Call): boolean {
+  #isAboutToExpire({ dueMs }: SentCall): boolean {
     const { clock, timeoutMs } = this.#options
     return dueMs - clock.now() < Math.min(timeoutMs / 4, maxQuietMs)
   }
@@ -252,7 +191,7 @@ export class Caller {
    * On a shared log, a node that cannot reach the leader takes over. Two such nodes could displace each other indefinitely, each
    * before the other's command has finished, so a call that has lost two terms backs off.
    */
-  #holdMs(call: Call): number {
+  #holdMs(call: SentCall): number {
     const { clock, random } = this.#options
     const { wasLocal } = call
     call.wasLocal = this.#leadership?.isOwn === true
@@ -262,7 +201,7 @@ export class Caller {
     return call.lostTerms > 1 ? Math.floor(call.heldUntilMs - clock.now()) : 0
   }
 
-  #take(call: Call, reply: Reply, wasUncertain: boolean): void {
+  #take(call: SentCall, reply: Reply, wasUncertain: boolean): void {
     switch (reply.kind) {
       case 'answered':
         this.#expiredMs = undefined
@@ -284,14 +223,14 @@ export class Caller {
     }
   }
 
-  #answer(call: Call, reply: Answered): void {
+  #answer(call: SentCall, reply: Answer): void {
     call.answered = reply
     // A caller reads its own writes here, wherever they were executed.
     if (reply.offset <= this.#options.offset()) this.#resolve(call)
     else this.#unseen.push(call)
   }
 
-  #resolve(call: Call): void {
+  #resolve(call: SentCall): void {
     if (call.answered === undefined) return
     const { take, resolve, reject } = this.#settle(call)
     try {
@@ -303,21 +242,15 @@ export class Caller {
   }
 
   /** Begins again in a session that is known to be new. */
-  #moveTo(call: Call, offset: number): void {
+  #moveTo(call: SentCall, offset: number): void {
     if (this.#session === call.session) this.#session = { ...this.#newSession(), bornAt: offset }
     const session = (this.#session ??= this.#newSession())
-    const moved = {
-      ...this.#settle(call),
-      session,
-      sequence: this.#sequence++,
-      doubts: 0,
-      isOver: false,
-    }
+    const moved = this.#settle(call).movedTo(session, this.#sequence++)
     this.#calls.add(moved)
     this.#send(moved)
   }
 
-  #sendLater(call: Call, delayMs: number = retryMs): void {
+  #sendLater(call: SentCall, delayMs: number = retryMs): void {
     const { attempt } = call
     this.#options.clock.setTimer(delayMs, () => {
       if (call.attempt === attempt && !call.isOver) this.#send(call)
@@ -325,7 +258,7 @@ export class Caller {
   }
 
   /** The sequence up to which all results of the session of `call` have arrived. */
-  #acknowledged({ session, sequence }: Call): number {
+  #acknowledged({ session, sequence }: SentCall): number {
     const { oldest } = this.#calls
     if (oldest?.session === session) return oldest.sequence
     for (const other of this.#calls) if (other.session === session) return other.sequence
@@ -348,7 +281,7 @@ export class Caller {
     this.#timer.arm(earliestMs)
   }
 
-  #settle(call: Call): Call {
+  #settle(call: SentCall): SentCall {
     this.#calls.end(call)
     return call
   }
@@ -360,13 +293,13 @@ function withCause(error: StoreError, cause: Error | undefined): StoreError {
   return new StoreError(error.code, message, error.details, { cause })
 }
 
-function unknown({ command }: Call, why: string): StoreError {
+function unknown({ command }: SentCall, why: string): StoreError {
   return new StoreError('STORE_OUTCOME_UNKNOWN', `${command}: ${why}; it may have been executed`, {
     command,
   })
 }
 
-function noLeaderError({ command }: Call): StoreError {
+function noLeaderError({ command }: SentCall): StoreError {
   const message = `${command}: no leader is available; the command was not executed`
   return new StoreError('STORE_NO_LEADER', message, { command })
 }

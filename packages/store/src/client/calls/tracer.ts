@@ -1,6 +1,6 @@
 import { AsyncResource } from 'node:async_hooks'
 import { type Clock, limitRepeats, type Logger } from '@quorate/base'
-import type { CommandRequest, LeaderTimes, Reply } from '../../protocol/reply.ts'
+import { Answer, type CommandRequest, type LeaderTimes, type Reply } from '../../protocol/reply.ts'
 import type { StoredEvent } from '../../schema/definition/events.ts'
 import { Refusal } from '../../state-machine/commands/refusal.ts'
 import {
@@ -39,7 +39,7 @@ export class Stopwatch {
   executedMs: number | undefined
 }
 
-type Take<Answer> = (answer: Uint8Array, times?: LeaderTimes) => Answer
+type Take<Result> = (answer: Uint8Array, times?: LeaderTimes) => Result
 
 const defaultSlowMs = 500
 
@@ -66,24 +66,25 @@ export class Tracer {
   }
 
   /** Calls a command through `send`. */
-  command<Answer>(
+  command<Result>(
     command: string,
-    take: Take<Answer>,
-    send: (take: Take<Answer>) => Promise<Answer>,
-  ): Promise<Answer> {
+    take: Take<Result>,
+    send: (take: Take<Result>) => Promise<Result>,
+  ): Promise<Result> {
     const { clock, nodeId, callMetrics } = this.#options
     const startMs = clock.now()
-    const trace: CommandTrace = { command, nodeId }
+    const isObserved = callMetrics !== undefined || commandChannel.hasSubscribers
+    const trace: CommandTrace | undefined = isObserved ? { command, nodeId } : undefined
     // The calls of a run end in one job, and a logger may add the request or the trace that it finds in the context.
     const context = new AsyncResource('quorate.command')
-    const timed: Take<Answer> = (answer, leader) => {
+    const timed: Take<Result> = (answer, leader) => {
       const totalMs = clock.now() - startMs
-      if (leader !== undefined) trace.times = withWaiting(leader, totalMs)
+      if (trace !== undefined && leader !== undefined) trace.times = withWaiting(leader, totalMs)
       if (totalMs >= this.#slowMs && (leader !== undefined || this.#options.slowCommandMs !== undefined))
-        context.runInAsyncScope(() => this.#logSlow(command, totalMs, trace.times))
+        context.runInAsyncScope(() => this.#logSlow(command, totalMs, leader && withWaiting(leader, totalMs)))
       return take(answer)
     }
-    if (callMetrics === undefined && !commandChannel.hasSubscribers) return send(timed)
+    if (trace === undefined) return send(timed)
     const ended = (outcome: unknown, otherwise: 'accepted' | 'failed'): void => {
       if (outcome instanceof Refusal) trace.refusal = outcome.code
       callMetrics?.command(command, outcome instanceof Refusal ? 'refused' : otherwise, clock.now() - startMs)
@@ -119,9 +120,7 @@ export class Tracer {
     const times = { loadingMs, executingMs, committingMs: Math.max(0, nowMs - this.#busyMs - executedMs) }
     if (nowMs - enteredMs >= this.#slowMs && request.wantsTimes !== true)
       this.#logSlow(request.command, nowMs - enteredMs, withWaiting(times, nowMs - enteredMs))
-    return request.wantsTimes === true
-      ? { kind: 'answered', answer: reply.answer, offset: reply.offset, times }
-      : reply
+    return request.wantsTimes === true ? new Answer(reply.answer, reply.offset, times) : reply
   }
 
   #logSlow(command: string, totalMs: number, times: CommandTimes | undefined): void {

@@ -8,9 +8,10 @@ import { ConditionCheck } from './condition-check.ts'
 import { Eraser, type EraserOptions } from './eraser.ts'
 import type { ExecutedBatch } from './executed-batch.ts'
 import { LeaderEntities, type LeaderEntitiesOptions } from './leader-entities.ts'
-import type { CheckedOptions, PendingCommand } from './pending-command.ts'
+import { PassingMap } from './passing-map.ts'
+import { CheckedOptions, type PendingCommand } from './pending-command.ts'
 import { assertKeepable, firstResult, hashBytes, hashesOf, receiptsOf } from './receipts.ts'
-import { UncommittedEvents } from './uncommitted-events.ts'
+import { UncommittedEvent, UncommittedEvents } from './uncommitted-events.ts'
 import type { WrittenEvent } from '../../state-machine/events/event-catalog.ts'
 
 /** Dependencies of {@link CallChecks}. */
@@ -29,7 +30,7 @@ export class CallChecks {
   readonly #options: CallChecksOptions
   readonly #uncommitted = new UncommittedEvents()
   /** The calls in flight, by their idempotency keys. */
-  readonly #running = new Map<string, PendingCommand>()
+  readonly #running = new PassingMap<string, PendingCommand>()
   readonly #conditions: ConditionCheck
   readonly eraser: Eraser
   readonly #tags: TagWriter
@@ -124,12 +125,10 @@ export class CallChecks {
     assertKeepable(command, options, decision)
     const after = state.offset - count
     const events = count === 0 ? [] : (decision.events ?? catalog.written(records(), after))
-    const timeMs = batch.now
     const metadata = options?.metadata ?? noBytes
     for (const event of events) this.#assertFitsPage(event, metadata)
     this.#uncommitted.retain(committed(), after)
-    for (const { offset, typeId, tags, record } of events)
-      this.#uncommitted.add({ offset, timeMs, typeId, tags, record: Buffer.from(record), metadata })
+    for (const event of events) this.#uncommitted.add(new UncommittedEvent(event, batch.now, metadata))
     if (again) this.entities.ran(pending)
     this.tags?.add(events, state.offset)
     if (options?.erase !== undefined && count > 0) this.eraser.written(batch, state.offset)
@@ -162,7 +161,7 @@ export class CallChecks {
     const principal = isFromNode ? ofNodes : (onBehalfOf?.principal ?? anonymous)
     const hashes =
       idempotencyKey === undefined ? undefined : hashesOf([principal, command, idempotencyKey], input, erase)
-    return { dueMs: clock.now() + waitMs, after: condition?.after ?? 0, hashes, isAdmitted: false }
+    return new CheckedOptions(clock.now() + waitMs, condition?.after ?? 0, hashes)
   }
 }
 

@@ -1,5 +1,5 @@
 import { isInstance, silentLogger, Turn } from '@quorate/base'
-import { type Announcement, type BatchId, finalBatch } from '../../protocol/batch-codec.ts'
+import { type Announcement, Answered, type BatchId, finalBatch } from '../../protocol/batch-codec.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Request } from '../../state-machine/engine.ts'
 import { EntityPending } from '../../state-machine/entities/entity-reads.ts'
@@ -17,6 +17,7 @@ import {
   withAnnouncements,
 } from '../../protocol/announcements.ts'
 import {
+  Answer,
   type CommandRequest,
   failure,
   notLeader,
@@ -31,6 +32,7 @@ import type { CommandExecutorOptions } from './executor-options.ts'
 import type { Folded } from '../replica/folded.ts'
 import type { OwnBatch } from '../replica/replica.ts'
 import { type Piece, piecesOf } from '../../protocol/batch-pieces.ts'
+import { CallContext } from './call-context.ts'
 import { BatchRoom } from './batch-room.ts'
 import { emptyBatch, type ExecutedBatch } from './executed-batch.ts'
 import { MemberSchemas } from './member-schemas.ts'
@@ -158,7 +160,7 @@ export class CommandExecutor {
 
   #execute(waiting: PendingCommand): void {
     const { request } = waiting
-    const { engine, up, restoredAt, random, calls, disk, tables } = this.#options
+    const { engine, calls, disk, tables } = this.#options
     if (this.#sent.last.id === finalBatch)
       return this.#pending.reply(waiting, isOfSession(request) ? moved : notLeader)
     if (request.command === endCommand) return this.#endStore(waiting)
@@ -170,23 +172,19 @@ export class CommandExecutor {
     if (request.command === announceCommand) return this.#announce(waiting, batch)
     const verdict = calls?.admit(waiting, this.#newest.offset, batch.now)
     if (isInstance(verdict, Promise)) return this.#executeAfter(verdict, waiting)
-    if (verdict !== undefined)
-      return this.#holdUnwritten(waiting, { kind: 'answered', answer: verdict, offset: this.#newest.offset })
+    if (verdict !== undefined) return this.#holdUnwritten(waiting, new Answer(verdict, this.#newest.offset))
     const start = this.#records.length
     const startMs = this.#options.clock.now()
     try {
-      const { now } = batch
       const entities = calls?.entities.sourceFor(waiting, this.#newest.offset)
-      const leading = {
-        now,
-        up,
-        restoredAt,
-        random,
-        memories: this.#memories,
-        others: this.#schemas.others,
-        call: request,
+      const leading = new CallContext(
+        this.#options,
+        this.#memories,
+        this.#schemas.others,
+        batch.now,
+        request,
         entities,
-      }
+      )
       let decision = engine.decide(this.#newest, request, leading, this.#records)
       if (request.options?.erase && calls)
         decision = calls.eraser.write(waiting, decision, batch, this.#records, this.#schemas.others)
@@ -205,7 +203,7 @@ export class CommandExecutor {
       if (count > 0) this.#admit(request, state, start)
       const hasReceipt = calls?.executed(waiting, decision, batch, () => this.#records.written(start))
       waiting.unsettled += 1
-      waiting.outcome = again ? undefined : { kind: 'answered', answer, offset: state.offset }
+      waiting.outcome = again ? undefined : new Answer(answer, state.offset)
       if (again) this.#scheduleStep(waiting)
       if (count === 0 && hasReceipt !== true) {
         this.#unwritten.push(waiting)
@@ -216,8 +214,7 @@ export class CommandExecutor {
       batch.commands.push(waiting)
       if (schema !== undefined) this.#record(schema, batch)
       if (!again && isOfSession(request)) {
-        const { session, sequence, acknowledged } = request
-        batch.answered.push({ session, sequence, acknowledged, answer })
+        batch.answered.push(new Answered(request.session, request.sequence, request.acknowledged, answer))
         batch.answerBytes += answer.length
       }
     } catch (error) {
@@ -261,7 +258,7 @@ export class CommandExecutor {
     batch.history = { mark: isAtImage ? { ...mark, offset } : mark, metadata: [], receipts: [] }
     batch.commands.push(waiting)
     waiting.unsettled += 1
-    waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset }
+    waiting.outcome = new Answer(new Uint8Array(), offset)
     this.#send()
   }
 
@@ -297,7 +294,7 @@ export class CommandExecutor {
     this.memory.refresh()
     const { offset } = this.#newest
     waiting.unsettled += 1
-    waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset }
+    waiting.outcome = new Answer(new Uint8Array(), offset)
     batch.commands.push(waiting)
     this.#sendIfFull(batch)
   }
@@ -312,7 +309,7 @@ export class CommandExecutor {
     const batch = this.#begin()
     this.#open = undefined
     waiting.unsettled += 1
-    waiting.outcome = { kind: 'answered', answer: new Uint8Array(), offset: batch.state.offset }
+    waiting.outcome = new Answer(new Uint8Array(), batch.state.offset)
     batch.commands.push(waiting)
     const [piece] = piecesOf(batch, new Uint8Array(), undefined, 1)
     if (!this.#sent.append(piece as Piece, batch, finalBatch)) this.#requestRetry([waiting])

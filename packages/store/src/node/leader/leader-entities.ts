@@ -54,10 +54,7 @@ export class LeaderEntities {
 
   /** @param newest - the offset of the state on which `pending` runs */
   sourceFor(pending: PendingCommand, newest: number): EntitySource {
-    return {
-      before: (plan, key) => this.#before(pending, newest, plan, key),
-      metadata: () => decodeMetadata(pending.request.options?.metadata ?? noBytes),
-    }
+    return new CallEntities(this, pending, newest)
   }
 
   /** A step of `pending` has run, and the next may wait as long again. */
@@ -65,7 +62,8 @@ export class LeaderEntities {
     this.#waits.delete(pending)
   }
 
-  #before(pending: PendingCommand, newest: number, plan: EntityPlan, key: EntityKey): unknown {
+  /** See `EntitySource.before`. */
+  before(pending: PendingCommand, newest: number, plan: EntityPlan, key: EntityKey): unknown {
     const { cache } = this.#options
     const wait = this.#waits.get(pending)
     if (wait?.failure !== undefined) throw wait.failure.cause
@@ -112,6 +110,27 @@ export class LeaderEntities {
         (cause: unknown) => end({ cause }),
       )
     })
+  }
+}
+
+/** The entities as one execution of a command sees them. */
+class CallEntities implements EntitySource {
+  readonly #entities: LeaderEntities
+  readonly #pending: PendingCommand
+  readonly #newest: number
+
+  constructor(entities: LeaderEntities, pending: PendingCommand, newest: number) {
+    this.#entities = entities
+    this.#pending = pending
+    this.#newest = newest
+  }
+
+  before(plan: EntityPlan, key: EntityKey): unknown {
+    return this.#entities.before(this.#pending, this.#newest, plan, key)
+  }
+
+  metadata(): ReturnType<EntitySource['metadata']> {
+    return decodeMetadata(this.#pending.request.options?.metadata ?? noBytes)
   }
 }
 

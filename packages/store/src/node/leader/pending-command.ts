@@ -1,7 +1,7 @@
 import type { Request } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
-import { type CommandRequest, failure, type Recipient, type Reply } from '../../protocol/reply.ts'
+import { Answer, type CommandRequest, failure, type Recipient, type Reply } from '../../protocol/reply.ts'
 import type { HistoryMark } from '../../protocol/history/batch-history.ts'
 import type { Ending } from '../../client/calls/in-flight.ts'
 import type { CallHashes } from './receipts.ts'
@@ -13,7 +13,7 @@ export const maxStepsInFlight = 4
 const ofHistory: ReadonlySet<string> = new Set(['STORE_EVENT_UNREADABLE', 'STORE_HISTORY_GONE'])
 
 /** The progress of the checks before a call with options is executed. */
-export interface CheckedOptions {
+export class CheckedOptions {
   /** When it stops waiting for the index. */
   readonly dueMs: number
   /** No event up to this offset fails its condition. */
@@ -26,7 +26,13 @@ export interface CheckedOptions {
   failure?: Error
   /** The hashes for its receipt, if it has an idempotency key. */
   readonly hashes: CallHashes | undefined
-  isAdmitted: boolean
+  isAdmitted = false
+
+  constructor(dueMs: number, after: number, hashes: CallHashes | undefined) {
+    this.dueMs = dueMs
+    this.after = after
+    this.hashes = hashes
+  }
 }
 
 /** The reply to a command, for its caller and for all else that waits for it. It outlives the command, and so does not refer to it. */
@@ -81,8 +87,6 @@ export class PendingCommand extends Stopwatch implements Ending {
   failedWith(error: unknown, offset: number): Reply {
     const isOfEvent =
       error instanceof StoreError && ofHistory.has(error.code) && this.request.session !== undefined
-    return isOfEvent
-      ? { kind: 'answered', answer: encodeRejection(error), offset }
-      : failure(this.request.command, error)
+    return isOfEvent ? new Answer(encodeRejection(error), offset) : failure(this.request.command, error)
   }
 }

@@ -9,7 +9,7 @@ import type { Decision } from '../../state-machine/commands/run.ts'
 import { inCanonicalOrder } from '../../schema/codecs/canonical-order.ts'
 
 /** The hashes of a call with an idempotency key. */
-export interface CallHashes {
+export class CallHashes {
   readonly key: Buffer
   /** The hash that `key` is the start of, as text. */
   readonly name: string
@@ -17,6 +17,13 @@ export interface CallHashes {
   readonly input: Buffer
   /** Of the input in canonical order, if that differs. */
   readonly sorted: Buffer | undefined
+
+  constructor(name: string, input: Buffer, sorted: Buffer | undefined) {
+    this.key = startOf(name)
+    this.name = name
+    this.input = input
+    this.sorted = sorted
+  }
 }
 
 type Receipt = Pick<ReceiptEntry, 'key' | 'input' | 'answer'>
@@ -53,12 +60,7 @@ export function hashesOf(name: readonly (string | null)[], input: Uint8Array, er
   const inputHashOf = (bytes: Uint8Array): Buffer => hashOf(erased ? Buffer.concat([bytes, erased]) : bytes)
   const isSorted = sorted === input || Buffer.compare(sorted, input) === 0
   const digest = hash('sha256', JSON.stringify(name), 'binary')
-  return {
-    key: startOf(digest),
-    name: digest,
-    input: inputHashOf(input),
-    sorted: isSorted ? undefined : inputHashOf(sorted),
-  }
+  return new CallHashes(digest, inputHashOf(input), isSorted ? undefined : inputHashOf(sorted))
 }
 
 /** What to store for a call. The canonical hash gets a receipt of its own, because release bfdfcf1 compares the one as sent. */

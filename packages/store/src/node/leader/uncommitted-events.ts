@@ -1,20 +1,38 @@
 import type { EventEntry } from '../../protocol/history/history-entry.ts'
 import { type Filter, matches, type Query } from '../../protocol/history/query.ts'
-import type { EventTerms } from '../../state-machine/events/event-catalog.ts'
+import type { EventTerms, WrittenEvent } from '../../state-machine/events/event-catalog.ts'
+import { PassingMap } from './passing-map.ts'
 
-type WrittenEvent = EventEntry & EventTerms
+/** An event with a copy of its record. */
+export class UncommittedEvent implements EventEntry, EventTerms {
+  readonly offset: number
+  readonly timeMs: number
+  readonly typeId: EventTerms['typeId']
+  readonly tags: readonly string[]
+  readonly record: Uint8Array
+  readonly metadata: Uint8Array
+
+  constructor({ offset, typeId, tags, record }: WrittenEvent, timeMs: number, metadata: Uint8Array) {
+    this.offset = offset
+    this.timeMs = timeMs
+    this.typeId = typeId
+    this.tags = tags
+    this.record = Buffer.from(record)
+    this.metadata = metadata
+  }
+}
 
 /** The events that the leader has written and that are not committed, and so not in its index. */
 export class UncommittedEvents {
   /** In the order of their offsets, as is each list. */
-  readonly #all: WrittenEvent[] = []
-  readonly #byTag = new Map<string, WrittenEvent[]>()
+  readonly #all: UncommittedEvent[] = []
+  readonly #byTag = new PassingMap<string, UncommittedEvent[]>()
 
-  add(event: WrittenEvent): void {
+  add(event: UncommittedEvent): void {
     this.#all.push(event)
     for (const tag of event.tags) {
       const tagged = this.#byTag.get(tag)
-      if (tagged === undefined) this.#byTag.set(tag, [event])
+      if (tagged === undefined) this.#byTag.set(tag, Array.of(event))
       else tagged.push(event)
     }
   }
@@ -29,7 +47,7 @@ export class UncommittedEvents {
   }
 
   /** An event after offset `after` that matches. */
-  find(query: Query, after: number): WrittenEvent | undefined {
+  find(query: Query, after: number): UncommittedEvent | undefined {
     for (const filter of query) {
       const [tag] = filter.tags
       const candidates = tag === undefined ? this.#all : this.#byTag.get(tag)
@@ -40,7 +58,7 @@ export class UncommittedEvents {
   }
 
   /** The events after offset `after` that match, in order. */
-  matching(filter: Filter, after: number): WrittenEvent[] {
+  matching(filter: Filter, after: number): UncommittedEvent[] {
     const [tag] = filter.tags
     const candidates = (tag === undefined ? this.#all : this.#byTag.get(tag)) ?? []
     const later = candidates.slice(candidates.findLastIndex(({ offset }) => offset <= after) + 1)
@@ -48,7 +66,7 @@ export class UncommittedEvents {
     return later.filter((event, index) => event !== later[index - 1] && matches(filter, event))
   }
 
-  #unlist({ tags }: WrittenEvent, end: 'pop' | 'shift'): void {
+  #unlist({ tags }: UncommittedEvent, end: 'pop' | 'shift'): void {
     for (const tag of tags) {
       const tagged = this.#byTag.get(tag)!
       tagged[end]()

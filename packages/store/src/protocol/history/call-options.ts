@@ -17,7 +17,7 @@ import { parseQuery, type Query, readQuery, writeQuery } from './query.ts'
 import { readClaim, type TagClaim, writeClaim } from './tag-claim.ts'
 
 /** The option `unchanged`. */
-export interface Condition {
+export class Condition {
   readonly query: Query
   readonly after: number
   /** The caller's `EventCatalog.sampleTags`, encoded. A history without stored tags has nothing else to compare. */
@@ -26,13 +26,21 @@ export interface Condition {
   readonly claim?: TagClaim | undefined
   /** Other writers have repeatedly outrun the caller's comparison, so it asks the leader to hold them back briefly. */
   readonly wantsTurn?: boolean
+
+  constructor(query: Query, after: number, sampleTags: Uint8Array, claim?: TagClaim, wantsTurn = false) {
+    this.query = query
+    this.after = after
+    this.sampleTags = sampleTags
+    this.claim = claim
+    this.wantsTurn = wantsTurn
+  }
 }
 
 /** What a condition and an erasure have in common. */
 export type Claimed = Omit<Condition, 'sampleTags'>
 
 /** Validated options of a call. */
-export interface Call {
+export class Call {
   /** A node's own process made the call. Such calls share their idempotency keys, whichever node leads. */
   readonly isFromNode: boolean
   readonly condition: Condition | undefined
@@ -41,6 +49,20 @@ export interface Call {
   readonly metadata: Uint8Array
   /** `writeCall` leaves it out: a call with it is another command on the wire. */
   readonly erase?: Erase | undefined
+
+  constructor(
+    isFromNode: boolean,
+    condition: Condition | undefined,
+    idempotencyKey: string | undefined,
+    metadata: Uint8Array,
+    erase?: Erase,
+  ) {
+    this.isFromNode = isFromNode
+    this.condition = condition
+    this.idempotencyKey = idempotencyKey
+    this.metadata = metadata
+    this.erase = erase
+  }
 }
 
 const maxMetadataBytes = 4_096
@@ -74,13 +96,13 @@ export function parseCall(
   )
     return undefined
   const condition = unchanged === undefined ? undefined : parseCondition(unchanged, catalog)
-  return {
+  return new Call(
     isFromNode,
     condition,
-    idempotencyKey: checkedKey(idempotencyKey),
-    metadata: encodeMetadata(metadata),
-    erase: erase === undefined ? undefined : parseErase(erase, catalog),
-  }
+    checkedKey(idempotencyKey),
+    encodeMetadata(metadata),
+    erase === undefined ? undefined : parseErase(erase, catalog),
+  )
 }
 
 function hasOnlyOptions(given: object): boolean {
@@ -107,7 +129,7 @@ function isIgnored(given: object, catalog: EventCatalog, logger: Logger): boolea
 
 function parseCondition(unchanged: EventQuery, catalog: EventCatalog): Condition {
   const { query, after } = parseQuery(unchanged, catalog, 'unchanged')
-  return { query, after, sampleTags: encodeSampleTags(catalog), claim: undefined, wantsTurn: false }
+  return new Condition(query, after, encodeSampleTags(catalog))
 }
 
 /** docs/formats/events.md describes the bytes. */
@@ -133,7 +155,7 @@ export function readCall(from: VarintReader): Call {
   // Every reader of the events must be able to decode it.
   const metadata = sent.length === 0 ? noBytes : encodeMetadata(decodeMetadata(sent))
   const condition = flags < 2 ? undefined : readCondition(from)
-  return { isFromNode: flags % 2 === 1, condition, idempotencyKey, metadata }
+  return new Call(flags % 2 === 1, condition, idempotencyKey, metadata)
 }
 
 function readCondition(from: VarintReader): Condition {
@@ -141,7 +163,7 @@ function readCondition(from: VarintReader): Condition {
   const query = readQuery(from)
   const sampleTags = from.bytes()
   const claim = readClaim(from)
-  return { after, query, sampleTags, claim, wantsTurn: claim !== undefined && from.varint() === 1 }
+  return new Condition(query, after, sampleTags, claim, claim !== undefined && from.varint() === 1)
 }
 
 /** @throws UnreadableBytesError */

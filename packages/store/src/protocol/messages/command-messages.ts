@@ -2,7 +2,7 @@ import type { Asker } from '../asker.ts'
 import { readCall, writeCall } from '../history/call-options.ts'
 import { decodeErase, encodeErase } from '../history/erase-option.ts'
 import { VarintReader, writeBytes, writeText, writeVarint } from '../../schema/bytes/varint.ts'
-import type { CommandRequest, Reply } from '../reply.ts'
+import { Answer, type CommandRequest, type Reply, SessionRequest } from '../reply.ts'
 import { ByteWriter } from '../../schema/bytes/byte-writer.ts'
 import { messageType } from './message-type.ts'
 
@@ -74,16 +74,8 @@ export function decodeRequests(bytes: Uint8Array): CommandRequest[] {
     const sequence = reader.varint()
     const command = reader.text()
     const input = reader.take(reader.varint())
-    const request = {
-      term,
-      session,
-      acknowledged,
-      sequence,
-      command,
-      input,
-      onBehalfOf,
-      ...(wantsTimes && { wantsTimes }),
-    }
+    const call = { session, sequence, command, input, onBehalfOf }
+    const request = new SessionRequest(term, acknowledged, call, wantsTimes || undefined)
     requests.push(wrappers.has(command) ? unwrapped(request) : request)
   }
   return requests
@@ -126,11 +118,14 @@ function decodeReply(reader: VarintReader, isWithTimes: boolean): BundledReply {
   const kind = kinds[number]
   switch (kind) {
     case 'answered': {
-      const reply = { kind, answer: reader.take(reader.varint()), offset: reader.varint() }
+      const answer = reader.take(reader.varint())
+      const offset = reader.varint()
       const ms = (): number => reader.varint() / 1_000
-      return isWithTimes
-        ? { ...reply, times: { loadingMs: ms(), executingMs: ms(), committingMs: ms() } }
-        : reply
+      return new Answer(
+        answer,
+        offset,
+        isWithTimes ? { loadingMs: ms(), executingMs: ms(), committingMs: ms() } : undefined,
+      )
     }
     case 'failed':
       return { kind, code: reader.text(), message: reader.text() }
@@ -154,7 +149,8 @@ export function withOptionsInInput(request: CommandRequest): CommandRequest {
   if (options.erase !== undefined) writeBytes(scratch, encodeErase(options.erase))
   writeCall(scratch, options)
   const command = options.erase === undefined ? withOptions : options.erase.removes ? withRemove : withErase
-  return { term, session, sequence, acknowledged, command, input: scratch.copy(), onBehalfOf }
+  const call = { session, sequence, command, input: scratch.copy(), onBehalfOf }
+  return new SessionRequest(term, acknowledged, call, undefined)
 }
 
 function unwrapped(request: CommandRequest): CommandRequest {

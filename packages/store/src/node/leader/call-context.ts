@@ -1,0 +1,32 @@
+import type { Leading, Memories } from '../../state-machine/commands/transaction.ts'
+import type { CommandExecutorOptions } from './executor-options.ts'
+
+/** What one execution of a command sees of the leader. */
+export class CallContext implements Leading {
+  readonly up: Leading['up']
+  readonly restoredAt: Leading['restoredAt']
+  readonly random: Leading['random']
+  readonly memories: Memories
+  readonly others: NonNullable<Leading['others']>
+  readonly now: number
+  readonly call: NonNullable<Leading['call']>
+  readonly entities: Leading['entities']
+
+  constructor(
+    { up, restoredAt, random }: CommandExecutorOptions,
+    memories: Memories,
+    others: CallContext['others'],
+    now: number,
+    call: CallContext['call'],
+    entities: Leading['entities'],
+  ) {
+    this.up = up
+    this.restoredAt = restoredAt
+    this.random = random
+    this.memories = memories
+    this.others = others
+    this.now = now
+    this.call = call
+    this.entities = entities
+  }
+}
