@@ -20,7 +20,7 @@ import { Forwarder } from '../../client/calls/forwarder.ts'
 import { remoteSurvey } from '../../protocol/consumer-reads.ts'
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import type { Execute } from '../../state-machine/commands/execute.ts'
-import { type CommandRequest, errorOf, type Recipient } from '../../protocol/reply.ts'
+import { Answer, type CommandRequest, errorOf, type Recipient } from '../../protocol/reply.ts'
 import type { Complete, Definition, Entity } from '../../schema/definition/parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'
 import { StoreError } from '../../errors.ts'
@@ -156,7 +156,7 @@ export function connectStore<D extends Definition>(
       resolve(reply) {
         if (reply.kind === 'not-leader') finder.search()
         // A client has no image that must catch up before the result is returned.
-        recipient.resolve(reply.kind === 'answered' ? { ...reply, offset: 0 } : reply)
+        recipient.resolve(reply.kind === 'answered' ? new Answer(reply.answer, 0, reply.times) : reply)
       },
       reject(error) {
         // Until a node names a leader again, nothing is sent, so that a call that times out was certainly not executed.

@@ -146,8 +146,8 @@ export function writeCall(out: ByteWriter, { isFromNode, condition, idempotencyK
   writeVarint(out, Number(condition.wantsTurn === true))
 }
 
-/** Reads and validates a peer's options. @throws Error */
-export function readCall(from: VarintReader): Call {
+/** Reads and validates a peer's options. @param erase - is sent before them @throws Error */
+export function readCall(from: VarintReader, erase?: Erase): Call {
   const flags = from.varint()
   if (flags > 3) throw new RangeError(`unknown call options ${flags}`)
   const idempotencyKey = checkedKey(from.text() || undefined)
@@ -155,7 +155,7 @@ export function readCall(from: VarintReader): Call {
   // Every reader of the events must be able to decode it.
   const metadata = sent.length === 0 ? noBytes : encodeMetadata(decodeMetadata(sent))
   const condition = flags < 2 ? undefined : readCondition(from)
-  return new Call(flags % 2 === 1, condition, idempotencyKey, metadata)
+  return new Call(flags % 2 === 1, condition, idempotencyKey, metadata, erase)
 }
 
 function readCondition(from: VarintReader): Condition {

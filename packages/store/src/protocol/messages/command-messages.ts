@@ -159,7 +159,7 @@ function unwrapped(request: CommandRequest): CommandRequest {
   const input = from.bytes()
   if (request.command === withOptions) return { ...request, command, input, options: readCall(from) }
   const erase = decodeErase(from.bytes(), request.command === withRemove)
-  return { ...request, command, input, options: { ...readCall(from), erase } }
+  return { ...request, command, input, options: readCall(from, erase) }
 }
 
 function writeAsker(out: ByteWriter, { principal, remoteAddress }: Asker): void {

@@ -1,6 +1,6 @@
 import type { Clock } from '@quorate/base'
 import { StoreError, upgradePending } from '../../../errors.ts'
-import type { Call, Claimed, Condition } from '../../../protocol/history/call-options.ts'
+import { Call, type Claimed, Condition } from '../../../protocol/history/call-options.ts'
 import { erasesAny, erasuresFilter, isErasuresFilter } from '../../../protocol/history/erasure.ts'
 import type { TagClaim } from '../../../protocol/history/tag-claim.ts'
 import type { ErasureNotice } from '../../../schema/definition/events.ts'
@@ -42,11 +42,20 @@ export function comparingCaller(
         condition: Call['condition'],
         wantsTurn: boolean,
       ): Promise<ReturnType<typeof take>> => {
-        const claimed = {
-          ...options,
-          condition: condition && { ...condition, claim: claimFor(condition), wantsTurn },
-          erase: erase && { ...erase, claim: claimFor(erase), wantsTurn },
-        }
+        const claimed = new Call(
+          options.isFromNode,
+          condition &&
+            new Condition(
+              condition.query,
+              condition.after,
+              condition.sampleTags,
+              claimFor(condition),
+              wantsTurn,
+            ),
+          options.idempotencyKey,
+          options.metadata,
+          erase && { ...erase, claim: claimFor(erase), wantsTurn },
+        )
         return caller.call(command, input, take, claimed, onBehalfOf).catch(async (error: unknown) => {
           if (!(error instanceof StoreError)) throw error
           const { offset, generation, isUpToCaller } = error.details
@@ -120,5 +129,5 @@ async function movedPast(
     throw isUnreadable ? conditionFailed(error.details['offset'] as number, given) : error
   }
   if (after < found) throw conditionFailed(found, given)
-  return { ...condition, query, after }
+  return new Condition(query, after, condition.sampleTags)
 }
