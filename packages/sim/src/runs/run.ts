@@ -13,6 +13,7 @@ import { swarm, swarmOfLiar } from '../scenario/swarm.ts'
 import { registers } from '../registers/registers.ts'
 import { swarmOfInstances } from '../coordination/swarm.ts'
 import { runScenario, type ScenarioOptions, type ScenarioReport } from '../scenario/scenario.ts'
+import { runDrillAlone } from '../store/drill-scenario.ts'
 import { hasHandlerFaults } from '../store/handler-faults.ts'
 import { stores, swarmOfStores } from '../store/stores.ts'
 import { transactions } from '../transactions/transaction-plane.ts'
@@ -46,6 +47,7 @@ export const applications = {
   liar: { application: registers, configure: swarmOfLiar },
   stores: { instead: runStores },
   handlers,
+  drills: { instead: runDrillAlone },
   'shared-log': { instead: runOnSharedLog },
   instances: { application: instances, configure: swarmOfInstances },
   fleet: { instead: runFleet },

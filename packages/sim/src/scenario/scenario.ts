@@ -71,11 +71,16 @@ export async function runScenario(
   if (configuration.losesMajority) await loseMajority(context)
   await cluster.application.afterRun?.()
   cluster.reach.elections = cluster.safety.elections
+  return reportOf(seed, configuration.profile, cluster)
+}
+
+/** The report of a run that has ended. */
+export function reportOf(seed: number, profile: Profile, cluster: Cluster): ScenarioReport {
   return {
     seed,
-    profile: configuration.profile,
-    voters: configuration.cluster.voters,
-    observers: configuration.cluster.observers,
+    profile,
+    voters: cluster.options.voters,
+    observers: cluster.options.observers,
     virtualMs: cluster.time.nowMs,
     events: cluster.monitor.events.events,
     traceHash: cluster.monitor.events.hash,

@@ -1,14 +1,18 @@
 import { type PlantedBug, storeBug } from '../planted-bug.ts'
 
+function drillBug(...given: Parameters<typeof storeBug>): PlantedBug {
+  return { ...storeBug(...given), application: 'drills' }
+}
+
 /** Bugs that mislead an operator. */
 export const statusBugs: readonly PlantedBug[] = [
-  storeBug(
+  drillBug(
     'status: leads with a clock that it knows to be wrong',
     'node/status/clock-watch.ts',
     '(this.#majority ? Math.floor(own.now() + this.#majority.leadMs) : own.wallTime())',
     'own.wallTime()',
   ),
-  storeBug(
+  drillBug(
     'status: counts voters as spare that cannot reach each other',
     'node/status/spare-voters.ts',
     'if (doubter === undefined) return',
@@ -20,7 +24,7 @@ export const statusBugs: readonly PlantedBug[] = [
     '  assertNotEmpty(node)\n',
     '',
   ),
-  storeBug(
+  drillBug(
     'status: forgets a lapse at the next good moment',
     'node/status/lapses.ts',
     'this.#goodChecks >= repeated.calmChecks',
