@@ -4,8 +4,24 @@ import type { Outline } from '../schema/codecs/shape.ts'
 import type { Definition } from '../schema/definition/parts.ts'
 import type { HistoryExport } from './events/history-export.ts'
 import type { ScratchPlace } from '../client/events/spool.ts'
-import { writeReplicated } from './replica/snapshot.ts'
-import type { StoreNode } from './store-node.ts'
+import { type Replicated, writeReplicated } from './replica/snapshot.ts'
+import type { Caller } from '../client/calls/caller.ts'
+import type { Engine } from '../state-machine/engine.ts'
+import type { EventHistory } from './event-history.ts'
+import type { StoreNodeOptions } from './node-options.ts'
+
+/** What a backup and an archive need of the node whose state they copy. */
+export interface BackupSource<D extends Definition> {
+  readonly parts: Pick<StoreNodeOptions<D>, 'engine' | 'clock' | 'logger' | 'ordering' | 'scratchPlace'>
+  readonly engine: Engine<D>
+  readonly offset: number
+  readonly restoredAt: number
+  readonly historyStart: number | undefined
+  readonly eventHistory: EventHistory
+  readonly commands: Pick<Caller, 'call'>
+  replicated(): Replicated
+  barrier(options?: { readonly signal?: AbortSignal }): Promise<number>
+}
 
 /** Everything in a backup. */
 export interface BackupContents {
@@ -34,7 +50,7 @@ export interface TakeOptions<Moment> {
 
 /** Fixes a state that `node` has had. Read its contents once, before disposing of it. */
 export async function takeBackup<D extends Definition, Moment = undefined>(
-  node: StoreNode<D>,
+  node: BackupSource<D>,
   { signal, scratchPlace = node.parts.scratchPlace, alongside, purge }: TakeOptions<Moment>,
 ): Promise<BackupContents & AsyncDisposable & { readonly moment: Moment | undefined }> {
   if (node.replicated().history !== undefined) await node.eventHistory.untilOn(signal)
@@ -75,7 +91,7 @@ export async function takeBackup<D extends Definition, Moment = undefined>(
 }
 
 function imageOf<D extends Definition>(
-  node: StoreNode<D>,
+  node: BackupSource<D>,
   source: HistoryExport | undefined,
 ): Omit<BackupContents, 'history'> {
   const { engine, clock, ordering } = node.parts
