@@ -1,5 +1,5 @@
-import { StoreNode } from '../node/store-node.ts'
-import type { Store } from '../node/store.ts'
+import { StoreNode } from '../assembly/store-node.ts'
+import type { Store } from '../assembly/store.ts'
 import type { Definition } from '../schema/definition/parts.ts'
 import { shownNodeOf } from './observer/resetting-store.ts'
 

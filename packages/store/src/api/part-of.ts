@@ -1,7 +1,7 @@
 import type { Change, ChangesOptions } from '../node/watch/change.ts'
 import type { Attempt, Execute } from '../state-machine/commands/execute.ts'
 import type { Definition, Image, RowChanges, Scope } from '../schema/definition/parts.ts'
-import type { Store } from '../node/store.ts'
+import type { Store } from '../assembly/store.ts'
 
 /** The operations on a part of a definition, whether it is a whole store or a scope in one. */
 export interface StorePart<D extends Definition> {

@@ -20,7 +20,7 @@ export type { CommandLink, RaftOrderingOptions } from '../backends/raft/raft-opt
 export {
   /** @deprecated Its members are the store's internals, and those added since release 9bc87017 may change. Use `openStore`, which takes a clock, randomness and a transport. */
   StoreNode,
-} from '../node/store-node.ts'
+} from '../assembly/store-node.ts'
 export type {
   /** @deprecated Use `openStore` and its `StoreOptions`. */
   StoreNodeOptions,

@@ -2,8 +2,8 @@ import { silentLogger, systemClock, systemRandom } from '@quorate/base'
 import type { Complete, Definition } from '../../src/schema/definition/parts.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 import type { Ordering } from '../../src/protocol/ordering.ts'
-import { StoreNode } from '../../src/node/store-node.ts'
-import type { Store } from '../../src/node/store.ts'
+import { StoreNode } from '../../src/assembly/store-node.ts'
+import type { Store } from '../../src/assembly/store.ts'
 
 /** Opens a store on an ordering of a test's own. */
 export async function openOn<D extends Definition>(

@@ -1,7 +1,7 @@
 import { type Clock, silentLogger, systemClock, systemRandom } from '@quorate/base'
 import type { StoreMetrics } from '../../src/node/metrics/metrics.ts'
 import type { Ordering } from '../../src/protocol/ordering.ts'
-import { StoreNode } from '../../src/node/store-node.ts'
+import { StoreNode } from '../../src/assembly/store-node.ts'
 import { tallyEngine } from './tally.ts'
 
 /** A store of {@link tallyEngine}, with its commands as anybody may call them. */

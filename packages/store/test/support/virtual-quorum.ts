@@ -8,7 +8,7 @@ import { z } from 'zod'
 import { openLink } from '../../src/backends/raft/link.ts'
 import { RaftOrdering } from '../../src/backends/raft/raft-ordering.ts'
 import { command, type StoreStatus, table } from '../../src/index.ts'
-import { StoreNode } from '../../src/node/store-node.ts'
+import { StoreNode } from '../../src/assembly/store-node.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 

@@ -7,7 +7,7 @@ export const storeBugs: readonly PlantedBug[] = [
     package: 'store',
     edits: [
       {
-        file: 'node/request-handler.ts',
+        file: 'assembly/request-handler.ts',
         find: 'const known = replica.sessions.recall(request.session, request.sequence)',
         replace: "const known = { kind: 'new' }",
       },

@@ -1,6 +1,6 @@
 import { isInstance } from '@quorate/base'
 import { type Replicated, writeReplicated } from '../../node/replica/snapshot.ts'
-import type { Store } from '../../node/store.ts'
+import type { Store } from '../../assembly/store.ts'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { type Engine, engineOf } from '../../state-machine/engine.ts'
 import { nodeOf } from '../node-of.ts'

@@ -1,4 +1,4 @@
-import type { Store } from '../../node/store.ts'
+import type { Store } from '../../assembly/store.ts'
 import type { Complete, Definition } from '../../schema/definition/parts.ts'
 import { warnOfInference } from '../../state-machine/deprecated-inference/inferred-parts.ts'
 import { engineOf } from '../../state-machine/engine.ts'

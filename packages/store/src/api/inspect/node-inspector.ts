@@ -1,4 +1,4 @@
-import type { StoreNode } from '../../node/store-node.ts'
+import type { StoreNode } from '../../assembly/store-node.ts'
 import type { StoreNodeOptions } from '../../node/node-options.ts'
 import { decodeInspection, inspectCommand, type Inspection } from '../../protocol/inspection.ts'
 import { failure, type Reply } from '../../protocol/reply.ts'

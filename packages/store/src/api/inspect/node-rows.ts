@@ -1,5 +1,5 @@
 import { StoreError } from '../../errors.ts'
-import type { StoreNode } from '../../node/store-node.ts'
+import type { StoreNode } from '../../assembly/store-node.ts'
 import type { InspectionOf, RowsPage, TableDescription } from '../../protocol/inspection.ts'
 import type { AnyTable, Key, KeyPart } from '../../schema/definition/parts.ts'
 import type { Slot } from '../../schema/definition/plan.ts'

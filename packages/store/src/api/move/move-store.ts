@@ -1,4 +1,4 @@
-import type { Store } from '../../node/store.ts'
+import type { Store } from '../../assembly/store.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { nodeOf } from '../node-of.ts'
 import { openGated, parseTargetOptions, takeOverEmpty } from '../open/open-gated.ts'

@@ -1,7 +1,7 @@
 import { errorCode, type Logger, NewestValue } from '@quorate/base'
 import { closed, stopped } from '../../client/calls/node-errors.ts'
 import type { StoreError } from '../../errors.ts'
-import type { StoreNode } from '../../node/store-node.ts'
+import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { assertMovable, moveAside } from './move-aside.ts'
 

@@ -1,7 +1,7 @@
 import type { IndexedPoint } from '../../event-index/last-point.ts'
 import { StoreCopy } from '../../node/replica/store-copy.ts'
 import { SchemaGuard } from '../../node/schema/schema-guard.ts'
-import type { StoreNode } from '../../node/store-node.ts'
+import type { StoreNode } from '../../assembly/store-node.ts'
 import { finalBatch, readBatch } from '../../protocol/batch-codec.ts'
 import type { Follower, Ordering } from '../../protocol/ordering.ts'
 import { writeAdvanced } from './write-advanced.ts'

@@ -1,6 +1,6 @@
 import { finalBatch } from '../../protocol/batch-codec.ts'
 import { StoreCopy, type StoreCopyOptions } from '../../node/replica/store-copy.ts'
-import type { StoreNode } from '../../node/store-node.ts'
+import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import { openNode, openOrdering } from './open-node.ts'

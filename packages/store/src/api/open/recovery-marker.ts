@@ -1,7 +1,7 @@
 import { access, rm } from 'node:fs/promises'
 import { sleep } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
-import type { StoreNode } from '../../node/store-node.ts'
+import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import type { Engine } from '../../state-machine/engine.ts'
 import { writeJson } from './durable-file.ts'

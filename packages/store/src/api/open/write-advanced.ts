@@ -1,7 +1,7 @@
 import { correctedTime } from '../../node/leader/log-time.ts'
 import type { Replicated } from '../../node/replica/snapshot.ts'
 import type { StoreCopy } from '../../node/replica/store-copy.ts'
-import type { StoreNode } from '../../node/store-node.ts'
+import type { StoreNode } from '../../assembly/store-node.ts'
 import type { Definition } from '../../schema/definition/parts.ts'
 import { State } from '../../state-machine/image/state.ts'
 

@@ -1,4 +1,4 @@
-import type { Store } from '../../node/store.ts'
+import type { Store } from '../../assembly/store.ts'
 import { StoreError } from '../../errors.ts'
 import { hasCarried } from '../../schema/codecs/fields.ts'
 import type { EventQuery, EventType, StoredEvent } from '../../schema/definition/events.ts'

@@ -1,7 +1,7 @@
 import { channel } from 'node:diagnostics_channel'
 import { defer } from '@quorate/base'
 import type { Any } from '../../schema/definition/any.ts'
-import type { Store } from '../store.ts'
+import type { Store } from '../../assembly/store.ts'
 
 /** The fields of every event. */
 export interface StoreEvent {

@@ -1,7 +1,7 @@
 import type { Clock } from '@quorate/base'
 import type { Any } from '../../schema/definition/any.ts'
 import type { StoreError } from '../../errors.ts'
-import type { Store } from '../store.ts'
+import type { Store } from '../../assembly/store.ts'
 import { publish, type StoreEvent } from './events.ts'
 import type { StoreMeter } from './store-meter.ts'
 

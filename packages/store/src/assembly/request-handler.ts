@@ -4,12 +4,12 @@ import { type CommandRequest, passOn, type Recipient, type Reply, replyOf } from
 import { unwrapped } from '../protocol/system-requests.ts'
 import type { State } from '../state-machine/image/state.ts'
 import { type BuiltInParts, type BuiltInRequest, builtInRequests } from './built-in-requests.ts'
-import type { LeaderTerm } from './leader/leader-term.ts'
-import type { StoreMeter } from './metrics/store-meter.ts'
-import { CommandGuard } from './rpc/command-guard.ts'
-import { readLocally, type ReadPorts } from './rpc/local-read.ts'
-import { DefaultCheck } from './schema/default-check.ts'
-import type { MigrationRunner } from './schema/migration-runner.ts'
+import type { LeaderTerm } from '../node/leader/leader-term.ts'
+import type { StoreMeter } from '../node/metrics/store-meter.ts'
+import { CommandGuard } from '../node/rpc/command-guard.ts'
+import { readLocally, type ReadPorts } from '../node/rpc/local-read.ts'
+import { DefaultCheck } from '../node/schema/default-check.ts'
+import type { MigrationRunner } from '../node/schema/migration-runner.ts'
 import type { ResponseRoom } from '../protocol/frame-limit.ts'
 
 /** Dependencies of a {@link RequestHandler}. */

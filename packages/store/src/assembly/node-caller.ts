@@ -1,9 +1,9 @@
 import { type CommandRequest, passOn, type Recipient, type Reply, replyOf } from '../protocol/reply.ts'
-import type { StoreMeter } from './metrics/store-meter.ts'
-import type { StoreNodeOptions } from './node-options.ts'
+import type { StoreMeter } from '../node/metrics/store-meter.ts'
+import type { StoreNodeOptions } from '../node/node-options.ts'
 import { Caller } from '../client/calls/caller.ts'
-import { forwardThrough } from './rpc/forward-through.ts'
-import type { MigrationRunner } from './schema/migration-runner.ts'
+import { forwardThrough } from '../node/rpc/forward-through.ts'
+import type { MigrationRunner } from '../node/schema/migration-runner.ts'
 import type { Tracer } from '../client/calls/tracer.ts'
 
 /** The parts of a node that its own commands pass. */

@@ -1,13 +1,13 @@
 import type { Logger } from '@quorate/base'
 import type { Follower, OrderedBatch } from '../protocol/ordering.ts'
-import type { EventHistory } from './event-history.ts'
-import type { Observer } from './metrics/observer.ts'
-import type { StoreMeter } from './metrics/store-meter.ts'
+import type { EventHistory } from '../node/event-history.ts'
+import type { Observer } from '../node/metrics/observer.ts'
+import type { StoreMeter } from '../node/metrics/store-meter.ts'
 import type { Mover } from './mover.ts'
-import type { Replica } from './replica/replica.ts'
-import type { NodeTables } from './tables/node-tables.ts'
-import type { Milestones } from './watch/milestones.ts'
-import type { Purges } from './purge/purges.ts'
+import type { Replica } from '../node/replica/replica.ts'
+import type { NodeTables } from '../node/tables/node-tables.ts'
+import type { Milestones } from '../node/watch/milestones.ts'
+import type { Purges } from '../node/purge/purges.ts'
 
 /** The parts of a node that follow its log. */
 export interface FollowingParts extends Required<Pick<Follower, 'leadership' | 'shouldLead'>> {

@@ -5,24 +5,24 @@ import { rpcClient } from '@quorate/transport'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
-import { NodeConnections } from '../../../src/api/client/node-connections.ts'
-import { command, event, openStore, table } from '../../../src/index.ts'
-import { encodeAnnouncement } from '../../../src/protocol/announcements.ts'
-import { encodeChangesRequest } from '../../../src/protocol/change-messages.ts'
-import { encodePageRequest } from '../../../src/protocol/history/pages.ts'
-import { encodePurgeMessage } from '../../../src/protocol/history/purge-messages.ts'
-import { everything } from '../../../src/protocol/history/query.ts'
-import { assertNotRejected } from '../../../src/protocol/history/rejection.ts'
+import { NodeConnections } from '../../src/api/client/node-connections.ts'
+import { command, event, openStore, table } from '../../src/index.ts'
+import { encodeAnnouncement } from '../../src/protocol/announcements.ts'
+import { encodeChangesRequest } from '../../src/protocol/change-messages.ts'
+import { encodePageRequest } from '../../src/protocol/history/pages.ts'
+import { encodePurgeMessage } from '../../src/protocol/history/purge-messages.ts'
+import { everything } from '../../src/protocol/history/query.ts'
+import { assertNotRejected } from '../../src/protocol/history/rejection.ts'
 import {
   decodeSessionResponse,
   encodeSessionRequest,
-} from '../../../src/protocol/history/subscription-messages.ts'
-import { encodeInspection } from '../../../src/protocol/inspection.ts'
-import { decodeReplies, encodeRequests } from '../../../src/protocol/messages/command-messages.ts'
-import { decodeRead, encodeRead } from '../../../src/protocol/messages/read-message.ts'
-import type { Any } from '../../../src/schema/definition/any.ts'
-import { encodeResult } from '../../../src/state-machine/commands/result.ts'
-import { engineOf } from '../../../src/state-machine/engine.ts'
+} from '../../src/protocol/history/subscription-messages.ts'
+import { encodeInspection } from '../../src/protocol/inspection.ts'
+import { decodeReplies, encodeRequests } from '../../src/protocol/messages/command-messages.ts'
+import { decodeRead, encodeRead } from '../../src/protocol/messages/read-message.ts'
+import type { Any } from '../../src/schema/definition/any.ts'
+import { encodeResult } from '../../src/state-machine/commands/result.ts'
+import { engineOf } from '../../src/state-machine/engine.ts'
 
 const Noted = event(1, { text: z.string() })
 const notes = table(2, Noted.fields, { key: 'text' })
@@ -105,7 +105,7 @@ const refused = { kind: 'failed', code: 'STORE_NOT_AUTHORIZED' }
 const unknown = { kind: 'failed', code: 'STORE_UPGRADE_PENDING', message: /does not accept this call/ }
 
 t.test('this file tries every name of a built-in request', async (t) => {
-  const names = globSync(join(import.meta.dirname, '../../../src/**/*.ts')).flatMap((file) =>
+  const names = globSync(join(import.meta.dirname, '../../src/**/*.ts')).flatMap((file) =>
     Array.from(readFileSync(file, 'utf8').matchAll(/Command = '(\.[a-z-]+)'/g), (match) => match[1]!),
   )
   // These carry other requests. sized-reads.test.ts checks who gets the rest of a response.

@@ -1,6 +1,6 @@
 import type { Follower, Leadership, Ordering } from '../protocol/ordering.ts'
-import type { Replica } from './replica/replica.ts'
-import type { SchemaGuard } from './schema/schema-guard.ts'
+import type { Replica } from '../node/replica/replica.ts'
+import type { SchemaGuard } from '../node/schema/schema-guard.ts'
 
 /**
  * Lets `follower` follow the log. The batches that are already committed are replayed without indexes, which are then built in
