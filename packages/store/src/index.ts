@@ -28,10 +28,10 @@ export type {
   ConsumerOptions,
   Delivery,
   ScheduleOptions,
-} from './client/consumers/consumer.ts'
-export type { ConsumerInfo } from './protocol/consumer-reads.ts'
-export { projection } from './node/projections/projection.ts'
-export type { Projection, RunningProjection } from './node/projections/projection.ts'
+} from './features/consumers/client/consumer.ts'
+export type { ConsumerInfo } from './features/consumers/consumer-reads.ts'
+export { projection } from './features/projections/projection.ts'
+export type { Projection, RunningProjection } from './features/projections/projection.ts'
 export type { Fields, FieldsOrObject } from './schema/definition/fields.ts'
 export { migration, renamedFrom } from './schema/definition/migration.ts'
 export type { Migration } from './schema/definition/migration.ts'
@@ -46,7 +46,11 @@ export type { StoreErrorCode, StoreWarningCode } from './errors.ts'
 export type { Change, ChangesOptions } from './node/watch/change.ts'
 export type { ChangeReader, Following } from './node/watch/following.ts'
 export type { HistoryOptions, PastRecord } from './node/watch/history.ts'
-export type { ClientChange, ClientChangesOptions, TableSelection } from './client/changes/client-change.ts'
+export type {
+  ClientChange,
+  ClientChangesOptions,
+  TableSelection,
+} from './features/changes/client/client-change.ts'
 export type { ClientMembers } from './api/client/client-members.ts'
 export type { BackupInfo } from './api/backup/backup-format.ts'
 export type { BackupDestination, BackupSource } from './api/backup/backup-io.ts'
@@ -69,8 +73,8 @@ export type {
   ArchiveSource,
 } from './api/backup/archive-source.ts'
 export type { ArchiveOptions } from './api/open/archive-options.ts'
-export type { Bucket, BucketRequest } from './archive/bucket.ts'
-export { directoryBucket } from './archive/directory-bucket.ts'
+export type { Bucket, BucketRequest } from './features/archive/bucket.ts'
+export { directoryBucket } from './features/archive/directory-bucket.ts'
 export { copyStore, moveStore } from './api/move/move-store.ts'
 export type { ClientOptions } from './api/client/client-options.ts'
 export { connectStore } from './api/client/connect-store.ts'

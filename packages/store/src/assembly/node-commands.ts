@@ -9,8 +9,8 @@ import type { Replica } from '../node/replica/replica.ts'
 import type { Replicated } from '../node/replica/snapshot.ts'
 import type { Caller } from '../client/calls/caller.ts'
 import { type Commands, commandsOf } from '../client/calls/commands-of.ts'
-import { TransactionCallers } from '../node/within/transaction-callers.ts'
-import { TransactionHistory } from '../node/within/transaction-history.ts'
+import { TransactionCallers } from '../features/within/transaction-callers.ts'
+import { TransactionHistory } from '../features/within/transaction-history.ts'
 import type { Tracer } from '../client/calls/tracer.ts'
 
 /** The parts of a node that its commands use. */

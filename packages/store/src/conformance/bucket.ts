@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import type { Bucket } from '../archive/bucket.ts'
+import type { Bucket } from '../features/archive/bucket.ts'
 
 /** Options of {@link bucketConformance}. */
 export interface BucketConformanceOptions {

@@ -1,6 +1,6 @@
 import { warningLogger } from '@quorate/base'
-import { ProjectionMachine } from '../node/projections/projection-machine.ts'
-import type { Projection } from '../node/projections/projection.ts'
+import { ProjectionMachine } from '../features/projections/projection-machine.ts'
+import type { Projection } from '../features/projections/projection.ts'
 import { matches, parseQuery } from '../protocol/history/query.ts'
 import type { EventMetadata, StoredEvent } from '../schema/definition/events.ts'
 import type { Image, Uses } from '../schema/definition/parts.ts'

@@ -14,7 +14,7 @@ import type {
   Uses,
 } from '../schema/definition/parts.ts'
 import { warnOfInference } from '../state-machine/deprecated-inference/inferred-parts.ts'
-import type { Projection } from '../node/projections/projection.ts'
+import type { Projection } from '../features/projections/projection.ts'
 import { type GivenBatch, GivenEvents } from './given-events.ts'
 import { StoreError } from '../errors.ts'
 import { decodeMetadata, encodeMetadata } from '../protocol/history/call-options.ts'

@@ -1,6 +1,6 @@
 import { until } from '@quorate/testkit'
 import t from 'tap'
-import { headSchema } from '../../src/archive/format/documents.ts'
+import { headSchema } from '../../src/features/archive/format/documents.ts'
 import { openStore } from '../../src/index.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
 import { archived, archiving } from '../support/archiving.ts'

@@ -4,13 +4,13 @@ import { type PlantedBug, storeBug } from '../planted-bug.ts'
 export const archiveBugs: readonly PlantedBug[] = [
   storeBug(
     'archive: lose a chunk whose request has failed',
-    'archive/write/chunk-writer.ts',
+    'features/archive/write/chunk-writer.ts',
     'encodeChunk({ previous: before.chunk, last, batches }))',
     'encodeChunk({ previous: before.chunk, last, batches })).catch(() => undefined)',
   ),
   storeBug(
     'archive: delete a base too early',
-    'archive/planner.ts',
+    'features/archive/planner.ts',
     'takenAtMs <= cutoffMs',
     'takenAtMs <= cutoffMs + 30_000',
   ),

@@ -13,7 +13,7 @@ export const copyBugs: readonly PlantedBug[] = [
   },
   storeBug(
     'copy: shares the lineage of its original',
-    'archive/archiver.ts',
+    'features/archive/archiver.ts',
     'if (chunks.rivals === undefined) return false',
     'chunks.rivals = undefined\nif (chunks.rivals === undefined) return false',
   ),

@@ -34,19 +34,19 @@ export const entityBugs: readonly PlantedBug[] = [
   ),
   storeBug(
     'consumer options: deliver a key out of order',
-    'client/consumers/schedule.ts',
+    'features/consumers/client/schedule.ts',
     'lane.waiting.shift()!',
     'lane.waiting.pop()!',
   ),
   storeBug(
     'consumer options: let the position pass an unfinished event',
-    'client/consumers/intake.ts',
+    'features/consumers/client/intake.ts',
     'offsets: [offset] }, false, pending)',
     'offsets: [offset] }, false, pending.slice(0, 8))',
   ),
   storeBug(
     'consumer options: lose a deadline that passes without a holder',
-    'client/consumers/intake.ts',
+    'features/consumers/client/intake.ts',
     'else this.#states.add(offset, { dueMs })',
     'else if (dueMs > term.nowMs) this.#states.add(offset, { dueMs })',
   ),

@@ -52,7 +52,7 @@ export const erasureBugs: readonly PlantedBug[] = [
   ),
   storeBug(
     'erasure: empties a projection until it is built again',
-    'node/projections/projection-builder.ts',
+    'features/projections/projection-builder.ts',
     'await using copy =',
     'await reset((state) => (this.served = this.draft = { state, offset: after })); await this.#options.onAdvance(0); await using copy =',
   ),

@@ -52,19 +52,19 @@ export const fleetBugs: readonly PlantedBug[] = [
   ),
   changesBug(
     'serves a client from a stale cached image',
-    'node/changes/change-session.ts',
+    'features/changes/node/change-session.ts',
     'new ChangePages(state, this.selection,',
     'new ChangePages((this.cached ??= state), this.selection,',
   ),
   changesBug(
     'omits a deletion from a delta',
-    'node/changes/recent-changes.ts',
+    'features/changes/node/recent-changes.ts',
     'const recent = { ...changed,',
     'const recent = { ...changed, existed: false,',
   ),
   changesBug(
     'resumes a client from keys that it no longer has',
-    'node/changes/recent-changes.ts',
+    'features/changes/node/recent-changes.ts',
     'if (start <= after) return keysAfter',
     'return keysAfter',
   ),

@@ -3,7 +3,7 @@ import { type PlantedBug, storeBug } from '../planted-bug.ts'
 /** It is searched for in the part of `--store` that has only faults of handlers. */
 function bug(name: string, file: string, find: string, replace: string): PlantedBug {
   return {
-    ...storeBug(`handlers: ${name}`, `client/consumers/${file}`, find, replace),
+    ...storeBug(`handlers: ${name}`, `features/consumers/client/${file}`, find, replace),
     application: 'handlers',
   }
 }
@@ -30,7 +30,7 @@ export const handlerBugs: readonly PlantedBug[] = [
     edits: [
       ...stallEndsTerm.edits,
       {
-        file: 'client/consumers/consumer-runner.ts',
+        file: 'features/consumers/client/consumer-runner.ts',
         find: 'own.term.startedAt !== term.startedAt',
         replace: 'true',
       },

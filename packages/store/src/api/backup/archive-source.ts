@@ -1,9 +1,9 @@
 import { systemClock } from '@quorate/base'
 import { z } from 'zod'
-import type { Bucket } from '../../archive/bucket.ts'
-import { ArchiveObjects, ifDamaged } from '../../archive/objects.ts'
-import { gapsIn } from '../../archive/read/gaps.ts'
-import { endOf, lineagesIn, parentOf } from '../../archive/read/lineages.ts'
+import type { Bucket } from '../../features/archive/bucket.ts'
+import { ArchiveObjects, ifDamaged } from '../../features/archive/objects.ts'
+import { gapsIn } from '../../features/archive/read/gaps.ts'
+import { endOf, lineagesIn, parentOf } from '../../features/archive/read/lineages.ts'
 import { archiveAccess } from '../open/archive-options.ts'
 import { parseOptions } from '../open/parse-options.ts'
 

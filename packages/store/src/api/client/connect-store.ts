@@ -7,17 +7,17 @@ import type {
   ClientChange,
   ClientChangesOptions,
   TableSelection,
-} from '../../client/changes/client-change.ts'
-import { ClientChanges } from '../../client/changes/client-changes.ts'
-import type { Consuming } from '../../client/consumers/consumer.ts'
-import { Consumers } from '../../client/consumers/consumers.ts'
+} from '../../features/changes/client/client-change.ts'
+import { ClientChanges } from '../../features/changes/client/client-changes.ts'
+import type { Consuming } from '../../features/consumers/client/consumer.ts'
+import { Consumers } from '../../features/consumers/client/consumers.ts'
 import { loadEntity } from '../../client/events/load-entity.ts'
 import { openReader } from '../../client/events/open-reader.ts'
 import type { EventsOptions, EventStreams, SubscribeOptions } from '../../client/events/event-streams.ts'
 import { comparingCaller } from '../../client/events/tags/comparing-caller.ts'
 import { awaitPurge } from '../../client/calls/await-purge.ts'
 import { Forwarder } from '../../client/calls/forwarder.ts'
-import { remoteSurvey } from '../../protocol/consumer-reads.ts'
+import { remoteSurvey } from '../../features/consumers/consumer-reads.ts'
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import type { Execute } from '../../state-machine/commands/execute.ts'
 import { Answer, type CommandRequest, errorOf, type Recipient } from '../../protocol/reply.ts'

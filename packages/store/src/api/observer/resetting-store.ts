@@ -1,4 +1,4 @@
-import type { ConsumerManagement } from '../../client/consumers/consumer.ts'
+import type { ConsumerManagement } from '../../features/consumers/client/consumer.ts'
 import type { Commands } from '../../client/calls/commands-of.ts'
 import type { SubscribeOptions } from '../../client/events/event-streams.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Bucket } from '../../archive/bucket.ts'
+import type { Bucket } from '../../features/archive/bucket.ts'
 import { port } from './parse-options.ts'
 
 /** The option `archive` of `openStore`. Give every voter the same. */

@@ -7,7 +7,7 @@ import type { PeerSchema } from '../../schema/evolution/peer-schema.ts'
 import type { EventCatalog, EventTerms } from '../../state-machine/events/event-catalog.ts'
 import { noTagger, type Taggers, type TypeId } from '../../state-machine/events/taggers.ts'
 import { decodeStored, unknownEvent } from '../../client/events/event-decoder.ts'
-import { RemovedTerms } from '../consumers/removed-terms.ts'
+import { RemovedTerms } from './removed-terms.ts'
 
 /** What decides the fate of a matching event. */
 export interface ErasureRules {

@@ -1,0 +1,300 @@
+import { errorCode } from '@quorate/base'
+import { within } from '@quorate/base/internal'
+import { StoreError } from '../../../errors.ts'
+import type { ConsumerRequest, ConsumerStatus } from '../../../state-machine/system/consumer-command.ts'
+import { Alarm } from '../../../client/alarm.ts'
+import { Attempts, type TermParts } from './attempts.ts'
+import { type Claim, Claimant } from './claimant.ts'
+import { ConsumerEvents } from './consumer-events.ts'
+import { askConsumer } from './consumer-requests.ts'
+import { type ConsumerPorts, type ConsumerSpec, isOutage } from './consumer-spec.ts'
+import { ConsumerTerm } from './consumer-term.ts'
+import type { Consumer } from './consumer.ts'
+import { deliverInOrder } from './in-order.ts'
+import { Placer } from './placer.ts'
+import { Scheduler } from './scheduler.ts'
+import { Trial } from './trial.ts'
+import type { Turns } from './turns.ts'
+import { bounds } from '../../../problems/problem.ts'
+import { Retry } from '../../../problems/retry.ts'
+
+/**
+ * Milliseconds between a waiting process's checks whether the name is free. They go to its nearest node, and
+ * cost the leader nothing.
+ */
+const lookMs = 200
+
+/** Competes for one consumer, and runs a term whenever this process holds it. */
+export class ConsumerRunner implements Consumer {
+  readonly failed: Promise<Error>
+  /** Settles after the first attempt to take the consumer. */
+  readonly started: Promise<void>
+  readonly #ports: ConsumerPorts
+  readonly #spec: ConsumerSpec
+  readonly #claimant: Claimant
+  readonly #attempts: Attempts
+  readonly #placer: Placer
+  readonly #alarm: Alarm
+  readonly #onEnd: () => void
+  readonly #stop = new AbortController()
+  readonly #first = Promise.withResolvers<void>()
+  readonly #failure = Promise.withResolvers<Error>()
+  readonly #running: Promise<void>
+  #term: ConsumerTerm | undefined
+  /** Erasures up to this offset were checked for unhandled events. */
+  #noticed = 0
+  #hasStarted = false
+  #closing: Promise<void> | undefined
+
+  constructor(ports: ConsumerPorts, spec: ConsumerSpec, turns: Turns, onEnd: () => void) {
+    this.#ports = ports
+    this.#spec = spec
+    this.#claimant = new Claimant(ports, spec, this.#stop.signal)
+    this.#attempts = new Attempts(ports, spec, turns)
+    this.#placer = new Placer(ports, spec)
+    this.#alarm = new Alarm(ports.clock)
+    // Of several failing events, a node names only the one that its rows name, because `skip` parks that one.
+    const isInRows = spec.isScheduled && ports.isFromNode
+    const unwatch = ports.problems?.watch(() => [!isInRows && this.#attempts.unhandled.trouble(spec.name)])
+    this.#onEnd = () => {
+      unwatch?.()
+      onEnd()
+    }
+    this.failed = this.#failure.promise
+    this.started = this.#first.promise
+    spec.signal?.addEventListener('abort', this.#onAbort)
+    this.#running = this.#run().catch((error: unknown) => {
+      if (!this.#hasStarted) this.#first.reject(error)
+      else if (this.#stop.signal.aborted || errorCode(error) === 'STORE_CLOSED') return void this.close()
+      else this.#report(error as Error)
+      this.abandon(error as Error)
+    })
+  }
+
+  get isActive(): boolean {
+    return this.#term?.isActive === true
+  }
+
+  get lagMs(): number {
+    if (!this.#claimant.isHolder || this.#stop.signal.aborted) return 0
+    return this.#attempts.unhandled.lagMs(this.#ports.clock.wallTime())
+  }
+
+  async status(): Promise<{ readonly position: number; readonly parked: readonly number[] }> {
+    const { position, parked = [] } = await this.#ask({ kind: 'status' })
+    return { position, parked }
+  }
+
+  async replay(offsets?: readonly number[]): Promise<void> {
+    await this.#ask({ kind: 'replay', offsets: offsets as number[] | undefined })
+    this.refresh()
+  }
+
+  async discard(offsets?: readonly number[]): Promise<void> {
+    await this.#ask({ kind: 'discard', offsets: offsets as number[] | undefined })
+    this.refresh()
+  }
+
+  async remove(): Promise<void> {
+    await this.close()
+    await this.#ask({ kind: 'remove' })
+  }
+
+  /** The consumer was changed in the store. */
+  refresh(): void {
+    this.#term?.refresh()
+    this.#alarm.ring()
+  }
+
+  /** Closes it without draining, and then resolves `failed` with `why`. */
+  abandon(why: Error): void {
+    this.#term?.end()
+    void this.close().then(() => this.#failure.resolve(why))
+  }
+
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close())
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+
+  readonly #onAbort = (): void => void this.close()
+
+  async #run(): Promise<void> {
+    const { logger } = this.#ports
+    const { name, leaseMs, after } = this.#spec
+    const { signal } = this.#stop
+    const backoff = { minMs: Math.min(20, leaseMs / 4), maxMs: leaseMs / 4 }
+    const policy = { backoff, steadyMs: leaseMs, isLoggedByLoop: true }
+    using retry = new Retry(this.#ports, {
+      ...policy,
+      code: 'STORE_CONSUMER_STALLED',
+      details: { consumer: name },
+      what: `the consumer ${JSON.stringify(name)} cannot advance`,
+      afterMs: Math.max(leaseMs, bounds.outageMs),
+    })
+    // Waiting for an upgrade is reported separately from a stall, because a process of the earlier release
+    // may be running the consumer meanwhile.
+    using upgrade = new Retry(this.#ports, {
+      ...policy,
+      code: 'STORE_UPGRADE_PENDING',
+      details: { consumer: name, reason: 'older-release' },
+      what: `this process cannot take the consumer ${JSON.stringify(name)} before every member is upgraded`,
+      afterMs: bounds.longMs,
+    })
+    while (!signal.aborted) {
+      try {
+        if (this.#claimant.reads.hasFailed) await this.#standAside()
+        const claim = await this.#claimant.claim(false)
+        upgrade.succeeded()
+        const term = this.#claimant.isHolder ? this.#begin(claim) : undefined
+        this.#started()
+        if (term !== undefined && !signal.aborted) await this.#runTerm(term)
+        retry.succeeded()
+        if (term === undefined) await this.#waitForName()
+      } catch (err) {
+        // A restore that loses events also loses the positions after them, so the consumer can continue from
+        // the stored position. A position that came from `after` would fail again.
+        const isAhead = errorCode(err) === 'STORE_HISTORY_LOST' && (this.#term?.handled ?? after) !== after
+        // An impossible `after` does not reject `consume`. It resolves `failed`, like the other errors of `subscribe`.
+        if (['STORE_HISTORY_LOST', 'STORE_HISTORY_GONE'].includes(errorCode(err) ?? '')) this.#started()
+        if (!isOutage(err) && !isAhead) throw err
+        // With `after: 'now'`, `consume` must not resolve before the start is fixed, or the caller could miss
+        // events that it writes next.
+        if (this.#claimant.hasStart || signal.aborted) this.#started()
+        if (signal.aborted) return
+        logger.warn({ err, consumer: name }, 'a consumer continues from its stored position')
+        const awaitsUpgrade = errorCode(err) === 'STORE_UPGRADE_PENDING' && !this.#claimant.isHolder
+        await this.#alarm.sleep((awaitsUpgrade ? upgrade : retry).failed(err))
+      }
+    }
+  }
+
+  #begin(claim: Claim): TermParts {
+    const ports = this.#ports
+    const spec = this.#spec
+    const term = (this.#term = new ConsumerTerm(ports, spec, this.#claimant, claim))
+    const attempts = this.#attempts
+    term.closed.addEventListener('abort', () => attempts.waits.release('watch'))
+    term.signal.addEventListener('abort', () => {
+      attempts.abort(term.signal.reason)
+      attempts.waits.release('watch')
+    })
+    // After a seek, every event starts again.
+    attempts.unhandled.forget((_, own) => own.term.startedAt !== term.startedAt)
+    const events = new ConsumerEvents(ports, spec, term)
+    return { ports, spec, term, events, trial: new Trial(ports, spec, term), attempts }
+  }
+
+  async #runTerm(parts: TermParts): Promise<void> {
+    const { term } = parts
+    void term.keep()
+    try {
+      await this.#warnIfOvertaken(parts)
+      await (this.#spec.isScheduled
+        ? new Scheduler(parts, this.#placer).run(this.#stop.signal)
+        : deliverInOrder(parts))
+    } catch (error) {
+      if (error instanceof StoreError && error.code === 'STORE_EVENT_UNREADABLE')
+        await term.report(error.details['offset'] as number, error)
+      throw error
+    } finally {
+      term.end()
+    }
+    // A handler that has outlasted its lease may still store its progress, unless another process has taken over.
+    await term.flush()
+  }
+
+  /** Leaves the name to a process that can read. @throws the outage, for as long as this one cannot */
+  async #standAside(): Promise<void> {
+    if (this.#claimant.isHolder) await this.#claimant.release()
+    await this.#claimant.reads.read()
+    this.#stop.signal.throwIfAborted()
+  }
+
+  /** Returns when it is time for the next claim. */
+  async #waitForName(): Promise<void> {
+    for (let leftMs = this.#spec.leaseMs / 4; leftMs > 0; leftMs -= lookMs) {
+      if (await this.#alarm.sleep(Math.min(leftMs, lookMs))) return
+      if (leftMs > lookMs && (await this.#claimant.isHeldBy(0))) return
+    }
+  }
+
+  /**
+   * Warns if events were erased before the consumer handled them, as by retention. The count is an upper bound. It goes by
+   * type alone if the erasure does not say whom it has overtaken, or says so for another query.
+   */
+  async #warnIfOvertaken({ ports, spec, term, events }: TermParts): Promise<void> {
+    const { position, queries, recorded } = term.first
+    if (queries === undefined) return
+    const found = await events
+      .erasures(Math.max(position, queries.startedAt, this.#noticed), 0)
+      .catch((error: unknown) => {
+        // Skip the check if a client's nearest node runs release 9bc87017, which cannot list erasures.
+        if (errorCode(error) !== 'STORE_UPGRADE_PENDING') throw error
+      })
+    this.#noticed = found?.end ?? this.#noticed
+    const isWanted = (typeId: string): boolean =>
+      spec.query.some(({ typeIds }) => typeIds.length === 0 || typeIds.includes(typeId))
+    const count = (found?.erasures ?? [])
+      .filter(({ typeIds }) => typeIds.some(isWanted))
+      .reduce((sum, { removed, lastMissed = Infinity }) => {
+        const last = recorded === 'same' ? lastMissed : Infinity
+        return sum + removed.filter((offset) => offset > position && offset <= last).length
+      }, 0)
+    const message = `up to ${count} events were erased before the consumer ${JSON.stringify(spec.name)} had handled them`
+    if (count > 0)
+      ports.logger.warn({ code: 'STORE_CONSUMER_OVERTAKEN', consumer: spec.name, count }, message)
+  }
+
+  #started(): void {
+    this.#hasStarted = true
+    this.#first.resolve()
+  }
+
+  #report(error: Error): void {
+    const { logger, meter } = this.#ports
+    const { name } = this.#spec
+    meter?.add('store_consumer_failures', 1)
+    const fields = { code: 'STORE_CONSUMER_FAILED', err: error, consumer: name }
+    logger.error(fields, `the consumer ${JSON.stringify(name)} stops in this process: ${error.message}`)
+  }
+
+  async #close(): Promise<void> {
+    const { clock, logger } = this.#ports
+    const { name, leaseMs, drainMs, signal } = this.#spec
+    signal?.removeEventListener('abort', this.#onAbort)
+    this.#stop.abort()
+    this.#alarm.ring()
+    if (drainMs > 0) {
+      this.#term?.drain()
+      if (this.#term?.isDraining === true) await within(clock, drainMs, this.#running)
+    }
+    this.#term?.end()
+    await within(
+      clock,
+      leaseMs,
+      Promise.all([this.#running, ...this.#attempts.leftOver.map(({ ended }) => ended)]),
+    )
+    this.#attempts.waits.release()
+    try {
+      await this.#term
+        ?.flush()
+        .catch((error: unknown) => errorCode(error) === 'STORE_CONSUMER_FENCED' || Promise.reject(error))
+      if (this.#term !== undefined) await this.#claimant.release()
+    } catch (err) {
+      if (errorCode(err) !== 'STORE_CLOSED')
+        logger.warn(
+          { err, consumer: name },
+          'cannot release a consumer; another process takes over after its lease',
+        )
+    }
+    this.#onEnd()
+  }
+
+  #ask(request: ConsumerRequest): Promise<ConsumerStatus> {
+    return askConsumer(this.#ports, this.#spec.name, request)
+  }
+}
