@@ -1,8 +1,8 @@
 import { manualClock } from '@quorate/base/testing'
 import t from 'tap'
-import { StoreError, upgradePending } from '../../src/errors.ts'
-import { comparingCaller } from '../../src/client/events/tags/comparing-caller.ts'
-import type { Any } from '../../src/schema/definition/any.ts'
+import { StoreError, upgradePending } from '../../../src/errors.ts'
+import { comparingCaller } from '../../../src/client/events/tags/comparing-caller.ts'
+import type { Any } from '../../../src/schema/definition/any.ts'
 
 const rejections = {
   'has not compared': (offset: number) =>
