@@ -282,7 +282,8 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'disk-tables',
     'event-index',
     'node',
-    'archive',
+    'features',
+    'assembly',
     'api',
     'testing',
     'conformance',
@@ -291,7 +292,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'internal.ts',
     'index.ts',
   ],
-  'store/src/client': ['alarm.ts', 'calls', 'events', 'changes', 'consumers'],
+  'store/src/client': ['alarm.ts', 'calls', 'events'],
   'store/src/node': [
     'metrics',
     'node-lifetime.ts',
@@ -304,33 +305,25 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'status',
     'rpc',
     'events',
-    'changes',
     'entities',
-    'projections',
-    'consumers',
     'leader',
     'schema',
-    'within',
     'rewrite',
     'purge',
     'node-options.ts',
-    'store.ts',
     'event-history.ts',
-    'built-in-requests.ts',
-    'follow-log.ts',
-    'mover.ts',
-    'node-caller.ts',
-    'node-commands.ts',
-    'node-follower.ts',
-    'node-status.ts',
-    'request-handler.ts',
-    'store-node.ts',
     'take-backup.ts',
   ],
 }
 
-/** These files declare only types, which any layer of a node may import. */
-const typesOfNode = /^packages\/store\/src\/node\/(store|node-options)\.ts$/
+/** Both files declare types: every part of a node picks from its options, and lifecycle events carry the `Store`. */
+function isExemptType(file: string, target: string): boolean {
+  const src = 'packages/store/src'
+  return (
+    (file.startsWith(`${src}/node/`) && target === `${src}/node/node-options.ts`) ||
+    (file.startsWith(`${src}/node/metrics/`) && target === `${src}/assembly/store.ts`)
+  )
+}
 
 for (const [folder, entries] of Object.entries(layers)) {
   t.test(`each layer of ${folder} imports only from lower layers`, async (t) => {
@@ -347,17 +340,31 @@ for (const [folder, entries] of Object.entries(layers)) {
         .filter((specifier) => specifier.startsWith('.'))
         .map((specifier) => ({ file, target: join(file, '..', specifier).split(sep).join('/') }))
         .filter(({ target }) => layerOf(target) > layerOf(file))
-        .filter(({ target }) => !(folder === 'store/src/node' && typesOfNode.test(target))),
+        .filter(({ target }) => !isExemptType(file, target)),
     )
     t.same(upward, [])
   })
 }
 
-t.test('the code of a client imports nothing that only a node runs', async (t) => {
-  const offenders = sources('packages/store/src/{client,api/client}/**/*.ts').flatMap((file) =>
+t.test('no feature of the store imports another', async (t) => {
+  const featureOf = (file: string): string | undefined => /\/features\/([^/]+)/.exec(file)?.[1]
+  const offenders = sources('packages/store/src/features/**/*.ts').flatMap((file) =>
     importsOf(file)
       .map((specifier) => ({ file, target: join(file, '..', specifier).split(sep).join('/') }))
-      .filter(({ target }) => /^packages\/store\/src\/(node|event-index|disk-tables)\//.test(target)),
+      .filter(({ target }) => ![undefined, featureOf(file)].includes(featureOf(target))),
+  )
+  t.same(offenders, [])
+})
+
+t.test('the code of a client imports nothing that only a node runs', async (t) => {
+  const offenders = sources(
+    'packages/store/src/{client/**,api/client/**,features/*/client/**,features/{changes,consumers}}/*.ts',
+  ).flatMap((file) =>
+    importsOf(file)
+      .map((specifier) => ({ file, target: join(file, '..', specifier).split(sep).join('/') }))
+      .filter(({ target }) =>
+        /^packages\/store\/src\/((features\/\w+\/)?node|assembly|event-index|disk-tables)\//.test(target),
+      ),
   )
   t.same(offenders, [])
 })
