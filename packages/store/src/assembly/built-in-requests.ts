@@ -51,7 +51,10 @@ interface BuiltInCommand extends Guarded {
 export type BuiltInRequest = BuiltInRead | BuiltInCommand
 
 /** The parts of a node that serve the built-in requests. */
-export interface BuiltInParts extends StoreNodeOptions<any> {
+export interface BuiltInParts extends Pick<
+  StoreNodeOptions<any>,
+  'engine' | 'ordering' | 'authorization' | 'inspector' | 'clock' | 'random' | 'logger'
+> {
   readonly replica: Replica
   readonly history: EventHistory
   readonly purges: Pick<Purges, 'answer'>

@@ -24,7 +24,10 @@ import { Vitals } from '../node/status/vitals.ts'
 import type { NodeTables } from '../node/tables/node-tables.ts'
 
 /** The parts of a node that its status describes. */
-export interface NodeStatusOptions extends PartOptions {
+export interface NodeStatusOptions extends Pick<
+  PartOptions,
+  'ordering' | 'archiver' | 'machine' | 'clock' | 'logger' | 'problems'
+> {
   readonly clocks: ClockWatch
   readonly replica: Replica
   readonly tables: NodeTables

@@ -88,7 +88,8 @@ export class StoreNode<D extends Definition> implements Store<D> {
   readonly projections: Projections
   readonly #consumers: Consumers
   readonly #tracer: Tracer
-  readonly #options: StoreNodeOptions<D>
+  /** With the node's own clock. The parts that the constructor makes have the majority's. */
+  readonly #given: StoreNodeOptions<D>
   readonly #replica: Replica
   readonly #tables: NodeTables
   readonly #caller: Caller
@@ -115,7 +116,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   constructor(given: StoreNodeOptions<D>) {
     const options = partOptions(given)
     const { engine, ordering, clock, logger, metrics } = options
-    this.#options = given
+    this.#given = given
     this.#lifetime = new NodeLifetime({
       logger,
       onEnd: (why) => this.#end(why),
@@ -240,14 +241,14 @@ export class StoreNode<D extends Definition> implements Store<D> {
 
   /** Starts following the log. @returns when the locally committed batches are applied */
   async open(follow?: Ordering['follow'], wrap = (own: Follower): Follower => own): Promise<void> {
-    const { ordering, limits } = this.#options
+    const { ordering, limits } = this.#given
     if (this.#disk !== undefined) await this.#disk.measure()
     if (limits.maxImageBytes !== undefined) await this.#tables.assertFitsHeap(limits.maxImageBytes)
     // Other backends begin with `resume` or `load`, which wait for that.
     if (this.#tables.store !== undefined && ordering.resumePoint === undefined)
       await this.#tables.store.open()
     // The listener of a shared log knows no caller, and its nodes read nothing from each other.
-    const isOpenToAll = this.#options.authorization !== undefined && !('members' in ordering)
+    const isOpenToAll = this.#given.authorization !== undefined && !('members' in ordering)
     ordering.serve((message, asker) =>
       this.answer(
         message,
@@ -264,7 +265,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
         mover: this.#mover,
         observer: this.#observer,
         meter: this.#meter,
-        logger: this.#options.logger,
+        logger: this.#given.logger,
         leadership: (leadership) => this.#leadership(leadership),
         shouldLead: () => this.#status.isFit,
       }),
@@ -285,13 +286,13 @@ export class StoreNode<D extends Definition> implements Store<D> {
     // A member of a quorum may still be catching up. It is checked when it becomes the leader.
     if (ordering.members === undefined) this.assertComplete()
     await this.#schema.opened(() => this.barrier())
-    const { engine, logger } = this.#options
+    const { engine, logger } = this.#given
     warnOfAddedChanges(this.#replica.folded.memberSchemas.get(recordedSchemaId), engine.outline, logger)
   }
 
   /** Handles a message of another node or a client. @param asker - undefined if it may do everything */
   async answer(message: Uint8Array, asker: Asker | undefined): Promise<Uint8Array> {
-    const maxFrameBytes = asker?.maxFrameBytes ?? this.#options.limits.maxFrameBytes
+    const maxFrameBytes = asker?.maxFrameBytes ?? this.#given.limits.maxFrameBytes
     const response = await dispatchMessage(message, {
       command: (request, recipient) => this.#requests.answer(request, asker, recipient),
       read: (read) =>
@@ -329,7 +330,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   get image(): Image<D> {
-    return this.#options.engine.imageOf(this.#published.newest.current)
+    return this.#given.engine.imageOf(this.#published.newest.current)
   }
 
   get offset(): number {
@@ -350,7 +351,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   get members(): Members {
-    const { members } = this.#options.ordering
+    const { members } = this.#given.ordering
     if (members !== undefined) return members
     throw membersFixed()
   }
@@ -386,11 +387,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
   load(entity: Entity<unknown, never>, key?: unknown): ReturnType<typeof loadEntity> {
     const { reader, indexer, entities: cache } = this.eventHistory
     const local = indexer && { cache, offset: () => this.replicated().state.offset }
-    return loadEntity(
-      { plans: this.#options.engine.entities, reader, ports: this.#options, local },
-      entity,
-      key,
-    )
+    return loadEntity({ plans: this.#given.engine.entities, reader, ports: this.#given, local }, entity, key)
   }
 
   project<Tables extends Uses>(projection: Projection<Tables>): Promise<RunningProjection<Tables>> {
@@ -398,17 +395,21 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   async barrier({ signal }: { readonly signal?: AbortSignal } = {}): Promise<number> {
-    const { ordering, clock, commandTimeoutMs: timeoutMs } = this.#options
+    const { ordering, clock, commandTimeoutMs: timeoutMs } = this.#given
     await confirmed(ordering, { clock, timeoutMs, signal, assertOpen: () => this.#lifetime.assertOpen() })
     return this.offset
   }
 
   get engine(): StoreNodeOptions<D>['engine'] {
-    return this.#options.engine
+    return this.#given.engine
   }
 
+  /**
+   * The options as they were given, with the node's own clock. Backups, moves and imports read their time from it. A leader's term
+   * uses it for timers, and takes the time of its batches from `LogTime`, which has the majority's.
+   */
   get parts(): StoreNodeOptions<D> {
-    return this.#options
+    return this.#given
   }
 
   /** The committed state of this node. @throws STORE_CLOSED, STORE_FAILED */
@@ -437,12 +438,12 @@ export class StoreNode<D extends Definition> implements Store<D> {
   }
 
   async hasQuorum(): Promise<boolean> {
-    return (await this.#options.ordering.hasQuorum?.()) ?? true
+    return (await this.#given.ordering.hasQuorum?.()) ?? true
   }
 
   async snapshot(): Promise<void> {
     this.#lifetime.assertOpen()
-    await this.#options.ordering.snapshot()
+    await this.#given.ordering.snapshot()
   }
 
   purge({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
@@ -456,7 +457,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
 
   close(): Promise<void> {
     this.#status.closing()
-    const { archiver } = this.#options
+    const { archiver } = this.#given
     const end = () => this.#lifetime.close()
     return this.#consumers.closeBefore(() =>
       archiver === undefined || this.#lifetime.ended !== undefined ? end() : archiver.drain().then(end),
@@ -475,7 +476,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       this.#schema.caughtUp()
     }
     this.#term?.end()
-    const { limits } = this.#options
+    const { limits } = this.#given
     const heap = limits.heap && withCaches(limits.heap, () => this.#published.releaseEarlierStates())
     const parts = {
       meter: this.#meter,
@@ -486,7 +487,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       disk: this.#disk,
       tables: this.#tables.store,
     }
-    const options = { ...this.#options, ...parts, limits: { ...limits, heap } }
+    const options = { ...this.#given, ...parts, limits: { ...limits, heap } }
     this.#term = leadership.isOwn
       ? new LeaderTerm(options, leadership.term, this.#replica.folded, this.eventHistory.newChecks())
       : undefined
@@ -499,7 +500,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#status.leadership(leadership)
     this.#catchUp.leadership(leadership.leaderId)
     this.#changes.leadership(leadership.leaderId)
-    this.#options.archiver?.leadership(leadership.isOwn, leadership.leaderId !== undefined)
+    this.#given.archiver?.leadership(leadership.isOwn, leadership.leaderId !== undefined)
   }
 
   #onStep(step: Step): void {
@@ -518,7 +519,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#onPublished(state)
     this.#observer.snapshotLoaded(this.#replica.folded)
     this.#catchUp.loaded()
-    this.#options.archiver?.loaded(this.#replica)
+    this.#given.archiver?.loaded(this.#replica)
   }
 
   #onPublished(state: State): void {
@@ -528,11 +529,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
 
   async #release(): Promise<void> {
     try {
-      await Promise.all([
-        this.#options.release?.(),
-        this.projections.close(),
-        this.#options.archiver?.close(),
-      ])
+      await Promise.all([this.#given.release?.(), this.projections.close(), this.#given.archiver?.close()])
       await using _ = {
         [Symbol.asyncDispose]: () => {
           this.#purges.close()
@@ -542,7 +539,7 @@ export class StoreNode<D extends Definition> implements Store<D> {
       }
       await this.#tables.close()
     } finally {
-      await this.#options.ordering.close()
+      await this.#given.ordering.close()
     }
   }
 

@@ -50,7 +50,22 @@ import { payloadBytes } from '../protocol/frame-limit.ts'
 import { encodeFitting } from './events/fit-page.ts'
 
 /** Dependencies of an {@link EventHistory}. */
-export interface EventHistoryOptions extends PartOptions {
+export interface EventHistoryOptions extends Pick<
+  PartOptions,
+  | 'engine'
+  | 'ordering'
+  | 'limits'
+  | 'authorization'
+  | 'commandTimeoutMs'
+  | 'entityCacheBytes'
+  | 'indexPlace'
+  | 'scratchPlace'
+  | 'wantsHistory'
+  | 'clock'
+  | 'random'
+  | 'logger'
+  | 'problems'
+> {
   readonly replica: Replica
   readonly disk: DiskGuard | undefined
   readonly milestones: Milestones

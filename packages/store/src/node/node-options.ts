@@ -70,12 +70,12 @@ export interface StoreNodeOptions<D extends Definition> {
   readonly release?: () => Promise<void>
 }
 
-/** The options of a node's parts. */
+/** The options from which each part of a node picks its own. */
 export interface PartOptions<D extends Definition = any> extends StoreNodeOptions<D> {
   readonly problems: Problems
 }
 
-/** Every part gets the clock that has the majority's time. */
+/** Replaces the clock by one that has the majority's time. `StoreNode.parts` says what keeps the node's own. */
 export function partOptions<D extends Definition>(
   given: StoreNodeOptions<D>,
 ): PartOptions<D> & { readonly clocks: ClockWatch } {

@@ -12,7 +12,19 @@ import { PurgeLeader } from './purge-leader.ts'
 
 /** Dependencies of {@link Purges}. */
 export interface PurgesOptions
-  extends PartOptions, Pick<LocalPurgeOptions, 'replica' | 'tables' | 'caller' | 'barrier' | 'meter'> {
+  extends
+    Pick<
+      PartOptions,
+      | 'ordering'
+      | 'commandTimeoutMs'
+      | 'purgeAfterMs'
+      | 'shedAboveBytes'
+      | 'clock'
+      | 'random'
+      | 'logger'
+      | 'problems'
+    >,
+    Pick<LocalPurgeOptions, 'replica' | 'tables' | 'caller' | 'barrier' | 'meter'> {
   /** Why the store has ended, if it has. */
   readonly ended: () => StoreError | undefined
 }

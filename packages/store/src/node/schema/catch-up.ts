@@ -8,7 +8,10 @@ import type { Caller } from '../../client/calls/caller.ts'
 import type { SchemaGuard } from './schema-guard.ts'
 
 /** Dependencies of a {@link CatchUp}. */
-export interface CatchUpOptions extends PartOptions {
+export interface CatchUpOptions extends Pick<
+  PartOptions,
+  'engine' | 'ordering' | 'limits' | 'clock' | 'random' | 'logger' | 'problems'
+> {
   readonly replica: Pick<Replica, 'folded'>
   readonly caller: Pick<Caller, 'call'>
   readonly guard: SchemaGuard

@@ -13,7 +13,19 @@ import { storeOwner, StoreTables } from './store-tables.ts'
 import { Retry, type RetryPolicy } from '../../problems/retry.ts'
 
 /** Dependencies of {@link NodeTables}. */
-export interface NodeTablesOptions extends PartOptions {
+export interface NodeTablesOptions extends Pick<
+  PartOptions,
+  | 'engine'
+  | 'ordering'
+  | 'limits'
+  | 'tablePlace'
+  | 'tableCacheBytes'
+  | 'minFreeBytes'
+  | 'clock'
+  | 'random'
+  | 'logger'
+  | 'problems'
+> {
   readonly replica: Replica
   readonly meter: StoreMeter | undefined
   /** Resolves when the files of the projections have nothing that was erased. */

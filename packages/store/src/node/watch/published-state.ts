@@ -13,7 +13,10 @@ import { ReaderChain, type ReaderChainOptions } from './reader-chain.ts'
 import { Steps } from './steps.ts'
 
 /** Dependencies of a {@link PublishedState}. */
-export interface PublishedStateOptions<D extends Definition> extends PartOptions<D> {
+export interface PublishedStateOptions<D extends Definition> extends Pick<
+  PartOptions<D>,
+  'engine' | 'ordering' | 'limits' | 'resetsReaders' | 'clock' | 'random' | 'logger' | 'problems'
+> {
   readonly replica: Pick<Replica, 'folded' | 'sessions' | 'history'>
   readonly newScratch?: ChangeFeedOptions<D>['newScratch']
   readonly onFailure: ReaderChainOptions<D>['onFailure']
