@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '@quorate/base'
+import { assertInvariant, type Clock, sleep } from '@quorate/base'
 import type { DiskState } from '../../disk-tables/disk-state.ts'
 import type { SavedTable } from '../../disk-tables/stored-layout.ts'
 import {
@@ -274,6 +274,7 @@ export class Replica {
         last: { id: batch.id, now: batch.now },
         memberSchemas: withAnnouncements(memberSchemas, own?.executed?.announced ?? batch.announced),
       }
+      assertInvariant(this.#folded.state.offset >= state.offset, 'a batch does not decrease the offset')
       this.#options.onChange?.(this.#folded.state)
       this.#keepAnswers(own?.executed?.answered ?? batch.answered, own?.executed === undefined)
     }
@@ -365,8 +366,14 @@ export class Replica {
   /** @param areViews - of their batch, which they would keep in memory */
   #keepAnswers(answered: readonly Answered[], areViews: boolean): void {
     const { offset } = this.#folded.state
-    for (const { session, sequence, acknowledged, answer } of answered)
+    for (const { session, sequence, acknowledged, answer } of answered) {
+      // Only the leader that executed it stops. A failure during a replay would keep the log from ever opening again.
+      assertInvariant(
+        areViews || this.#sessions.recall(session, sequence).kind !== 'answered',
+        'an executed command has no stored result yet',
+      )
       this.#sessions.keep(session, sequence, acknowledged, areViews ? copyResult(answer) : answer, offset)
+    }
   }
 }
 

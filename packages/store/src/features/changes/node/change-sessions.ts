@@ -1,4 +1,4 @@
-import type { Cancel, Clock, Random } from '@quorate/base'
+import { assertInvariant, type Cancel, type Clock, type Random } from '@quorate/base'
 import { StoreError } from '../../../errors.ts'
 import type { State } from '../../../state-machine/image/state.ts'
 import type { RowSelection } from '../row-selection.ts'
@@ -152,6 +152,7 @@ export class ChangeSessions {
 
   #resize(bytes: number): void {
     this.#bytes += bytes
+    assertInvariant(this.#bytes >= 0, 'the sessions release no more bytes than they have taken')
     if (bytes <= 0) return
     while (this.#bytes > this.#options.limits.maxSessionsBytes)
       this.end(this.#sessions.values().next().value!)
