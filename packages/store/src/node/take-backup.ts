@@ -11,7 +11,7 @@ import type { EventHistory } from './event-history.ts'
 import type { StoreNodeOptions } from './node-options.ts'
 
 /** What a backup and an archive need of the node whose state they copy. */
-export interface BackupSource<D extends Definition> {
+export interface SourceNode<D extends Definition> {
   readonly parts: Pick<StoreNodeOptions<D>, 'engine' | 'clock' | 'logger' | 'ordering' | 'scratchPlace'>
   readonly engine: Engine<D>
   readonly offset: number
@@ -50,7 +50,7 @@ export interface TakeOptions<Moment> {
 
 /** Fixes a state that `node` has had. Read its contents once, before disposing of it. */
 export async function takeBackup<D extends Definition, Moment = undefined>(
-  node: BackupSource<D>,
+  node: SourceNode<D>,
   { signal, scratchPlace = node.parts.scratchPlace, alongside, purge }: TakeOptions<Moment>,
 ): Promise<BackupContents & AsyncDisposable & { readonly moment: Moment | undefined }> {
   if (node.replicated().history !== undefined) await node.eventHistory.untilOn(signal)
@@ -91,7 +91,7 @@ export async function takeBackup<D extends Definition, Moment = undefined>(
 }
 
 function imageOf<D extends Definition>(
-  node: BackupSource<D>,
+  node: SourceNode<D>,
   source: HistoryExport | undefined,
 ): Omit<BackupContents, 'history'> {
   const { engine, clock, ordering } = node.parts

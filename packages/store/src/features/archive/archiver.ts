@@ -2,7 +2,7 @@ import { type Cancel, raceSignal, sleep } from '@quorate/base'
 import type { NodeArchiver } from '../../node/node-options.ts'
 import type { Replica } from '../../node/replica/replica.ts'
 import { Lag } from '../../node/status/lag.ts'
-import type { BackupSource } from '../../node/take-backup.ts'
+import type { SourceNode } from '../../node/take-backup.ts'
 import { bounds, type Trouble } from '../../problems/problem.ts'
 import type { Problems } from '../../problems/problems.ts'
 import { Retry, type RetryPorts } from '../../problems/retry.ts'
@@ -24,7 +24,7 @@ import { Upkeep } from './write/upkeep.ts'
 /** Dependencies of an {@link Archiver}. */
 export interface ArchiverOptions
   extends Omit<RetryPorts, 'problems'>, Pick<ArchiveObjectsOptions, 'bucket' | 'key' | 'compress'> {
-  readonly node: () => BackupSource<Any>
+  readonly node: () => SourceNode<Any>
   readonly retainDays: number
   readonly baseIntervalMs: number
   readonly maxBacklogBytes: number

@@ -1,4 +1,4 @@
-import type { BackupSource } from '../../../node/take-backup.ts'
+import type { SourceNode } from '../../../node/take-backup.ts'
 import type { RetryPolicy, RetryPorts } from '../../../problems/retry.ts'
 import type { Any } from '../../../schema/definition/any.ts'
 import type { ArchiveObjects } from '../objects.ts'
@@ -7,7 +7,7 @@ import type { Backlog } from './backlog.ts'
 
 /** What the parts of an archiver share. */
 export interface WriterPorts extends RetryPorts, Periods {
-  readonly node: BackupSource<Any>
+  readonly node: SourceNode<Any>
   readonly objects: ArchiveObjects
   readonly backlog: Backlog
   readonly segmentBytes: number
