@@ -64,16 +64,20 @@ export class Operator {
     this.#pending.set(sent, host)
   }
 
-  /** Backs up the image of a random node, which may lag or belong to a lost history. */
+  /** Backs up the image of a random node, which may lag or belong to a lost history. Only a node without records may refuse. */
   backUp(): void {
     const { site, machines } = this.#stage
     const { host, node, isStopping } = site.random.pick(machines.filter(({ client }) => client === undefined))
     if (host === undefined || host.isPaused || isStopping || node === undefined) return
     const pieces: Uint8Array[] = []
     const stream = new WritableStream<Uint8Array>({ write: (piece) => void pieces.push(piece) })
+    const isEmpty = node.offset === 0
     backupStore(node, stream, { allowStale: true }).then(
       ({ offset }) => this.#backups.push({ offset, pieces }),
-      (error: unknown) => host.fail('a process of a fleet fails only by a fault', error),
+      (error: unknown) => {
+        if (isEmpty && errorCode(error) === 'STORE_NODE_EMPTY') return
+        host.fail('a process of a fleet fails only by a fault', error)
+      },
     )
   }
 
