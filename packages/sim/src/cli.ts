@@ -1,14 +1,15 @@
 import { randomInt } from 'node:crypto'
-import { availableParallelism } from 'node:os'
+import { availableParallelism, constants } from 'node:os'
 import { systemClock } from '@quorate/base'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { type NetworkPartitionName, networkPartitions } from './brokers/network-partitions.ts'
 import { plantedBugs } from './planted/catalogue.ts'
 import { type BugSearch, searchAll } from './planted/search.ts'
-import { reachNames } from './reach.ts'
-import { runCampaign } from './runs/campaign.ts'
+import { detailLines, failureLines, labelOf, progressLine, tableLines } from './runs/campaign-report.ts'
+import { Campaign, type CampaignGoal } from './runs/campaign.ts'
 import { checkDeterminism } from './runs/determinism.ts'
-import { type ApplicationName, applications, type FailedSeed } from './runs/run.ts'
+import { allModes, type Mode, modeFlags, type ModeName, modeOf } from './runs/modes.ts'
+import { type ApplicationName, applications } from './runs/run.ts'
 import { runScenario } from './scenario/scenario.ts'
 import { traceHeading } from './trace.ts'
 
@@ -17,20 +18,16 @@ interface Options {
   readonly seeds: number
   readonly first?: number
   readonly hours?: number
-  readonly reach: number
+  readonly minutes?: number
+  readonly reach?: number
   readonly determinism?: number
   readonly planted?: string | true
   readonly jobs: number
-  readonly store?: true
-  readonly sharedLog?: true
-  readonly coordination?: true
-  readonly fleet?: true
-  readonly cluster?: true
-  readonly records?: true
-  readonly transactions?: true
-  readonly liar?: true
+  readonly all?: true
   readonly partition?: NetworkPartitionName
 }
+
+const progressIntervalMs = 10_000
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`)
 
@@ -52,6 +49,11 @@ function count(text: string): number {
   throw new InvalidArgumentError('Expected a positive integer.')
 }
 
+const modeOptions = Object.entries(modeFlags).map(([name, { flag, description }]) => ({
+  name: name as ModeName,
+  option: new Option(flag, description).conflicts('all').helpGroup('Modes (default: Raft):'),
+}))
+
 const program = new Command('sim')
   .description(
     'Simulate clusters of the real code under virtual time, inject faults, and check invariants after every event.',
@@ -59,20 +61,23 @@ const program = new Command('sim')
   .option('--seeds <count>', 'number of seeds to run', number, 100)
   .option('--first <seed>', 'the first seed (default: a random one; 1 with --planted)', count)
   .option('--hours <hours>', 'run seeds until this many cluster-hours are simulated', number)
+  .addOption(
+    new Option('--minutes <minutes>', 'start seeds for this many minutes of real time')
+      .argParser(number)
+      .conflicts(['seeds', 'hours', 'seed', 'determinism', 'planted']),
+  )
   .option(
     '--jobs <count>',
     'seeds to run, or injected bugs to search for, in parallel (default: one per processor)',
     count,
     availableParallelism(),
   )
-  .option('--store', 'simulate stores instead of registers')
-  .option('--shared-log', 'simulate stores on a shared log, with and without `listen`')
-  .option('--coordination', 'simulate coordination: locks, leader election and configuration')
-  .option('--fleet', 'simulate a fleet, and clients that follow its rows')
-  .option('--cluster', 'simulate controllers and brokers')
-  .option('--records', 'simulate controllers and brokers with records, producers and consumers')
-  .option('--transactions', "simulate brokers with Kafka's transactions and a KIP-848 group")
-  .option('--liar', "alter one node's messages, then clone or roll back a voter's disk")
+  .addOption(
+    new Option(
+      '--all',
+      'run every mode; they share --minutes, and --seeds or --hours applies to each',
+    ).conflicts(['partition', 'seed', 'determinism', 'planted']),
+  )
   .addOption(
     new Option('--partition <name>', 'with --cluster or --records: inject only this network partition')
       .choices(Object.keys(networkPartitions))
@@ -88,39 +93,20 @@ const program = new Command('sim')
   .action(async () => {
     const options = program.opts<Options>()
     const isSound = await choose(options)
-    process.exitCode = isSound ? 0 : 1
+    process.exitCode ??= isSound ? 0 : 1
   })
 
-/** The kind of application that runs on the nodes. */
-function kindOf({
-  cluster,
-  coordination,
-  fleet,
-  liar,
-  records,
-  sharedLog,
-  store,
-  transactions,
-}: Options): keyof typeof reachNames {
-  if (transactions) return 'transactions'
-  if (records) return 'records'
-  if (sharedLog) return 'shared-log'
-  if (liar) return 'liar'
-  if (cluster) return 'brokers'
-  if (fleet) return 'fleet'
-  if (coordination) return 'instances'
-  return store ? 'stores' : 'registers'
-}
+for (const { option } of modeOptions) program.addOption(option)
 
 function choose(options: Options): Promise<boolean> {
-  const { partition, records } = options
-  const application: ApplicationName =
-    records && partition ? `records-${partition}` : (partition ?? kindOf(options))
+  const chosen = modeOptions.findLast(({ option }) => program.getOptionValue(option.attributeName()) === true)
+  const mode = modeOf(chosen?.name ?? 'registers', options.partition)
+  const { application } = mode
   if (options.seed !== undefined) return showOne(options.seed, application)
   if (options.determinism !== undefined)
     return showDeterminism(chooseFirstSeed(options), options.determinism, application)
   if (options.planted !== undefined) return showPlanted(options)
-  return showCampaign(options, application)
+  return showCampaign(options, options.all ? allModes : [mode])
 }
 
 /** Seeds that have run before find nothing new, so the default is random. It is printed first, in case the run never ends. */
@@ -141,23 +127,39 @@ async function showOne(seed: number, application: ApplicationName): Promise<bool
   }
 }
 
-async function showCampaign(options: Options, application: ApplicationName): Promise<boolean> {
-  const { seeds, hours, reach: limit, jobs } = options
-  const first = chooseFirstSeed(options)
-  const names = reachNames[kindOf(options)]
-  const goal = hours === undefined ? { seeds } : { hours }
-  const tell = ({ seed, message }: FailedSeed): void => print(`seed ${seed}: ${message}`)
-  const result = await runCampaign({ firstSeed: first, ...goal }, tell, jobs, application)
-  for (const name of names) print(`${name.padEnd(26)}${String(result.reach[name]).padStart(12)}`)
-  print(`${'first seed'.padEnd(26)}${String(first).padStart(12)}`)
-  print(`${'seeds'.padEnd(26)}${String(result.seeds).padStart(12)}`)
-  print(`${'events'.padEnd(26)}${String(result.events).padStart(12)}`)
-  print(`${'cluster-hours'.padEnd(26)}${result.hours.toFixed(1).padStart(12)}`)
-  print(`${'CPU seconds'.padEnd(26)}${(process.cpuUsage().user / 1e6).toFixed(0).padStart(12)}`)
-  print(`${'violations'.padEnd(26)}${String(result.violations).padStart(12)}`)
-  const tooRare = limit === undefined ? [] : names.filter((name) => result.reach[name] < limit)
-  for (const name of tooRare) print(`${name} happened fewer than ${limit} times`)
-  return result.violations === 0 && tooRare.length === 0
+function goalOf({ minutes, hours, seeds }: Options): CampaignGoal {
+  if (minutes !== undefined) return { minutes }
+  return hours === undefined ? { seeds } : { hours }
+}
+
+async function showCampaign(options: Options, modes: readonly Mode[]): Promise<boolean> {
+  // The listeners stay, because Ctrl-C arrives twice if pnpm forwards it.
+  const interrupted = new Promise<NodeJS.Signals>((resolve) => {
+    process.on('SIGINT', resolve).on('SIGTERM', resolve)
+  })
+  const firstSeed = chooseFirstSeed(options)
+  const campaign = new Campaign({
+    modes,
+    firstSeed,
+    goal: goalOf(options),
+    jobs: options.jobs,
+    onFailure: (mode, { seed, message }) =>
+      print(`${options.all ? `${labelOf(mode)} ` : ''}seed ${seed}: ${message}`),
+  })
+  const { totals } = campaign
+  const progress = (): string => progressLine(totals, campaign.elapsedMs)
+  const timer = setInterval(() => process.stderr.write(`${progress()}\n`), progressIntervalMs)
+  const signal = await Promise.race([interrupted, campaign.run().then(() => undefined)])
+  clearInterval(timer)
+  if (signal !== undefined) {
+    campaign.stop()
+    print(`interrupted after ${progress()}`)
+    process.exitCode = 128 + constants.signals[signal]
+  }
+  const summary = options.all ? tableLines(totals) : detailLines(totals[0]!, firstSeed)
+  const failures = failureLines(totals, options.reach)
+  for (const line of [...summary, ...failures]) print(line)
+  return failures.length === 0
 }
 
 async function showDeterminism(first: number, count: number, application: ApplicationName): Promise<boolean> {

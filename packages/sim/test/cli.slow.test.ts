@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
 import t from 'tap'
+import { allModes } from '../src/runs/modes.ts'
 
 const cli = join(import.meta.dirname, '../src/cli.ts')
 
@@ -46,4 +47,14 @@ t.test('--planted searches from seed 1, or from --first', async (t) => {
   const bug = 'acknowledges before it is durable'
   t.match(await outputOf('--planted', bug), / seed \d{1,2} .*\nevery injected bug was found\n$/)
   t.match(await outputOf('--planted', bug, '--first', '500'), / seed 5\d\d /)
+})
+
+t.test('an interrupted campaign prints the totals of every mode', async (t) => {
+  const child = spawn(process.execPath, [cli, '--all', '--minutes', '10', '--first', '7', '--jobs', '1'])
+  const exited = once(child, 'exit')
+  const lines: string[] = []
+  for await (const line of createInterface(child.stdout)) if (lines.push(line) === 1) child.kill('SIGINT')
+  t.same(await exited, [130, null])
+  t.match(lines, ['starting at seed 7', /^interrupted after .* 0 failed/, /^mode /, /^raft /, /^store /])
+  t.equal(lines.length, 3 + allModes.length)
 })

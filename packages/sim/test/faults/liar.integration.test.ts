@@ -1,8 +1,11 @@
 import t from 'tap'
-import { runCampaign } from '../../src/runs/campaign.ts'
+import { Campaign } from '../../src/runs/campaign.ts'
+import { modeOf } from '../../src/runs/modes.ts'
 
 t.test('a quorum withstands a lying voter, and refuses cloned and restored directories', async (t) => {
-  const { reach } = await runCampaign({ firstSeed: 1, seeds: 5 }, ({ message }) => t.fail(message), 1, 'liar')
+  const [total] = await new Campaign({ modes: [modeOf('liar')], firstSeed: 1, goal: { seeds: 5 } }).run()
+  const { reach, failures } = total!
+  t.same(failures, [])
   const { requestsForged, responsesAltered, liesLogged, clonesStopped, rollbacksRefused } = reach
   t.ok(Math.min(requestsForged, responsesAltered, liesLogged, clonesStopped + rollbacksRefused) > 0)
 })

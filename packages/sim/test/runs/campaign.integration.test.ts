@@ -1,17 +1,20 @@
 import t from 'tap'
 import { reachNames } from '../../src/reach.ts'
-import { runCampaign } from '../../src/runs/campaign.ts'
+import { Campaign, type ModeTotals } from '../../src/runs/campaign.ts'
 import { checkDeterminism } from '../../src/runs/determinism.ts'
+import { modeOf } from '../../src/runs/modes.ts'
 
 // Any thirty break no rule. The rarest events happen in one of them only, or in none: in these all do.
 const firstSeed = 50
 
+async function run(seeds: number, jobs: number): Promise<ModeTotals> {
+  const [total] = await new Campaign({ modes: [modeOf('registers')], firstSeed, goal: { seeds }, jobs }).run()
+  return { ...total!, cpuMs: 0, elapsedMs: 0 }
+}
+
 t.test('thirty seeds break no rule, and everything that can happen happens', async (t) => {
-  const failed: string[] = []
-  const result = await runCampaign({ firstSeed, seeds: 30 }, ({ seed, message }) =>
-    failed.push(`pnpm sim --seed ${seed}: ${message}`),
-  )
-  t.same(failed, [])
+  const result = await run(30, 1)
+  t.same(result.failures, [])
   t.equal(result.seeds, 30)
   t.same(
     reachNames.registers.filter((name) => result.reach[name] === 0),
@@ -20,13 +23,11 @@ t.test('thirty seeds break no rule, and everything that can happen happens', asy
 })
 
 t.test('seeds at the same time come to what they come to one after the other', async (t) => {
-  const failed: number[] = []
-  const run = (jobs: number) => runCampaign({ firstSeed, seeds: 3 }, ({ seed }) => failed.push(seed), jobs)
-  const { hours, ...together } = await run(2)
-  const { hours: sameHours, ...alone } = await run(1)
+  const { hours, ...together } = await run(3, 2)
+  const { hours: sameHours, ...alone } = await run(3, 1)
   t.same(together, alone)
   t.ok(Math.abs(hours - sameHours) < 1e-9)
-  t.same(failed, [])
+  t.same(alone.failures, [])
 })
 
 t.test('the same seed gives the same trace', async (t) => {
