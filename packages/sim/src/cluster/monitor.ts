@@ -137,9 +137,9 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
   afterEvent(): void {
     if (this.#touched.size > 0) {
       for (const node of this.#touched) {
-        this.look(node)
         const { status } = node
         if (status === undefined) continue
+        this.check(() => this.#look(node, status))
         this.check(() => this.safety.onSettled(node, status))
         this.#knownCommits.onSettled(node, status.highWatermark)
       }
@@ -150,7 +150,7 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
 
   /** Checks `node` as it is now. */
   look(node: MonitoredNode): void {
-    this.check(() => this.#look(node))
+    this.check(() => this.#look(node, node.status))
   }
 
   onStart(node: MonitoredNode): void {
@@ -342,8 +342,7 @@ export class Monitor implements ChannelWatch<RaftRequest, RaftResponse> {
     )
   }
 
-  #look(node: MonitoredNode): void {
-    const { status } = node
+  #look(node: MonitoredNode, status: RaftStatus | undefined): void {
     if (status === undefined) return
     const { role, epoch, highWatermark } = status
     const memory = this.#memory(node.id)

@@ -12,6 +12,9 @@ const simulator = (await import(moduleUrl)) as { readonly runSeed: typeof runSee
 const port = parentPort!
 const send = (message: ThreadMessage): void => port.postMessage(message)
 
+// Faults cause thousands of errors in each seed, and a campaign prints no stack.
+Error.stackTraceLimit = 0
+
 async function run({ seed, application }: SeedRequest): Promise<void> {
   // Only the seed keeps the thread alive, so the thread exits if the seed waits for something that cannot happen.
   port.unref()
