@@ -1,0 +1,98 @@
+/**
+ * `pnpm check:previous --costs [--release COMMIT] [--seed N] [--settings N] [--jobs N] [--verbose] [PROGRAM...]`: runs the programs of
+ * the table of costs on a release and on this checkout.
+ */
+import { cpSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { failuresOf, regressionsOf } from '../../costs/compare.ts'
+import { type Run, tableSettings } from '../../costs/costs.ts'
+import { drawSettings } from '../../costs/draw-settings.ts'
+import { measure, programs } from '../../costs/measure.ts'
+import { heading, rowOf } from '../../costs/table.ts'
+import { extract, lastRelease, linkDependencies } from './checkout.ts'
+import { head, integerOf, refuse, scratch, stop } from './command.ts'
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    costs: { type: 'boolean' },
+    release: { type: 'string' },
+    seed: { type: 'string' },
+    settings: { type: 'string' },
+    jobs: { type: 'string' },
+    verbose: { type: 'boolean' },
+  },
+})
+const release = values.release ?? lastRelease(head)
+const seed = integerOf('--seed', values.seed ?? 1, 0)
+const drawn = integerOf('--settings', values.settings ?? 16, 0)
+const jobs = integerOf('--jobs', values.jobs ?? availableParallelism(), 1)
+for (const prefix of positionals)
+  if (!programs.some((name) => name.startsWith(prefix)))
+    refuse(`no program begins with ${prefix}; there are ${programs.join(', ')}`)
+const selected = programs.filter(
+  (name) => positionals.length === 0 || positionals.some((prefix) => name.startsWith(prefix)),
+)
+const cases = selected.flatMap((program) =>
+  [...tableSettings, ...drawSettings(program, seed, drawn)]
+    .toSorted((a, b) => a.roundTripMs - b.roundTripMs)
+    .map((setting) => ({ program, setting })),
+)
+
+const directory = installPrograms()
+console.log(
+  `Comparing with ${release}: each program has the table's settings and ${drawn} drawn from seed ${seed}.`,
+)
+const [releaseRuns, headRuns] = await measureBoth()
+const totals = { compared: 0, regressions: 0 }
+for (const program of selected) {
+  const isOwn = (run: Run): boolean => run.program === program
+  report(program, releaseRuns.filter(isOwn), headRuns.filter(isOwn))
+}
+console.log(
+  `\nCompared ${totals.compared} of ${cases.length} runs with ${release}. Regressions: ${totals.regressions}.`,
+)
+process.exitCode = totals.regressions > 0 || totals.compared === 0 ? 1 : 0
+
+/** Makes today's programs a project in a checkout of the release. @returns their directory */
+function installPrograms(): string {
+  const root = join(scratch, 'release')
+  try {
+    extract(head, release, root)
+  } catch (error) {
+    refuse((error as Error).message)
+  }
+  cpSync(join(head, 'test/costs'), join(root, 'costs'), { recursive: true })
+  cpSync(join(head, 'test/package.json'), join(root, 'costs/package.json'))
+  linkDependencies(root, head)
+  return join(root, 'costs')
+}
+
+/** Uses as few processes as keep the jobs busy, because each compiles the code again. */
+async function measureBoth(): Promise<[Run[], Run[]]> {
+  const options = { signal: stop.signal, processes: Math.max(1, Math.floor(jobs / 2)) }
+  const ofRelease = measure(cases, { ...options, directory })
+  const ofHead = jobs === 1 ? ofRelease.then(() => measure(cases, options)) : measure(cases, options)
+  await Promise.allSettled([ofRelease, ofHead])
+  return Promise.all([ofRelease, ofHead])
+}
+
+function report(program: string, before: readonly Run[], after: readonly Run[]): void {
+  const regressions = regressionsOf(before, after)
+  const compared = before.filter(({ failure }) => failure === undefined).length
+  totals.compared += compared
+  totals.regressions += regressions.length
+  console.log(`${regressions.length > 0 ? 'FAIL' : compared === 0 ? 'skip' : 'ok  '} ${program}`)
+  for (const failure of failuresOf(before))
+    console.log(`  skipped where ${release} ${failure.split('\n')[0]}`)
+  for (const regression of regressions) console.log(`  ${regression}`)
+  if (values.verbose !== true) return
+  for (const step of new Set(after.flatMap(({ steps }) => Object.keys(steps)))) {
+    console.log(`\n${step}\n${' '.repeat(7)}${heading}`)
+    for (const [index, run] of after.entries())
+      for (const [side, { setting, steps }] of Object.entries({ release: before[index]!, head: run }))
+        if (step in steps) console.log(side.padEnd(7) + rowOf(setting, steps[step]!))
+  }
+}
