@@ -86,7 +86,9 @@ export function partitionChange(
     replicas: assignment.replicas,
     removingReplicas: assignment.removingReplicas,
     addingReplicas: assignment.addingReplicas,
-    eligibleLeaderReplicas: isUnclean ? [] : eligible.filter(staysEligible),
+    // The election may have made the ISR large enough to commit records that the other replicas lack.
+    eligibleLeaderReplicas:
+      isUnclean || isr.length >= rules.minInsyncReplicas ? [] : eligible.filter(staysEligible),
     lastKnownElr:
       rules.hasEligibleLeaders || isr.length === 0 ? lastKnown(before, leader, rules) : before.lastKnownElr,
     leaderRecoveryState: isUnclean ? 1 : (target.leaderRecoveryState ?? before.leaderRecoveryState),
