@@ -1,5 +1,4 @@
-import { cpSync, globSync } from 'node:fs'
-import { join } from 'node:path'
+import { cpSync } from 'node:fs'
 import t from 'tap'
 import { consumerOptions } from './data/consumer-options.ts'
 import { consumers } from './data/consumers.ts'
@@ -7,6 +6,7 @@ import { diskTables } from './data/disk-tables.ts'
 import { keptOutcomes, residue, sweeps } from './data/erasures.ts'
 import { eventLines } from './data/event-lines.ts'
 import { continuedIndex, history, historyBackup, writesToCatchUp } from './data/histories.ts'
+import { recordedPath, releasesWith } from './data/recordings.ts'
 import { afterPurge, beforePurge, duringPurge, shedding, storedTags } from './data/rewrites.ts'
 import { tableLayout } from './data/table-layout.ts'
 import { testFixture } from './data/test-fixture.ts'
@@ -28,10 +28,10 @@ testFixture('kept-outcomes', keptOutcomes)
 testFixture('residue', residue)
 testFixture('table-layout', tableLayout)
 
-for (const recorded of globSync('releases/*/history/store', { cwd: import.meta.dirname })) {
-  t.test(`a projection resumes from the checkpoint in ${recorded}`, async (t) => {
+for (const release of releasesWith('history')) {
+  t.test(`a projection resumes from the checkpoint of ${release}`, async (t) => {
     const path = t.testdir()
-    cpSync(join(import.meta.dirname, recorded), path, { recursive: true })
+    cpSync(recordedPath(release, 'history/store'), path, { recursive: true })
     t.equal(await writesToCatchUp({ path }), 1)
   })
 }

@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:
 import { join } from 'node:path'
 import { freshClone } from '../../release/pack.ts'
 import { run } from '../../release/run.ts'
+import { packRecording } from './data/recordings.ts'
 import { withoutClosedEntryPoint } from './surface/closed.ts'
 import { exportSurface } from './surface/exports.ts'
 import { programSurface } from './surface/program.ts'
@@ -11,18 +12,26 @@ import { formatSurface } from './surface/surface.ts'
 const commit = process.argv[2]
 if (commit === undefined) throw new Error('usage: pnpm record-release COMMIT')
 
-using release = freshClone(join(import.meta.dirname, '..', '..'), commit)
-const target = join(import.meta.dirname, 'releases', commit)
-// Fails if the release is recorded already: a recording never changes.
-mkdirSync(target)
+const root = join(import.meta.dirname, '..', '..')
+const releases = join(import.meta.dirname, 'releases')
+const target = join(releases, commit)
+if (existsSync(target)) throw new Error(`${commit} is recorded already, and a recording never changes`)
+
+using release = freshClone(root, commit)
 
 // In every release, the torture package depends on all the packages that the fixtures import.
 const writers = join(release.root, 'torture', 'compatibility', 'data')
 cpSync(join(import.meta.dirname, 'data'), writers, { recursive: true })
+// A fixture may continue an earlier recording. It reads this checkout's, because older clones have them unpacked.
+symlinkSync(releases, join(writers, '..', 'releases'))
 // Releases up to c3848d5 have no test kit. It only starts servers and polls, so this checkout's will do.
 const testkit = join(release.root, 'torture', 'node_modules', '@quorate', 'testkit')
-if (!existsSync(testkit)) symlinkSync(join(import.meta.dirname, '..', '..', 'testkit'), testkit)
-run(process.execPath, ['write-all.ts', target], writers)
+if (!existsSync(testkit)) symlinkSync(join(root, 'testkit'), testkit)
+const data = join(release.directory, 'data')
+mkdirSync(data)
+run(process.execPath, ['write-all.ts', data], writers)
 
 const surface = { ...exportSurface(release.root), ...(await programSurface(release.root)) }
+mkdirSync(target)
+packRecording(commit, data)
 writeFileSync(join(target, 'surface.json'), formatSurface(withoutClosedEntryPoint(surface)))

@@ -15,6 +15,7 @@ import { z } from 'zod'
 import type { Fixture } from './fixture.ts'
 import { balances, firstLedger, ledger } from './ledger.ts'
 import { observed, onDay } from './observed.ts'
+import { recordedPath } from './recordings.ts'
 
 type Ledger = Store<typeof ledger>
 
@@ -162,8 +163,7 @@ function withoutRewrite() {
 /** The LevelDB index of bfdfcf1, which a later release has continued. It still has that release's checkpoint. */
 export const continuedIndex: Fixture = {
   async write(path) {
-    const recorded = '../../../test/compatibility/releases/bfdfcf1/history/store'
-    cpSync(join(import.meta.dirname, recorded), path, { recursive: true })
+    cpSync(recordedPath('bfdfcf1', 'history/store'), path, { recursive: true })
     using seen = observed('STORE_REWRITE_BLOCKED')
     await using store = await openStore(withoutRewrite(), { path, ...onDay(2), ...seen.options })
     await store.execute.transfer({ from: 'ann', to: 'cyd', cents: 3 }, { idempotencyKey: 'continued' })

@@ -1,14 +1,15 @@
-import { cpSync, globSync, readFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { cpSync, readFileSync } from 'node:fs'
 import t from 'tap'
 import { type Fixture, toJson } from './fixture.ts'
+import { recordedPath, releasesWith } from './recordings.ts'
 
 /** Tests that the fixture `name` of every release has the contents that the release itself read from it. */
 export function testFixture(name: string, fixture: Fixture, skip: string | false = false) {
-  const paths = globSync(join(import.meta.dirname, '../releases/*', name))
-  t.ok(paths.length > 0, `a release has a ${name} fixture`)
-  for (const path of paths) {
-    t.test(`${name} of ${basename(dirname(path))} opens whole and accepts a write`, { skip }, async (t) => {
+  const releases = releasesWith(name)
+  t.ok(releases.length > 0, `a release has a ${name} fixture`)
+  for (const release of releases) {
+    const path = recordedPath(release, name)
+    t.test(`${name} of ${release} opens whole and accepts a write`, { skip }, async (t) => {
       const copy = t.testdir()
       cpSync(path, copy, { recursive: true })
       const expected = JSON.parse(readFileSync(`${path}.json`, 'utf8'))

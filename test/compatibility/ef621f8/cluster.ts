@@ -3,18 +3,17 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from '@quorate/base/testing'
 import { runProgram } from '../../../packages/server/src/cli/program.ts'
-
-const release = join(import.meta.dirname, '../releases/ef621f8')
+import { recordedPath } from '../data/recordings.ts'
 
 /** Copies a fixture that ef621f8 wrote to `target`. @returns `target` */
 export function copyFixture(name: string, target: string): string {
-  cpSync(join(release, name), target, { recursive: true })
+  cpSync(recordedPath('ef621f8', name), target, { recursive: true })
   return target
 }
 
 /** What ef621f8 printed for `command --json` while the fixture's cluster ran. */
 export function recorded(name: string, command: string): unknown {
-  return JSON.parse(readFileSync(join(release, `${name}.json`), 'utf8'))[command]
+  return JSON.parse(readFileSync(recordedPath('ef621f8', `${name}.json`), 'utf8'))[command]
 }
 
 /** Runs `quorate` in this process. @returns what it printed */
