@@ -1,4 +1,6 @@
+import { addresses } from './data/addresses.ts'
 import { replicasInDoubt } from './data/doubt.ts'
+import { fleets } from './data/fleets.ts'
 import { log, logSet, raft } from './data/logs.ts'
 import { node } from './data/node.ts'
 import { partitions } from './data/partitions.ts'
@@ -19,3 +21,5 @@ testFixture('partitions', partitions)
 testFixture('transactions', transactions)
 testFixture('witness', witness)
 testFixture('replicas-in-doubt', replicasInDoubt)
+testFixture('fleets', fleets)
+testFixture('addresses', addresses)

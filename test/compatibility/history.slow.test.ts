@@ -1,9 +1,11 @@
 import { cpSync } from 'node:fs'
 import t from 'tap'
+import { consumerFailures, consumerTrial } from './data/consumer-failures.ts'
 import { consumerOptions } from './data/consumer-options.ts'
 import { consumers } from './data/consumers.ts'
+import { coveringIndex } from './data/covering-index.ts'
 import { diskTables } from './data/disk-tables.ts'
-import { keptOutcomes, residue, sweeps } from './data/erasures.ts'
+import { keptOutcomes, keptTags, overtakenConsumers, residue, sweeps } from './data/erasures.ts'
 import { eventLines } from './data/event-lines.ts'
 import { continuedIndex, history, historyBackup, writesToCatchUp } from './data/histories.ts'
 import { recordedPath, releasesWith } from './data/recordings.ts'
@@ -27,6 +29,11 @@ testFixture('sweeps', sweeps)
 testFixture('kept-outcomes', keptOutcomes)
 testFixture('residue', residue)
 testFixture('table-layout', tableLayout)
+testFixture('covering-index', coveringIndex)
+testFixture('consumer-failures', consumerFailures)
+testFixture('consumer-trial', consumerTrial)
+testFixture('kept-tags', keptTags)
+testFixture('overtaken-consumers', overtakenConsumers)
 
 for (const release of releasesWith('history')) {
   t.test(`a projection resumes from the checkpoint of ${release}`, async (t) => {

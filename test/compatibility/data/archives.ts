@@ -1,8 +1,8 @@
 /** Buckets with the archive of a store, each beside the directory of the store that wrote last. */
 import assert from 'node:assert/strict'
-import { rmSync } from 'node:fs'
+import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { errorCode } from '@quorate/base'
+import { errorCode, silentLogger } from '@quorate/base'
 import {
   type ArchiveAccess,
   type ArchiveLineage,
@@ -12,6 +12,7 @@ import {
   openStore,
   restoreStore,
   type Store,
+  type StoreError,
 } from '@quorate/store'
 import { until } from '@quorate/testkit'
 import type { Fixture } from './fixture.ts'
@@ -159,6 +160,109 @@ export const archiveLineages: Fixture = {
       first: await restore(join(path, 'first'), { ...access, lineage: first!.id, erasures: 'repeat' }),
       second: await restore(join(path, 'second'), { ...access, lineage: second!.id }),
     }
+    await continueLineage(path, access)
+    return contents
+  },
+}
+
+const lineageOf = async (store: Shop): Promise<string | undefined> => (await store.status()).archive!.lineage
+
+/** A store and a copy of its directory have both written to one lineage, and each has left it for its own. */
+export const forkedArchive: Fixture = {
+  async write(path) {
+    const options = { archive: plain(path), ...onDay(0), logger: silentLogger }
+    {
+      await using store = await openStore(shop, { path: join(path, 'store'), ...options })
+      await keyedPost(store)
+      await archived(store)
+      await addUser(store, 'shared')
+      await archived(store)
+      const shared = await lineageOf(store)
+      cpSync(join(path, 'store'), join(path, 'copy'), { recursive: true })
+      await using copy = await openStore(shop, { path: join(path, 'copy'), ...options })
+      await archived(copy)
+      await Promise.all([
+        store.execute.pay({ user: 'original', cents: 1 }),
+        copy.execute.pay({ user: 'copy', cents: 2 }),
+      ])
+      for (const each of [store, copy]) {
+        await until(async () => ![shared, undefined].includes(await lineageOf(each)), { timeoutMs: 120_000 })
+        await archived(each)
+      }
+    }
+    rmSync(join(path, 'copy'), { recursive: true })
+  },
+  async read(path) {
+    const access = plain(path)
+    const lineages = await describeArchive(access)
+    const [shared, ...children] = lineages
+    const { code, details } = await restore(join(path, 'shared'), { ...access, lineage: shared!.id }).then(
+      () => assert.fail('a restore has crossed the fork'),
+      (error: StoreError) => error,
+    )
+    const restored = []
+    for (const { id } of children) restored.push(await restore(join(path, id), { ...access, lineage: id }))
+    // Only its exit leads from a child to the points that it shares with its parent.
+    const beforeFork = await restore(join(path, 'before'), {
+      ...access,
+      lineage: children[0]!.id,
+      until: restored[0]!.events.findLast(({ tags }) => tags.includes('user:shared'))!.offset,
+    })
+    await continueFork(path, children)
+    return { lineages, refusal: { code, lineages: details['lineages'] }, restored, beforeFork }
+  },
+}
+
+/** The recorded store appends to its own lineage. It doubts the old claim of its copy, which shows that it has read that claim. */
+async function continueFork(path: string, children: readonly ArchiveLineage[]): Promise<void> {
+  using seen = observed()
+  const access = plain(path)
+  await using store = await openStore(shop, {
+    path: join(path, 'store'),
+    archive: access,
+    ...onDay(readingDay),
+    ...seen.options,
+  })
+  await store.execute.post({ user: 'dan', text: 'new' })
+  await archived(store)
+  const own = await lineageOf(store)
+  const others = children.filter(({ id }) => id !== own)
+  assert.equal(others.length, 1, 'the store has begun no lineage')
+  const claims = () => Array.fromAsync(access.bucket.list(`claims/${others[0]!.id}/`))
+  await until(async () => (await claims()).some((name) => name.endsWith('-doubt')), { timeoutMs: 30_000 })
+}
+
+const minuteMs = 60_000
+
+/** A clock was 20 minutes ahead for one write. Only the overlap in the head shows that the next write was made before its stored time. */
+export const archiveOverlap: Fixture = {
+  async write(path) {
+    const { clock, history } = onDay(0)
+    let aheadMs = 0
+    await using store = await openStore(shop, {
+      path: join(path, 'store'),
+      archive: plain(path),
+      clock: { ...clock, wallTime: () => clock.wallTime() + aheadMs },
+      history,
+      logger: silentLogger,
+    })
+    await keyedPost(store)
+    await archived(store)
+    for (const minute of [25, 5]) {
+      aheadMs = minute * minuteMs
+      await store.execute.post({ user: 'ann', text: `minute ${minute}` })
+      await archived(store)
+    }
+  },
+  async read(path) {
+    const access = plain(path)
+    const atMinute = (minute: number) =>
+      restore(join(path, `minute-${minute}`), {
+        ...access,
+        until: new Date(onDay(0).clock.wallTime() + minute * minuteMs),
+      })
+    await assert.rejects(atMinute(10), { code: 'STORE_ARCHIVE_TIME_AMBIGUOUS' })
+    const contents = { early: await atMinute(2), end: await restore(join(path, 'end'), access) }
     await continueLineage(path, access)
     return contents
   },

@@ -111,7 +111,12 @@ async function follow(store: Orders, query: typeof both | typeof orders) {
  */
 export const consumerOptions: Fixture = {
   async write(path) {
-    using seen = observed('STORE_EVENT_PARKED', 'STORE_CONSUMER_FAILED', 'STORE_CONSUMER_QUERY_CHANGED')
+    using seen = observed(
+      'STORE_EVENT_PARKED',
+      'STORE_CONSUMER_FAILED',
+      'STORE_CONSUMER_STALLED',
+      'STORE_CONSUMER_QUERY_CHANGED',
+    )
     await using store = await openStore(definition, { path, ...onDay(0), ...seen.options })
     await follow(store, both)
     for (const text of ['first', 'fails', 'second', 'third']) {
@@ -124,7 +129,8 @@ export const consumerOptions: Fixture = {
     await Promise.all([writePause(store), follow(store, orders)])
   },
   async read(path) {
-    using seen = observed('STORE_CONSUMER_QUERY_CHANGED')
+    // From release 0.7 on, the row says that a failure has caused the pause, which is then a problem.
+    using seen = observed('STORE_CONSUMER_QUERY_CHANGED', 'STORE_CONSUMER_STALLED')
     await using store = await openStore(definition, { path, ...onDay(1), ...seen.options })
     const list = await listed(store)
     const caughtUp = await follow(store, both)

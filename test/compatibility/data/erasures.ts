@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { cpSync, globSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { errorCode } from '@quorate/base'
+import { errorCode, silentLogger } from '@quorate/base'
 import { command, event, openStore, projection, refuse, type Store, table } from '@quorate/store'
 import { z } from 'zod'
 import type { Fixture } from './fixture.ts'
@@ -175,5 +175,55 @@ export const residue: Fixture = {
     await store.execute.post({ user: 'dan', text: 'new' })
     assert.equal((await project(store)).posts.length, posts.length + 1)
     return posts
+  },
+}
+
+/** A purge has dropped the original of a masked event. Only the erasure's kept tags show that it never had another tag than its mask. */
+export const keptTags: Fixture = {
+  async write(path) {
+    using seen = observed()
+    await using store = await openStore(payments(), { path, ...onDay(0), ...seen.options })
+    await store.execute.bill({ from: 1, to: 1 })
+    await store.execute.expire({}, { erase: { tags: ['billing'] } })
+    await store.purge()
+  },
+  async read(path) {
+    using seen = observed()
+    await using store = await openStore(payments(), { path, ...onDay(1), ...seen.options })
+    const { offset, data, tags } = (await Array.fromAsync(store.events({})))[0]!
+    await store.execute.pay({ from: 2, to: 2 }, { unchanged: { tags: ['other'], after: offset } })
+    return { offset, data, tags }
+  },
+}
+
+/** Runs a consumer of each user's posts to the end of the history. */
+async function consumePosts(store: Store<typeof shop>): Promise<void> {
+  for (const user of ['ann', 'bob']) {
+    await using _ = await store.consume(user, { types: ['Posted'], tags: [`user:${user}`] }, () => undefined)
+    await store.execute.post({ user, text: 'handled' })
+    await store.consumers.reached(user, store.offset)
+  }
+}
+
+/** An erasure has overtaken one of two consumers of a type. Without its list, both would warn. */
+export const overtakenConsumers: Fixture = {
+  async write(path) {
+    using seen = observed()
+    await using store = await openShop(path, seen, 0)
+    await consumePosts(store)
+    for (const user of ['ann', 'bob', 'ann']) await store.execute.post({ user, text: 'unhandled' })
+    await store.execute.forget({ user: 'ann' }, { erase: { tags: ['user:ann'] } })
+  },
+  async read(path) {
+    const warnings: object[] = []
+    const warn = (fields: object): void =>
+      void warnings.push(['code', 'consumer', 'count'].map((key) => Reflect.get(fields, key)))
+    await using store = await openStore(shop, {
+      path,
+      ...onDay(0.5),
+      logger: { ...silentLogger, warn, error: warn },
+    })
+    await consumePosts(store)
+    return warnings
   },
 }

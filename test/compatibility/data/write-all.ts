@@ -1,15 +1,19 @@
 /** Writes every fixture, and the contents that this checkout reads from it, to the directory given as the argument. */
 import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { archive, archiveLineages, encryptedArchive } from './archives.ts'
+import { addresses } from './addresses.ts'
+import { archive, archiveLineages, archiveOverlap, encryptedArchive, forkedArchive } from './archives.ts'
+import { consumerFailures, consumerTrial } from './consumer-failures.ts'
 import { consumerOptions } from './consumer-options.ts'
 import { consumers } from './consumers.ts'
+import { coveringIndex } from './covering-index.ts'
 import { diskTables } from './disk-tables.ts'
 import { replicasInDoubt } from './doubt.ts'
 import { etcd, postgresql, postgresqlDiskTables, postgresqlHistory } from './engines.ts'
-import { keptOutcomes, residue, sweeps } from './erasures.ts'
+import { keptOutcomes, keptTags, overtakenConsumers, residue, sweeps } from './erasures.ts'
 import { eventLines } from './event-lines.ts'
 import { toJson } from './fixture.ts'
+import { fleets } from './fleets.ts'
 import { continuedIndex, history, historyBackup } from './histories.ts'
 import { log, logSet, raft } from './logs.ts'
 import { node } from './node.ts'
@@ -56,6 +60,15 @@ const fixtures = {
   residue,
   'table-layout': tableLayout,
   'replicas-in-doubt': replicasInDoubt,
+  fleets,
+  addresses,
+  'covering-index': coveringIndex,
+  'forked-archive': forkedArchive,
+  'archive-overlap': archiveOverlap,
+  'consumer-failures': consumerFailures,
+  'consumer-trial': consumerTrial,
+  'kept-tags': keptTags,
+  'overtaken-consumers': overtakenConsumers,
 }
 
 for (const [name, fixture] of Object.entries(fixtures)) {
