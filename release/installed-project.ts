@@ -8,6 +8,7 @@ import { buildSync } from 'esbuild'
 import { examplesOf } from './check-packages.ts'
 import { compileAndRun } from './empty-project.ts'
 import { run } from './run.ts'
+import { versionOf } from './version.ts'
 
 /** A project outside the checkout in which Quorate is installed. */
 export interface InstalledProject {
@@ -50,14 +51,13 @@ export function documentedExternals({ root }: InstalledProject): string[] {
   return [...new Set(readFileSync(join(root, 'docs', 'install.md'), 'utf8').match(/(?<=--external:)\S+/g))]
 }
 
-/** Bundles the README's example in both module formats, and runs it. */
+/** Bundles the README's example in both module formats, and runs it. A bundled store must still know its release. */
 export function checkBundles(project: InstalledProject): void {
   const external = documentedExternals(project)
   // CommonJS has no top-level await.
-  const contents = readmeExample(project).replace(
-    /^const store = await[^]*/m,
-    (body) => `void (async () => {\n${body}})()`,
-  )
+  const contents = readmeExample(project)
+    .replace('await store.close()', "console.log('release', (await store.status()).release)\n$&")
+    .replace(/^const store = await[^]*/m, (body) => `void (async () => {\n${body}})()`)
   for (const [format, outfile] of [
     ['esm', 'bundle.mjs'],
     ['cjs', 'bundle.cjs'],
@@ -70,7 +70,8 @@ export function checkBundles(project: InstalledProject): void {
     const options = { bundle: true, platform: 'node', target: 'node22', logLevel: 'error' } as const
     buildSync({ ...options, stdin, format, external, outfile: join(project.directory, outfile) })
     const output = run(process.execPath, [outfile], project.directory)
-    if (!output.includes('cents: 20')) throw new Error(`the ${format} bundle printed ${output}`)
+    if (!output.includes('cents: 20') || !output.includes(`release ${versionOf(project.root)}`))
+      throw new Error(`the ${format} bundle printed ${output}`)
   }
 }
 

@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { publishedPackages } from './pack.ts'
-import type { Manifest } from './pack.ts'
 import { run } from './run.ts'
+import { isBelow, versionOf } from './version.ts'
 
 /**
  * Checks that `version` can be released from the repository at `root`: it is new, and everything is committed.
@@ -13,8 +12,8 @@ export function assertReleasable(root: string, version: string): void {
   const wanted = /^(\d+)\.(\d+)\.(\d+)$/.exec(version)
   if (wanted === null) throw new Error(`the version must have three numbers, such as 0.2.0, not "${version}"`)
   const [folder = ''] = publishedPackages(root)
-  const current = (JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8')) as Manifest).version
-  if (version.localeCompare(current, 'en', { numeric: true }) < 0) {
+  const current = versionOf(join(root, folder))
+  if (isBelow(version, current)) {
     throw new Error(`${version} is below ${current}, the version of the packages`)
   }
   if (run('git', ['tag', '--list', `v${version}`], root) !== '') {

@@ -3,15 +3,12 @@ import { join } from 'node:path'
 import { releaseChanges } from './changelog.ts'
 import type { Owner } from './owner.ts'
 import { publishedPackages } from './pack.ts'
+import { setVersion } from './version.ts'
 
 /** Writes `version` to the packages and to the changelog of the repository at `root`: what a release commits. */
 export function stampVersion(root: string, version: string, date: string): void {
   edit(join(root, 'CHANGELOG.md'), (changelog) => releaseChanges(changelog, version, date))
-  for (const folder of ['.', ...publishedPackages(root)]) {
-    edit(join(root, folder, 'package.json'), (manifest) =>
-      manifest.replace(/"version": "[^"]*"/, `"version": "${version}"`),
-    )
-  }
+  setVersion(root, version)
 }
 
 /**

@@ -1,8 +1,9 @@
-/** `pnpm record-release COMMIT`: records the public surface of a release, and data that the release itself writes. */
+/** `pnpm record-release COMMIT`: records the public surface of a release, and data that the release itself writes. It then raises the version. */
 import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freshClone } from '../../release/pack.ts'
 import { run } from '../../release/run.ts'
+import { raiseVersion, versionOf } from '../../release/version.ts'
 import { packRecording } from './data/recordings.ts'
 import { withoutClosedEntryPoint } from './surface/closed.ts'
 import { exportSurface } from './surface/exports.ts'
@@ -35,3 +36,8 @@ const surface = { ...exportSurface(release.root), ...(await programSurface(relea
 mkdirSync(target)
 packRecording(commit, data)
 writeFileSync(join(target, 'surface.json'), formatSurface(withoutClosedEntryPoint(surface)))
+
+raiseVersion(root, versionOf(release.root))
+console.log(
+  `The packages have version ${versionOf(root)}. Add ${commit} to the table of releases in UPGRADING.md.`,
+)

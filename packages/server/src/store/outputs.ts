@@ -6,6 +6,7 @@ const [offset, timeMs] = [z.int().nonnegative(), z.number()]
 /** The documented fields of `StoreStatus`. A later release may add more. */
 const status = z.looseObject({
   nodeId: z.int(),
+  release: z.string().optional(),
   role: z.string(),
   leaderId: z.int().optional(),
   ready: z.boolean(),

@@ -25,7 +25,7 @@ export function surveyView({ nodes, mayStopOne }: Survey): string {
   const best = bestStatus(nodes)
   const responding = nodes.flatMap(({ address, status }) => (status ? [{ address, status }] : []))
   const rows = responding.map(({ address, status }) => {
-    const { nodeId, role, ready, offset, indexedOffset = '-', freeBytes } = status
+    const { nodeId, role, ready, offset, indexedOffset = '-', freeBytes, release = '-' } = status
     return [
       nodeId,
       address,
@@ -34,6 +34,7 @@ export function surveyView({ nodes, mayStopOne }: Survey): string {
       offset,
       indexedOffset,
       freeBytes === undefined ? '-' : bytesView(freeBytes),
+      release,
     ]
   })
   // A voter whose disk was replaced is listed beside the observer that now has its id.
@@ -45,6 +46,7 @@ export function surveyView({ nodes, mayStopOne }: Survey): string {
         isLeader ? 'leader' : isVoter ? 'follower' : 'observer',
         ready === undefined ? 'no response' : ready ? 'yes' : 'no',
         offset ?? '-',
+        '-',
         '-',
         '-',
       ])
@@ -76,6 +78,7 @@ export function surveyView({ nodes, mayStopOne }: Survey): string {
     right('offset'),
     right('indexed'),
     right('free'),
+    left('release'),
   ]
   return [
     renderTable(

@@ -59,7 +59,16 @@ t.test('a store with only a path shows its status, tables and rows', async (t) =
 
   t.match(await json('store status', ...at), {
     mayStopOne: false,
-    nodes: [{ status: { role: 'leader', ready: true, problems: [] } }],
+    nodes: [
+      {
+        status: {
+          release: (await run(['--version'])).stdout.trim(),
+          role: 'leader',
+          ready: true,
+          problems: [],
+        },
+      },
+    ],
   })
   t.match(await run(['store', 'status', '--wait', ...at]), { code: 1, stderr: /^error NO_SPARE_NODE/ })
   t.match(await json('store rows', ...at), [

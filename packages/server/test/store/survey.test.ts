@@ -55,3 +55,20 @@ t.test('members of release 84fcca8f are asked, and a follower among them can clo
   }
   t.match(await survey({ status }, ['peer-1']), { mayStopOne: false, nodes: { length: 3 } })
 })
+
+t.test('the table has the release of each node that reports one', async (t) => {
+  const members = [member(1), member(2, { status: { ...own, nodeId: 2, role: 'follower' } })]
+  const status = async () =>
+    ({
+      ...own,
+      nodeId: 1,
+      role: 'leader',
+      release: '0.8.0',
+      members,
+      spareVoters: 0,
+    }) as unknown as StoreStatus
+  t.match(
+    surveyView(await survey({ status }, ['peer-1'])),
+    /free +release *\n.*peer-1.* 0\.8\.0 *\n.*peer-2.* 1 +- +- +- *\n/i,
+  )
+})

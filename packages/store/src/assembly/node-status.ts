@@ -5,6 +5,7 @@ import { withCauses } from '../problems/causes.ts'
 import { bounds, type StoreProblem, type Trouble } from '../problems/problem.ts'
 import type { Leadership } from '../protocol/ordering.ts'
 import type { QuorumView } from '../protocol/quorum-view.ts'
+import { release } from '../protocol/release.ts'
 import type { Readiness, StoreStatus } from '../protocol/status.ts'
 import type { DiskGuard } from '../node/disk-guard.ts'
 import type { EventHistory } from '../node/event-history.ts'
@@ -178,6 +179,7 @@ export class NodeStatus {
     const freeBytes = disk?.freeBytes
     return {
       nodeId: ordering.nodeId,
+      release,
       role:
         leaderId === ordering.nodeId
           ? 'leader'

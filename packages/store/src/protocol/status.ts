@@ -31,6 +31,8 @@ export interface ArchiveStatus {
 export interface StoreStatus {
   /** On a `log` backend, a random number that lasts until the store is closed; -1 for an observer in memory. */
   readonly nodeId: number
+  /** The version of Quorate that the node runs, such as `0.8.0`. Absent if it runs release 0.7 or earlier. */
+  readonly release?: string
   /** An observer does not vote with the directory that it runs on. */
   readonly role: 'leader' | 'follower' | 'observer'
   /** Absent while this node knows no leader. */

@@ -62,6 +62,7 @@ t.test('a single node reports its offsets as plain data, and has no problem', as
     spareVoters: 0,
   })
   t.match(status, {
+    release: /^\d+\.\d+\.\d+$/,
     freeBytes: Number,
     rewriteRemaining: 0,
     purge: { stepsRemaining: 0, unpurgedSinceMs: Number },

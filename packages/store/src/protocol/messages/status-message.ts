@@ -13,6 +13,7 @@ const watchVersion = 3
 /** It passes on the fields and the codes that a later release adds. */
 const ownStatus = z.looseObject({
   nodeId: z.int(),
+  release: z.string().optional(),
   role: z.string(),
   leaderId: z.int().optional(),
   ready: z.boolean(),
