@@ -10,10 +10,12 @@ import { RaftOrdering } from '../../src/backends/raft/raft-ordering.ts'
 import { command, type StoreStatus, table } from '../../src/index.ts'
 import { StoreNode } from '../../src/assembly/store-node.ts'
 import type { Any } from '../../src/schema/definition/any.ts'
+import { sizable } from './notes.ts'
 import { engineOf } from '../../src/state-machine/engine.ts'
 
-const stamps = table(1, { timeMs: z.number() }, { key: 'timeMs' })
-const definition = {
+const stamps = table(3, { timeMs: z.number() }, { key: 'timeMs' })
+export const definition = {
+  ...sizable,
   stamps,
   stamp: command({ stamps }, {}, (tx, _, { now }) => (tx.stamps.set({ timeMs: now }), now)),
 }

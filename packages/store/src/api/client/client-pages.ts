@@ -6,7 +6,7 @@ import type { PageSource } from '../../protocol/history/pages.ts'
 import { assertNotRejected, isNodeFailure } from '../../protocol/history/rejection.ts'
 import { decodeRead } from '../../protocol/messages/read-message.ts'
 import { decodeSlice } from '../../protocol/messages/sized-read.ts'
-import { type AskAt, SteadyNode } from './steady-node.ts'
+import { type AskAt, type Preference, SteadyNode } from './steady-node.ts'
 
 /** Reads events from one node for as long as it can serve them, and then from the next. */
 export function clientPages(
@@ -14,13 +14,15 @@ export function clientPages(
   ask: AskAt<Address>,
   ports: Omit<TransferOptions, 'ask'>,
   closed: AbortSignal,
+  preferredTo?: Preference<Address>,
 ): PageSource {
-  const node = new SteadyNode(places, async (address, message, timeoutMs) => {
+  const askServing: AskAt<Address> = async (address, message, timeoutMs) => {
     closed.throwIfAborted()
     const response = await ask(address, message, timeoutMs)
     assertServed(response)
     return response
-  })
+  }
+  const node = new SteadyNode(places, askServing, preferredTo)
   const transfer = new Transfer({
     ...ports,
     ask: (message, timeoutMs) =>

@@ -17,6 +17,7 @@ import type { EventsOptions, EventStreams, SubscribeOptions } from '../../client
 import { comparingCaller } from '../../client/events/tags/comparing-caller.ts'
 import { awaitPurge } from '../../client/calls/await-purge.ts'
 import { Forwarder } from '../../client/calls/forwarder.ts'
+import { overdueMs, overdueStepMs, Resends } from '../../client/calls/resends.ts'
 import { remoteSurvey } from '../../features/consumers/consumer-reads.ts'
 import { decodeRead, encodeRead } from '../../protocol/messages/read-message.ts'
 import type { Execute } from '../../state-machine/commands/execute.ts'
@@ -39,15 +40,12 @@ import { Tracer } from '../../client/calls/tracer.ts'
 import type { Ask } from '../../client/events/remote-pages.ts'
 import { Transfer } from '../../client/events/transfer.ts'
 
-/** Milliseconds without a response after which the client asks the other nodes for the leader. */
-const lateAnswerMs = 500
-
 /** The commands and events of a store, for a process that keeps no replica. */
 export interface StoreClient<D extends Definition>
   extends Commands<D>, EventStreams<D>, Consuming<D>, AsyncDisposable {
   /**
    * Runs read-only commands on one node's image. It needs no leader, and may be stale. It stays with the first of
-   * `peers` that responds, or else with a voter that it has learned from them.
+   * `peers` that responds, and uses a voter that it has learned only while none of them responds.
    *
    * @throws the command's `Refusal`; STORE_READ_ONLY: the command writes; STORE_UNREACHABLE; STORE_INPUT_INVALID,
    *   STORE_COMMAND_FAILED
@@ -71,14 +69,14 @@ export interface StoreClient<D extends Definition>
   /**
    * One node's view of itself and of the quorum.
    *
-   * @param address - @default the node that `read` uses
+   * @param address - @default one of `peers`: the one that `read` uses, if it responds
    * @throws STORE_UNREACHABLE
    */
   view(address?: Address): Promise<NodeView>
   /**
    * The status of one node: see `Store.status`. With an `authorization`, it needs `describe` on the `cluster`.
    *
-   * @param address - @default the node that `read` uses
+   * @param address - @default one of `peers`: the one that `read` uses, if it responds
    * @throws STORE_UNREACHABLE, STORE_NOT_AUTHORIZED; STORE_UPGRADE_PENDING from a node of release 9bc87017 or earlier
    */
   status(address?: Address): Promise<StoreStatus>
@@ -129,18 +127,21 @@ export function connectStore<D extends Definition>(
     clock,
     ask: (address) => nodes.leaderAt(address),
     onFound: (found, isLate) => {
-      // The link is slow, and the calls in flight are not lost. Sending them again would make it slower.
-      if (isLate && found.term === leader?.term && found.address === leader.address) return
-      leader = found
-      caller.leadership({ ...found, isOwn: false })
+      if (found.term !== leader?.term || found.address !== leader.address) {
+        leader = found
+        return caller.leadership({ ...found, isOwn: false })
+      }
+      // After a late response the link is slow, and sending the calls again would make it slower.
+      if (!isLate) caller.resendOverdue()
+      if (caller.isRefused) finder.search()
     },
   })
   const forwarder = new Forwarder(
     async (leaderId, request) => {
       if (leader?.leaderId !== leaderId)
         throw new TransportError('TRANSPORT_UNREACHABLE', `the address of node ${leaderId} is unknown`)
-      // A silent leader may have been replaced. Asking it again is harmless.
-      const late = repeat(clock, lateAnswerMs, () => finder.search())
+      // A silent leader may have been replaced.
+      const late = repeat(clock, overdueMs, overdueStepMs, () => finder.search())
       try {
         return await ask(leader.address, request)
       } finally {
@@ -169,9 +170,16 @@ export function connectStore<D extends Definition>(
       },
     })
   }
-  const caller = new Caller({ clock, random, timeoutMs: commandTimeoutMs, offset: () => 0, send })
+  const caller = new Caller({
+    clock,
+    random,
+    timeoutMs: commandTimeoutMs,
+    offset: () => 0,
+    send,
+    resends: new Resends(clock),
+  })
 
-  const steady = new SteadyNode(places, askPlace)
+  const steady = new SteadyNode(places, askPlace, nodes.preferredTo)
   const readerOn = (askNode: Ask) => ({
     call: async <Answer>(
       command: string,
@@ -193,7 +201,7 @@ export function connectStore<D extends Definition>(
   const pacing = { clock, logger: limitRepeats(logger, clock), timeoutMs: commandTimeoutMs }
   const surveys = new Transfer({ ...pacing, ask: steady.ask.bind(steady) })
   const nodeAt = (address?: Address): SteadyNode<Address> =>
-    address === undefined ? steady : new SteadyNode([address], ask)
+    address === undefined ? steady.among(Object.values(peers), ask) : new SteadyNode([address], ask)
 
   const closed = new AbortController()
   const members = clientMembers({
@@ -205,7 +213,7 @@ export function connectStore<D extends Definition>(
     send: ask,
   })
 
-  const source = clientPages(places, askPlace, pacing, closed.signal)
+  const source = clientPages(places, askPlace, pacing, closed.signal, nodes.preferredTo)
   const isClosed = (): boolean => closed.signal.aborted
   const found = <Result>(call: Promise<Result>): Promise<Result> => {
     if (leader === undefined) finder.search()
@@ -288,11 +296,11 @@ export function connectStore<D extends Definition>(
   }
 }
 
-/** Calls `action` every `intervalMs`, until it is cancelled. */
-function repeat(clock: Clock, intervalMs: number, action: () => void): Cancel {
-  let cancel = clock.setTimer(intervalMs, () => {
+/** Calls `action` after `delayMs` and then every `intervalMs`, until it is cancelled. */
+function repeat(clock: Clock, delayMs: number, intervalMs: number, action: () => void): Cancel {
+  let cancel = clock.setTimer(delayMs, () => {
     action()
-    cancel = repeat(clock, intervalMs, action)
+    cancel = repeat(clock, intervalMs, intervalMs, action)
   })
   return () => cancel()
 }

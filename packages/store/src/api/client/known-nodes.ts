@@ -7,6 +7,7 @@ import {
   maxVoters,
 } from '../../protocol/messages/leader-message.ts'
 import type { NodeConnections } from './node-connections.ts'
+import type { Preference } from './steady-node.ts'
 
 /** Dependencies of {@link KnownNodes}. */
 export interface KnownNodesOptions {
@@ -16,8 +17,11 @@ export interface KnownNodesOptions {
   readonly logger: Logger
 }
 
-/** Milliseconds between two questions for the voters while the client is in use. A change of voters begins no term, so nothing else shows it. */
-const refreshMs = 100
+/**
+ * Milliseconds between two questions for the voters while the client is in use. A change of voters begins no term, so nothing else
+ * shows it. Changes come in a series, so the interval starts low with each new list of voters.
+ */
+const refresh = { minMs: 100, factor: 4, maxMs: 5_000 }
 /** The same after a response without voters: from a client listener, a shared log or an earlier release. */
 const unlistedRefreshMs = 10_000
 /** Milliseconds after its last response for which a learned address is taken to have the same node. */
@@ -39,6 +43,12 @@ export class KnownNodes {
   #quorumId: string | undefined
   /** The learned address that was checked last. */
   #trusted: { readonly address: Address; readonly untilMs: number } | undefined
+  /** The peers whose last request has failed, and whether a question to them is in flight. */
+  readonly #lost = new Map<Address, { isProbed: boolean }>()
+  /** The peer that has responded again last. */
+  #returned: { readonly place: Address } | undefined
+  #voters: readonly Address[] = []
+  #refreshMs = refresh.minMs
   #refreshAtMs = -Infinity
   #isRefreshing = false
 
@@ -61,13 +71,32 @@ export class KnownNodes {
     timeoutMs?: number,
   ): Promise<Uint8Array> => {
     const { peers, clock } = this.#options
-    if (peers.includes(address)) return this.ask(address, message, timeoutMs)
+    if (peers.includes(address))
+      return this.ask(address, message, timeoutMs).catch((error: unknown) => {
+        if (!this.#lost.has(address)) this.#lost.set(address, { isProbed: false })
+        if (this.#returned?.place === address) this.#returned = undefined
+        throw error
+      })
     const isTrusted = this.#trusted?.address === address && clock.now() < this.#trusted.untilMs
     if (!isTrusted && (await this.leaderAt(address, checkTimeoutMs)) === undefined)
       throw new TransportError('TRANSPORT_UNREACHABLE', 'the node knows no leader of this quorum')
     const response = await this.ask(address, message, timeoutMs)
     this.#trusted = { address, untilMs: clock.now() + trustMs }
     return response
+  }
+
+  /** A reader leaves a learned voter for a peer that responds again. No read waits for that question, because the peer may be silent. */
+  readonly preferredTo: Preference<Address> = (current) => {
+    if (this.#options.peers.includes(current)) return undefined
+    for (const [place, lost] of this.#lost) {
+      if (lost.isProbed) continue
+      lost.isProbed = true
+      void this.#inquire(place).then((leader) => {
+        lost.isProbed = false
+        if (leader !== undefined && this.#lost.delete(place)) this.#returned = { place }
+      })
+    }
+    return this.#returned
   }
 
   /** @returns the leader that the node knows, if any, and if it is a peer or in their quorum @throws if it does not respond */
@@ -82,23 +111,30 @@ export class KnownNodes {
     }
     const isOfQuorum = quorumId !== undefined && quorumId === this.#quorumId
     const isUnlisted = leader !== undefined && voters === undefined
-    this.#refreshAtMs = clock.now() + (isUnlisted ? unlistedRefreshMs : refreshMs)
     if (isOfQuorum && voters !== undefined) this.#learn(voters)
+    this.#refreshAtMs = clock.now() + (isUnlisted ? unlistedRefreshMs : this.#refreshMs)
     return isPeer || isOfQuorum ? leader : undefined
   }
 
   #refresh(address: Address): void {
-    const { clock, logger } = this.#options
-    if (this.#isRefreshing || clock.now() < this.#refreshAtMs) return
+    if (this.#isRefreshing || this.#options.clock.now() < this.#refreshAtMs) return
     this.#isRefreshing = true
-    void this.leaderAt(address)
-      .catch((err: unknown) => logger.debug({ err, address }, 'cannot learn the voters'))
-      .finally(() => (this.#isRefreshing = false))
+    void this.#inquire(address).then(() => (this.#isRefreshing = false))
+  }
+
+  /** `leaderAt` in the background. */
+  #inquire(address: Address): Promise<KnownLeader | void> {
+    return this.leaderAt(address).catch((err: unknown) =>
+      this.#options.logger.debug({ err, address }, 'cannot learn the voters'),
+    )
   }
 
   /** Earlier voters stay within the limit, because the node that responded may lag. */
   #learn(voters: readonly Address[]): void {
     const { peers, connections } = this.#options
+    const isSame = voters.join() === this.#voters.join()
+    this.#refreshMs = isSame ? Math.min(refresh.maxMs, refresh.factor * this.#refreshMs) : refresh.minMs
+    this.#voters = voters
     const known = new Set([...voters, ...this.places.splice(peers.length)])
     const learned = [...known].filter((address) => !peers.includes(address))
     for (const address of learned.splice(maxVoters)) connections.forget(address)

@@ -6,6 +6,9 @@ import { assertFitted } from '../../protocol/frame-limit.ts'
 /** Sends a message to the node at `place`. */
 export type AskAt<Place> = (place: Place, request: Uint8Array, timeoutMs?: number) => Promise<Uint8Array>
 
+/** Names a place to return to from `current`. Each return of a node is another object, and is tried once. */
+export type Preference<Place> = (current: Place) => { readonly place: Place } | undefined
+
 /**
  * Uses one node for as long as it responds, so that reads do not jump back and forth, and then the next.
  *
@@ -14,12 +17,22 @@ export type AskAt<Place> = (place: Place, request: Uint8Array, timeoutMs?: numbe
 export class SteadyNode<Place extends string> {
   readonly #places: readonly Place[]
   readonly #ask: AskAt<Place>
-  #current: Place | undefined
+  readonly #preferredTo: Preference<Place> | undefined
+  #current: { place?: Place } = {}
+  #tried: object | undefined
 
   /** @param places - its owner may change the list */
-  constructor(places: readonly Place[], ask: AskAt<Place>) {
+  constructor(places: readonly Place[], ask: AskAt<Place>, preferredTo?: Preference<Place>) {
     this.#places = places
     this.#ask = ask
+    this.#preferredTo = preferredTo
+  }
+
+  /** Uses only some of the places, and shares its choice with this one. */
+  among(places: readonly Place[], ask: AskAt<Place>): SteadyNode<Place> {
+    const node = new SteadyNode(places, ask)
+    node.#current = this.#current
+    return node
   }
 
   /** Tries each node at most once. @throws STORE_NOT_AUTHORIZED, STORE_INPUT_TOO_LARGE, STORE_RESULT_TOO_LARGE; STORE_UNREACHABLE, whose `cause` is a refused login if there was one */
@@ -28,11 +41,16 @@ export class SteadyNode<Place extends string> {
     let cause: unknown
     let internal: unknown
     let timeout: unknown
-    const first = Math.max(0, this.#places.indexOf(this.#current as Place))
+    const preferred = this.#current.place && this.#preferredTo?.(this.#current.place)
+    if (preferred && preferred !== this.#tried) this.#current.place = preferred.place
+    this.#tried = preferred || this.#tried
+    const from = this.#current.place
+    const first = Math.max(0, this.#places.indexOf(from as Place))
     for (const place of [...this.#places.slice(first), ...this.#places.slice(0, first)]) {
       try {
         const answer = await this.#ask(place, request, timeoutMs)
-        this.#current = place
+        // A long poll that ends must not undo a later move.
+        if (place !== from) this.#current.place = place
         return answer
       } catch (error) {
         assertAuthorized(error)

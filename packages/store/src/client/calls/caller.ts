@@ -11,6 +11,7 @@ import {
 } from '../../protocol/reply.ts'
 import type { SessionName } from '../../protocol/batch-codec.ts'
 import { assertNotRejected } from '../../protocol/history/rejection.ts'
+import type { Resends } from './resends.ts'
 import { SentCall } from './sent-call.ts'
 import { InFlight } from './in-flight.ts'
 import { Attempt, Runs } from './run.ts'
@@ -29,6 +30,8 @@ export interface CallerOptions {
   readonly offset: () => number
   /** Why the log backend currently cannot append, if it knows. */
   readonly appendFailure?: () => Error | undefined
+  /** @default only a failure, a refusal or another leader sends a call again */
+  readonly resends?: Resends
   /** Sends a command to the leader. */
   readonly send: (leaderId: number, request: CommandRequest, recipient: Recipient) => void
 }
@@ -119,6 +122,16 @@ export class Caller {
     }
   }
 
+  /** Whether a call waits after a refusal, which may mean that another node leads. */
+  get isRefused(): boolean {
+    return (this.#calls.oldest?.refusals ?? 0) > 0
+  }
+
+  /** The leader is unchanged: sends the calls again whose frames may have been lost. */
+  resendOverdue(): void {
+    for (const call of this.#options.resends?.take(this.#calls) ?? []) this.#send(call)
+  }
+
   /** This node has folded everything before `offset`. */
   folded(offset: number): void {
     if (this.#unseen.length === 0) return
@@ -157,6 +170,7 @@ export class Caller {
     call.doubts += 1
     if (call.term !== term) call.firstOfTerm = attempt
     call.term = term
+    this.#options.resends?.sent(call)
     this.#options.send(leaderId, request, new Attempt(this.#runs, call, attempt))
   }
 
@@ -178,7 +192,9 @@ export class Caller {
       return this.#settle(call).reject(unknown(call, 'its input is too large to be sent again'))
     const wasUncertain = call.doubts > 1
     if (reply.kind === 'not-leader') call.doubts -= 1
+    const showsLoss = isCurrent && this.#options.resends?.answered(call)
     this.#take(call, reply, wasUncertain)
+    if (showsLoss === true) this.resendOverdue()
   }
 
   /** An attempt that is still in flight at the deadline would turn a certain failure into an unknown outcome. */

@@ -1,0 +1,89 @@
+import { seededRandom } from '@quorate/base/testing'
+import t, { type Test } from 'tap'
+import { connectStore } from '../../../src/index.ts'
+import type { Any } from '../../../src/schema/definition/any.ts'
+import { range } from '../../support/notes.ts'
+import { definition, virtualQuorum } from '../../support/virtual-quorum.ts'
+
+const text = 'x'.repeat(1_000)
+const limits = {
+  maxPendingCommands: 1_000,
+  maxBatchBytes: 1e6,
+  maxSteps: 10,
+  maxBytes: 1e6,
+  maxStateBytes: 1e6,
+}
+
+/** A client of a quorum that node 1 leads, and the requests that it sends after its first command. */
+async function connected(t: Test, peers: string[]) {
+  const quorum = await virtualQuorum(t, () => ({ limits }))
+  const inner = quorum.network.transport('client')
+  const sent: { address: string; bytes: number }[] = []
+  const connect = async (address: string, options: Any) => {
+    const connection = await inner.connect(address, options)
+    const request = connection.request.bind(connection)
+    connection.request = (frame, more) => {
+      sent.push({ address, bytes: Buffer.concat([frame].flat()).length })
+      return request(frame, more)
+    }
+    return connection
+  }
+  const transport = { connect, listen: inner.listen.bind(inner) }
+  const client = connectStore(definition, { peers, transport, clock: quorum.time, random: seededRandom(2) })
+  t.teardown(() => quorum.time.settle(client.close()))
+  await quorum.time.settle(client.execute.stamp({}))
+  sent.length = 0
+  return { ...quorum, client, sent }
+}
+
+for (const gapMs of [0, 2])
+  t.test(
+    `a client does not flood a leader whose followers pause, with ${gapMs} ms between commands`,
+    async (t) => {
+      const { client, sent, time, faults } = await connected(t, ['node-1'])
+      const pause = new Promise<void>((resolve) => time.setTimer(1_200, resolve))
+      for (const id of [2, 3]) faults(id).sync = () => pause
+      const calls = []
+      for (const id of range(500)) {
+        calls.push(client.execute.put({ id, text }))
+        if (gapMs > 0) await time.advance(gapMs)
+      }
+      await time.settle(Promise.all(calls))
+      const bytes = sent.reduce((sum, each) => sum + each.bytes, 0)
+      t.ok(bytes < 1.2 * 500 * text.length, `${bytes} bytes`)
+    },
+  )
+
+for (const lossMs of [100, 1_000])
+  t.test(`commands whose frames are lost for ${lossMs} ms run in their order`, async (t) => {
+    const { client, time, network, node } = await connected(t, ['node-1'])
+    network.block('client', 'node-1')
+    const calls = range(50).map((index) => client.execute.put({ id: 0, text: text + index }))
+    await time.advance(lossMs)
+    network.heal()
+    await time.settle(Promise.all(calls), 700)
+    t.equal(node(1).image.notes.get(0).text, text + 49)
+  })
+
+t.test('a light client seldom asks for the voters', async (t) => {
+  const { client, sent, time } = await connected(t, ['node-1'])
+  for (const _ of range(150)) await Promise.all([client.execute.stamp({}), time.advance(200)])
+  t.ok(sent.length <= 160, `${sent.length} requests`)
+})
+
+t.test('status and view use only the peers, and reads return to a peer', async (t) => {
+  const { client, sent, time, network } = await connected(t, ['node-2'])
+  const read = (maxMs?: number) => time.settle(client.read.echo({ bytes: 1 }), maxMs)
+  network.block('client', 'node-2')
+  t.equal(await read(), 'x')
+  await t.rejects(time.settle(client.status()), { code: 'STORE_UNREACHABLE' })
+  await t.rejects(time.settle(client.view()), { code: 'STORE_UNREACHABLE' })
+  t.equal(await read(50), 'x', 'a read does not wait for the silent peer')
+  network.heal()
+  await time.advance(7_000)
+  await read()
+  sent.length = 0
+  for (const _ of range(10)) await read()
+  t.same(new Set(sent.map(({ address }) => address)), new Set(['node-2']))
+  t.equal((await time.settle(client.status())).nodeId, 2)
+})
