@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, limitRepeats } from '@quorate/base'
+import { limitRepeats } from '@quorate/base'
 import { type Address, rpcClient, TransportError } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { Caller } from '../../client/calls/caller.ts'
@@ -31,7 +31,8 @@ import { clientPages } from './client-pages.ts'
 import { LeaderFinder } from './leader-finder.ts'
 import type { KnownLeader } from '../../protocol/messages/leader-message.ts'
 import { KnownNodes } from './known-nodes.ts'
-import { NodeConnections } from './node-connections.ts'
+import { NodeConnections, watchedTransport } from './node-connections.ts'
+import { repeat } from './repeat.ts'
 import { SteadyNode } from './steady-node.ts'
 import { decodeView, encodeViewQuestion, type NodeView } from '../../protocol/messages/view-message.ts'
 import type { StoreStatus } from '../../protocol/status.ts'
@@ -114,12 +115,19 @@ export function connectStore<D extends Definition>(
   const engine = engineOf<D>(definition)
   const connections = new NodeConnections({
     connect: (address) =>
-      rpcClient({ transport, address, clock, random, logger, ...(credentials && { credentials }) }),
+      rpcClient({
+        transport: watchedTransport(transport, () => nodes.disconnected(address)),
+        address,
+        clock,
+        random,
+        logger,
+        ...(credentials && { credentials }),
+      }),
     clusterId,
     timeoutMs: commandTimeoutMs,
   })
-  const nodes = new KnownNodes({ peers: Object.values(peers), connections, clock, logger })
-  const { places, ask, askPlace } = nodes
+  const nodes: KnownNodes = new KnownNodes({ peers: Object.values(peers), connections, clock, logger })
+  const { places, ask, askOwn, askPlace } = nodes
 
   let leader: KnownLeader | undefined
   const finder = new LeaderFinder({
@@ -143,7 +151,7 @@ export function connectStore<D extends Definition>(
       // A silent leader may have been replaced.
       const late = repeat(clock, overdueMs, overdueStepMs, () => finder.search())
       try {
-        return await ask(leader.address, request)
+        return await askOwn(leader.address, request)
       } finally {
         late()
       }
@@ -210,7 +218,7 @@ export function connectStore<D extends Definition>(
     signal: closed.signal,
     leaderAddress: () => leader?.address,
     search: () => finder.search(),
-    send: ask,
+    send: askOwn,
   })
 
   const source = clientPages(places, askPlace, pacing, closed.signal, nodes.preferredTo)
@@ -236,6 +244,7 @@ export function connectStore<D extends Definition>(
     caller: finding,
     isClosed,
     lastErasure: () => erasures,
+    moves: () => nodes.store.moves,
   })
   const comparing = comparingCaller(caller, { ...ports, comparison, reader: events })
   const call: Caller['call'] = (command, input, take, callOptions) => {
@@ -294,13 +303,4 @@ export function connectStore<D extends Definition>(
     close: closeOnce,
     [Symbol.asyncDispose]: closeOnce,
   }
-}
-
-/** Calls `action` after `delayMs` and then every `intervalMs`, until it is cancelled. */
-function repeat(clock: Clock, delayMs: number, intervalMs: number, action: () => void): Cancel {
-  let cancel = clock.setTimer(delayMs, () => {
-    action()
-    cancel = repeat(clock, intervalMs, intervalMs, action)
-  })
-  return () => cancel()
 }

@@ -1,12 +1,15 @@
-import type { Clock, Logger } from '@quorate/base'
+import { type Clock, limitRepeats, type Logger } from '@quorate/base'
 import { type Address, TransportError } from '@quorate/transport'
 import {
-  decodeLeader,
-  encodeVotersQuestion,
+  decodeLocated,
+  encodeLocateQuestion,
+  type Located,
   type KnownLeader,
   maxVoters,
 } from '../../protocol/messages/leader-message.ts'
 import type { NodeConnections } from './node-connections.ts'
+import { OwnStore } from './own-store.ts'
+import { repeat } from './repeat.ts'
 import type { Preference } from './steady-node.ts'
 
 /** Dependencies of {@link KnownNodes}. */
@@ -28,26 +31,28 @@ const unlistedRefreshMs = 10_000
 const trustMs = 1_000
 /** Milliseconds that a read waits for a learned address. The client may have no route to any of them. */
 const checkTimeoutMs = 1_000
+/** Milliseconds for which a client waits for its own store before it moves. That may include connecting to a distant node. */
+const surveyTimeoutMs = 2_000
 
 /**
  * The nodes that a client tries: its peers, and the voters that it has learned from them. Learning needs no permission.
  *
- * The address of a removed voter may be given to a node of another store with the same cluster id. So a learned address is used only
- * while its node is in the quorum of the peers.
+ * An address may be given to a node of another store with the same cluster id. So each new connection is checked before it is used.
  */
 export class KnownNodes {
   /** The peers, and then the learned voters, the most recently listed first. It changes in place. */
   readonly places: Address[]
   readonly #options: KnownNodesOptions
-  /** The quorum that a peer has named last. */
-  #quorumId: string | undefined
+  readonly store: OwnStore
+  /** The addresses whose current connection leads to the client's store, and the checks in flight. */
+  readonly #checked = new Set<Address>()
+  readonly #checks = new Map<Address, Promise<void>>()
   /** The learned address that was checked last. */
   #trusted: { readonly address: Address; readonly untilMs: number } | undefined
   /** The peers whose last request has failed, and whether a question to them is in flight. */
   readonly #lost = new Map<Address, { isProbed: boolean }>()
   /** The peer that has responded again last. */
   #returned: { readonly place: Address } | undefined
-  #voters: readonly Address[] = []
   #refreshMs = refresh.minMs
   #refreshAtMs = -Infinity
   #isRefreshing = false
@@ -55,6 +60,19 @@ export class KnownNodes {
   constructor(options: KnownNodesOptions) {
     this.#options = options
     this.places = [...options.peers]
+    this.store = new OwnStore({
+      survey: () => this.#survey(),
+      onMoved: () => {
+        this.#trusted = undefined
+        this.#checked.clear()
+      },
+      logger: limitRepeats(options.logger, options.clock),
+    })
+  }
+
+  /** The connection to `address` has ended, and the next one may lead to another store. */
+  disconnected(address: Address): void {
+    this.#checked.delete(address)
   }
 
   /** Sends a message, and learns the voters from the node that responds. @throws what `NodeConnections.ask` throws */
@@ -64,7 +82,17 @@ export class KnownNodes {
     return response
   }
 
-  /** Like `ask`, for one of `places`. @throws also if a learned address has no node of the quorum that knows a leader */
+  /** Like `ask`. @throws also if the node belongs to another store; the message is then not sent */
+  readonly askOwn = async (
+    address: Address,
+    message: Uint8Array,
+    timeoutMs?: number,
+  ): Promise<Uint8Array> => {
+    await this.#check(address, timeoutMs)
+    return this.ask(address, message, timeoutMs)
+  }
+
+  /** Like `askOwn`, for one of `places`. @throws also if a learned address has no node of the quorum that knows a leader */
   readonly askPlace = async (
     address: Address,
     message: Uint8Array,
@@ -72,7 +100,7 @@ export class KnownNodes {
   ): Promise<Uint8Array> => {
     const { peers, clock } = this.#options
     if (peers.includes(address))
-      return this.ask(address, message, timeoutMs).catch((error: unknown) => {
+      return this.askOwn(address, message, timeoutMs).catch((error: unknown) => {
         if (!this.#lost.has(address)) this.#lost.set(address, { isProbed: false })
         if (this.#returned?.place === address) this.#returned = undefined
         throw error
@@ -80,7 +108,7 @@ export class KnownNodes {
     const isTrusted = this.#trusted?.address === address && clock.now() < this.#trusted.untilMs
     if (!isTrusted && (await this.leaderAt(address, checkTimeoutMs)) === undefined)
       throw new TransportError('TRANSPORT_UNREACHABLE', 'the node knows no leader of this quorum')
-    const response = await this.ask(address, message, timeoutMs)
+    const response = await this.askOwn(address, message, timeoutMs)
     this.#trusted = { address, untilMs: clock.now() + trustMs }
     return response
   }
@@ -99,21 +127,61 @@ export class KnownNodes {
     return this.#returned
   }
 
-  /** @returns the leader that the node knows, if any, and if it is a peer or in their quorum @throws if it does not respond */
+  /** @returns the leader that the node knows, if any, and if it is of the client's store @throws if it does not respond */
   async leaderAt(address: Address, timeoutMs?: number): Promise<KnownLeader | undefined> {
+    const { storeId, leader } = (await this.#locate(address, timeoutMs)) ?? {}
+    return storeId !== undefined || this.#options.peers.includes(address) ? leader : undefined
+  }
+
+  /** @returns undefined if the node belongs to another store */
+  async #locate(address: Address, timeoutMs?: number): Promise<Located | undefined> {
     const { peers, connections, clock } = this.#options
-    const leader = decodeLeader(await connections.ask(address, encodeVotersQuestion(), timeoutMs))
-    const { voters, quorumId } = leader ?? {}
-    const isPeer = peers.includes(address)
-    if (isPeer && quorumId !== undefined && quorumId !== this.#quorumId) {
-      this.#quorumId = quorumId
-      this.#trusted = undefined
-    }
-    const isOfQuorum = quorumId !== undefined && quorumId === this.#quorumId
-    const isUnlisted = leader !== undefined && voters === undefined
-    if (isOfQuorum && voters !== undefined) this.#learn(voters)
-    this.#refreshAtMs = clock.now() + (isUnlisted ? unlistedRefreshMs : this.#refreshMs)
-    return isPeer || isOfQuorum ? leader : undefined
+    const located = decodeLocated(await connections.ask(address, encodeLocateQuestion(), timeoutMs))
+    const { storeId, restoredAt, leader } = located
+    const isFirst = this.store.id === undefined
+    if (peers.includes(address)) await this.store.meet(address, located)
+    const isOwn = storeId === undefined || storeId === this.store.id
+    if (isOwn && storeId !== undefined && leader?.voters !== undefined) this.#learn(leader.voters)
+    this.#refreshAtMs = clock.now() + (leader && !leader.voters ? unlistedRefreshMs : this.#refreshMs)
+    if (!isOwn) return void this.#checked.delete(address)
+    // A node that has yet to join a quorum is asked again. One that cannot name its store is not.
+    if (storeId !== undefined || restoredAt === undefined) this.#checked.add(address)
+    // The first command of a client needs no further round trip.
+    if (isFirst && leader !== undefined) this.#checked.add(leader.address)
+    return located
+  }
+
+  /** Requests share a check, so that they keep their order. It repeats its question, because a frame may be lost. */
+  #check(address: Address, timeoutMs: number | undefined): Promise<void> | undefined {
+    if (this.#checks.has(address) || this.store.id === undefined || this.#checked.has(address))
+      return this.#checks.get(address)
+    const { promise, resolve, reject } = Promise.withResolvers<Located | undefined>()
+    const attempt = (): void => void this.#locate(address, timeoutMs).then(resolve, reject)
+    const cancel = repeat(this.#options.clock, checkTimeoutMs, checkTimeoutMs, attempt)
+    const check = promise
+      .then((located) => {
+        if (!located) throw new TransportError('TRANSPORT_UNREACHABLE', 'the node belongs to another store')
+      })
+      .finally(() => {
+        cancel()
+        this.#checks.delete(address)
+      })
+    this.#checks.set(address, check)
+    attempt()
+    return check
+  }
+
+  async #survey(): Promise<Map<Address, Located>> {
+    const { connections, logger } = this.#options
+    const responses = new Map<Address, Located>()
+    const asked = this.places.map((address) =>
+      connections
+        .ask(address, encodeLocateQuestion(), surveyTimeoutMs)
+        .then((response) => responses.set(address, decodeLocated(response)))
+        .catch((err: unknown) => logger.debug({ err, address }, 'cannot ask a node for its store')),
+    )
+    await Promise.all(asked)
+    return responses
   }
 
   #refresh(address: Address): void {
@@ -132,9 +200,9 @@ export class KnownNodes {
   /** Earlier voters stay within the limit, because the node that responded may lag. */
   #learn(voters: readonly Address[]): void {
     const { peers, connections } = this.#options
-    const isSame = voters.join() === this.#voters.join()
+    const isSame = voters.join() === this.store.voters.join()
     this.#refreshMs = isSame ? Math.min(refresh.maxMs, refresh.factor * this.#refreshMs) : refresh.minMs
-    this.#voters = voters
+    this.store.voters = voters
     const known = new Set([...voters, ...this.places.splice(peers.length)])
     const learned = [...known].filter((address) => !peers.includes(address))
     for (const address of learned.splice(maxVoters)) connections.forget(address)

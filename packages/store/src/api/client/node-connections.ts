@@ -1,4 +1,4 @@
-import { type Address, type RpcClient, RpcError } from '@quorate/transport'
+import { type Address, type RpcClient, RpcError, type Transport } from '@quorate/transport'
 import { executeApi, unknownCluster } from '../../protocol/command-api.ts'
 
 /** Dependencies of {@link NodeConnections}. */
@@ -49,5 +49,23 @@ export class NodeConnections {
     const client = this.#clients.get(address) ?? connect(address)
     this.#clients.set(address, client)
     return client.request(executeApi, { clusterId: this.#clusterId, message }, { timeoutMs })
+  }
+}
+
+/** The transport of one `RpcClient`. It calls `onLost` when a connection has ended, and when a silent one is being replaced. */
+export function watchedTransport(transport: Transport, onLost: () => void): Transport {
+  let isFirst = true
+  return {
+    listen: (...listener) => transport.listen(...listener),
+    async connect(address, options) {
+      if (!isFirst) onLost()
+      isFirst = false
+      const connection = await transport.connect(address, options).catch((error: unknown) => {
+        onLost()
+        throw error
+      })
+      void connection.closed.then(onLost)
+      return connection
+    },
   }
 }

@@ -3,8 +3,10 @@ import { tcp } from '@quorate/transport-tcp'
 import { answerClient } from '../../backends/raft/client-requests.ts'
 import { openLink } from '../../backends/raft/link.ts'
 import type { StoreNode } from '../../assembly/store-node.ts'
+import { asksForStore, encodeLocated } from '../../protocol/messages/leader-message.ts'
 import { encodeMembersReply } from '../../protocol/messages/members-message.ts'
 import { messageType } from '../../protocol/messages/message-type.ts'
+import { layoutOf, readIdentity } from './identity.ts'
 import type { ValidOptions } from './options.ts'
 
 const noMembers = encodeMembersReply({
@@ -30,6 +32,7 @@ export async function serveClients(
     parts,
   )
   const { ordering } = node.parts
+  const identity = kind === 'alone' ? await readIdentity(layoutOf(options.path).identity) : undefined
   return () =>
     link.serve(async (message, asker) => {
       if (message[0] === messageType.members) return noMembers
@@ -39,6 +42,9 @@ export async function serveClients(
         maxFrameBytes: ordering.maxFrameBytes,
         ask: ordering.ask.bind(ordering),
       }
-      return (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker)
+      const response = (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker)
+      return identity && asksForStore(message)
+        ? encodeLocated(await response, identity.directoryId, node.restoredAt)
+        : response
     })
 }

@@ -9,7 +9,9 @@ import {
 } from '@quorate/raft'
 import type { Asker } from '../../protocol/asker.ts'
 import {
+  asksForStore,
   asksForVoters,
+  encodeLocated,
   encodeLeader,
   encodeLeaderQuestion,
   type KnownLeader,
@@ -34,6 +36,7 @@ import type {
   Ordering,
   Position,
 } from '../../protocol/ordering.ts'
+import { decodeReadiness, encodeOriginQuestion } from '../../protocol/messages/status-message.ts'
 import { answerClient, type LeaderAccess } from './client-requests.ts'
 import type { CommandLink, RaftOrderingOptions, StoreStateMachine } from './raft-options.ts'
 import { orderedIn, readRaftLog } from './read-raft-log.ts'
@@ -225,7 +228,7 @@ export class RaftOrdering implements Ordering {
     this.#answer = answer
     this.#raft?.attachments.serve(inAttachments(answer))
     const { link, peers = {} } = this.#options
-    link?.serve(async (request, asker) => {
+    const respond = async (request: Uint8Array, asker?: Asker): Promise<Uint8Array> => {
       const answered = asker && answerClient(request, asker, this.#leader)
       if (answered !== undefined) return answered
       switch (request[0]) {
@@ -236,7 +239,12 @@ export class RaftOrdering implements Ordering {
         default:
           return answer(request, asker)
       }
-    })
+    }
+    const locate = async (request: Uint8Array, asker?: Asker): Promise<Uint8Array> => {
+      const { quorumId, restoredAt = 0 } = decodeReadiness(await answer(encodeOriginQuestion()))
+      return encodeLocated(await respond(request, asker), quorumId, restoredAt)
+    }
+    link?.serve((request, asker) => (asksForStore(request) ? locate : respond)(request, asker))
   }
 
   /** @param end - the end of the log at the time of the call */

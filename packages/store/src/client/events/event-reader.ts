@@ -13,6 +13,7 @@ import { EventDecoder, skipsUnknownOf } from './event-decoder.ts'
 import { EventIterator, type Pages } from './event-iterator.ts'
 import type { EventsOptions, SubscribeOptions } from './event-streams.ts'
 import type { ScratchPlace } from './spool.ts'
+import { continuous } from './subscriptions/continuity.ts'
 import { retry, SubscriptionPages } from './subscriptions/subscription-pages.ts'
 import { type TagComparison, tagsPending } from './tags/tag-comparison.ts'
 import type { RetryPorts } from '../../problems/retry.ts'
@@ -30,6 +31,8 @@ export interface EventReaderOptions {
   readonly isRemote: boolean
   /** A number that changes when this process learns of an erasure. @default it learns of none */
   readonly lastErasure?: () => number
+  /** A number that changes when a client moves to another store. */
+  readonly moves?: () => number
   /** Absent in a client. */
   readonly scratchPlace?: ScratchPlace | undefined
   readonly clock: Clock
@@ -99,12 +102,14 @@ export class EventReader {
         throw invalidQuery('subscribe.commandEnds: expected a boolean')
       const selection = { query, skipsUnknown: skipsUnknownOf(options, 'subscribe'), marksCommandEnds }
       const decoder = new EventDecoder(this.#options.catalog, selection)
+      const { moves, clock } = this.#options
       const pages = this.follow(
         withErasures(query, options, 'subscribe'),
         after,
         signal,
         () => decoder.heldOffset !== undefined,
         onCaughtUp,
+        moves && continuous(this.page.bind(this), moves, clock),
       )
       return new EventIterator(pages, decoder, Infinity, signal, this.lastErasure)
     })
@@ -152,8 +157,8 @@ export class EventReader {
     signal: AbortSignal | undefined,
     reportsProgress: () => boolean,
     onCaughtUp?: () => void,
+    page: PageSource = this.page.bind(this),
   ): Pages {
-    const page = this.page.bind(this)
     return new SubscriptionPages(this.#options, { query, after, signal, reportsProgress, onCaughtUp, page })
   }
 

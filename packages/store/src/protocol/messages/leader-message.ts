@@ -6,6 +6,7 @@ export const maxVoters = 32
 
 /** A question of version 1 has no byte after its type. An earlier release ignores that byte, and responds as to version 1. */
 const withVoters = 2
+const withStore = 3
 
 const leader = z.strictObject({
   term: z.int().nonnegative(),
@@ -20,14 +21,29 @@ const leader = z.strictObject({
 /** The leader, as a node knows it. */
 export type KnownLeader = z.output<typeof leader>
 
+const located = z.object({
+  /** The id of the quorum, or of the directory of a store without one. Absent on a node that has not joined a quorum yet. */
+  storeId: z.string().optional(),
+  restoredAt: z.int().nonnegative(),
+  leader: leader.optional(),
+})
+
+/** A node's store and its leader. Only a response of version 3 has `restoredAt`, or names a store without a leader. */
+export type Located = Partial<z.output<typeof located>>
+
 /** Asks a node for the leader. */
 export function encodeLeaderQuestion(): Uint8Array {
   return Uint8Array.of(messageType.leader)
 }
 
-/** Asks a node for the leader and the voters. */
-export function encodeVotersQuestion(): Uint8Array {
-  return Uint8Array.of(messageType.leader, withVoters)
+/** Asks a node for the leader, the voters and its store. */
+export function encodeLocateQuestion(): Uint8Array {
+  return Uint8Array.of(messageType.leader, withStore)
+}
+
+/** Whether `message` is such a question. */
+export function asksForStore(message: Uint8Array): boolean {
+  return message[0] === messageType.leader && (message[1] ?? 1) >= withStore
 }
 
 /** Whether the sender of a question can read `voters`. */
@@ -43,4 +59,24 @@ export function encodeLeader(known: KnownLeader | undefined): Uint8Array {
 /** @returns undefined if the node knows no leader @throws Error */
 export function decodeLeader(bytes: Uint8Array): KnownLeader | undefined {
   return leader.nullable().parse(JSON.parse(Buffer.from(bytes).toString())) ?? undefined
+}
+
+/** Turns a response of an earlier version into one of version 3. */
+export function encodeLocated(
+  earlier: Uint8Array,
+  storeId: string | undefined,
+  restoredAt: number,
+): Uint8Array {
+  const known = decodeLeader(earlier)
+  return Buffer.from(
+    JSON.stringify({ storeId, restoredAt, leader: known && { ...known, quorumId: undefined } }),
+  )
+}
+
+/** Decodes a response of any version. @throws Error */
+export function decodeLocated(bytes: Uint8Array): Located {
+  const json = JSON.parse(Buffer.from(bytes).toString()) as object | null
+  if (json !== null && 'restoredAt' in json) return located.parse(json)
+  const known = decodeLeader(bytes)
+  return { storeId: known?.quorumId, leader: known }
 }

@@ -5,7 +5,14 @@ import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { Transfer } from '../../../src/client/events/transfer.ts'
 import { SizedReads } from '../../../src/node/rpc/sized-reads.ts'
-import { decodeLeader, encodeVotersQuestion } from '../../../src/protocol/messages/leader-message.ts'
+import {
+  asksForStore,
+  asksForVoters,
+  decodeLeader,
+  decodeLocated,
+  encodeLocated,
+  encodeLocateQuestion,
+} from '../../../src/protocol/messages/leader-message.ts'
 import { answerRead, decodeRead, encodeRead } from '../../../src/protocol/messages/read-message.ts'
 import { decodeSlice, encodeRest, encodeSlice, withSize } from '../../../src/protocol/messages/sized-read.ts'
 import type { Reply } from '../../../src/protocol/reply.ts'
@@ -113,7 +120,15 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   t.same(Buffer.from(withSize(encodeRest(9, 2), 2_048)), fixture('rest'))
   t.same(encodeSlice(slice), fixture('slice'))
   t.same(decodeSlice(fixture('slice')), slice)
-  t.same(Buffer.from(encodeVotersQuestion()), fixture('voters-question'))
+  t.ok(asksForVoters(fixture('voters-question')) && !asksForStore(fixture('voters-question')))
+  t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-3/question'))
+  t.same(encodeLocated(fixture('voters'), 'q', 7), fixture('../leader-3/response'))
+  t.match(decodeLocated(fixture('../leader-3/response')), {
+    storeId: 'q',
+    restoredAt: 7,
+    leader: { term: 3 },
+  })
+  t.match(decodeLocated(fixture('voters')), { storeId: 'q', leader: { term: 3 } })
   t.same(decodeLeader(fixture('voters')), {
     term: 3,
     leaderId: 1,

@@ -1,0 +1,121 @@
+import { silentLogger } from '@quorate/base'
+import { until } from '@quorate/testkit'
+import { memoryNetwork } from '@quorate/transport-memory'
+import t, { type Test } from 'tap'
+import { backupStore, connectStore, moveStore, openStore, restoreStore } from '../../../src/index.ts'
+import type { Any } from '../../../src/schema/definition/any.ts'
+import { quick } from '../../support/memory-quorum.ts'
+import { idsOf, sizable } from '../../support/notes.ts'
+
+function site(t: Test) {
+  const path = t.testdir()
+  const network = memoryNetwork()
+  const options = (name: string, more: object): Any => ({
+    path: `${path}/${name}`,
+    history: 'permanent',
+    logger: silentLogger,
+    ...more,
+  })
+  const voter = (id: number, peers: object) => ({
+    id,
+    peers,
+    transport: network.transport(`n${id}`),
+    raft: quick,
+  })
+  const warnings: string[] = []
+  const logger = { ...silentLogger, warn: ({ code }: Any) => void warnings.push(code) }
+  const connect = (peers: string[]) =>
+    connectStore(sizable, { peers, transport: network.transport('client'), logger, commandTimeoutMs: 20_000 })
+  const single = {
+    'one voter': () => voter(1, { 1: 'n1' }),
+    'a client listener': () => ({ ...voter(1, { 1: 'inner' }), clientListeners: [{ listen: 'n1' }] }),
+    'a store without peers': () => ({
+      clientListeners: [{ listen: 'n1', transport: network.transport('n1') }],
+    }),
+  }
+  return { path, network, options, voter, warnings, connect, single }
+}
+
+for (const kind of ['an unrelated store', 'a restored copy'])
+  t.test(`a client stays with its store when ${kind} takes the leader's address`, async (t) => {
+    const { path, options, voter, warnings, connect } = site(t)
+    const peers = { 1: 'n1', 2: 'n2', 3: 'n3' }
+    const nodes = await Promise.all(
+      [1, 2, 3].map((id) => openStore(sizable, options(`${id}`, voter(id, peers)))),
+    )
+    try {
+      await using client = connect(['n1'])
+      await client.execute.say({ from: 0, bytes: 1 })
+      await client.members.transferLeadership(1)
+      await client.execute.say({ from: 1, bytes: 1 })
+      t.same(await idsOf(client.events()), [0, 1])
+      await backupStore(nodes[0]!, `${path}/backup`)
+      await nodes[0]!.close()
+      const place = options('other', voter(1, { 1: 'n1' }))
+      await using other = await (kind === 'a restored copy'
+        ? restoreStore(sizable, `${path}/backup`, place)
+        : openStore(sizable, place))
+      await other.execute.say({ from: 9, bytes: 1 })
+      await client.execute.say({ from: 2, bytes: 1 })
+      t.same(await idsOf(client.events()), [0, 1, 2])
+      t.equal((await idsOf(other.events())).at(-1), 9)
+      t.ok(warnings.includes('STORE_CLUSTER_SPLIT'))
+    } finally {
+      await Promise.all(nodes.map((node) => node.close()))
+    }
+  })
+
+for (const kind of ['one voter', 'a client listener', 'a store without peers'] as const)
+  t.test(`a client of ${kind} outlasts a restart, and reports a new directory`, async (t) => {
+    const { options, warnings, connect, single } = site(t)
+    await using client = connect(['n1'])
+    const events = client.subscribe()[Symbol.asyncIterator]()
+    for (const from of [0, 1]) {
+      await using store = await openStore(sizable, options('first', single[kind]()))
+      await store.execute.say({ from, bytes: 1 })
+      t.match(await events.next(), { value: { data: { id: from } } })
+      await client.execute.put({ id: from, text: '' })
+    }
+    t.notOk(warnings.includes('STORE_CLUSTER_SPLIT'))
+
+    await using other = await openStore(sizable, options('other', single[kind]()))
+    await other.execute.say({ from: 10, count: 8, bytes: 1 })
+    await t.rejects(events.next(), { code: 'STORE_HISTORY_LOST' })
+    t.ok(warnings.includes('STORE_CLUSTER_SPLIT'))
+    await client.execute.say({ from: 18, bytes: 1 })
+    t.equal((await idsOf(client.subscribe(), 9)).at(-1), 18)
+  })
+
+t.test('a client follows a restore, although an observer of the lost quorum responds', async (t) => {
+  const { path, network, options, connect, single } = site(t)
+  await using first = await openStore(sizable, options('first', single['one voter']()))
+  const observing = { peers: { 1: 'n1' }, transport: network.transport('n2'), raft: quick }
+  await using observer = await openStore(
+    sizable,
+    options('observer', { ...observing, clientListeners: [{ listen: 'n2' }] }),
+  )
+  await using client = connect(['n1', 'n2'])
+  await client.execute.say({ from: 0, bytes: 1 })
+  await observer.barrier()
+  const events = client.subscribe()[Symbol.asyncIterator]()
+  await events.next()
+  await backupStore(first, `${path}/backup`)
+  await first.close()
+  await until(() => observer.members.view().members.every(({ isLeader }) => !isLeader))
+  await using _ = await restoreStore(sizable, `${path}/backup`, options('restored', single['one voter']()))
+  await client.execute.say({ from: 1, bytes: 1 })
+  t.match(await events.next(), { value: { data: { id: 1 } } })
+})
+
+t.test('a subscription continues in a store that has moved', async (t) => {
+  const { options, connect, voter } = site(t)
+  await using first = await openStore(sizable, options('first', voter(1, { 1: 'n1' })))
+  await using client = connect(['n1', 'n2'])
+  await client.execute.say({ from: 0, bytes: 1 })
+  const events = client.subscribe()[Symbol.asyncIterator]()
+  await events.next()
+  await using moved = await moveStore(first, options('moved', voter(2, { 2: 'n2' })))
+  await first.close()
+  await moved.execute.say({ from: 1, bytes: 1 })
+  t.match(await events.next(), { value: { data: { id: 1 } } })
+})
