@@ -22,6 +22,7 @@ export function beginPull(replica: Replica, role: Follower, snapshotId: Snapshot
     snapshotId.endOffset > replica.highWatermark,
     'a leader never asks a follower to replace what is committed',
   )
+  replica.beforeSnapshot()
   role.pulling = true
   role.isSkipConfirmed = false
   if (replica.pull !== undefined && isSame(replica.pull.snapshotId, snapshotId)) return

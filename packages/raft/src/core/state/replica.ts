@@ -9,7 +9,7 @@ import {
   type Vote,
 } from '@quorate/base'
 import type { Random } from '@quorate/base'
-import type { NodeId, SnapshotChunk, Voter } from '../../messages.ts'
+import { maxNodeId, type NodeId, type SnapshotChunk, type Voter } from '../../messages.ts'
 import type { CoreConfig } from '../config.ts'
 import { votersIn } from '../control-records.ts'
 import type { WriteId } from '../effects.ts'
@@ -19,6 +19,9 @@ import { VoterEvidence } from '../voters/voter-evidence.ts'
 import { EpochBudget } from './epoch-budget.ts'
 import { type LogStart, LogView } from './log-view.ts'
 import { Outbox } from './outbox.ts'
+
+/** A vote for no node. A voter stores it in place of none while its log is a prefix, so that it still knows after a restart. */
+const abstention: Vote = { id: maxNodeId, directoryId: '00000000-0000-0000-0000-000000000000' }
 
 /** The initial state of a core: its configuration, its persisted state, and a random source. */
 export interface ReplicaStart {
@@ -79,6 +82,7 @@ export class Replica {
   #highWatermark: Offset
   /** One of the four fields above is not persisted yet. */
   #isHardStateNew = false
+  #hasStoredAbstention: boolean
   /** The node that last timed out on this observer, and until when it is avoided. */
   #silent: { readonly peer: NodeId; readonly untilMs: number } | undefined
   #voterHistory: VoterHistory
@@ -99,6 +103,12 @@ export class Replica {
     // A log may know a higher epoch than the hard state: entries and votes are not always written together.
     this.#epoch = Math.max(start.hardState?.epoch ?? 0, this.log.lastEpoch)
     this.#vote = start.hardState?.epoch === this.#epoch ? start.hardState.vote : undefined
+    this.#hasStoredAbstention =
+      this.#vote?.id === abstention.id && this.#vote.directoryId === abstention.directoryId
+    if (this.#hasStoredAbstention) {
+      this.#vote = undefined
+      this.reportedHighWatermark = this.log.endOffset + 1
+    }
     this.#quorumId = start.hardState?.quorumId
     this.latestSnapshot = start.snapshot
     this.maySkip = start.config.skipsRetainedLog === true
@@ -183,12 +193,19 @@ export class Replica {
    */
   get mayStand(): boolean {
     if (this.#quorumId !== undefined && this.#quorumId !== this.#voterHistory.quorumId) return false
-    // A voter that is named by its id alone may have lost its disk, and lack the record that names its old directory. A majority of those
-    // would elect one with a prefix of the log.
-    if (this.#self !== undefined)
-      return this.#self.directoryId !== undefined || this.log.endOffset >= this.reportedHighWatermark
+    if (this.#self !== undefined) return !this.#mayBeWiped
     const { previous = [], offset } = this.#voterHistory
     return offset >= this.#highWatermark && this.isSelf(previous.find(({ id }) => id === this.config.id))
+  }
+
+  /**
+   * A voter that is named by its id alone may have lost its disk, and lack the record that names its old directory. A majority of
+   * those would elect one with a prefix of the log.
+   */
+  get #mayBeWiped(): boolean {
+    return (
+      this.isVoter && this.#self?.directoryId === undefined && this.log.endOffset < this.reportedHighWatermark
+    )
   }
 
   /** Whether `voter` is this node. */
@@ -251,6 +268,11 @@ export class Replica {
     if (this.#isHardStateNew) this.#write({})
   }
 
+  /** A snapshot may be a prefix too, and is installed without a write. */
+  beforeSnapshot(): void {
+    if (this.#mayBeWiped && !this.#hasStoredAbstention) this.#write({})
+  }
+
   /** Appends to the log, as leader or as follower. */
   append(batches: readonly Batch[]): WriteId {
     const id = this.#write({ batches })
@@ -311,6 +333,8 @@ export class Replica {
   /** Every write also carries any changed hard state, so a commit needs no write of its own. */
   #write(write: Omit<LogWrite, 'hardState'>): WriteId {
     const id = this.log.push(write)
+    this.#isHardStateNew ||= this.#hasStoredAbstention !== this.#mayBeWiped
+    this.#hasStoredAbstention = this.#mayBeWiped
     const whole = this.#isHardStateNew ? Object.assign(write, { hardState: this.#hardState }) : write
     this.#isHardStateNew = false
     this.outbox.emit({ type: 'write', id, write: whole })
@@ -324,6 +348,7 @@ export class Replica {
       highWatermark: this.isLoadDeferred ? 0 : this.#highWatermark,
     }
     if (this.#vote !== undefined) state.vote = this.#vote
+    else if (this.#mayBeWiped) state.vote = abstention
     if (this.#quorumId !== undefined) state.quorumId = this.#quorumId
     return state
   }

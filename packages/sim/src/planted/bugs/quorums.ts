@@ -63,6 +63,16 @@ export const quorumBugs: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'forgets at restart that its log is a prefix',
+    edits: [
+      {
+        file: 'core/state/replica.ts',
+        find: 'this.reportedHighWatermark = this.log.endOffset + 1',
+        replace: '',
+      },
+    ],
+  },
+  {
     name: 'does not persist the high watermark',
     edits: [
       {
