@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { openRaft, type StateMachine } from '../../src/index.ts'
 import { manualClock, memoryQuorum, seededRandom } from '../../src/testing/index.ts'
@@ -48,6 +49,13 @@ const promising: Record<string, Parameters<typeof nodeWith>[1]> = {
       return written
     }
   },
+  'keeps returning promises for the next tick': () => {
+    let calls = 0
+    return () => {
+      if (++calls > 100) throw new Error('Raft asks without applying')
+      return calls === 1 ? undefined : new Promise((resolve) => process.nextTick(resolve))
+    }
+  },
   'keeps returning a promise that has resolved': (sleep) => {
     let calls = 0
     let last: Promise<void> | undefined
@@ -62,3 +70,13 @@ for (const [title, readyOf] of Object.entries(promising))
     const write = await nodeWith(t, readyOf)
     t.same([await write(), await write()], [1, 2])
   })
+
+t.test(
+  '`ready` is asked again after a second write that completes in the same turn of the event loop',
+  async (t) => {
+    const writes: Promise<void>[] = []
+    const write = await nodeWith(t, () => () => writes.shift())
+    writes.push(setImmediate(), setImmediate(), new Promise(() => undefined))
+    t.equal(await write(), 0)
+  },
+)

@@ -1,5 +1,6 @@
 import {
   afterOthers,
+  afterSending,
   assertInvariant,
   type Batch,
   batchHeaderBytes,
@@ -194,9 +195,10 @@ export class Delivery {
   #nextPause(): Promise<void> | undefined {
     const last = this.#pause
     if (last !== undefined && (!this.#isReadySynchronous || last.isImmediate)) return undefined
-    // A repeated promise that resolves before the event loop turns has waited for nothing. Asking again would never end.
+    // A repeated promise that resolves within this tick has waited for no I/O or timer. Asking again would never end.
     const pause = { isImmediate: last !== undefined }
-    if (last !== undefined) void afterOthers().then(() => (pause.isImmediate = false))
+    // The second wait covers a promise that `process.nextTick` resolves.
+    if (last !== undefined) afterSending(() => afterSending(() => (pause.isImmediate = false)))
     const ready = this.#options.stateMachine.ready?.()
     this.#isReadySynchronous ||= ready === undefined
     this.#pause = ready && pause
