@@ -1,4 +1,4 @@
-import type { Offset } from '@quorate/base'
+import { type Offset, Turn } from '@quorate/base'
 import { RaftError } from '../../errors.ts'
 import type { NodeOptions } from '../../options.ts'
 import type { CoreLoop } from '../core-loop.ts'
@@ -12,6 +12,13 @@ export class LinearizableReads {
   /** Reads on this leader that wait for the core. */
   readonly #reads = new Map<number, PromiseWithResolvers<Offset>>()
   #nextId = 1
+  /** The reads of this tick, by leader. They share a request that is sent after them: an earlier one could miss a commit. */
+  readonly #unsent = new Map<number, PromiseWithResolvers<Offset>>()
+  readonly #turn = new Turn(() => {
+    const unsent = [...this.#unsent]
+    this.#unsent.clear()
+    for (const [leaderId, reads] of unsent) reads.resolve(this.#askLeader(leaderId))
+  })
 
   constructor(options: NodeOptions, loop: CoreLoop, peers: Peers) {
     this.#options = options
@@ -25,7 +32,9 @@ export class LinearizableReads {
     const { role, leaderId } = this.#loop.core
     if (role === 'leader') return this.#askCore()
     if (leaderId === undefined) throw this.#loop.notLeader(undefined)
-    return this.#askLeader(leaderId)
+    if (!this.#unsent.has(leaderId)) this.#unsent.set(leaderId, Promise.withResolvers())
+    this.#turn.touch()
+    return this.#unsent.get(leaderId)!.promise
   }
 
   succeeded(readId: number, offset: Offset): void {
