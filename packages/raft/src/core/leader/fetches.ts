@@ -61,15 +61,15 @@ export function onFetchSnapshot(
   replica.outbox.replyChunk(requestId, response, request)
 }
 
-/** Holds a fetch until there is data for it, which may be immediately. */
+/** Holds a fetch until there is data for it, which may be immediately. The sender of an attachment waits for its answer. */
 function park(
   replica: Replica,
   role: Leader,
   requestId: number,
-  { replicaId, fetchOffset, highWatermark, readRound, maxWaitMs }: FetchRequest,
+  { replicaId, fetchOffset, highWatermark, readRound, maxWaitMs, attachment }: FetchRequest,
 ): void {
   answerOlderFetches(replica, role, replicaId)
-  const deadlineMs = replica.now + maxWaitMs
+  const deadlineMs = replica.now + (attachment === undefined ? maxWaitMs : 0)
   role.parked.push({ requestId, replicaId, fetchOffset, highWatermark, readRound, deadlineMs })
   const mayBeDue = fetchOffset < replica.log.endOffset || role.reads.length > 0
   role.parkedMs = mayBeDue ? replica.now : Math.min(role.parkedMs, deadlineMs)

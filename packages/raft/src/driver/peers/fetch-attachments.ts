@@ -78,11 +78,12 @@ export class FetchAttachments implements Attachments {
    * the quorum.
    */
   async answer(
-    { attachment, ...request }: FetchRequest,
+    request: FetchRequest,
     sender: Sender | undefined,
     core: RaftRequestHandler,
   ): Promise<RaftResponse> {
-    const response = await core({ ...request, maxWaitMs: 0 })
+    const { attachment } = request
+    const response = await core(request)
     if (response.type !== 'fetch' || response.error !== undefined || attachment === undefined) return response
     const { clock, logger } = this.#options
     try {
