@@ -47,7 +47,7 @@ import type { TagComparison } from '../client/events/tags/tag-comparison.ts'
 import { withStandingTags } from './events/standing-tags.ts'
 import { bounds, type Trouble, troubleOf } from '../problems/problem.ts'
 import { payloadBytes } from '../protocol/frame-limit.ts'
-import { encodeFitting } from './events/fit-page.ts'
+import { encodeFitting, lastPageBytes } from './events/fit-page.ts'
 
 /** Dependencies of an {@link EventHistory}. */
 export interface EventHistoryOptions extends Pick<
@@ -330,6 +330,7 @@ export class EventHistory {
   /** Responds to another process's request for a page. @param pace - that of its session, if it has one */
   async serve(input: Uint8Array, signal?: AbortSignal, pace?: ReadPace, maxBytes = Infinity): Promise<Reply> {
     const request = { ...decodePageRequest(input), isOfSubscription: pace !== undefined, maxBytes }
+    request.maxBytes = lastPageBytes(request, maxBytes)
     // A process of an earlier release counts as having the tags of this one.
     const page = request.claim ? this.#pages.page(request, signal, pace) : this.reader.page(request, signal)
     const answer = await page.then(

@@ -51,7 +51,7 @@ export class SizedReads {
     const principal = asker?.principal
     const response = rest === undefined ? await respond() : this.#take(rest.id, principal)
     const from = rest?.from ?? 0
-    const end = from + pageBytes + slackBytes
+    const end = response.length - from > pageBytes + slackBytes ? from + pageBytes : response.length
     let id = 0
     if (end < response.length) {
       id = rest?.id ?? 1 + Math.floor(random() * 2 ** 52)
