@@ -6,38 +6,52 @@ interface TransferLimits {
   readonly timeoutMs: number
   /** The size of the first request. @default 16_384 */
   readonly firstBytes?: number
+  /** The factor by which one response raises the size, at most. A fleet that grows fast overshoots its link together. @default 4 */
+  readonly maxGrowth?: number
 }
 
 /** The first request must also fit a link that a whole fleet shares. */
 const firstBytes = 16_384
 const minBytes = 1_024
-/** The factor by which one response raises the size, at most. A fleet that grows faster overshoots its link together. */
-const maxGrowth = 4
-/** The same for one of few transfers from a peer that is far away, where each step costs a round trip. */
+/** A response up to this size measures the latency. */
+const smallBytes = 2_048
+/** A traffic shaper may let fewer bytes than this pass at once, which hides its rate. */
+const burstBytes = 100_000
+const latencySamples = 3
+/** Shares of the timeout. */
+const targetShare = 0.25
+const safeShare = 0.7
+const farShare = 0.05
+/** Factors by which the size grows, the size falls, and the timeout grows. */
+const farGrowth = 3
+const usualGrowth = 4
 const maxLeap = 16
-/** The factor by which one response or timeout lowers the size, at most. */
 const maxDecline = 8
-/** The factor by which the timeout grows, at most. */
 const maxStretch = 64
-/** A queue that lasts for this many small responses is taken for distance. */
-const roundTripSamples = 32
 
 /**
  * Adapts a transfer that is pulled piece by piece to its link. It is pure: the caller measures the time.
  *
- * The size starts small, and follows the measured rate so that a piece takes a quarter of the timeout. That also bounds how long the
- * piece delays other messages on the link. An item that cannot be divided may exceed the size, so the timeout grows too: after
- * repeated timeouts, and while responses are slow.
+ * The latency is the time of the fastest recent response, and the rest of a response's time gives the rate. The size is what that
+ * rate carries in a quarter of the time between the latency and the timeout, which also bounds the delay of other messages.
+ * A queue or a slow link can look like latency, so the first rule that applies limits the growth:
+ *
+ * 1. Until a small response has arrived, the next piece must fit 70% of the timeout even if none of the time was latency.
+ * 2. After a response that is itself small, it must fit the whole timeout in that case.
+ * 3. One of few transfers leaps if its peer is far or its piece was large, as far as the jitter of the latency allows.
+ * 4. Any other follows rule 1, but may always triple, so that one more item fits at any distance.
+ *
+ * An item that cannot be divided may exceed the size, so the timeout grows too: after repeated timeouts, and while responses are slow.
  */
 export class TransferPace {
   readonly #limits: TransferLimits
   #bytes: number
+  #largestBytes = 0
   #stretch = 1
   #hasTimedOut = false
-  /** The time that a response takes however small it is. No size can reduce that part. */
-  #latencyMs: number | undefined
+  #hasSmallResponse = false
   /** The times of the latest small responses, and of larger ones that were faster. */
-  readonly #roundTripsMs: number[] = []
+  #fastestMs: readonly number[] = []
 
   constructor(limits: TransferLimits) {
     this.#limits = limits
@@ -57,34 +71,33 @@ export class TransferPace {
   /**
    * A response of `bytes` has arrived `elapsedMs` after its request. That time must not include a long poll's wait for data.
    *
-   * @param isOneOfFew - no fleet grows together with this transfer, so it may grow faster
+   * @param isOneOfFew - no fleet grows together with this transfer
    */
   received(bytes: number, elapsedMs: number, isOneOfFew = false): void {
-    const { timeoutMs } = this.#limits
+    const { timeoutMs, maxGrowth = usualGrowth } = this.#limits
     const asked = this.maxBytes
     this.#hasTimedOut = false
     this.#stretch = clamp(Math.max(this.#stretch / 2, (2 * elapsedMs) / timeoutMs), 1, maxStretch)
-    // A latency that has risen would otherwise keep the size at its minimum for good.
-    if (this.#bytes === minBytes && bytes <= 2 * minBytes) this.#latencyMs = elapsedMs
-    else if (bytes < minBytes || this.#latencyMs !== undefined)
-      this.#latencyMs = Math.min(this.#latencyMs ?? Infinity, elapsedMs)
-    const leap = isOneOfFew ? this.#leapAfter(bytes, elapsedMs) : undefined
-    const roundTripMs = this.#roundTripAfter(bytes, elapsedMs)
-    // A queue looks like latency. Without the cap, the transfers that share it would fill it up to the timeout. The cap does not
-    // apply to a peer from which no recent response was faster.
-    const isDistant = roundTripMs > timeoutMs / 2 && roundTripMs < timeoutMs
-    const latencyMs = isDistant ? roundTripMs : Math.min(this.#latencyMs ?? 0, timeoutMs / 2)
-    const targetMs = (timeoutMs - latencyMs) / 4
-    const byRate = (bytes * targetMs) / Math.max(elapsedMs - latencyMs, 1e-3)
-    // For the same reason, the next piece must arrive in time even if none of this time was latency.
-    const inTime = (bytes * (isDistant ? 0.97 : 0.7) * timeoutMs) / Math.max(elapsedMs, 1e-3)
-    // A piece that is many times a small response, and takes no longer, has proved that it is latency.
-    const affordable = leap ?? (isDistant && bytes >= firstBytes / 2 ? byRate : Math.min(byRate, inTime))
-    const growth = leap === undefined ? maxGrowth : maxLeap
+    const latencyMs = this.#latencyFor(bytes, elapsedMs)
+    const targetMs = targetShare * (timeoutMs - latencyMs)
+    // A piece that beats the latency shows that a queue has changed, which is as uncertain as a slower piece.
+    const byRate = bytes * ratio(targetMs, Math.abs(elapsedMs - latencyMs))
+    const isShort = bytes < asked / usualGrowth
+    this.#largestBytes = Math.max(this.#largestBytes, bytes)
+    // The link may be slower when the next transfer begins, so growth beyond the usual is not kept for it.
+    if (isShort && !isOneOfFew) this.restart(Math.max(firstBytes, usualGrowth * this.#largestBytes))
     // A response that is far below the size cannot show that the link affords more, and a tiny one says nothing about the rate.
-    const isTooSlow = affordable < bytes && bytes >= minBytes
-    if (isTooSlow || bytes >= asked / maxGrowth)
-      this.#resize(clamp(affordable, Math.min(bytes, asked) / maxDecline, bytes * growth))
+    if (isShort && (byRate >= bytes || bytes < minBytes)) return
+    const inTime = ratio(timeoutMs, elapsedMs)
+    // So few samples show only about half of the range.
+    const jitterMs = 2 * (Math.max(...this.#fastestMs) - latencyMs)
+    let limit = bytes * maxGrowth
+    if (!this.#hasSmallResponse) limit = Math.min(limit, bytes * safeShare * inTime)
+    else if (bytes <= smallBytes) limit = Math.min(limit, asked * inTime)
+    else if (isOneOfFew && (latencyMs >= farShare * timeoutMs || bytes > burstBytes))
+      limit = bytes * clamp(ratio(targetMs, jitterMs), maxGrowth, maxLeap)
+    else limit = Math.min(limit, Math.max(bytes, asked) * Math.max(safeShare * inTime, farGrowth))
+    this.#resize(clamp(byRate, Math.min(bytes, asked) / maxDecline, Math.max(limit, asked)))
   }
 
   /** Lowers the size to `bytes`, for a transfer that continues after a pause. */
@@ -100,27 +113,25 @@ export class TransferPace {
     this.#resize(Math.min(this.maxBytes / maxDecline, firstBytes))
   }
 
-  /** @returns the shortest recent round trip; 0 before the first small response */
-  #roundTripAfter(bytes: number, elapsedMs: number): number {
-    const times = this.#roundTripsMs
-    if (bytes <= 2 * minBytes || (times.length > 0 && times.every((ms) => elapsedMs < ms)))
-      times.push(elapsedMs)
-    if (times.length > roundTripSamples) times.shift()
-    return times.length === 0 ? 0 : Math.min(...times)
-  }
-
-  /** The size that a far peer can send in time; undefined for a near one. Only the last round trips count, because the peer may have changed. */
-  #leapAfter(bytes: number, elapsedMs: number): number | undefined {
-    const { timeoutMs } = this.#limits
-    const roundTripMs = Math.min(...this.#roundTripsMs.slice(-3))
-    if (roundTripMs < timeoutMs / 20 || roundTripMs >= timeoutMs || bytes <= 2 * minBytes) return undefined
-    // A piece that is faster than a small response shows that a queue has changed, which is as uncertain as a slower one.
-    return (bytes * (timeoutMs - roundTripMs)) / 4 / Math.max(Math.abs(elapsedMs - roundTripMs), 1e-3)
+  /** Records a response, and returns the latency to judge it by. */
+  #latencyFor(bytes: number, elapsedMs: number): number {
+    const before = Math.min(...this.#fastestMs)
+    const isSmall = bytes <= smallBytes
+    this.#hasSmallResponse ||= isSmall
+    // Pieces this slow could hardly grow by rule 1. They shrink instead, until a small one tells a long link from a slow one.
+    if (!this.#hasSmallResponse && Math.min(before, elapsedMs) > this.#limits.timeoutMs / 3) return 0
+    if (isSmall || elapsedMs < before)
+      this.#fastestMs = [...this.#fastestMs, elapsedMs].slice(-latencySamples)
+    return isSmall || !this.#hasSmallResponse ? Math.min(...this.#fastestMs) : before
   }
 
   #resize(bytes: number): void {
     this.#bytes = Math.max(minBytes, Math.floor(bytes))
   }
+}
+
+function ratio(ms: number, otherMs: number): number {
+  return ms / Math.max(otherMs, 1e-3)
 }
 
 function clamp(value: number, min: number, max: number): number {

@@ -27,6 +27,9 @@ t.test('on a fast link, the fourth piece has the largest size', async (t) => {
 t.test('on a slow link, a piece takes a quarter of the timeout, and none times out', async (t) => {
   const pace = new TransferPace(limits)
   t.equal(pull(pace, 10, 20), 0)
+  t.ok(pace.maxBytes <= 14_000, 'at most 70%, until a small response shows the latency')
+  pace.received(0, 0)
+  t.equal(pull(pace, 10, 20), 0)
   t.equal(pace.maxBytes, 5_000)
 })
 
@@ -103,7 +106,7 @@ t.test('a slow response lowers the size, even if it was far below it', async (t)
   const pace = new TransferPace(limits)
   pull(pace, 5, 100_000)
   pace.received(100_000, 500)
-  t.equal(pace.maxBytes, 50_000)
+  t.equal(Math.round(pace.maxBytes / 1_000), 50)
 })
 
 t.test('the timeout grows until an item that cannot be divided arrives, and then returns', async (t) => {
@@ -121,4 +124,50 @@ t.test('a limit below the smallest size is kept', async (t) => {
   const pace = new TransferPace({ ...limits, maxBytes: 20 })
   pace.timedOut()
   t.equal(pace.maxBytes, 20)
+})
+
+t.test(
+  'items of any size reach the largest size at any distance, without a small response first',
+  async (t) => {
+    for (const latencyMs of [1, 135, 200, 250, 300, 450, 850])
+      for (const itemBytes of [700, 2_000, 2_100, 30_000]) {
+        const pace = new TransferPace({ ...limits, firstBytes: 4_096 })
+        for (let piece = 0; piece < (latencyMs <= 300 ? 9 : 20); piece += 1)
+          pace.received(Math.floor(pace.maxBytes / itemBytes) * itemBytes || pace.maxBytes, latencyMs)
+        t.equal(pace.maxBytes, limits.maxBytes, `${itemBytes} bytes at ${latencyMs} ms`)
+      }
+  },
+)
+
+/** The factor by which a piece of `bytes` changes the size, after small responses that took `smallMs`. */
+function growth(smallMs: readonly number[], bytes: number, elapsedMs: number, isOneOfFew = false): number {
+  const pace = new TransferPace({ ...limits, maxBytes: Infinity, firstBytes: bytes })
+  for (const ms of smallMs) pace.received(100, ms, isOneOfFew)
+  pace.received(bytes, elapsedMs, isOneOfFew)
+  return pace.maxBytes / bytes
+}
+
+t.test('each rule limits the growth', async (t) => {
+  t.equal(growth([], 10_000, 250, true), 2.8, 'before a small response')
+  t.equal(growth([], 10_000, 500), 0.5, 'a slow first piece is not taken for latency')
+  t.equal(growth([], 2_000, 500), 2, 'after a small response')
+  t.equal(growth([200], 10_000, 200, true), 16, 'one of few, and far')
+  t.equal(growth([1], 131_072, 1, true), 16, 'one of few, and large')
+  t.equal(growth([200, 212.5], 10_000, 200, true), 8, 'with jitter')
+  t.equal(growth([200], 10_000, 200), 3.5, 'in a fleet')
+  t.equal(growth([600], 10_000, 600), 3, 'in a distant fleet')
+  t.equal(growth([600], 10_000, 500), 1, 'a queue has changed')
+})
+
+t.test('the latency rises only after three slow small responses', async (t) => {
+  t.equal(growth([0, 500, 500], 10_000, 500), 0.5)
+  t.equal(growth([0, 500, 500, 500], 10_000, 500), 3)
+})
+
+t.test('a size that has grown faster than usual is not kept after the transfer', async (t) => {
+  const pace = new TransferPace({ ...limits, maxGrowth: 8 })
+  pace.received(16_384, 1)
+  t.equal(pace.maxBytes, 131_072)
+  pace.received(100, 1)
+  t.equal(pace.maxBytes, 65_536)
 })

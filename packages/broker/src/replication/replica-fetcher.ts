@@ -77,7 +77,11 @@ export class ReplicaFetcher {
     this.#pace = new TransferPace({
       maxBytes: Math.min(responseBytes, maxPayloadBytes(context.maxFrameBytes)),
       timeoutMs: Math.min(context.transferTimeoutMs, longestPaceMs),
+      // The third response then holds a batch of the default largest size.
+      maxGrowth: 8,
     })
+    // Assume no latency until it is measured. A slow first response would pass for it, and the next would hold up the metadata.
+    this.#pace.received(0, 0)
     this.#progress = new FetchProgress(leaderId, context.maxWaitMs, context.clock.now())
   }
 

@@ -8,6 +8,7 @@ const kib = 1024
 const frame = { maxFrameBytes: 256 * kib }
 
 interface Link {
+  readonly latencyMs?: number
   readonly maxFrameBytes?: number
   readonly bytesPerSecond?: number
 }
@@ -78,6 +79,15 @@ for (const [count, bytes] of [
     t.ok((await timeUntil(cluster, 46_000, isDone)) < Infinity, 'the link needs 40 s')
     t.equal(endOf(cluster), count)
   })
+
+t.test("a follower's first batch of 900 KB takes three responses", async (t) => {
+  const cluster = await open(t, { latencyMs: 50 })
+  await cluster.clock.advance(2_000)
+  ok(await cluster.append(['small']))
+  await cluster.clock.advance(200)
+  await fill(cluster, 1, 900_000)
+  t.ok((await timeUntil(cluster, 300, () => endOf(cluster) === 2)) < Infinity)
+})
 
 t.test('an idle fast link does not shrink the responses', async (t) => {
   const cluster = await open(t, {})

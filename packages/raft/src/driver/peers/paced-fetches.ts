@@ -21,8 +21,11 @@ const maxFetchBytes = 16_777_216
 /** The first size of a node that starts, as a whole fleet may at the same time. */
 const startBytes = 4_096
 
-/** The size after a quiet time. Most commits fit it, and so take one round trip. */
-const restartBytes = 16_384
+/**
+ * The most that a node keeps of its size after a quiet time. One large write would make a whole fleet ask for it at once, and a
+ * voter would lose its leader behind a large piece if its link has become slow.
+ */
+const keptBytes = { observer: 16_384, voter: 131_072 } as const
 
 /**
  * Sizes this node's fetches and snapshot chunks to its link, and joins the parts of large batches.
@@ -37,6 +40,7 @@ export class PacedFetches {
   readonly #pace: TransferPace
   /** When a response last used a fair share of the size. */
   #busyMs = -Infinity
+  #hadData = false
   #catchUpBytes: number | undefined
   /** The furthest that any attempt has got in the snapshot that was requested last. */
   #furthest = { endOffset: -1, position: 0 }
@@ -101,7 +105,10 @@ export class PacedFetches {
   #onFetched(request: FetchRequest, response: FetchResponse, sentMs: number): FetchResponse {
     const { batches, batchPart, snapshotId } = response
     const bytes = batchPart?.batch.payload.byteLength ?? encodedBytes(batches)
-    const heldMs = response.heldMs ?? (request.maxWaitMs === 0 ? 0 : undefined)
+    // A transport may drop `heldMs`. The leader does not hold the fetch of a node that has a backlog.
+    const hasBacklog = request.fetchOffset < response.highWatermark || (this.#hadData && bytes > 0)
+    const heldMs = response.heldMs ?? (request.maxWaitMs === 0 || hasBacklog ? 0 : undefined)
+    this.#hadData = bytes > 0
     if (heldMs !== undefined) this.#measure(bytes, sentMs + heldMs)
     if (batchPart !== undefined) {
       const joined = this.#assembly.add(request, response, batchPart)
@@ -139,10 +146,9 @@ export class PacedFetches {
     this.#pace.received(bytes, Math.max(0, nowMs - sinceMs), this.#core.isVoter)
   }
 
-  /** A size that was reached long ago is forgotten, or one large write would make a whole fleet ask for it at once. */
   #sizeAt(nowMs: number): number {
     const isStale = nowMs - this.#busyMs > this.#options.fetchTimeoutMs
-    if (isStale && this.#pace.maxBytes > restartBytes) this.#pace.restart(restartBytes)
+    if (isStale) this.#pace.restart(this.#core.isVoter ? keptBytes.voter : keptBytes.observer)
     return this.#pace.maxBytes
   }
 }

@@ -1,4 +1,4 @@
-import { assertInvariant, type Batch, nextOffset, type Offset } from '@quorate/base'
+import { assertInvariant, type Batch, batchHeaderBytes, nextOffset, type Offset } from '@quorate/base'
 
 /** The estimated memory overhead of a batch, beside its payload. */
 const batchOverheadBytes = 100
@@ -95,7 +95,7 @@ export class TailCache {
     let bytes = 0
     for (let index = this.#indexOf(from); index < this.#entries.length; index += 1) {
       const { batch } = this.#entries[index] as Entry
-      bytes += weight(batch)
+      bytes += batchHeaderBytes + batch.payload.byteLength
       if (nextOffset(batch) > to || (batches.length > 0 && bytes > maxBytes)) break
       batches.push(batch)
     }

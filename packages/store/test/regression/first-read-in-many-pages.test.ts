@@ -1,0 +1,32 @@
+import { manualClock } from '@quorate/base/testing'
+import { silentLogger } from '@quorate/base'
+import t from 'tap'
+import { remotePage } from '../../src/client/events/remote-pages.ts'
+import { Transfer } from '../../src/client/events/transfer.ts'
+import { openStore } from '../../src/index.ts'
+import type { Any } from '../../src/schema/definition/any.ts'
+import { sizable } from '../support/notes.ts'
+
+t.test(
+  'a first read of 100 KB is one page in two slices, and a longer read begins with a small page',
+  async (t) => {
+    await using store = await openStore(sizable, { path: t.testdir(), history: 'permanent' })
+    const node: Any = store
+    async function firstPage(): Promise<{ events: number; requests: number }> {
+      await node.eventHistory.untilIndexed()
+      let requests = 0
+      const ask = (message: Uint8Array): Promise<Uint8Array> => {
+        requests += 1
+        return node.answer(message)
+      }
+      const { read } = new Transfer({ ask, clock: manualClock(), logger: silentLogger, timeoutMs: 4_000 })
+      const range = { after: 0, until: Infinity, limit: Infinity, waitMs: 0, isLinearizable: true }
+      const { entries } = await remotePage(read, { ...range, query: [{ tags: [], typeIds: [] }] }, undefined)
+      return { events: entries.length, requests }
+    }
+    await store.execute.say({ count: 20, bytes: 5_000 })
+    t.same(await firstPage(), { events: 20, requests: 2 })
+    await store.execute.say({ count: 20, bytes: 5_000 })
+    t.same(await firstPage(), { events: 3, requests: 1 })
+  },
+)
