@@ -1,5 +1,4 @@
 import { check } from '../checks/violation.ts'
-import type { Cluster } from '../cluster/cluster.ts'
 import type { SimulatedNode } from '../cluster/node.ts'
 import type { FaultContext } from './fault-context.ts'
 
@@ -28,8 +27,6 @@ export async function loseMajority({ cluster, random, electionTimeoutMs }: Fault
     node.replaceDisk({ joins: false })
     node.staysDown = false
   }
-  if (survivor.isLeader && !cluster.options.namesDirectories && random.chance(0.5))
-    return restartWithPrefix(cluster, empty, electionTimeoutMs)
   if (absence !== 'none') survivor.kill()
   for (const node of empty) await node.start()
   const absenceMs = electionTimeoutMs * (absence === 'long' ? random.between(15, 25) : random.between(0, 5))
@@ -58,35 +55,6 @@ export async function loseMajority({ cluster, random, electionTimeoutMs }: Fault
       () => `node ${node.id} follows node ${leader?.id}`,
     )
   }
-}
-
-/** Each wiped voter crashes once it has stored its first records. They restart where they reach only each other. */
-async function restartWithPrefix(
-  cluster: Cluster,
-  wiped: readonly SimulatedNode[],
-  electionTimeoutMs: number,
-): Promise<void> {
-  const hasFetched = ({ disk }: SimulatedNode): boolean => disk.durable.endOffset > 0
-  const { highWatermark } = cluster.leader!.status!
-  for (const node of wiped) await node.start()
-  const haveFetched = await cluster.run(5 * electionTimeoutMs, () => {
-    for (const node of wiped.filter(hasFetched)) node.kill()
-    return wiped.every(hasFetched)
-  })
-  if (!haveFetched) return
-  const behind = wiped.filter(({ disk }) => disk.durable.endOffset < highWatermark)
-  for (const node of wiped) {
-    for (const other of cluster.nodes) if (!wiped.includes(other)) cluster.network.block(other.id, node.id)
-    await node.start()
-  }
-  const isUnaware = ({ id, disk }: SimulatedNode): boolean =>
-    disk.durable.voters.some((voter) => voter.id === id && voter.directoryId === undefined)
-  if (behind.some(isUnaware)) cluster.reach.wipedWithPrefix += 1
-  check(
-    !(await cluster.run(20 * electionTimeoutMs, () => behind.some(({ isLeader }) => isLeader))),
-    'no second quorum is bootstrapped while a log exists',
-    () => `node ${cluster.leader?.id} leads with a prefix of the ${highWatermark} committed records`,
-  )
 }
 
 /** Whether two nodes may belong to one quorum: a node that knows of nothing committed belongs to none. */

@@ -10,6 +10,7 @@ import type { FaultContext } from '../faults/fault-context.ts'
 import { flap } from '../faults/flapping.ts'
 import { beginWithoutSome } from '../faults/joining-halfway.ts'
 import { loseMajority } from '../faults/lost-majority.ts'
+import { wipeWithPrefix } from '../faults/wiped-with-prefix.ts'
 import type { Reach } from '../reach.ts'
 import { registers } from '../registers/registers.ts'
 import type { Profile } from './profiles.ts'
@@ -70,6 +71,7 @@ export async function runScenario(
   if (hasLiar) await copyDirectory(context)
   if (configuration.losesMajority) await loseMajority(context)
   await cluster.application.afterRun?.()
+  if (configuration.losesMajority && context.random.chance(0.25)) await wipeWithPrefix(context)
   cluster.reach.elections = cluster.safety.elections
   return reportOf(seed, configuration.profile, cluster)
 }
