@@ -41,7 +41,7 @@ export async function trustedPrefix(
   const stored = tail.hardState
   const isStale =
     vote !== undefined &&
-    (stored === undefined || stored.epoch < vote.epoch + (stored.vote === undefined ? 1 : 0))
+    (stored === undefined || stored.epoch < vote.epoch + (stored.vote?.id === vote.vote?.id ? 0 : 1))
   const trusted = { ...tail, endOffset, epochs, hardState: isStale ? vote : stored }
   return { state: stateOf(trusted, state.run, extentsOf(state)), findings }
 }

@@ -72,6 +72,22 @@ t.test('a vote that is lost with the write-ahead log is reported, and its second
   t.strictSame(damaged.hardState, hardState)
 })
 
+t.test('the second copy also replaces an earlier vote of the same epoch', async (t) => {
+  const home = t.testdir()
+  await createLog({ path: `${home}/live` })
+  {
+    await using first = await openLog({ path: `${home}/live` })
+    await first.write({ hardState: { ...hardState, vote: { id: 99, directoryId: 'none' } } })
+  }
+  await using live = await openLog({ path: `${home}/live`, clock: manualClock() })
+  await live.write({ hardState })
+  const path = `${home}/killed`
+  cpSync(`${home}/live`, path, { recursive: true })
+  truncateSync(filesOf(path, '.log').at(-1)!)
+  await using damaged = await openLog({ path, allowDamaged: true })
+  t.strictSame(damaged.hardState, hardState)
+})
+
 t.test('salvage of corrupt tables', async (t) => {
   const home = t.testdir()
   const [path, copy] = [`${home}/log`, `${home}/copy`]
