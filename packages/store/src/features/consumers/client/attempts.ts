@@ -188,11 +188,13 @@ export class Attempts {
   async #call(parts: TermParts, attempt: Attempt, own: Unhandled): Promise<Outcome> {
     const { term } = parts
     const { isScheduled, stallMs } = this.#spec
-    own.stallMs = this.#ports.clock.now() + stallMs
+    const { clock } = this.#ports
+    const { graceMs } = own
+    const endMs = (own.stallMs = clock.now() + stallMs + graceMs)
     own.successes = this.breaker.successes
     const call = new HandlerCall(parts, attempt, attempt.events)
     if (isScheduled) this.#running.set(call, own.stallMs)
-    const waited = await this.waits.for(call.ended, stallMs, 'call')
+    const waited = await this.waits.for(call.ended, stallMs + graceMs, 'call')
     let stall: Failure | undefined
     if (waited === 'ended') this.#running.delete(call)
     else {
@@ -200,6 +202,8 @@ export class Attempts {
       void call.ended.then(() => {
         this.#running.delete(call)
         if (call.hasSucceeded) this.breaker.succeeded()
+        // A late return may be slow work, which would stall in every retry. A call that ends at its signal gains nothing.
+        else if (call.failure === undefined) own.graceMs = graceMs + 2 * Math.max(0, clock.now() - endMs)
       })
       if (waited === 'released') return 0
       stall = this.#stall(own)

@@ -23,6 +23,8 @@ export interface Unhandled {
   offsets: readonly number[]
   /** When `calls` next use up a retry. */
   stallMs: number
+  /** The milliseconds that its next call gets beyond the option `stallMs`. */
+  graceMs: number
   /** `Breaker.successes` when its last call began. */
   successes: number
   /** The next retry is a call even if `calls` are still running. */
@@ -67,6 +69,7 @@ export class UnhandledEvents {
           calls: [],
           offsets,
           stallMs: 0,
+          graceMs: 0,
           successes: 0,
           mayOverlap: false,
         }
