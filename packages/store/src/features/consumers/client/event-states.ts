@@ -37,6 +37,8 @@ const transitions = {
 interface Entry {
   state: State
   dueMs: number
+  /** Its least wait on becoming `leading`. Without it, an outage would park events faster after their first retries. */
+  restMs?: number
   /** `due` while it is to be replayed. */
   parking?: 'parked' | 'due' | undefined
   /** Whether its time is from this holder's `dueAt`, if its offset does not tell. */
@@ -212,11 +214,11 @@ export class EventStates {
   }
 
   /** The attempt has failed, and the event is tried again at `dueMs`. */
-  failed(offset: number, dueMs: number): void {
-    this.#move(offset, this.#lead === offset ? 'leading' : 'retrying', dueMs)
+  failed(offset: number, dueMs: number, restMs: number = 0): void {
+    this.#move(offset, this.#lead === offset ? 'leading' : 'retrying', dueMs).restMs = restMs
   }
 
-  /** The attempt has not counted. @param isDated - whether `dueMs` is a new deadline */
+  /** The attempt has not counted, or no outage may hold its retry. @param isDated - whether `dueMs` is a new deadline */
   putBack(offset: number, dueMs: number, isDated: boolean = false): void {
     if (isDated) this.#entries.get(offset)!.isDated = true
     if (this.#lead === offset) this.#lead = undefined
@@ -304,7 +306,9 @@ export class EventStates {
     const { nowMs, gate } = conditions
     if (this.#lead === undefined) {
       const retry = this.#retries.take(Number.MAX_VALUE)
-      if (retry !== undefined) this.#move((this.#lead = retry[0]), 'leading', retry[1])
+      const restMs = this.#entries.get(retry?.[0] ?? -1)?.restMs ?? 0
+      if (retry !== undefined)
+        this.#move((this.#lead = retry[0]), 'leading', Math.max(retry[1], nowMs + restMs))
     }
     const lead = this.#entries.get(this.#lead ?? -1)
     if (lead?.state === 'leading' && lead.dueMs <= nowMs)

@@ -17,6 +17,8 @@ const maxSleepMs = 500
 const minFinishing = 32
 /** A trial has room for this many events that fail, beside those that may have been in flight. */
 const maxFailingSuspects = 128
+/** With more unhandled events, an outage also holds the first retries of those that come in a burst. */
+const fewEvents = 32
 
 /**
  * Delivers the events of a consumer with `key` or `dueAt` in one term. {@link Intake} stores each event as pending when the position passes
@@ -123,6 +125,7 @@ export class Scheduler {
     const groups: Group[] = []
     for (let group; this.#hasPlace && (group = this.#take());) groups.push(group)
     if (groups.length === 0) return
+    const isBurst = groups.length > 1 || this.#states.hasDue(term.nowMs)
     const offsets = groups.flatMap((group) => group.events.map(([offset]) => offset))
     const [found] = await Promise.all([events.at(offsets), term.verify()])
     // Look for erasures after the read: a mask may have changed the key or the deadline of one of these events.
@@ -138,7 +141,7 @@ export class Scheduler {
         hasPlace = false
         this.#alarm.ring()
       }
-      const attempt: Promise<void> = this.#attempt(group, found, free)
+      const attempt: Promise<void> = this.#attempt(group, found, isBurst, free)
         .catch(this.#fail)
         .finally(() => {
           this.#attempts.delete(attempt)
@@ -163,8 +166,13 @@ export class Scheduler {
   }
 
   /** @param free - frees the place of the call */
-  async #attempt(group: Group, found: ReadonlyMap<number, ReadEvent>, free: () => void): Promise<void> {
-    const { term, attempts } = this.#parts
+  async #attempt(
+    group: Group,
+    found: ReadonlyMap<number, ReadEvent>,
+    isBurst: boolean,
+    free: () => void,
+  ): Promise<void> {
+    const { ports, spec, term, attempts } = this.#parts
     const states = this.#states
     const source = states.isParked(group.events[0]![0]) ? 'replay' : 'pending'
     const { ready, failure } = await this.#prepare(group, source, found)
@@ -191,8 +199,16 @@ export class Scheduler {
       else if (outcome === 'parked') states.parked(offset)
       // The events of a batch stay together.
       else if (own === undefined || own.failures === 0 || offsets.length > 1) states.putBack(offset, dueMs)
-      // The leader's time may have gone back during the call, so a backoff can end before the deadline.
-      else states.failed(offset, Math.max(dueMs, term.nowMs + outcome))
+      else {
+        // The leader's time may have gone back during the call, so a backoff can end before the deadline.
+        const retryMs = Math.max(dueMs, term.nowMs + outcome)
+        // A few bad events look like an outage, so a first retry is queued as a first call is, unless it is also the last.
+        const isFirst = own.failures === 1 && own.calls.length === 0 && spec.retries > 1
+        const isCheap = !isBurst || attempts.unhandled.size <= fewEvents
+        if (isFirst && isCheap && attempts.breaker.gate(ports.clock.now()).holdsRetries)
+          states.putBack(offset, retryMs)
+        else states.failed(offset, retryMs, own.failures === 2 ? outcome : 0)
+      }
     }
   }
 

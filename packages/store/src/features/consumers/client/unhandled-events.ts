@@ -35,6 +35,10 @@ export interface Unhandled {
 export class UnhandledEvents {
   readonly #all = new Map<number, Unhandled>()
 
+  get size(): number {
+    return this.#all.size
+  }
+
   get(offset: number): Unhandled | undefined {
     return this.#all.get(offset)
   }
