@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
+export { expiresSoon } from './expires-soon.ts'
 export { isInstance } from './is-instance.ts'
 export { defer } from './real-timers.ts'
 export { processWarnings } from './warning-logger.ts'

@@ -22,7 +22,7 @@ export function tcp(options: TcpOptions = {}): Transport {
   const secure = resolved.tls && new SecureConnector(resolved.tls, credentials!)
   return {
     maxFrameBytes: resolved.maxFrameBytes,
-    ...(credentials && { certificateValidity: () => credentials.validity() }),
+    ...(credentials && { certificateValidity: () => credentials.validity(resolved.clock.wallTime()) }),
     async listen(address, handler, listenOptions = {}) {
       const buffered = new BufferedBytes(resolved.flowControl ? Infinity : resolved.maxBufferedBytes)
       return openListener(address, { handler, options: resolved, listenOptions, buffered, credentials })

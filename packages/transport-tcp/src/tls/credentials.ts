@@ -1,6 +1,7 @@
 import { constants } from 'node:crypto'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import type { Logger } from '@quorate/base'
+import { expiresSoon } from '@quorate/base/internal'
 import { firstToExpire, pemFault, type Validity } from './pem.ts'
 
 /** The certificate that one side presents, and the authorities that it trusts, as PEM text. */
@@ -17,11 +18,11 @@ export interface TlsCredentials {
 
 /**
  * Credentials, or a function that is called for every new connection and returns the same object until they change.
- * Established connections are not affected by a change.
+ * A store also calls it before it reports that the certificate expires. Established connections are not affected by a change.
  */
 export type TlsCredentialsSource = TlsCredentials | (() => TlsCredentials)
 
-/** The functions of `tlsFiles`. Unlike a program's own, they may also be called without a new connection. */
+/** The functions of `tlsFiles`. Unlike a program's own, they may be called at any time. */
 export const fileSources = new WeakSet<object>()
 
 /** The current credentials of a source. @throws whatever its function throws */
@@ -86,8 +87,13 @@ export class NewestCredentials {
   }
 
   /** See `Transport.certificateValidity`. */
-  validity(): Validity | undefined {
-    const of = fileSources.has(this.#source) ? this.get() : this.#usable
+  validity(nowMs: number): Validity | undefined {
+    const known = this.#validityOf(this.#usable)
+    const isDue = known !== undefined && expiresSoon(known.fromMs, known.untilMs, nowMs)
+    return isDue || fileSources.has(this.#source) ? this.#validityOf(this.get()) : known
+  }
+
+  #validityOf(of: TlsCredentials): Validity | undefined {
     if (this.#parsed?.of !== of)
       this.#parsed = { of, validity: firstToExpire(of.certificate, of.authorities) }
     return this.#parsed.validity

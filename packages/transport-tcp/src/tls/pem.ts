@@ -1,7 +1,9 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { rootCertificates } from 'node:tls'
 
 /** From the header of a certificate to its footer, or to the end of a truncated text. */
 const certificateBlock = /-----BEGIN [A-Z0-9 ]*CERTIFICATE-----.*?(?:-----END [A-Z0-9 ]+-----|$)/gs
+let publicAuthorities: readonly X509Certificate[] | undefined
 
 /**
  * Why `text` is unusable as the credentials field `field`, as a predicate such as "is encrypted". Never quotes the text.
@@ -22,16 +24,26 @@ export interface Validity {
 
 /**
  * Of the certificate that expires first, in a usable chain and its authority. A bundle may keep old authorities and have future
- * ones, so only one counts: that which lasts longest among the issuers of the chain, or else among all.
+ * ones, so only one counts: that which lasts longest among the issuers of the chain, or else among all. The chain ends at the first
+ * certificate that a trusted authority has issued, because peers ignore the cross-certificates after it.
  */
 export function firstToExpire(chain: string | undefined, bundle: string | undefined): Validity | undefined {
-  const own = certificatesIn(chain)
+  const all = certificatesIn(chain)
   const authorities = certificatesIn(bundle)
-  const issuers = authorities.filter((authority) =>
-    own.some((each) => each.checkIssued(authority) && each.verify(authority.publicKey)),
-  )
+  // Parsing the public authorities is slow, and their chains have an intermediate before any cross-certificate.
+  const trusted =
+    bundle === undefined && all.length > 2
+      ? (publicAuthorities ??= rootCertificates.flatMap(certificatesIn))
+      : authorities
+  const last = all.findIndex((each) => trusted.some((authority) => hasIssued(authority, each)))
+  const own = last === -1 ? all : all.slice(0, last + 1)
+  const issuers = authorities.filter((authority) => own.some((each) => hasIssued(authority, each)))
   const authority = byEnd((issuers.length > 0 ? issuers : authorities).map(validityOf)).slice(-1)
   return byEnd([...own.map(validityOf), ...authority])[0]
+}
+
+function hasIssued(authority: X509Certificate, certificate: X509Certificate): boolean {
+  return certificate.checkIssued(authority) && certificate.verify(authority.publicKey)
 }
 
 function certificatesIn(text: string = ''): X509Certificate[] {

@@ -1,8 +1,6 @@
+import { expiresSoon } from '@quorate/base/internal'
 import type { Transport } from '@quorate/transport'
 import type { Trouble } from '../../problems/problem.ts'
-
-/** A certificate expires soon in the last fifth of its life, and at most in its last 30 days. Automatic renewals come earlier. */
-const soon = { share: 1 / 5, maxMs: 30 * 86_400_000 }
 
 /** The certificates of `transports` that have expired, or soon will. */
 export function certificateTroubles(
@@ -12,7 +10,7 @@ export function certificateTroubles(
 ): Trouble[] {
   return transports.flatMap((transport): Trouble[] => {
     const { fromMs = 0, untilMs = Infinity } = transport.certificateValidity?.() ?? {}
-    if (untilMs - nowMs > Math.min(soon.maxMs, soon.share * (untilMs - fromMs))) return []
+    if (!expiresSoon(fromMs, untilMs, nowMs)) return []
     const hasExpired = nowMs > untilMs
     const what = `${hasExpired ? 'has expired' : 'expires'} at ${new Date(untilMs).toISOString()}`
     return [

@@ -1,0 +1,38 @@
+import { X509Certificate } from 'node:crypto'
+import { rootCertificates } from 'node:tls'
+import { systemClock } from '@quorate/base'
+import { makeAuthority } from '@quorate/testkit/authority'
+import t from 'tap'
+import { tcp, type TlsCredentials } from '../../src/index.ts'
+
+const dayMs = 86_400_000
+const authority = await makeAuthority()
+
+t.test('a function is called again before its certificate is reported as near its end', async (t) => {
+  let nowMs = Date.now()
+  let current = await authority.issue({ name: 'node' })
+  const credentials = t.captureFn(() => current)
+  const transport = tcp({ tls: { credentials }, clock: { ...systemClock, wallTime: () => nowMs } })
+  const { length } = credentials.calls
+  current = await authority.issue({ name: 'node', until: new Date(nowMs + 5 * dayMs) })
+  nowMs += 0.7 * dayMs
+  for (const _ of [1, 2]) t.ok(transport.certificateValidity!()!.untilMs > nowMs + 4 * dayMs)
+  t.equal(credentials.calls.length, length + 1)
+})
+
+t.test('a chain counts up to the first certificate that a trusted authority has issued', async (t) => {
+  const expired = await makeAuthority('Earlier authority', -1)
+  const other = await makeAuthority('Other authority')
+  const issued = await authority.issue({ name: 'node' })
+  const certificate = `${issued.certificate}\n${expired.certificate}`
+  const isValid = (credentials: TlsCredentials): boolean =>
+    tcp({ tls: { credentials, requireClientCertificate: false } }).certificateValidity!()!.untilMs >
+    Date.now()
+  t.ok(isValid({ ...issued, certificate }))
+  t.notOk(isValid({ ...issued, certificate, authorities: other.certificate }))
+  const root = rootCertificates.find(
+    (each) => Date.parse(new X509Certificate(each).validTo) > Date.now() + dayMs,
+  )
+  const publicChain = [issued.certificate, root, expired.certificate].join('\n')
+  t.ok(isValid({ key: issued.key, certificate: publicChain }), 'by default, those that Node.js trusts')
+})
