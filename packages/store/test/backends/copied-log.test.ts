@@ -6,6 +6,7 @@ import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
 import { command, connectStore, openStore, type SharedLog, sharedOrdering, table } from '../../src/index.ts'
+import { isGuestEntryId } from '../../src/backends/shared/entry-id.ts'
 import { encodeStatusQuestion } from '../../src/protocol/messages/status-message.ts'
 import { SharedTable } from '../support/shared-table.ts'
 
@@ -161,4 +162,22 @@ t.test('a busy leader pauses for the mark of a distant follower', async (t) => {
   })
   t.equal(await follower.execute.add({ name: 'a' }).finally(() => load.abort()), 1)
   await Promise.all(writers)
+})
+
+t.test("a mark that waits for callers' transactions is no reason to take over", async (t) => {
+  const { open, original, leader, clock } = await production(t)
+  const log = original.log()
+  const append = log.append.bind(log)
+  log.append = async (after, entry) => !isGuestEntryId(entry.id) && append(after, entry)
+  const follower = await open('follower', log)
+  const caller = await open('caller', { ...original.log(), appendWithin: (_, ...entry) => append(...entry) })
+  const refused = t.rejects(follower.ordering.ask(leader.ordering.nodeId, encodeStatusQuestion('status')))
+  const { length } = original.entries
+  for (let count = 0; count < 10; count++) {
+    await caller.within({}).execute.add({ name: 'a' })
+    for (const store of [leader, follower, caller]) await store.barrier()
+    await clock.advance(400)
+  }
+  await refused
+  t.equal(original.entries.length, length + 10)
 })

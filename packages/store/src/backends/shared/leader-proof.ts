@@ -52,6 +52,11 @@ export class LeaderProof {
     return this.#isProven
   }
 
+  /** Whether the mark waits for the log, and not for the leader. */
+  get isBlocked(): boolean {
+    return this.#isMarkDue && this.#displacedMarks === 0
+  }
+
   /** Resolves once there is proof. @throws TRANSPORT_UNREACHABLE if the leader changes, is unreachable or writes another log */
   obtain(): Promise<void> {
     if (this.#isProven) return Promise.resolve()

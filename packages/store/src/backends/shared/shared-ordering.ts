@@ -1,4 +1,5 @@
 import { type Cancel, limitRepeats, type Logger, raceSignal, sleep } from '@quorate/base'
+import { within } from '@quorate/base/internal'
 import { type Address, TransportError } from '@quorate/transport'
 import { tcp } from '@quorate/transport-tcp'
 import { encodeLeader } from '../../protocol/messages/leader-message.ts'
@@ -45,6 +46,8 @@ const advanceTimeoutMs = 10_000
 const answerMs = 20
 /** Milliseconds that a closing leader waits for its resignation to commit. */
 const resignMs = 1_000
+/** Milliseconds that an opening waits for its mark, so that the first transaction of its caller does not overtake it. */
+const markMs = 100
 /** Maximum bytes of an entry apart from its batches. */
 const entryOverhead = 512
 
@@ -181,6 +184,7 @@ class SharedOrdering implements Ordering {
     const isGone = leader?.address !== undefined && leader.address === this.#address
     if (leader === undefined || hasResigned(leader) || isGone || this.#mustAdvance) this.#claim()
     this.#tickLater()
+    if (this.#proof.isBlocked && !this.#claims) await within(clock, markMs, this.#writer.work())
     while (this.#repair.isDue) {
       if (this.appendFailure && clock.now() - this.#heardMs > advanceTimeoutMs) throw this.appendFailure
       await sleep(clock, answerMs, signal)
@@ -219,7 +223,8 @@ class SharedOrdering implements Ordering {
       return answer
     } catch (error) {
       // A node that has a command and cannot reach the leader takes over.
-      if (reader.leader === leader && request[0] !== messageType.audit && isUnreachable(error)) this.#claim()
+      const isAway = isUnreachable(error) && !this.#proof.isBlocked
+      if (reader.leader === leader && request[0] !== messageType.audit && isAway) this.#claim()
       throw error
     }
   }
@@ -324,13 +329,18 @@ class SharedOrdering implements Ordering {
     return encodeMarkVerdict(mark === undefined ? 'unknown' : await findMark(this.#log, this.#opened, mark))
   }
 
-  /** A client that gets no leader asks again. */
-  async #nameLeader(): Promise<Uint8Array> {
+  /** Never rejects: the next request tries again, and gets the error. */
+  async #verifyLeader(): Promise<void> {
     const { nodeId = 0, address: claimed } = this.#reader?.leader ?? {}
     if (nodeId !== 0 && nodeId !== this.nodeId && claimed !== undefined && this.#closing === undefined)
       await this.#proof
         .obtain()
         .catch((err: unknown) => this.#logger.debug({ err }, 'cannot verify the leader'))
+  }
+
+  /** A client that gets no leader asks again. */
+  async #nameLeader(): Promise<Uint8Array> {
+    await this.#verifyLeader()
     const { term = 0, nodeId: leaderId = 0, address } = this.#reader?.leader ?? {}
     const isKnown = address !== undefined && (this.#proof.isProven || leaderId === this.nodeId)
     return encodeLeader(isKnown ? { term, leaderId, address } : undefined)
@@ -373,6 +383,8 @@ class SharedOrdering implements Ordering {
     const leaderId = nodeId === 0 || role === 'advancing' ? undefined : nodeId
     this.#follower.leadership({ term, leaderId, isOwn: leaderId === this.nodeId })
     if (hasResigned(leader) && this.#isFit) this.#claim()
+    // At the first request, a caller's transaction may hold the log. Even a read would then wait for the mark.
+    if (this.within !== undefined) void this.#verifyLeader()
     if (role !== 'advancing' || !this.#leads) return
     const leads = (): boolean => this.#told === leader && this.#leads
     this.#repair?.run(leads).then(
