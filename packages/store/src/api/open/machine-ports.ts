@@ -1,6 +1,6 @@
 import { utimes } from 'node:fs/promises'
 import { resolve } from 'node:path'
-import { systemClock } from '@quorate/base'
+import { errorCode, systemClock } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
 import type { MachinePorts } from '../../node/status/vitals.ts'
 import { layoutOf } from './identity.ts'
@@ -20,6 +20,9 @@ export function machineOf(options: ValidOptions): MachinePorts {
 /** A sync without a change need not reach the disk. This change takes no room. */
 async function touch(directory: string): Promise<void> {
   const seconds = systemClock.wallTime() / 1_000
-  await utimes(directory, seconds, seconds)
+  await utimes(directory, seconds, seconds).catch((error: unknown) => {
+    // Only the owner may set the times, and a node may have its access through the group.
+    if (errorCode(error) !== 'EPERM') throw error
+  })
   await syncDirectory(directory)
 }
