@@ -146,6 +146,11 @@ class Network implements MemoryNetwork, HostNetwork {
   }
 
   partition(...groups: readonly (readonly string[])[]): void {
+    if (groups.flat().some(Array.isArray))
+      process.emitWarning(
+        'partition: an array of groups separates no hosts; call partition(...groups)',
+        'QuorateWarning',
+      )
     for (const [i, group] of groups.entries()) {
       const others = groups.filter((_, j) => j !== i).flat()
       for (const from of group) for (const to of others) this.block(from, to)

@@ -242,3 +242,12 @@ t.test('options that are wrong are a TypeError that names them', async (t) => {
     message: /latencyMs/,
   })
 })
+
+t.test('a partition warns about an array of groups, which separates no hosts', async (t) => {
+  const warnings = t.capture(process, 'emitWarning', () => undefined)
+  const network = memoryNetwork()
+  network.partition(['a'], ['b', 'c'])
+  t.same(warnings(), [])
+  network.partition([['a'], ['b', 'c']] as never)
+  t.match(warnings(), [{ args: [/partition\(\.\.\.groups\)/] }])
+})
