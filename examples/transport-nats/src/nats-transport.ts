@@ -1,5 +1,11 @@
 import { addAbortListener } from 'node:events'
-import { type ConnectionOptions, createInbox, type Msg, RequestError } from '@nats-io/transport-node'
+import {
+  type ConnectionOptions,
+  createInbox,
+  type Msg,
+  RequestError,
+  TimeoutError,
+} from '@nats-io/transport-node'
 import {
   AcceptedConnections,
   AnsweringEnd,
@@ -128,6 +134,8 @@ export async function openNatsTransport({
       () => true,
       (error: unknown) => {
         if (error instanceof RequestError && error.isNoResponders()) return false
+        // Any subscriber suppresses "no responders", also one that only watches the traffic.
+        if (error instanceof TimeoutError) return false
         throw error
       },
     )

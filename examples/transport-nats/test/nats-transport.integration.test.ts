@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { connect } from '@nats-io/transport-node'
 import { eventually, outputOf, startProxy, until } from '@quorate/testkit'
 import { findNats, type NatsServer, notInstalled, startNats } from '@quorate/testkit/nats'
 import type { RequestHandler } from '@quorate/transport'
@@ -142,6 +143,16 @@ t.test('a name has one owner, which alone listens at its addresses', { skip }, a
   await t.rejects(one.listen('two', echo), { code: 'TRANSPORT_ADDRESS_INVALID' })
   for (const name of ['', 'a.b', '*', 'a b', 'a/b'])
     await t.rejects(open(server.address, name), { code: 'TRANSPORT_ADDRESS_INVALID' }, `"${name}"`)
+})
+
+t.test('a subscriber that only watches does not own a name', { skip }, async (t) => {
+  await using server = await startNats()
+  const watcher = await connect({ servers: server.address })
+  t.teardown(() => watcher.close())
+  watcher.subscribe('quorate.>', { callback: ignore })
+  await watcher.flush()
+  await using _ = await open(server.address, 'one')
+  await t.rejects(open(server.address, 'one'), { code: 'TRANSPORT_ADDRESS_IN_USE' })
 })
 
 t.test('a connect that the listener cannot parse is not reported as a refusal', { skip }, async (t) => {
