@@ -13,13 +13,19 @@ export function canTellApart(options: readonly Codec[]): boolean {
   return composites.every((one, i) => composites.slice(i + 1).every((other) => differ(one, other)))
 }
 
-/** A union whose options {@link canTellApart}. Primitives describe themselves; an array or object follows the index of its option. */
-export function unionCodec(options: readonly Codec[]): Codec {
+/**
+ * A union whose options {@link canTellApart}. Primitives describe themselves; an array or object follows the index of its option.
+ *
+ * @param isExclusive - a new value must match only one option, as in `z.xor`. Stored values may match several, and must stay readable
+ */
+export function unionCodec(options: readonly Codec[], isExclusive: boolean = false): Codec {
   const composites = options.flatMap((option) => option.composites)
   return {
     write(out, value, check) {
       const isComposite = Array.isArray(value) || isPlainObject(value)
       const start = out.length
+      const isNew = isExclusive && (check === true || check === 'output') && !out.isMigrating
+      let end: number | undefined
       let refused: unknown
       for (const [place, option] of options.entries()) {
         if (!option.accepts(value)) continue
@@ -28,12 +34,17 @@ export function unionCodec(options: readonly Codec[]): Codec {
             out.array(2)
             out.number(place)
           }
-          return option.write(out, value, check)
+          option.write(out, value, check)
         } catch (error) {
           refused ??= error
-          out.length = start
+          out.length = end ?? start
+          continue
         }
+        if (!isNew) return
+        if (end !== undefined) throw new ValueError(`${kindOf(value)} matches several options of z.xor()`)
+        end = out.length
       }
+      if (end !== undefined) return
       throw refused ?? new ValueError(`${kindOf(value)} matches no option of the union`)
     },
     read(from) {
@@ -47,6 +58,7 @@ export function unionCodec(options: readonly Codec[]): Codec {
     },
     accepts: (value) => options.some((option) => option.accepts(value)),
     composites,
+    ...(isExclusive && { hasChecks: true }),
     shape: { union: options.map(({ shape }) => shape) },
   }
 }
