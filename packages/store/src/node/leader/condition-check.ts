@@ -17,7 +17,7 @@ import type { EventCatalog } from '../../state-machine/events/event-catalog.ts'
 import { accepts, givesTags, noTagger, type TypeId } from '../../state-machine/events/taggers.ts'
 import { type TagComparison, tagsPending } from '../../client/events/tags/tag-comparison.ts'
 import type { CheckedOptions } from './pending-command.ts'
-import { Turns } from './turns.ts'
+import { ComparisonTurns } from './comparison-turns.ts'
 import type { UncommittedEvents } from './uncommitted-events.ts'
 import { standingTags } from '../events/standing-tags.ts'
 import { conditionFailed } from '../../client/calls/node-errors.ts'
@@ -35,7 +35,7 @@ export interface ConditionCheckOptions {
 
 /** Decides on the leader whether a condition holds. It holds only if no event matches, and none could under the caller's tags. */
 export class ConditionCheck {
-  readonly turns: Turns
+  readonly turns: ComparisonTurns
   readonly #options: ConditionCheckOptions
   readonly #uncommitted: UncommittedEvents
   /** The links of this definition, which the log lacks until its first events are committed. */
@@ -45,7 +45,7 @@ export class ConditionCheck {
     this.#options = options
     this.#uncommitted = uncommitted
     this.#ownLinks = new TypeRegistry({ types: {}, links: options.catalog.links })
-    this.turns = new Turns(options.clock)
+    this.turns = new ComparisonTurns(options.clock)
   }
 
   /** @returns a promise if it is not decided yet @throws the reason why the call fails */

@@ -156,10 +156,10 @@ t.test('under random steps, each event is tried when it may be, and none is lost
   t.same([...seen].toSorted(), [
     'calling',
     'held',
-    'leading',
     'probe',
     'queued',
     'retrying',
+    'scouting',
     'suspect',
     'watching',
   ])

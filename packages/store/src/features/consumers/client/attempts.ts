@@ -9,7 +9,7 @@ import type { ConsumerPorts, ConsumerSpec } from './consumer-spec.ts'
 import type { ConsumerTerm, Step } from './consumer-term.ts'
 import { type CallParts, type Failure, HandlerCall } from './handler-call.ts'
 import type { Trial } from './trial.ts'
-import type { Turn, Turns } from './turns.ts'
+import type { Turn, CallIsolation } from './call-isolation.ts'
 import { type Unhandled, UnhandledEvents } from './unhandled-events.ts'
 import { Waits } from './waits.ts'
 
@@ -54,17 +54,17 @@ export class Attempts {
   readonly waits: Waits
   readonly #ports: ConsumerPorts
   readonly #spec: ConsumerSpec
-  readonly #turns: Turns
+  readonly #isolation: CallIsolation
   /** With `key` or `dueAt`, the calls that are running, and when each stalls. */
   readonly #running = new Map<HandlerCall, number>()
   #size: number
   /** The number of next events to deliver one by one, after a batch has stalled. */
   #singles = 0
 
-  constructor(ports: ConsumerPorts, spec: ConsumerSpec, turns: Turns) {
+  constructor(ports: ConsumerPorts, spec: ConsumerSpec, isolation: CallIsolation) {
     this.#ports = ports
     this.#spec = spec
-    this.#turns = turns
+    this.#isolation = isolation
     this.#size = this.#maxSize
     this.breaker = new Breaker((probes) => this.#backoffMs(probes, maxProbeMs))
     this.waits = new Waits(ports.clock)
@@ -144,12 +144,12 @@ export class Attempts {
       )
     }
     if (!term.isOpen) return 0
-    const turn = this.#turns.begin(attempt.isSuspect && mayGiveUp && trial.isBlamed(own.offset))
+    const turn = this.#isolation.begin(attempt.isSuspect && mayGiveUp && trial.isBlamed(own.offset))
     try {
       if (turn.earlier.length > 0 && !(await this.#awaitTurn(parts, attempt, turn))) return 0
       return await (attempt.isSuspect ? this.#try(parts, attempt, own) : this.#call(parts, attempt, own))
     } finally {
-      this.#turns.end(turn)
+      this.#isolation.end(turn)
     }
   }
 
@@ -159,8 +159,8 @@ export class Attempts {
 
   /** @returns whether the call may still begin @throws STORE_CONSUMER_FENCED if an event was erased meanwhile */
   async #awaitTurn({ term, events }: TermParts, attempt: Attempt, turn: Turn): Promise<boolean> {
-    if ((await this.waits.for(this.#turns.ready(turn), maxTurnMs, 'watch')) === 'released') return false
-    for (const each of turn.earlier) this.#turns.end(each)
+    if ((await this.waits.for(this.#isolation.ready(turn), maxTurnMs, 'watch')) === 'released') return false
+    for (const each of turn.earlier) this.#isolation.end(each)
     await events.assertUnchanged(attempt.events)
     return term.isOpen
   }

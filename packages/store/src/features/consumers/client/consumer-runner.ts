@@ -14,7 +14,7 @@ import { deliverInOrder } from './in-order.ts'
 import { Placer } from './placer.ts'
 import { Scheduler } from './scheduler.ts'
 import { Trial } from './trial.ts'
-import type { Turns } from './turns.ts'
+import type { CallIsolation } from './call-isolation.ts'
 import { bounds } from '../../../problems/problem.ts'
 import { Retry } from '../../../problems/retry.ts'
 
@@ -46,11 +46,11 @@ export class ConsumerRunner implements Consumer {
   #hasStarted = false
   #closing: Promise<void> | undefined
 
-  constructor(ports: ConsumerPorts, spec: ConsumerSpec, turns: Turns, onEnd: () => void) {
+  constructor(ports: ConsumerPorts, spec: ConsumerSpec, isolation: CallIsolation, onEnd: () => void) {
     this.#ports = ports
     this.#spec = spec
     this.#claimant = new Claimant(ports, spec, this.#stop.signal)
-    this.#attempts = new Attempts(ports, spec, turns)
+    this.#attempts = new Attempts(ports, spec, isolation)
     this.#placer = new Placer(ports, spec)
     this.#alarm = new Alarm(ports.clock)
     // Of several failing events, a node names only the one that its rows name, because `skip` parks that one.

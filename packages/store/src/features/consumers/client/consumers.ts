@@ -3,7 +3,7 @@ import { managementOf } from './consumer-management.ts'
 import { ConsumerRunner } from './consumer-runner.ts'
 import { type ConsumerPorts, type ConsumerSpec, specOf } from './consumer-spec.ts'
 import type { Consumer, ConsumerManagement, ConsumerQuery } from './consumer.ts'
-import { Turns } from './turns.ts'
+import { CallIsolation } from './call-isolation.ts'
 
 const lagIntervalMs = 1_000
 
@@ -12,7 +12,7 @@ export class Consumers {
   readonly management: ConsumerManagement
   readonly #ports: ConsumerPorts
   readonly #running = new Map<ConsumerRunner, string>()
-  readonly #turns = new Turns()
+  readonly #isolation = new CallIsolation()
   #cancel: Cancel | undefined
   #isEnded = false
 
@@ -32,7 +32,12 @@ export class Consumers {
   ): Promise<Consumer> => {
     const spec: ConsumerSpec = specOf(this.#ports, name, query, handler, options)
     spec.signal?.throwIfAborted()
-    const runner = new ConsumerRunner(this.#ports, spec, this.#turns, () => void this.#running.delete(runner))
+    const runner = new ConsumerRunner(
+      this.#ports,
+      spec,
+      this.#isolation,
+      () => void this.#running.delete(runner),
+    )
     this.#running.set(runner, name)
     await runner.started
     return runner

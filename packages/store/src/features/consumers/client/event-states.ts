@@ -6,27 +6,27 @@ import { Schedule } from './schedule.ts'
 /**
  * The states of an event that the position has passed, until it is finished or leaves to be placed again.
  *
- * | State     | The event                                          | Next states                                |
- * | --------- | -------------------------------------------------- | ------------------------------------------ |
- * | queued    | waits for its time, or after another of its key    | calling, watching, suspect, held           |
- * | suspect   | may have ended the last holder, and goes first     | calling, watching, queued, held            |
- * | retrying  | has failed or is to be replayed, and has a time    | calling, watching, leading, held           |
- * | leading   | is the one that keeps its own backoff in an outage | calling, watching, retrying, held          |
- * | calling   | is in a call, which takes a place                  | finishing, queued, retrying, leading, held |
- * | watching  | waits for a call that has stalled                  | the same                                   |
- * | finishing | is handled, and the store has yet to know          | none                                       |
- * | held      | is parked                                          | retrying                                   |
+ * | State     | The event                                          | Next states                                 |
+ * | --------- | -------------------------------------------------- | ------------------------------------------- |
+ * | queued    | waits for its time, or after another of its key    | calling, watching, suspect, held            |
+ * | suspect   | may have ended the last holder, and goes first     | calling, watching, queued, held             |
+ * | retrying  | has failed or is to be replayed, and has a time    | calling, watching, scouting, held           |
+ * | scouting  | is the one that keeps its own backoff in an outage | calling, watching, retrying, held           |
+ * | calling   | is in a call, which takes a place                  | finishing, queued, retrying, scouting, held |
+ * | watching  | waits for a call that has stalled                  | the same                                    |
+ * | finishing | is handled, and the store has yet to know          | none                                        |
+ * | held      | is parked                                          | retrying                                    |
  *
  * In any state but `queued`, an event blocks the later events of its key.
  */
 export type State = keyof typeof transitions
 
-const afterAttempt = ['finishing', 'queued', 'retrying', 'leading', 'held'] as const
+const afterAttempt = ['finishing', 'queued', 'retrying', 'scouting', 'held'] as const
 const transitions = {
   queued: ['calling', 'watching', 'suspect', 'held'],
   suspect: ['calling', 'watching', 'queued', 'held'],
-  retrying: ['calling', 'watching', 'leading', 'held'],
-  leading: ['calling', 'watching', 'retrying', 'held'],
+  retrying: ['calling', 'watching', 'scouting', 'held'],
+  scouting: ['calling', 'watching', 'retrying', 'held'],
   calling: afterAttempt,
   watching: afterAttempt,
   finishing: [],
@@ -37,7 +37,7 @@ const transitions = {
 interface Entry {
   state: State
   dueMs: number
-  /** Its least wait on becoming `leading`. Without it, an outage would park events faster after their first retries. */
+  /** Its least wait on becoming `scouting`. Without it, an outage would park events faster after their first retries. */
   restMs?: number
   /** `due` while it is to be replayed. */
   parking?: 'parked' | 'due' | undefined
@@ -74,7 +74,7 @@ export class EventStates {
     queued: 0,
     suspect: 0,
     retrying: 0,
-    leading: 0,
+    scouting: 0,
     calling: 0,
     watching: 0,
     finishing: 0,
@@ -89,8 +89,8 @@ export class EventStates {
   readonly #uncleared = new Set<number>()
   /** In a trial, how many more suspects must succeed before the others are cleared. */
   #trialLeft = 0
-  /** In an outage, the event that is `leading` between its attempts. */
-  #lead: number | undefined
+  /** In an outage, the event that is `scouting` between its attempts. */
+  #scout: number | undefined
 
   constructor(position: number) {
     this.#position = position
@@ -98,8 +98,8 @@ export class EventStates {
 
   /** The number of events that are not held. */
   get size(): number {
-    const { suspect, retrying, leading } = this.#counts
-    return this.#queue.size + suspect + retrying + leading + this.#busy
+    const { suspect, retrying, scouting } = this.#counts
+    return this.#queue.size + suspect + retrying + scouting + this.#busy
   }
 
   get finishing(): number {
@@ -127,10 +127,10 @@ export class EventStates {
   nextMs({ holdsRetries }: Gate, probeMs: number): number {
     if (this.isInTrial) return this.#counts.calling + this.#counts.finishing > 0 ? Infinity : 0
     const anyMs = Math.min(this.#queue.nextMs, this.#retries.nextMs)
-    const lead = this.#entries.get(this.#lead ?? -1)
-    const leadMs = lead?.state === 'leading' ? lead.dueMs : Infinity
-    if (!holdsRetries || lead === undefined) return Math.min(anyMs, leadMs)
-    return Math.min(leadMs, Math.max(probeMs, anyMs), this.#queue.nextMs)
+    const scout = this.#entries.get(this.#scout ?? -1)
+    const scoutMs = scout?.state === 'scouting' ? scout.dueMs : Infinity
+    if (!holdsRetries || scout === undefined) return Math.min(anyMs, scoutMs)
+    return Math.min(scoutMs, Math.max(probeMs, anyMs), this.#queue.nextMs)
   }
 
   /** `queued` also for an event that is unknown. */
@@ -180,8 +180,9 @@ export class EventStates {
     this.#trialLeft = 0
     for (const offset of this.#suspects.splice(0)) this.#move(offset, 'queued')
     if (conditions.gate.holdsRetries) return this.#takeInOutage(conditions)
-    if (this.#lead !== undefined && this.stateOf(this.#lead) === 'leading') this.#move(this.#lead, 'retrying')
-    this.#lead = undefined
+    if (this.#scout !== undefined && this.stateOf(this.#scout) === 'scouting')
+      this.#move(this.#scout, 'retrying')
+    this.#scout = undefined
     const isRetryFirst = this.#retries.nextMs <= this.#queue.nextMs
     return (
       (isRetryFirst ? undefined : this.#takeQueued(conditions)) ??
@@ -210,18 +211,18 @@ export class EventStates {
     this.#uncleared.delete(offset)
     // The store keeps no deadline for a parked event.
     entry.isDated = false
-    if (this.#lead === offset) this.#lead = undefined
+    if (this.#scout === offset) this.#scout = undefined
   }
 
   /** The attempt has failed, and the event is tried again at `dueMs`. */
   failed(offset: number, dueMs: number, restMs: number = 0): void {
-    this.#move(offset, this.#lead === offset ? 'leading' : 'retrying', dueMs).restMs = restMs
+    this.#move(offset, this.#scout === offset ? 'scouting' : 'retrying', dueMs).restMs = restMs
   }
 
   /** The attempt has not counted, or no outage may hold its retry. @param isDated - whether `dueMs` is a new deadline */
   putBack(offset: number, dueMs: number, isDated: boolean = false): void {
     if (isDated) this.#entries.get(offset)!.isDated = true
-    if (this.#lead === offset) this.#lead = undefined
+    if (this.#scout === offset) this.#scout = undefined
     this.#move(offset, 'queued', dueMs)
   }
 
@@ -280,10 +281,10 @@ export class EventStates {
       assertInvariant(state === 'queued' || count === countOf(state), `the count of ${state} events is right`)
     assertInvariant(this.#retries.size === countOf('retrying'), 'the retrying events have times')
     assertInvariant(this.#suspects.length === countOf('suspect'), 'the suspects are listed')
-    assertInvariant(this.#lead === undefined || this.#entries.has(this.#lead), 'the lead is unfinished')
+    assertInvariant(this.#scout === undefined || this.#entries.has(this.#scout), 'the scout is unfinished')
     for (const [offset, { state, parking }] of entries) {
       assertInvariant(this.#parked.has(offset) === (parking !== undefined), 'the parked events are listed')
-      assertInvariant(state !== 'leading' || offset === this.#lead, 'at most one event leads')
+      assertInvariant(state !== 'scouting' || offset === this.#scout, 'at most one event scouts')
       assertInvariant(state !== 'held' || parking !== undefined, 'only a parked event is held')
       assertInvariant(
         parking !== 'parked' || state === 'held' || state === 'queued',
@@ -304,15 +305,15 @@ export class EventStates {
   /** One event uses up its retries, as in a consumer in order. Probes try the others, so that no bad event prolongs the outage. */
   #takeInOutage(conditions: Conditions): Group | undefined {
     const { nowMs, gate } = conditions
-    if (this.#lead === undefined) {
+    if (this.#scout === undefined) {
       const retry = this.#retries.take(Number.MAX_VALUE)
       const restMs = this.#entries.get(retry?.[0] ?? -1)?.restMs ?? 0
       if (retry !== undefined)
-        this.#move((this.#lead = retry[0]), 'leading', Math.max(retry[1], nowMs + restMs))
+        this.#move((this.#scout = retry[0]), 'scouting', Math.max(retry[1], nowMs + restMs))
     }
-    const lead = this.#entries.get(this.#lead ?? -1)
-    if (lead?.state === 'leading' && lead.dueMs <= nowMs)
-      return this.#begin([this.#lead!, lead.dueMs], conditions)
+    const scout = this.#entries.get(this.#scout ?? -1)
+    if (scout?.state === 'scouting' && scout.dueMs <= nowMs)
+      return this.#begin([this.#scout!, scout.dueMs], conditions)
     const fresh = this.#takeQueued(conditions)
     if (fresh !== undefined || !gate.mayProbe) return fresh
     const probe = this.#takeRetry(conditions)
@@ -392,7 +393,7 @@ export class EventStates {
     if (offsets.size === 0) return
     this.#retries.remove(offsets)
     this.#suspects = this.#suspects.filter((offset) => !offsets.has(offset))
-    if (offsets.has(this.#lead ?? -1)) this.#lead = undefined
+    if (offsets.has(this.#scout ?? -1)) this.#scout = undefined
   }
 
   #remove(offset: number): void {
@@ -401,6 +402,6 @@ export class EventStates {
     this.#parked.delete(offset)
     this.#uncleared.delete(offset)
     this.#queue.release(offset)
-    if (this.#lead === offset) this.#lead = undefined
+    if (this.#scout === offset) this.#scout = undefined
   }
 }

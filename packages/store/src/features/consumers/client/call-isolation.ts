@@ -1,4 +1,4 @@
-/** A call's place in {@link Turns}. */
+/** A call's place in {@link CallIsolation}. */
 export interface Turn {
   /** The turns that must end before the call begins. */
   readonly earlier: readonly Turn[]
@@ -10,7 +10,7 @@ export interface Turn {
  * Lets one call run alone among those of all consumers of a node or a client. The death of a process counts for each of its consumers, so
  * only such a call shows whose event has caused it.
  */
-export class Turns {
+export class CallIsolation {
   readonly #all = new Set<Turn>()
   readonly #alone = new Set<Turn>()
 

@@ -9,7 +9,7 @@ const restMs = 1_000
  * A caller with other taggers than the leader must compare every event before its condition can hold. While others keep writing,
  * it would never finish, so the leader holds back their commands for the caller's round trip.
  */
-export class Turns {
+export class ComparisonTurns {
   readonly #clock: Clock
   #turn:
     | { readonly offset: number; readonly ended: PromiseWithResolvers<void>; readonly cancel: Cancel }
