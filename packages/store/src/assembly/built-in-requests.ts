@@ -75,8 +75,10 @@ const pageNeeds: Guarded['needs'] = ({ input }, needs) => {
 }
 
 const surveyNeeds: Guarded['needs'] = ({ input }, needs) => {
-  const { name } = decodeConsumerRead(input)
-  return name === undefined ? [describe] : needs.ofConsumer(name)
+  const read = decodeConsumerRead(input)
+  if (read.kind === 'list') return [describe]
+  const others = read.kind === 'holder' ? (read.others ?? []) : []
+  return [read.name, ...others].flatMap((name) => needs.ofConsumer(name))
 }
 
 const inspectionNeeds: Guarded['needs'] = ({ input }, needs) => {

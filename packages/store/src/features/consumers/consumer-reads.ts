@@ -61,17 +61,28 @@ export interface Survey {
   list(after: string): Promise<readonly ConsumerInfo[]>
   /** @throws STORE_CONSUMER_UNKNOWN */
   progress(name: string): Promise<ConsumerProgress>
-  /** As this node knows it, which may be out of date. */
-  holder(name: string): Promise<number>
+  /** Of 1 to {@link maxHolders} names, as this node knows them, which may be out of date. */
+  holders(names: readonly string[]): Promise<readonly number[]>
   /** From the offset `after` to the node's offset, which is at least `atLeast`. They hold only offsets, so the right to the name suffices. */
   erasures(name: string, after: number, atLeast: number): Promise<ErasuresPage>
 }
+
+/** The most names in one request, which keeps it within a small frame. */
+export const maxHolders = 32
 
 const name = z.string()
 const offset = z.int().nonnegative()
 const schema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('list'), name: z.undefined().optional(), after: z.string() }),
-  z.object({ kind: z.enum(['progress', 'holder']), name }),
+  z.object({ kind: z.literal('progress'), name }),
+  z.object({
+    kind: z.literal('holder'),
+    name,
+    others: z
+      .array(name)
+      .max(maxHolders - 1)
+      .optional(),
+  }),
   z.object({ kind: z.literal('erasures'), name, after: offset, atLeast: offset }),
 ])
 
@@ -92,7 +103,12 @@ export function remoteSurvey(
   return {
     list: (after) => ask({ kind: 'list', after }),
     progress: (of) => ask({ kind: 'progress', name: of }),
-    holder: (of) => ask({ kind: 'holder', name: of }),
+    async holders([first, ...others]) {
+      const found = await ask({ kind: 'holder', name: first!, ...(others.length > 0 && { others }) })
+      if (typeof found !== 'number') return found
+      // A node of release ddb7f11b ignores `others`.
+      return [found, ...(await Promise.all(others.map((of) => ask({ kind: 'holder', name: of }))))]
+    },
     erasures: (of, after, atLeast) => ask({ kind: 'erasures', name: of, after, atLeast }),
   }
 }

@@ -79,13 +79,13 @@ export class Claimant {
   }
 
   /**
-   * Whether `holder` has the name according to the nearest node; undefined if that is unknown. Errors are
+   * Whether this process has the name according to the nearest node; undefined if that is unknown. Errors are
    * ignored, because this is only a hint and the next claim reports an outage.
    */
-  async isHeldBy(holder: number): Promise<boolean | undefined> {
+  async isStillHolder(): Promise<boolean | undefined> {
     if (this.#last?.queries === undefined) return undefined
-    return this.#ports.survey.holder(this.#spec.name).then(
-      (found) => found === holder,
+    return this.#ports.survey.holders([this.#spec.name]).then(
+      ([found]) => found === this.holder,
       () => undefined,
     )
   }

@@ -11,6 +11,7 @@ import { type ConsumerPorts, type ConsumerSpec, isOutage } from './consumer-spec
 import { ConsumerTerm } from './consumer-term.ts'
 import type { Consumer } from './consumer.ts'
 import { deliverInOrder } from './in-order.ts'
+import { lookMs, type NameWatch } from './name-watch.ts'
 import { Placer } from './placer.ts'
 import { Scheduler } from './scheduler.ts'
 import { Trial } from './trial.ts'
@@ -18,11 +19,11 @@ import type { CallIsolation } from './call-isolation.ts'
 import { bounds } from '../../../problems/problem.ts'
 import { Retry } from '../../../problems/retry.ts'
 
-/**
- * Milliseconds between a waiting process's checks whether the name is free. They go to its nearest node, and
- * cost the leader nothing.
- */
-const lookMs = 200
+/** What the runners of one node or client share. */
+export interface RunnerGroup {
+  readonly isolation: CallIsolation
+  readonly names: NameWatch
+}
 
 /** Competes for one consumer, and runs a term whenever this process holds it. */
 export class ConsumerRunner implements Consumer {
@@ -31,6 +32,7 @@ export class ConsumerRunner implements Consumer {
   readonly started: Promise<void>
   readonly #ports: ConsumerPorts
   readonly #spec: ConsumerSpec
+  readonly #group: RunnerGroup
   readonly #claimant: Claimant
   readonly #attempts: Attempts
   readonly #placer: Placer
@@ -46,11 +48,12 @@ export class ConsumerRunner implements Consumer {
   #hasStarted = false
   #closing: Promise<void> | undefined
 
-  constructor(ports: ConsumerPorts, spec: ConsumerSpec, isolation: CallIsolation, onEnd: () => void) {
+  constructor(ports: ConsumerPorts, spec: ConsumerSpec, group: RunnerGroup, onEnd: () => void) {
     this.#ports = ports
     this.#spec = spec
+    this.#group = group
     this.#claimant = new Claimant(ports, spec, this.#stop.signal)
-    this.#attempts = new Attempts(ports, spec, isolation)
+    this.#attempts = new Attempts(ports, spec, group.isolation)
     this.#placer = new Placer(ports, spec)
     this.#alarm = new Alarm(ports.clock)
     // Of several failing events, a node names only the one that its rows name, because `skip` parks that one.
@@ -153,7 +156,7 @@ export class ConsumerRunner implements Consumer {
         this.#started()
         if (term !== undefined && !signal.aborted) await this.#runTerm(term)
         retry.succeeded()
-        if (term === undefined) await this.#waitForName()
+        if (term === undefined) await this.#waitForName(claim)
       } catch (err) {
         // A restore that loses events also loses the positions after them, so the consumer can continue from
         // the stored position. A position that came from `after` would fail again.
@@ -215,11 +218,13 @@ export class ConsumerRunner implements Consumer {
   }
 
   /** Returns when it is time for the next claim. */
-  async #waitForName(): Promise<void> {
-    for (let leftMs = this.#spec.leaseMs / 4; leftMs > 0; leftMs -= lookMs) {
-      if (await this.#alarm.sleep(Math.min(leftMs, lookMs))) return
-      if (leftMs > lookMs && (await this.#claimant.isHeldBy(0))) return
-    }
+  async #waitForName(claim: Claim): Promise<void> {
+    const { name, leaseMs } = this.#spec
+    // Release 9bc87017, whose claims have no `queries`, does not serve the checks.
+    const looks = claim.queries !== undefined && leaseMs / 4 > lookMs
+    const unwatch = looks ? this.#group.names.watch(name, this.#alarm.ring) : undefined
+    await this.#alarm.sleep(leaseMs / 4)
+    unwatch?.()
   }
 
   /**

@@ -137,7 +137,7 @@ export class ConsumerTerm {
 
   /** Finds out about a pause or a seek before the handler gets more events, and not only at the next renewal. */
   async verify(): Promise<void> {
-    if ((await this.#claimant.isHeldBy(this.#claimant.holder)) === false) await this.#renew()
+    if ((await this.#claimant.isStillHolder()) === false) await this.#renew()
   }
 
   /** Starts no more calls, but keeps the lease for those that are running. */

@@ -1,9 +1,10 @@
 import type { Cancel } from '@quorate/base'
 import { managementOf } from './consumer-management.ts'
-import { ConsumerRunner } from './consumer-runner.ts'
+import { ConsumerRunner, type RunnerGroup } from './consumer-runner.ts'
 import { type ConsumerPorts, type ConsumerSpec, specOf } from './consumer-spec.ts'
 import type { Consumer, ConsumerManagement, ConsumerQuery } from './consumer.ts'
 import { CallIsolation } from './call-isolation.ts'
+import { NameWatch } from './name-watch.ts'
 
 const lagIntervalMs = 1_000
 
@@ -12,12 +13,13 @@ export class Consumers {
   readonly management: ConsumerManagement
   readonly #ports: ConsumerPorts
   readonly #running = new Map<ConsumerRunner, string>()
-  readonly #isolation = new CallIsolation()
+  readonly #group: RunnerGroup
   #cancel: Cancel | undefined
   #isEnded = false
 
   constructor(ports: ConsumerPorts) {
     this.#ports = ports
+    this.#group = { isolation: new CallIsolation(), names: new NameWatch(ports) }
     this.management = managementOf(ports, (changed) => {
       for (const [runner, name] of this.#running) if (name === changed) runner.refresh()
     })
@@ -32,12 +34,7 @@ export class Consumers {
   ): Promise<Consumer> => {
     const spec: ConsumerSpec = specOf(this.#ports, name, query, handler, options)
     spec.signal?.throwIfAborted()
-    const runner = new ConsumerRunner(
-      this.#ports,
-      spec,
-      this.#isolation,
-      () => void this.#running.delete(runner),
-    )
+    const runner = new ConsumerRunner(this.#ports, spec, this.#group, () => void this.#running.delete(runner))
     this.#running.set(runner, name)
     await runner.started
     return runner

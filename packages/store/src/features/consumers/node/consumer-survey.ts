@@ -81,8 +81,8 @@ export class ConsumerSurvey implements Survey {
     return { reached, ...(unread !== undefined && { unread }) }
   }
 
-  async holder(name: string): Promise<number> {
-    return new ConsumerRows(this.#rows(), name).row?.holder ?? 0
+  async holders(names: readonly string[]): Promise<number[]> {
+    return names.map((name) => new ConsumerRows(this.#rows(), name).row?.holder ?? 0)
   }
 
   async erasures(name: string, after: number, atLeast: number): Promise<ErasuresPage> {
@@ -131,7 +131,11 @@ export class ConsumerSurvey implements Survey {
 
   async #read(read: ConsumerRead, maxBytes: number): Promise<unknown> {
     if (read.kind === 'list') return fitting(await this.list(read.after), maxBytes)
-    if (read.kind !== 'erasures') return this[read.kind](read.name)
+    if (read.kind === 'progress') return this.progress(read.name)
+    if (read.kind === 'holder') {
+      const holders = await this.holders([read.name, ...(read.others ?? [])])
+      return read.others === undefined ? holders[0] : holders
+    }
     const page = await this.erasures(read.name, read.after, read.atLeast)
     const erasures = fitting(page.erasures, maxBytes)
     return erasures === page.erasures ? page : { ...page, erasures, reached: erasures.at(-1)!.offset }
