@@ -63,6 +63,8 @@ export interface Survey {
   progress(name: string): Promise<ConsumerProgress>
   /** Of 1 to {@link maxHolders} names, as this node knows them, which may be out of date. */
   holders(names: readonly string[]): Promise<readonly number[]>
+  /** The node on which `holder` holds the name. Absent in a client. */
+  nodeOf?(name: string, holder: number): number | undefined
   /** From the offset `after` to the node's offset, which is at least `atLeast`. They hold only offsets, so the right to the name suffices. */
   erasures(name: string, after: number, atLeast: number): Promise<ErasuresPage>
 }

@@ -23,6 +23,8 @@ import { Retry } from '../../../problems/retry.ts'
 export interface RunnerGroup {
   readonly isolation: CallIsolation
   readonly names: NameWatch
+  /** The ids under which they hold names. */
+  readonly holders: Set<number>
 }
 
 /** Competes for one consumer, and runs a term whenever this process holds it. */
@@ -46,6 +48,7 @@ export class ConsumerRunner implements Consumer {
   /** Erasures up to this offset were checked for unhandled events. */
   #noticed = 0
   #hasStarted = false
+  #hasLoggedWait = false
   #closing: Promise<void> | undefined
 
   constructor(ports: ConsumerPorts, spec: ConsumerSpec, group: RunnerGroup, onEnd: () => void) {
@@ -59,7 +62,9 @@ export class ConsumerRunner implements Consumer {
     // Of several failing events, a node names only the one that its rows name, because `skip` parks that one.
     const isInRows = spec.isScheduled && ports.isFromNode
     const unwatch = ports.problems?.watch(() => [!isInRows && this.#attempts.unhandled.trouble(spec.name)])
+    group.holders.add(this.#claimant.holder)
     this.#onEnd = () => {
+      group.holders.delete(this.#claimant.holder)
       unwatch?.()
       onEnd()
     }
@@ -220,11 +225,34 @@ export class ConsumerRunner implements Consumer {
   /** Returns when it is time for the next claim. */
   async #waitForName(claim: Claim): Promise<void> {
     const { name, leaseMs } = this.#spec
+    if (!this.#hasLoggedWait && claim.holder > 0) this.#logWait(claim)
     // Release 9bc87017, whose claims have no `queries`, does not serve the checks.
     const looks = claim.queries !== undefined && leaseMs / 4 > lookMs
     const unwatch = looks ? this.#group.names.watch(name, this.#alarm.ring) : undefined
     await this.#alarm.sleep(leaseMs / 4)
     unwatch?.()
+  }
+
+  /** Waiting for another process is normal. Only a lease that this node has left behind is a warning. */
+  #logWait({ holder, leaseMs = this.#spec.leaseMs, silence }: Claim): void {
+    const { logger, survey, nodeId } = this.#ports
+    const { name: consumer } = this.#spec
+    this.#hasLoggedWait = true
+    const what = `the consumer ${JSON.stringify(consumer)} waits`
+    if (
+      nodeId === undefined ||
+      survey.nodeOf?.(consumer, holder) !== nodeId ||
+      this.#group.holders.has(holder)
+    )
+      return logger.info(
+        { consumer, leaseMs },
+        `${what} until its holder closes it, or is silent for ${leaseMs} ms`,
+      )
+    const waitMs = Math.max(0, Math.ceil(leaseMs - (silence?.ms ?? 0)))
+    logger.warn(
+      { code: 'STORE_CONSUMER_WAITING', consumer, waitMs },
+      `${what} ${waitMs} ms for a lease that this node did not release; close the store on SIGTERM to avoid that`,
+    )
   }
 
   /**

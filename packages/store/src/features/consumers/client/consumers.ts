@@ -19,7 +19,7 @@ export class Consumers {
 
   constructor(ports: ConsumerPorts) {
     this.#ports = ports
-    this.#group = { isolation: new CallIsolation(), names: new NameWatch(ports) }
+    this.#group = { isolation: new CallIsolation(), names: new NameWatch(ports), holders: new Set() }
     this.management = managementOf(ports, (changed) => {
       for (const [runner, name] of this.#running) if (name === changed) runner.refresh()
     })

@@ -85,6 +85,11 @@ export class ConsumerSurvey implements Survey {
     return names.map((name) => new ConsumerRows(this.#rows(), name).row?.holder ?? 0)
   }
 
+  nodeOf(name: string, holder: number): number | undefined {
+    const { row } = new ConsumerRows(this.#rows(), name)
+    return row?.holder === holder ? row.nodeId : undefined
+  }
+
   async erasures(name: string, after: number, atLeast: number): Promise<ErasuresPage> {
     const { replica, reader, barrier } = this.#options
     if (replica.folded.state.offset < Math.max(after, atLeast)) await barrier()
