@@ -30,6 +30,7 @@ export async function openVirtual(t: Test, roundTripMs: number = 0) {
     record() {},
   }
   const requests = { append: 0, read: 0 }
+  const faults = { isLogAway: false }
   const alive = new Set<Any>()
   let processes = 0
 
@@ -54,6 +55,7 @@ export async function openVirtual(t: Test, roundTripMs: number = 0) {
       const send = shared[name]
       shared[name] = async (...all: unknown[]) => {
         requests[name] += 1
+        if (faults.isLogAway) throw new Error('the log is away')
         if (roundTripMs > 0) await sleep(own, roundTripMs)
         return isDead ? never() : send(...all)
       }
@@ -88,6 +90,7 @@ export async function openVirtual(t: Test, roundTripMs: number = 0) {
     run,
     start,
     requests,
+    faults,
     gauges,
     logged,
     codes: (): string[] => logged.flatMap(({ code }) => code ?? []),

@@ -152,15 +152,20 @@ export class ConsumerRunner implements Consumer {
       what: `this process cannot take the consumer ${JSON.stringify(name)} before every member is upgraded`,
       afterMs: bounds.longMs,
     })
+    /** The error codes that were logged in the present outage. */
+    const logged = new Set<string | undefined>()
     while (!signal.aborted) {
+      let hasClaimed = false
       try {
         if (this.#claimant.reads.hasFailed) await this.#standAside()
         const claim = await this.#claimant.claim(false)
+        hasClaimed = true
         upgrade.succeeded()
         const term = this.#claimant.isHolder ? this.#begin(claim) : undefined
         this.#started()
         if (term !== undefined && !signal.aborted) await this.#runTerm(term)
         retry.succeeded()
+        logged.clear()
         if (term === undefined) await this.#waitForName(claim)
       } catch (err) {
         // A restore that loses events also loses the positions after them, so the consumer can continue from
@@ -173,7 +178,11 @@ export class ConsumerRunner implements Consumer {
         // events that it writes next.
         if (this.#claimant.hasStart || signal.aborted) this.#started()
         if (signal.aborted) return
-        logger.warn({ err, consumer: name }, 'a consumer continues from its stored position')
+        // A term that has lasted for a lease has ended the last outage.
+        if (hasClaimed && retry.failures === 0) logged.clear()
+        if (!logged.has(errorCode(err)))
+          logger.warn({ err, consumer: name }, 'a consumer continues from its stored position')
+        logged.add(errorCode(err))
         const awaitsUpgrade = errorCode(err) === 'STORE_UPGRADE_PENDING' && !this.#claimant.isHolder
         await this.#alarm.sleep((awaitsUpgrade ? upgrade : retry).failed(err))
       }
