@@ -1,4 +1,4 @@
-import { checkedOptions } from '@quorate/base'
+import { checkedOptions, limitRepeats } from '@quorate/base'
 import { TransportError } from '@quorate/transport'
 import type { Transport } from '@quorate/transport'
 import { parseAddress } from './address.ts'
@@ -20,12 +20,14 @@ export function tcp(options: TcpOptions = {}): Transport {
   const resolved = checkedOptions('tcp', tcpOptions, options)
   const credentials = resolved.tls && new NewestCredentials(resolved.tls.credentials, resolved.logger)
   const secure = resolved.tls && new SecureConnector(resolved.tls, credentials!)
+  // Any peer can cause a listener's warnings at any rate, as a health check does.
+  const limited = { ...resolved, logger: limitRepeats(resolved.logger, resolved.clock) }
   return {
     maxFrameBytes: resolved.maxFrameBytes,
     ...(credentials && { certificateValidity: () => credentials.validity(resolved.clock.wallTime()) }),
     async listen(address, handler, listenOptions = {}) {
       const buffered = new BufferedBytes(resolved.flowControl ? Infinity : resolved.maxBufferedBytes)
-      return openListener(address, { handler, options: resolved, listenOptions, buffered, credentials })
+      return openListener(address, { handler, options: limited, listenOptions, buffered, credentials })
     },
     async connect(address, { signal } = {}) {
       if (resolved.framing === 'size-prefixed')

@@ -37,6 +37,8 @@ export function secureListener(
   server.on('secureConnection', onSecure)
   server.on('tlsClientError', (err, socket) => {
     const { remoteAddress, authorizationError } = socket
+    // Node.js reports a refused certificate as a reset, which the logger would take for a repeat of a health check.
+    if (authorizationError) Object.assign(err, { code: authorizationError })
     logger.warn({ err, remoteAddress, authorizationError }, 'a TLS handshake failed')
     socket.destroy()
   })

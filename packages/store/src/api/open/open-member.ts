@@ -1,4 +1,4 @@
-import { closers, limitRepeats } from '@quorate/base'
+import { closers } from '@quorate/base'
 import { openRaft, type RaftNode, type RaftOptions, type RaftTransport } from '@quorate/raft'
 import type { Ordering } from '../../protocol/ordering.ts'
 import { pacedTransport, type PacingOptions } from '../../backends/raft/paced-transport.ts'
@@ -21,12 +21,7 @@ export async function openMember(
   const { path, id, clusterId, clock, random, logger, raft } = options
   const parts = closers()
   try {
-    const {
-      transport = tcp({ clock, logger: limitRepeats(logger, clock) }),
-      peers,
-      start,
-      autoJoin,
-    } = options
+    const { transport = tcp({ clock, logger }), peers, start, autoJoin } = options
     const listen = options.listen ?? (id === undefined ? undefined : peers[id])
     // An address that is in use is found while nothing on disk was touched.
     const link = await openLink({ ...options, transport, listen }, parts)

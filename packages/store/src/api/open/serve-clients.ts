@@ -1,4 +1,4 @@
-import { type Closers, limitRepeats } from '@quorate/base'
+import { type Closers } from '@quorate/base'
 import { tcp } from '@quorate/transport-tcp'
 import { answerClient } from '../../backends/raft/client-requests.ts'
 import { openLink } from '../../backends/raft/link.ts'
@@ -26,7 +26,7 @@ export async function serveClients(
   parts: Closers,
 ): Promise<() => void> {
   const { clock, logger, kind } = options
-  const transport = tcp({ clock, logger: limitRepeats(logger, clock) })
+  const transport = tcp({ clock, logger })
   const link = await openLink(
     { ...options, ...(kind === 'alone' && { clusterId: 'store' }), peers: {}, listen: undefined, transport },
     parts,
