@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { memory } from '../../schema/definition/define.ts'
 import { nameFault } from '../../schema/tags.ts'
 import { command } from '../commands/command.ts'
 import { transactionOf } from '../commands/transaction.ts'
@@ -41,9 +42,12 @@ export interface ConsumerStatus extends Pick<ParkedRow, 'due'> {
   readonly position: number
 }
 
+/** The message of each consumer's last failure. It can hold personal data, so it stays out of the log. */
+export const messages = memory({}, () => new Map<string, { readonly offset: number; readonly message: string }>())
+
 /** Handles the requests that release 9bc87017 knows. Their encoding must not change, so newer ones have a command of their own. */
 export const consumer = command(
-  { heard },
+  { heard, messages },
   { name: consumerName, request },
   (tx, { name, request: asked }, at): ConsumerStatus => {
     const rows = new ConsumerRows(transactionOf(tx).systemRows, name)
@@ -61,7 +65,10 @@ export const consumer = command(
       rows.advance(asked, asked.parks)
     } else if (asked.kind === 'replay' || asked.kind === 'discard')
       rows.changeParked(asked.kind, asked.offsets)
-    else if (asked.kind === 'remove') lease.remove()
+    else if (asked.kind === 'remove') {
+      lease.remove()
+      tx.messages.delete(name)
+    }
     if (asked.kind === 'acquire' || asked.kind === 'renew') lease.renew(asked.holder)
     const { holder: current = 0, position = 0 } = rows.row ?? {}
     const { parked, due } = rows.parked

@@ -1,10 +1,9 @@
 import { z } from 'zod'
 import { StoreError } from '../../errors.ts'
-import { memory } from '../../schema/definition/define.ts'
 import type { CommandAt } from '../../schema/definition/parts.ts'
 import { command } from '../commands/command.ts'
 import { transactionOf } from '../commands/transaction.ts'
-import { consumerName, type ConsumerRequest, type ConsumerStatus } from './consumer-command.ts'
+import { consumerName, type ConsumerRequest, type ConsumerStatus, messages } from './consumer-command.ts'
 import { recordFailure } from './consumer-failing.ts'
 import { ConsumerLease, heard, type Silence } from './consumer-lease.ts'
 import { afterAsking, afterTaking, type Queries, queriesAt } from './consumer-queries.ts'
@@ -98,9 +97,6 @@ export interface Claimed extends ConsumerStatus {
   readonly hasPending: boolean
   readonly trial?: TrialRow
 }
-
-/** The message of each consumer's last failure. It can hold personal data, so it stays out of the log. */
-const messages = memory({}, () => new Map<string, { readonly offset: number; readonly message: string }>())
 
 /** Handles the requests about a consumer that release 9bc87017 does not know. */
 export const consumers = command(
