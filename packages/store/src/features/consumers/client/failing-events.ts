@@ -25,10 +25,10 @@ export function failingAt(consumer: string, offset: number, isBatch: boolean = f
 export class FailingEvents {
   readonly #firstUnread: (rows: ConsumerRows) => Promise<number | undefined>
   /**
-   * By consumer, the offset of its next unread event at the last check. Without it, a failed event that has
+   * The consumers whose failed event was their next unread one at the last check. Without this, a failed event that has
    * been erased would still be reported.
    */
-  #unread = new Map<string, number | undefined>()
+  #heldUp = new Set<string>()
   #isLooking = false
 
   /** @param firstUnread - never rejects */
@@ -59,7 +59,7 @@ export class FailingEvents {
         rows.isWaiting(offset)
       ) {
         suspects.set(name, rows)
-        if (this.#unread.get(name) === offset) yield troubleOf(failingOf(rows).at(-1)!)
+        if (this.#heldUp.has(name)) yield troubleOf(failingOf(rows).at(-1)!)
       }
     }
     if (!this.#isLooking) void this.#look(suspects)
@@ -67,9 +67,10 @@ export class FailingEvents {
 
   async #look(suspects: ReadonlyMap<string, ConsumerRows>): Promise<void> {
     this.#isLooking = true
-    const unread = new Map<string, number | undefined>()
-    for (const [name, rows] of suspects) unread.set(name, await this.#firstUnread(rows))
-    this.#unread = unread
+    const heldUp = new Set<string>()
+    for (const [name, rows] of suspects)
+      if ((await this.#firstUnread(rows)) === rows.failure?.offset) heldUp.add(name)
+    this.#heldUp = heldUp
     this.#isLooking = false
   }
 }
