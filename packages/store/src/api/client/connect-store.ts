@@ -159,21 +159,25 @@ export function connectStore<D extends Definition>(
     undefined,
     transport.maxFrameBytes,
   )
+  /** Until a node names a leader again, nothing is sent, so that a call that times out was certainly not executed. */
+  const loseLeader = (addressed: KnownLeader | undefined, term: number): void => {
+    if (leader === addressed) {
+      leader = undefined
+      caller.leadership({ term, leaderId: undefined, isOwn: false })
+    }
+    finder.search()
+  }
   const send = (leaderId: number, request: CommandRequest, recipient: Recipient): void => {
     const addressed = leader
     forwarder.forward(leaderId, request, {
       resolve(reply) {
         if (reply.kind === 'not-leader') finder.search()
+        else if (reply.kind === 'outcome-unknown') loseLeader(addressed, request.term)
         // A client has no image that must catch up before the result is returned.
         recipient.resolve(reply.kind === 'answered' ? new Answer(reply.answer, 0, reply.times) : reply)
       },
       reject(error) {
-        // Until a node names a leader again, nothing is sent, so that a call that times out was certainly not executed.
-        if (leader === addressed) {
-          leader = undefined
-          caller.leadership({ term: request.term, leaderId: undefined, isOwn: false })
-        }
-        finder.search()
+        loseLeader(addressed, request.term)
         recipient.reject(error)
       },
     })
