@@ -109,8 +109,8 @@ for (const options of [{}, { key: byOffset }])
       await clock.advance(35_000)
       const { length } = (await info()).parked
       const counts = new Set<number>()
-      for (let count = 0; count < 120; count++)
-        await clock.advance(100).then(async () => counts.add((await problems()).length))
+      for (let count = 0; count < 24; count++)
+        await clock.advance(1_370).then(async () => counts.add((await problems()).length))
       t.ok((await info()).parked.length > length)
       t.same([...counts], [1])
     },
