@@ -60,3 +60,15 @@ t.test('a failure of the head is reported, even if the release fails too', async
   t.match(found(head, runs().map(failed)), 'fails at 1 of 40 settings')
   t.equal(found(runs(), runs().map(failed)), '')
 })
+
+t.test('an expected cost allows only its own count and amount', async (t) => {
+  const expected = [{ step: 'commit', count: 'calls', extra: 3 } as const]
+  const withCosts = (costs: Partial<Costs>) =>
+    regressionsOf(
+      runs(),
+      runs(() => costs),
+      expected,
+    )
+  t.same(withCosts({ calls: 4 }), [])
+  t.equal(withCosts({ calls: 5, elections: 1 }).length, 2)
+})

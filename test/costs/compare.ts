@@ -20,6 +20,13 @@ interface Pair {
   readonly head: Run
 }
 
+/** What a correction is known to add to one count. */
+export interface ExpectedCost {
+  readonly step: string
+  readonly count: keyof Counts
+  readonly extra: number
+}
+
 const axes = ['roundTripMs', 'bytes', 'pauseMs'] as const
 
 /** What is allowed beyond 25%. The bytes are those of two small requests, with and without their responses. */
@@ -37,9 +44,13 @@ function marginsOf({ roundTripMs }: Setting): Counts {
 }
 
 /** @returns a line for each failure of the head, each count that is worse, and each new warning or problem */
-export function regressionsOf(release: readonly Run[], head: readonly Run[]): string[] {
+export function regressionsOf(
+  release: readonly Run[],
+  head: readonly Run[],
+  expected: readonly ExpectedCost[] = [],
+): string[] {
   const pairs = head.map((run, index) => ({ setting: run.setting, release: release[index]!, head: run }))
-  return [...failuresOf(head), ...worseCounts(pairs), ...newSignals(pairs)]
+  return [...failuresOf(head), ...worseCounts(pairs, expected), ...newSignals(pairs)]
 }
 
 /** @returns a line for each kind of failure */
@@ -53,17 +64,18 @@ export function failuresOf(runs: readonly Run[]): string[] {
   )
 }
 
-function* worseCounts(pairs: readonly Pair[]): Iterable<string> {
+function* worseCounts(pairs: readonly Pair[], expected: readonly ExpectedCost[]): Iterable<string> {
   for (const step of new Set(pairs.flatMap(({ head }) => Object.keys(head.steps)))) {
     const completed = pairs.filter(({ release, head }) => step in release.steps && step in head.steps)
     for (const count of countNames) {
+      const extra = expected.find((each) => each.step === step && each.count === count)?.extra ?? 0
       const samples = completed.map(({ setting, release, head }) => {
         const before = release.steps[step]![count]
         return {
           setting,
           release: before,
           head: head.steps[step]![count],
-          limit: 1.25 * before + marginsOf(setting)[count],
+          limit: Math.max(1.25 * before + marginsOf(setting)[count], before + extra),
         }
       })
       const worse = worseBand(samples)

@@ -2,11 +2,11 @@
  * `pnpm check:previous --costs [--release COMMIT] [--seed N] [--settings N] [--jobs N] [--verbose] [PROGRAM...]`: runs the programs of
  * the table of costs on a release and on this checkout.
  */
-import { cpSync } from 'node:fs'
+import { cpSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { failuresOf, regressionsOf } from '../../costs/compare.ts'
+import { type ExpectedCost, failuresOf, regressionsOf } from '../../costs/compare.ts'
 import { type Run, tableSettings } from '../../costs/costs.ts'
 import { drawSettings } from '../../costs/draw-settings.ts'
 import { measure, programs } from '../../costs/measure.ts'
@@ -41,6 +41,9 @@ const cases = selected.flatMap((program) =>
     .map((setting) => ({ program, setting })),
 )
 
+const expectedCosts: (ExpectedCost & { release: string; program: string })[] = JSON.parse(
+  readFileSync(join(import.meta.dirname, 'expected-costs.json'), 'utf8'),
+)
 const directory = installPrograms()
 console.log(
   `Comparing with ${release}: each program has the table's settings and ${drawn} drawn from seed ${seed}.`,
@@ -80,13 +83,16 @@ async function measureBoth(): Promise<[Run[], Run[]]> {
 }
 
 function report(program: string, before: readonly Run[], after: readonly Run[]): void {
-  const regressions = regressionsOf(before, after)
+  const expected = expectedCosts.filter((each) => each.release === release && each.program === program)
+  const regressions = regressionsOf(before, after, expected)
   const compared = before.filter(({ failure }) => failure === undefined).length
   totals.compared += compared
   totals.regressions += regressions.length
   console.log(`${regressions.length > 0 ? 'FAIL' : compared === 0 ? 'skip' : 'ok  '} ${program}`)
   for (const failure of failuresOf(before))
     console.log(`  skipped where ${release} ${failure.split('\n')[0]}`)
+  for (const { step, count, extra } of expected)
+    console.log(`  expected: ${step}: up to ${extra} more ${count}`)
   for (const regression of regressions) console.log(`  ${regression}`)
   if (values.verbose !== true) return
   for (const step of new Set(after.flatMap(({ steps }) => Object.keys(steps)))) {
