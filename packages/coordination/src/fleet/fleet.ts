@@ -72,7 +72,7 @@ export function fleet<F extends Fields>(
   if (!checked.success) throw new TypeError(`fleet: ${z.prettifyError(checked.error)}`)
   const { sessionTimeoutMs } = checked.data
   // The fleet's own code never looks inside `info`.
-  const schema = (info instanceof z.ZodObject ? info : z.object(info)) as unknown as z.ZodUnknown
+  const schema = (info instanceof z.core.$ZodObject ? info : z.object(info)) as unknown as z.ZodUnknown
   const parts = { ...commonParts, members: membersTable(schema), reported: reportedTable(schema) }
   const definition = {
     ...parts,
