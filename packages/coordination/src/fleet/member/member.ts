@@ -4,6 +4,7 @@ import { isPassing } from '../../passing.ts'
 import { Session } from '../../session/session.ts'
 import type { MemberState } from '../records/tables.ts'
 import type { Connection, OwnChange } from './connection.ts'
+import { MemberStates } from './member-states.ts'
 import { MemberRequests } from './requests.ts'
 import { Runs, type RunsOptions } from './runs.ts'
 
@@ -51,20 +52,18 @@ export class Member implements FleetMember {
   readonly #requests: MemberRequests
   readonly #session: Session
   readonly #runs: Runs
+  readonly #states = new MemberStates()
   readonly #joined = Promise.withResolvers<void>()
   /** Resolves when a stopping member has nothing more to wait for from the leader. */
   readonly #released = Promise.withResolvers<void>()
+  /** Ends the wait before a failed change feed is opened again. */
   readonly #gone = new AbortController()
   /** Ends the present change feed. */
   #feed = new AbortController()
+  /** `#applied` when the feed was last reopened because the member was behind. */
   #reopenedAt: number | undefined
-  #hasJoined = false
   /** The offset of the rows that this member has. */
   #applied = 0
-  #caughtUpIn: number | undefined
-  #onlineIn: number | undefined
-  #isFenced = true
-  #isStopping = false
   #closing: Promise<void> | undefined
 
   constructor(options: MemberOptions) {
@@ -75,7 +74,7 @@ export class Member implements FleetMember {
       ...options,
       attempt: connection.attempt,
       member: options.id,
-      progress: () => ({ applied: this.#applied, isStopping: this.#isStopping }),
+      progress: () => ({ applied: this.#applied, isStopping: this.#states.isClosing }),
       onState: (session, state) => this.#told(session, state),
       onUnstable: () =>
         options.logger.warn(
@@ -100,9 +99,9 @@ export class Member implements FleetMember {
   }
 
   get state(): MemberState {
-    if (this.#gone.signal.aborted) return 'gone'
-    if (this.#isStopping) return 'stopping'
-    return this.#session.isValid && this.#onlineIn === this.#session.id ? 'online' : 'fenced'
+    if (this.#states.isGone) return 'gone'
+    if (this.#states.isClosing) return 'stopping'
+    return this.#session.isValid && this.#states.isAdmitted ? 'online' : 'fenced'
   }
 
   /** Resolves when the member is online. If it rejects, the member is gone. */
@@ -132,7 +131,7 @@ export class Member implements FleetMember {
     const ended = new AbortController()
     const after = (ms: number): Promise<void> => sleep(clock, ms, ended.signal).catch(() => undefined)
     const limit = after(closeTimeoutMs)
-    this.#isStopping = true
+    this.#states.onMember('close')
     if (this.#session.isValid) this.#session.renew()
     else this.#released.resolve()
     await Promise.race([this.#released.promise, after(closeTimeoutMs / 2)])
@@ -148,6 +147,7 @@ export class Member implements FleetMember {
 
   /** Stops everything permanently. @returns the units whose work has not returned */
   #end(reason: CoordinationError): string[] {
+    this.#states.onMember('end')
     this.#gone.abort(reason)
     this.#feed.abort(reason)
     void this.#runs.close(reason)
@@ -160,24 +160,21 @@ export class Member implements FleetMember {
   #told(session: number, state: MemberState | 'behind'): void {
     if (state === 'gone') this.#session.over(session)
     else if (state === 'behind') this.#reopenFeed()
-    else if (state === 'online' && session === this.#session.id) this.#onlineIn = session
+    else if (state === 'online' && session === this.#session.id) this.#states.onSession('admitted')
   }
 
   #renewed(): void {
-    this.#isFenced = false
+    this.#states.onSession('renewed')
     this.#runs.resume()
     this.#announceCatchUp()
-    if (this.state !== 'online') return
-    this.#hasJoined = true
-    this.#joined.resolve()
+    if (this.state === 'online' && this.#states.onMember('online')) this.#joined.resolve()
   }
 
   #fence(reason: CoordinationError): void {
-    const wasOnline = !this.#isFenced && this.#onlineIn !== undefined
-    this.#isFenced = true
+    const wasOnline = this.#states.onSession('expired')
     this.#runs.abortAll(reason)
-    if (this.#session.id === undefined && !this.#isStopping) this.#readAfresh()
-    if (this.#isStopping) {
+    if (this.#session.id === undefined && !this.#states.isClosing) this.#readAfresh()
+    if (this.#states.isClosing) {
       // Otherwise it would join again.
       this.#session.close()
       this.#released.resolve()
@@ -192,17 +189,14 @@ export class Member implements FleetMember {
   /** The leader puts a member online at the first heartbeat after it has caught up, which need not wait for its turn. */
   #announceCatchUp(): void {
     const { id } = this.#session
-    if (id === undefined || id === this.#caughtUpIn || this.#applied <= id) return
-    this.#caughtUpIn = id
-    this.#session.renew()
+    if (id !== undefined && this.#applied > id && this.#states.onSession('caughtUp')) this.#session.renew()
   }
 
   /** The next session may be in a store whose offsets have gone back, where the present ones mean nothing. */
   #readAfresh(): void {
+    this.#states.onSession('over')
     if (this.#applied === 0) return
     this.#applied = 0
-    this.#caughtUpIn = undefined
-    this.#onlineIn = undefined
     this.#feed.abort()
   }
 
@@ -216,8 +210,7 @@ export class Member implements FleetMember {
 
   async #follow(): Promise<void> {
     const { connection, clock } = this.#options
-    const { signal } = this.#gone
-    while (!signal.aborted) {
+    while (!this.#states.isGone) {
       const feed = (this.#feed = new AbortController()).signal
       try {
         for await (const change of connection.changes(feed)) if (!feed.aborted) this.#apply(change)
@@ -225,7 +218,7 @@ export class Member implements FleetMember {
       } catch (error) {
         if (storeEnded.has(errorCode(error))) return this.#giveUp(error)
         this.#failed(error)
-        await sleep(clock, reopenMs, signal).catch(() => undefined)
+        await sleep(clock, reopenMs, this.#gone.signal).catch(() => undefined)
       }
     }
   }
@@ -241,10 +234,10 @@ export class Member implements FleetMember {
   }
 
   #failed(error: unknown): void {
-    if (this.#gone.signal.aborted) return
+    if (this.#states.isGone) return
     const code = errorCode(error)
     // Whether it is this member's own store that has closed or failed, only the change feed tells.
-    const isLasting = !this.#hasJoined && !isPassing(error) && !storeEnded.has(code)
+    const isLasting = this.#states.isJoining && !isPassing(error) && !storeEnded.has(code)
     if (isLasting || code === 'STORE_MOVED') return this.#giveUp(error)
     this.#options.logger.warn(
       { code: 'COORDINATION_REQUEST_FAILED', err: error },
@@ -253,11 +246,12 @@ export class Member implements FleetMember {
   }
 
   #giveUp(cause: unknown): void {
-    if (this.#gone.signal.aborted) return
+    if (this.#states.isGone) return
     const message =
       'the member is gone, because its store has closed or failed; close a member before its store'
+    const { isJoining } = this.#states
     this.#end(new CoordinationError('COORDINATION_CLOSED', message, {}, { cause }))
-    if (this.#hasJoined) this.#options.logger.warn({ code: 'COORDINATION_CLOSED', err: cause }, message)
-    else this.#joined.reject(cause)
+    if (isJoining) this.#joined.reject(cause)
+    else this.#options.logger.warn({ code: 'COORDINATION_CLOSED', err: cause }, message)
   }
 }
