@@ -32,11 +32,11 @@ export interface Fleet<F extends Fields> extends Scope<{
    * Declares the fleet's placement, as a command to add to the definition. A fleet can have one.
    *
    * The leader calls `place` within 100 ms after a member has joined, begun to stop, left or been lost, after a unit was added,
-   * removed or has failed, after `place` returned `again`, and once after its election. After a call that leaves work, it first rests for as long as that call
+   * removed or has failed, after `place` returned `again`, when `placeStably` can continue, and once after its election. After a call that leaves work, it first rests for as long as that call
    * took to execute and commit, at most 2 s. It runs in one transaction, like any command. If it throws or
    * refuses, it is called again with the same changes, and the leader's `status()` has a problem. Sessions end regardless.
    *
-   *     const place = workers.onChange({ workers }, (tx) => placeEvenly(tx.workers))
+   *     const place = workers.onChange({ workers }, (tx, _change, at) => placeStably(tx.workers, at))
    *
    * @param uses - the parts that `place` uses, including this fleet
    * @throws TypeError if `uses` lacks this fleet
@@ -55,7 +55,7 @@ const fleetOptions = z.strictObject({ sessionTimeoutMs: z.int().min(1_000).max(3
 
 /**
  * Declares a fleet: members that register and send heartbeats, and the owner of each unit of work. Processes join it with
- * `joinFleet`. Your commands place the units with `addUnit`, `assignUnit`, `removeUnit` and `placeEvenly`.
+ * `joinFleet`. Your commands place the units with `addUnit`, `assignUnit`, `removeUnit`, `placeStably` and `placeEvenly`.
  *
  *     const workers = fleet(3, { zone: z.string() })
  *

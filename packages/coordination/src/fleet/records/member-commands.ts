@@ -127,8 +127,17 @@ function isOwner({ principal, instance }: MemberRow, secret: string, at: Command
   return !isOther && instance === hash('sha256', secret)
 }
 
-function hear(tx: Records, { id, session, silentMs }: MemberRow, { up }: CommandAt): void {
-  tx.leader.heardMs.set(session, up)
+function hear(tx: Records, { id, session, silentMs, timeoutMs }: MemberRow, { up, offset }: CommandAt): void {
+  const { leader } = tx
+  const firstMs = leader.firstHeardMs.get(session) ?? up
+  const lastsNow = up - firstMs >= timeoutMs && !leader.lastedAt.has(session)
+  leader.heardMs.set(session, up)
+  leader.firstHeardMs.set(session, firstMs)
+  if (lastsNow) leader.lastedAt.set(session, offset)
+  if (leader.awaitsMember && (lastsNow || silentMs > 0)) {
+    leader.awaitsMember = false
+    leader.hasPlaced = false
+  }
   // Later leaders must not count that missed time.
   if (silentMs > 0) tx.members.patch(id, { silentMs: 0 })
 }

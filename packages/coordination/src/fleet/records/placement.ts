@@ -10,7 +10,7 @@ export type FleetTx = Tx<Pick<PublicParts<z.ZodUnknown>, 'units' | 'assignments'
 /** Returns the context of the running command, so that users need not pass it. */
 const momentOf = command({}, {}, (_tx, _input, at): Moment => at)
 
-function recordsOf(fleet: FleetTx): Records {
+export function recordsOf(fleet: FleetTx): Records {
   if ((fleet as Partial<Records> | undefined)?.isPlacementDue !== undefined) return fleet as Records
   throw new TypeError("the first argument must be a fleet in a command's transaction, such as tx.workers")
 }
@@ -67,7 +67,8 @@ export function removeUnit(fleet: FleetTx, id: string): void {
 
 /**
  * Gives every online member the same number of units, within one, and moves as few as it can. It takes the units of stopping
- * members, which stop if no member is online. It ignores `failures`.
+ * members, which stop if no member is online. It ignores `failures`. A member gets its share as soon as it joins, and the
+ * units with the lowest ids move first, so prefer `placeStably` in production.
  *
  * One call moves at most 1,000 units, and then lets the placement of `onChange` run again. Its cost grows with the members and the
  * moves, not with the units.

@@ -95,6 +95,8 @@ function forget(tx: Records, { id, session }: MemberRow): void {
   tx.members.delete(id)
   tx.loads.delete(id)
   tx.leader.heardMs.delete(session)
+  tx.leader.firstHeardMs.delete(session)
+  tx.leader.lastedAt.delete(session)
   tx.leader.mustApply.delete(session)
   requestPlacement(tx)
 }

@@ -99,11 +99,18 @@ const lastRestore = value(8, z.object({ offset: z.int(), waitMs: z.number() }), 
 const leader = memory({}, () => ({
   /** See `judgeSilence`. */
   heardMs: new Map<number, number>(),
+  /** This leader's `up` when it first heard from a member. */
+  firstHeardMs: new Map<number, number>(),
+  /** The offset at which it heard from that member a session timeout later. */
+  lastedAt: new Map<number, number>(),
+  /** Whether `placeStably` has left work until a member has lasted, or is no longer silent. */
+  awaitsMember: false,
   /** The `changedAt` of a member at its last heartbeat that counted. */
   mustApply: new Map<number, number>(),
   /** Since when this leader counts the wait after a restore. */
   waitingSinceMs: undefined as number | undefined,
   placement: undefined as object | undefined,
+  /** While it is false, the placement runs even if the log does not ask for it. */
   hasPlaced: false,
   /** See `isResting`. */
   stepBeganMs: undefined as number | undefined,
