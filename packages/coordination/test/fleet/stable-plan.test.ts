@@ -30,12 +30,16 @@ t.test('from any assignment, steps of any size end with even loads and spread gr
     const count = below(60)
     const groups = 1 + below(30)
     for (let unit = 0; unit < count; unit++)
-      held[below(1 + below(held.length))]!.push({ id: `u${unit}`, group: below(groups) || undefined })
+      held[below(1 + below(held.length))]!.push({
+        id: `u${unit}`,
+        token: 0,
+        group: below(groups) || undefined,
+      })
     const step = (): StablePlan => {
       const members = held.map((units, index) => candidate(index, units))
       const plan = new StablePlan(members, count, 1 + below(50))
       plan.rebalance()
-      held = members.map(({ kept, added }) => [...kept(), ...added])
+      held = members.map(({ kept, added }) => kept().concat(added))
       return plan
     }
     while (step().isFull);
@@ -50,12 +54,12 @@ t.test('from any assignment, steps of any size end with even loads and spread gr
 t.test(
   'a unit without a member prefers: heard, within twice the share, lasted, apart, less loaded',
   async (t) => {
-    const unit = { id: 'u', group: 'g' }
+    const unit = { id: 'u', token: 0, group: 'g' }
     const chosen = [0, 1, 2, 3, 4, 5].map((skipped) => {
       const members = [
         candidate(0, [], { load: 2 }),
         candidate(1, [], { load: 3 }),
-        candidate(2, [{ id: 'v', group: 'g' }]),
+        candidate(2, [{ id: 'v', token: 0, group: 'g' }]),
         candidate(3, [], { lastedAt: undefined }),
         candidate(4, [], { load: 40 }),
         candidate(5, [], { isSilent: true }),

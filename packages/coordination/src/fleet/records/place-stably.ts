@@ -51,7 +51,7 @@ export function placeStably<Info>(
   const checked = stableOptions.safeParse(options)
   if (!checked.success) throw new TypeError(`placeStably: ${z.prettifyError(checked.error)}`)
   const { isEligible = () => true, groupOf } = options
-  const unitOf = ({ id }: UnitRow): Unit => ({ id, group: checkedGroup(groupOf?.(id)) })
+  const unitOf = ({ id, token = 0 }: UnitRow): Unit => ({ id, token, group: checkedGroup(groupOf?.(id)) })
   const most = limits.unitsPerStep
   const candidates: Candidate[] = []
   const due: UnitRow[] = []
@@ -63,6 +63,8 @@ export function placeStably<Info>(
     else if (isUp || state === 'stopping')
       due.push(...first(tx.units.where({ target: id }), most - due.length))
   }
+  // The units that have moved last get the first choice, so that a deployment does not chase the same ones.
+  due.sort((a, b) => (b.token ?? 0) - (a.token ?? 0))
   // These go first, because the others are still running.
   if (candidates.length > 0) due.unshift(...first(unplacedUnits(tx), most))
   if (groupOf !== undefined)

@@ -14,6 +14,8 @@ export type Group = string | number | undefined
 export interface Unit {
   readonly id: string
   readonly group: Group
+  /** Of its present start; 0 if it has no owner. It is hashed too, so that no unit makes the same poor draw at every move. */
+  readonly token: number
 }
 
 /** An eligible member. The plan changes its load, its groups and its units. */
@@ -34,11 +36,14 @@ export interface Candidate {
 
 /** The units that are compared for one move, once a suitable one is found. */
 const sampleSize = 32
+/** The members that are drawn in a tie. Always taking the newest would fail in a deployment that stops the newest first. */
+const draws = 4
 
 /** One step of a stable placement. */
 export class StablePlan {
   /** The new member of each unit. */
   readonly targets: Map<string, string | undefined> = new Map()
+  /** The oldest session first. A deployment stops the old members anyway, so among equals they give units, and the new ones take them. */
   readonly #members: readonly Candidate[]
   /** The members to which a running unit may move. */
   readonly #receivers: readonly Candidate[]
@@ -49,8 +54,8 @@ export class StablePlan {
   #movesLeft: number
 
   constructor(members: readonly Candidate[], unitCount: number, maxMoves: number) {
-    const heard = members.filter(({ isSilent }) => !isSilent)
-    this.#members = members
+    this.#members = members.toSorted((a, b) => a.session - b.session)
+    const heard = this.#members.filter(({ isSilent }) => !isSilent)
     this.#receivers = heard.filter(({ lastedAt }) => lastedAt !== undefined)
     this.#maxLoad = Math.max(1, (2 * unitCount) / (heard.length || members.length))
     // Of members that join together, the first to last would otherwise take the shares of the others, only to pass them on. Later
@@ -75,7 +80,11 @@ export class StablePlan {
   place(unit: Unit): void {
     const rank = ({ isSilent, load, lastedAt }: Candidate): number =>
       4 * Number(isSilent) + 2 * Number(load + 1 > this.#maxLoad) + Number(lastedAt === undefined)
-    const to = least(this.#members, unit.id, (a, b) => rank(a) - rank(b) || byGroupAndLoad(a, b, unit))
+    const to = least(
+      this.#members,
+      `${unit.id} ${unit.token}`,
+      (a, b) => rank(a) - rank(b) || byGroupAndLoad(a, b, unit),
+    )
     this.#give(unit, to)
   }
 
@@ -146,14 +155,14 @@ function countOf({ groups }: Candidate, group: Group): number {
 }
 
 function hasTwoOfGroup({ groups }: Candidate): boolean {
-  return groups.values().some((count) => count > 1)
+  return [...groups.values()].some((count) => count > 1)
 }
 
 function byGroupAndLoad(a: Candidate, b: Candidate, { group }: Pick<Unit, 'group'>): number {
   return countOf(a, group) - countOf(b, group) || a.load - b.load
 }
 
-/** The first member in an order. A hash of `seed` breaks a tie. */
+/** The first member in an order. In a tie, a hash of `seed` draws a few, and the last of them in `members` wins. */
 function least(
   members: readonly Candidate[],
   seed: string,
@@ -165,12 +174,13 @@ function least(
     if (order < 0) tied = [member]
     else if (order === 0) tied.push(member)
   }
-  return tied.length > 1 ? tied[hashOf(seed) % tied.length] : tied[0]
+  if (tied.length < 2) return tied[0]
+  return tied[Math.max(...hashesOf(seed).map((each) => each % tied.length))]
 }
 
 /** Removes the unit with the highest positive score in a sample, which begins at a hash of `seed`. */
 function take(units: Unit[], seed: string, scoreOf: (unit: Unit) => number): Unit | undefined {
-  const start = hashOf(seed)
+  const [start = 0] = hashesOf(seed)
   let best: number | undefined
   let bestScore = 0
   for (let seen = 0; seen < units.length && (best === undefined || seen < sampleSize); seen++) {
@@ -183,6 +193,7 @@ function take(units: Unit[], seed: string, scoreOf: (unit: Unit) => number): Uni
   return best === undefined ? undefined : units.splice(best, 1)[0]
 }
 
-function hashOf(text: string): number {
-  return Number.parseInt(hash('sha256', text).slice(0, 7), 16)
+function hashesOf(text: string): number[] {
+  const digest = hash('sha256', text, 'buffer')
+  return Array.from({ length: draws }, (_, index) => digest.readUInt32BE(4 * index))
 }
