@@ -1,4 +1,5 @@
 import type { FieldShapes, Outline, PartShape, TableShape } from '../codecs/shape.ts'
+import { isFleetTable } from './fleet-tables.ts'
 import { changeOf, fieldProblems, isChangedDefault } from './shape-changes.ts'
 
 type Part = Outline[string]
@@ -81,6 +82,8 @@ export function latestFields(part: PartShape): FieldShapes {
 
 /** The migration to write for a table that has these fields now. */
 export function migrationAdvice(table: string, fields: FieldShapes): string {
+  if (isFleetTable('members', table, fields) || isFleetTable('reported', table, fields))
+    return 'a fleet has no migrations, so keep the fields of its info as they were, and append new ones that are optional or have a default'
   const names = fields.map(([name]) => name).join(', ')
   return `append migration({ ${names} }, (row) => newRow) to the migrations of ${table}, with the previous schemas of these fields`
 }
