@@ -4,6 +4,7 @@ import { type ConsumerInfo, storeMetrics, type StoreStatus } from '@quorate/stor
 import type { MonitoredStore, MonitorPort } from '@quorate/store/internal'
 import { Counter, Gauge, Histogram, Registry } from 'prom-client'
 import type { Reply } from '../http/access.ts'
+import { registerFleetMetrics } from './fleet-metrics.ts'
 import { bucketsMs, registerPortMetrics, registerProcessMetrics } from './port-metrics.ts'
 
 /** The values of one gauge: by the value of its label, or a single one. */
@@ -100,6 +101,7 @@ export class StoreRegistry implements Omit<MonitorPort, 'watch'> {
   readonly callMetrics: MonitorPort['callMetrics']
   readonly #registry = new Registry()
   readonly #gauges = new Map<Scraped, Gauge>()
+  readonly #setFleets = registerFleetMetrics(this.#registry)
   #scraping: Promise<Reply> | undefined
 
   constructor() {
@@ -157,6 +159,7 @@ export class StoreRegistry implements Omit<MonitorPort, 'watch'> {
       else if (typeof samples === 'number') gauge.set(samples)
       else for (const [name, value] of samples) if (value !== undefined) gauge.set({ [label]: name }, value)
     }
+    this.#setFleets(store)
     return {
       status: 200,
       body: await this.#registry.metrics(),

@@ -10,8 +10,11 @@ import type { Asker } from '../../protocol/asker.ts'
 import type { ConsumerInfo } from '../../features/consumers/consumer-reads.ts'
 import type { StoreStatus } from '../../protocol/status.ts'
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
+import { imageState } from '../../state-machine/engine.ts'
+import type { State } from '../../state-machine/image/state.ts'
 import type { EventSource } from '../inspect/event-source.ts'
 import { NodeReads } from '../inspect/node-reads.ts'
+import { type FleetCounts, fleetCounts } from './fleet-counts.ts'
 
 /** The key under which a store finds the {@link MonitorPort} of a monitor. */
 export const monitorPort: unique symbol = Symbol.for('quorate.monitor')
@@ -51,6 +54,8 @@ export interface MonitoredStore extends MonitoredOptions {
   status(): Promise<StoreStatus>
   /** By this node's image. */
   consumers(): Promise<ConsumerInfo[]>
+  /** By this node's image. */
+  fleets(): FleetCounts[]
   /** Adds the message of its last failure, which takes a request to the leader. */
   withMessage(consumer: ConsumerInfo, asker: Asker | undefined): Promise<ConsumerInfo>
   reads(asker: Asker | undefined): NodeReads
@@ -74,6 +79,7 @@ export function monitored(node: StoreNode<any>, options: MonitoredOptions): Moni
     drain: () => node.drain(),
     status: () => node.status(),
     consumers: () => node.survey.known(),
+    fleets: () => fleetCounts(node.engine.tables, Reflect.get(node.image, imageState) as State),
     withMessage(consumer, asker) {
       const call: Caller['call'] = (command, input, take, given) =>
         node.commands.call(command, input, take, given, asker)
