@@ -144,9 +144,10 @@ export class StoreNode<D extends Definition> implements Store<D> {
       engine,
       clock,
       onStep: (step) => this.#onStep(step),
-      onChange: (state) => {
+      onChange: (state, bytes) => {
         time.passed(this.#replica.folded.last.now)
         this.#auditor.reached(state)
+        this.#published.changed(state, bytes)
         this.#changes.changed(state)
       },
       onBatch: (batch, ordered) => options.archiver?.applied(batch, ordered, this.#replica),
@@ -554,6 +555,6 @@ export class StoreNode<D extends Definition> implements Store<D> {
     this.#term = undefined
     this.#observer.leads(undefined)
     this.#published.newest.close()
-    this.#changes.reset()
+    this.#changes.close()
   }
 }

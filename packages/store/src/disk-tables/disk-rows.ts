@@ -113,13 +113,14 @@ export class DiskRows extends TableRows {
       else if (from !== to) pairs.push(to, present)
     }
     const size = this.size + Number(old === tombstone) - Number(value === tombstone)
-    return new DiskRows(
+    const next = new DiskRows(
       this.#format,
       this.#map.with(pairs, old, owner, covering.length),
       size,
       this.#bytes + value.length - old.length,
       key > this.#highest ? key : this.#highest,
     )
+    return this.written(next)
   }
 
   #rowWith(key: Key, freezes: boolean): AnyRow | undefined {

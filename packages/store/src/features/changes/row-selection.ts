@@ -29,9 +29,7 @@ function valueId(table: TableHandler, [field, value]: FieldValue): string {
   return `${table.slot.index}=${field.length}:${field}${value}`
 }
 
-/** A node does not convert old rows for a client, so it cannot tell their values. */
 function selectableFields(table: TableHandler): readonly string[] {
-  if ('versions' in table) return noIds
   return table.layout.indexes.flatMap((fields) => (fields.length === 1 ? fields : []))
 }
 
@@ -86,8 +84,13 @@ export class RowSelection {
 
   /** Whether a row is selected; without `row`, whether one with this key can be. */
   has(table: TableHandler, key: Key, row: AnyRow | undefined): boolean {
-    if (this.#fields.get(table) === undefined) return this.hasAny(prefixIds(table, key))
+    if (!this.isByValue(table)) return this.hasAny(prefixIds(table, key))
     return row === undefined || this.hasAny(valueIds(table, row))
+  }
+
+  /** Whether the rows of `table` are selected with `where`. */
+  isByValue(table: TableHandler): boolean {
+    return this.#fields.get(table) !== undefined
   }
 
   hasAny(ids: readonly string[]): boolean {
@@ -98,7 +101,7 @@ export class RowSelection {
     const field = where?.[0]
     const { name } = table.slot
     if (field !== undefined && (prefix.length > 0 || !selectableFields(table).includes(field))) {
-      const message = `changes: a where of ${name} needs a field with an index of its own, no prefix, and a table without migrations`
+      const message = `changes: a where of ${name} needs a field with an index of its own, and no prefix`
       throw new StoreError('STORE_QUERY_INVALID', message)
     }
     // Otherwise two selections could overlap, and a reset would have a row twice.

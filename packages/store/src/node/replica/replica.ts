@@ -38,8 +38,8 @@ export interface ReplicaOptions {
   readonly clock: Clock
   /** Called with every step, before any caller gets its result. */
   readonly onStep: (step: Step) => void
-  /** Called with the state after each change. Unlike steps, these are the same on every node. */
-  readonly onChange?: (state: State) => void
+  /** Called with the state after each change, and the bytes of its records. Unlike steps, these are the same on every node. */
+  readonly onChange?: (state: State, bytes: number) => void
   /** Called after each batch. */
   readonly onBatch?: (batch: Batch, ordered: OrderedBatch) => void
   /** Called when a snapshot took the place of everything. */
@@ -275,7 +275,7 @@ export class Replica {
         memberSchemas: withAnnouncements(memberSchemas, own?.executed?.announced ?? batch.announced),
       }
       assertInvariant(this.#folded.state.offset >= state.offset, 'a batch does not decrease the offset')
-      this.#options.onChange?.(this.#folded.state)
+      this.#options.onChange?.(this.#folded.state, records.length)
       this.#keepAnswers(own?.executed?.answered ?? batch.answered, own?.executed === undefined)
     }
     if (own === undefined) this.#executor?.restart(this.#folded)

@@ -5,6 +5,7 @@ import type { PartOptions } from '../node-options.ts'
 import type { Replica, Step } from '../replica/replica.ts'
 import type { ChangesOptions } from './change.ts'
 import { ChangeFeed, type ChangeFeedOptions } from './change-feed.ts'
+import { EarlierImages } from './earlier-images.ts'
 import type { ChangeReader, Following } from './following.ts'
 import type { HistoryOptions, PastRecord } from './history.ts'
 import { Milestones } from './milestones.ts'
@@ -31,6 +32,7 @@ export class PublishedState<D extends Definition> {
   readonly feed: ChangeFeed<D>
   readonly #options: PublishedStateOptions<D>
   readonly #steps: Steps
+  readonly #images: EarlierImages
   readonly #newestErased = (): number => this.#options.replica.history?.erasure?.newest ?? 0
 
   constructor(options: PublishedStateOptions<D>) {
@@ -43,6 +45,8 @@ export class PublishedState<D extends Definition> {
       countRecords,
       folded: () => replica.folded,
     }))
+    const slots = engine.tables.map(({ slot }) => slot.index)
+    this.#images = new EarlierImages(slots, engine.empty)
     this.#options = options
     this.feed = new ChangeFeed({
       ...options,
@@ -54,6 +58,11 @@ export class PublishedState<D extends Definition> {
     })
   }
 
+  /** A transaction with `bytes` of records has led to `state`. A step may consist of several. */
+  changed(state: State, bytes: number): void {
+    this.#images.add(state, bytes, this.#options.replica.folded.last.now)
+  }
+
   add(step: Step): void {
     this.#steps.add(step)
     this.newest.set(step.state)
@@ -62,18 +71,20 @@ export class PublishedState<D extends Definition> {
   /** A snapshot has replaced the state. */
   reset(state: State): void {
     this.#steps.reset(state)
+    this.#images.reset(state)
     this.milestones.forget()
     this.newest.set(state)
   }
 
-  /** The state at `offset`, if it was published lately. */
-  stateAt(offset: number): State | undefined {
-    return this.#steps.at(offset)
+  /** A state that has the table in `slot` as it was at `offset`, if one is still kept. */
+  stateAt(offset: number, slot: number): State | undefined {
+    return this.#steps.at(offset) ?? this.#images.at(slot, offset)
   }
 
   /** Releases the earlier states, which keep deleted rows in memory. A reader that resumes at one of them reads the log. */
   releaseEarlierStates(): void {
     this.#steps.forgetStates()
+    this.#images.release()
     // The engine keeps the last image that it has returned.
     this.#options.engine.imageOf(this.newest.current)
   }

@@ -119,8 +119,8 @@ export class RowMap extends TableRows {
   }
 
   #with(rows: OrderedMap<AnyRow>, indexes: Indexes): RowMap {
-    if (rows === this.#rows && indexes === this.#indexes) return this
-    return new RowMap(this.#layout, rows, indexes, this.#postponed)
+    if (rows === this.#rows && indexes === this.#indexes) return this.written(this)
+    return this.written(new RowMap(this.#layout, rows, indexes, this.#postponed))
   }
 }
 

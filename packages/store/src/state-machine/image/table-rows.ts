@@ -24,9 +24,21 @@ interface Path {
 /** The queries and constraints of a table, whatever stores its rows. Immutable, but for the owner that is making it. */
 export abstract class TableRows implements Rows<Key, AnyRow>, Ordered<Key, AnyRow> {
   readonly #layout: Layout
+  #writes = 0
 
   constructor(layout: Layout) {
     this.#layout = layout
+  }
+
+  /** Roughly how many rows were set or deleted between two versions of a table, without comparing them. */
+  static writesBetween(older: TableRows, newer: TableRows): number {
+    return newer.#writes - older.#writes
+  }
+
+  /** Counts the write that has led from these rows to `next`, which is the same object if its owner is still making it. */
+  protected written<Next extends TableRows>(next: Next): Next {
+    next.#writes = this.#writes + 1
+    return next
   }
 
   abstract readonly size: number

@@ -270,3 +270,18 @@ t.test('the messages of version 1 keep their bytes, and malformed ones are refus
   t.throws(() => decodeChangesRequest(Uint8Array.of(2)), { code: 'STORE_UPGRADE_PENDING' })
   t.match((await setUp().open(['a', 'b', 'c'])).first, { code: 'STORE_QUERY_INVALID' })
 })
+
+t.test('a where waits for a migration, and gets no delta across it', async (t) => {
+  const upper = migration(fields, (row) => ({ ...row, note: row.note.toUpperCase() }))
+  const units = table(1, fields, { key, index: ['note'], migrations: [upper] })
+  const { engine, replica, send, publish, commit, open } = setUp({}, { units })
+  const where = (note: string, after: number): Promise<Any> =>
+    send({ session: 0, waitMs: 0, after, selections: [['1', [], ['note', note]]] })
+  // This client makes the node keep the table's keys.
+  await open([])
+  const after = commit([set('a', 0, 'x')])
+  t.match(await where('x', after), { code: 'STORE_INDEX_PENDING' })
+  const migratedAt = publish(engine.migrated(replica.folded.state))
+  t.match(await where('x', after), { isReset: true, rows: { length: 0 } })
+  t.match(await where('X', migratedAt), { isReset: false, rows: { length: 0 } })
+})

@@ -1,6 +1,7 @@
 import t from 'tap'
 import { z } from 'zod'
-import { command, table } from '../../../src/index.ts'
+import { command, migration, table } from '../../../src/index.ts'
+import type { Any } from '../../../src/schema/definition/any.ts'
 import { reading, served } from '../../support/placed.ts'
 
 const fields = { id: z.int(), owner: z.string(), zone: z.string() }
@@ -71,3 +72,23 @@ t.test('a where that an index cannot serve is refused', async (t) => {
   for (const tables of invalid)
     await t.rejects(reading(client.changes({ tables: tables as never }))(), { code: 'STORE_QUERY_INVALID' })
 })
+
+for (const storage of [{}, { storage: 'disk' }] as const)
+  t.test(`where continues with a reset after a migration, with ${JSON.stringify(storage)}`, async (t) => {
+    const version = (migrations: Any[]): Any => {
+      const rows = table(1, fields, { key: 'id', index: ['owner'], migrations, ...storage })
+      return { rows, put: command({ rows }, fields, (tx, row) => tx.rows.set(row)) }
+    }
+    const newer = version([migration(fields, (row) => (row.id === 0 ? { ...row, owner: 'bob' } : row))])
+    const { store, open, connect }: Any = await served(t, version([]))
+    for (const id of [0, 1]) await store.execute.put({ id, owner: 'ann', zone: 'eu' })
+    const { offset: after } = store
+    await store.close()
+    const upgraded = await open(newer)
+    const next = reading(
+      connect(newer).changes({ tables: [{ table: 'rows', where: { owner: 'ann' } }], after }),
+    )
+    t.match(await next(), { reset: true, rows: { rows: { length: 1, 0: { key: 1 } } } })
+    await upgraded.execute.put({ id: 1, owner: 'bob', zone: 'eu' })
+    t.has(await next(), { reset: false, rows: { rows: [{ key: 1, after: undefined }] } })
+  })

@@ -13,7 +13,7 @@ type Where<Field> = Field extends string ? Readonly<Record<Field, string>> : nev
 
 /**
  * A table of `D` by its name, which is `scope.table` in a scope; or those of its rows whose keys begin with the fields in `prefix`; or
- * those that have the string in `where`. That field needs an index of its own, and the table must have no migrations. A row that no
+ * those that have the string in `where`. That field needs an index of its own, and `changes` waits during a migration. A row that no
  * longer has the string is reported as deleted. One call selects from a table either by prefixes, or by values of one field.
  */
 export type TableSelection<D, Path extends string = ''> = string extends keyof D

@@ -31,8 +31,8 @@ export interface ClientChangesPorts extends RetryPorts {
 
 /** The most milliseconds that a poll waits. A node that goes silent is left only after that. */
 const maxWaitMs = 12_000
-/** A connection serves a limited number of requests at a time. Beyond this many iterations, polls take turns, so that commands get through. */
-const maxLongPolls = 256
+/** A TCP connection serves 1,024 requests at a time by default. Beyond this many iterations, polls take turns, so that commands get through. */
+const maxLongPolls = 768
 const briefMs = 250
 /** Milliseconds between two questions for the voters during a session. One for each poll would double its cost. */
 const verifyMs = 60_000

@@ -22,6 +22,7 @@ import { ChangePages } from './change-pages.ts'
 import type { ChangeSession } from './change-session.ts'
 import { type ChangeLimits, ChangeSessions, defaultChangeLimits } from './change-sessions.ts'
 import { RecentChanges } from './recent-changes.ts'
+import { isMigrating } from './stored-rows.ts'
 
 /** Dependencies of a {@link ChangeServer}. */
 export interface ChangeServerOptions {
@@ -75,7 +76,7 @@ export class ChangeServer {
     this.#options = options
     this.#recent = new RecentChanges({
       current: () => replica.folded.state,
-      stateAt: (offset) => published.stateAt(offset),
+      stateAt: (offset, slot) => published.stateAt(offset, slot),
       erasedAt: this.#erasedAt,
       maxTableBytes: limits.maxTableBytes,
     })
@@ -94,9 +95,17 @@ export class ChangeServer {
     this.#recent.add(state)
   }
 
-  /** A snapshot has replaced the state, or the store has ended. */
+  /** A snapshot has replaced the state. */
   reset(): void {
     this.#sessions.clear()
+  }
+
+  /**
+   * The store has ended. Each waiting poll gets a last, empty change. The offset of an idle client is many seconds old, and its next
+   * node may have restarted from a later snapshot.
+   */
+  close(): void {
+    this.#sessions.close()
   }
 
   /** A node without a leader may be cut off. The next polls find that out, and their clients move on. */
@@ -122,6 +131,7 @@ export class ChangeServer {
         session = this.#polled(request, call.principal)
         if (session !== undefined && session.pages === undefined) await this.#beginNext(session, waitMs)
       } else session = await this.#open(request, call.principal, waitMs)
+      if (session?.finalOffset !== undefined) return this.#emptyPage(session.id, session.finalOffset)
       return session === undefined ? this.#noSession() : await this.#nextPage(session, call)
     } catch (error) {
       if (session !== undefined) this.#sessions.end(session)
@@ -143,8 +153,9 @@ export class ChangeServer {
     await this.#reach(after ?? 0, waitMs)
     return await this.#recent.settled((state) => {
       if (this.#options.ended() !== undefined || state.offset < (after ?? 0)) return undefined
+      assertSelectable(selection, state)
       const session = this.#sessions.open(selection, principal, state)
-      const changed = after === undefined ? undefined : this.#recent.since(selection.tables, after, state)
+      const changed = after === undefined ? undefined : this.#recent.since(selection, after, state)
       session.pages = new ChangePages(state, selection, changed)
       return session
     })
@@ -222,15 +233,27 @@ export class ChangeServer {
   }
 
   #noSession(): Reply {
-    const { offset } = this.#options.replica.folded.state
+    return this.#emptyPage(0, this.#options.replica.folded.state.offset)
+  }
+
+  #emptyPage(session: number, offset: number): Reply {
     return answered({
-      session: 0,
+      session,
       origin: this.#origin,
       offset,
       isReset: false,
       hasMore: false,
       records: new Uint8Array(),
     })
+  }
+}
+
+/** @throws STORE_INDEX_PENDING, which clients of every release retry. They would give up on STORE_UPGRADE_PENDING */
+function assertSelectable(selection: RowSelection, state: State): void {
+  for (const table of selection.tables) {
+    if (!selection.isByValue(table) || !isMigrating(state, table)) continue
+    const message = `changes: a where of ${table.slot.name} waits until the migration of that table is complete`
+    throw new StoreError('STORE_INDEX_PENDING', message)
   }
 }
 

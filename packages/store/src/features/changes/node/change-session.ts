@@ -29,6 +29,8 @@ export class ChangeSession implements Watcher {
   idleSinceMs: number | undefined
   /** The change of which the client has not got the last page. */
   pages: ChangePages | undefined
+  /** Set when the node closes, if the client has all of its changes up to this offset. */
+  finalOffset: number | undefined
   readonly #options: ChangeSessionOptions
   /** By id; undefined if they were too many. */
   #pending: Map<string, RecentKey> | undefined = new Map()

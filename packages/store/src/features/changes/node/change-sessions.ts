@@ -150,6 +150,14 @@ export class ChangeSessions {
     this.#cancelSweep = undefined
   }
 
+  /** Like {@link clear}, and notes the final offset of each session that has nothing to send. */
+  close(): void {
+    for (const session of this.#sessions.values())
+      if (!session.hasChanges && session.pages === undefined)
+        session.finalOffset = this.#options.recent.offset
+    this.clear()
+  }
+
   #resize(bytes: number): void {
     this.#bytes += bytes
     assertInvariant(this.#bytes >= 0, 'the sessions release no more bytes than they have taken')

@@ -2,7 +2,7 @@ import { afterOthers } from '@quorate/base'
 import type { State } from '../../../state-machine/image/state.ts'
 import { prefixIds, type RowSelection } from '../row-selection.ts'
 import type { TableHandler } from '../../../state-machine/parts/table-handler.ts'
-import { type ChangedKey, keysBetween } from './stored-rows.ts'
+import { type ChangedKey, isMigrating, keysBetween } from './stored-rows.ts'
 
 /** A changed key that is kept. The row itself is read from a state when it is sent. */
 export interface RecentKey extends ChangedKey {
@@ -26,8 +26,8 @@ export interface Watcher {
 export interface RecentChangesOptions {
   /** The node's committed state. */
   readonly current: () => State
-  /** A state that the node still has for its own readers. */
-  readonly stateAt: (offset: number) => State | undefined
+  /** A state that has the table in `slot` as it was at `offset`. */
+  readonly stateAt: (offset: number, slot: number) => State | undefined
   /** The offset of the last erasure; 0 if there was none. */
   readonly erasedAt: () => number
   /** The memory of the keys of one table. */
@@ -37,6 +37,8 @@ export interface RecentChangesOptions {
 /** The keys of one table that have changed after `start`, oldest first. */
 interface Journal {
   start: number
+  /** The keys up to this offset are from a migration, and lack the values of their rows. */
+  migratedAt: number
   keys: RecentKey[]
   bytes: number
   watchers: number
@@ -78,6 +80,11 @@ export class RecentChanges {
 
   get isIdle(): boolean {
     return this.#head === undefined
+  }
+
+  /** The offset up to which the watchers have every key. */
+  get offset(): number | undefined {
+    return this.#head?.offset
   }
 
   /** Whether the watchers have the keys of every commit so far. */
@@ -125,6 +132,7 @@ export class RecentChanges {
     for (const table of tables) {
       const journal = this.#journals.get(table) ?? {
         start: state.offset,
+        migratedAt: 0,
         keys: [],
         bytes: 0,
         watchers: 0,
@@ -155,16 +163,19 @@ export class RecentChanges {
     if (this.#journals.size === 0) this.clear()
   }
 
-  /** The keys of watched `tables` that have changed from `after` to `state`, oldest first; undefined if they are not all known. */
-  since(tables: Iterable<TableHandler>, after: number, state: State): Iterable<ChangedKey>[] | undefined {
+  /** The keys of a watcher's tables that have changed from `after` to `state`, oldest first; undefined if they are not all known. */
+  since(selection: RowSelection, after: number, state: State): Iterable<ChangedKey>[] | undefined {
     const { stateAt, erasedAt } = this.#options
     // The key of a deleted row may be what was erased.
     if (after < erasedAt()) return undefined
-    const earlier = after === 0 ? undefined : stateAt(after)
-    const found = Array.from(tables, (table) => {
-      const { start, keys } = this.#journals.get(table)!
+    const found = Array.from(selection.tables, (table) => {
+      const { start, migratedAt, keys } = this.#journals.get(table)!
+      const isByValue = selection.isByValue(table)
+      if (isByValue && after < migratedAt) return undefined
       if (start <= after) return keysAfter(after, keys, keys.length)
-      return earlier && keysBetween(table, earlier, state)
+      const earlier = after === 0 ? undefined : stateAt(after, table.slot.index)
+      if (earlier === undefined || (isByValue && isMigrating(earlier, table))) return undefined
+      return keysBetween(table, earlier, state)
     })
     return found.every((keys) => keys !== undefined) ? found : undefined
   }
@@ -214,6 +225,7 @@ export class RecentChanges {
       } catch (error) {
         this.#fail(table, error)
       }
+      if (isMigrating(older, table)) journal.migratedAt = offset
       forget(journal, skips ? offset : Math.min(offset, this.#options.erasedAt()))
     }
     this.#head = state

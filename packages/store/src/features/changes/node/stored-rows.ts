@@ -95,6 +95,11 @@ function candidates(rows: Rows<Key, AnyRow>, { table, prefix, where }: TablePref
   return row === undefined ? [] : [row]
 }
 
+/** Whether the table may have rows of an earlier version, whose values in the latest one a node cannot tell. */
+export function isMigrating(state: State, table: TableHandler): boolean {
+  return state.images[table.slot.index] instanceof PendingRows
+}
+
 function storedIn({ images }: State, { slot }: TableHandler): Stored {
   const image = images[slot.index]
   return image instanceof PendingRows

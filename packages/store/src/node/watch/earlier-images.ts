@@ -1,0 +1,93 @@
+import type { State } from '../../state-machine/image/state.ts'
+import { TableRows } from '../../state-machine/image/table-rows.ts'
+
+/** The image that a table had until a transaction changed it. */
+interface Replaced {
+  readonly image: unknown
+  /** The offset after that transaction, its writes to the table, the bytes of all its records, and its time in the log. */
+  readonly until: number
+  readonly writes: number
+  readonly bytes: number
+  readonly timeMs: number
+}
+
+/** The images of one table from the offset `start` on, oldest first and without the present one. */
+interface Past {
+  readonly slot: number
+  readonly replaced: Replaced[]
+  start: number
+  writes: number
+  bytes: number
+}
+
+/** For each table. A write keeps the replaced row alive, and about 1.5 KiB of the table's tree. More would slow the garbage collector. */
+const limits = { writes: 1_024, bytes: 4_194_304, ageMs: 60_000 }
+
+/**
+ * Keeps the recent images of each table, for a client that comes from another node. Only the transactions that change a table count
+ * against its limits, so a busy table does not displace a quiet one. Nothing is compared until a client asks.
+ */
+export class EarlierImages {
+  readonly #tables: readonly Past[]
+  #newest: State
+
+  /** @param slots - the positions of the tables in a state's images */
+  constructor(slots: readonly number[], initial: State) {
+    this.#tables = slots.map((slot) => ({ slot, replaced: [], start: initial.offset, writes: 0, bytes: 0 }))
+    this.#newest = initial
+  }
+
+  /** A transaction with `bytes` of records has led to `state`. */
+  add(state: State, bytes: number, timeMs: number): void {
+    for (const past of this.#tables) {
+      const { slot, replaced } = past
+      const image = this.#newest.images[slot]
+      const next = state.images[slot]
+      if (image !== next) {
+        // Custom and migrating rows do not count their writes.
+        const counts = image instanceof TableRows && next instanceof TableRows
+        const writes = Math.max(
+          1,
+          counts ? TableRows.writesBetween(image, next) : state.offset - this.#newest.offset,
+        )
+        replaced.push({ image, until: state.offset, writes, bytes, timeMs })
+        past.writes += writes
+        past.bytes += bytes
+      }
+      while (isOverLimit(past, timeMs)) dropOldest(past)
+    }
+    this.#newest = state
+  }
+
+  /** A state in which the table in `slot`, and no other part, is as it was at `offset`; undefined if that is no longer known. */
+  at(slot: number, offset: number): State | undefined {
+    const { replaced, start } = this.#tables.find((past) => past.slot === slot)!
+    if (offset < start) return undefined
+    const found = replaced.find(({ until }) => until > offset)
+    return found ? this.#newest.withImages(this.#newest.images.with(slot, found.image)) : this.#newest
+  }
+
+  /** Keeps only the present images. */
+  release(): void {
+    for (const past of this.#tables) while (past.replaced.length > 0) dropOldest(past)
+  }
+
+  /** A snapshot has replaced the state. */
+  reset(state: State): void {
+    this.release()
+    for (const past of this.#tables) past.start = state.offset
+    this.#newest = state
+  }
+}
+
+function isOverLimit({ replaced, writes, bytes }: Past, nowMs: number): boolean {
+  if (replaced.length === 0) return false
+  return writes > limits.writes || bytes > limits.bytes || nowMs - replaced[0]!.timeMs > limits.ageMs
+}
+
+function dropOldest(past: Past): void {
+  const { until, writes, bytes } = past.replaced.shift()!
+  past.start = until
+  past.writes -= writes
+  past.bytes -= bytes
+}
