@@ -1,8 +1,13 @@
-import { addUnit, assignUnit, fleet, placeEvenly } from '@quorate/coordination'
+import { addUnit, assignUnit, fleet, placeEvenly, placeStably } from '@quorate/coordination'
 import { command } from '@quorate/store'
 import { z } from 'zod'
 
 export const sessionTimeoutMs = 10_000
+
+/** From the environment, which every process of the benchmark inherits. */
+const placement = z.enum(['even', 'stable', 'grouped']).default('even').parse(process.env['PLACEMENT'])
+/** Groups of ten units. */
+const groupOf = placement === 'grouped' ? (unit: string): string => unit.slice(0, -1) : undefined
 
 const workers = fleet(1, {}, { sessionTimeoutMs })
 
@@ -15,7 +20,9 @@ export const definition = {
   move: command({ workers }, { unit: z.string(), to: z.string() }, (tx, { unit, to }) =>
     assignUnit(tx.workers, unit, to),
   ),
-  place: workers.onChange({ workers }, (tx) => placeEvenly(tx.workers)),
+  place: workers.onChange({ workers }, (tx, _change, at) =>
+    placement === 'even' ? placeEvenly(tx.workers) : placeStably(tx.workers, at, { groupOf }),
+  ),
 }
 
 /** Names have one length in fleets of every size, so that their bytes compare. */

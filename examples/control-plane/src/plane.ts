@@ -1,4 +1,4 @@
-import { addUnit, fleet, placeEvenly } from '@quorate/coordination'
+import { addUnit, fleet, placeStably } from '@quorate/coordination'
 import { command, table } from '@quorate/store'
 import { z } from 'zod'
 
@@ -9,6 +9,6 @@ const createShard = command({ shards, workers }, { id: z.string().regex(/^\w{1,6
   if (tx.shards.get(id) === undefined) tx.shards.set({ id, createdAt: at.now })
   addUnit(tx.workers, id)
 })
-const place = workers.onChange({ workers }, (tx) => placeEvenly(tx.workers))
+const place = workers.onChange({ workers }, (tx, _change, at) => placeStably(tx.workers, at))
 
 export const plane = { shards, workers, createShard, place }
