@@ -1,6 +1,7 @@
 import { check } from '../checks/violation.ts'
 import type { ScenarioReport } from '../scenario/scenario.ts'
 import { idOf } from './checks/model.ts'
+import { groupOf } from './definition.ts'
 import { fleetFaults, leaderOf, pause, type Stage } from './faults.ts'
 import { Machine } from './machine.ts'
 import { Operator } from './operator.ts'
@@ -119,7 +120,21 @@ function missing(stage: Stage): string | undefined {
     if (!tables['workers.units'].has(idOf(unit)) && site.calls.active(unit).length > 0)
       return `${unit} is removed, and runs`
   const [failure] = tables['workers.failures'].values()
-  return failure && `${failure.unit} runs, and is listed as failing`
+  if (failure !== undefined) return `${failure.unit} runs, and is listed as failing`
+  return site.placement === 'stable' ? uneven(site, online) : undefined
+}
+
+function uneven({ model }: Site, members: ReadonlySet<string>): string | undefined {
+  const all = [...model.tables['workers.units'].values()]
+  // The units without a group count only in the loads.
+  for (const units of Map.groupBy(all, ({ id }) => groupOf(id))
+    .set(undefined, all)
+    .values()) {
+    const counts = Array.from(members, (member) => units.filter(({ owner }) => owner === member).length)
+    if (Math.max(...counts) - Math.min(...counts) > 1)
+      return `the members have ${counts.join(', ')} of ${units.map(({ id }) => id).join(', ')}`
+  }
+  return undefined
 }
 
 async function checkIdle({ site }: Stage): Promise<void> {

@@ -25,6 +25,7 @@ export class Site {
   readonly events: Trace
   readonly definition: ControlPlane
   readonly sessionTimeoutMs: number
+  readonly placement: 'even' | 'stable'
   readonly voterIds: readonly NodeId[]
   readonly observerIds: readonly NodeId[]
   readonly healthyNetwork: MessageFaults
@@ -39,11 +40,12 @@ export class Site {
 
   constructor(seed: number, print: ((line: string) => void) | undefined) {
     const random = seededRandom(seed)
-    const { definition, sessionTimeoutMs } = random.pick(controlPlanes)
+    const { sessionTimeoutMs, ...definitions } = random.pick(controlPlanes)
     const { time, reach } = this
     this.random = random
     this.events = new Trace(print)
-    this.definition = definition
+    this.placement = seed % 2 === 0 ? 'even' : 'stable'
+    this.definition = definitions[this.placement]
     this.sessionTimeoutMs = sessionTimeoutMs
     this.voterIds = idsFrom(1, random.pick([1, 3, 3, 3, 3, 3, 3, 5]))
     this.observerIds = idsFrom(101, random.pick([1, 1, 2]))
@@ -51,7 +53,7 @@ export class Site {
     this.history = { number: 0, founders: this.voterIds }
     this.healthyNetwork = messageFaults({ minDelayMs: 0.2, maxDelayMs: random.pick([1, 5, 15]) })
     this.network = new SimulatedNetwork({ time, random, reach, faults: this.healthyNetwork, onLost() {} })
-    this.model = new Model(definition, (session) => {
+    this.model = new Model(this.definition, (session) => {
       this.trace(0, 'commit', `session ${session} has ended`)
       this.check(() => this.calls.onSessionEnded(session))
     })
