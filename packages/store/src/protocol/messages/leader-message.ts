@@ -6,7 +6,8 @@ export const maxVoters = 32
 
 /** A question of version 1 has no byte after its type. An earlier release ignores that byte, and responds as to version 1. */
 const withVoters = 2
-const withStore = 3
+/** Version 3 is the question for a mark, on a shared log. */
+const withStore = 4
 
 const leader = z.strictObject({
   term: z.int().nonnegative(),
@@ -28,7 +29,7 @@ const located = z.object({
   leader: leader.optional(),
 })
 
-/** A node's store and its leader. Only a response of version 3 has `restoredAt`, or names a store without a leader. */
+/** A node's store and its leader. Only a response of version 4 has `restoredAt`, or names a store without a leader. */
 export type Located = Partial<z.output<typeof located>>
 
 /** Asks a node for the leader. */
@@ -61,7 +62,7 @@ export function decodeLeader(bytes: Uint8Array): KnownLeader | undefined {
   return leader.nullable().parse(JSON.parse(Buffer.from(bytes).toString())) ?? undefined
 }
 
-/** Turns a response of an earlier version into one of version 3. */
+/** Turns a response of an earlier version into one of version 4. */
 export function encodeLocated(
   earlier: Uint8Array,
   storeId: string | undefined,

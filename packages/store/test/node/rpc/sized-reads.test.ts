@@ -121,9 +121,9 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   t.same(encodeSlice(slice), fixture('slice'))
   t.same(decodeSlice(fixture('slice')), slice)
   t.ok(asksForVoters(fixture('voters-question')) && !asksForStore(fixture('voters-question')))
-  t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-3/question'))
-  t.same(encodeLocated(fixture('voters'), 'q', 7), fixture('../leader-3/response'))
-  t.match(decodeLocated(fixture('../leader-3/response')), {
+  t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-4/question'))
+  t.same(encodeLocated(fixture('voters'), 'q', 7), fixture('../leader-4/response'))
+  t.match(decodeLocated(fixture('../leader-4/response')), {
     storeId: 'q',
     restoredAt: 7,
     leader: { term: 3 },
