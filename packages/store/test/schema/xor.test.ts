@@ -14,6 +14,7 @@ function definitionOf(v: z.ZodType, more: object = {}): Any {
     put: command({ rows }, { v: z.any() }, (tx, input) => tx.rows.set({ id: 1, v: input.v, n: 0 })),
     patch: command({ rows }, {}, (tx) => tx.rows.patch(1, { n: 1 })),
     edit: command({ rows }, {}, (tx) => (tx.rows.edit(1).n += 1)),
+    again: command({ rows }, {}, (tx) => tx.rows.set({ ...tx.rows.get(1)! })),
     take: command({}, { v }, () => undefined),
   }
 }
@@ -39,5 +40,7 @@ for (const more of [{}, { migrations }])
     if ('migrations' in more) return
     leader.run('patch')
     leader.run('edit')
+    leader.run('again')
+    t.throws(() => leader.run('put', { v: 'other@b.co' }), { code: 'STORE_RECORD_INVALID' })
     t.same(leader.image.rows.get(1), { id: 1, v: ambiguous, n: 2 })
   })

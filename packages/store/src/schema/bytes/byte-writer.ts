@@ -4,8 +4,8 @@ export class ByteWriter {
   bytes: Buffer
   /** The number of bytes written. Reduce it to undo writes. */
   length = 0
-  /** It gets stored rows that a migration has converted. */
-  isMigrating = false
+  /** Whether a value is already in the stored row that is being written again. */
+  isStored: ((value: unknown) => boolean) | undefined
 
   /** @param capacity the initial size in bytes */
   constructor(capacity = 1024) {

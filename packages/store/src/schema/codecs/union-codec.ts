@@ -24,7 +24,7 @@ export function unionCodec(options: readonly Codec[], isExclusive: boolean = fal
     write(out, value, check) {
       const isComposite = Array.isArray(value) || isPlainObject(value)
       const start = out.length
-      const isNew = isExclusive && (check === true || check === 'output') && !out.isMigrating
+      const isNew = isExclusive && (check === true || check === 'output')
       let end: number | undefined
       let refused: unknown
       for (const [place, option] of options.entries()) {
@@ -41,8 +41,9 @@ export function unionCodec(options: readonly Codec[], isExclusive: boolean = fal
           continue
         }
         if (!isNew) return
-        if (end !== undefined) throw new ValueError(`${kindOf(value)} matches several options of z.xor()`)
-        end = out.length
+        if (end !== undefined && out.isStored?.(value) !== true)
+          throw new ValueError(`${kindOf(value)} matches several options of z.xor()`)
+        out.length = end ??= out.length
       }
       if (end !== undefined) return
       throw refused ?? new ValueError(`${kindOf(value)} matches no option of the union`)

@@ -10,7 +10,7 @@ import type { RowRecords } from '../parts/row-records.ts'
 
 const sharedLength = 64
 const scratch = new ByteWriter()
-scratch.isMigrating = true
+scratch.isStored = () => true
 const reader = new ByteReader()
 reader.isImage = true
 

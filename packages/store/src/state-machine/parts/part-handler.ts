@@ -35,7 +35,11 @@ export interface Folding {
 
 /** A record as tests give it and feeds show it, without its type. */
 export type Shown =
-  | { readonly set: unknown; readonly isStored?: IsStored | undefined }
+  | {
+      readonly set: unknown
+      readonly isStored?: IsStored | undefined
+      readonly replaced?: (() => unknown) | undefined
+    }
   | { readonly delete: unknown }
   | { readonly data: unknown }
 

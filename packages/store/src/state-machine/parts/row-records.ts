@@ -51,9 +51,15 @@ export class RowRecords {
       this.#writeKey(out, record.delete)
       return this.end(out, start, keyFields)
     }
-    const { set: row, isStored } = record as Extract<Shown, { set: unknown }>
+    const { set: row, isStored, replaced } = record as Extract<Shown, { set: unknown }>
     const start = this.begin(out, this.setAction)
-    const count = this.fields.write(out, row, check, keyFields, isStored)
+    if (replaced !== undefined) out.isStored = (value) => contains(replaced(), value)
+    let count: number
+    try {
+      count = this.fields.write(out, row, check, keyFields, isStored)
+    } finally {
+      if (replaced !== undefined) out.isStored = undefined
+    }
     for (const name of this.keyNames) {
       // It would be a different key in the bytes, and the same one in the table.
       if (Object.is((row as AnyRow)[name], -0))
@@ -105,4 +111,13 @@ export class RowRecords {
       }
     }
   }
+}
+
+function contains(stored: unknown, value: unknown): boolean {
+  if (stored === value) return true
+  return (
+    typeof stored === 'object' &&
+    stored !== null &&
+    Object.values(stored).some((each) => contains(each, value))
+  )
 }

@@ -110,7 +110,13 @@ export class TableWriter implements Ordered<Key, AnyRow> {
   }
 
   protected writeRow(row: AnyRow, isStored: IsStored | undefined): void {
-    this.#access.write(this.table, { set: this.#withCarried(this.#withMarksOnFields(row)), isStored })
+    const set = this.#withCarried(this.#withMarksOnFields(row))
+    const replaced = this.table.fields.hasChecks ? this.#replacedBy.bind(this, set) : undefined
+    this.#access.write(this.table, { set, isStored, replaced })
+  }
+
+  #replacedBy(row: AnyRow): AnyRow | undefined {
+    return this.#newest.get(this.#storedKeyOf(row))
   }
 
   /** The row that a patch with `_fields` writes. */
@@ -128,7 +134,7 @@ export class TableWriter implements Ordered<Key, AnyRow> {
    */
   #withCarried(row: AnyRow): AnyRow {
     if (!this.table.fields.hasCarried || !this.#access.isRecorded || !isPlainObject(row)) return row
-    const before = this.#newest.get(this.#storedKeyOf(row)) as { readonly [carried]?: unknown } | undefined
+    const before = this.#replacedBy(row) as { readonly [carried]?: unknown } | undefined
     return before?.[carried] === undefined ? row : { [carried]: before[carried], ...row }
   }
 
