@@ -21,8 +21,7 @@ const uses = { workers, drained }
 type Placement = (tx: Tx<typeof uses>, at: CommandAt) => void
 
 export function stably(groupOf?: PlaceStablyOptions['groupOf']): Placement {
-  return (tx, at) =>
-    placeStably(tx.workers, at, { isEligible: ({ id }) => tx.drained.get(id) === undefined, groupOf })
+  return (tx, at) => placeStably(tx.workers, at, { isEligible: ({ id }) => !tx.drained.has(id), groupOf })
 }
 
 /** A fleet on a manual clock. Unlike in `testFleet`, its members start, stop and die without advancing the clock. */

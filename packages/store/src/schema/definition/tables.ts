@@ -118,7 +118,7 @@ export type OutputTableWriter<
 /** The writes of a table with `writes: 'output'`. They run a transform only on a value that is wrapped in `asInput`. */
 export interface OutputWrites<F extends Fields, K extends FieldNames> extends Pick<
   TableWrites<F, K>,
-  'edit' | 'delete'
+  'has' | 'edit' | 'delete'
 > {
   /** Checks the row, and inserts it or replaces the row with its key. @throws STORE_RECORD_INVALID, STORE_UNIQUE_VIOLATION */
   set(row: OutputRow<F>): void
@@ -144,6 +144,8 @@ type KeyNames<K extends FieldNames> = K extends readonly string[] ? K[number] : 
 
 /** The writes of every table. */
 export interface TableWrites<F extends Fields, K extends FieldNames> {
+  /** Whether the table has a row with this key. */
+  has(key: KeyOf<F, K>): boolean
   /** Parses the row, and inserts it or replaces the row with its key. @throws STORE_RECORD_INVALID, STORE_UNIQUE_VIOLATION */
   set(row: NewRow<F> | ParsedRow<F>): void
   /**

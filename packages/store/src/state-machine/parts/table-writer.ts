@@ -45,6 +45,10 @@ export class TableWriter implements Ordered<Key, AnyRow> {
   get(key: Key): AnyRow | undefined {
     return this.#newest.get(key)
   }
+  has(key: Key): boolean {
+    const rows: Rows<Key, AnyRow> = this.#newest
+    return rows.has === undefined ? rows.get(key) !== undefined : rows.has(key)
+  }
   where(fields: AnyRow): Iterable<AnyRow> {
     return this.#lasting.where(fields)
   }
@@ -104,9 +108,7 @@ export class TableWriter implements Ordered<Key, AnyRow> {
   }
 
   delete(key: Key): void {
-    const rows: Rows<Key, AnyRow> = this.#newest
-    const isThere = rows.has === undefined ? rows.get(key) !== undefined : rows.has(key)
-    if (isThere) this.#access.write(this.table, { delete: key })
+    if (this.has(key)) this.#access.write(this.table, { delete: key })
   }
 
   protected writeRow(row: AnyRow, isStored: IsStored | undefined): void {
