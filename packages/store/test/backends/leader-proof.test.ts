@@ -105,3 +105,19 @@ t.test('the questions about marks have the bytes of their fixtures', async (t) =
   t.same(Buffer.from(encodeMarkVerdict('absent')), fixture('mark-verdict'))
   t.equal(decodeMarkVerdict(fixture('mark-verdict')), 'absent')
 })
+
+t.test('a mark that no request needs never pauses a busy leader, and is given up', async (t) => {
+  const asked: Uint8Array[] = []
+  const ask = async (question: Uint8Array) => (asked.push(question), olderResponse)
+  const proof = new LeaderProof({
+    clock: manualClock(),
+    logger: () => silentLogger,
+    ask,
+    work() {},
+    onOtherLog() {},
+  })
+  proof.offer()
+  let marks = 0
+  while (marks < 100 && proof.takeMark(marks)) proof.onEntry({ number: marks++, id: 7 }, empty, false)
+  t.same([marks, asked], [5, []])
+})

@@ -42,6 +42,8 @@ export class LeaderProof {
   /** The number that the mark in flight would get. */
   #markNumber = 0
   #displacedMarks = 0
+  /** The attempts that are left for a mark which no request needs yet. */
+  #offers = 0
   #waiting: (PromiseWithResolvers<void> & { readonly cancel: Cancel }) | undefined
 
   constructor(options: LeaderProofOptions) {
@@ -57,6 +59,14 @@ export class LeaderProof {
     return this.#isMarkDue && this.#displacedMarks === 0
   }
 
+  /** Tries to get the proof before a request needs it. It asks for no pause, which a process that ends soon would never lift. */
+  offer(): void {
+    if (this.#isProven || this.#isMarkDue || this.#mark !== undefined) return
+    this.#offers = maxDisplacedMarks
+    this.#isMarkDue = true
+    this.#options.work()
+  }
+
   /** Resolves once there is proof. @throws TRANSPORT_UNREACHABLE if the leader changes, is unreachable or writes another log */
   obtain(): Promise<void> {
     if (this.#isProven) return Promise.resolve()
@@ -66,6 +76,7 @@ export class LeaderProof {
       this.#fail('the leader has not shown that it writes this log'),
     )
     const waiting = (this.#waiting = { ...Promise.withResolvers<void>(), cancel })
+    this.#offers = 0
     this.#isMarkDue = this.#mark === undefined
     if (this.#isMarkDue) work()
     else void this.#ask(this.#mark)
@@ -88,6 +99,7 @@ export class LeaderProof {
       void this.#ask(name)
     } else if (isOwn || this.#mark !== undefined) this.#succeed()
     else if (this.#isMarkDue && name.number === this.#markNumber && leader === undefined) {
+      if (this.#offers > 0) return void (this.#isMarkDue = --this.#offers > 0)
       this.#displacedMarks += 1
       void this.#ask(undefined)
     }

@@ -329,18 +329,17 @@ class SharedOrdering implements Ordering {
     return encodeMarkVerdict(mark === undefined ? 'unknown' : await findMark(this.#log, this.#opened, mark))
   }
 
-  /** Never rejects: the next request tries again, and gets the error. */
-  async #verifyLeader(): Promise<void> {
-    const { nodeId = 0, address: claimed } = this.#reader?.leader ?? {}
-    if (nodeId !== 0 && nodeId !== this.nodeId && claimed !== undefined && this.#closing === undefined)
-      await this.#proof
-        .obtain()
-        .catch((err: unknown) => this.#logger.debug({ err }, 'cannot verify the leader'))
+  get #hasRemoteLeader(): boolean {
+    const { nodeId = 0, address } = this.#reader?.leader ?? {}
+    return nodeId !== 0 && nodeId !== this.nodeId && address !== undefined && this.#closing === undefined
   }
 
   /** A client that gets no leader asks again. */
   async #nameLeader(): Promise<Uint8Array> {
-    await this.#verifyLeader()
+    if (this.#hasRemoteLeader)
+      await this.#proof
+        .obtain()
+        .catch((err: unknown) => this.#logger.debug({ err }, 'cannot verify the leader'))
     const { term = 0, nodeId: leaderId = 0, address } = this.#reader?.leader ?? {}
     const isKnown = address !== undefined && (this.#proof.isProven || leaderId === this.nodeId)
     return encodeLeader(isKnown ? { term, leaderId, address } : undefined)
@@ -384,7 +383,7 @@ class SharedOrdering implements Ordering {
     this.#follower.leadership({ term, leaderId, isOwn: leaderId === this.nodeId })
     if (hasResigned(leader) && this.#isFit) this.#claim()
     // At the first request, a caller's transaction may hold the log. Even a read would then wait for the mark.
-    if (this.within !== undefined) void this.#verifyLeader()
+    if (this.within !== undefined && this.#hasRemoteLeader) this.#proof.offer()
     if (role !== 'advancing' || !this.#leads) return
     const leads = (): boolean => this.#told === leader && this.#leads
     this.#repair?.run(leads).then(
