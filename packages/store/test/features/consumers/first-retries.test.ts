@@ -8,7 +8,7 @@ const fail = () => Promise.reject(new Error('no'))
 for (const options of [{ key: byOffset }, { dueAt: () => 0 }])
   for (const [before, after] of [
     [10, 3],
-    [60, 0],
+    [60, 2],
   ] as const)
     t.test(
       `${before} bad events do not delay the first retry of a good one, with [${Object.keys(options).join()}]`,

@@ -19,6 +19,8 @@ const minFinishing = 32
 const maxFailingSuspects = 128
 /** With more unhandled events, an outage also holds the first retries of those that come in a burst. */
 const fewEvents = 32
+/** More calls that begin together are a burst. */
+const fewCalls = 4
 
 /**
  * Delivers the events of a consumer with `key` or `dueAt` in one term. {@link Intake} stores each event as pending when the position passes
@@ -125,7 +127,7 @@ export class Scheduler {
     const groups: Group[] = []
     for (let group; this.#hasPlace && (group = this.#take());) groups.push(group)
     if (groups.length === 0) return
-    const isBurst = groups.length > 1 || this.#states.hasDue(term.nowMs)
+    const isBurst = groups.length > fewCalls || this.#states.hasDue(term.nowMs)
     const offsets = groups.flatMap((group) => group.events.map(([offset]) => offset))
     const [found] = await Promise.all([events.at(offsets), term.verify()])
     // Look for erasures after the read: a mask may have changed the key or the deadline of one of these events.
@@ -202,8 +204,8 @@ export class Scheduler {
       else {
         // The leader's time may have gone back during the call, so a backoff can end before the deadline.
         const retryMs = Math.max(dueMs, term.nowMs + outcome)
-        // A few bad events look like an outage, so a first retry is queued as a first call is, unless it is also the last.
-        const isFirst = own.failures === 1 && own.calls.length === 0 && spec.retries > 1
+        // A few bad events look like an outage, so a first retry is queued as a first call is, unless a probe would then be the last.
+        const isFirst = own.failures === 1 && own.calls.length === 0 && spec.retries > 2
         const isCheap = !isBurst || attempts.unhandled.size <= fewEvents
         if (isFirst && isCheap && attempts.breaker.gate(ports.clock.now()).holdsRetries)
           states.putBack(offset, retryMs)
