@@ -24,7 +24,9 @@ export function tcp(options: TcpOptions = {}): Transport {
   const limited = { ...resolved, logger: limitRepeats(resolved.logger, resolved.clock) }
   return {
     maxFrameBytes: resolved.maxFrameBytes,
-    ...(credentials && { certificateValidity: () => credentials.validity(resolved.clock.wallTime()) }),
+    ...(credentials && {
+      certificateValidity: () => credentials.validity(resolved.clock.wallTime(), limited.logger),
+    }),
     async listen(address, handler, listenOptions = {}) {
       const buffered = new BufferedBytes(resolved.flowControl ? Infinity : resolved.maxBufferedBytes)
       return openListener(address, { handler, options: limited, listenOptions, buffered, credentials })

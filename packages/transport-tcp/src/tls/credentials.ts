@@ -86,11 +86,12 @@ export class NewestCredentials {
     if (fault !== undefined) throw new TypeError(`tls.credentials cannot be used: ${fault}`)
   }
 
-  /** See `Transport.certificateValidity`. */
-  validity(nowMs: number): Validity | undefined {
+  /** See `Transport.certificateValidity`. @param limited - for the calls near the end, which come every few seconds */
+  validity(nowMs: number, limited: Logger): Validity | undefined {
     const known = this.#validityOf(this.#usable)
     const isDue = known !== undefined && expiresSoon(known.fromMs, known.untilMs, nowMs)
-    return isDue || fileSources.has(this.#source) ? this.#validityOf(this.get()) : known
+    if (fileSources.has(this.#source)) return this.#validityOf(this.get())
+    return isDue ? this.#validityOf(this.get(limited)) : known
   }
 
   #validityOf(of: TlsCredentials): Validity | undefined {
@@ -100,7 +101,7 @@ export class NewestCredentials {
   }
 
   /** The same object while nothing has changed. */
-  get(): TlsCredentials {
+  get(logger: Logger = this.#logger): TlsCredentials {
     try {
       const given = currentCredentials(this.#source)
       if (given === this.#given) return this.#usable
@@ -110,9 +111,9 @@ export class NewestCredentials {
       if (given.authorities === undefined && this.#usable.authorities !== undefined)
         throw new TypeError('authorities is missing; without it, every public authority would be trusted')
       this.#usable = given
-      this.#logger.info({}, 'new TLS credentials are in use')
+      logger.info({}, 'new TLS credentials are in use')
     } catch (err) {
-      this.#logger.warn({ err }, 'cannot reload the TLS credentials; the previous ones stay in use')
+      logger.warn({ err }, 'cannot reload the TLS credentials; the previous ones stay in use')
     }
     return this.#usable
   }
