@@ -164,9 +164,13 @@ t.test('the consensus core does no I/O: it imports nothing but itself, plain dat
 
 t.test('time and randomness come in through ports', async (t) => {
   const forbidden = /\b(Date\.now|Math\.random|setTimeout|setInterval|performance\.now|randomUUID)\s*\(/
-  // The first holds the machine's own time, and the second detects defaults that read it; the server is where the ports are filled with it.
+  // The first holds the machine's own time, and the last detects defaults that read it; the server is where the ports are filled with it.
   const adapters = new Set([
     'packages/base/src/clock.ts',
+    // These watch simulations from outside, in real time.
+    'packages/sim/src/cli.ts',
+    'packages/sim/src/runs/run-in-thread.ts',
+    'packages/sim/src/runs/watchdog.ts',
     'packages/store/src/schema/zod/constant-default.ts',
   ])
   const offenders = sourcesOf('*')
