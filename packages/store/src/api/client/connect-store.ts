@@ -41,6 +41,9 @@ import { Tracer } from '../../client/calls/tracer.ts'
 import type { Ask } from '../../client/events/remote-pages.ts'
 import { Transfer } from '../../client/events/transfer.ts'
 
+/** Even a slow link carries a smaller request in time. */
+const smallRequestBytes = 8_192
+
 /** The commands and events of a store, for a process that keeps no replica. */
 export interface StoreClient<D extends Definition>
   extends Commands<D>, EventStreams<D>, Consuming<D>, AsyncDisposable {
@@ -129,18 +132,22 @@ export function connectStore<D extends Definition>(
   const nodes: KnownNodes = new KnownNodes({ peers: Object.values(peers), connections, clock, logger })
   const { places, ask, askOwn, askPlace } = nodes
 
+  const resends = new Resends(clock)
   let leader: KnownLeader | undefined
   const finder = new LeaderFinder({
     places,
     clock,
     ask: (address) => nodes.leaderAt(address),
     onFound: (found, isLate) => {
-      if (found.term !== leader?.term || found.address !== leader.address) {
+      if (found.term !== leader?.term || found.leaderId !== leader.leaderId) {
         leader = found
         return caller.leadership({ ...found, isOwn: false })
       }
+      // Each client listener names its own address.
+      const isElsewhere = found.address !== leader.address
+      if (isElsewhere) leader = found
       // After a late response the link is slow, and sending the calls again would make it slower.
-      if (!isLate) caller.resendOverdue()
+      if (isElsewhere || !isLate) caller.resendOverdue()
       if (caller.isRefused) finder.search()
     },
   })
@@ -148,8 +155,14 @@ export function connectStore<D extends Definition>(
     async (leaderId, request) => {
       if (leader?.leaderId !== leaderId)
         throw new TransportError('TRANSPORT_UNREACHABLE', `the address of node ${leaderId} is unknown`)
+      const sentMs = clock.now()
       // A silent leader may have been replaced.
-      const late = repeat(clock, overdueMs, overdueStepMs, () => finder.search())
+      const late = repeat(clock, overdueMs, overdueStepMs, () => {
+        finder.search()
+        // The search may be lost too.
+        const isDue = resends.isLossy || clock.now() - sentMs > 2 * overdueMs
+        if (isDue && request.length < smallRequestBytes) caller.resendOverdue()
+      })
       try {
         return await askOwn(leader.address, request)
       } finally {
@@ -188,7 +201,7 @@ export function connectStore<D extends Definition>(
     timeoutMs: commandTimeoutMs,
     offset: () => 0,
     send,
-    resends: new Resends(clock),
+    resends,
   })
 
   const steady = new SteadyNode(places, askPlace, nodes.preferredTo)
@@ -212,8 +225,9 @@ export function connectStore<D extends Definition>(
   const reader = readerOn((message) => steady.ask(message))
   const pacing = { clock, logger: limitRepeats(logger, clock), timeoutMs: commandTimeoutMs }
   const surveys = new Transfer({ ...pacing, ask: steady.ask.bind(steady) })
+  const peer = new SteadyNode(Object.values(peers), ask)
   const nodeAt = (address?: Address): SteadyNode<Address> =>
-    address === undefined ? steady.among(Object.values(peers), ask) : new SteadyNode([address], ask)
+    address === undefined ? peer.beside(steady) : new SteadyNode([address], ask)
 
   const closed = new AbortController()
   const members = clientMembers({
@@ -272,6 +286,7 @@ export function connectStore<D extends Definition>(
     ...pacing,
     random,
     tables: engine.tables,
+    moves: () => nodes.store.moves,
     places,
     closed: closed.signal,
     ask: async (address, message, timeoutMs, verifies) => {

@@ -15,16 +15,17 @@ import type { Preference } from './steady-node.ts'
 /** Dependencies of {@link KnownNodes}. */
 export interface KnownNodesOptions {
   readonly peers: readonly Address[]
-  readonly connections: Pick<NodeConnections, 'ask' | 'forget'>
+  readonly connections: Pick<NodeConnections, 'ask' | 'forget' | 'isClosed'>
   readonly clock: Clock
   readonly logger: Logger
 }
 
 /**
  * Milliseconds between two questions for the voters while the client is in use. A change of voters begins no term, so nothing else
- * shows it. Changes come in a series, so the interval starts low with each new list of voters.
+ * shows it. Changes come in a series, so the interval starts low with each new list of voters. A busy client
+ * asks sooner, once for so many requests.
  */
-const refresh = { minMs: 100, factor: 4, maxMs: 5_000 }
+const refresh = { minMs: 100, factor: 4, maxMs: 5_000, requests: 5 }
 /** The same after a response without voters: from a client listener, a shared log or an earlier release. */
 const unlistedRefreshMs = 10_000
 /** Milliseconds after its last response for which a learned address is taken to have the same node. */
@@ -49,12 +50,13 @@ export class KnownNodes {
   readonly #checks = new Map<Address, Promise<void>>()
   /** The learned address that was checked last. */
   #trusted: { readonly address: Address; readonly untilMs: number } | undefined
-  /** The peers whose last request has failed, and whether a question to them is in flight. */
-  readonly #lost = new Map<Address, { isProbed: boolean }>()
+  /** The peers whose last request has failed, and when each may be asked again. */
+  readonly #lost = new Map<Address, number>()
   /** The peer that has responded again last. */
   #returned: { readonly place: Address } | undefined
   #refreshMs = refresh.minMs
   #refreshAtMs = -Infinity
+  #requests = 0
   #isRefreshing = false
 
   constructor(options: KnownNodesOptions) {
@@ -101,7 +103,7 @@ export class KnownNodes {
     const { peers, clock } = this.#options
     if (peers.includes(address))
       return this.askOwn(address, message, timeoutMs).catch((error: unknown) => {
-        if (!this.#lost.has(address)) this.#lost.set(address, { isProbed: false })
+        if (!this.#lost.has(address)) this.#lost.set(address, -Infinity)
         if (this.#returned?.place === address) this.#returned = undefined
         throw error
       })
@@ -113,15 +115,18 @@ export class KnownNodes {
     return response
   }
 
-  /** A reader leaves a learned voter for a peer that responds again. No read waits for that question, because the peer may be silent. */
+  /** A reader leaves a learned voter for a peer that has caught up. No read waits for that question, because the peer may be silent. */
   readonly preferredTo: Preference<Address> = (current) => {
-    if (this.#options.peers.includes(current)) return undefined
-    for (const [place, lost] of this.#lost) {
-      if (lost.isProbed) continue
-      lost.isProbed = true
-      void this.#inquire(place).then((leader) => {
-        lost.isProbed = false
-        if (leader !== undefined && this.#lost.delete(place)) this.#returned = { place }
+    const { peers, clock } = this.#options
+    if (peers.includes(current)) return undefined
+    for (const [place, dueMs] of this.#lost) {
+      if (clock.now() < dueMs) continue
+      this.#lost.set(place, Infinity)
+      void this.#inquire(place).then((located) => {
+        if (!located?.leader || located.ready === false)
+          return void this.#lost.set(place, clock.now() + refresh.minMs)
+        this.#lost.delete(place)
+        this.#returned = { place }
       })
     }
     return this.#returned
@@ -181,18 +186,22 @@ export class KnownNodes {
         .catch((err: unknown) => logger.debug({ err, address }, 'cannot ask a node for its store')),
     )
     await Promise.all(asked)
+    if (connections.isClosed) throw new TransportError('TRANSPORT_CLOSED', 'the client was closed')
     return responses
   }
 
   #refresh(address: Address): void {
-    if (this.#isRefreshing || this.#options.clock.now() < this.#refreshAtMs) return
+    const isBusy = ++this.#requests >= refresh.requests && this.store.voters.length > 0
+    const dueMs = this.#refreshAtMs - (isBusy ? this.#refreshMs - refresh.minMs : 0)
+    if (this.#isRefreshing || this.#options.clock.now() < dueMs) return
+    this.#requests = 0
     this.#isRefreshing = true
     void this.#inquire(address).then(() => (this.#isRefreshing = false))
   }
 
-  /** `leaderAt` in the background. */
-  #inquire(address: Address): Promise<KnownLeader | void> {
-    return this.leaderAt(address).catch((err: unknown) =>
+  /** Asks in the background. */
+  #inquire(address: Address): Promise<Located | void> {
+    return this.#locate(address).catch((err: unknown) =>
       this.#options.logger.debug({ err, address }, 'cannot learn the voters'),
     )
   }

@@ -15,6 +15,7 @@ export class NodeConnections {
   readonly #options: NodeConnectionsOptions
   readonly #clients = new Map<Address, RpcClient>()
   #clusterId: Uint8Array
+  isClosed = false
 
   constructor(options: NodeConnectionsOptions) {
     this.#options = options
@@ -41,6 +42,7 @@ export class NodeConnections {
   }
 
   async close(): Promise<void> {
+    this.isClosed = true
     await Promise.all(Array.from(this.#clients.values(), (client) => client.close()))
   }
 

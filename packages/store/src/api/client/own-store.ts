@@ -49,10 +49,11 @@ export class OwnStore {
     logger.warn(fields, `the client's store is gone, so it now uses the new or restored store at ${address}`)
   }
 
-  /** A restore leaves observers and a minority of the voters behind. They still respond, but cannot elect a leader. */
+  /** Observers outlive their store, and a restore also leaves a minority of the voters behind. They still respond, but cannot elect a leader. */
   #remains(responses: ReadonlyMap<Address, Located>, mayBeRestored: boolean): boolean {
     const own = [...responses.values()].filter(({ storeId }) => storeId === this.id)
-    if (own.some(({ leader }) => leader !== undefined || !mayBeRestored)) return true
+    if (own.some(({ leader, isObserver }) => leader !== undefined || !(mayBeRestored || isObserver)))
+      return true
     // Without a leader, a voter of release 0.7 does not name its store.
     const present = this.voters
       .map((voter) => responses.get(voter))

@@ -18,7 +18,8 @@ export class SteadyNode<Place extends string> {
   readonly #places: readonly Place[]
   readonly #ask: AskAt<Place>
   readonly #preferredTo: Preference<Place> | undefined
-  #current: { place?: Place } = {}
+  #current: Place | undefined
+  #followed: Place | undefined
   #tried: object | undefined
 
   /** @param places - its owner may change the list */
@@ -28,11 +29,12 @@ export class SteadyNode<Place extends string> {
     this.#preferredTo = preferredTo
   }
 
-  /** Uses only some of the places, and shares its choice with this one. */
-  among(places: readonly Place[], ask: AskAt<Place>): SteadyNode<Place> {
-    const node = new SteadyNode(places, ask)
-    node.#current = this.#current
-    return node
+  /** Moves to the node of `other` whenever that has moved to one of its own places. */
+  beside(other: SteadyNode<Place>): this {
+    if (other.#current !== this.#followed && this.#places.includes(other.#current as Place))
+      this.#current = other.#current
+    this.#followed = other.#current
+    return this
   }
 
   /** Tries each node at most once. @throws STORE_NOT_AUTHORIZED, STORE_INPUT_TOO_LARGE, STORE_RESULT_TOO_LARGE; STORE_UNREACHABLE, whose `cause` is a refused login if there was one */
@@ -41,16 +43,16 @@ export class SteadyNode<Place extends string> {
     let cause: unknown
     let internal: unknown
     let timeout: unknown
-    const preferred = this.#current.place && this.#preferredTo?.(this.#current.place)
-    if (preferred && preferred !== this.#tried) this.#current.place = preferred.place
+    const preferred = this.#current && this.#preferredTo?.(this.#current)
+    if (preferred && preferred !== this.#tried) this.#current = preferred.place
     this.#tried = preferred || this.#tried
-    const from = this.#current.place
+    const from = this.#current
     const first = Math.max(0, this.#places.indexOf(from as Place))
     for (const place of [...this.#places.slice(first), ...this.#places.slice(0, first)]) {
       try {
         const answer = await this.#ask(place, request, timeoutMs)
         // A long poll that ends must not undo a later move.
-        if (place !== from) this.#current.place = place
+        if (place !== from) this.#current = place
         return answer
       } catch (error) {
         assertAuthorized(error)

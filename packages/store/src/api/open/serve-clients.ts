@@ -44,7 +44,12 @@ export async function serveClients(
       }
       const response = (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker)
       return identity && asksForStore(message)
-        ? encodeLocated(await response, identity.directoryId, node.restoredAt)
+        ? encodeLocated(await response, {
+            storeId: identity.directoryId,
+            restoredAt: node.restoredAt,
+            ready: node.isReady,
+            isObserver: false,
+          })
         : response
     })
 }

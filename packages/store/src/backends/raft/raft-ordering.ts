@@ -241,8 +241,17 @@ export class RaftOrdering implements Ordering {
       }
     }
     const locate = async (request: Uint8Array, asker?: Asker): Promise<Uint8Array> => {
-      const { quorumId, restoredAt = 0 } = decodeReadiness(await answer(encodeOriginQuestion()))
-      return encodeLocated(await respond(request, asker), quorumId, restoredAt)
+      const {
+        quorumId: storeId,
+        restoredAt = 0,
+        ready,
+      } = decodeReadiness(await answer(encodeOriginQuestion()))
+      return encodeLocated(await respond(request, asker), {
+        storeId,
+        restoredAt,
+        ready,
+        isObserver: isObserver(this.raft),
+      })
     }
     link?.serve((request, asker) => (asksForStore(request) ? locate : respond)(request, asker))
   }

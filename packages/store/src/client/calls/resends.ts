@@ -7,17 +7,20 @@ export const overdueMs = 500
 export const overdueStepMs = 250
 /** A probe takes calls until their inputs have this many bytes. */
 const probeBytes = 4_096
+/** Milliseconds for which a lost frame marks the link as lossy. */
+const lossyMs = 10_000
 
 /**
  * Chooses the calls that a client sends again to the same leader, because a transport may lose a frame silently.
  *
- * A slow leader looks the same at first. So only the oldest overdue calls are sent again, as a probe. The others follow, in their
- * order, when the leader has responded to an attempt that was sent after them.
+ * A slow leader looks the same at first. So only the oldest overdue calls are sent again, as a probe, and those that a later call
+ * has overtaken. A copy that gets its response before its original proves a loss, and every overdue call is then sent again.
  */
 export class Resends {
   readonly #clock: Clock
   /** When the newest attempt that has a response was sent. */
   #answeredMs = -Infinity
+  #lostMs = -Infinity
   /** The first call of the last probe. */
   #probe: SentCall | undefined
 
@@ -29,25 +32,36 @@ export class Resends {
     call.sentMs = this.#clock.now()
   }
 
-  /** The current attempt of `call` has its response. @returns whether a probe has overtaken its original, so that others are due */
+  get isLossy(): boolean {
+    return this.#clock.now() - this.#lostMs < lossyMs
+  }
+
+  /** The current attempt of `call` has its response. @returns whether that has made the link lossy, so that other calls are due */
   answered(call: SentCall): boolean {
     this.#answeredMs = Math.max(this.#answeredMs, call.sentMs)
-    return call === this.#probe
+    if (call.attempt !== call.copy) return false
+    const wasLossy = this.isLossy
+    this.#lostMs = this.#clock.now()
+    return !wasLossy
   }
 
   /** Takes the calls that the caller must send again now. */
   take(calls: Iterable<SentCall>): SentCall[] {
     const nowMs = this.#clock.now()
+    const { isLossy } = this
     const isOverdue = ({ sentMs, timeouts }: SentCall): boolean =>
-      nowMs - sentMs >= overdueMs + overdueStepMs * timeouts
+      nowMs - sentMs >= (isLossy ? overdueStepMs : overdueMs + overdueStepMs * timeouts)
     const overdue = [...calls].filter(isOverdue)
-    let due = overdue.filter(({ sentMs }) => sentMs < this.#answeredMs)
+    let due = overdue.filter(({ sentMs }) => isLossy || sentMs < this.#answeredMs)
     if (due.length === 0 && (this.#probe?.isOver !== false || isOverdue(this.#probe))) {
       let bytes = 0
       due = overdue.filter(({ input }) => (bytes += input.length) - input.length < probeBytes)
       this.#probe = due[0]
     }
-    for (const call of due) call.timeouts += 1
+    for (const call of due) {
+      call.timeouts += 1
+      call.copy = call.attempt + 1
+    }
     return due
   }
 }

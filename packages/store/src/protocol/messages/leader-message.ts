@@ -26,6 +26,8 @@ const located = z.object({
   /** The id of the quorum, or of the directory of a store without one. Absent on a node that has not joined a quorum yet. */
   storeId: z.string().optional(),
   restoredAt: z.int().nonnegative(),
+  ready: z.boolean(),
+  isObserver: z.boolean(),
   leader: leader.optional(),
 })
 
@@ -65,13 +67,10 @@ export function decodeLeader(bytes: Uint8Array): KnownLeader | undefined {
 /** Turns a response of an earlier version into one of version 4. */
 export function encodeLocated(
   earlier: Uint8Array,
-  storeId: string | undefined,
-  restoredAt: number,
+  node: Omit<z.output<typeof located>, 'leader'>,
 ): Uint8Array {
   const known = decodeLeader(earlier)
-  return Buffer.from(
-    JSON.stringify({ storeId, restoredAt, leader: known && { ...known, quorumId: undefined } }),
-  )
+  return Buffer.from(JSON.stringify({ ...node, leader: known && { ...known, quorumId: undefined } }))
 }
 
 /** Decodes a response of any version. @throws Error */

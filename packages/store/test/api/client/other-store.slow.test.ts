@@ -119,3 +119,15 @@ t.test('a subscription continues in a store that has moved', async (t) => {
   await moved.execute.say({ from: 1, bytes: 1 })
   t.match(await events.next(), { value: { data: { id: 1 } } })
 })
+
+t.test('changes resets in another store without peers', async (t) => {
+  const { options, connect, single } = site(t)
+  await using client = connect(['n1'])
+  const changes = client.changes({ tables: ['notes'] })[Symbol.asyncIterator]()
+  for (const count of [2, 5]) {
+    await using store = await openStore(sizable, options(`${count}`, single['a store without peers']()))
+    for (let id = 0; id < count; id++) await store.execute.put({ id, text: `${count}` })
+    t.match(await changes.next(), { value: { reset: true, rows: { notes: { length: count } } } })
+    await client.execute.echo({ bytes: 1 })
+  }
+})

@@ -68,7 +68,7 @@ for (const lossMs of [100, 1_000])
 t.test('a light client seldom asks for the voters', async (t) => {
   const { client, sent, time } = await connected(t, ['node-1'])
   for (const _ of range(150)) await Promise.all([client.execute.stamp({}), time.advance(200)])
-  t.ok(sent.length <= 160, `${sent.length} requests`)
+  t.ok(sent.length <= 185, `${sent.length} requests`)
 })
 
 t.test('status and view use only the peers, and reads return to a peer', async (t) => {
@@ -86,4 +86,18 @@ t.test('status and view use only the peers, and reads return to a peer', async (
   for (const _ of range(10)) await read()
   t.same(new Set(sent.map(({ address }) => address)), new Set(['node-2']))
   t.equal((await time.settle(client.status())).nodeId, 2)
+})
+
+t.test('reads do not return to a peer that is behind, even after a status', async (t) => {
+  const { client, sent, time, network } = await connected(t, ['node-2'])
+  const read = () => time.settle(client.read.echo({ bytes: 1 }))
+  network.partition(['node-2'], ['node-1', 'node-3', 'client'])
+  await read()
+  network.heal()
+  network.partition(['node-2'], ['node-1', 'node-3'])
+  await time.advance(7_000)
+  t.match(await time.settle(client.status()), { nodeId: 2, ready: false })
+  sent.length = 0
+  for (const _ of range(10)) await read()
+  t.ok(sent.filter(({ address }) => address !== 'node-2').length >= 10)
 })

@@ -122,7 +122,10 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   t.same(decodeSlice(fixture('slice')), slice)
   t.ok(asksForVoters(fixture('voters-question')) && !asksForStore(fixture('voters-question')))
   t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-4/question'))
-  t.same(encodeLocated(fixture('voters'), 'q', 7), fixture('../leader-4/response'))
+  t.same(
+    encodeLocated(fixture('voters'), { storeId: 'q', restoredAt: 7, ready: true, isObserver: false }),
+    fixture('../leader-4/response'),
+  )
   t.match(decodeLocated(fixture('../leader-4/response')), {
     storeId: 'q',
     restoredAt: 7,

@@ -25,6 +25,8 @@ export interface ClientChangesPorts extends RetryPorts {
   ) => Promise<Uint8Array>
   /** Milliseconds for which a node may take to respond, beside a requested wait. */
   readonly timeoutMs: number
+  /** Changes when the client moves to another store. */
+  readonly moves: () => number
   /** Aborts with STORE_CLOSED. */
   readonly closed: AbortSignal
 }
@@ -143,6 +145,7 @@ export class ClientChanges {
     let wasLost = false
     /** Whether `after` was read from the store, and not passed by the caller. */
     let isOwn = false
+    let moves = this.#ports.moves()
     while (!signal.aborted) {
       const wasOpen = session.isOpen
       const waitMs = this.#running.size > maxLongPolls ? briefMs : Math.min(maxWaitMs, 3 * timeoutMs)
@@ -150,6 +153,9 @@ export class ClientChanges {
       let change: Awaited<ReturnType<RemoteSession['next']>> | undefined
       try {
         change = await session.next(after, waitMs)
+        // The pages of a store without peers do not name their origin.
+        if (after !== undefined && moves !== this.#ports.moves()) change = 'other'
+        moves = this.#ports.moves()
         // A node confirms that it is up to date before it says so. A delta from an offset of another history would be wrong.
         if (change === 'other' || (change === 'behind' && isOwn)) {
           logger.warn({ code: 'STORE_NODE_BEHIND', address: place, after }, wentBack)
