@@ -45,7 +45,8 @@ export class PublishedState<D extends Definition> {
       countRecords,
       folded: () => replica.folded,
     }))
-    const slots = engine.tables.map(({ slot }) => slot.index)
+    // A test may give `StoreNode` a bare `Machine`, which has no tables.
+    const slots = (engine.tables ?? []).map(({ slot }) => slot.index)
     this.#images = new EarlierImages(slots, engine.empty)
     this.#options = options
     this.feed = new ChangeFeed({
