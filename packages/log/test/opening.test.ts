@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readdirSync, rmSync, truncateSync } from 'node:fs'
+import { chmodSync, existsSync, readdirSync, rmSync, truncateSync } from 'node:fs'
 import { Level } from 'level'
 import { MemoryLevel } from 'memory-level'
 import t from 'tap'
@@ -123,15 +123,21 @@ t.test('damage of the manifest is found before LevelDB is asked', async (t) => {
 })
 
 t.test('a directory that is not writable is reported', async (t) => {
-  if (process.getuid?.() !== 0) return void t.pass('only root can become somebody else')
   const path = t.testdir()
   await createLog({ path })
-  process.seteuid!(65_534)
+  // Permissions do not bind root, so root becomes another user.
+  const isRoot = process.getuid?.() === 0
+  const chmodAll = (mode: number): void => {
+    for (const name of ['.', ...readdirSync(path)]) chmodSync(`${path}/${name}`, mode)
+  }
+  if (isRoot) process.seteuid!(65_534)
+  else chmodAll(0o555)
   try {
     await t.rejects(openLog({ path }), { code: 'LOG_NOT_WRITABLE' })
     await t.rejects(createLog({ path: `${path}/new` }), { code: 'LOG_NOT_WRITABLE' })
   } finally {
-    process.seteuid!(0)
+    if (isRoot) process.seteuid!(0)
+    else chmodAll(0o755)
   }
 })
 

@@ -1,3 +1,4 @@
+import { assertInvariant } from '@quorate/base'
 import type { LogDatabase, Operation } from '../database.ts'
 import { LogError } from '../errors.ts'
 import { crc32c } from '../format/checksum.ts'
@@ -111,6 +112,11 @@ export class Volume {
   /** Stores the summary of the active segment and begins the next segment. */
   putSummary(): Operation {
     const { segment, mark, nextLogId, dropping, segmentBytes: bytes } = this
+    // After a crash, the keys of these segments are deleted without another check.
+    assertInvariant(
+      dropping.every((each) => each < segment && !this.sealed.has(each)),
+      'a summary never lists a segment as both needed and being deleted',
+    )
     const entries = [...this.changed].map((log) => this.#entryOf(log, log.checkpointHome === segment))
     const logIds = Array.from(this.logs.values(), ({ id }) => id)
     const [segments, chain] = [[...this.sealed.keys()], chainOf(this.sealed.values())]

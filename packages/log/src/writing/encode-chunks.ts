@@ -1,4 +1,4 @@
-import { batchHeaderBytes, encodedBytes } from '@quorate/base'
+import { assertInvariant, batchHeaderBytes, encodedBytes } from '@quorate/base'
 import type { Batch } from '@quorate/base'
 import type { Operation } from '../database.ts'
 import type { BatchHeader } from '../format/batch-check.ts'
@@ -47,6 +47,12 @@ export function putChunk(
   const first = headers[0]!
   const last = headers.at(-1)!
   const endOffset = last.baseOffset + last.count
+  // Recovery replays only the active segment, and takes a gap within an extent for lost records.
+  assertInvariant(place.segment === volume.segment, 'a chunk is written to the active segment')
+  assertInvariant(
+    previous === undefined || previous.storedTo === first.baseOffset,
+    'a chunk continues its extent',
+  )
   writeChunkPrefix(target, start, {
     bytesBefore: previous?.bytes ?? 0,
     maxTimestampBefore: previous?.maxTimestampMs ?? 0,

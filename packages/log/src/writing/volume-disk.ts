@@ -1,3 +1,4 @@
+import { assertInvariant } from '@quorate/base'
 import { readValue, writeSynced } from '../database.ts'
 import type { Operation } from '../database.ts'
 import type { KeyBounds } from '../format/keys.ts'
@@ -13,6 +14,7 @@ const beyondAll = Uint8Array.of(0xff, 0xff)
 export class VolumeDisk {
   readonly #volume: Volume
   readonly #ownsMemtable: boolean
+  #isWriting = false
   #flushing: Promise<void> | undefined
   #failure: { readonly cause: unknown } | undefined
 
@@ -28,11 +30,16 @@ export class VolumeDisk {
 
   async write(operations: Operation[]): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure.cause
+    // LevelDB does not order concurrent writes, so a crash could keep the later one and lose the earlier.
+    assertInvariant(!this.#isWriting, 'a write begins only when the previous one is durable')
+    this.#isWriting = true
     try {
       await writeSynced(this.#volume.database, operations)
     } catch (cause) {
       this.#failure = { cause }
       throw cause
+    } finally {
+      this.#isWriting = false
     }
   }
 
