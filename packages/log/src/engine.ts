@@ -7,6 +7,7 @@ import { Reclaimer } from './housekeeping/reclaimer.ts'
 import type { ReclaimPolicy } from './housekeeping/choose-segments.ts'
 import type { Metrics } from './metrics.ts'
 import { HighWater } from './recovery/high-water.ts'
+import type { VerifyTables } from './scrub/scrub-tables.ts'
 import type { LogObserver } from './volume/stored-log.ts'
 import type { Volume } from './volume/volume.ts'
 import { EncodeBuffers } from './writing/encode-buffers.ts'
@@ -19,6 +20,7 @@ import { WriterMeter } from './writing/writer-meter.ts'
 /** The validated options that apply to a whole volume. */
 export interface EngineOptions extends WriterLimits {
   readonly clock: Clock
+  readonly maxChunkBytes: number
   readonly housekeepingIntervalMs: number
   readonly highWaterIntervalMs: number
   readonly metrics?: Metrics | undefined
@@ -101,6 +103,17 @@ export class Engine {
   /** Frees the space of dropped data now. @throws LOG_DISK_FULL, LOG_CORRUPT, LOG_FAILED, LOG_IO */
   compact(everything: boolean = false): Promise<void> {
     return this.#reclaim(everything ? policies.everything : policies.requested)
+  }
+
+  /**
+   * Merges the small segments of earlier openings. A process may end before any housekeeping runs, and without closing, so opening
+   * calls this once it has found no damage. A caller's database is left alone, because its tables cannot be verified.
+   */
+  async mergeSmallSegments(verifyTables: VerifyTables | undefined): Promise<void> {
+    if (verifyTables !== undefined)
+      await this.#reclaimer
+        .mergeSmall(verifyTables, this.#options.maxChunkBytes)
+        .catch((error) => this.report(error))
   }
 
   /** Passes an error of background work to `onError`. Callers already know that a log has failed or is closed. */

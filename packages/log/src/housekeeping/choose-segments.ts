@@ -57,6 +57,34 @@ export function chooseSegments(volume: Volume, policy: ReclaimPolicy): SegmentUs
   return isWorthIt ? chosen : []
 }
 
+/**
+ * Each opening that writes leaves a segment and a table, which every later opening reads. The newest ones are merged once there are
+ * `atCount` of them. `maxBytes` bounds the time of a merge, in which an extent costs as much as `extentBytes` of batches.
+ */
+export const merging = { atCount: 24, minCount: 16, maxBytes: 4 * mebibyte, extentBytes: 1024 } as const
+
+/** The small segments to merge, oldest first. */
+export function chooseSmallSegments(volume: Volume): SegmentUse[] {
+  if (volume.sealed.size < merging.atCount) return []
+  const extents = Map.groupBy(
+    [...volume.logs.values()].flatMap(({ planned }) => extentsOf(planned)),
+    ({ segment }) => segment,
+  )
+  const newest = usesOf(volume, false).toReversed()
+  let small = 0
+  let chosen = 0
+  let total = 0
+  for (const { segment, bytes, liveBytes } of newest) {
+    const cost = liveBytes + merging.extentBytes * (extents.get(segment)?.length ?? 0)
+    if (bytes > merging.maxBytes || total + cost > merging.maxBytes) break
+    small += 1
+    // The result of an earlier merge waits until it would double, so that each batch is copied only a few times.
+    if (small <= merging.minCount || cost <= total) chosen = small
+    total += cost
+  }
+  return small < merging.atCount ? [] : newest.slice(0, chosen).toReversed()
+}
+
 /** The segments in which every chunk that was written is still part of a log, with all its batches. */
 function wholeSegments({ logs, chunkCounts }: Volume): Set<number> {
   const missing = new Map(chunkCounts)

@@ -4,7 +4,9 @@ import { readKeys } from '../database.ts'
 import type { Operation } from '../database.ts'
 import type { Admission } from '../disk/disk-space.ts'
 import { LogError } from '../errors.ts'
+import type { Chunk } from '../format/chunk-codec.ts'
 import type { KeyBounds } from '../format/keys.ts'
+import type { VerifyTables } from '../scrub/scrub-tables.ts'
 import { overlay } from '../storage/extent.ts'
 import type { Extent } from '../storage/extent.ts'
 import { extentsOf, nextRun, stateOf } from '../storage/log-state.ts'
@@ -15,8 +17,9 @@ import type { Volume } from '../volume/volume.ts'
 import { chunkOf, putChunk } from '../writing/encode-chunks.ts'
 import type { GroupWriter } from '../writing/group-writer.ts'
 import type { VolumeDisk } from '../writing/volume-disk.ts'
-import { chooseSegments } from './choose-segments.ts'
+import { chooseSegments, chooseSmallSegments, merging } from './choose-segments.ts'
 import type { ReclaimPolicy, SegmentUse } from './choose-segments.ts'
+import { joinableExtents, joinChunks } from './joining.ts'
 
 const mebibyte = 1024 * 1024
 
@@ -25,6 +28,8 @@ const maxMovedBytes = 4 * mebibyte
 const maxDeletedKeys = 16_384
 /** Bounds the extra disk space that the copies need before their originals are freed. */
 const maxBytesOfRound = 256 * mebibyte
+/** One block of a table. */
+const maxJoinedBytes = 16 * 1024
 
 /** Runs a step of a pass, and then pauses if anything was appended since the step before. */
 type Paced = (step: () => Promise<void>) => Promise<void>
@@ -59,8 +64,33 @@ export class Reclaimer {
 
   /** Runs a pass after the current one. @throws LOG_DISK_FULL, LOG_CORRUPT (a segment was left), LOG_FAILED, LOG_IO */
   reclaim(policy: ReclaimPolicy): Promise<void> {
+    return this.#enqueue(() => this.#pass(policy))
+  }
+
+  /**
+   * Merges the small segments of earlier openings, if there are many and the disk has room.
+   *
+   * @throws LOG_CORRUPT (the damaged segment stays), LOG_FAILED, LOG_IO, or what the file system throws
+   */
+  mergeSmall(verifyTables: VerifyTables, maxChunkBytes: number): Promise<void> {
+    return this.#enqueue(async () => {
+      const { volume, admission } = this.#parts
+      const segments = chooseSmallSegments(volume)
+      if (segments.length === 0) return
+      if (admission !== undefined && (await admission.roomForCopies()) < 2 * merging.maxBytes) return
+      // The merge deletes or rewrites these tables, which would remove the evidence of damage.
+      const first = Math.min(segments[0]!.segment, volume.dropping[0] ?? Infinity)
+      for await (const _ of verifyTables(volume.keys.segments(first).gte));
+      await this.#erase()
+      // The tail of a set finds the order of its batches by the origins of their extents, so those must stay apart.
+      const joinBytes = volume.scope === undefined ? 0 : Math.min(maxChunkBytes, maxJoinedBytes)
+      await this.#free(segments, (step) => step(), joinBytes)
+    })
+  }
+
+  #enqueue(run: () => Promise<void>): Promise<void> {
     this.#running += 1
-    const pass = this.#passes.then(() => this.#pass(policy)).finally(() => (this.#running -= 1))
+    const pass = this.#passes.then(run).finally(() => (this.#running -= 1))
     // The caller gets the error; the next pass only waits for its turn.
     this.#passes = pass.catch(() => {})
     return pass
@@ -85,11 +115,16 @@ export class Reclaimer {
     const active = volume.segment
     if (segments.some(({ segment }) => segment === active))
       await writer.exclusive(async () => (volume.segment === active ? disk.seal() : undefined))
-    const paced = this.#pacing(policy)
+    await this.#free(segments, this.#pacing(policy), 0)
+  }
+
+  /** @param joinBytes Unless it is 0, neighbouring extents are joined, and their chunks up to this size. */
+  async #free(segments: SegmentUse[], paced: Paced, joinBytes: number): Promise<void> {
+    const { writer } = this.#parts
     let obstacle: LogError | undefined
     while (segments.length > 0 && !this.#stopped) {
       const round = await this.#nextRound(segments)
-      const error = await this.#evacuate(round, paced)
+      const error = await this.#evacuate(round, paced, joinBytes)
       obstacle ??= error
       if (this.#stopped) break
       await writer.exclusive(() => this.#retire(round))
@@ -138,7 +173,11 @@ export class Reclaimer {
   }
 
   /** Moves the live extents out of `segments`. @returns why some of them had to stay */
-  async #evacuate(segments: ReadonlySet<number>, paced: Paced): Promise<LogError | undefined> {
+  async #evacuate(
+    segments: ReadonlySet<number>,
+    paced: Paced,
+    joinBytes: number,
+  ): Promise<LogError | undefined> {
     const { volume, writer, disk } = this.#parts
     const skipped = new Set<Extent>()
     const nextOf = (log: StoredLog): Extent | undefined =>
@@ -152,16 +191,19 @@ export class Reclaimer {
       while (logs.length > 0 && volume.segmentBytes < limit) {
         const log = logs.at(-1)!
         const extent = volume.logs.get(log.name) === log ? nextOf(log) : undefined
-        if (extent === undefined) logs.pop()
-        else
-          await this.#move(operations, log, extent).then(
-            () => moved.add(log),
-            (error: unknown) => {
-              if (!(error instanceof LogError)) throw writer.fail(error)
-              obstacle ??= error
-              skipped.add(extent)
-            },
-          )
+        if (extent === undefined) {
+          logs.pop()
+          continue
+        }
+        const extents = joinBytes === 0 ? [extent] : joinableExtents(extentsOf(log.planned), extent, segments)
+        await this.#move(operations, log, extents, joinBytes).then(
+          () => moved.add(log),
+          (error: unknown) => {
+            if (!(error instanceof LogError)) throw writer.fail(error)
+            obstacle ??= error
+            for (const each of extents) skipped.add(each)
+          },
+        )
       }
       for (const log of moved) operations.push(volume.putEntry(log))
       if (operations.length > 0) await disk.write(operations)
@@ -176,14 +218,22 @@ export class Reclaimer {
     return obstacle
   }
 
-  /** Plans a copy of `extent` in the active segment. The batches keep their sequence numbers. */
-  async #move(operations: Operation[], log: StoredLog, extent: Extent): Promise<void> {
+  /** Plans one copy of the consecutive extents `moved` in the active segment. The batches keep their sequence numbers. */
+  async #move(
+    operations: Operation[],
+    log: StoredLog,
+    moved: readonly Extent[],
+    joinBytes: number,
+  ): Promise<void> {
     const { volume } = this.#parts
-    const chunks = await new ExtentReader(volume, log.id).rest(extent)
+    const reader = new ExtentReader(volume, log.id)
+    const chunks: Chunk[][] = []
+    for (const extent of moved) chunks.push(await reader.rest(extent))
+    const { origin, group } = moved[0]!
     const run = nextRun(log.planned.run)
-    const place = { segment: volume.segment, run, origin: extent.origin, group: extent.group }
+    const place = { segment: volume.segment, run, origin, group }
     let previous: Extent | undefined
-    for (const { batches, sequence } of chunks) {
+    for (const { batches, sequence } of joinChunks(chunks.flat(), joinBytes)) {
       const at = { log: log.id, place, previous, beginsSegment: false, sequence }
       previous = putChunk(volume, operations, at, chunkOf(batches))
     }

@@ -18,6 +18,7 @@ import { readHighWater } from '../recovery/high-water.ts'
 import { rescueRecords } from '../recovery/rescue.ts'
 import { openShadow } from '../recovery/shadow.ts'
 import { scrubTables } from '../scrub/scrub-tables.ts'
+import type { VerifyTables } from '../scrub/scrub-tables.ts'
 import { loadContents } from './contents.ts'
 import type { Contents } from './contents.ts'
 
@@ -31,7 +32,7 @@ export interface OpenedDatabase extends LevelDatabase {
   readonly votes: ReadonlyMap<string, HardState>
   /** These two are present if the database is the log's own LevelDB. */
   readonly highWaterPath?: string
-  readonly verifyTables?: () => AsyncIterable<number>
+  readonly verifyTables?: VerifyTables
 }
 
 /** What to open, and how closely to check it. */
@@ -70,7 +71,7 @@ export async function openAudited(
     .flatMap(({ kind, file }) => (kind === 'table' && file !== undefined ? [join(layout.level, file)] : []))
     .filter((file) => existsSync(file))
     .toSorted((a, b) => (a < b ? 1 : -1))
-  const verifyTables = (): AsyncIterable<number> => scrubTables(layout.level)
+  const verifyTables: VerifyTables = (fromKey) => scrubTables(layout.level, fromKey)
 
   const load = async (
     { database, release }: LevelDatabase,

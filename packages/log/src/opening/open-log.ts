@@ -31,6 +31,7 @@ export async function openLog(options: OpenLogOptions): Promise<Log> {
       metrics,
       release: storage.release,
     })
+    if (log.recovery.state !== 'damaged') await storage.engine?.mergeSmallSegments(storage.verifyTables)
   } catch (error) {
     await storage.release()
     throw error

@@ -8,6 +8,7 @@ import { eraseOldLogs, migrate } from '../format1/migrate.ts'
 import type { DiskSpace, MigrationProgress } from '../options.ts'
 import { nothingAudited } from '../recovery-report.ts'
 import type { RecoveryReport } from '../recovery-report.ts'
+import type { VerifyTables } from '../scrub/scrub-tables.ts'
 import { loadContents, locate } from './contents.ts'
 import type { Contents } from './contents.ts'
 import { openDirectory } from './directory.ts'
@@ -39,7 +40,7 @@ export interface Storage {
   /** The second copies of the votes. */
   readonly votes: ReadonlyMap<string, HardState>
   /** Verifies LevelDB's tables one by one, and yields the size of each. Absent for a caller's database. */
-  readonly verifyTables: (() => AsyncIterable<number>) | undefined
+  readonly verifyTables: VerifyTables | undefined
   /** Closes what only this opener uses. Call it once. */
   readonly release: () => Promise<void>
 }

@@ -25,6 +25,7 @@ export async function openLogSet(options: OpenLogSetOptions): Promise<LogSet> {
   const { engine, recovery, location } = storage
   const { database, clock, metrics } = parsed
   const standalone = database && new StandaloneLogs(database, parsed)
+  await engine?.mergeSmallSegments(storage.verifyTables)
   if (engine !== undefined) return new LevelLogSet({ storage, engine, limits, clock, metrics, standalone })
   await storage.release()
   if (recovery.state === 'damaged') throw damagedError(location, recovery.findings)

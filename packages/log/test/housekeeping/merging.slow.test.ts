@@ -1,0 +1,95 @@
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import t from 'tap'
+import { createLog, createLogSet, openLog, openLogSet } from '../../src/index.ts'
+import type { Log, OpenLogOptions } from '../../src/index.ts'
+
+const tablesIn = (path: string): string[] =>
+  readdirSync(`${path}/leveldb`)
+    .filter((file) => file.endsWith('.ldb'))
+    .map((file) => `${path}/leveldb/${file}`)
+const batchOf = (text: string) => ({ payload: Buffer.from(text) })
+const textsOf = async (log: Log): Promise<string[]> =>
+  (await log.read(log.startOffset)).map(({ payload }) => Buffer.from(payload).toString())
+const boundsOf = (log: Log) => log.segments.map(({ bytes: _, ...bounds }) => bounds)
+
+t.test('many openings leave few tables, and the same log', async (t) => {
+  const options = { path: t.testdir(), segmentBytes: 2_000, onError: (error: Error) => t.error(error) }
+  await createLog({ path: options.path })
+  const texts: string[] = []
+  let bounds: unknown = []
+  for (let start = 0; start < 50; start++) {
+    await using log = await openLog(options)
+    t.strictSame([await textsOf(log), boundsOf(log)], [texts.slice(log.startOffset), bounds])
+    if (start % 8 === 7) await log.write({ truncateTo: (texts.length -= 3) })
+    if (start === 30) await log.deleteBefore(log.segments[1]!.baseOffset)
+    texts.push(`a${start}`, `b${start}`)
+    await log.append(texts.slice(-2).map(batchOf))
+    bounds = boundsOf(log)
+  }
+  t.ok(tablesIn(options.path).length <= 26)
+})
+
+t.test('a set keeps the order of its batches when its tables are merged', async (t) => {
+  const path = t.testdir()
+  await createLogSet({ path })
+  const texts: string[] = []
+  for (let start = 0; start < 28; start++) {
+    await using set = await openLogSet({ path })
+    for (const name of start % 3 === 0 ? ['a', 'b'] : ['b']) {
+      if (start === 0) await set.create(name)
+      await using log = await set.open(name)
+      texts.push(`${name}${start}`)
+      await log.append([batchOf(texts.at(-1)!)])
+    }
+  }
+  await using set = await openLogSet({ path })
+  t.strictSame(
+    await Array.fromAsync(set.tail({ until: texts.length }), ({ batch }) =>
+      Buffer.from(batch.payload).toString(),
+    ),
+    texts,
+  )
+  t.ok(tablesIn(path).length < 12)
+})
+
+t.test('when a merge is due', async (t) => {
+  const root = t.testdir()
+  const due = `${root}/due`
+  await createLog({ path: due })
+  for (let start = 0; start < 23; start++) {
+    await using log = await openLog({ path: due })
+    await log.append([batchOf(`start ${start}.`)])
+  }
+  let copies = 0
+  const copy = (): string => {
+    const path = `${root}/${++copies}`
+    cpSync(due, path, { recursive: true })
+    return path
+  }
+  const merges = async (path: string, options: Partial<OpenLogOptions> = {}): Promise<boolean> => {
+    await (await openLog({ path, ...options })).close()
+    return tablesIn(path).length < 20
+  }
+  t.ok(await merges(copy()), 'opening merges')
+  t.notOk(await merges(copy(), { readOnly: true }), 'a reader does not')
+  t.notOk(
+    await merges(copy(), { diskSpace: { freeBytes: async () => 2 ** 21 } }),
+    'nor does a log on a full disk',
+  )
+
+  // The second place is a checksum of LevelDB, which no record of the log covers.
+  for (const placeIn of [
+    (bytes: Buffer) => bytes.indexOf('start 10.'),
+    (bytes: Buffer) => bytes.length - 49,
+  ]) {
+    const path = copy()
+    const table = tablesIn(path).find((file) => readFileSync(file).includes('start 10.'))!
+    const bytes = readFileSync(table)
+    bytes[placeIn(bytes)]! ^= 1
+    writeFileSync(table, bytes)
+    const errors: Error[] = []
+    t.notOk(await merges(path, { maxAuditBytes: 0, onError: (error) => void errors.push(error) }))
+    t.match(errors, [{ code: 'LOG_CORRUPT' }], 'damage that the audit has skipped is reported')
+    await t.rejects(openLog({ path }), { code: 'LOG_DAMAGED' }, 'and its evidence stays')
+  }
+})
