@@ -21,3 +21,12 @@ export interface Bucket {
   /** It also resolves if there is no such object. */
   delete(name: string, request?: BucketRequest): Promise<void>
 }
+
+/** The key of {@link ScanningBucket}'s method. It survives when a wrapper spreads the bucket. */
+export const scannedNames: unique symbol = Symbol('scanned names')
+
+/** A bucket that may have to pass over a whole folder to list its last names. */
+export interface ScanningBucket extends Bucket {
+  /** The number of names in `folder` at the last such pass. */
+  [scannedNames]?(folder: string): number
+}

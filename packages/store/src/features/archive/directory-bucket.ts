@@ -2,7 +2,7 @@ import { mkdir, open, opendir, readdir, readFile, rename, rm, stat } from 'node:
 import { dirname, join, resolve } from 'node:path'
 import { errorCode, randomId, systemClock, systemRandom } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
-import type { Bucket } from './bucket.ts'
+import { type Bucket, scannedNames, type ScanningBucket } from './bucket.ts'
 
 const validName = /^[a-z0-9-]+(?:\/[a-z0-9-]+)*\/?$/
 /** The folder of the files that are being written. No object can have this name, so `list` skips it. */
@@ -26,6 +26,8 @@ export function directoryBucket(path: string): Bucket {
   const root = resolve(path)
   const partials = join(root, partialFolder)
   let sweptAtMs = -Infinity
+  /** The sizes of the large folders. */
+  const sizes = new Map<string, number>()
   const fileOf = (name: string): string => {
     if (!validName.test(name))
       throw new TypeError(`directoryBucket: ${JSON.stringify(name)} is not a valid name`)
@@ -41,7 +43,9 @@ export function directoryBucket(path: string): Bucket {
     if (rest === '' && after > folder) return
     // `after` may lie within a folder, which sorts before it.
     for (let last = rest.split('/')[0]!; ;) {
-      const page = await entriesAfter(fileOf(folder), last, signal)
+      const { page, size } = await entriesAfter(fileOf(folder), last, signal)
+      if (size >= sortedAtOnce) sizes.set(folder, size)
+      else sizes.delete(folder)
       for (const entry of page) {
         const name = folder + entry
         if (entry.endsWith('/')) yield* list(name, after, signal)
@@ -51,7 +55,7 @@ export function directoryBucket(path: string): Bucket {
       last = page.at(-1)!
     }
   }
-  return {
+  const bucket: ScanningBucket = {
     async put(name, given) {
       const file = fileOf(name)
       const bytes = Buffer.from(given)
@@ -64,23 +68,30 @@ export function directoryBucket(path: string): Bucket {
     get: async (name) => readFile(fileOf(name)).catch(ifMissing),
     list: (folder, { after = '', signal } = {}) => list(folder, after, signal),
     delete: async (name) => rm(fileOf(name), { force: true }),
+    [scannedNames]: (folder) => sizes.get(folder) ?? 0,
   }
+  return bucket
 }
 
-/** The first `pageEntries` valid entries above `after`, in order. The name of a folder ends in a slash. */
-async function entriesAfter(path: string, after: string, signal: AbortSignal | undefined): Promise<string[]> {
+/** The first `pageEntries` valid entries above `after`, in order, and the number of all entries. The name of a folder ends in a slash. */
+async function entriesAfter(
+  path: string,
+  after: string,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly page: readonly string[]; readonly size: number }> {
   const directory = await opendir(path, { bufferSize: 1_024 }).catch(ifMissing)
   let page: string[] = []
   const unsorted: string[] = []
+  let size = 0
   for await (const entry of directory ?? []) {
+    if ((size += 1) % sortedAtOnce === 0) signal?.throwIfAborted()
     const name = entry.isDirectory() ? `${entry.name}/` : entry.name
     if (name <= after || (page.length === pageEntries && name > page.at(-1)!) || !validName.test(name))
       continue
     if (unsorted.push(name) < sortedAtOnce) continue
-    signal?.throwIfAborted()
     page = merged(page, unsorted.splice(0).toSorted())
   }
-  return merged(page, unsorted.toSorted())
+  return { page: merged(page, unsorted.toSorted()), size }
 }
 
 function merged(one: readonly string[], other: readonly string[]): string[] {

@@ -3,6 +3,7 @@ import { setTimeout } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { until } from '@quorate/testkit'
 import t from 'tap'
+import { scannedNames } from '../../../src/features/archive/bucket.ts'
 import { describeArchive } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
 import { lineageOf, originalAndCopy, write } from '../../support/archive-copies.ts'
@@ -163,6 +164,29 @@ t.test('a log leaves when another has left only a chunk at its offsets', async (
   t.equal(bucket.names('chunks/').length, count + 1)
   await write(original, 'original').then(() => archived(original))
   skip(15_000)
+  await until(async () => ![lineage, undefined].includes(await lineageOf(original)))
+  await archived(original)
+  t.strictSame(await restored({ lineage: await lineageOf(original) }), await contentsOf(original))
+})
+
+t.test('a large directory is listed less often, and the chunk of another log is still found', async (t) => {
+  await using fork = await originalAndCopy(t)
+  const { original, copy, bucket, copyBucket, restored, skip, lineage } = fork
+  const listed: string[] = []
+  const list = bucket.list.bind(bucket)
+  bucket.list = (folder, request) => (listed.push(folder), list(folder, request))
+  Object.assign(bucket, { [scannedNames]: () => 1_200_000 })
+  const put = copyBucket.put.bind(copyBucket)
+  copyBucket.put = async (name, bytes) => (name.startsWith('chunks/') ? put(name, bytes) : undefined)
+  await write(copy, 'copy').then(() => copy.close())
+  for (let audit = 0; audit < 8; audit++) {
+    await write(original, `original ${audit}`).then(() => archived(original))
+    listed.length = 0
+    skip(15_000)
+    await until(() => listed.includes(`exits/${lineage}/`))
+    if (!t.notOk(listed.includes(`chunks/${lineage}/`))) return
+  }
+  skip(900_000)
   await until(async () => ![lineage, undefined].includes(await lineageOf(original)))
   await archived(original)
   t.strictSame(await restored({ lineage: await lineageOf(original) }), await contentsOf(original))

@@ -1,7 +1,7 @@
 import type { Trouble } from '../../../problems/problem.ts'
 import type { Lineage } from '../../../state-machine/system/lineage-command.ts'
 import type { Claim } from '../format/documents.ts'
-import { claimName } from '../format/names.ts'
+import { claimName, folderOf } from '../format/names.ts'
 import { ifDamaged } from '../objects.ts'
 import { erasureDeadlineMs, retentionIntervalMs, whyBaseIsDue } from '../planner.ts'
 import { exitsIn } from '../read/lineages.ts'
@@ -17,6 +17,8 @@ import { VerifiedSegments } from './verified-segments.ts'
 const auditIntervalMs = 15_000
 /** Another log needs some seconds to notice a write and leave, so the audits go on for a while. */
 const auditsAfterWrite = 3
+/** A directory takes a few microseconds for each name, so this pause keeps its listings below 1% of a core. */
+const pauseMsPerScannedName = 0.75
 const surveyIntervalMs = 45_000
 
 /** The slow work on one lineage, which runs beside the chunks: bases, audits and retention. */
@@ -38,6 +40,9 @@ export class Upkeep {
   #audited = { atMs: -Infinity, wholeAtMs: -Infinity }
   /** The offset of the head at each of the last audits, oldest first. */
   #auditedOffsets: readonly number[]
+  #listedAtMs = -Infinity
+  /** Set while an audit has left the chunks from this offset to a later one. */
+  #unlistedFrom: number | undefined
   #verifiedSinceMs: number
   /** By the name of each base but the oldest: see `Manifest.erasedAtMs`. */
   #erasedAtMs = new Map<string, number | undefined>()
@@ -81,6 +86,8 @@ export class Upkeep {
   async writeBaseIfDue(): Promise<void> {
     const chunks = this.#chunks
     if (!this.#isBaseDue || (await this.#writer.isOtherNodeBusy())) return
+    // No audit looks at the chunks before the newest base.
+    if (this.#unlistedFrom !== undefined) await this.auditIfDue({ mustList: true })
     await chunks.refreshBases()
     if (!this.#isBaseDue || !chunks.continuesHead()) return
     const sentBefore = chunks.sentCount
@@ -98,18 +105,22 @@ export class Upkeep {
 
   /**
    * Checks that the newest base exists and that no other log has written the same offsets or left the lineage, often while the store
-   * writes. All segments and chunks are checked only as often as retention runs.
+   * writes. All segments and chunks are checked only as often as retention runs. In a large directory, most audits skip the chunks.
    */
-  async auditIfDue(): Promise<void> {
+  async auditIfDue({ mustList = false }: { readonly mustList?: boolean } = {}): Promise<void> {
     const { objects, clock } = this.#ports
     const chunks = this.#chunks
     const nowMs = clock.now()
     const audited = this.#audited
     const { run, last: { offset = 0 } = {} } = chunks.head ?? {}
     const isWhole = nowMs - audited.wholeAtMs >= retentionIntervalMs(this.#ports)
-    const from = Math.min(...this.#auditedOffsets)
-    const isDue = isWhole || (nowMs - audited.atMs >= auditIntervalMs && offset !== from)
+    const pauseMs = pauseMsPerScannedName * objects.scannedNames(folderOf('chunks', chunks.lineage))
+    const lists = mustList || isWhole || nowMs - this.#listedAtMs >= pauseMs
+    const from = Math.min(...this.#auditedOffsets, (lists ? this.#unlistedFrom : undefined) ?? Infinity)
+    const isDue = mustList || isWhole || (nowMs - audited.atMs >= auditIntervalMs && offset !== from)
     if (!isDue || !chunks.hasBase) return
+    // An audit that keeps failing must not hold up the base.
+    if (mustList) this.#unlistedFrom = undefined
     await chunks.refreshBases()
     const { sentCount } = chunks
     const newest = chunks.bases.findLast((base) => base.run === run!.id || base.offset > offset)
@@ -118,12 +129,16 @@ export class Upkeep {
       missing,
       rivals,
       objects: read,
-    }: Audit = isWhole && newest !== undefined
-      ? await audit(objects, newest, offset)
-      : await auditChunks(objects, chunks.lineage, Math.max(from, newest?.offset ?? 0), offset)
+    }: Audit = !lists
+      ? {}
+      : isWhole && newest !== undefined
+        ? await audit(objects, newest, offset)
+        : await auditChunks(objects, chunks.lineage, Math.max(from, newest?.offset ?? 0), offset)
     if (read !== undefined) this.#replay = { segments: read.segments, sentBefore: sentCount - read.chunks }
     chunks.rivals ??= rivals?.map(({ name }) => name)
     await this.#readExits()
+    if (lists) this.#listedAtMs = nowMs
+    this.#unlistedFrom = lists ? undefined : (this.#unlistedFrom ?? from)
     this.#audited = { atMs: nowMs, wholeAtMs: isWhole ? nowMs : audited.wholeAtMs }
     this.#auditedOffsets = [...this.#auditedOffsets.slice(-auditsAfterWrite), offset]
     if (missing === undefined) return
