@@ -33,7 +33,18 @@ export function payloadBytes(batches: readonly Batch[]): number {
 /** `batch`, with a copy of its payload if the original is a view that would keep a much larger buffer alive. */
 export function retainable(batch: Batch): Batch {
   const { payload } = batch
-  return payload.buffer.byteLength > 2 * encodedBytes([batch]) + Buffer.poolSize
-    ? { ...batch, payload: Buffer.from(payload) }
+  return payload.buffer.byteLength > 2 * encodedBytes([batch])
+    ? { ...batch, payload: unpooled(payload) }
     : batch
+}
+
+/** A copy of `parts` for keeping. A small result of `Buffer.from` or `Buffer.concat` keeps a whole slab of Node's pool alive. */
+export function unpooled(...parts: readonly Uint8Array[]): Buffer {
+  const copy = Buffer.allocUnsafeSlow(parts.reduce((sum, { length }) => sum + length, 0))
+  let at = 0
+  for (const part of parts) {
+    copy.set(part, at)
+    at += part.length
+  }
+  return copy
 }

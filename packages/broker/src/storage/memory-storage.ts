@@ -8,7 +8,7 @@ import {
   onlyFields,
   withDefault,
 } from '@quorate/base'
-import { batchIndex, payloadBytes, retainable, sliceBatches } from './batch-list.ts'
+import { batchIndex, payloadBytes, retainable, sliceBatches, unpooled } from './batch-list.ts'
 import type { PartitionLog, PartitionStorage, PartitionWrite } from './partition-log.ts'
 
 /** Options of {@link memoryPartitionStorage}. */
@@ -99,7 +99,7 @@ class MemoryPartitionLog implements PartitionLog {
       this.endOffset = nextOffset(batch)
     }
     this.#resize(added)
-    this.checkpoint = checkpoint ?? this.checkpoint
+    this.checkpoint = checkpoint === undefined ? this.checkpoint : unpooled(checkpoint)
   }
 
   async setStartOffset(offset: Offset): Promise<void> {
@@ -112,12 +112,12 @@ class MemoryPartitionLog implements PartitionLog {
     this.#splice(0, Infinity)
     this.epochs = []
     this.startOffset = this.endOffset = offset
-    this.checkpoint = checkpoint
+    this.checkpoint = unpooled(checkpoint)
   }
 
   async replace(batches: readonly Batch[]): Promise<void> {
     const from = batchIndex(this.#batches, batches[0]!.baseOffset)
-    this.#splice(from, batchIndex(this.#batches, nextOffset(batches.at(-1)!)) - from, batches)
+    this.#splice(from, batchIndex(this.#batches, nextOffset(batches.at(-1)!)) - from, batches.map(retainable))
   }
 
   async read(from: Offset, maxBytes: number): Promise<readonly Batch[]> {

@@ -60,6 +60,17 @@ for (const [kind, prepare] of Object.entries(kinds)) {
     t.same([log.startOffset, log.endOffset, await readAll(log)], [2, 9, expected])
   })
 
+  t.test(`${kind}: a small batch or checkpoint keeps no slab of the buffer pool alive`, async (t) => {
+    const log = await (await prepare(t)()).open('t-0')
+    await log.write({
+      batches: [{ ...batchAt(0), payload: Buffer.from('pooled') }],
+      checkpoint: Buffer.from('pooled'),
+    })
+    t.equal(log.checkpoint!.buffer.byteLength, 6)
+    // The files keep no batch outside their caches, which count whole buffers.
+    if (kind === 'memory') t.equal((await log.read(0, 1))[0]!.payload.buffer.byteLength, 6)
+  })
+
   t.test(`${kind}: a reset continues at any offset, with any epoch`, async (t) => {
     const restart = prepare(t)
     const before = await (await restart()).open('t-0')

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { LogError } from '@quorate/log'
+import { unpooled } from '../batch-list.ts'
 import { Serial } from '../../serial.ts'
 import { byteLengthOf, type Disk, readFile, writeFile } from './disk.ts'
 import { ifMissing } from './disk-errors.ts'
@@ -170,7 +171,7 @@ export class Catalog {
   }
 
   #add(frame: Frame, replaced: Buffer | undefined): Buffer {
-    const bytes = encodeFrame(frame)
+    const bytes = unpooled(encodeFrame(frame))
     this.#contentBytes += bytes.length - (replaced?.length ?? 0)
     // A catalog that is rewritten needs no list of changes, which would grow while commits fail.
     if (this.#byteLength !== undefined || this.#serial.isBusy) this.#unsaved.push(bytes)
@@ -227,7 +228,7 @@ function replay(frames: readonly Frame[]): LogState[] {
   return Array.from(records.values(), (record) => {
     const checkpoint = checkpoints.get(record.id)
     // A view would keep the whole file in memory.
-    return stateOf(record, checkpoint ? Buffer.from(checkpoint) : undefined)
+    return stateOf(record, checkpoint ? unpooled(checkpoint) : undefined)
   })
 }
 

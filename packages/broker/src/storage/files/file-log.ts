@@ -1,7 +1,7 @@
 import { type Batch, type EpochStart, nextOffset, type Offset } from '@quorate/base'
 import { LogError } from '@quorate/log'
 import { Serial } from '../../serial.ts'
-import { retainable } from '../batch-list.ts'
+import { retainable, unpooled } from '../batch-list.ts'
 import type { PartitionLog, PartitionWrite } from '../partition-log.ts'
 import { type Change, Kind, offsetForSize, type Segment } from './log-state.ts'
 import { canJoinReplacements, replacedSegments } from './rewrite-plan.ts'
@@ -54,7 +54,7 @@ export class FileLog implements PartitionLog {
   }
 
   write({ truncateTo, batches = [], checkpoint, usesReserve }: PartitionWrite): Promise<void> {
-    const copy = checkpoint && Buffer.from(checkpoint)
+    const copy = checkpoint && unpooled(checkpoint)
     return this.#change(async () => {
       const offset = truncateTo === this.endOffset ? undefined : truncateTo
       if (offset !== undefined) await this.#prepareTruncation(offset)
@@ -75,7 +75,7 @@ export class FileLog implements PartitionLog {
 
   /** Without a checkpoint, the last one stays. */
   reset(offset: Offset, checkpoint?: Uint8Array): Promise<void> {
-    const copy = checkpoint && Buffer.from(checkpoint)
+    const copy = checkpoint && unpooled(checkpoint)
     return this.#change(async () => {
       if (!Number.isSafeInteger(offset) || offset < 0) throw this.#outOfRange(offset, 'cannot start')
       await this.#commit({ kind: Kind.reset, offset, batches: [], checkpoint: copy })

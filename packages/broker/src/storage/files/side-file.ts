@@ -1,5 +1,6 @@
 import { crc32c } from '@node-rs/crc32'
 import type { Batch, Offset } from '@quorate/base'
+import { unpooled } from '../batch-list.ts'
 import {
   type BatchEntry,
   decodeTable,
@@ -68,7 +69,7 @@ export class SideFile {
   /** Adds the bytes of the file from `position`, which is at most `byteLength`, up to the first invalid frame. */
   extend(position: number, bytes: Buffer): void {
     if (position + bytes.length <= this.byteLength) return
-    this.#bytes = position === 0 ? bytes : Buffer.concat([this.#bytes.subarray(0, position), bytes])
+    this.#bytes = position === 0 ? bytes : unpooled(this.#bytes.subarray(0, position), bytes)
     for (let body; (body = frameBody(this.#bytes, this.byteLength)) !== undefined;) {
       this.#frames.push(this.byteLength + frameHeaderBytes + body.length)
       this.#positions.push(this.describedBytes + body.readUInt32BE(16))

@@ -1,4 +1,5 @@
 import type { Request } from '../../state-machine/engine.ts'
+import { detachResult } from '../../state-machine/commands/result.ts'
 import { StoreError } from '../../errors.ts'
 import { encodeRejection } from '../../protocol/history/rejection.ts'
 import { Answer, type CommandRequest, failure, type Recipient, type Reply } from '../../protocol/reply.ts'
@@ -40,6 +41,7 @@ export class SharedReply {
   #recipient: Pick<Recipient, 'resolve'> | undefined
   #reply: Reply | undefined
   #awaited: PromiseWithResolvers<Reply> | undefined
+  #isDetached = false
 
   constructor(recipient: Pick<Recipient, 'resolve'> | undefined) {
     this.#recipient = recipient
@@ -51,11 +53,25 @@ export class SharedReply {
   }
 
   resolve(reply: Reply): void {
-    this.#reply = reply
+    this.#reply = this.#isDetached ? detached(reply) : reply
     this.#recipient?.resolve(reply)
     this.#recipient = undefined
     this.#awaited?.resolve(reply)
+    this.#awaited = undefined
   }
+
+  /** From now on, it keeps only what a retry needs. */
+  detach(): this {
+    if (!this.#isDetached) this.#reply &&= detached(this.#reply)
+    this.#isDetached = true
+    return this
+  }
+}
+
+/** The cause of a failure never leaves the process, and its stack refers to the image on which the command ran. */
+function detached(reply: Reply): Reply {
+  if (reply.kind === 'answered') return new Answer(detachResult(reply.answer), reply.offset)
+  return reply.kind === 'failed' ? { kind: 'failed', code: reply.code, message: reply.message } : reply
 }
 
 /** A command whose caller is waiting. */

@@ -10,6 +10,8 @@ import { Sessions } from '../replica/sessions.ts'
 import type { CommandExecutorOptions } from './executor-options.ts'
 import { PendingCommand, type SharedReply } from './pending-command.ts'
 
+const detach = (shared: SharedReply): SharedReply => shared.detach()
+
 /** The commands that a leader has taken in its term. It admits each once, within a limit, and sends its reply. */
 export class PendingCommands {
   readonly #options: Pick<CommandExecutorOptions, 'calls' | 'clock' | 'limits' | 'tracer'>
@@ -37,7 +39,7 @@ export class PendingCommands {
     }
     const waiting = new PendingCommand(request, recipient)
     // Before it is admitted: an immediate `not-leader` must find this entry to drop it.
-    this.#replies.keep(session, sequence, acknowledged, waiting.shared, offset)
+    this.#replies.keep(session, sequence, acknowledged, waiting.shared, offset, detach)
     return this.admit(waiting) ? waiting : undefined
   }
 

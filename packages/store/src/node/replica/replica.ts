@@ -10,7 +10,7 @@ import {
   noBatch,
   readBatch,
 } from '../../protocol/batch-codec.ts'
-import { copyResult } from '../../state-machine/commands/result.ts'
+import { copyResult, detachResult } from '../../state-machine/commands/result.ts'
 import { restoreIncomplete } from '../../client/calls/node-errors.ts'
 import type { Folded } from './folded.ts'
 import { recordedSchemaId, storedSchemaIn, withAnnouncements } from '../../protocol/announcements.ts'
@@ -372,7 +372,14 @@ export class Replica {
         areViews || this.#sessions.recall(session, sequence).kind !== 'answered',
         'an executed command has no stored result yet',
       )
-      this.#sessions.keep(session, sequence, acknowledged, areViews ? copyResult(answer) : answer, offset)
+      this.#sessions.keep(
+        session,
+        sequence,
+        acknowledged,
+        areViews ? copyResult(answer) : answer,
+        offset,
+        detachResult,
+      )
     }
   }
 }

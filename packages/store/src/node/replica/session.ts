@@ -6,9 +6,11 @@ export class Session<Answer> {
   acknowledged: number
   readonly bornAt: Offset
   lastUsedAt: Offset
+  /** The lowest sequence that has got a result since the last {@link compact}. */
+  recentFrom: number | undefined
   /** Ascending. Those before `#first` are gone. */
-  readonly #sequences: number[] = []
-  readonly #answers: (Answer | undefined)[] = []
+  #sequences: number[] = []
+  #answers: (Answer | undefined)[] = []
   #first = 0
 
   constructor(bornAt: Offset, acknowledged: number, lastUsedAt: Offset) {
@@ -51,6 +53,18 @@ export class Session<Answer> {
     if (this.#first < 32 || this.#first * 2 < this.#sequences.length) return
     this.#sequences.splice(0, this.#first)
     this.#answers.splice(0, this.#first)
+    this.#first = 0
+  }
+
+  /** Replaces the results from {@link recentFrom} on. */
+  compact(detach: (answer: Answer) => Answer): void {
+    for (let index = this.#indexOf(this.recentFrom!); index < this.#answers.length; index++)
+      this.#answers[index] = detach(this.#answers[index] as Answer)
+    this.recentFrom = undefined
+    // The spare room of the arrays is larger than a few small results.
+    if (this.size > 4) return
+    this.#sequences = this.#sequences.slice(this.#first)
+    this.#answers = this.#answers.slice(this.#first)
     this.#first = 0
   }
 

@@ -17,6 +17,9 @@ export type Recollection<Answer> =
 /** The id of a session that no client has. Its birth is the offset of the latest restore, which every release keeps in snapshots. */
 const restoreMarker = Number.MAX_SAFE_INTEGER
 
+/** Sessions whose results may still share their memory. Most results are acknowledged before so many other sessions have got one. */
+const maxRecent = 32
+
 const isNew = { kind: 'new' } as const
 
 /**
@@ -31,6 +34,7 @@ export class Sessions<Answer> {
   #forgottenBefore: Offset = 0
   /** The calls of a run share one lookup. */
   #last: { readonly id: number; readonly session: Session<Answer> } | undefined
+  readonly #recent: Session<Answer>[] = []
 
   recall({ id, bornAt }: SessionName, sequence: number): Recollection<Answer> {
     const session = this.#find(id)
@@ -40,12 +44,29 @@ export class Sessions<Answer> {
     return answer === undefined ? isNew : { kind: 'answered', answer }
   }
 
-  /** Retains `answer` until its sender acknowledges it. `acknowledged` is the sender's current acknowledgement. */
-  keep(name: SessionName, sequence: number, acknowledged: number, answer: Answer, offset: Offset): void {
+  /**
+   * Retains `answer` until its sender acknowledges it. `acknowledged` is the sender's current acknowledgement.
+   *
+   * @param detach - returns an equal result that keeps nothing else in memory. It is applied later to the results that stay, as the last
+   *   one of a closed client does
+   */
+  keep(
+    name: SessionName,
+    sequence: number,
+    acknowledged: number,
+    answer: Answer,
+    offset: Offset,
+    detach?: (answer: Answer) => Answer,
+  ): void {
     const session = this.#find(name.id) ?? this.#begin(name, offset)
     session.lastUsedAt = offset
     session.set(sequence, answer)
     session.acknowledge(acknowledged)
+    const { recentFrom } = session
+    if (detach === undefined || (recentFrom !== undefined && recentFrom <= sequence)) return
+    session.recentFrom = sequence
+    if (recentFrom === undefined && this.#recent.push(session) > maxRecent)
+      this.#recent.shift()!.compact(detach)
   }
 
   /** Discards the result of one command, which may then be executed again. */

@@ -31,6 +31,17 @@ export function copyResult(bytes: Uint8Array): Uint8Array {
   return isNothing(bytes) ? nothing : Buffer.from(bytes)
 }
 
+/** A leader keeps a result in its sessions and in its replies, which share one copy. */
+const detached = new WeakMap<Uint8Array, Uint8Array>()
+
+/** An encoded result that takes only its own size. A small Buffer keeps a whole slab of Node's pool in memory. */
+export function detachResult(bytes: Uint8Array): Uint8Array {
+  if (bytes === nothing || bytes.length === bytes.buffer.byteLength) return bytes
+  let copy = detached.get(bytes)
+  if (copy === undefined) detached.set(bytes, (copy = new Uint8Array(bytes)))
+  return copy
+}
+
 /** The outcome in an encoded result, without its content: nothing, or a refusal without details. Undefined if it is a value. */
 export function outcomeOf(bytes: Uint8Array): Uint8Array | undefined {
   const answer = decodeResult(bytes)
