@@ -21,6 +21,7 @@ import type { ClockWatch } from '../node/status/clock-watch.ts'
 import { rankOf } from '../node/status/cluster-problems.ts'
 import { Lag } from '../node/status/lag.ts'
 import { MemberStatuses } from '../node/status/member-statuses.ts'
+import { MemoryWatch } from '../node/status/memory-watch.ts'
 import { Vitals } from '../node/status/vitals.ts'
 import type { NodeTables } from '../node/tables/node-tables.ts'
 
@@ -55,6 +56,7 @@ export class NodeStatus {
   readonly #indexLag: Lag
   readonly #rebuilding: Lag
   readonly #vitals: Vitals
+  readonly #memory: MemoryWatch | undefined
   readonly #startedMs: number
   /** The problems of the last check that other members get. */
   #relayed: StoreProblem[] = []
@@ -74,6 +76,8 @@ export class NodeStatus {
     this.periodic = new PeriodicHealth(options, options.meter)
     this.#members = new MemberStatuses(options)
     this.#vitals = new Vitals(options)
+    const { machine, logger } = options
+    this.#memory = machine?.memory && new MemoryWatch(machine.memory, machine.clock, logger)
     this.#startedMs = options.clock.wallTime()
     this.#indexLag = new Lag(options.clock)
     this.#rebuilding = new Lag(options.clock)
@@ -94,6 +98,7 @@ export class NodeStatus {
       // A replay blocks the event loop, and holds up nothing else.
       if (this.#isOpen)
         this.#vitals.check({ delayMs, isReady: this.isReady, hasPeers: this.#members.hasPeers })
+      this.#memory?.check()
       this.#check()
     })
   }

@@ -20,9 +20,14 @@ export function defaultMaxImageBytes(isAlone = false): number {
   return Math.max(4 * mebibyte, Math.floor((oldSpaceBytes() - reservedBytes) * share))
 }
 
+/** The memory of the process's container, or else of its machine. */
+export function memoryLimitBytes(): number {
+  return Math.min(totalmem(), process.constrainedMemory?.() || Infinity)
+}
+
 /** V8 reports only a limit that includes the young generation, which can be larger than a small old one. */
 export function oldSpaceBytes(): number {
-  const memory = Math.min(totalmem(), process.constrainedMemory?.() || Infinity)
+  const memory = memoryLimitBytes()
   // Bun's heap has no fixed size, and the limit that it reports follows its use.
   if (process.versions['bun'] !== undefined) return memory / 2
   const total = getHeapStatistics().heap_size_limit

@@ -14,6 +14,7 @@ import { StoreNode } from '../../assembly/store-node.ts'
 import { guardRollback } from './guard-rollback.ts'
 import { machineOf } from './machine-ports.ts'
 import { processHeap } from './process-heap.ts'
+import { processMemory } from './process-memory.ts'
 import { openSingleNode } from './open-single-node.ts'
 import { scratchPlace } from './scratch-file.ts'
 import { temporaryTablePlace } from './temporary-tables.ts'
@@ -67,7 +68,7 @@ export async function openNode<D extends Definition>(
     auditIntervalMs: options.auditIntervalMs,
     entityCacheBytes: options.entityCacheBytes,
     limits,
-    machine: machineOf(options),
+    machine: { ...machineOf(options), memory: processMemory() },
     indexPlace,
     tablePlace: indexPlace?.tables ?? temporaryTablePlace(),
     scratchPlace: scratchPlace(),

@@ -7,6 +7,7 @@ import type { StoreMeter } from '../metrics/store-meter.ts'
 import { certificateTroubles } from './certificates.ts'
 import { DiskLatency } from './disk-latency.ts'
 import { Lapses } from './lapses.ts'
+import type { ProcessMemory } from './memory-watch.ts'
 
 /** What a node can learn about its machine. */
 export interface MachinePorts {
@@ -16,6 +17,7 @@ export interface MachinePorts {
   readonly probeDisk?: (() => Promise<void>) | undefined
   /** Those whose certificates are watched. */
   readonly transports?: readonly Transport[]
+  readonly memory?: ProcessMemory | undefined
 }
 
 /** Dependencies of {@link Vitals}. */
