@@ -28,9 +28,10 @@ export function Overview({ data }: PageProps<'overview'>) {
       </h1>
       <section aria-label="Problems">
         {problems.length === 0 && <Notice severity="good">No node that responds reports a problem.</Notice>}
-        {problems.map(({ nodeId: on, code, sinceMs, message, cause }) => (
+        {problems.map(({ nodeId: on, nodeIds, code, sinceMs, message, cause }) => (
           <Notice key={`${on} ${code} ${message}`} severity={cause ? 'neutral' : 'critical'}>
-            <b>{code}</b> on node {on} since {time(sinceMs).slice(0, 19)} UTC:{' '}
+            <b>{code}</b> on {nodeIds.length > 1 ? 'nodes' : 'node'} {nodeIds.join(', ')} since{' '}
+            {time(sinceMs).slice(0, 19)} UTC:{' '}
             <Plain text={cause ? `follows from ${cause.code} on node ${cause.nodeId}` : message} />
           </Notice>
         ))}

@@ -102,6 +102,7 @@ export class StoreRegistry implements Omit<MonitorPort, 'watch'> {
   readonly #registry = new Registry()
   readonly #gauges = new Map<Scraped, Gauge>()
   readonly #setFleets = registerFleetMetrics(this.#registry)
+  readonly #handlers: Histogram
   #scraping: Promise<Reply> | undefined
 
   constructor() {
@@ -118,28 +119,21 @@ export class StoreRegistry implements Omit<MonitorPort, 'watch'> {
         new Gauge({ name: `quorate_${name}`, help, labelNames: label ? [label] : [], registers }),
       )
     }
-    const timer = (name: string, help: string, label: string) => {
-      const histogram = new Histogram({
-        name,
-        help,
-        labelNames: [label, 'outcome'],
-        buckets: bucketsMs,
-        registers,
-      })
-      return (value: string, outcome: string, ms: number): void =>
-        histogram.observe({ [label]: value, outcome }, ms)
-    }
+    const timer = (name: string, help: string, label: string): Histogram =>
+      new Histogram({ name, help, labelNames: [label, 'outcome'], buckets: bucketsMs, registers })
+    const commands = timer(
+      'quorate_command_duration_ms',
+      'Time from the call of a command on this node to its outcome',
+      'command',
+    )
+    this.#handlers = timer(
+      'quorate_consumer_handler_duration_ms',
+      "Time of a call of a consumer's handler on this node",
+      'consumer',
+    )
     this.callMetrics = {
-      command: timer(
-        'quorate_command_duration_ms',
-        'Time from the call of a command on this node to its outcome',
-        'command',
-      ),
-      handler: timer(
-        'quorate_consumer_handler_duration_ms',
-        "Time of a call of a consumer's handler on this node",
-        'consumer',
-      ),
+      command: (command, outcome, ms) => commands.observe({ command, outcome }, ms),
+      handler: (consumer, outcome, ms) => this.#handlers.observe({ consumer, outcome }, ms),
     }
   }
 
@@ -149,7 +143,14 @@ export class StoreRegistry implements Omit<MonitorPort, 'watch'> {
   }
 
   async #scrape(store: MonitoredStore, logger: Logger): Promise<Reply> {
+    // These series are older than the list, so a consumer that is missing from it has been removed.
+    const { values } = await this.#handlers.get()
     const [status, consumers] = await Promise.all([store.status(), store.consumers()])
+    const names = new Set<unknown>(consumers.map(({ name }) => name))
+    for (const {
+      labels: { consumer, outcome },
+    } of values)
+      if (!names.has(consumer)) this.#handlers.remove({ consumer: consumer!, outcome: outcome! })
     if (consumers.length > maxConsumers) logger.warn({ maxConsumers }, 'the metrics leave out some consumers')
     for (const [{ label = '', read }, gauge] of this.#gauges) {
       const samples = read(status, consumers.slice(0, maxConsumers))

@@ -21,17 +21,29 @@ export function action(title: string, words: string, flags: Flags, operand?: str
   return { title, command: ['quorate', words, ...before, ...options, ...after].join(' ') }
 }
 
-export function storeActions({ members }: StoreStatus, bootstrap: string | undefined): Action[] {
-  const absent = members.filter(({ isVoter, offset }) => isVoter && offset === undefined)
+export function storeActions({ members, ready }: StoreStatus, bootstrap: string | undefined): Action[] {
+  const voters = members.filter(({ isVoter }) => isVoter)
+  const absent = voters.filter(({ offset }) => offset === undefined)
+  // Removing a voter needs a leader. The operator must add the flag that accepts the loss of data.
+  const remedies =
+    !ready && absent.length > 0 && 2 * absent.length >= voters.length
+      ? [
+          action(
+            'Only if a majority is lost for good: stop a surviving voter, and recover from it',
+            'store recover',
+            { path: 'DIRECTORY', reason: 'REASON' },
+          ),
+        ]
+      : absent.map(({ id }) =>
+          action(`Remove voter ${id} for good`, 'quorum remove-voter', { bootstrap }, String(id)),
+        )
   return [
     ...(members.length > 2
       ? [action('Wait until a node may stop', 'store status', { wait: true, bootstrap })]
       : []),
     action('Take a backup', 'store backup', { bootstrap }, 'store.backup'),
     action('Purge erased data', 'store purge', { bootstrap }),
-    ...absent.map(({ id }) =>
-      action(`Remove voter ${id} for good`, 'quorum remove-voter', { bootstrap }, String(id)),
-    ),
+    ...remedies,
   ]
 }
 

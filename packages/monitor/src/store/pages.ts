@@ -24,8 +24,10 @@ export interface MemberRow {
   readonly ready?: boolean
 }
 
-interface ProblemRow {
+export interface ProblemRow {
+  /** The node whose message this is, and all that report the problem. */
   readonly nodeId: number
+  readonly nodeIds: readonly number[]
   readonly code: string
   readonly sinceMs: number
   readonly message: string

@@ -9,6 +9,7 @@ import { onCluster, type Viewer } from '../web/viewer.ts'
 import type { ConsolePages } from '../web/web-console.ts'
 import { action, consumerActions, isStuck, storeActions } from './actions.ts'
 import type { EventRow, Pages } from './pages.ts'
+import { problemRows } from './problem-rows.ts'
 
 interface Sources {
   readonly store: MonitoredStore
@@ -45,13 +46,9 @@ const views: { readonly [Name in keyof Pages]: View<Sources, Pages[Name]> } = {
     needs: () => [onCluster('describe')],
     async read(_, sources, viewer) {
       const status = await sources.store.status()
-      const problems = clusterProblems([status]).map(({ nodeId, code, sinceMs, message, cause }) => ({
-        nodeId,
-        code,
-        cause,
-        sinceMs,
-        message: seesData(sources, viewer) ? message : hiddenMessage,
-      }))
+      const problems = problemRows(clusterProblems([status])).map((row) =>
+        seesData(sources, viewer) ? row : Object.assign(row, { message: hiddenMessage }),
+      )
       // The status of a member has its messages too.
       const members = status.members.map((member) => Object.assign(member, { status: undefined }))
       return { ...status, members, problems, actions: storeActions(status, sources.store.address) }
