@@ -1370,6 +1370,9 @@ importers:
       '@quorate/log':
         specifier: workspace:^
         version: link:../packages/log
+      '@quorate/monitor':
+        specifier: workspace:^
+        version: link:../packages/monitor
       '@quorate/raft':
         specifier: workspace:^
         version: link:../packages/raft

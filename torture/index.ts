@@ -1,4 +1,5 @@
 /** `pnpm torture NAME`: injects faults under a package, and counts what was lost. docs/testing.md describes each campaign. */
+import { aging } from './aging/command.ts'
 import { backup } from './backup/command.ts'
 import { cluster } from './cluster/command.ts'
 import { clusterScenarios } from './cluster/scenarios/command.ts'
@@ -63,4 +64,5 @@ await main('pnpm torture', [
   migration,
   migrationRolling,
   memory,
+  aging,
 ])
