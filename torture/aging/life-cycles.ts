@@ -136,7 +136,7 @@ export const lifeCycles: Readonly<Record<string, LifeCycle>> = {
       const { command, connectStore, openStore } = await importFrom(place.root, 'store')
       const { addUnit, fleet, joinFleet, placeEvenly } = await importFrom(place.root, 'coordination')
       const workers = fleet(1, {})
-      const add = command({ workers }, {}, (tx) => void addUnit(tx.workers, 'unit'))
+      const add = command({ workers }, {}, (tx) => addUnit(tx.workers, 'unit'))
       const plane = { workers, add, place: workers.onChange({ workers }, (tx) => placeEvenly(tx.workers)) }
       const peers = { 1: await freeAddress() }
       await openStore(plane, { path: place.path, id: 1, peers, logger, monitor: await monitorOf(place) })

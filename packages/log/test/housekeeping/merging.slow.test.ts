@@ -10,7 +10,7 @@ const tablesIn = (path: string): string[] =>
 const batchOf = (text: string) => ({ payload: Buffer.from(text) })
 const textsOf = async (log: Log): Promise<string[]> =>
   (await log.read(log.startOffset)).map(({ payload }) => Buffer.from(payload).toString())
-const boundsOf = (log: Log) => log.segments.map(({ bytes: _, ...bounds }) => bounds)
+const boundsOf = (log: Log) => log.segments.map((segment) => Object.assign({}, segment, { bytes: 0 }))
 
 t.test('many openings leave few tables, and the same log', async (t) => {
   const options = { path: t.testdir(), segmentBytes: 2_000, onError: (error: Error) => t.error(error) }

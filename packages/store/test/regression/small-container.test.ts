@@ -14,10 +14,10 @@ t.test(
     const codes: string[] = []
     const logger = { ...silentLogger, warn: ({ code }: Any) => void codes.push(code) }
     const text = value(1, z.string(), '')
-    const fill = command({ text }, {}, (tx) => tx.text.set('filled'))
-    await using store = await openStore({ text, fill }, { path: t.testdir(), logger })
+    const write = command({ text }, {}, (tx) => tx.text.set('filled'))
+    await using store = await openStore({ text, write }, { path: t.testdir(), logger })
     await until(() => codes.includes('STORE_CONTAINER_MEMORY_LOW'), { timeoutMs: 20_000 })
-    await store.execute.fill({})
+    await store.execute.write({})
     t.strictSame([store.image.text, (await store.status()).problems], ['filled', []])
   },
 )
