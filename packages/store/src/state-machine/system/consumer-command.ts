@@ -43,7 +43,10 @@ export interface ConsumerStatus extends Pick<ParkedRow, 'due'> {
 }
 
 /** The message of each consumer's last failure. It can hold personal data, so it stays out of the log. */
-export const messages = memory({}, () => new Map<string, { readonly offset: number; readonly message: string }>())
+export const messages = memory(
+  {},
+  () => new Map<string, { readonly offset: number; readonly message: string }>(),
+)
 
 /** Handles the requests that release 9bc87017 knows. Their encoding must not change, so newer ones have a command of their own. */
 export const consumer = command(
