@@ -20,8 +20,13 @@ interface Past {
   bytes: number
 }
 
-/** For each table. A write keeps the replaced row alive, and about 1.5 KiB of the table's tree. More would slow the garbage collector. */
-const limits = { writes: 1_024, bytes: 4_194_304, ageMs: 60_000 }
+/**
+ * For each table. A write keeps the replaced row alive, also in a store that no client follows. The limits need only cover the moment
+ * in which a client moves, because the present image counts from the table's last change.
+ */
+const limits = { writes: 256, bytes: 131_072, ageMs: 5_000 }
+/** The record of a deletion is small, however large its row was. So it counts as this many further writes. */
+const writesPerDeletion = 15
 
 /**
  * Keeps the recent images of each table, for a client that comes from another node. Only the transactions that change a table count
@@ -48,7 +53,9 @@ export class EarlierImages {
         const counts = image instanceof TableRows && next instanceof TableRows
         const writes = Math.max(
           1,
-          counts ? TableRows.writesBetween(image, next) : state.offset - this.#newest.offset,
+          counts
+            ? TableRows.writesBetween(image, next) + writesPerDeletion * Math.max(0, image.size - next.size)
+            : state.offset - this.#newest.offset,
         )
         replaced.push({ image, until: state.offset, writes, bytes, timeMs })
         past.writes += writes

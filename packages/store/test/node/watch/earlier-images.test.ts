@@ -35,9 +35,9 @@ t.test("a table keeps its images, however many of another table's rows its trans
 })
 
 const ends: Record<string, (site: ReturnType<typeof setUp>) => unknown> = {
-  'many writes': ({ commit }) => commit(1_024, 0),
-  'many bytes': ({ commit }) => commit(1, 0, { bytes: 4_194_304 }),
-  'a minute': ({ commit }) => commit(0, 1, { timeMs: 60_001 }),
+  'many writes': ({ commit }) => commit(256, 0),
+  'many bytes': ({ commit }) => commit(1, 0, { bytes: 131_072 }),
+  'five seconds': ({ commit }) => commit(0, 1, { timeMs: 5_001 }),
   'a release': ({ images }) => images.release(),
   'a snapshot': ({ images, state }) => images.reset(state()),
 }
@@ -48,3 +48,11 @@ for (const [name, end] of Object.entries(ends))
     end(site)
     t.strictSame(offsets.map(site.quietRowsAt), [undefined, 2])
   })
+
+t.test('only a few deleted rows stay in memory', async (t) => {
+  const { images, commit, quietRowsAt, state } = setUp()
+  const offset = commit(20, 0)
+  const deletions = Array.from({ length: 20 }, (_, id) => ({ type: 'quiet' as const, delete: id }))
+  images.add(engine.fold(state(), engine.encodeRecords(deletions), { now: 0 }), 1, 0)
+  t.equal(quietRowsAt(offset), undefined)
+})
