@@ -32,18 +32,20 @@ t.test(
     await using store = await clock.settle(
       openStore(definition, { ...ports, monitor, log: localOrdering({ log, clock }) }),
     )
-    const start = async () => {
-      const crash = new AbortController()
+    const joinUntil = (crash: AbortSignal) => {
       // A member whose feed ends stops without a word to the leader.
       const changes = ({ signal }: { signal: AbortSignal }) =>
-        store.changes({ signal: AbortSignal.any([signal, crash.signal]) })
+        store.changes({ signal: AbortSignal.any([signal, crash]) })
       const own = { image: store.image, attempt: store.attempt, changes } as typeof store
-      const joining = joinFleet(own, 'site.workers', {
+      return joinFleet(own, 'site.workers', {
         ...ports,
         work: (unit, { signal }) =>
           unit === 'bad' ? Promise.reject(new Error('bad')) : once(signal, 'abort'),
       })
-      return { member: await clock.settle(joining), crash }
+    }
+    const start = async () => {
+      const crash = new AbortController()
+      return { member: await clock.settle(joinUntil(crash.signal)), crash }
     }
     const series = new Map<string, string[]>()
     const checks: object[] = []
@@ -83,6 +85,17 @@ t.test(
     t.equal(series.get('quorate_fleet_unowned_units{fleet="site.workers"}')?.at(-1), '3')
     await start()
     await expectAfter(scrapeMs)
+    const loop = { isOver: false }
+    const crashLoop = (): unknown =>
+      loop.isOver ||
+      clock.setTimer(5_000, () => {
+        const crash = new AbortController()
+        void joinUntil(crash.signal).then(() => (crash.abort(), crashLoop()))
+      })
+    crashLoop()
+    await expectAfter(360_000, 'FleetMembersDying', 'FleetUnitsFailing')
+    loop.isOver = true
+    await clock.advance(10_000)
 
     const file = join(t.testdir(), 'tests.yaml')
     const interval = `${scrapeMs}ms`

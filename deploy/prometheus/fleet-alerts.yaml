@@ -24,3 +24,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The work of {{ $value }} units throws or is stuck. The table {{ $labels.fleet }}.failures has the errors.'
+      - alert: FleetMembersDying
+        # A worker that has died owns its units until its session ends, so a crash loop leaves none without an owner.
+        expr: max by (job, fleet) (max_over_time(quorate_fleet_silent_members[2m]) and on (job, instance) quorate_store_ready == 1) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Members of the fleet {{ $labels.fleet }} keep missing their heartbeats. Look for workers in a crash loop.'

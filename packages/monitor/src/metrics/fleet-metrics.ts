@@ -11,12 +11,14 @@ export function registerFleetMetrics(registry: Registry): (store: MonitoredStore
       registers: [registry],
     })
   const members = gauge('members', 'Members of the fleet in this state', 'state')
+  const silent = gauge('silent_members', 'Members that have missed heartbeats, and still have their sessions')
   const unowned = gauge('unowned_units', 'Units that no member owns')
   const failing = gauge('failing_units', 'Units whose work has thrown or is stuck, and has not recovered')
   return (store) => {
-    for (const each of [members, unowned, failing]) each.reset()
+    for (const each of [members, silent, unowned, failing]) each.reset()
     for (const { name: fleet, ...counts } of store.fleets()) {
       for (const [state, count] of Object.entries(counts.members)) members.set({ fleet, state }, count)
+      silent.set({ fleet }, counts.silentMembers)
       unowned.set({ fleet }, counts.unownedUnits)
       failing.set({ fleet }, counts.failingUnits)
     }

@@ -8,6 +8,7 @@ export interface FleetCounts {
   readonly name: string
   /** By state. */
   readonly members: Readonly<Record<string, number>>
+  readonly silentMembers: number
   readonly unownedUnits: number
   readonly failingUnits: number
 }
@@ -15,7 +16,10 @@ export interface FleetCounts {
 /** Counts the rows of every fleet. The cost grows with the members, and not with the units. */
 export function fleetCounts(tables: readonly TableHandler[], { images }: State): FleetCounts[] {
   const byName = new Map(
-    tables.map(({ slot }) => [slot.name, images[slot.index] as Rows<string, { state: string }>]),
+    tables.map(({ slot }) => [
+      slot.name,
+      images[slot.index] as Rows<string, { state: string; silentMs: number }>,
+    ]),
   )
   return tables.flatMap(({ slot, fields }) => {
     if (!isFleetTable('members', slot.name, fields.shapes)) return []
@@ -27,6 +31,7 @@ export function fleetCounts(tables: readonly TableHandler[], { images }: State):
     return {
       name,
       members,
+      silentMembers: [...byName.get(slot.name)!].filter(({ silentMs }) => silentMs > 0).length,
       unownedUnits: sizeOf('units') - sizeOf('assignments'),
       failingUnits: sizeOf('failures'),
     }
