@@ -120,7 +120,9 @@ function fromWire(wire: unknown, depth: number, use: Use): unknown {
     return Object.freeze(object)
   }
   if (!Array.isArray(wire)) throw damaged()
-  if (wire[0] === tag.buffer && wire[1] instanceof Uint8Array) return Buffer.from(wire[1])
+  // A small copy from Node's pool would keep a whole slab alive for as long as its row.
+  if (wire[0] === tag.buffer && wire[1] instanceof Uint8Array)
+    return Buffer.from(new Uint8Array(wire[1]).buffer)
   const items = wire.slice(1).map((item) => fromWire(item, depth + 1, use))
   switch (wire[0]) {
     case tag.array:
