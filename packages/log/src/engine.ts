@@ -108,12 +108,15 @@ export class Engine {
   /**
    * Merges the small segments of earlier openings. A process may end before any housekeeping runs, and without closing, so opening
    * calls this once it has found no damage. A caller's database is left alone, because its tables cannot be verified.
+   *
+   * @returns false if a write has failed, as under a quota. The caller must open the log again, without a merge
    */
-  async mergeSmallSegments(verifyTables: VerifyTables | undefined): Promise<void> {
+  async mergeSmallSegments(verifyTables: VerifyTables | undefined): Promise<boolean> {
     if (verifyTables !== undefined)
       await this.#reclaimer
         .mergeSmall(verifyTables, this.#options.maxChunkBytes)
-        .catch((error) => this.report(error))
+        .catch((error: Error) => this.#options.onError(error))
+    return this.writer.failure === undefined
   }
 
   /** Passes an error of background work to `onError`. Callers already know that a log has failed or is closed. */

@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import t from 'tap'
 import { createLog, createLogSet, openLog, openLogSet } from '../../src/index.ts'
@@ -92,4 +94,25 @@ t.test('when a merge is due', async (t) => {
     t.match(errors, [{ code: 'LOG_CORRUPT' }], 'damage that the audit has skipped is reported')
     await t.rejects(openLog({ path }), { code: 'LOG_DAMAGED' }, 'and its evidence stays')
   }
+})
+
+t.test('a merge that cannot write is reported, and the log still accepts appends', async (t) => {
+  const path = t.testdir()
+  await createLog({ path })
+  for (let start = 0; start < 23; start++) {
+    await using log = await openLog({ path })
+    await log.append([{ payload: randomBytes(60_000) }])
+  }
+  const program = `
+    import { openLog } from '${import.meta.resolve('../../src/index.ts')}'
+    const codes = new Set()
+    for (let start = 0; start < 3; start++) {
+      await using log = await openLog({ path: process.argv[1], onError: ({ code }) => codes.add(code) })
+      await log.append([{ payload: Buffer.of(1) }])
+    }
+    console.log(...codes)`
+  const limited = ['-c', 'ulimit -f 1024; exec "$@"', '-', process.execPath, '-e', program, path]
+  t.equal(execFileSync('bash', limited, { encoding: 'utf8' }), 'LOG_FAILED\n')
+  await using log = await openLog({ path })
+  t.equal(log.endOffset, 26)
 })
