@@ -21,12 +21,14 @@ export function action(title: string, words: string, flags: Flags, operand?: str
   return { title, command: ['quorate', words, ...before, ...options, ...after].join(' ') }
 }
 
-export function storeActions({ members, ready }: StoreStatus, bootstrap: string | undefined): Action[] {
+export function storeActions({ members, problems }: StoreStatus, bootstrap: string | undefined): Action[] {
   const voters = members.filter(({ isVoter }) => isVoter)
   const absent = voters.filter(({ offset }) => offset === undefined)
   // Removing a voter needs a leader. The operator must add the flag that accepts the loss of data.
   const remedies =
-    !ready && absent.length > 0 && 2 * absent.length >= voters.length
+    problems.some(({ code }) => code === 'STORE_NO_LEADER') &&
+    absent.length > 0 &&
+    2 * absent.length >= voters.length
       ? [
           action(
             'Only if a majority is lost for good: stop a surviving voter, and recover from it',

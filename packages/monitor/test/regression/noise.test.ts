@@ -39,7 +39,10 @@ t.test('the overview has one row for a problem that several nodes report', async
 
 function commandsWith(running: number): string {
   const members = [1, 2, 3].map((id) => ({ id, isVoter: true, offset: id <= running ? 1 : undefined }))
-  return storeActions({ members, ready: false } as unknown as StoreStatus, undefined)
+  return storeActions(
+    { members, problems: [{ code: 'STORE_NO_LEADER' }] } as unknown as StoreStatus,
+    undefined,
+  )
     .map(({ command }) => command)
     .join('\n')
 }
