@@ -206,7 +206,7 @@ export const consumerTrial: Fixture = {
     }
   },
   async read(path) {
-    using seen = observed('STORE_CONSUMER_DIED', 'STORE_EVENT_PARKED')
+    using seen = observed('STORE_CONSUMER_WAITING', 'STORE_CONSUMER_DIED', 'STORE_EVENT_PARKED')
     await using store = await openStore(definition, {
       path: join(path, 'store'),
       ...onDay(1),
