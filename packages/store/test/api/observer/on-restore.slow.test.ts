@@ -1,6 +1,6 @@
 import { cpSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs'
 import { closers, errorCode, silentLogger, sleep, systemClock } from '@quorate/base'
-import { until } from '@quorate/testkit'
+import { eventually, until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
@@ -315,7 +315,7 @@ t.test('an observer whose voters return from old copies fails as it does by defa
     first!.members.view().term <= observer.members.view().term + 1 &&
     (await observer.status()).problems[0]?.code !== 'STORE_FAILED'
   )
-    await first!.members.transferLeadership()
+    await eventually('the leadership moves', () => first!.members.transferLeadership())
   t.match(await observer.failed, { code: 'RAFT_COMMITTED_LOST' })
   await t.rejects(observer.execute.raise({ name: 'late' }), { code: 'STORE_FAILED' })
   t.same(cluster.asides(), [])
