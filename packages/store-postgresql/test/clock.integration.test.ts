@@ -13,7 +13,7 @@ t.test(
   { skip },
   async (t) => {
     await using server = await startPostgresql()
-    const pool = new Pool(server.connection)
+    const pool = new Pool(server.connection).on('error', () => undefined)
     await using _ = { [Symbol.asyncDispose]: () => pool.end() }
     const ahead = { wallMs: 120_000, nowMs: 0 }
     const clock = {

@@ -15,7 +15,7 @@ import { PostgresqlLog } from '../src/postgresql-log.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const server = skip ? undefined : await startPostgresql()
-const pool = new Pool({ ...server?.connection })
+const pool = new Pool({ ...server?.connection }).on('error', () => undefined)
 // `pool.end()` resolves before its connections have closed, so the server's stop may still reach them.
 pool.on('error', () => undefined)
 t.teardown(async () => {

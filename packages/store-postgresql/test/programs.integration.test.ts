@@ -8,7 +8,7 @@ import { postgresql } from '../src/index.ts'
 if (findPostgresql() === undefined) t.pass('skipped', { skip: notInstalled })
 else {
   const server = await startPostgresql()
-  const pool = new Pool({ ...server.connection, max: 30 })
+  const pool = new Pool({ ...server.connection, max: 30 }).on('error', () => undefined)
   pool.on('error', () => undefined)
   t.teardown(async () => {
     await pool.end()

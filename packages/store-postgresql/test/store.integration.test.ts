@@ -12,7 +12,7 @@ import { checkRestore } from './support/restore.ts'
 
 const skip = findPostgresql() === undefined && notInstalled
 const server = skip ? undefined : await startPostgresql()
-const pool = new Pool({ ...server?.connection, max: 30 })
+const pool = new Pool({ ...server?.connection, max: 30 }).on('error', () => undefined)
 pool.on('error', () => undefined)
 t.teardown(async () => {
   await pool.end()
