@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { inDirectory } from './event-store/emmett.ts'
+import { inDirectory } from './report/in-directory.ts'
 import { type Benchmark, median } from './table.ts'
 
 const appends = 40_000

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { setTimeout } from 'node:timers/promises'
 import type { Consumer, Store } from '@quorate/store'
 import type { accounts } from './event-store/accounts.ts'
-import { inDirectory } from './event-store/emmett.ts'
+import { inDirectory } from './report/in-directory.ts'
 import { onFollower } from './event-store/stores.ts'
 import { type Benchmark, median } from './table.ts'
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { command, openStore, table } from '@quorate/store'
 import { z } from 'zod'
-import { inDirectory } from './event-store/emmett.ts'
+import { inDirectory } from './report/in-directory.ts'
 import { cpuUntilIdle } from './store/processor.ts'
 import { type Benchmark, median, type Row } from './table.ts'
 

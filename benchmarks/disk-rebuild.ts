@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
 import { ask, startChild, terminate } from '@quorate/testkit'
-import { inDirectory } from './event-store/emmett.ts'
+import { inDirectory } from './report/in-directory.ts'
 import type { RebuildRequest } from './store/rebuild-process.ts'
 import { type Benchmark, median, type Row } from './table.ts'
 

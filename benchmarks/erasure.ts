@@ -2,7 +2,7 @@
 import { sleep, systemClock } from '@quorate/base'
 import { command, event, openStore, projection, type Store, table, type Tx } from '@quorate/store'
 import { z } from 'zod'
-import { inDirectory } from './event-store/emmett.ts'
+import { inDirectory } from './report/in-directory.ts'
 import { ownCpu } from './event-store/orders/workload.ts'
 import { type Benchmark, median } from './table.ts'
 

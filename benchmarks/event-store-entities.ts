@@ -3,7 +3,7 @@ import { openStore } from '@quorate/store'
 import { closedLoop } from './log/loads.ts'
 import { type Benchmark, median, type Row } from './table.ts'
 import { accounts } from './event-store/accounts.ts'
-import { inDirectory } from './event-store/emmett.ts'
+import { inDirectory } from './report/in-directory.ts'
 import { ownCpu } from './event-store/orders/workload.ts'
 import { loadPeer, onFollower, onPostgresql } from './event-store/stores.ts'
 

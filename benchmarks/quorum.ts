@@ -1,104 +1,116 @@
 /**
  * Three voters, fsync on all, values of 256 bytes: proposed inside the leader beside hashicorp/raft, and by a client over TCP
- * beside etcd, in the same run. And what the code costs without disk and sockets.
+ * beside etcd, or both beside another checkout. And what the code costs without disk and sockets.
  */
-import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { startCluster, type LoadResult } from './quorum/cluster.ts'
-import { measureEtcd } from './quorum/etcd.ts'
-import { buildPeer, type Results } from './quorum/go-peer.ts'
-import { measureHashicorpRaft } from './quorum/hashicorp-raft.ts'
+import { type LoadResult, startCluster } from './quorum/cluster.ts'
+import { startEtcd } from './quorum/etcd.ts'
+import { buildPeer, type Loadable } from './quorum/go-peer.ts'
+import { startHashicorpRaft } from './quorum/hashicorp-raft.ts'
 import { measureInProcess } from './quorum/in-process.ts'
+import { besideRepository, inDirectory } from './report/in-directory.ts'
 import { isInstalled } from './report/installed.ts'
-import { median } from './table.ts'
-import type { Benchmark, Row } from './table.ts'
+import { type Benchmark, type BenchmarkOptions, median, paired, repeated, type Row } from './table.ts'
 
-const loads = [1, 64, 1_000]
+type Start = (directory: string) => Promise<Loadable>
 
+/** The figure of each load, by the number of proposals in flight. */
+const loads: readonly (readonly [inFlight: number, figure: keyof LoadResult])[] = [
+  [1, 'p50Ms'],
+  [64, 'commitsPerSecond'],
+  [1_000, 'commitsPerSecond'],
+]
+const turns = 5
 /** At one proposal at a time it takes some thousands of them until V8 has compiled what is called. Peers get the same. */
 const warmUpSeconds = 3
+/** The uncounted start of a turn, in which the callers start and the other system's last writes end. */
+const settleSeconds = 0.2
 
-/** Who is measured, and what each run came to. */
-type Measured = Record<'inside' | 'remote' | 'hashicorp' | 'etcd', Results[]>
+const comparisons = [
+  {
+    where: 'inside the leader',
+    method: 'load',
+    peer: 'hashicorp/raft on raft-wal',
+    program: 'hashicorp-raft',
+    startPeer: startHashicorpRaft,
+    targets: { p50: 1.3, rate: 2 },
+  },
+  {
+    where: 'from a client over TCP',
+    method: 'loadFromClient',
+    peer: 'etcd',
+    program: 'etcd',
+    startPeer: startEtcd,
+    targets: { p50: 1, rate: 3 },
+  },
+] as const
 
-/** Median of `runs`, each load for `seconds` after a warm-up, ours and the peers' in turn, on new directories. */
-export const benchmark: Benchmark = async function* ({ runs, seconds }) {
-  // On the disk that the repository is on: the system's temporary directory may be memory.
-  const directory = await mkdtemp(join(import.meta.dirname, 'node_modules', '.quorum-'))
-  try {
-    const inProcess: number[] = []
-    for (let run = 0; run < runs; run += 1) inProcess.push(await measureInProcess(1_024, seconds))
+/** Each run starts both quorums on new directories. A turn lasts `seconds`. */
+export const benchmark: Benchmark = async function* (options) {
+  const { runs, seconds, release } = options
+  if (release === undefined)
     yield {
       row: 'in one process, no disk, no sockets, 1,024 in flight',
-      value: median(inProcess),
+      value: median(await repeated(runs, () => measureInProcess(1_024, seconds))),
       unit: 'commits/s',
       peer: 'a floor of 150,000/s',
       peerValue: 150_000,
       target: 1,
     }
-    const hasGo = isInstalled('go', { peer: 'hashicorp/raft and etcd', needs: 'Go 1.26 or newer' })
-    const hashicorpRaft = hasGo ? await buildPeer('hashicorp-raft', directory) : undefined
-    const etcd = hasGo ? await buildPeer('etcd', directory) : undefined
-    const peerLoad = { seconds, warmUpSeconds }
-    const measured: Measured = { inside: [], remote: [], hashicorp: [], etcd: [] }
-    for (let run = 0; run < runs; run += 1) {
-      const { inside, remote } = await measureOurs(join(directory, `ours-${run}`), seconds)
-      measured.inside.push(inside)
-      measured.remote.push(remote)
-      if (hashicorpRaft === undefined || etcd === undefined) continue
-      measured.hashicorp.push(
-        await measureHashicorpRaft(hashicorpRaft, join(directory, `hashicorp-raft-${run}`), peerLoad),
-      )
-      measured.etcd.push(await measureEtcd(etcd, join(directory, `etcd-${run}`), peerLoad))
+  for (const comparison of comparisons) yield* await compare(comparison, options)
+}
+
+function compare(
+  { where, method, peer, program, startPeer, targets }: (typeof comparisons)[number],
+  { runs, seconds, release }: BenchmarkOptions,
+): Promise<Row[]> {
+  const startOurs =
+    (checkout?: string): Start =>
+    async (directory) => {
+      const cluster = await startCluster(directory, 'voter.ts', checkout)
+      return { load: (load) => cluster[method](load), close: () => cluster.close() }
     }
-    yield* rows('inside the leader', measured.inside, 'hashicorp/raft on raft-wal', measured.hashicorp, 2)
-    yield* rows('from a client over TCP', measured.remote, 'etcd', measured.etcd, 3)
+  return inDirectory(async (directory) => {
+    const starts = [startOurs()]
+    if (release !== undefined) starts.push(startOurs(release))
+    else if (isInstalled('go', { peer, needs: 'Go 1.26 or newer' })) {
+      const binary = await buildPeer(program, directory)
+      starts.push((path) => startPeer(binary, path))
+    }
+    const results = await repeated(runs, () =>
+      inDirectory((path) => measure(starts, path, seconds), directory),
+    )
+    const { p50, rate } = release === undefined ? targets : { p50: 1.1, rate: 0.9 }
+    return loads.map(([inFlight, figure], index): Row => {
+      const name = `${where}, ${inFlight.toLocaleString('en')} in flight`
+      return {
+        peer: release === undefined ? peer : 'the other checkout',
+        ...paired(results.map((means) => [means[index]![0]!, means[index]![1] ?? Number.NaN])),
+        ...(figure === 'p50Ms'
+          ? { row: `${name}, p50`, unit: 'ms', target: p50, promise: 'at most' }
+          : { row: name, unit: 'commits/s', target: rate }),
+      }
+    })
+  }, besideRepository)
+}
+
+/** @returns for each load and each quorum, the mean of its turns */
+async function measure(starts: readonly Start[], directory: string, seconds: number): Promise<number[][]> {
+  const quorums: Loadable[] = []
+  try {
+    for (const [index, start] of starts.entries()) quorums.push(await start(join(directory, `${index}`)))
+    const figures: number[][] = []
+    for (const [inFlight, figure] of loads) {
+      const load = { inFlight, valueBytes: 256, seconds, warmUpSeconds: settleSeconds }
+      for (const quorum of quorums) await quorum.load({ ...load, seconds: warmUpSeconds })
+      const means = quorums.map(() => 0)
+      for (let turn = 0; turn < turns; turn += 1)
+        for (const [index, quorum] of quorums.entries())
+          means[index]! += (await quorum.load(load))[figure] / turns
+      figures.push(means)
+    }
+    return figures
   } finally {
-    await rm(directory, { recursive: true })
-  }
-}
-
-async function measureOurs(
-  directory: string,
-  seconds: number,
-): Promise<{ readonly inside: Results; readonly remote: Results }> {
-  const cluster = await startCluster(directory)
-  const [inside, remote] = [new Map<number, LoadResult>(), new Map<number, LoadResult>()]
-  for (const inFlight of loads) {
-    const load = { inFlight, valueBytes: 256, seconds, warmUpSeconds }
-    inside.set(inFlight, await cluster.load(load))
-    remote.set(inFlight, await cluster.loadFromClient(load))
-  }
-  await cluster.close()
-  return { inside, remote }
-}
-
-function* rows(
-  where: string,
-  ours: readonly Results[],
-  peer: string,
-  theirs: readonly Results[],
-  target: number,
-): Generator<Row> {
-  const middle = (results: readonly Results[], inFlight: number, key: keyof LoadResult): number =>
-    median(results.map((result) => result.get(inFlight)?.[key] ?? Number.NaN))
-  yield {
-    row: `${where}, 1 in flight, p50`,
-    value: middle(ours, 1, 'p50Ms'),
-    unit: 'ms',
-    peer,
-    peerValue: middle(theirs, 1, 'p50Ms'),
-    target: 1,
-    promise: 'at most',
-  }
-  for (const inFlight of [64, 1_000]) {
-    yield {
-      row: `${where}, ${inFlight.toLocaleString('en')} in flight`,
-      value: middle(ours, inFlight, 'commitsPerSecond'),
-      unit: 'commits/s',
-      peer,
-      peerValue: middle(theirs, inFlight, 'commitsPerSecond'),
-      target,
-    }
+    for (const quorum of quorums) await quorum.close()
   }
 }

@@ -9,6 +9,8 @@ export interface Row {
   readonly peer: string
   /** NaN if the peer was skipped. */
   readonly peerValue: number
+  /** The ratio in each run, where both systems took turns. */
+  readonly ratios?: readonly number[]
   /** The ratio that keeps the promise; absent where nothing is promised. */
   readonly target?: number
   /** What the ratio must be to keep it. @default 'at least' */
@@ -17,7 +19,7 @@ export interface Row {
 
 /** A row with its verdict, as `--json` prints it. */
 export interface Verdict extends Row {
-  /** `value` divided by `peerValue`. */
+  /** The median of `ratios`; without them, `value` divided by `peerValue`. */
   readonly ratio: number
   readonly ok: boolean
 }
@@ -40,7 +42,7 @@ export interface BenchmarkOptions {
   readonly rows: number
   /** Selects the rows of one kind of table. */
   readonly storage?: string | undefined
-  /** An installed checkout of an earlier release, to compare with. */
+  /** Another installed checkout to compare with, such as an earlier release. */
   readonly release?: string | undefined
   /** Selects one row of the benchmark "instructions". */
   readonly path?: string | undefined
@@ -51,7 +53,7 @@ export interface BenchmarkOptions {
 /** Compares the value of `row` with its peer's. */
 export function verdict(row: Row): Verdict {
   // What is shown is rounded, what is judged is not.
-  const exact = row.value / row.peerValue
+  const exact = median(row.ratios ?? [row.value / row.peerValue])
   const ratio = Number(exact.toFixed(2))
   const { target, promise = 'at least' } = row
   const ok =
@@ -69,15 +71,35 @@ export function median(values: readonly number[]): number {
   return (low + high) / 2
 }
 
+/** The figures of a row whose systems took turns. Each pair has our value and the peer's in one run. */
+export function paired(
+  pairs: readonly (readonly [ours: number, theirs: number])[],
+): Pick<Row, 'value' | 'peerValue' | 'ratios'> {
+  return {
+    value: median(pairs.map(([ours]) => ours)),
+    peerValue: median(pairs.map(([, theirs]) => theirs)),
+    ratios: pairs.map(([ours, theirs]) => ours / theirs),
+  }
+}
+
+/** The results of `runs` calls of `measure`, one after another. */
+export async function repeated<Result>(runs: number, measure: () => Promise<Result>): Promise<Result[]> {
+  const results: Result[] = []
+  for (let run = 0; run < runs; run += 1) results.push(await measure())
+  return results
+}
+
 /** The columns of {@link cells}. */
 export const heads = ['Row', 'Value', 'Unit', 'Peer', "Peer's value", 'Ratio', 'Target', 'Met']
 
 /** One row as text. */
-export function cells({ row, value, unit, peer, peerValue, ratio, target, promise, ok }: Verdict): string[] {
+export function cells(line: Verdict): string[] {
+  const { row, value, unit, peer, peerValue, ratio, ratios = [], target, promise, ok } = line
   if (Number.isNaN(peerValue)) return [row, number(value), unit, peer, 'skipped', '', '', '']
   const wanted = target === undefined ? '' : promise === 'at most' ? `<= ${target}` : `>= ${target}`
   const met = target === undefined ? '' : ok ? 'yes' : 'NO'
-  return [row, number(value), unit, peer, number(peerValue), String(ratio), wanted, met]
+  const range = ratios.length > 1 ? ` (${number(Math.min(...ratios))} to ${number(Math.max(...ratios))})` : ''
+  return [row, number(value), unit, peer, number(peerValue), `${ratio}${range}`, wanted, met]
 }
 
 /** All rows as a table for a terminal. */

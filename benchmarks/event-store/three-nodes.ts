@@ -7,6 +7,7 @@ import { freeAddress } from '@quorate/base/testing'
 import { openMonitor } from '@quorate/monitor'
 import { openStore } from '@quorate/store'
 import { ask, nextMessage, startChild, terminate } from '@quorate/testkit'
+import { finish, inSlices } from '../report/turns.ts'
 import { cpuWhenIdle } from '../store/processor.ts'
 import { accounts, bookingOf } from './accounts.ts'
 
@@ -33,11 +34,13 @@ const store = await openStore(accounts, {
 
 /** @returns the CPU time of all three afterwards */
 async function book(count: number): Promise<number> {
-  let next = 0
-  const caller = async (): Promise<void> => {
-    while (next < count) await store.execute.book(bookingOf(next++))
-  }
-  await Promise.all(Array.from({ length: callers }, caller))
+  await inSlices(count, 5_000, (from, to) => {
+    let next = from
+    const caller = async (): Promise<void> => {
+      while (next < to) await store.execute.book(bookingOf(next++))
+    }
+    return Promise.all(Array.from({ length: callers }, caller))
+  })
   const times = await Promise.all([cpuWhenIdle(), ...others.map((child) => ask(child) as Promise<number>)])
   return times.reduce((sum, cpu) => sum + cpu)
 }
@@ -53,5 +56,5 @@ if (given) {
   const before = await book(warming)
   const after = await book(counted)
   await Promise.all(others.map((child) => terminate(child)))
-  process.send!((after - before) / counted)
+  finish((after - before) / counted)
 }

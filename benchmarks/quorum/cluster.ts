@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
+import { onCheckout, thisCheckout } from '../report/checkout.ts'
 import type { counters, Counts } from './counters.ts'
 import type { Command, Load, Report } from './protocol.ts'
 
@@ -26,8 +27,16 @@ export interface Cluster {
   close(): Promise<void>
 }
 
-/** Starts three voters with their logs below `directory`, each running `program`, and waits until one leads. */
-export async function startCluster(directory: string, program = 'voter.ts'): Promise<Cluster> {
+/** Starts three voters with their logs below `directory`, each running `program` on the packages of `checkout`, and waits until one leads. */
+export async function startCluster(
+  directory: string,
+  program = 'voter.ts',
+  checkout: string = thisCheckout,
+): Promise<Cluster> {
+  const start = (script: string, args: readonly string[]): ChildProcess =>
+    fork(join(import.meta.dirname, script), args, {
+      execArgv: [...process.execArgv, ...onCheckout(checkout)],
+    })
   const voters = [1, 2, 3].map((id) => start(program, [String(id), join(directory, String(id))]))
   const listening = await Promise.all(voters.map((voter) => nextReport(voter, 'listening')))
   const addresses = listening.map(({ address }) => address)
@@ -61,10 +70,6 @@ export async function startCluster(directory: string, program = 'voter.ts'): Pro
       await Promise.all(exits)
     },
   }
-}
-
-function start(program: string, args: readonly string[]): ChildProcess {
-  return fork(join(import.meta.dirname, program), args)
 }
 
 function measure(child: ChildProcess, load: Load): Promise<LoadResult> {

@@ -4,14 +4,12 @@ import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
 import { freeAddress } from '@quorate/base/testing'
 import type { LoadResult } from './cluster.ts'
+import type { Load } from './protocol.ts'
 
-/** What a peer measured, by proposals in flight. */
-export type Results = ReadonlyMap<number, LoadResult>
-
-/** How long each load of a peer takes, and its warm-up before that. */
-export interface PeerLoad {
-  readonly seconds: number
-  readonly warmUpSeconds: number
+/** A running quorum, and the process that loads it. */
+export interface Loadable {
+  load(load: Load): Promise<LoadResult>
+  close(): Promise<void> | void
 }
 
 /** Builds the Go program of `name`, a folder of `benchmarks/peers`, into `directory`. @returns its path @throws with advice, if there is no Go */
@@ -39,16 +37,23 @@ export function startPeer(
   return child
 }
 
-/** Reads the results of three loads, one JSON object a line. */
-export async function readResults(output: NodeJS.ReadableStream): Promise<Results> {
-  const results = new Map<number, LoadResult>()
-  for await (const line of createInterface(output)) {
-    const { inFlight, ...result } = JSON.parse(line) as LoadResult & { inFlight: number }
-    results.set(inFlight, result)
-    if (results.size === 3) return results
+/** Has `caller` run each load. It reads one JSON object a line, and responds with one. Closing kills `children`. */
+export function loadableBy(
+  caller: ChildProcessWithoutNullStreams,
+  children: readonly ChildProcessWithoutNullStreams[],
+): Loadable {
+  const lines = createInterface(caller.stdout)[Symbol.asyncIterator]()
+  return {
+    async load(load) {
+      caller.stdin.write(`${JSON.stringify(load)}\n`)
+      const { value, done } = await lines.next()
+      if (done) throw new Error('the peer has ended')
+      return JSON.parse(value) as LoadResult
+    },
+    close() {
+      for (const child of children) child.kill('SIGKILL')
+    },
   }
-  // Who is not asked to measure prints nothing until it is killed.
-  return new Promise(() => undefined)
 }
 
 /** As many addresses on this machine, each with a port that nobody listens on now. */

@@ -1,25 +1,14 @@
+import { once } from 'node:events'
 import { join } from 'node:path'
-import { freeAddresses, readResults, startPeer, type PeerLoad, type Results } from './go-peer.ts'
+import { freeAddresses, type Loadable, loadableBy, startPeer } from './go-peer.ts'
 
-/** Runs three voters of the built program as three processes. @returns what the leader measured, proposing to itself */
-export async function measureHashicorpRaft(
-  binary: string,
-  directory: string,
-  { seconds, warmUpSeconds }: PeerLoad,
-): Promise<Results> {
+/** Starts three voters of the built program as three processes. The leader runs the loads, and proposes to itself. */
+export async function startHashicorpRaft(binary: string, directory: string): Promise<Loadable> {
   const addresses = (await freeAddresses(3)).join(',')
-  const children = [0, 1, 2].map((index) =>
-    startPeer(binary, {
-      index,
-      directory: join(directory, String(index)),
-      addresses,
-      seconds,
-      'warm-up': warmUpSeconds,
-    }),
+  const voters = [0, 1, 2].map((index) =>
+    startPeer(binary, { index, directory: join(directory, String(index)), addresses }),
   )
-  try {
-    return await Promise.race(children.map((child) => readResults(child.stdout)))
-  } finally {
-    for (const child of children) child.kill('SIGKILL')
-  }
+  // The first line says that the voter leads.
+  const leader = await Promise.race(voters.map((voter) => once(voter.stdout, 'data').then(() => voter)))
+  return loadableBy(leader, voters)
 }

@@ -1,11 +1,12 @@
-/** Does one task on the catalogue, and prints what it cost. Started with the task, the number of rows, a directory, and the side. */
+/** Does one task on the catalogue. Its result is what it cost. Started with the task, the number of rows, a directory, and the side. */
 import assert from 'node:assert/strict'
 import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { openStore } from '@quorate/store'
-import { fillSqlite, fillStore } from './fill-table.ts'
-import { costOf } from './processor.ts'
+import { finish, inSlices, nextTurn } from '../report/turns.ts'
+import { fillStore, rowsPerTurn, sqliteFiller } from './fill-table.ts'
+import { cpuUntilIdle } from './processor.ts'
 import { catalogueOnDisk, coveredCatalogue, mixed, workloads } from './tables.ts'
 
 /** What loading cost. */
@@ -26,7 +27,7 @@ export interface Read {
 
 /** The default of `tableCacheBytes`. */
 const sqliteCache = 'PRAGMA cache_size = -65536'
-const [keyReads, indexReads] = [200_000, 2_000]
+const [keyReads, indexReads, readTurns] = [200_000, 4_000, 5]
 
 const [task, count, path = '', side] = process.argv.slice(2)
 const definition = side === 'covering' ? coveredCatalogue : catalogueOnDisk
@@ -36,7 +37,7 @@ const options = { path, commandTimeoutMs: 300_000 }
 const file = join(path, 'rows.db')
 
 async function loaded(load: () => Promise<void>): Promise<Loaded> {
-  const { processorMs } = await costOf(load)
+  const processorMs = (await cpuUntilIdle(load)) / 1000
   const entries = readdirSync(path, { recursive: true, withFileTypes: true }).filter((entry) =>
     entry.isFile(),
   )
@@ -46,22 +47,23 @@ async function loaded(load: () => Promise<void>): Promise<Loaded> {
   }
 }
 
-function reads(
+async function reads(
   byKey: (bucket: string, key: string) => unknown,
   bySize: (from: number) => unknown[],
-): Omit<Read, 'openMs'> {
-  const each = (times: number, read: (row: Record<string, unknown>) => void): number => {
+): Promise<Omit<Read, 'openMs'>> {
+  const each = async (times: number, read: (row: Record<string, unknown>) => void): Promise<number> => {
     const wanted = Array.from({ length: 1.1 * times }, (_, i) => rowOf(mixed(i, times) % rows))
     // The first tenth warms the caches and the compiler.
     for (const row of wanted.splice(times)) read(row)
-    const start = process.cpuUsage()
-    for (const row of wanted) read(row)
-    const { user, system } = process.cpuUsage(start)
-    return (user + system) / times
+    const cpu = await cpuUntilIdle(() =>
+      inSlices(times, times / readTurns, (from, to) => wanted.slice(from, to).forEach(read)),
+    )
+    await nextTurn()
+    return cpu / times
   }
   return {
-    byKeyUs: each(keyReads, ({ bucket, key }) => assert.ok(byKey(bucket as string, key as string))),
-    byIndexUs: each(indexReads, ({ size }) =>
+    byKeyUs: await each(keyReads, ({ bucket, key }) => assert.ok(byKey(bucket as string, key as string))),
+    byIndexUs: await each(indexReads, ({ size }) =>
       assert.equal(bySize(Math.floor(0.9 * (size as number))).length, 100),
     ),
   }
@@ -72,12 +74,12 @@ const tasks = {
     loaded(async () => {
       mkdirSync(path, { recursive: true })
       using database = new DatabaseSync(file)
-      fillSqlite(database, `${sqliteCache}; ${sql}`, rowOf, rows)
+      await inSlices(rows, rowsPerTurn, sqliteFiller(database, `${sqliteCache}; ${sql}`, rowOf))
     }),
   'load-store': () =>
     loaded(async () => {
       await using store = await openStore(definition, options)
-      await fillStore(store, rowOf, rows)
+      await inSlices(rows, rowsPerTurn, (from, to) => fillStore(store, rowOf, to, from))
     }),
   async 'read-sqlite'(): Promise<Read> {
     const startMs = performance.now()
@@ -89,10 +91,10 @@ const tasks = {
     const openMs = performance.now() - startMs
     return {
       openMs,
-      ...reads(
+      ...(await reads(
         (bucket, key) => byKey.get(bucket, key),
         (from) => bySize.all(from),
-      ),
+      )),
     }
   },
   async 'read-store'(): Promise<Read> {
@@ -105,15 +107,13 @@ const tasks = {
     assert.equal(table.size, rows)
     return {
       openMs,
-      ...reads(
+      ...(await reads(
         (bucket, key) => table.get([bucket, key] as never),
         (from) => [...bySize.range({ from, limit: 100 } as never)],
-      ),
+      )),
     }
   },
 }
 
-/** The name of a task. */
-export type DiskTask = keyof typeof tasks
-
-console.log(JSON.stringify(await tasks[task as DiskTask]()))
+await nextTurn()
+finish(await tasks[task as keyof typeof tasks]())

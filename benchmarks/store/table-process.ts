@@ -1,11 +1,12 @@
-/** Does one task on one table, and prints what it cost. Started with --expose-gc, the task, the table, its rows and a directory. */
+/** Does one task on one table. Its result is what it cost. Started with --expose-gc, the task, the table, its rows and a directory. */
 import assert from 'node:assert/strict'
 import { mkdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { openStore } from '@quorate/store'
-import { fillSqlite, fillStore } from './fill-table.ts'
-import { costOf } from './processor.ts'
+import { finish, inSlices, nextTurn } from '../report/turns.ts'
+import { fillStore, rowsPerTurn, sqliteFiller } from './fill-table.ts'
+import { cpuUntilIdle, cpuWhenIdle } from './processor.ts'
 import { workloads } from './tables.ts'
 
 /** What a task cost. */
@@ -22,26 +23,26 @@ const rows = Number(count)
 async function loadSqlite(): Promise<Measured> {
   mkdirSync(path, { recursive: true })
   const file = join(path, 'rows.db')
-  const { processorMs } = await costOf(async () => {
+  const cpu = await cpuUntilIdle(async () => {
     using database = new DatabaseSync(file)
-    fillSqlite(database, sql, rowOf, rows)
+    await inSlices(rows, rowsPerTurn, sqliteFiller(database, sql, rowOf))
   })
-  return { processorMs, bytes: statSync(file).size }
+  return { processorMs: cpu / 1000, bytes: statSync(file).size }
 }
 
 /** Opens the store, writes `missing` rows, and reads through every index. */
 async function loadStore(missing: number): Promise<Measured> {
   const before = heapBytes()
-  const start = process.cpuUsage()
+  const start = await cpuWhenIdle()
   // A busy disk must not end a long run.
   await using store = await openStore(definition, { path, commandTimeoutMs: 300_000 })
-  await fillStore(store, rowOf, missing)
+  await inSlices(missing, rowsPerTurn, (from, to) => fillStore(store, rowOf, to, from))
   for (const index of indexes) assert.ok(store.image.rows.by(index as never).last())
-  const { user, system } = process.cpuUsage(start)
+  const cpu = (await cpuWhenIdle()) - start
   const bytes = heapBytes() - before
   assert.equal(store.image.rows.size, rows)
   for (const index of indexes) assert.equal([...store.image.rows.by(index as never)].length, rows)
-  return { processorMs: (user + system) / 1000, bytes }
+  return { processorMs: cpu / 1000, bytes }
 }
 
 function heapBytes(): number {
@@ -49,4 +50,5 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed
 }
 
-console.log(JSON.stringify(await (task === 'sqlite' ? loadSqlite() : loadStore(task === 'load' ? rows : 0))))
+await nextTurn()
+finish(await (task === 'sqlite' ? loadSqlite() : loadStore(task === 'load' ? rows : 0)))

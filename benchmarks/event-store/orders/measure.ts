@@ -1,5 +1,6 @@
-/** Runs the workload on one store: `measure.ts STORE DIRECTORY`. It sends its {@link Figures}, or prints them. */
+/** Runs the workload on one store: `measure.ts STORE DIRECTORY`. Its result is its {@link Figures}. */
 import { existsSync, readFileSync } from 'node:fs'
+import { finish, inSlices, nextTurn } from '../../report/turns.ts'
 import { cpuWhenIdle } from '../../store/processor.ts'
 import { type Append, appendOf, idOf, randomBelow, type Subject } from './workload.ts'
 
@@ -21,20 +22,26 @@ const subjects = {
 }
 const subject: Subject = await subjects[kind as keyof typeof subjects]()
 
-/** Runs `work` for each item, from so many callers. @returns microseconds of CPU for each */
+/** Runs `work` for each item, from so many callers, in so many turns. @returns microseconds of CPU for each */
 async function cost<Item>(
   items: readonly Item[],
-  callers: number,
+  { callers = 1, turns = 1 }: { readonly callers?: number; readonly turns?: number },
   work: (item: Item) => unknown,
 ): Promise<number> {
   await cpuWhenIdle()
-  const [before, queue] = [await subject.cpu(), items.values()]
-  const caller = async (): Promise<void> => {
-    for (const item of queue) await work(item)
-  }
-  await Promise.all(Array.from({ length: callers }, caller))
+  const before = await subject.cpu()
+  await inSlices(items.length, items.length / turns, (from, to) => {
+    const queue = items.slice(from, to).values()
+    const caller = async (): Promise<void> => {
+      for (const item of queue) await work(item)
+    }
+    return Promise.all(Array.from({ length: callers }, caller))
+  })
   await cpuWhenIdle()
-  return ((await subject.cpu()) - before) / items.length
+  const after = await subject.cpu()
+  // Preparing the next work must not overlap with another system's last turn.
+  await nextTurn()
+  return (after - before) / items.length
 }
 
 const lastOffsets = new Map<string, number>()
@@ -74,21 +81,27 @@ for (let first = 0; first < stored; first += customers) {
   const load = Array.from({ length: customers }, (_, index) =>
     appendOf(idOf('order', first + index), ((index * 7_919 + first / 3) % customers) | 0, 0),
   )
-  const cpu = await (subject.load?.(load) ?? cost(load, 1_000, append))
-  if (cpu !== undefined && first < coldEvents)
-    figures.first = (figures.first ?? 0) + (cpu * customers) / coldEvents
+  const turns = 2
+  if (subject.load === undefined) {
+    const cpu = await cost(load, { callers: 1_000, turns }, append)
+    if (first < coldEvents) figures.first = (figures.first ?? 0) + (cpu * customers) / coldEvents
+  } else {
+    const parts = [load.slice(0, customers / turns), load.slice(customers / turns)]
+    await cost(parts, { turns }, (part) => subject.load?.(part))
+  }
 }
 figures.bytes = writtenBytes() / stored
 await scan()
-figures.scan = (await cost([1, 2], 1, () => subject.read(undefined, () => undefined))) / stored
+figures.scan =
+  (await cost([1, 2, 3, 4], { turns: 4 }, () => subject.read(undefined, () => undefined))) / stored
 const streams = Array.from({ length: 20_000 }, () => `customer:${idOf('customer', randomBelow(customers))}`)
-figures.stream = await cost(streams, 1, readStream)
-await cost(appends(2_000), 1, append)
-figures.append1 = await cost(appends(4_000), 1, append)
-figures.append64 = await cost(appends(30_000), 64, append)
-figures.append1000 = await cost(appends(30_000), 1_000, append)
-figures.decide = await cost(appends(20_000), 64, decide)
-if (subject.rebuild) figures.rebuild = (await cost([1], 1, () => subject.rebuild?.())) / (stored + usedOrders)
+figures.stream = await cost(streams, { turns: 4 }, readStream)
+await cost(appends(2_000), {}, append)
+figures.append1 = await cost(appends(4_000), { turns: 4 }, append)
+figures.append64 = await cost(appends(30_000), { callers: 64, turns: 5 }, append)
+figures.append1000 = await cost(appends(30_000), { callers: 1_000, turns: 5 }, append)
+figures.decide = await cost(appends(20_000), { callers: 64, turns: 5 }, decide)
+if (subject.rebuild)
+  figures.rebuild = (await cost([1], {}, () => subject.rebuild?.())) / (stored + usedOrders)
 await subject.close()
-if (process.send === undefined) process.stdout.write(`${JSON.stringify(figures)}\n`)
-else process.send(figures)
+finish(figures)

@@ -1,5 +1,5 @@
 // The two sides of an etcd cluster for the quorum benchmark: a member with its files synced, and a client in a process of
-// its own that keeps 1, 64 and 1,000 puts in flight and prints one JSON object for each.
+// its own that reads loads from standard input, and prints the result of each.
 package main
 
 import (
@@ -24,6 +24,15 @@ import (
 // callersPerConnection keeps one HTTP/2 connection from being what is measured.
 const callersPerConnection = 10
 
+type request struct {
+	InFlight      int     `json:"inFlight"`
+	ValueBytes    int     `json:"valueBytes"`
+	Seconds       float64 `json:"seconds"`
+	WarmUpSeconds float64 `json:"warmUpSeconds"`
+	// Of locks that are taken and released, instead of puts.
+	Names int `json:"names"`
+}
+
 type result struct {
 	InFlight         int     `json:"inFlight"`
 	CommitsPerSecond float64 `json:"commitsPerSecond"`
@@ -36,25 +45,23 @@ func main() {
 	directory := flag.String("directory", "", "where a member keeps its files")
 	clients := flag.String("clients", "", "where the members listen for clients, separated by commas")
 	peers := flag.String("peers", "", "where they listen for each other, separated by commas")
-	seconds := flag.Float64("seconds", 1, "for each load")
-	warmup := flag.Float64("warm-up", 1, "seconds of each load that are not counted")
-	valueBytes := flag.Int("value-bytes", 256, "size of a put")
-	callers := flag.Int("callers", 1, "of locks")
-	names := flag.Int("names", 0, "of locks that are taken and given back, instead of puts")
 	flag.Parse()
 	if *index >= 0 {
 		serve(*index, *directory, strings.Split(*clients, ","), strings.Split(*peers, ","))
 		return
 	}
 	members := strings.Split(*clients, ",")
-	output := json.NewEncoder(os.Stdout)
-	if *names > 0 {
-		output.Encode(load(members, *callers, asDuration(*warmup), asDuration(*seconds), lockIn(*names)))
-		return
-	}
-	value := strings.Repeat("v", *valueBytes)
-	for _, inFlight := range []int{1, 64, 1000} {
-		output.Encode(load(members, inFlight, asDuration(*warmup), asDuration(*seconds), putOf(value)))
+	input, output := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	for {
+		var asked request
+		if input.Decode(&asked) != nil {
+			return
+		}
+		work := putOf(strings.Repeat("v", asked.ValueBytes))
+		if asked.Names > 0 {
+			work = lockIn(asked.Names)
+		}
+		output.Encode(load(members, asked.InFlight, asDuration(asked.WarmUpSeconds), asDuration(asked.Seconds), work))
 	}
 }
 

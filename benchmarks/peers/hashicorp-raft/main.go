@@ -1,10 +1,11 @@
-// One voter of a hashicorp/raft quorum on raft-wal (fsync) and TCP, for the quorum benchmark. The one that leads proposes
-// from inside, with 1, 64 and 1,000 proposals in flight, and prints one JSON object for each.
+// One voter of a hashicorp/raft quorum on raft-wal (fsync) and TCP, for the quorum benchmark. The one that leads prints
+// a line. It then reads loads from standard input, proposes from inside, and prints the result of each.
 package main
 
 import (
 	"encoding/json"
 	"flag"
+	"fmt"
 	"io"
 	"log"
 	"os"
@@ -34,6 +35,13 @@ type nothing struct{}
 func (nothing) Persist(sink raft.SnapshotSink) error { return sink.Close() }
 func (nothing) Release()                             {}
 
+type request struct {
+	InFlight      int     `json:"inFlight"`
+	ValueBytes    int     `json:"valueBytes"`
+	Seconds       float64 `json:"seconds"`
+	WarmUpSeconds float64 `json:"warmUpSeconds"`
+}
+
 type result struct {
 	InFlight         int     `json:"inFlight"`
 	CommitsPerSecond float64 `json:"commitsPerSecond"`
@@ -45,9 +53,6 @@ func main() {
 	index := flag.Int("index", 0, "which of the addresses is this voter's")
 	directory := flag.String("directory", "", "where it keeps its log")
 	addresses := flag.String("addresses", "", "of all voters, separated by commas")
-	seconds := flag.Float64("seconds", 1, "for each load")
-	warmup := flag.Float64("warm-up", 1, "seconds of each load that are not counted")
-	valueBytes := flag.Int("value-bytes", 256, "size of a proposal")
 	flag.Parse()
 	voters := strings.Split(*addresses, ",")
 
@@ -59,12 +64,16 @@ func main() {
 		time.Sleep(20 * time.Millisecond)
 	}
 	time.Sleep(500 * time.Millisecond)
-	value := make([]byte, *valueBytes)
-	output := json.NewEncoder(os.Stdout)
-	for _, inFlight := range []int{1, 64, 1000} {
-		output.Encode(load(node, value, inFlight, asDuration(*warmup), asDuration(*seconds)))
+	fmt.Println("leading")
+	input, output := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	for {
+		var asked request
+		if input.Decode(&asked) != nil {
+			return
+		}
+		value := make([]byte, asked.ValueBytes)
+		output.Encode(load(node, value, asked.InFlight, asDuration(asked.WarmUpSeconds), asDuration(asked.Seconds)))
 	}
-	io.Copy(io.Discard, os.Stdin)
 }
 
 func open(index int, directory string, voters []string) *raft.Raft {
