@@ -121,3 +121,22 @@ t.test('a mark that no request needs never pauses a busy leader, and is given up
   while (marks < 100 && proof.takeMark(marks)) proof.onEntry({ number: marks++, id: 7 }, empty, false)
   t.same([marks, asked], [5, []])
 })
+
+t.test('a process that closes before the leader has confirmed an unneeded mark does not warn', async (t) => {
+  const clock = manualClock()
+  const warnings: unknown[] = []
+  const response = Promise.withResolvers<Uint8Array>()
+  const proof = new LeaderProof({
+    clock,
+    logger: () => ({ ...silentLogger, warn: (fields) => void warnings.push(fields) }),
+    ask: () => response.promise,
+    work() {},
+    onOtherLog() {},
+  })
+  proof.offer()
+  proof.onEntry({ number: 1, id: guestId }, empty, true)
+  proof.interrupt()
+  response.reject(new Error('the client is closed'))
+  await clock.advance(0)
+  t.same(warnings, [])
+})

@@ -135,6 +135,8 @@ export class LeaderProof {
     } catch (err) {
       if (!isCurrent()) return
       if (isUnreachable(err)) this.#fail('the leader does not respond', err)
+      // The next request asks again, and a process that closes has none.
+      else if (waiting === undefined) logger().debug({ err }, 'cannot ask the leader which log it writes')
       else logger().warn({ err }, 'cannot ask the leader which log it writes; waiting for its next entry')
     }
   }
