@@ -7,6 +7,8 @@ export const overdueMs = 500
 export const overdueStepMs = 250
 /** A probe takes calls until their inputs have this many bytes. */
 const probeBytes = 4_096
+/** Milliseconds from a probe whose call has ended to the next. Probing every call in a slow link's queue would keep it from draining. */
+const restMs = 2_000
 /** Milliseconds for which a lost frame marks the link as lossy. */
 const lossyMs = 10_000
 
@@ -53,7 +55,9 @@ export class Resends {
       nowMs - sentMs >= (isLossy ? overdueStepMs : overdueMs + overdueStepMs * timeouts)
     const overdue = [...calls].filter(isOverdue)
     let due = overdue.filter(({ sentMs }) => isLossy || sentMs < this.#answeredMs)
-    if (due.length === 0 && (this.#probe?.isOver !== false || isOverdue(this.#probe))) {
+    const last = this.#probe
+    const mayProbe = last === undefined || (last.isOver ? nowMs - last.sentMs >= restMs : isOverdue(last))
+    if (due.length === 0 && mayProbe) {
       let bytes = 0
       due = overdue.filter(({ input }) => (bytes += input.length) - input.length < probeBytes)
       this.#probe = due[0]

@@ -1,3 +1,4 @@
+import { sleep } from '@quorate/base'
 import { seededRandom } from '@quorate/base/testing'
 import t, { type Test } from 'tap'
 import { connectStore } from '../../../src/index.ts'
@@ -15,7 +16,7 @@ const limits = {
 }
 
 /** A client of a quorum that node 1 leads, and the requests that it sends after its first command. */
-async function connected(t: Test, peers: string[]) {
+async function connected(t: Test, peers: string[], uplink?: { freeMs: number; bytesPerMs: number }) {
   const quorum = await virtualQuorum(t, () => ({ limits }))
   const inner = quorum.network.transport('client')
   const sent: { address: string; bytes: number }[] = []
@@ -23,8 +24,12 @@ async function connected(t: Test, peers: string[]) {
     const connection = await inner.connect(address, options)
     const request = connection.request.bind(connection)
     connection.request = (frame, more) => {
-      sent.push({ address, bytes: Buffer.concat([frame].flat()).length })
-      return request(frame, more)
+      const bytes = Buffer.concat([frame].flat())
+      sent.push({ address, bytes: bytes.length })
+      if (uplink === undefined) return request(frame, more)
+      const nowMs = quorum.time.now()
+      uplink.freeMs = Math.max(uplink.freeMs, nowMs) + bytes.length / uplink.bytesPerMs
+      return sleep(quorum.time, uplink.freeMs - nowMs).then(() => request(bytes, more))
     }
     return connection
   }
@@ -53,6 +58,20 @@ for (const gapMs of [0, 2])
       t.ok(bytes < 1.2 * 500 * text.length, `${bytes} bytes`)
     },
   )
+
+t.test('probes do not keep the queue of a slow uplink from draining', async (t) => {
+  const uplink = { freeMs: 0, bytesPerMs: 64 }
+  const { client, sent, time } = await connected(t, ['node-1'], uplink)
+  uplink.freeMs = time.now() + 1_500
+  const calls = []
+  for (const id of range(400)) {
+    calls.push(client.execute.put({ id, text }).catch(({ code }) => code))
+    await time.advance(22)
+  }
+  t.same(new Set(await time.settle(Promise.all(calls))), new Set([undefined]))
+  const bytes = sent.reduce((sum, each) => sum + each.bytes, 0)
+  t.ok(bytes < 1.2 * 400 * text.length, `${bytes} bytes`)
+})
 
 for (const lossMs of [100, 1_000])
   t.test(`commands whose frames are lost for ${lossMs} ms run in their order`, async (t) => {
