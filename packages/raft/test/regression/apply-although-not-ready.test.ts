@@ -36,6 +36,10 @@ t.test('a `ready` that has returned undefined is asked until it does so again', 
   t.equal(await write(), 3)
 })
 
+async function ticks(count: number): Promise<void> {
+  for (let tick = 0; tick < count; tick += 1) await new Promise((resolve) => process.nextTick(resolve))
+}
+
 const promising: Record<string, Parameters<typeof nodeWith>[1]> = {
   'is async': (sleep) => async () => await sleep(50),
   'always returns a promise': (sleep) => () => sleep(50),
@@ -54,6 +58,13 @@ const promising: Record<string, Parameters<typeof nodeWith>[1]> = {
     return () => {
       if (++calls > 100) throw new Error('Raft asks without applying')
       return calls === 1 ? undefined : new Promise((resolve) => process.nextTick(resolve))
+    }
+  },
+  'keeps returning promises that resolve before the event loop turns': () => {
+    let calls = 0
+    return () => {
+      if (++calls > 2_000) throw new Error('Raft asks without applying')
+      return calls === 1 ? undefined : ticks(5)
     }
   },
   'keeps returning a promise that has resolved': (sleep) => {

@@ -35,6 +35,9 @@ const pieceBytes = 131_072
 /** Milliseconds after which delivery yields to the event loop: a starting node may replay millions of records. */
 const sliceMs = 5
 
+/** After so many, `ready` may never return `undefined` again. A promise that resolves before the event loop turns then ends a pause too. */
+const maxPromisesInARow = 1_000
+
 /** The position of an empty state machine. */
 export const beginning: Position = { offset: 0, epoch: 0, timestampMs: 0 }
 
@@ -70,6 +73,7 @@ export class Delivery {
   #isPaused = false
   /** `ready` has returned `undefined`. Until then it may be `async`, and would never do so. */
   #isReadySynchronous = false
+  #promisesInARow = 0
   /** Set while the last result of `ready` was a promise, unless the state has changed since. */
   #pause: { isImmediate: boolean } | undefined
   /** An offset that was committed at `sinceMs`, and that the state machine had not reached then. */
@@ -197,9 +201,14 @@ export class Delivery {
     if (last !== undefined && (!this.#isReadySynchronous || last.isImmediate)) return undefined
     // A repeated promise that resolves within this tick has waited for no I/O or timer. Asking again would never end.
     const pause = { isImmediate: last !== undefined }
-    // The second wait covers a promise that `process.nextTick` resolves.
-    if (last !== undefined) afterSending(() => afterSending(() => (pause.isImmediate = false)))
+    if (last !== undefined) {
+      const hasWaited = (): void => void (pause.isImmediate = false)
+      if (this.#promisesInARow > maxPromisesInARow) void afterOthers().then(hasWaited)
+      // The second wait covers a promise that `process.nextTick` resolves.
+      else afterSending(() => afterSending(hasWaited))
+    }
     const ready = this.#options.stateMachine.ready?.()
+    this.#promisesInARow = ready === undefined ? 0 : this.#promisesInARow + 1
     this.#isReadySynchronous ||= ready === undefined
     this.#pause = ready && pause
     return ready
