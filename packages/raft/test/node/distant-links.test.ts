@@ -80,24 +80,25 @@ for (const [roundTripMs, bytes, count] of [
     },
   )
 
-t.test('after a quiet time, 100 KB commit in one round trip again, and 1 MB in two', async (t) => {
-  const { clock, commit } = await quorumAt(t, 30)
+t.test('a repeated commit of 100 KB takes one round trip, and two after a quiet time', async (t) => {
+  const { clock, commit } = await quorumAt(t, 200)
   await commit(100_000)
-  await clock.advance(3_000)
+  await clock.advance(1_000)
   t.equal(await commit(100_000), 1)
   await clock.advance(3_000)
-  t.equal(await commit(1_000_000), 2)
+  t.equal(await commit(100_000), 2)
 })
 
-t.test('a link that falls to 100 KB/s in a quiet time causes no election', async (t) => {
-  const { clock, link, leader, commit } = await quorumAt(t, 30)
-  const { epoch } = leader.status()
-  await commit(1_000_000)
-  await clock.advance(3_000)
-  link.bytesPerMs = 100
-  await commit(1_000_000)
-  t.match(leader.status(), { role: 'leader', epoch })
-})
+for (const kilobytesPerSecond of [16, 64, 125])
+  t.test(`a link that falls to ${kilobytesPerSecond} KB/s in a quiet time causes no election`, async (t) => {
+    const { clock, link, leader, commit } = await quorumAt(t, 30)
+    const { epoch } = leader.status()
+    await commit(1_000_000)
+    await clock.advance(3_000)
+    link.bytesPerMs = kilobytesPerSecond
+    await commit(200_000)
+    t.match(leader.status(), { role: 'leader', epoch })
+  })
 
 t.test('fetches grow on a transport that drops heldMs', async (t) => {
   const { open, leader, roundTrips, commit } = await quorumAt(t, 30, { dropsHeldMs: true })

@@ -21,11 +21,8 @@ const maxFetchBytes = 16_777_216
 /** The first size of a node that starts, as a whole fleet may at the same time. */
 const startBytes = 4_096
 
-/**
- * The most that a node keeps of its size after a quiet time. One large write would make a whole fleet ask for it at once, and a
- * voter would lose its leader behind a large piece if its link has become slow.
- */
-const keptBytes = { observer: 16_384, voter: 131_072 } as const
+/** The size after a quiet time. Most commits fit it, and so take one round trip. */
+const restartBytes = 16_384
 
 /**
  * Sizes this node's fetches and snapshot chunks to its link, and joins the parts of large batches.
@@ -146,9 +143,13 @@ export class PacedFetches {
     this.#pace.received(bytes, Math.max(0, nowMs - sinceMs), this.#core.isVoter)
   }
 
+  /**
+   * A size that was reached long ago is forgotten. One large write would make a whole fleet ask for it at once. If the link has become
+   * slow meanwhile, a piece of that size would also silence the leader for longer than the fetch timeout, and cause an election.
+   */
   #sizeAt(nowMs: number): number {
     const isStale = nowMs - this.#busyMs > this.#options.fetchTimeoutMs
-    if (isStale) this.#pace.restart(this.#core.isVoter ? keptBytes.voter : keptBytes.observer)
+    if (isStale) this.#pace.restart(restartBytes)
     return this.#pace.maxBytes
   }
 }
