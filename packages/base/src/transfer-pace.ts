@@ -6,8 +6,8 @@ interface TransferLimits {
   readonly timeoutMs: number
   /** The size of the first request. @default 16_384 */
   readonly firstBytes?: number
-  /** The factor by which one response raises the size, at most. A fleet that grows fast overshoots its link together. @default 4 */
-  readonly maxGrowth?: number
+  /** Up to this size, one response may raise the size eightfold. @default 0 */
+  readonly quickBytes?: number
 }
 
 /** The first request must also fit a link that a whole fleet shares. */
@@ -22,9 +22,10 @@ const latencySamples = 3
 const targetShare = 0.25
 const safeShare = 0.7
 const farShare = 0.05
-/** Factors by which the size grows, the size falls, and the timeout grows. */
+/** Factors by which the size grows, the size falls, and the timeout grows. A fleet that grows fast overshoots its link together. */
 const farGrowth = 3
 const usualGrowth = 4
+const quickGrowth = 8
 const maxLeap = 16
 const maxDecline = 8
 const maxStretch = 64
@@ -74,7 +75,7 @@ export class TransferPace {
    * @param isOneOfFew - no fleet grows together with this transfer
    */
   received(bytes: number, elapsedMs: number, isOneOfFew = false): void {
-    const { timeoutMs, maxGrowth = usualGrowth } = this.#limits
+    const { timeoutMs, quickBytes = 0 } = this.#limits
     const asked = this.maxBytes
     this.#hasTimedOut = false
     this.#stretch = clamp(Math.max(this.#stretch / 2, (2 * elapsedMs) / timeoutMs), 1, maxStretch)
@@ -91,11 +92,11 @@ export class TransferPace {
     const inTime = ratio(timeoutMs, elapsedMs)
     // So few samples show only about half of the range.
     const jitterMs = 2 * (Math.max(...this.#fastestMs) - latencyMs)
-    let limit = bytes * maxGrowth
+    let limit = clamp(quickBytes, bytes * usualGrowth, bytes * quickGrowth)
     if (!this.#hasSmallResponse) limit = Math.min(limit, bytes * safeShare * inTime)
     else if (bytes <= smallBytes) limit = Math.min(limit, asked * inTime)
     else if (isOneOfFew && (latencyMs >= farShare * timeoutMs || bytes > burstBytes))
-      limit = bytes * clamp(ratio(targetMs, jitterMs), maxGrowth, maxLeap)
+      limit = bytes * clamp(ratio(targetMs, jitterMs), usualGrowth, maxLeap)
     else limit = Math.min(limit, Math.max(bytes, asked) * Math.max(safeShare * inTime, farGrowth))
     this.#resize(clamp(byRate, Math.min(bytes, asked) / maxDecline, Math.max(limit, asked)))
   }

@@ -165,9 +165,15 @@ t.test('the latency rises only after three slow small responses', async (t) => {
 })
 
 t.test('a size that has grown faster than usual is not kept after the transfer', async (t) => {
-  const pace = new TransferPace({ ...limits, maxGrowth: 8 })
+  const pace = new TransferPace({ ...limits, quickBytes: 1_048_576 })
   pace.received(16_384, 1)
   t.equal(pace.maxBytes, 131_072)
   pace.received(100, 1)
   t.equal(pace.maxBytes, 65_536)
+})
+
+t.test('beyond `quickBytes`, the size grows fourfold', async (t) => {
+  const pace = new TransferPace({ maxBytes: 4_194_304, timeoutMs: 2_000, quickBytes: 98_304 })
+  const sizes = [1, 2].map(() => (pace.received(pace.maxBytes, 1), pace.maxBytes))
+  t.same(sizes, [98_304, 393_216])
 })

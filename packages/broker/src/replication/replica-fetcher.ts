@@ -78,7 +78,7 @@ export class ReplicaFetcher {
       maxBytes: Math.min(responseBytes, maxPayloadBytes(context.maxFrameBytes)),
       timeoutMs: Math.min(context.transferTimeoutMs, longestPaceMs),
       // The third response then holds a batch of the default largest size.
-      maxGrowth: 8,
+      quickBytes: 1_048_576,
     })
     // Assume no latency until it is measured. A slow first response would pass for it, and the next would hold up the metadata.
     this.#pace.received(0, 0)
