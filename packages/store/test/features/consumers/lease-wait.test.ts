@@ -1,5 +1,6 @@
 import { cp } from 'node:fs/promises'
 import { silentLogger } from '@quorate/base'
+import { freeAddress } from '@quorate/base/testing'
 import t from 'tap'
 import { openStore } from '../../../src/index.ts'
 import type { Any } from '../../../src/schema/definition/any.ts'
@@ -35,4 +36,14 @@ t.test('an ordinary standby logs its wait once, and does not warn', async (t) =>
   // Each makes the standby ask for the name again.
   for (const _ of [1, 2, 3]) await standby.replay()
   t.same(lines, ['info'])
+})
+
+t.test('observers in memory do not take each other for an earlier process', async (t) => {
+  const peers = { 1: await freeAddress() }
+  const { codes } = await openConsuming(t, 1, { peers })
+  await using holder: Any = await openStore(consumed, { peers })
+  await using standby: Any = await openStore(consumed, { peers })
+  await holder.consume('mail', deposits, ignore)
+  await standby.consume('mail', deposits, ignore)
+  t.notOk(codes().includes('STORE_CONSUMER_WAITING'))
 })

@@ -248,8 +248,10 @@ export class ConsumerRunner implements Consumer {
     const { name: consumer } = this.#spec
     this.#hasLoggedWait = true
     const what = `the consumer ${JSON.stringify(consumer)} waits`
+    // All observers in memory have the same, negative id.
     if (
       nodeId === undefined ||
+      nodeId < 0 ||
       survey.nodeOf?.(consumer, holder) !== nodeId ||
       this.#group.holders.has(holder)
     )
