@@ -37,6 +37,9 @@ export class OwnStore {
     if (storeId === id) return void (this.#restoredAt = Math.max(this.#restoredAt, restoredAt ?? 0))
     const responses = await (this.#survey ??= survey().finally(() => (this.#survey = undefined)))
     if (this.id !== id) return
+    // A store without peers has grown into this quorum.
+    if ([...responses.values()].some((each) => each.storeId === storeId && each.directoryId === id))
+      return void (this.id = storeId)
     const fields = { code: 'STORE_CLUSTER_SPLIT', address, storeId: id, peerStoreId: storeId }
     // A node of release 0.7 does not say whether it was restored.
     if (this.#remains(responses, (restoredAt ?? Infinity) > this.#restoredAt))

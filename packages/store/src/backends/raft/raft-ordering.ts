@@ -248,6 +248,7 @@ export class RaftOrdering implements Ordering {
       } = decodeReadiness(await answer(encodeOriginQuestion()))
       return encodeLocated(await respond(request, asker), {
         storeId,
+        directoryId: this.#options.raft.directoryId,
         restoredAt,
         ready,
         isObserver: isObserver(this.raft),

@@ -25,6 +25,8 @@ export type KnownLeader = z.output<typeof leader>
 const located = z.object({
   /** The id of the quorum, or of the directory of a store without one. Absent on a node that has not joined a quorum yet. */
   storeId: z.string().optional(),
+  /** Of a member of a quorum. It was the `storeId` if the quorum has grown from this node's directory. */
+  directoryId: z.string().optional(),
   restoredAt: z.int().nonnegative(),
   ready: z.boolean(),
   isObserver: z.boolean(),

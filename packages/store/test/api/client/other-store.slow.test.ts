@@ -86,6 +86,19 @@ for (const kind of ['one voter', 'a client listener', 'a store without peers'] a
     t.equal((await idsOf(client.subscribe(), 9)).at(-1), 18)
   })
 
+t.test('a client stays silent when its store grows into a quorum', async (t) => {
+  const { options, warnings, connect, single } = site(t)
+  await using client = connect(['n1'])
+  const changes = client.changes({ tables: ['notes'] })[Symbol.asyncIterator]()
+  for (const [id, kind] of (['a store without peers', 'a client listener'] as const).entries()) {
+    await using store = await openStore(sizable, options('first', single[kind]()))
+    await store.execute.put({ id, text: '' })
+    t.match(await changes.next(), { value: { reset: id === 0 } })
+    await client.execute.echo({ bytes: 1 })
+  }
+  t.notOk(warnings.includes('STORE_CLUSTER_SPLIT'))
+})
+
 t.test('a client follows a restore, although an observer of the lost quorum responds', async (t) => {
   const { path, network, options, connect, single } = site(t)
   await using first = await openStore(sizable, options('first', single['one voter']()))

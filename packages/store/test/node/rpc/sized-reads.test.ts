@@ -123,7 +123,13 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   t.ok(asksForVoters(fixture('voters-question')) && !asksForStore(fixture('voters-question')))
   t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-4/question'))
   t.same(
-    encodeLocated(fixture('voters'), { storeId: 'q', restoredAt: 7, ready: true, isObserver: false }),
+    encodeLocated(fixture('voters'), {
+      storeId: 'q',
+      directoryId: 'd',
+      restoredAt: 7,
+      ready: true,
+      isObserver: false,
+    }),
     fixture('../leader-4/response'),
   )
   t.match(decodeLocated(fixture('../leader-4/response')), {
