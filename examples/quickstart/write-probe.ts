@@ -1,4 +1,4 @@
-import { systemClock } from '@quorate/base'
+import { sleep, systemClock } from '@quorate/base'
 import type { Controller } from '@quorate/controller'
 import type { Store } from '@quorate/store'
 
@@ -8,7 +8,7 @@ interface Commit {
   readonly atMs: number
 }
 
-/** Commits one small write after the other, as fast as they are acknowledged. */
+/** Commits one small write after the other. */
 export interface WriteProbe {
   /** Resolves with the next commit that `wanted` holds for. Rejects if the probe fails. */
   next(wanted: (commit: Commit) => boolean): Promise<Commit>
@@ -18,8 +18,12 @@ export interface WriteProbe {
 
 const name = 'quickstart.probe'
 
-/** Creates and deletes a topic in turn, until it is stopped. Each write is applied once, even across a failover. */
-export function startWriteProbe({ execute }: Pick<Store<Controller>, 'execute'>): WriteProbe {
+/**
+ * Creates and deletes a topic in turn, until it is stopped. Each write is applied once, even across a failover.
+ *
+ * @param pauseMs - after each write. Without a pause, the nodes use every core, and a process that starts meanwhile gets little of one
+ */
+export function startWriteProbe({ execute }: Pick<Store<Controller>, 'execute'>, pauseMs = 0): WriteProbe {
   const commits: Commit[] = []
   const waiting = new Set<{ wanted: (commit: Commit) => boolean; resolve: (commit: Commit) => void }>()
   const stopping = new AbortController()
@@ -36,6 +40,7 @@ export function startWriteProbe({ execute }: Pick<Store<Controller>, 'execute'>)
       waiting.delete(waiter)
       waiter.resolve(commit)
     }
+    if (pauseMs > 0) await sleep(systemClock, pauseMs)
   }
   const run = async (): Promise<void> => {
     while (!stopping.signal.aborted) {

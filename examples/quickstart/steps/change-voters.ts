@@ -3,6 +3,8 @@ import { quorate } from '../node-process.ts'
 import { within } from '../within.ts'
 import { startWriteProbe } from '../write-probe.ts'
 
+const pauseMs = 50
+
 /**
  * Adds a voter, removes it, and replaces the disk of another one, with the commands of `quorate`, while writes are committed.
  *
@@ -14,7 +16,7 @@ export async function changeVoters(context: Context): Promise<void> {
   const bootstrap = controllers.map(({ address }) => address).join(',')
   const { commandConfig } = cluster
   const access = commandConfig === undefined ? [] : ['--command-config', commandConfig]
-  const probe = startWriteProbe(store)
+  const probe = startWriteProbe(store, pauseMs)
   const voters = async (): Promise<string> => {
     const members = await store.members.list()
     return `voters ${members.flatMap(({ id, isVoter }) => (isVoter ? [id] : [])).join(' ')}`
