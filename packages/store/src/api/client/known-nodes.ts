@@ -25,7 +25,7 @@ export interface KnownNodesOptions {
  * shows it. Changes come in a series, so the interval starts low with each new list of voters. A busy client
  * asks sooner, once for so many requests.
  */
-const refresh = { minMs: 100, factor: 4, maxMs: 5_000, requests: 5 }
+const refresh = { minMs: 100, factor: 4, maxMs: 2_000, requests: 5 }
 /** The same after a response without voters: from a client listener, a shared log or an earlier release. */
 const unlistedRefreshMs = 10_000
 /** Milliseconds after its last response for which a learned address is taken to have the same node. */

@@ -90,6 +90,12 @@ t.test('a light client seldom asks for the voters', async (t) => {
   t.ok(sent.length <= 185, `${sent.length} requests`)
 })
 
+t.test('a client that calls every two seconds learns the voters each time', async (t) => {
+  const { client, sent, time } = await connected(t, ['node-1'])
+  for (const _ of range(10)) await Promise.all([client.execute.stamp({}), time.advance(2_100)])
+  t.ok(sent.length >= 19, `${sent.length} requests`)
+})
+
 t.test('status and view use only the peers, and reads return to a peer', async (t) => {
   const { client, sent, time, network } = await connected(t, ['node-2'])
   const read = (maxMs?: number) => time.settle(client.read.echo({ bytes: 1 }), maxMs)
