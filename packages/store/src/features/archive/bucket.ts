@@ -22,11 +22,8 @@ export interface Bucket {
   delete(name: string, request?: BucketRequest): Promise<void>
 }
 
-/** The key of {@link ScanningBucket}'s method. It survives when a wrapper spreads the bucket. */
-export const scannedNames: unique symbol = Symbol('scanned names')
-
-/** A bucket that may have to pass over a whole folder to list its last names. */
-export interface ScanningBucket extends Bucket {
-  /** The number of names in `folder` at the last such pass. */
-  [scannedNames]?(folder: string): number
-}
+/**
+ * For each `list` that must pass over a whole folder to yield its last names, the sizes of the large folders. It is not a member of
+ * the bucket, because a user's wrapper may expect only the four methods.
+ */
+export const scannedNames = new WeakMap<Bucket['list'], ReadonlyMap<string, number>>()

@@ -2,7 +2,7 @@ import { mkdir, open, opendir, readdir, readFile, rename, rm, stat } from 'node:
 import { dirname, join, resolve } from 'node:path'
 import { errorCode, randomId, systemClock, systemRandom } from '@quorate/base'
 import { syncDirectory } from '@quorate/base/durable-file'
-import { type Bucket, scannedNames, type ScanningBucket } from './bucket.ts'
+import { type Bucket, scannedNames } from './bucket.ts'
 
 const validName = /^[a-z0-9-]+(?:\/[a-z0-9-]+)*\/?$/
 /** The folder of the files that are being written. No object can have this name, so `list` skips it. */
@@ -55,7 +55,7 @@ export function directoryBucket(path: string): Bucket {
       last = page.at(-1)!
     }
   }
-  const bucket: ScanningBucket = {
+  const bucket: Bucket = {
     async put(name, given) {
       const file = fileOf(name)
       const bytes = Buffer.from(given)
@@ -68,8 +68,8 @@ export function directoryBucket(path: string): Bucket {
     get: async (name) => readFile(fileOf(name)).catch(ifMissing),
     list: (folder, { after = '', signal } = {}) => list(folder, after, signal),
     delete: async (name) => rm(fileOf(name), { force: true }),
-    [scannedNames]: (folder) => sizes.get(folder) ?? 0,
   }
+  scannedNames.set(bucket.list, sizes)
   return bucket
 }
 

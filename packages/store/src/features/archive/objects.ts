@@ -1,7 +1,7 @@
 import { type Clock, errorCode, isInstance, raceSignal, sleep } from '@quorate/base'
 import type { z } from 'zod'
 import { StoreError } from '../../errors.ts'
-import { scannedNames, type ScanningBucket } from './bucket.ts'
+import { type Bucket, scannedNames } from './bucket.ts'
 import {
   type Chunk,
   decodeChunk,
@@ -30,7 +30,7 @@ import {
 
 /** Dependencies of {@link ArchiveObjects}. */
 export interface ArchiveObjectsOptions {
-  readonly bucket: ScanningBucket
+  readonly bucket: Bucket
   readonly key?: Uint8Array | undefined
   readonly clock: Clock
   readonly signal: AbortSignal | undefined
@@ -107,7 +107,7 @@ export class ArchiveObjects {
 
   /** The names that any listing of `folder` passes over, however few it returns. */
   scannedNames(folder: string): number {
-    return this.#options.bucket[scannedNames]?.(folder) ?? 0
+    return scannedNames.get(this.#options.bucket.list)?.get(folder) ?? 0
   }
 
   /** The bases of a lineage or of all, oldest first. */
