@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import t from 'tap'
 
 const root = join(import.meta.dirname, '..')
-const guide = readFileSync(join(root, 'docs/operations.md'), 'utf8')
+const guide = readFileSync(join(root, 'docs/kafka/operations.md'), 'utf8')
 
 /** Commands that stand together, and what they print, if that is shown. */
 interface Step {

@@ -1,4 +1,4 @@
-# Three nodes, each a controller and a broker, without TLS. Needs Kubernetes 1.28. Read docs/deployment.md before the first start.
+# Three nodes, each a controller and a broker, without TLS. Needs Kubernetes 1.28. Read docs/kafka/deployment.md before the first start.
 apiVersion: v1
 kind: ConfigMap
 metadata:

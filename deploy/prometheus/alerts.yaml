@@ -1,4 +1,4 @@
-# Alert rules for one cluster that is scraped as job="quorate". See docs/monitoring.md.
+# Alert rules for one cluster that is scraped as job="quorate". See docs/kafka/monitoring.md.
 groups:
   - name: quorate
     rules:

@@ -90,7 +90,7 @@ export const applications: Readonly<Record<string, (target: Target) => Promise<v
     }
   },
 
-  /** Follows docs/moving-from-kafka.md, from an Apache Kafka broker. */
+  /** Follows docs/kafka/moving-from-kafka.md, from an Apache Kafka broker. */
   async mirror(target) {
     const directory = join(target.directory, 'apache')
     mkdirSync(directory)
@@ -131,7 +131,7 @@ export const applications: Readonly<Record<string, (target: Target) => Promise<v
       return true
     })
 
-    const guide = readFileSync(join(import.meta.dirname, '../../../docs/moving-from-kafka.md'), 'utf8')
+    const guide = readFileSync(join(import.meta.dirname, '../../../docs/kafka/moving-from-kafka.md'), 'utf8')
     const properties = /```properties\n(.*?)```/s.exec(guide)![1]!
     const file = join(directory, 'mm2.properties')
     writeFileSync(

@@ -21,7 +21,7 @@ export interface OverloadOptions {
 
 const mebibyte = 2 ** 20
 const budgetBytes = 256 * mebibyte
-/** What docs/replication.md states for the memory beside the budget. */
+/** What docs/kafka/replication.md states for the memory beside the budget. */
 const constantBytes = 384 * mebibyte
 const connectionBytes = 256 * 1024
 /** The default `request.timeout.ms` of Kafka's clients. */

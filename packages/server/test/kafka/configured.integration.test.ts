@@ -10,8 +10,8 @@ import { kafkajs } from './support/requests.ts'
 
 t.test('the config file of the guide is valid, and a file without the section has no Kafka', async (t) => {
   const read = (page: string) => readFile(new URL(`../../../../docs/${page}.md`, import.meta.url), 'utf8')
-  const guide = (await Promise.all(['kafka', 'reference/kafka-settings'].map(read))).join('\n')
-  const { kafka } = parseConfig(/```yaml\n(.*?)```/s.exec(guide)![1]!, 'kafka.md')
+  const guide = (await Promise.all(['kafka/clients', 'reference/kafka-settings'].map(read))).join('\n')
+  const { kafka } = parseConfig(/```yaml\n(.*?)```/s.exec(guide)![1]!, 'clients.md')
   t.has(kafka, { listeners: [{ port: 9092 }], autoCreateTopics: true, groupInitialRebalanceDelayMs: 3_000 })
   for (const key of Object.keys(kafka!)) t.ok(guide.includes(`\`${key}\``), key)
   t.notOk('kafka' in parseConfig(singleNode(1), 'node.yaml'))
