@@ -1,9 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import t from 'tap'
 import { documents } from './support/documents.ts'
 
 const root = join(import.meta.dirname, '..')
+const textOf = (file: string) => readFileSync(join(root, file), 'utf8')
 const prose = (file: string) => readFileSync(file, 'utf8').replaceAll(/^```.*?^```$/gms, '')
 
 /** The anchors that a forge gives to a page's headings. */
@@ -34,10 +35,51 @@ t.test('every link leads to an existing file and heading', async (t) => {
   t.same(broken, [])
 })
 
+/**
+ * The pages that the messages and deployment files of a release name, each with text that must stay on it: the answer, or a link to
+ * the answer. Users still run those releases, and have copied those files, so never remove an entry.
+ */
+const released: Readonly<Record<string, readonly string[]>> = {
+  'UPGRADING.md': ['ef621f8', 'openStore(defineStore(', "writes: 'output'", 'asInput'],
+  'docs/control-plane.md': ['fleet-alerts.yaml'],
+  'docs/deployment.md': ['(kafka/deployment.md#first-start)', '(kafka/deployment.md#systemd)'],
+  'docs/kafka/deployment.md': ['# First start', '# systemd'],
+  'docs/kafka/monitoring.md': ['prometheus/alerts.yaml'],
+  'docs/monitoring.md': ['(kafka/monitoring.md)'],
+  'docs/production.md': ['shop/alerts.yaml', 'shop/statefulset.yaml'],
+  'docs/reference/configs.md': ['retention.ms'],
+  'docs/reference/configuration.md': ['dataDirectory'],
+  'docs/reference/errors.md': ['(errors/store.md)', '(errors/server.md)'],
+  'docs/reference/files.md': ['topics apply'],
+  'docs/reference/problems.md': ['STORE_VOTER_AWAY'],
+  'docs/reference/server-properties.md': ['process.roles'],
+  'docs/security.md': ['# Create certificates'],
+}
+
+t.test('a page that a released message or alert rule names still leads to its answer', async (t) => {
+  for (const [page, answers] of Object.entries(released))
+    for (const answer of answers) t.ok(textOf(page).includes(answer), `${page}: ${answer}`)
+})
+
+t.test('every page that the sources name exists, and is protected if users see its name', async (t) => {
+  const pagesIn = (text: string) => text.match(/\b(docs\/[\w/-]+|UPGRADING)\.md\b/g) ?? []
+  const sources = globSync('packages/*/{src,compat}/**/*.ts', { cwd: root }).map(textOf).join('\n')
+  const deployed = globSync('deploy/**/{Dockerfile,*.*}', { cwd: root }).map(textOf).join('\n')
+  const withoutComments = sources.replaceAll(/^\s*(\/\/|\/?\*).*/gm, '')
+  t.same(
+    pagesIn(sources).filter((page) => !existsSync(join(root, page))),
+    [],
+  )
+  t.same(
+    pagesIn(withoutComments + deployed).filter((page) => !(page in released)),
+    [],
+  )
+})
+
 t.test('no page installs or runs our names from the registry', async (t) => {
   const fromRegistry = /\b(npm (i|install)|pnpm (add|dlx)|yarn add|npx( -y)?) @?quorate\b/
   t.same(
-    documents.filter((document) => fromRegistry.test(readFileSync(join(root, document), 'utf8'))),
+    documents.filter((document) => fromRegistry.test(textOf(document))),
     [],
   )
 })

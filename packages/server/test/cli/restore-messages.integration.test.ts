@@ -1,4 +1,4 @@
-// Runs the procedures of docs/backup.md with which messages survive a loss of metadata.
+// Runs the procedures of docs/kafka/backup.md with which messages survive a loss of metadata.
 import { cp, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
