@@ -1,22 +1,28 @@
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { freeAddress } from '@quorate/base/testing'
+import { guideProject } from '@quorate/testkit'
 import t from 'tap'
 import { examplesOf } from '../release/check-packages.ts'
-import { documents } from './support/documents.ts'
+import { documents, isGuide } from './support/documents.ts'
 
 const root = join(import.meta.dirname, '..')
 
 /** What the examples leave in the temporary directory goes with it. */
 const temporary = t.testdir()
 
-/** Runs a program as if it stood in `directory`. What it leaves where it runs goes when it ends. */
-async function run(program: string, directory: string): Promise<{ failed: boolean; output: string }> {
+/** Runs a program as if it stood in `directory`, beside `modules`. What it leaves where it runs goes when it ends. */
+async function run(
+  program: string,
+  directory: string,
+  modules: ReadonlyMap<string, string>,
+): Promise<{ failed: boolean; output: string }> {
   await mkdir(join(directory, '.tap'), { recursive: true })
   const cwd = await mkdtemp(join(directory, '.tap', 'example-'))
   try {
+    for (const [name, text] of modules) await writeFile(join(cwd, name), text)
     return await new Promise((resolve) => {
       const child = execFile(
         process.execPath,
@@ -24,8 +30,7 @@ async function run(program: string, directory: string): Promise<{ failed: boolea
         { cwd, timeout: 60_000, env: { ...process.env, TMPDIR: temporary } },
         (error, stdout, stderr) => resolve({ failed: error !== null, output: stdout + stderr }),
       )
-      // In the workspace, `quorate/store` is the package `@quorate/store`.
-      child.stdin?.end(program.replaceAll("from 'quorate/", "from '@quorate/"))
+      child.stdin?.end(program)
     })
   } finally {
     await rm(cwd, { recursive: true })
@@ -40,15 +45,23 @@ async function withFreePorts(program: string): Promise<string> {
   return program.replaceAll(address, (fixed) => free.get(fixed)!)
 }
 
+/** The files that a page tells its reader to save, and that its examples import. */
+function modulesOf(markdown: string): Map<string, string> {
+  const saved = markdown.matchAll(/Save this as `([\w-]+\.mts)`:\n\n```typescript\n(.*?)^```$/gms)
+  return new Map(Array.from(saved, ([, name = '', text = '']) => [name, text]))
+}
+
 for (const document of documents) {
   const markdown = readFileSync(join(root, document), 'utf8')
+  const examples = examplesOf(markdown)
+  if (examples.length === 0) continue
 
   t.test(`${document}: every example runs as printed`, async (t) => {
-    // A package's examples run beside its package.json; the others beside the program that depends on every package.
-    const inPackage = document.startsWith('packages/') || document.startsWith('examples/')
-    const directory = join(root, inPackage ? dirname(document) : 'packages/server')
-    for (const program of examplesOf(markdown)) {
-      const { failed, output } = await run(await withFreePorts(program), directory)
+    // A package's examples run beside its package.json, and those of a guide in its reader's project.
+    using project = isGuide(document) ? guideProject(markdown) : undefined
+    const directory = project?.directory ?? join(root, dirname(document))
+    for (const program of examples) {
+      const { failed, output } = await run(await withFreePorts(program), directory, modulesOf(markdown))
       t.notOk(failed, output)
     }
   })

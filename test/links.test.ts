@@ -1,7 +1,8 @@
 import { existsSync, globSync, readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import t from 'tap'
-import { documents } from './support/documents.ts'
+import { publishedPackages } from '../release/pack.ts'
+import { documents, isGuide } from './support/documents.ts'
 
 const root = join(import.meta.dirname, '..')
 const textOf = (file: string) => readFileSync(join(root, file), 'utf8')
@@ -82,4 +83,21 @@ t.test('no page installs or runs our names from the registry', async (t) => {
     documents.filter((document) => fromRegistry.test(textOf(document))),
     [],
   )
+})
+
+t.test(
+  "the guides import the names of the README's installation, also in snippets that do not run",
+  async (t) => {
+    t.same(
+      documents.filter((document) => isGuide(document) && textOf(document).includes("from '@quorate/")),
+      [],
+    )
+  },
+)
+
+t.test('the README of each published package gives the other spelling of its name', async (t) => {
+  const lacking = publishedPackages(root).filter(
+    (folder) => !textOf(`${folder}/README.md`).includes(`\`quorate/${basename(folder)}\``),
+  )
+  t.same(lacking, [])
 })

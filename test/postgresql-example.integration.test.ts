@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { guideProject } from '@quorate/testkit'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Client } from 'pg'
 import t from 'tap'
@@ -10,10 +11,9 @@ const guide = readFileSync(join(import.meta.dirname, '..', 'docs', 'event-sourci
 const skip = findPostgresql() === undefined && notInstalled
 
 t.test("the guide's subscriber counts each deposit once, across a restart", { skip }, async (t) => {
-  const cwd = t.testdir()
-  let program = /^```ts postgresql\n(.*?)^```$/ms.exec(guide)![1]!
-  for (const name of ['@quorate/store', 'pg', 'zod'])
-    program = program.replace(`'${name}'`, `'${import.meta.resolve(name)}'`)
+  using project = guideProject(guide)
+  const cwd = project.directory
+  const program = /^```ts postgresql\n(.*?)^```$/ms.exec(guide)![1]!
   writeFileSync(join(cwd, 'subscriber.mts'), program)
 
   await using server = await startPostgresql()

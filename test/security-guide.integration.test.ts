@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { guideProject } from '@quorate/testkit'
 import t from 'tap'
 import { freePort } from '../packages/base/src/testing/index.ts'
 
@@ -17,17 +17,14 @@ interface Step {
 
 const steps: readonly Step[] = Array.from(
   guide.matchAll(
-    /(?:`(?<file>[\w-]+\.(?:ts|yaml))`[^`]*\n\n)?```(?:sh|typescript|yaml)\n(?<text>.*?)^```$/gms,
+    /(?:`(?<file>[\w-]+\.(?:mts|yaml))`[^`]*\n\n)?```(?:sh|typescript|yaml)\n(?<text>.*?)^```$/gms,
   ),
   ({ groups = {} }) => ({ file: groups['file'], text: groups['text'] ?? '' }),
 )
 
 t.test('the guide to security works as it stands, step by step', async (t) => {
-  // Beside a program that depends on every package.
-  const around = join(root, 'packages/server/.tap')
-  await mkdir(around, { recursive: true })
-  const cwd = await mkdtemp(join(around, 'security-'))
-  t.teardown(() => rm(cwd, { recursive: true }))
+  using project = guideProject(guide)
+  const cwd = project.directory
   const ports = await Promise.all(Array.from({ length: 6 }, freePort))
   const withPorts = (text: string): string =>
     text.replaceAll(/\b740(\d)\b/g, (_, place) => `${ports[place - 1]}`)
@@ -39,7 +36,6 @@ t.test('the guide to security works as it stands, step by step', async (t) => {
     if (file === undefined) script.push(withPorts(text))
     else writeFileSync(join(cwd, file), withPorts(text))
   }
-  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }')
   const path = `${cwd}:${join(process.execPath, '..')}:${process.env['PATH']}`
   const { stdout } = await promisify(execFile)('bash', ['-c', script.join('\n')], {
     cwd,

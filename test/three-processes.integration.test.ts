@@ -2,18 +2,17 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { freeAddress } from '@quorate/base/testing'
-import { launch, terminate, until } from '@quorate/testkit'
+import { guideProject, launch, terminate, until } from '@quorate/testkit'
 import t from 'tap'
 
 const guide = readFileSync(join(import.meta.dirname, '..', 'docs', 'event-sourcing.md'), 'utf8')
 
 t.test("the guide's service runs on three processes, and on two", async (t) => {
-  const cwd = t.testdir()
+  using project = guideProject(guide)
+  const cwd = project.directory
   let program = /^```ts processes\n(.*?)^```$/ms.exec(guide)![1]!
   for (const fixed of program.match(/127\.0\.0\.1:\d+/g)!)
     program = program.replace(fixed, await freeAddress())
-  for (const name of ['@quorate/store', 'zod'])
-    program = program.replace(`'${name}'`, `'${import.meta.resolve(name)}'`)
   writeFileSync(join(cwd, 'service.mts'), program)
   const start = (id: number) => {
     const child = launch([process.execPath, 'service.mts', String(id)], {

@@ -8,3 +8,8 @@ export const documents = globSync(
     cwd: join(import.meta.dirname, '..', '..'),
   },
 ).toSorted()
+
+/** Whether a page is for a reader who has installed `quorate`. The README of a package or an example uses the names of the workspace. */
+export function isGuide(document: string): boolean {
+  return !/^(packages|examples)\//.test(document)
+}

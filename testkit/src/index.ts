@@ -1,3 +1,4 @@
+export { type GuideProject, guideProject } from './guide-project.ts'
 export { Network, type Place } from './network.ts'
 export { ask, launch, nextMessage, outputOf, startChild, terminate } from './process.ts'
 export { Program, type ProgramOptions } from './program.ts'

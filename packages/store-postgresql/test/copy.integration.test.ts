@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
 import { command, openStore, table } from '@quorate/store'
+import { guideProject } from '@quorate/testkit'
 import { findPostgresql, notInstalled, startPostgresql } from '@quorate/testkit/postgresql'
 import { Pool } from 'pg'
 import t from 'tap'
@@ -17,10 +18,12 @@ else {
   const { host, user } = server.connection
   const PATH = programs + delimiter + process.env['PATH']
   const env = { ...process.env, NODE_OPTIONS: '', PATH, PGHOST: host, PGUSER: user }
-  const cwd = join(import.meta.dirname, '..')
+  const guide = readFileSync(join(import.meta.dirname, '../../../docs/backup.md'), 'utf8')
+  const project = guideProject(guide)
+  t.teardown(() => project[Symbol.dispose]())
+  const cwd = project.directory
   const run = (file: string, ...args: string[]) =>
     promisify(execFile)(file, args, { cwd, env, timeout: 60_000 })
-  const guide = readFileSync(join(cwd, '../../docs/backup.md'), 'utf8')
   const blockOf = (language: string): string =>
     guide.split(`\`\`\`${language} postgresql\n`)[1]!.split('```')[0]!
   const dump = () => run('bash', '-eo', 'pipefail', '-c', blockOf('sh'))
