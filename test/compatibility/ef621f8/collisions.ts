@@ -17,7 +17,7 @@ const renamedTypes: Readonly<Record<string, readonly string[]>> = {
   '@quorate/transport': ['Logger'],
 }
 
-/** Members of ef621f8's types that today's types lack. UPGRADING.md lists each. */
+/** Members of ef621f8's types that today's types lack. docs/reference/deprecated.md lists each. */
 const lostMembers: readonly RegExp[] = [
   // Today's `Logger` has four methods. Loggers with more are still accepted.
   /(logger|Logger )\.(trace|fatal|child)\b/,

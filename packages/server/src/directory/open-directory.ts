@@ -38,7 +38,7 @@ export interface ExpectedIdentity {
 
 /**
  * Locks a formatted directory for this process. Changes nothing if it belongs to another node or cluster.
- * A directory of release ef621f8 is migrated to the current layout; its old log is kept.
+ * A directory of release 0.1 is migrated to the current layout; its old log is kept.
  *
  * @throws DIRECTORY_NOT_FORMATTED, DIRECTORY_HALF_FORMATTED, DIRECTORY_FOREIGN, DIRECTORY_IN_USE, DIRECTORY_NOT_WRITABLE,
  *   DIRECTORY_DAMAGED

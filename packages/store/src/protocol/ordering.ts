@@ -58,7 +58,7 @@ export interface Follower {
   retainFrom?(): Position | undefined
   /** The position of a batch that `Ordering.purge` will be called for, once {@link retainFrom} has passed it. */
   pendingPurge?(): Position | undefined
-  /** Whether the log has records that stop every release up to bfdfcf1, so that no such process follows it. @default false */
+  /** Whether the log has records that stop every release up to 0.4, so that no such process follows it. @default false */
   excludesOlderReleases?(): boolean
   /**
    * False while this node is impaired. A backend then leaves the leadership to another node, if there is one that can take it.

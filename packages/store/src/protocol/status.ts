@@ -8,11 +8,11 @@ export interface MemberStatus {
   readonly isLeader: boolean
   /** The offset of its image. Absent unless it has responded within a second, from the directory with which it is a member. */
   readonly offset?: number
-  /** Its own `ready`, under the same condition. A node of release 9bc87017 or earlier counts as ready if it knows a leader. */
+  /** Its own `ready`, under the same condition. A node of release 0.5 or earlier counts as ready if it knows a leader. */
   readonly ready?: boolean
   /**
    * What another member has last said about itself, with up to 20 of its problems, causes first. It is at most a few seconds old. Absent for this
-   * node, for a member that it does not reach, and for one of release 84fcca8f or earlier.
+   * node, for a member that it does not reach, and for one of release 0.6 or earlier.
    */
   readonly status?: Omit<StoreStatus, 'members' | 'spareVoters'>
 }

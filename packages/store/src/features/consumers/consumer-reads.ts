@@ -9,7 +9,7 @@ export interface ConsumerInfo {
   readonly name: string
   /** `held` also while a dead holder has not been replaced. */
   readonly state: 'held' | 'free' | 'paused'
-  /** The node that holds it, as in that node's `status()`. Absent if the holder is a client, or runs release 9bc87017. */
+  /** The node that holds it, as in that node's `status()`. Absent if the holder is a client, or runs release 0.5. */
   readonly nodeId?: number
   /** Every matching event up to this offset is handled or parked, apart from a catch-up after a change of the query. */
   readonly position: number
@@ -19,7 +19,7 @@ export interface ConsumerInfo {
   readonly pending: number
   /** The offsets of the parked events, in order. */
   readonly parked: readonly number[]
-  /** The filters of the latest holder, of which an event matches any. An empty list does not restrict. Absent if that holder ran release 9bc87017. */
+  /** The filters of the latest holder, of which an event matches any. An empty list does not restrict. Absent if that holder ran release 0.5. */
   readonly query?: readonly { readonly types: readonly string[]; readonly tags: readonly string[] }[]
   /** The last failure, also if its event was handled later. */
   readonly failure?: {

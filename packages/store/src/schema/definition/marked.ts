@@ -24,7 +24,7 @@ export class Marked {
  *
  *     await store.execute.put({ id, price: asStored(item.price) })
  *
- * The result has the type that its place expects. A leader of bfdfcf1 or earlier fails the call with STORE_UPGRADE_PENDING.
+ * The result has the type that its place expects. A leader of release 0.4 or earlier fails the call with STORE_UPGRADE_PENDING.
  */
 export function asStored<T, Expected = T>(value: T): Expected {
   return new Marked(value, 'stored') as Expected

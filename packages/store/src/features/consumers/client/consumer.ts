@@ -113,7 +113,7 @@ export interface Consumer extends AsyncDisposable {
  * the `cluster` for `list`, and `consumerNeeds` for the others.
  *
  * Each can throw what `execute` throws; STORE_CONSUMER_UNKNOWN, except `list` and `remove`; STORE_QUERY_INVALID or STORE_INPUT_INVALID for
- * invalid arguments; and STORE_UPGRADE_PENDING while nodes run release 9bc87017.
+ * invalid arguments; and STORE_UPGRADE_PENDING while nodes run release 0.5.
  */
 export interface ConsumerManagement {
   /** Every consumer, ordered by name. It includes each change that was committed before the call. */
