@@ -23,6 +23,12 @@ import { Refusal, withRefusals } from './refusal.ts'
 export class Again {
   readonly kind = 'again'
 }
+
+/**
+ * A command returns this to split work that exceeds the limits of one transaction. The store commits the writes so far, lets other
+ * commands run, and then runs the command again with the same input. The command must therefore find its progress in the tables.
+ * Each run is atomic, but the whole call is not. The caller gets the result of the last run.
+ */
 export const again = new Again()
 
 /**
