@@ -1,5 +1,5 @@
-import { existsSync, globSync, readFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
+import { basename, dirname, join, posix } from 'node:path'
 import t from 'tap'
 import { publishedPackages } from '../release/pack.ts'
 import { documents, isGuide } from './support/documents.ts'
@@ -75,6 +75,30 @@ t.test('every page that the sources name exists, and is protected if users see i
     pagesIn(withoutComments + deployed).filter((page) => !(page in released)),
     [],
   )
+})
+
+t.test('the index lists every guide, reference page and package', async (t) => {
+  const index = textOf('docs/README.md')
+  const redirects = ['docs/deployment.md', 'docs/monitoring.md']
+  const pages = [
+    ...documents.filter(
+      (page) => /^docs\/((kafka|reference)\/)?[a-z-]+\.md$/.test(page) && !redirects.includes(page),
+    ),
+    ...publishedPackages(root).map((folder) => `${folder}/README.md`),
+  ]
+  t.same(
+    pages.filter((page) => !index.includes(`](${posix.relative('docs', page)}`)),
+    [],
+  )
+})
+
+t.test('only the table of releases and the benchmarks name a release by its commit', async (t) => {
+  const commits = readdirSync(join(root, 'test/compatibility/releases'))
+  const naming = documents.filter((document) => {
+    const text = textOf(document).replaceAll(/^\| \d+\.[\d.]+ +\| [\da-f]+ +\|$/gm, '')
+    return !document.startsWith('docs/performance') && commits.some((commit) => text.includes(commit))
+  })
+  t.same(naming, [])
 })
 
 t.test('no page installs or runs our names from the registry', async (t) => {
