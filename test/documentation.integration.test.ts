@@ -6,12 +6,15 @@ import { freeAddress } from '@quorate/base/testing'
 import { guideProject } from '@quorate/testkit'
 import t from 'tap'
 import { examplesOf } from '../release/check-packages.ts'
+import { bundlePackage } from './support/bundled-package.ts'
 import { documents, isGuide } from './support/documents.ts'
 
 const root = join(import.meta.dirname, '..')
 
 /** What the examples leave in the temporary directory goes with it. */
 const temporary = t.testdir()
+const quorate = join(temporary, 'bundle')
+await bundlePackage(quorate)
 
 /** Runs a program as if it stood in `directory`, beside `modules`. What it leaves where it runs goes when it ends. */
 async function run(
@@ -58,7 +61,7 @@ for (const document of documents) {
 
   t.test(`${document}: every example runs as printed`, async (t) => {
     // A package's examples run beside its package.json, and those of a guide in its reader's project.
-    using project = isGuide(document) ? guideProject(markdown) : undefined
+    using project = isGuide(document) ? guideProject(markdown, quorate) : undefined
     const directory = project?.directory ?? join(root, dirname(document))
     for (const program of examples) {
       const { failed, output } = await run(await withFreePorts(program), directory, modulesOf(markdown))
