@@ -21,3 +21,10 @@ t.test('a release without a line in the changelog is refused', async (t) => {
     t.throws(() => releaseChanges(changelog, '0.2.0', '2026-02-01'), /nothing under "Unreleased"/)
   }
 })
+
+t.test('the changes may stand under headings of their own', async (t) => {
+  t.match(
+    releaseChanges('## Unreleased\n\n### Added\n\n- New.\n', '0.2.0', 'today'),
+    '0.2.0, today\n\n### Added',
+  )
+})
