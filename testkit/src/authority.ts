@@ -19,6 +19,8 @@ interface Holder {
 export interface Authority {
   /** Its own certificate. */
   readonly certificate: string
+  /** An intermediate authority that this one has signed, which expires after `days`. */
+  delegate(name: string, days: number): Promise<Authority>
   /** A certificate for `holder` with its key, and this authority as the one that is believed. */
   issue(holder: Holder): Promise<Record<'certificate' | 'key' | 'authorities', string>>
 }
@@ -30,12 +32,21 @@ function inDays(days: number): Date {
 }
 
 /** Makes an authority of its own, which expires after `days`. */
-export async function makeAuthority(name = 'Test authority', days = 10): Promise<Authority> {
+export function makeAuthority(name = 'Test authority', days = 10): Promise<Authority> {
+  return signedBy(undefined, name, days)
+}
+
+async function signedBy(
+  ca: { key: string; cert: string } | undefined,
+  name: string,
+  days: number,
+): Promise<Authority> {
   const own = await generate([{ name: 'commonName', value: name }], {
     keyType: 'ec',
     algorithm: 'sha256',
     notBeforeDate: inDays(-10),
     notAfterDate: inDays(days),
+    ...(ca && { ca }),
     extensions: [
       { name: 'basicConstraints', cA: true, critical: true },
       { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },
@@ -43,6 +54,7 @@ export async function makeAuthority(name = 'Test authority', days = 10): Promise
   })
   return {
     certificate: own.cert,
+    delegate: (...intermediate) => signedBy({ key: own.private, cert: own.cert }, ...intermediate),
     async issue({
       name: holder,
       from = inDays(-1),

@@ -24,7 +24,7 @@ export interface Validity {
 
 /**
  * Of the certificate that expires first, in a usable chain and its authority. A bundle may keep old authorities and have future
- * ones, so only one counts: that which lasts longest among the issuers of the chain, or else among all. The chain ends at the first
+ * ones, so only one counts, with its own issuers: that which lasts longest among the issuers of the chain, or else among all. The chain ends at the first
  * certificate that a trusted authority has issued, because peers ignore the cross-certificates after it.
  */
 export function firstToExpire(chain: string | undefined, bundle: string | undefined): Validity | undefined {
@@ -38,8 +38,25 @@ export function firstToExpire(chain: string | undefined, bundle: string | undefi
   const last = all.findIndex((each) => trusted.some((authority) => hasIssued(authority, each)))
   const own = last === -1 ? all : all.slice(0, last + 1)
   const issuers = authorities.filter((authority) => own.some((each) => hasIssued(authority, each)))
-  const authority = byEnd((issuers.length > 0 ? issuers : authorities).map(validityOf)).slice(-1)
-  return byEnd([...own.map(validityOf), ...authority])[0]
+  const path = pathToRoot(issuers.length > 0 ? issuers : authorities, authorities)
+  return byEnd([...own, ...path]).map(validityOf)[0]
+}
+
+/** The candidate that lasts longest, and then its issuers in `bundle` up to a root. */
+function pathToRoot(
+  candidates: readonly X509Certificate[],
+  bundle: readonly X509Certificate[],
+): X509Certificate[] {
+  const chosen = byEnd(candidates).at(-1)
+  if (chosen === undefined) return []
+  const rest = hasIssued(chosen, chosen) ? [] : bundle.filter((each) => each !== chosen)
+  return [
+    chosen,
+    ...pathToRoot(
+      rest.filter((each) => hasIssued(each, chosen)),
+      rest,
+    ),
+  ]
 }
 
 function hasIssued(authority: X509Certificate, certificate: X509Certificate): boolean {
@@ -54,8 +71,8 @@ function validityOf({ validFrom, validTo }: X509Certificate): Validity {
   return { fromMs: Date.parse(validFrom), untilMs: Date.parse(validTo) }
 }
 
-function byEnd(validities: readonly Validity[]): Validity[] {
-  return validities.toSorted((one, other) => one.untilMs - other.untilMs)
+function byEnd(certificates: readonly X509Certificate[]): X509Certificate[] {
+  return certificates.toSorted((one, other) => Date.parse(one.validTo) - Date.parse(other.validTo))
 }
 
 function keyFault(key: string, passphrase: string | undefined): string | undefined {

@@ -36,3 +36,14 @@ t.test('a chain counts up to the first certificate that a trusted authority has 
   const publicChain = [issued.certificate, root, expired.certificate].join('\n')
   t.ok(isValid({ key: issued.key, certificate: publicChain }), 'by default, those that Node.js trusts')
 })
+
+t.test('a root counts although the bundle also has the intermediate', async (t) => {
+  const intermediate = await authority.delegate('Intermediate', 300)
+  const issued = await intermediate.issue({ name: 'node', until: new Date(Date.now() + 90 * dayMs) })
+  const authorities = `${intermediate.certificate}\n${authority.certificate}`
+  const rootEndMs = Date.parse(new X509Certificate(authority.certificate).validTo)
+  for (const certificate of [issued.certificate, `${issued.certificate}\n${authorities}`]) {
+    const transport = tcp({ tls: { credentials: { key: issued.key, certificate, authorities } } })
+    t.equal(transport.certificateValidity!()!.untilMs, rootEndMs)
+  }
+})
