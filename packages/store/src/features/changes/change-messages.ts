@@ -13,7 +13,13 @@ export const maxSelections = 4_096
 const maxRequestBytes = 1_048_576
 
 /** The rows of a table whose keys begin with `prefix`, or that have a value. The table is named by its record ids, as in `10.3`. */
-export type Selected = readonly [tableId: string, prefix: readonly KeyPart[], where?: FieldValue | undefined]
+export type Selected = readonly [
+  tableId: string,
+  prefix: readonly KeyPart[],
+  where?: FieldValue | undefined,
+  /** With `where`, the migrations that the client's table has, if any. */
+  migrations?: number | undefined,
+]
 
 /** Opens a session, and requests its first page. */
 export interface OpenRequest {
@@ -50,6 +56,8 @@ export interface ChangePage {
 }
 
 const version = 1
+/** Only a request that counts migrations has this version. */
+const withMigrations = 2
 const resetFlag = 1
 const moreFlag = 2
 
@@ -59,6 +67,7 @@ const selectionsSchema = z
       z.string(),
       z.array(z.union([z.string(), z.number()])),
       z.tuple([z.string(), z.string()]).optional(),
+      z.int().positive().optional(),
     ]),
   )
   .min(1)
@@ -67,7 +76,9 @@ const selectionsSchema = z
 /** docs/formats/store-messages.md describes the bytes. */
 export function encodeChangesRequest(request: ChangesRequest): Uint8Array {
   const out = new ByteWriter(64)
-  for (const number of [version, request.session, Math.ceil(request.waitMs)]) writeVarint(out, number)
+  const counts = 'selections' in request && request.selections.some((each) => each[3] !== undefined)
+  for (const number of [counts ? withMigrations : version, request.session, Math.ceil(request.waitMs)])
+    writeVarint(out, number)
   if ('poll' in request) writeVarint(out, request.poll)
   else {
     writeVarint(out, Number(request.after !== undefined))
@@ -79,7 +90,7 @@ export function encodeChangesRequest(request: ChangesRequest): Uint8Array {
 
 /** @throws STORE_QUERY_INVALID; STORE_UPGRADE_PENDING for a later version */
 export function decodeChangesRequest(bytes: Uint8Array): ChangesRequest {
-  return decoded(bytes, 'STORE_QUERY_INVALID', (from) => {
+  return decoded(bytes, 'STORE_QUERY_INVALID', withMigrations, (from) => {
     if (bytes.length > maxRequestBytes) throw new RangeError(`it has more than ${maxRequestBytes} bytes`)
     const session = from.varint()
     const waitMs = from.varint()
@@ -103,7 +114,7 @@ export function encodeChangePage(page: ChangePage): Uint8Array {
 
 /** @throws STORE_ANSWER_INVALID; STORE_UPGRADE_PENDING for a later version */
 export function decodeChangePage(bytes: Uint8Array): ChangePage {
-  return decoded(bytes, 'STORE_ANSWER_INVALID', (from) => {
+  return decoded(bytes, 'STORE_ANSWER_INVALID', version, (from) => {
     const session = from.varint()
     const origin = from.varint()
     const offset = from.varint()
@@ -124,18 +135,19 @@ export function decodeChangePage(bytes: Uint8Array): ChangePage {
 function decoded<Message>(
   bytes: Uint8Array,
   code: StoreError['code'],
+  newest: number,
   read: (from: VarintReader) => Message,
 ): Message {
   const from = new VarintReader(bytes)
   let written: number
   try {
     written = from.varint()
-    if (written === version) return read(from)
+    if (written >= version && written <= newest) return read(from)
   } catch (cause) {
     throw new StoreError(code, `changes: malformed message: ${(cause as Error).message}`, {}, { cause })
   }
   throw upgradePending(
     'older-release',
-    `changes: a message of version ${written}; this release reads ${version}`,
+    `changes: a message of version ${written}; this release reads up to ${newest}`,
   )
 }

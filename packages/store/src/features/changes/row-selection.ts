@@ -2,6 +2,7 @@ import { StoreError } from '../../errors.ts'
 import type { Key, KeyPart } from '../../schema/definition/parts.ts'
 import { listOf } from '../../state-machine/image/key-order.ts'
 import type { AnyRow } from '../../state-machine/image/row-indexes.ts'
+import { MigratingTableHandler } from '../../state-machine/migrations/migrating-table-handler.ts'
 import type { TableHandler } from '../../state-machine/parts/table-handler.ts'
 
 /** The rows of a table whose keys begin with `prefix`. */
@@ -27,6 +28,11 @@ export function valueIds(table: TableHandler, row: AnyRow | undefined): readonly
 
 function valueId(table: TableHandler, [field, value]: FieldValue): string {
   return `${table.slot.index}=${field.length}:${field}${value}`
+}
+
+/** A migration can change the values of a field, so a `where` holds only between definitions with as many. */
+export function migrationsOf(table: TableHandler): number {
+  return table instanceof MigratingTableHandler ? table.versions.length - 1 : 0
 }
 
 function selectableFields(table: TableHandler): readonly string[] {

@@ -267,7 +267,7 @@ t.test('the messages of version 1 keep their bytes, and malformed ones are refus
   t.same([...encodeChangePage(page)], [...fixture('page')])
   t.same(decodeChangePage(fixture('page')), page)
   t.throws(() => decodeChangePage(Uint8Array.of(1, 9, 0, 0, 4)), { code: 'STORE_ANSWER_INVALID' })
-  t.throws(() => decodeChangesRequest(Uint8Array.of(2)), { code: 'STORE_UPGRADE_PENDING' })
+  t.throws(() => decodeChangesRequest(Uint8Array.of(3)), { code: 'STORE_UPGRADE_PENDING' })
   t.match((await setUp().open(['a', 'b', 'c'])).first, { code: 'STORE_QUERY_INVALID' })
 })
 
@@ -276,7 +276,7 @@ t.test('a where waits for a migration, and gets no delta across it', async (t) =
   const units = table(1, fields, { key, index: ['note'], migrations: [upper] })
   const { engine, replica, send, publish, commit, open } = setUp({}, { units })
   const where = (note: string, after: number): Promise<Any> =>
-    send({ session: 0, waitMs: 0, after, selections: [['1', [], ['note', note]]] })
+    send({ session: 0, waitMs: 0, after, selections: [['1', [], ['note', note], 1]] })
   // This client makes the node keep the table's keys.
   await open([])
   const after = commit([set('a', 0, 'x')])
@@ -284,4 +284,21 @@ t.test('a where waits for a migration, and gets no delta across it', async (t) =
   const migratedAt = publish(engine.migrated(replica.folded.state))
   t.match(await where('x', after), { isReset: true, rows: { length: 0 } })
   t.match(await where('X', migratedAt), { isReset: false, rows: { length: 0 } })
+})
+
+t.test('a where needs as many migrations in the client as in the node, which version 2 counts', async (t) => {
+  const units = table(1, fields, { key, index: ['note'], migrations: [migration(fields, (row) => row)] })
+  const { send } = setUp({}, { units })
+  const open = (...migrations: number[]): Any => ({
+    session: 0,
+    waitMs: 0,
+    after: undefined,
+    selections: [['1', [], ['note', 'x'], ...migrations]],
+  })
+  t.match(await send(open()), { code: 'STORE_QUERY_INVALID' })
+  t.match(await send(open(2)), { code: 'STORE_INDEX_PENDING', message: /client has 2/ })
+  const fixture = readFileSync(join(import.meta.dirname, '../../fixtures/changes-2/open'))
+  t.same([...encodeChangesRequest(open(1))], [...fixture])
+  t.same(decodeChangesRequest(fixture), open(1))
+  t.equal(encodeChangesRequest(open())[0], 1)
 })

@@ -5,7 +5,7 @@ import { ByteReader, UnreadableBytesError } from '../../../schema/bytes/byte-rea
 import type { Key, KeyPart } from '../../../schema/definition/parts.ts'
 import { TypeTable } from '../../../schema/record.ts'
 import type { AnyRow } from '../../../state-machine/image/row-indexes.ts'
-import { type FieldValue, RowSelection, type TablePrefix } from '../row-selection.ts'
+import { type FieldValue, migrationsOf, RowSelection, type TablePrefix } from '../row-selection.ts'
 import type { TableHandler } from '../../../state-machine/parts/table-handler.ts'
 import type { ChangedRow } from './client-change.ts'
 
@@ -29,7 +29,8 @@ export class ChosenRows {
     this.#selection = new RowSelection(given)
     this.selections = given.map(({ table, prefix, where }) => {
       const id = table.slot.ids.join('.')
-      return where ? [id, prefix, where] : [id, prefix]
+      if (where === undefined) return [id, prefix]
+      return migrationsOf(table) > 0 ? [id, prefix, where, migrationsOf(table)] : [id, prefix, where]
     })
     for (const table of this.#selection.tables) this.#types.add(table.slot.ids, table)
   }

@@ -14,7 +14,8 @@ import type { Ordering } from '../../../protocol/ordering.ts'
 import { failure, moved, type Reply } from '../../../protocol/reply.ts'
 import type { State } from '../../../state-machine/image/state.ts'
 import type { Machine } from '../../../state-machine/machine.ts'
-import { RowSelection, type TablePrefix } from '../row-selection.ts'
+import type { TableHandler } from '../../../state-machine/parts/table-handler.ts'
+import { migrationsOf, RowSelection, type TablePrefix } from '../row-selection.ts'
 import { ReadPace } from '../../../node/events/read-pace.ts'
 import type { Replica } from '../../../node/replica/replica.ts'
 import type { PublishedState } from '../../../node/watch/published-state.ts'
@@ -223,8 +224,9 @@ export class ChangeServer {
 
   #prefixesOf({ selections }: OpenRequest): TablePrefix[] {
     const tables = new Map(this.#options.engine.tables.map((table) => [table.slot.ids.join('.'), table]))
-    return selections.map(([id, prefix, where]) => {
+    return selections.map(([id, prefix, where, migrations = 0]) => {
       const table = tables.get(id)
+      if (table !== undefined && where !== undefined) assertMigrations(table, migrations)
       // The user's `rowNeeds` gets it, and must not change what it has authorized.
       if (table !== undefined) return { table, prefix: Object.freeze(prefix), where }
       const message = `changes: this node's definition has no table with record id ${id.slice(0, 64)}`
@@ -255,6 +257,14 @@ function assertSelectable(selection: RowSelection, state: State): void {
     const message = `changes: a where of ${table.slot.name} waits until the migration of that table is complete`
     throw new StoreError('STORE_INDEX_PENDING', message)
   }
+}
+
+/** @throws STORE_QUERY_INVALID if the client lacks a migration; STORE_INDEX_PENDING if this node does */
+function assertMigrations(table: TableHandler, ofClient: number): void {
+  const own = migrationsOf(table)
+  if (ofClient === own) return
+  const message = `changes: a where of ${table.slot.name} needs the same migrations on both sides, but the client has ${ofClient} and this node ${own}`
+  throw new StoreError(ofClient < own ? 'STORE_QUERY_INVALID' : 'STORE_INDEX_PENDING', message)
 }
 
 function answered(page: ChangePage): Reply {
