@@ -7,7 +7,7 @@ export const overdueMs = 500
 export const overdueStepMs = 250
 /** A probe takes calls until their inputs have this many bytes. */
 const probeBytes = 4_096
-/** Milliseconds from a probe whose call has ended to the next. Probing every call in a slow link's queue would keep it from draining. */
+/** Milliseconds from a probe whose call has ended to the next, if several calls wait. Probing every call in a slow link's queue would keep it from draining. */
 const restMs = 2_000
 /** Milliseconds for which a lost frame marks the link as lossy. */
 const lossyMs = 10_000
@@ -53,10 +53,13 @@ export class Resends {
     const { isLossy } = this
     const isOverdue = ({ sentMs, timeouts }: SentCall): boolean =>
       nowMs - sentMs >= (isLossy ? overdueStepMs : overdueMs + overdueStepMs * timeouts)
-    const overdue = [...calls].filter(isOverdue)
+    const all = [...calls]
+    const overdue = all.filter(isOverdue)
     let due = overdue.filter(({ sentMs }) => isLossy || sentMs < this.#answeredMs)
     const last = this.#probe
-    const mayProbe = last === undefined || (last.isOver ? nowMs - last.sentMs >= restMs : isOverdue(last))
+    const mayProbe =
+      last === undefined ||
+      (last.isOver ? all.length === 1 || nowMs - last.sentMs >= restMs : isOverdue(last))
     if (due.length === 0 && mayProbe) {
       let bytes = 0
       due = overdue.filter(({ input }) => (bytes += input.length) - input.length < probeBytes)

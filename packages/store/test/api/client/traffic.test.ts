@@ -73,6 +73,18 @@ t.test('probes do not keep the queue of a slow uplink from draining', async (t) 
   t.ok(bytes < 1.2 * 400 * text.length, `${bytes} bytes`)
 })
 
+t.test('a single command that is lost after a slow one is sent again at once', async (t) => {
+  const { client, time, network, faults } = await connected(t, ['node-1'])
+  const pause = new Promise<void>((resolve) => time.setTimer(700, resolve))
+  for (const id of [2, 3]) faults(id).sync = () => pause
+  await time.settle(client.execute.stamp({}))
+  network.block('client', 'node-1')
+  const call = client.execute.stamp({})
+  await time.advance(100)
+  network.heal()
+  await t.resolves(time.settle(call, 700))
+})
+
 for (const lossMs of [100, 1_000])
   t.test(`commands whose frames are lost for ${lossMs} ms run in their order`, async (t) => {
     const { client, time, network, node } = await connected(t, ['node-1'])
