@@ -79,10 +79,10 @@ t.test('every page that the sources name exists, and is protected if users see i
 
 t.test('the index lists every guide, reference page and package', async (t) => {
   const index = textOf('docs/README.md')
-  const redirects = ['docs/deployment.md', 'docs/monitoring.md']
+  const redirects = new Set(['docs/deployment.md', 'docs/monitoring.md'])
   const pages = [
     ...documents.filter(
-      (page) => /^docs\/((kafka|reference)\/)?[a-z-]+\.md$/.test(page) && !redirects.includes(page),
+      (page) => /^docs\/((kafka|reference)\/)?[a-z-]+\.md$/.test(page) && !redirects.has(page),
     ),
     ...publishedPackages(root).map((folder) => `${folder}/README.md`),
   ]

@@ -85,6 +85,6 @@ function measure(tables: readonly Table[]): Promise<Costs[]> {
       )
     const loaded = await run<Loaded>('load')
     const read = await run<Read>('read')
-    return loaded.map((costs, index) => ({ ...costs, ...read[index]! }))
+    return loaded.map((costs, index) => Object.assign(costs, read[index]))
   }, besideRepository)
 }

@@ -9,7 +9,7 @@ t.test('a pass over a large directory that yields nothing is counted, and can be
   const bucket = { ...directoryBucket(root) }
   const after = 'chunks/a'
   t.strictSame(await Array.fromAsync(bucket.list('chunks/', { after })), [])
-  t.equal(scannedNames.get(bucket.list)?.get('chunks/'), 4_100)
+  t.equal(scannedNames.get(Reflect.get(bucket, 'list'))?.get('chunks/'), 4_100)
   t.same(Reflect.ownKeys(bucket), ['put', 'get', 'list', 'delete'], 'a wrapper meets no other member')
   await t.rejects(Array.fromAsync(bucket.list('chunks/', { after, signal: AbortSignal.abort() })), {
     name: 'AbortError',

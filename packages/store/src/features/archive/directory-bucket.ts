@@ -69,7 +69,7 @@ export function directoryBucket(path: string): Bucket {
     list: (folder, { after = '', signal } = {}) => list(folder, after, signal),
     delete: async (name) => rm(fileOf(name), { force: true }),
   }
-  scannedNames.set(bucket.list, sizes)
+  scannedNames.set(Reflect.get(bucket, 'list'), sizes)
   return bucket
 }
 

@@ -107,7 +107,7 @@ export class ArchiveObjects {
 
   /** The names that any listing of `folder` passes over, however few it returns. */
   scannedNames(folder: string): number {
-    return scannedNames.get(this.#options.bucket.list)?.get(folder) ?? 0
+    return scannedNames.get(Reflect.get(this.#options.bucket, 'list'))?.get(folder) ?? 0
   }
 
   /** The bases of a lineage or of all, oldest first. */

@@ -175,7 +175,7 @@ t.test('a large directory is listed less often, and the chunk of another log is 
   const listed: string[] = []
   const list = bucket.list.bind(bucket)
   bucket.list = (folder, request) => (listed.push(folder), list(folder, request))
-  scannedNames.set(bucket.list, { get: () => 1_200_000 } as never)
+  scannedNames.set(Reflect.get(bucket, 'list'), { get: () => 1_200_000 } as never)
   const put = copyBucket.put.bind(copyBucket)
   copyBucket.put = async (name, bytes) => (name.startsWith('chunks/') ? put(name, bytes) : undefined)
   await write(copy, 'copy').then(() => copy.close())
