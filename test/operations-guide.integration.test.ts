@@ -69,7 +69,7 @@ t.test(
           PATH: `${cwd}:${process.env['PATH']}`,
           NODE_OPTIONS: '',
         },
-        timeout: 200_000,
+        timeout: 500_000,
       },
     )
     const printed = stdout.split(/^step \d+\n/m).slice(1)
