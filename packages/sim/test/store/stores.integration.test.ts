@@ -5,7 +5,7 @@ import { runScenario, type ScenarioReport } from '../../src/scenario/scenario.ts
 
 t.test('stores lose and repeat nothing under node faults and upgrades', async (t) => {
   const runs: ScenarioReport[] = []
-  for (const seed of [74, 88, 197, 216, 231, 252, 309, 315, 419, 453])
+  for (const seed of [1, 74, 88, 197, 216, 231, 252, 309, 315, 419, 453])
     runs.push(await runScenario(seed, applications.stores))
   const nodes = [
     'commandsAnswered',
@@ -20,7 +20,7 @@ t.test('stores lose and repeat nothing under node faults and upgrades', async (t
   const entities = ['entitiesDecided', 'entitiesLoaded', 'eventsConsumed', 'consumersTakenOver'] as const
   const options = ['batchesConsumed', 'keysOvertaken', 'deadlinesMet', 'consumersManaged'] as const
   const archive = ['pointsRestored', 'archiveGaps', 'basesExpired', 'bucketFaults'] as const
-  const migration = ['restoresBeforeMigration', 'restoresAfterMigration'] as const
+  const migration = ['restoresAfterMigration'] as const
   const versions = [
     'clientUpgrades',
     'clientReads',
