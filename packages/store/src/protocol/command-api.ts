@@ -36,9 +36,46 @@ const plainBytes: BodyCodec<Uint8Array> = {
   read: (bytes) => bytes,
 }
 
+/** A response to a client. */
+export interface TaggedResponse {
+  readonly message: Uint8Array
+  /** A checksum of the voters that the node knows. 0 if it has none, as in version 0. */
+  readonly votersTag: number
+}
+
+const tagBytes = 4
+
+const untagged: BodyCodec<TaggedResponse> = {
+  byteLength: ({ message }) => message.byteLength,
+  write: ({ message }, into, at) => into.set(message, at),
+  read: (message) => ({ message, votersTag: 0 }),
+}
+
+const tagged: BodyCodec<TaggedResponse> = {
+  byteLength: ({ message }) => tagBytes + message.byteLength,
+  write({ message, votersTag }, into, at) {
+    for (let index = 0; index < tagBytes; index += 1) into[at + index] = votersTag >>> (24 - 8 * index)
+    into.set(message, at + tagBytes)
+  },
+  read(bytes) {
+    if (bytes.byteLength < tagBytes) throw new RangeError('the tag of the voters is truncated')
+    const votersTag = ((bytes[0]! << 24) | (bytes[1]! << 16) | (bytes[2]! << 8) | bytes[3]!) >>> 0
+    return { message: bytes.subarray(tagBytes), votersTag }
+  },
+}
+
 /** Carries every message of a store. The key is Quorate's own; Kafka has no such API. */
 export const executeApi: Api<Delivery, Uint8Array> = defineApi({
   key: 1_021,
   name: 'Execute',
   versions: [{ request: delivery, response: plainBytes }],
+})
+
+/** {@link executeApi} with its version 1, which only clients need. */
+export const taggedExecuteApi: Api<Delivery, TaggedResponse> = defineApi({
+  ...executeApi,
+  versions: [
+    { request: delivery, response: untagged },
+    { request: delivery, response: tagged },
+  ],
 })

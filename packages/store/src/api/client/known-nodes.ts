@@ -15,17 +15,16 @@ import type { Preference } from './steady-node.ts'
 /** Dependencies of {@link KnownNodes}. */
 export interface KnownNodesOptions {
   readonly peers: readonly Address[]
-  readonly connections: Pick<NodeConnections, 'ask' | 'forget' | 'isClosed'>
+  readonly connections: Pick<NodeConnections, 'ask' | 'askTagged' | 'forget' | 'isClosed'>
   readonly clock: Clock
   readonly logger: Logger
 }
 
 /**
- * Milliseconds between two questions for the voters while the client is in use. A change of voters begins no term, so nothing else
- * shows it. Changes come in a series, so the interval starts low with each new list of voters. A busy client
- * asks sooner, once for so many requests.
+ * The least milliseconds between two questions for the voters. A client asks when a response has a new tag of the voters. A node of
+ * an earlier release sends no tag, so any of its responses may follow a change.
  */
-const refresh = { minMs: 100, factor: 4, maxMs: 2_000, requests: 5 }
+const refreshMs = 100
 /** The same after a response without voters: from a client listener, a shared log or an earlier release. */
 const unlistedRefreshMs = 10_000
 /** Milliseconds after its last response for which a learned address is taken to have the same node. */
@@ -54,9 +53,9 @@ export class KnownNodes {
   readonly #lost = new Map<Address, number>()
   /** The peer that has responded again last. */
   #returned: { readonly place: Address } | undefined
-  #refreshMs = refresh.minMs
+  /** The tag of the voters that the client has learned. */
+  #votersTag = 0
   #refreshAtMs = -Infinity
-  #requests = 0
   #isRefreshing = false
 
   constructor(options: KnownNodesOptions) {
@@ -79,9 +78,9 @@ export class KnownNodes {
 
   /** Sends a message, and learns the voters from the node that responds. @throws what `NodeConnections.ask` throws */
   readonly ask = async (address: Address, message: Uint8Array, timeoutMs?: number): Promise<Uint8Array> => {
-    const response = await this.#options.connections.ask(address, message, timeoutMs)
-    this.#refresh(address)
-    return response
+    const response = await this.#options.connections.askTagged(address, message, timeoutMs)
+    this.#refresh(address, response.votersTag)
+    return response.message
   }
 
   /** Like `ask`. @throws also if the node belongs to another store; the message is then not sent */
@@ -124,7 +123,7 @@ export class KnownNodes {
       this.#lost.set(place, Infinity)
       void this.#inquire(place).then((located) => {
         if (!located?.leader || located.ready === false)
-          return void this.#lost.set(place, clock.now() + refresh.minMs)
+          return void this.#lost.set(place, clock.now() + refreshMs)
         this.#lost.delete(place)
         this.#returned = { place }
       })
@@ -147,7 +146,7 @@ export class KnownNodes {
     if (peers.includes(address)) await this.store.meet(address, located)
     const isOwn = storeId === undefined || storeId === this.store.id
     if (isOwn && storeId !== undefined && leader?.voters !== undefined) this.#learn(leader.voters)
-    this.#refreshAtMs = clock.now() + (leader && !leader.voters ? unlistedRefreshMs : this.#refreshMs)
+    this.#refreshAtMs = clock.now() + (leader && !leader.voters ? unlistedRefreshMs : refreshMs)
     if (!isOwn) return void this.#checked.delete(address)
     // A node that has yet to join a quorum is asked again. One that cannot name its store is not.
     if (storeId !== undefined || restoredAt === undefined) this.#checked.add(address)
@@ -190,13 +189,15 @@ export class KnownNodes {
     return responses
   }
 
-  #refresh(address: Address): void {
-    const isBusy = ++this.#requests >= refresh.requests && this.store.voters.length > 0
-    const dueMs = this.#refreshAtMs - (isBusy ? this.#refreshMs - refresh.minMs : 0)
-    if (this.#isRefreshing || this.#options.clock.now() < dueMs) return
-    this.#requests = 0
+  #refresh(address: Address, votersTag: number): void {
+    if (votersTag !== 0 && votersTag === this.#votersTag) return
+    if (this.#isRefreshing || this.#options.clock.now() < this.#refreshAtMs) return
     this.#isRefreshing = true
-    void this.#inquire(address).then(() => (this.#isRefreshing = false))
+    void this.#inquire(address).then((located) => {
+      this.#isRefreshing = false
+      // The node had this tag before it listed the voters, so the list is at least as new.
+      if (located?.leader?.voters !== undefined) this.#votersTag = votersTag
+    })
   }
 
   /** Asks in the background. */
@@ -209,8 +210,6 @@ export class KnownNodes {
   /** Earlier voters stay within the limit, because the node that responded may lag. */
   #learn(voters: readonly Address[]): void {
     const { peers, connections } = this.#options
-    const isSame = voters.join() === this.store.voters.join()
-    this.#refreshMs = isSame ? Math.min(refresh.maxMs, refresh.factor * this.#refreshMs) : refresh.minMs
     this.store.voters = voters
     const known = new Set([...voters, ...this.places.splice(peers.length)])
     const learned = [...known].filter((address) => !peers.includes(address))

@@ -1,5 +1,5 @@
 import { type Address, type RpcClient, RpcError, type Transport } from '@quorate/transport'
-import { executeApi, unknownCluster } from '../../protocol/command-api.ts'
+import { taggedExecuteApi, type TaggedResponse, unknownCluster } from '../../protocol/command-api.ts'
 
 /** Dependencies of {@link NodeConnections}. */
 export interface NodeConnectionsOptions {
@@ -23,7 +23,16 @@ export class NodeConnections {
   }
 
   /** Sends a message of the store. @throws INCONSISTENT_CLUSTER_ID, and what `RpcClient.request` throws */
-  async ask(address: Address, message: Uint8Array, timeoutMs = this.#options.timeoutMs): Promise<Uint8Array> {
+  async ask(address: Address, message: Uint8Array, timeoutMs?: number): Promise<Uint8Array> {
+    return (await this.askTagged(address, message, timeoutMs)).message
+  }
+
+  /** Like `ask`, with the node's tag of the voters. */
+  async askTagged(
+    address: Address,
+    message: Uint8Array,
+    timeoutMs = this.#options.timeoutMs,
+  ): Promise<TaggedResponse> {
     try {
       return await this.#send(address, message, timeoutMs)
     } catch (error) {
@@ -46,11 +55,11 @@ export class NodeConnections {
     await Promise.all(Array.from(this.#clients.values(), (client) => client.close()))
   }
 
-  #send(address: Address, message: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
+  #send(address: Address, message: Uint8Array, timeoutMs: number): Promise<TaggedResponse> {
     const { connect } = this.#options
     const client = this.#clients.get(address) ?? connect(address)
     this.#clients.set(address, client)
-    return client.request(executeApi, { clusterId: this.#clusterId, message }, { timeoutMs })
+    return client.request(taggedExecuteApi, { clusterId: this.#clusterId, message }, { timeoutMs })
   }
 }
 

@@ -97,6 +97,6 @@ function paced(
   const ask: CommandLink['ask'] = (...request) => link.ask(...request).finally(() => quorum.hurry())
   return {
     quorum,
-    commands: { maxFrameBytes: link.maxFrameBytes, ask, serve: (answer) => link.serve(answer) },
+    commands: { maxFrameBytes: link.maxFrameBytes, ask, serve: link.serve.bind(link) },
   }
 }

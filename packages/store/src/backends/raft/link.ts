@@ -21,7 +21,7 @@ import { requiredPermissions } from '../../protocol/messages/required-permission
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { CommandLink } from './raft-options.ts'
 import type { ClientListener } from './client-listener.ts'
-import { type Delivery, executeApi } from '../../protocol/command-api.ts'
+import { type Delivery, executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
 import { fitResponse } from '../../protocol/messages/fit-response.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 
@@ -87,9 +87,10 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
     }),
   )
   let answer: ((request: Uint8Array, asker: Asker) => Promise<Uint8Array>) | undefined
+  let tagOfVoters: (() => number) | undefined
   /** `reachedAt`: see `Asker`. */
   const execute = (reachedAt: () => Address | undefined, own?: Transport): HandledApi =>
-    handle(executeApi, async (request, { principal, peer: { remoteAddress } }) => {
+    handle(taggedExecuteApi, async (request, { principal, version, peer: { remoteAddress } }) => {
       assertMeant(request, clusterId)
       if (answer === undefined) throw nodeNotReady('the node is starting')
       const address = reachedAt()
@@ -99,7 +100,8 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
         ...(address && { reachedAt: address }),
         ...(own && { maxFrameBytes: own.maxFrameBytes ?? Infinity }),
       })
-      return fitResponse(request.message, response, (own ?? transport).maxFrameBytes)
+      const message = fitResponse(request.message, response, (own ?? transport).maxFrameBytes)
+      return { message, votersTag: version > 0 ? (tagOfVoters?.() ?? 0) : 0 }
     })
   const serve = async (
     at: Pick<RpcServerOptions, 'address' | 'handlers' | 'transport'>,
@@ -139,8 +141,9 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
     address: server?.address,
     ask: (to, message, { timeoutMs } = { timeoutMs: commandTimeoutMs }) =>
       quorum.client(to).request(executeApi, { clusterId, message }, { timeoutMs }),
-    serve: (given) => {
+    serve: (given, votersTag) => {
       answer = given
+      tagOfVoters = votersTag
     },
   }
 }

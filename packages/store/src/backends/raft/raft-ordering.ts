@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib'
 import { type Batch, silentLogger, systemClock } from '@quorate/base'
 import {
   type AttachmentHandler,
@@ -5,6 +6,7 @@ import {
   maxAttachmentBytes,
   type NodeId,
   type RaftNode,
+  type RaftStatus,
   readPreamble,
 } from '@quorate/raft'
 import type { Asker } from '../../protocol/asker.ts'
@@ -254,7 +256,10 @@ export class RaftOrdering implements Ordering {
         isObserver: isObserver(this.raft),
       })
     }
-    link?.serve((request, asker) => (asksForStore(request) ? locate : respond)(request, asker))
+    link?.serve(
+      (request, asker) => (asksForStore(request) ? locate : respond)(request, asker),
+      () => (this.#raft === undefined ? 0 : tagOf(this.#raft.status().voters)),
+    )
   }
 
   /** @param end - the end of the log at the time of the call */
@@ -373,6 +378,15 @@ function leaderOf(
   if (!withVoters) return { term, leaderId, address }
   const voters = members.flatMap((member) => (member.isVoter ? (member.address ?? []) : []))
   return { term, leaderId, address, voters: voters.slice(0, maxVoters), quorumId }
+}
+
+const tags = new WeakMap<object, number>()
+
+/** Raft replaces its list of voters and never changes it, so each list is hashed once. */
+function tagOf(voters: RaftStatus['voters']): number {
+  if (!tags.has(voters))
+    tags.set(voters, crc32(JSON.stringify(voters.map(({ id, endpoints }) => [id, endpoints]))))
+  return tags.get(voters)!
 }
 
 function apply(follower: Follower, batches: readonly Batch[]): void {

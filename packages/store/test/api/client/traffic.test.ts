@@ -96,16 +96,17 @@ for (const lossMs of [100, 1_000])
     t.equal(node(1).image.notes.get(0).text, text + 49)
   })
 
-t.test('a light client seldom asks for the voters', async (t) => {
-  const { client, sent, time } = await connected(t, ['node-1'])
-  for (const _ of range(150)) await Promise.all([client.execute.stamp({}), time.advance(200)])
-  t.ok(sent.length <= 185, `${sent.length} requests`)
-})
-
-t.test('a client that calls every two seconds learns the voters each time', async (t) => {
-  const { client, sent, time } = await connected(t, ['node-1'])
-  for (const _ of range(10)) await Promise.all([client.execute.stamp({}), time.advance(2_100)])
-  t.ok(sent.length >= 19, `${sent.length} requests`)
+t.test('a light client asks for the voters only when they have changed', async (t) => {
+  const { client, sent, time, node } = await connected(t, ['node-1'])
+  const requestsFor = async (calls: number) => {
+    sent.length = 0
+    for (const _ of range(calls)) await Promise.all([client.execute.stamp({}), time.advance(200)])
+    return sent.length
+  }
+  t.equal(await requestsFor(150), 151)
+  await time.settle(node(1).members.remove(3))
+  t.equal(await requestsFor(1), 2, 'the first response shows the change')
+  t.equal(await requestsFor(10), 10)
 })
 
 t.test('status and view use only the peers, and reads return to a peer', async (t) => {

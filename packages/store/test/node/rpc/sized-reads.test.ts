@@ -1,10 +1,11 @@
 import { silentLogger } from '@quorate/base'
 import { manualClock, seededRandom } from '@quorate/base/testing'
-import { RpcError } from '@quorate/transport'
+import { type BodyCodec, RpcError } from '@quorate/transport'
 import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { Transfer } from '../../../src/client/events/transfer.ts'
 import { SizedReads } from '../../../src/node/rpc/sized-reads.ts'
+import { taggedExecuteApi } from '../../../src/protocol/command-api.ts'
 import {
   asksForStore,
   asksForVoters,
@@ -145,4 +146,15 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
     voters: ['a', 'b'],
     quorumId: 'q',
   })
+})
+
+t.test('version 1 of Execute has the bytes of its fixture', async (t) => {
+  const fixture = readFileSync(new URL('../../fixtures/execute-1/response', import.meta.url))
+  const codec = taggedExecuteApi.versions[1]!.response as BodyCodec<unknown>
+  const response = { votersTag: 0xfe010203, message: Buffer.from('null') }
+  const written = Buffer.alloc(codec.byteLength(response))
+  codec.write(response, written, 0)
+  t.same(written, fixture)
+  t.same(codec.read(fixture), response)
+  t.throws(() => codec.read(fixture.subarray(0, 3)), /truncated/)
 })
