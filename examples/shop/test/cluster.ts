@@ -18,6 +18,8 @@ export const fileOf = (path: string) => fileURLToPath(new URL(`../../../${path}`
 
 interface Probe {
   readonly httpGet: { readonly path: string }
+  readonly periodSeconds: number
+  readonly failureThreshold: number
 }
 
 const { spec } = parseAllDocuments(readFileSync(fileOf('deploy/shop/statefulset.yaml'), 'utf8'))
@@ -28,7 +30,7 @@ const { spec } = parseAllDocuments(readFileSync(fileOf('deploy/shop/statefulset.
       spec: {
         containers: {
           command: string[]
-          env: { name: string }[]
+          env: { name: string; value?: string }[]
           livenessProbe: Probe
           readinessProbe: Probe
         }[]
@@ -37,6 +39,7 @@ const { spec } = parseAllDocuments(readFileSync(fileOf('deploy/shop/statefulset.
   }
 }
 const container = spec.template.spec.containers[0]!
+export const { readinessProbe } = container
 export const [livez, readyz] = [container.livenessProbe.httpGet.path, container.readinessProbe.httpGet.path]
 
 /** The pods of the StatefulSet as processes, with their secrets, an archive and a payment provider. */
@@ -138,7 +141,7 @@ export async function shopCluster(cwd: string) {
           HOST: '127.0.0.1',
           DATA: `shop-${id}`,
           SECRETS: cwd,
-          DRAIN_MS: 3_000,
+          DRAIN_MS: container.env.find(({ name }) => name === 'DRAIN_MS')!.value!,
           BOOTSTRAP_UNTIL: 0,
           MAINTENANCE: '',
         }

@@ -6,7 +6,7 @@ import { openStore } from '@quorate/store'
 import { eventually } from '@quorate/testkit'
 import t from 'tap'
 import { shop } from '../src/shop.ts'
-import { fileOf, livez, readyz, shopCluster } from './cluster.ts'
+import { fileOf, livez, readinessProbe, readyz, shopCluster } from './cluster.ts'
 import { alertNames, isInstalled, startPrometheus } from './prometheus.ts'
 
 const timeout = 600_000
@@ -143,12 +143,12 @@ t.test(
       const [inService, failures, sinceMs] = [new Set(all), [] as unknown[], performance.now()]
       const over = new AbortController()
       let count = 0
-      /** As the manifest's probe does, it takes a node out after three failures. */
+      /** A quicker probe than the manifest's would take every node out during a slow change of leader. */
       const balance = async (id: number) => {
-        for (let failed = 0; !over.signal.aborted; await delay(200)) {
+        for (let failed = 0; !over.signal.aborted; await delay(readinessProbe.periodSeconds * 1_000)) {
           failed = (await monitor(id, readyz)).status === 200 ? 0 : failed + 1
           if (failed === 0) inService.add(id)
-          else if (failed >= 3) inService.delete(id)
+          else if (failed >= readinessProbe.failureThreshold) inService.delete(id)
         }
       }
       const load = async () => {
