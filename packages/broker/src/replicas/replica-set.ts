@@ -6,8 +6,10 @@ import { type TopicConfig, topicConfig } from '../partition/topic-config.ts'
 import type { LogKind, LogName } from '../partition/log-name.ts'
 import { Replica, type ReplicaContext } from './replica.ts'
 
-/** Logs that are loaded, closed or deleted at once. */
+/** Logs that are loaded or deleted at once. */
 const logsAtOnce = 32
+/** Logs that are closed at once, whose checkpoints share a sync. */
+const closesAtOnce = 500
 
 /** The logs that no replica uses, and the repairs of damaged replicas. */
 interface Failures {
@@ -85,11 +87,12 @@ export class ReplicaSet implements DeltaPublisher {
   async close(): Promise<void> {
     const replicas = [...this.#replicas.values()]
     for (const replica of replicas) replica.retire()
-    await this.#eachLog(replicas.filter(isUsed), async (replica) => {
+    const close = async (replica: Replica): Promise<void> => {
       await replica.log.busy
       await replica.log.checkpoint()
       await this.#context.failures.repairs.close(replica)
-    })
+    }
+    await this.#eachLog(replicas.filter(isUsed), close, closesAtOnce)
   }
 
   /**
@@ -177,11 +180,12 @@ export class ReplicaSet implements DeltaPublisher {
   async #eachLog<Item extends { readonly key: string }>(
     items: readonly Item[],
     task: (item: Item) => Promise<unknown>,
+    atOnce = logsAtOnce,
   ): Promise<void> {
     const attempt = (item: Item): Promise<unknown> =>
       task(item).catch((error: unknown) => this.#context.onFailure(item.key, error))
-    for (let from = 0; from < items.length; from += logsAtOnce)
-      await Promise.all(items.slice(from, from + logsAtOnce).map(attempt))
+    for (let from = 0; from < items.length; from += atOnce)
+      await Promise.all(items.slice(from, from + atOnce).map(attempt))
   }
 
   #configOf(topicName: string): TopicConfig {
