@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict'
 import { errorCode } from '@quorate/base'
 import { salvageDirectory } from '../../packages/broker/src/storage/salvage-storage.ts'
-import { type Campaign, newSlots, openStorage, optionsFor, runSlots, smallTuning } from './scenario.ts'
+import {
+  type Campaign,
+  countingCloses,
+  newSlots,
+  openStorage,
+  optionsFor,
+  runSlots,
+  smallTuning,
+} from './scenario.ts'
 import { SimulatedDisk } from './simulated-disk.ts'
 import { verifySlots } from './verify.ts'
 
@@ -19,7 +27,7 @@ export const failedSync: Campaign = async ({ rounds, random }, outcomes) => {
     const code = random.pick(['ENOSPC', 'EDQUOT', 'EIO'])
     let syncsLeft = random.between(1, kind === 'catalog' ? 4 : 30)
     {
-      await using opened = await openStorage(optionsFor(path, tuning, disk))
+      await using opened = await openStorage(countingCloses(optionsFor(path, tuning, disk), outcomes))
       disk.syncFault = (file) => (pattern.test(file) && --syncsLeft === 0 ? code : undefined)
       for (let turns = 0; turns < 6; turns++)
         try {

@@ -7,6 +7,7 @@ import type { PartitionStorage } from '../../packages/broker/src/storage/partiti
 import { smallDisks } from '../log/small-disk.ts'
 import {
   type Campaign,
+  countingCloses,
   newSlots,
   oldStorage,
   openStorage,
@@ -42,7 +43,10 @@ export const full: Campaign = async ({ rounds, random, directory }, outcomes) =>
     rmSync(path, { recursive: true, force: true })
     const isMigration = round % 5 === 0
     const slots = isMigration ? old.copyTo(path) : newSlots(random)
-    const options = optionsFor(path, smallTuning(random), undefined, random.pick([0, 100_000]))
+    const options = countingCloses(
+      optionsFor(path, smallTuning(random), undefined, random.pick([0, 100_000])),
+      outcomes,
+    )
     // With this little room, only the measurement keeps a migration from starting. Without it, the migration meets the full disk.
     if (isMigration) {
       fill(random.between(100_000, 500_000))

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { writeFile } from '../../packages/broker/src/storage/files/disk.ts'
-import type { Tuning } from '../../packages/broker/src/storage/files/tuning.ts'
+import type { FileStorageOptions } from '../../packages/broker/src/storage/files/file-storage.ts'
 import type { Random } from '../random.ts'
 import {
   type Campaign,
+  countingCloses,
   newSlots,
   oldStorage,
   openStorage,
@@ -45,7 +46,8 @@ export const powerCut: Campaign = async ({ rounds, random, directory }, outcomes
       await start!.disk.syncDirectory(path)
     }
     const tuning = smallTuning(random)
-    const cuts = await cutsOf(start!, path, tuning, isMigration ? 0 : random.between(0, 60), random)
+    const options = countingCloses(optionsFor(path, tuning, start!.disk), outcomes)
+    const cuts = await cutsOf(start!, options, isMigration ? 0 : random.between(0, 60), random)
     outcomes.add('acknowledged changes', totalSteps(start!.slots) - totalSteps(cuts.before))
     for (const cut of cuts.all.slice(0, rounds - done)) {
       // The storage is opened on a copy, so that the next run meets the cut as it was.
@@ -58,11 +60,10 @@ export const powerCut: Campaign = async ({ rounds, random, directory }, outcomes
   }
 }
 
-/** Runs a workload, and picks some of its moments with equal probability. */
+/** Runs a workload, and picks some of its moments with equal probability, and the moment after its close. */
 async function cutsOf(
   { disk, slots }: Cut,
-  path: string,
-  tuning: Tuning,
+  options: FileStorageOptions,
   steps: number,
   random: Random,
 ): Promise<{ all: Cut[]; before: Slot[] }> {
@@ -76,11 +77,12 @@ async function cutsOf(
       all[index] = { disk: disk.afterPowerCut(random), slots: slots.map((slot) => slot.copy()) }
   }
   {
-    await using opened = await openStorage(optionsFor(path, tuning, disk))
+    await using opened = await openStorage(options)
     await runSlots(opened.storage, slots, steps, random)
   }
   // A read-ahead can outlast the storage, and closes its file when it ends.
   for (let waits = 0; waits < 5_000 && disk.openFiles > 0; waits++) await setTimeout(1)
   assert.equal(disk.openFiles, 0, 'a closed storage has open files')
+  all.unshift({ disk: disk.afterPowerCut(random), slots: slots.map((slot) => slot.copy()) })
   return { all, before }
 }

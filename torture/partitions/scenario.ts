@@ -29,6 +29,14 @@ export class Outcomes {
   }
 }
 
+/** Counts the closes that have abandoned their checkpoint. */
+export function countingCloses(options: FileStorageOptions, outcomes: Outcomes): FileStorageOptions {
+  const info = (_: object, message: string): void => {
+    if (message.includes('closed before its checkpoint')) outcomes.add('abandoned checkpoints')
+  }
+  return { ...options, logger: { ...options.logger, info } }
+}
+
 export type Campaign = (options: CampaignOptions, outcomes: Outcomes) => Promise<void>
 
 /** Sizes and times that are so small that a few dozen changes reach every boundary. */
@@ -41,9 +49,12 @@ export function smallTuning(random: Random): Tuning {
     maxSideBytes: random.pick([200, 4_000]),
     flushBytes: 2_000,
     maxPendingBytes: random.pick([8_000, 200_000]),
+    pendingBytesPerLog: random.pick([0, 4_000]),
     maxReplacementBytes: random.pick([1_000, 50_000]),
     journalStepBytes: 32_768,
     maxJournalFileBytes: random.pick([32_768, 131_072]),
+    journalBytesPerLog: random.pick([0, 8_000, 100_000]),
+    closeMs: random.pick([0, 0, 10_000]),
     minCatalogBytes: 2_000,
     maxOpenFiles: random.pick([3, 100]),
     maxCachedSideBytes: random.pick([2_000, 1e6]),

@@ -188,13 +188,13 @@ export class SimulatedDisk implements Disk {
     }))
   }
 
-  async makeDirectory(path: string): Promise<void> {
+  async makeDirectory(path: string, { syncs } = { syncs: true }): Promise<void> {
     if (path === sep) return
     await this.makeDirectory(dirname(path))
     const parent = this.#directory(dirname(path))
     if (parent.entries.has(basename(path))) return
     this.#link([[parent, basename(path), new Directory()]])
-    await this.syncDirectory(dirname(path))
+    await (syncs ? this.syncDirectory(dirname(path)) : this.#pause())
   }
 
   async syncDirectory(path: string): Promise<void> {

@@ -28,6 +28,9 @@ export function cachedStorage(
     ...(storage.rename && { rename: storage.rename.bind(storage) }),
     ...(storage.space && { space: storage.space.bind(storage) }),
     ...(storage.isForeign && { isForeign: storage.isForeign.bind(storage) }),
+    get writeWaitMs() {
+      return storage.writeWaitMs
+    },
     get doubt() {
       return storage.doubt
     },

@@ -75,6 +75,8 @@ export interface PartitionStorage extends AsyncDisposable {
   rename?(from: string, to: string): Promise<void>
   /** Measures the room for appends. */
   space?(): Promise<StorageSpace>
+  /** Milliseconds since it was opened in which writes have waited for background work, such as a checkpoint. It never decreases. */
+  readonly writeWaitMs?: number | undefined
   /** Whether a log that exists was only found, as a directory that an operator has copied there is. The broker does not delete it. */
   isForeign?(name: string): boolean
   /**

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { LogError } from '@quorate/log'
 import { ifMissing, ioError } from './files/disk-errors.ts'
 import { compareNames, Entry } from './files/layout.ts'
+import { NewDirectories } from './files/log-directory.ts'
 import { OpenFiles } from './files/open-files.ts'
 import { recover, type RecoveryContext } from './files/recover.ts'
 import { StoredLog } from './files/stored-log.ts'
@@ -25,7 +26,7 @@ export async function openReadOnly(options: RecoveryContext): Promise<ReadOnlySt
     const openFiles = new OpenFiles(disk, tuning, (err) => logger.warn({ err }, 'cannot close a file'))
     const admitFiles = (): Promise<void> =>
       Promise.reject(new LogError('LOG_READ_ONLY', `${path} is open for reading`))
-    const context = { ...options, catalog, openFiles, admitFiles }
+    const context = { ...options, catalog, openFiles, directories: new NewDirectories(options), admitFiles }
     const states = new Map(logs.map((state) => [state.name, state]))
     const held = lock
     return {

@@ -1,6 +1,7 @@
 import fs from 'node:fs'
-import { lchown, readdir, rename, rm, stat as statPath, statfs } from 'node:fs/promises'
+import { lchown, mkdir, readdir, rename, rm, stat as statPath, statfs } from 'node:fs/promises'
 import { promisify } from 'node:util'
+import { errorCode } from '@quorate/base'
 import { makeDirectory, syncDirectory } from '@quorate/base/durable-file'
 import { tryLockFile } from '@quorate/log/internal'
 import { ifLost, ifMissing, ioError, isExhaustion, notDurable } from './disk-errors.ts'
@@ -34,8 +35,8 @@ export interface DiskRoom {
 export interface Disk {
   open(path: string, mode: OpenMode): Promise<DiskFile>
   list(path: string): Promise<{ readonly name: string; readonly isDirectory: boolean }[]>
-  /** Creates a directory durably, unless it exists. */
-  makeDirectory(path: string): Promise<unknown>
+  /** Creates a directory durably, unless it exists. With `syncs: false`, the caller syncs its parent. */
+  makeDirectory(path: string, options?: { readonly syncs: boolean }): Promise<unknown>
   syncDirectory(path: string): Promise<void>
   rename(from: string, to: string): Promise<void>
   /** Removes a file or a tree, if it exists. */
@@ -141,7 +142,15 @@ export const systemDisk: Disk = {
     const entries = await readdir(path, { withFileTypes: true })
     return entries.map((entry) => ({ name: entry.name, isDirectory: !entry.isFile() }))
   },
-  makeDirectory,
+  makeDirectory: (path, { syncs } = { syncs: true }) =>
+    syncs
+      ? makeDirectory(path)
+      : // It exists, or its parent is missing too.
+        mkdir(path, 0o700).catch((error: unknown) =>
+          ['EEXIST', 'ENOENT'].includes(errorCode(error)!)
+            ? makeDirectory(path)
+            : Promise.reject(error as Error),
+        ),
   syncDirectory,
   rename,
   remove: (path) => rm(path, { recursive: true, force: true }),
@@ -169,7 +178,7 @@ export async function keepingOwner(disk: Disk, models: readonly string[]): Promi
   const give = (path: string): Promise<void> => lchown(path, owner.uid, owner.gid)
   return {
     ...disk,
-    makeDirectory: (path) => disk.makeDirectory(path).then(() => give(path)),
+    makeDirectory: (path, options) => disk.makeDirectory(path, options).then(() => give(path)),
     async open(path, mode) {
       const file = await disk.open(path, mode)
       try {

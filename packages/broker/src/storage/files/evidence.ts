@@ -18,7 +18,7 @@ interface Reach {
   readonly sides: ReadonlyMap<string, number>
 }
 
-const logsAtOnce = 8
+const logsAtOnce = 32
 
 /**
  * Compares the segments with a replay. A batch reaches its segment only after the journal, so one that the replay has never met shows

@@ -1,20 +1,21 @@
 import { backgroundClock, type Cancel, type Clock, limitRepeats, type Logger } from '@quorate/base'
 import { LogError } from '@quorate/log'
-import { forEach } from '../../serial.ts'
 import { Admission } from '../admission.ts'
 import { payloadBytes } from '../batch-list.ts'
 import type { PartitionStorage, StorageSpace } from '../partition-log.ts'
+import { Checkpoints } from './checkpoints.ts'
 import { isExhaustion, isShortage, withRemedy } from './disk-errors.ts'
 import { FileLog, type LogHost } from './file-log.ts'
 import { Journal } from './journal.ts'
 import { compareNames, directoryOf } from './layout.ts'
-import { holdsSegments } from './log-directory.ts'
+import { holdsSegments, NewDirectories } from './log-directory.ts'
 import { type Change, emptyRecord, foundLog, isForeign, Kind, stateOf } from './log-state.ts'
 import { OpenFiles } from './open-files.ts'
 import { recover, type Recovered, type RecoveryContext } from './recover.ts'
 import type { TornGroup } from './replay.ts'
 import { type LogContext, StoredLog } from './stored-log.ts'
 import { Tidier } from './tidier.ts'
+import { WaitTime } from './wait-time.ts'
 import { Witness } from './witness.ts'
 import { WriteBehind } from './write-behind.ts'
 
@@ -24,9 +25,6 @@ export interface FileStorageOptions extends RecoveryContext {
   /** Paces the witness, which must follow the journal even while `clock` holds the background work. @default the machine's */
   readonly witnessClock?: Clock
 }
-
-/** Leaves threads for the journal and for reads. */
-const settlesAtOnce = 2
 
 /** Logs in directories of segment files, made durable by one journal. docs/formats/partitions.md has the design. */
 export class FileStorage implements PartitionStorage {
@@ -38,8 +36,8 @@ export class FileStorage implements PartitionStorage {
   readonly #logs = new Map<string, StoredLog>()
   /** The names that are open, or are being created, renamed or deleted. */
   readonly #busy = new Set<string>()
-  /** Logs with changes that the catalog lacks. */
-  readonly #changed = new Set<StoredLog>()
+  readonly #checkpoints: Checkpoints
+  readonly #waitTime: WaitTime
   readonly #tidier: Tidier
   readonly #witness: Witness
   readonly #running = new Set<Promise<unknown>>()
@@ -61,7 +59,8 @@ export class FileStorage implements PartitionStorage {
     const report = (error: unknown): void => void this.#explain(error)
     this.#logger = limitRepeats(options.logger, clock)
     const admitFiles = (): Promise<void> => this.#admission.admitFiles()
-    this.#context = { ...options, catalog, openFiles: new OpenFiles(disk, tuning, report), admitFiles }
+    const openFiles = new OpenFiles(disk, tuning, report)
+    this.#context = { ...options, catalog, openFiles, directories: new NewDirectories(options), admitFiles }
     this.#witness = new Witness(
       { ...options, clock: witnessClock },
       catalog.summary.marker,
@@ -69,6 +68,16 @@ export class FileStorage implements PartitionStorage {
       report,
     )
     this.#writeBehind = new WriteBehind(tuning, report)
+    this.#waitTime = new WaitTime(clock)
+    this.#checkpoints = new Checkpoints({
+      catalog,
+      openFiles,
+      writeBehind: this.#writeBehind,
+      throwIfFailed: () => {
+        if (this.#failure !== undefined) throw this.#failure
+      },
+      onError: report,
+    })
     this.#admission = new Admission({
       measure: () => disk.space(path),
       minFreeBytes,
@@ -92,7 +101,7 @@ export class FileStorage implements PartitionStorage {
     for (const state of logs) {
       const log = new StoredLog(this.#context, state)
       this.#logs.set(state.name, log)
-      if (changed.has(state)) this.#changed.add(log)
+      if (changed.has(state)) this.#checkpoints.changed.add(log)
       this.#tidier.changed(log)
     }
   }
@@ -118,6 +127,10 @@ export class FileStorage implements PartitionStorage {
       await this.#witness.setDoubt(false)
     }
     return { logs: this.#discarded?.logs, clear }
+  }
+
+  get writeWaitMs(): number {
+    return this.#waitTime.totalMs
   }
 
   async names(): Promise<string[]> {
@@ -180,6 +193,7 @@ export class FileStorage implements PartitionStorage {
     this.#cancelTick?.()
     return this.#explained(async () => {
       await this.#tidier.running
+      await this.#journal.idle()
       const result = await task(commit)
       await commit()
       return result
@@ -217,17 +231,21 @@ export class FileStorage implements PartitionStorage {
     // Opening the journal repairs it, so what it has lost must be on record first.
     if (hasGap || (end.torn && doubted === undefined)) await this.#witness.setDoubt(true)
     const skipped = end.nextSequence + 1
-    if (hasDamage) await this.#checkpoint(skipped)
+    if (hasDamage) await this.#checkpoints.run(skipped)
     const { totalBytes = Infinity } = await disk.space(path).catch(() => ({ totalBytes: undefined }))
+    const fitting = (bytes: number): number =>
+      Math.max(tuning.journalStepBytes, Math.min(bytes, Math.floor(totalBytes / 32)))
+    const { marker, firstSequence } = catalog.summary
     this.#journal = await Journal.open(
       {
         ...this.#context,
-        marker: catalog.summary.marker,
-        maxFileBytes: Math.max(
-          tuning.journalStepBytes,
-          Math.min(tuning.maxJournalFileBytes, Math.floor(totalBytes / 32)),
-        ),
-        checkpoint: (sequence) => this.#checkpoint(sequence),
+        marker,
+        fileBytes: fitting(tuning.maxJournalFileBytes),
+        maxFileBytes: fitting(2 * tuning.maxJournalFileBytes),
+        // A copy of the catalog that lacks the last commit still needs the other file.
+        isOtherFree: firstSequence >= end.firstSequence && (catalog.isMirrored || !catalog.exists),
+        checkpoint: (sequence, progress) => this.#checkpoints.run(sequence, { progress }),
+        waitTime: this.#waitTime,
         onGroup: (sequence) => this.#witness.advance(sequence),
         explain: (error) => this.#explain(error),
       },
@@ -241,9 +259,10 @@ export class FileStorage implements PartitionStorage {
         if (!isShortage(error) || !catalog.exists) throw error
       })
     for (const log of renamed) await this.#confirmRename(log)
-    for (const log of this.#changed)
+    for (const log of this.#checkpoints.changed)
       if (log.state.pending.length > 0) this.#writeBehind.add(log, log.state.pending)
-    this.#scheduleTick(clock.now() + tuning.journalWipeMs)
+    const wasReplayed = end.nextSequence > firstSequence
+    this.#scheduleTick(clock.now() + (wasReplayed ? 0 : tuning.journalWipeMs))
   }
 
   /** Erases the discarded group, if there is one. The witness can keep its doubt only for the whole storage. */
@@ -293,7 +312,8 @@ export class FileStorage implements PartitionStorage {
     const { kind, batches, offset } = change
     if (this.#discarded !== undefined) await this.#erase({ keepsDoubt: true })
     if (batches.length > 0) {
-      for (let drained; (drained = this.#writeBehind.drained()) !== undefined;) await drained
+      for (let drained; (drained = this.#writeBehind.drained()) !== undefined;)
+        await this.#waitTime.during(drained)
       const admitted = this.#admission.admit(payloadBytes(batches), change.usesReserve)
       if (admitted !== undefined) await admitted
       if (this.#writeBehind.isBlocked) throw this.#refusal ?? diskFull(this.#lastShortage)
@@ -302,7 +322,7 @@ export class FileStorage implements PartitionStorage {
     if (kind !== Kind.renamed) this.#throwIfClosed()
     const isAppend = kind === Kind.write && offset === undefined
     const onDurable = (sequence: number): Promise<void> | undefined => {
-      this.#changed.add(log)
+      this.#checkpoints.changed.add(log)
       const applied = log.apply(change, sequence)
       if (isAppend && batches.length > 0) this.#writeBehind.add(log, batches)
       return applied?.then(
@@ -318,27 +338,9 @@ export class FileStorage implements PartitionStorage {
       await this.#journal.commit(change, onDurable)
     } catch (error) {
       log.markDamaged(error)
-      this.#changed.add(log)
+      this.#checkpoints.changed.add(log)
       log.throwIfDamaged()
     }
-  }
-
-  /** Makes all changes before `sequence` durable outside the journal. */
-  async #checkpoint(sequence: number, isClosing = false): Promise<void> {
-    if (this.#failure !== undefined) throw this.#failure
-    if (this.#discarded !== undefined) await this.#erase({ keepsDoubt: true })
-    const logs = [...this.#changed]
-    this.#changed.clear()
-    await forEach(logs, settlesAtOnce, (log) =>
-      log.settle().catch((error: unknown) => {
-        this.#changed.add(log)
-        throw this.#explain(error) === this.#failure ? this.#failure : error
-      }),
-    )
-    // A failed close counts as a failed sync.
-    await this.#context.openFiles.release([])
-    if (this.#failure !== undefined) throw this.#failure
-    await this.#context.catalog.commit(sequence, isClosing)
   }
 
   #scheduleTick(wipeAtMs: number): void {
@@ -368,7 +370,8 @@ export class FileStorage implements PartitionStorage {
     if (await this.#journal.hasNames()) return
     this.#refuse(new Error('a file of its journal has been removed'))
     await this.#journal.idle()
-    await this.#checkpoint(this.#journal.nextSequence, true)
+    await this.#erase({ keepsDoubt: true })
+    await this.#checkpoints.run(this.#journal.nextSequence, { isClosing: true })
   }
 
   #explained<Result>(task: () => Promise<Result>): Promise<Result> {
@@ -405,12 +408,30 @@ export class FileStorage implements PartitionStorage {
   async #close(): Promise<void> {
     this.#cancelTick?.()
     await Promise.allSettled([...this.#running, this.#tidier.running, this.#watching, this.#erasing])
-    await this.#journal.idle()
+    await this.#journal.finishWrites()
     await this.#writeBehind.close()
     // If this fails, the journal still has everything.
     if (this.#discarded === undefined)
-      await this.#checkpoint(this.#journal.nextSequence, true).catch((error: unknown) => this.#explain(error))
+      await this.#checkpointForClose().catch((error: unknown) => this.#explain(error))
     await this.#release()
+  }
+
+  /** After `closeMs`, it leaves the rest to the next start. That finds a sealed journal and its witness, so nothing is in doubt. */
+  async #checkpointForClose(): Promise<void> {
+    const { clock, tuning } = this.#context
+    const checkpoints = this.#checkpoints
+    const run = (): Promise<boolean> => checkpoints.run(this.#journal.nextSequence, { isClosing: true })
+    const cancel = clock.setTimer(tuning.closeMs, () => (checkpoints.isAbandoned = true))
+    if (await this.#journal.idle().then(run).finally(cancel)) return
+    // A journal that was removed leaves nothing to replay.
+    checkpoints.isAbandoned = await this.#journal.hasNames()
+    if (!checkpoints.isAbandoned) return void (await run())
+    await this.#journal.seal()
+    await this.#witness.sync()
+    this.#logger.info(
+      { logs: checkpoints.changed.size },
+      'the partition storage is closed before its checkpoint has ended; the next start replays the journal',
+    )
   }
 
   async #release(): Promise<void> {

@@ -6,25 +6,34 @@
  * - A file is reused only after a checkpoint has covered all its groups. Until then it has the only durable copy of their changes.
  * - A log has at most one change in flight. The catalog knows a log's progress by one sequence number, which a group's changes share.
  * - A seal is an empty group after a quiet tick. It shows that the group before it was complete.
- * - A wipe switches files and zeroes the old one, so that deleted records do not stay in a quiet journal.
+ * - The current file fills in step with the checkpoint of the other, so a slow disk delays many writes a little, and none for long.
+ * - A wipe has each file zeroed after its next checkpoint, and switches files as soon as the other is free, so that deleted records do
+ *   not stay in a quiet journal. No write waits for it.
  */
 import { join } from 'node:path'
 import { afterOthers, assertInvariant } from '@quorate/base'
 import type { CatalogPlace } from './catalog.ts'
+import { Progress } from './checkpoints.ts'
 import { byteLengthOf, type DiskFile } from './disk.ts'
 import { isShortage } from './disk-errors.ts'
 import { changeBytes, dataBytes, encodeGroup, groupOverheadBytes } from './journal-format.ts'
 import { Entry } from './layout.ts'
 import type { Change } from './log-state.ts'
 import type { JournalEnd, TornGroup } from './replay.ts'
+import type { WaitTime } from './wait-time.ts'
 
 /** What a journal works with. */
 export interface JournalContext extends CatalogPlace {
   readonly marker: Uint8Array
-  /** The size at which a file ends. */
+  /** The size at which a file ends if the other is free. */
+  readonly fileBytes: number
+  /** The size that it can reach otherwise. */
   readonly maxFileBytes: number
-  /** Makes the changes before a sequence number durable outside the journal. It must not wait for the journal. */
-  readonly checkpoint: (sequence: number) => Promise<void>
+  /** Whether the catalog needs nothing of the file that is not current at the start. */
+  readonly isOtherFree: boolean
+  /** Makes the changes before a sequence number durable outside the journal, or returns false. It must not wait for the journal. */
+  readonly checkpoint: (sequence: number, progress: Progress) => Promise<boolean>
+  readonly waitTime: WaitTime
   /** A group with changes has become durable. */
   readonly onGroup: (sequence: number) => void
   /** Receives a failure, and returns the error for the callers. After any but a shortage, the journal is not used again. */
@@ -45,11 +54,22 @@ interface JournalFile {
   byteLength: number
   /** Only zeros follow. */
   usedBytes: number
+  isWipeDue: boolean
+}
+
+/** A running checkpoint of the other file. */
+interface Freeing {
+  readonly done: Promise<void>
+  readonly progress: Progress
+  /** The position in the current file at which it began. */
+  readonly from: number
 }
 
 const maxGroupBytes = 4 * 1024 * 1024
 const maxGrowthSteps = 4
 const sectorBytes = 4096
+/** The share of its room that the current file may fill ahead of the checkpoint, so that a burst does not wait. */
+const headStart = 1 / 4
 
 /**
  * Makes the changes of all logs durable, with one synced write for all that arrived during the last one. It fills its two files in
@@ -63,8 +83,8 @@ export class Journal {
   #position: number
   /** The sequence number at which the current file starts. */
   #firstSequence: number
-  /** The checkpoint of the other file; `undefined` if it has failed or not begun. */
-  #freeing: Promise<void> | undefined
+  #isOtherFree: boolean
+  #freeing: Freeing | undefined
   #queue: Request[] = []
   /** The ids of the logs in the queue or in the current write. */
   readonly #inFlight = new Set<number>()
@@ -80,6 +100,7 @@ export class Journal {
     this.#context = context
     this.#files = files
     this.#current = end.file
+    this.#isOtherFree = context.isOtherFree
     this.#position = end.position
     this.#firstSequence = end.firstSequence
     this.nextSequence = end.nextSequence
@@ -92,7 +113,8 @@ export class Journal {
     const journal = new Journal(context, files, end)
     try {
       for (const name of Entry.journals) {
-        const file = { handle: await disk.open(join(path, name), 'synced'), byteLength: 0, usedBytes: 0 }
+        const handle = await disk.open(join(path, name), 'synced')
+        const file = { handle, byteLength: 0, usedBytes: 0, isWipeDue: false }
         files.push(file)
         file.usedBytes = file.byteLength = await file.handle.size()
         await file.handle.sync()
@@ -138,8 +160,17 @@ export class Journal {
 
   /** Ends the current file and overwrites it with zeros, so that deleted records do not stay in a quiet journal. */
   wipe(): void {
-    this.#wantsWipe = this.#files.some(({ usedBytes }) => usedBytes > 0)
-    if (this.#wantsWipe) this.#wake()
+    for (const file of this.#files) file.isWipeDue = file.usedBytes > 0
+    this.#wantsWipe = this.#files.some(({ isWipeDue }) => isWipeDue)
+    if (!this.#wantsWipe) return
+    if (this.#isOtherFree) this.#wake()
+    else this.#free()
+  }
+
+  /** Writes an empty group now, if it fits. Call it while the journal is idle. */
+  async seal(): Promise<void> {
+    const fits = sealPosition(this.#position) + groupOverheadBytes <= this.#files[this.#current]!.byteLength
+    if (fits && this.#failure === undefined) await this.#writeGroup([])
   }
 
   /** Whether a restart would find both files. */
@@ -147,16 +178,33 @@ export class Journal {
     return (await Promise.all(this.#files.map(({ handle }) => handle.hasName()))).every(Boolean)
   }
 
-  /** Waits for the writes and the checkpoint that have begun. */
-  async idle(): Promise<void> {
+  /** Drops a wipe that has not begun, and waits for the writes that have. */
+  async finishWrites(): Promise<void> {
+    this.#wantsWipe = false
     while (this.#writing !== undefined) await this.#writing
+  }
+
+  /** The same, and waits for the checkpoint too. */
+  async idle(): Promise<void> {
+    await this.finishWrites()
     // A failure has been reported to `explain`.
-    await this.#freeing?.catch(() => undefined)
+    await this.#freeing?.done.catch(() => undefined)
   }
 
   async close(): Promise<void> {
     await this.idle()
     for (const { handle } of this.#files) await handle[Symbol.asyncDispose]()
+  }
+
+  get #canWipe(): boolean {
+    return this.#wantsWipe && this.#isOtherFree
+  }
+
+  /** The size at which the current file is full. A checkpoint takes longer with every log, so it leaves more room. */
+  get #limit(): number {
+    const { fileBytes, maxFileBytes, tuning } = this.#context
+    const logs = this.#freeing?.progress.total ?? 0
+    return Math.min(fileBytes + logs * tuning.journalBytesPerLog, maxFileBytes)
   }
 
   #wake(): void {
@@ -179,7 +227,7 @@ export class Journal {
           reject(reason)
         }
       }
-    } while (this.#queue.length > 0 || (this.#wantsWipe && this.#failure === undefined))
+    } while (this.#queue.length > 0 || (this.#canWipe && this.#failure === undefined))
     this.#writing = undefined
   }
 
@@ -191,21 +239,40 @@ export class Journal {
   }
 
   async #write(all: readonly Request[]): Promise<void> {
-    const { marker, tuning } = this.#context
+    const { fileBytes, tuning, waitTime } = this.#context
+    const paced = all.length > 0 ? this.#pace() : undefined
+    if (paced !== undefined) await waitTime.during(paced)
     // Batches leave the end of a file free, so that deletions can be recorded on a full disk.
     const neededBytes = groupBytes(all) + tuning.journalStepBytes / 2
-    const hasRoom = !this.#wantsWipe && this.#position + neededBytes <= this.#files[this.#current]!.byteLength
+    const endBytes = Math.min(this.#files[this.#current]!.byteLength, fileBytes)
+    const hasRoom = !this.#canWipe && this.#position + neededBytes <= endBytes
     const requests = hasRoom
       ? all
       : await this.#makeRoom(neededBytes).then(
           () => all,
           (error: unknown) => this.#fitting(all, error),
         )
-    const isSeal = this.#wantsSeal && this.#position > 0 && all.length === 0 && hasRoom
+    const isSeal =
+      this.#wantsSeal &&
+      this.#position > 0 &&
+      all.length === 0 &&
+      this.#position + neededBytes <= this.#files[this.#current]!.byteLength
     this.#wantsSeal = false
-    if (requests.length === 0 && !isSeal) return
-    // One damaged sector must not take the last changes together with the evidence of them.
-    if (isSeal) this.#position = Math.ceil(this.#position / sectorBytes) * sectorBytes
+    if (requests.length > 0 || isSeal) await this.#writeGroup(requests)
+  }
+
+  /** A promise while the current file is further than the checkpoint of the other allows. */
+  #pace(): Promise<void> | undefined {
+    if (this.#freeing === undefined) return undefined
+    const { progress, from } = this.#freeing
+    const filled = Math.min(1, (this.#position - from) / Math.max(1, this.#limit - from))
+    return progress.reached((filled - headStart) / (1 - headStart))
+  }
+
+  async #writeGroup(requests: readonly Request[]): Promise<void> {
+    const { marker } = this.#context
+    const isSeal = requests.length === 0
+    if (isSeal) this.#position = sealPosition(this.#position)
     const file = this.#files[this.#current]!
     const changes = requests.map(({ change }) => change)
     const sequence = this.nextSequence
@@ -247,47 +314,58 @@ export class Journal {
   }
 
   async #makeRoom(bytes: number): Promise<void> {
-    const isWiping = this.#wantsWipe
-    this.#wantsWipe = false
-    const isFull = this.#position > 0 && this.#position + bytes > this.#context.maxFileBytes
-    if (isWiping || isFull) await this.#switchFile(isWiping)
+    const exceeds = (limit: number): boolean => this.#position > 0 && this.#position + bytes > limit
+    // After a start or a failure, no checkpoint may be running.
+    if (!this.#isOtherFree && exceeds(this.#context.fileBytes)) this.#free()
+    if (this.#canWipe || exceeds(this.#limit)) await this.#switchFile()
     await this.#allocate(this.#files[this.#current]!, this.#position + bytes).catch(
       async (error: unknown) => {
         if (!isShortage(error) || this.#position === 0) throw error
-        await this.#switchFile(false)
+        await this.#switchFile()
         await this.#allocate(this.#files[this.#current]!, bytes)
       },
     )
   }
 
-  async #switchFile(isWiping: boolean): Promise<void> {
-    await (this.#freeing ?? this.#free(false))
+  async #switchFile(): Promise<void> {
+    if (!this.#isOtherFree) await this.#context.waitTime.during(this.#free().done)
+    assertInvariant(this.#isOtherFree, 'a file is reused only after a complete checkpoint')
+    this.#isOtherFree = this.#wantsWipe = false
     this.#current = 1 - this.#current
     this.#position = 0
     this.#firstSequence = this.nextSequence
-    void this.#free(isWiping)
+    this.#free()
   }
 
-  #free(isWiping: boolean): Promise<void> {
-    const file = this.#files[1 - this.#current]!
-    const freeing = this.#context.checkpoint(this.#firstSequence).then(async () => {
-      if (!isWiping) return
-      await this.#fill(file, 0, file.usedBytes)
-      file.usedBytes = 0
-    })
-    freeing.catch((error: unknown) => {
+  /** Begins the checkpoint of the other file, unless it is running. */
+  #free(): Freeing {
+    if (this.#freeing !== undefined) return this.#freeing
+    const progress = new Progress()
+    const done = this.#cover(this.#files[1 - this.#current]!, progress)
+    done.catch(this.#context.explain)
+    return (this.#freeing = { done, progress, from: this.#position })
+  }
+
+  async #cover(file: JournalFile, progress: Progress): Promise<void> {
+    try {
+      if (!(await this.#context.checkpoint(this.#firstSequence, progress))) return
+      if (file.isWipeDue) {
+        await this.#fill(file, 0, file.usedBytes)
+        file.usedBytes = 0
+        file.isWipeDue = false
+      }
+      this.#isOtherFree = true
+      if (this.#wantsWipe) this.#wake()
+    } finally {
       this.#freeing = undefined
-      this.#context.explain(error)
-    })
-    return (this.#freeing = freeing)
+    }
   }
 
   /** Grows a file to at least `bytes`. */
   async #allocate(file: JournalFile, bytes: number): Promise<void> {
-    const { tuning, maxFileBytes } = this.#context
-    const step = tuning.journalStepBytes
+    const step = this.#context.tuning.journalStepBytes
     if (Math.max(bytes, step) <= file.byteLength) return
-    const doubled = Math.min(file.byteLength + Math.min(file.byteLength, maxGrowthSteps * step), maxFileBytes)
+    const doubled = Math.min(file.byteLength + Math.min(file.byteLength, maxGrowthSteps * step), this.#limit)
     const byteLength = Math.max(Math.ceil(bytes / step) * step, doubled)
     try {
       await this.#fill(file, file.byteLength, byteLength)
@@ -310,6 +388,11 @@ export class Journal {
       this.#scratch = Buffer.allocUnsafeSlow(Math.min(2 * bytes, 2 * maxGroupBytes))
     return this.#scratch
   }
+}
+
+/** One damaged sector must not take the last changes together with the evidence of them. */
+function sealPosition(position: number): number {
+  return Math.ceil(position / sectorBytes) * sectorBytes
 }
 
 function groupBytes(requests: readonly Request[]): number {

@@ -8,6 +8,8 @@ interface OpenFile {
   readonly segment: SegmentId
   readonly kind: FileKind
   readonly path: string
+  /** The value of `opens` that includes it. */
+  readonly number: number
   readonly isWritable: boolean
   readonly file: Promise<DiskFile>
   users: number
@@ -17,6 +19,8 @@ interface OpenFile {
 
 /** The open files and the cached side files of all logs. The least recently used ones make room. */
 export class OpenFiles {
+  /** How often a file has been opened. */
+  opens = 0
   readonly #disk: Disk
   readonly #tuning: Tuning
   readonly #onError: (error: unknown) => void
@@ -41,7 +45,7 @@ export class OpenFiles {
     segment: SegmentId,
     kind: FileKind,
     { path, mode }: { readonly path: () => string; readonly mode: OpenMode },
-    task: (file: DiskFile) => Promise<Result>,
+    task: (file: DiskFile, number: number) => Promise<Result>,
   ): Promise<Result> {
     if (this.#users < this.#tuning.maxOpenFiles) this.#users++
     else await new Promise<void>((resolve) => this.#waiting.push(resolve))
@@ -52,7 +56,7 @@ export class OpenFiles {
     this.#recent.add(entry)
     entry.users++
     try {
-      return await task(await entry.file)
+      return await task(await entry.file, entry.number)
     } finally {
       // A read can outlast the storage.
       if (this.#isClosed) this.#evict(entry)
@@ -103,6 +107,7 @@ export class OpenFiles {
       segment,
       kind,
       path,
+      number: ++this.opens,
       isWritable,
       file: this.#disk.open(path, mode),
       users: 0,

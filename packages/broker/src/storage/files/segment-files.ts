@@ -14,6 +14,7 @@ import {
   type SegmentId,
   segmentIdOf,
 } from './layout.ts'
+import type { NewDirectories } from './log-directory.ts'
 import { type LogRecord, type Segment, segmentBytes } from './log-state.ts'
 import type { OpenFiles } from './open-files.ts'
 import { type Chunk, encodeChunks, isIntact, type SideFile } from './side-file.ts'
@@ -24,6 +25,7 @@ export interface FileContext {
   readonly path: string
   readonly disk: Disk
   readonly openFiles: OpenFiles
+  readonly directories: NewDirectories
   readonly tuning: Tuning
   /** Rejects with a shortage if new files would take the inodes that the metadata needs. */
   readonly admitFiles: () => Promise<void>
@@ -57,7 +59,8 @@ export class SegmentFiles {
   readonly #log: Pick<LogRecord, 'isDamaged' | 'name'>
   #exists = false
   #hasNewNames = false
-  #isNameInDoubt = false
+  /** From {@link NewDirectories.make}. */
+  #directoryNumber = 0
   readonly #unsynced = new WeakMap<Segment, Unsynced>()
 
   constructor(context: FileContext, log: Pick<LogRecord, 'isDamaged' | 'name'>) {
@@ -211,20 +214,21 @@ export class SegmentFiles {
   /**
    * Makes what was appended to a segment durable, apart from the names of its files. Only a shortage may be retried.
    *
+   * @param opens - `OpenFiles.opens` when the caller began. A file that was opened since then has just been found by its name
    * @returns false if the files have been removed, or lack what was appended
    */
-  async sync(segment: Segment): Promise<boolean> {
+  async sync(segment: Segment, opens = Infinity): Promise<boolean> {
     const unsynced = this.#unsynced.get(segment)
     this.#unsynced.delete(segment)
     try {
       const synced: DiskFile[] = []
       for (const kind of fileKinds) {
-        const isNamed = await this.#use(segment, kind, 'existing', async (file) => {
+        const isNamed = await this.#use(segment, kind, 'existing', async (file, number) => {
           await file
             .sync()
             .catch((error: unknown) => Promise.reject(notDurable(this.#pathOf(segment, kind), error)))
           synced.push(file)
-          return file.hasName()
+          return number > opens || file.hasName()
         }).catch(ifLost)
         if (isNamed !== true) return false
       }
@@ -242,12 +246,11 @@ export class SegmentFiles {
   /** Makes the creations and removals of files durable. A removed file that came back would pass for a lost change. */
   async syncNames(): Promise<void> {
     if (!this.#hasNewNames) return
-    const { disk, path } = this.#context
+    const { disk, directories } = this.#context
     this.#hasNewNames = false
     try {
-      if (this.#isNameInDoubt) await syncNames(disk, path)
-      this.#isNameInDoubt = false
       await syncNames(disk, this.path)
+      await directories.sync(this.#directoryNumber)
     } catch (error) {
       this.#hasNewNames = true
       throw error
@@ -271,11 +274,7 @@ export class SegmentFiles {
   async #prepareFiles(): Promise<void> {
     await this.#context.admitFiles()
     if (this.#exists && !this.#log.isDamaged) return
-    await this.#context.disk.makeDirectory(this.path).catch((error: unknown) => {
-      // The next attempt may find the directory, and would not sync its name.
-      this.#isNameInDoubt = true
-      throw error
-    })
+    this.#directoryNumber = await this.#context.directories.make(this.path)
     this.#exists = true
   }
 
@@ -316,7 +315,7 @@ export class SegmentFiles {
     segment: SegmentId,
     kind: FileKind,
     mode: OpenMode,
-    task: (file: DiskFile) => Promise<Result>,
+    task: (file: DiskFile, number: number) => Promise<Result>,
   ): Promise<Result> {
     return this.#context.openFiles.use(segment, kind, { path: () => this.#pathOf(segment, kind), mode }, task)
   }

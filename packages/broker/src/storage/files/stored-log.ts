@@ -154,10 +154,11 @@ export class StoredLog {
     return this.#settling.run(async () => {
       if (this.#isDeleted) return
       if (this.#syncFailure !== undefined) throw this.#syncFailure
-      const { catalog } = this.#context
+      const { catalog, openFiles } = this.#context
+      const { opens } = openFiles
       const { record, checkpoint, unsynced } = await this.#changing.run(() => this.#prepare(plan))
       try {
-        for (const segment of unsynced) if (!(await this.files.sync(segment))) this.#lost(segment)
+        for (const segment of unsynced) if (!(await this.files.sync(segment, opens))) this.#lost(segment)
         if (this.#needsRescue) await this.#changing.run(() => this.#rescue())
         await this.files.syncNames()
       } catch (error) {

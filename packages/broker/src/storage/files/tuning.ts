@@ -12,11 +12,16 @@ export const defaultTuning = {
   maxSideBytes: 512 * kibibyte,
   /** The most that is written to a segment at a time. A log that has this much pending does not wait for a tick. */
   flushBytes: mebibyte,
-  /** Above it, the oldest pending batches are written at once. Appends wait at three times as much. */
+  /** Above it, the oldest pending batches are written at once. Appends wait at twice this much more. */
   maxPendingBytes: 16 * mebibyte,
+  /** That limit rises by this much for each log with pending batches, up to four times its size. */
+  pendingBytesPerLog: 4 * kibibyte,
   maxReplacementBytes: 16 * mebibyte,
   journalStepBytes: mebibyte,
+  /** A file of the journal ends here, unless the checkpoint of the other is still running. */
   maxJournalFileBytes: 64 * mebibyte,
+  /** It may then continue by this much for each log of that checkpoint, up to twice its size. */
+  journalBytesPerLog: 8 * kibibyte,
   /** The catalog is rewritten when it exceeds this and twice its contents. */
   minCatalogBytes: 256 * kibibyte,
   maxOpenFiles: 256,
@@ -26,6 +31,8 @@ export const defaultTuning = {
   witnessMs: 10,
   /** How often a file of the journal is emptied and overwritten with zeros. */
   journalWipeMs: 5 * minute,
+  /** How long a close checkpoints. The next start replays what is left. */
+  closeMs: 10_000,
   /** How long deleted batches stay in a segment that is small and mostly deleted. */
   cheapTrimMs: minute,
   /** How long they stay in any other. */
@@ -33,3 +40,11 @@ export const defaultTuning = {
 }
 
 export type Tuning = Readonly<typeof defaultTuning>
+
+/**
+ * How many of `count` logs are written or synced at once. A few logs can have much data each, and two of them leave threads for the
+ * journal and for reads. Thousands have little each, and their calls cost a third of the CPU time if the threads do not sleep in between.
+ */
+export function logsAtOnce(count: number): number {
+  return Math.max(2, Math.min(32, Math.floor(count / 64)))
+}

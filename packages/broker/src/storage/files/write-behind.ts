@@ -1,9 +1,8 @@
 import type { Batch } from '@quorate/base'
 import { batchOverheadBytes } from '../batch-list.ts'
 import type { StoredLog } from './stored-log.ts'
-import type { Tuning } from './tuning.ts'
+import { logsAtOnce, type Tuning } from './tuning.ts'
 
-const flushesAtOnce = 2
 /** Bounds the work for many partitions that each get a few records. */
 const flushesPerTick = 200
 
@@ -22,6 +21,7 @@ export class WriteBehind {
   /** A payload keeps its whole buffer alive, so each buffer is counted once, in full. */
   readonly #counted = new WeakSet<ArrayBufferLike>()
   #allowance = 0
+  #isClosed = false
   #drained: PromiseWithResolvers<void> | undefined
 
   constructor(tuning: Tuning, onError: (error: unknown) => void) {
@@ -49,6 +49,15 @@ export class WriteBehind {
     return this.#isOverloaded ? (this.#drained ??= Promise.withResolvers()).promise : undefined
   }
 
+  /** Runs a task that writes the log's pending batches itself, so that no flush repeats the work for a few later ones. */
+  async flushedBy(log: StoredLog, task: () => Promise<void>): Promise<void> {
+    try {
+      await this.#writing(log, task)
+    } finally {
+      this.#pump()
+    }
+  }
+
   /** Flushes the logs that have waited longest, and retries after a failure. */
   tick(): void {
     this.#allowance = Math.min(this.#waiting.size, flushesPerTick)
@@ -58,13 +67,18 @@ export class WriteBehind {
 
   /** Starts no more flushes, and waits for those that run. */
   async close(): Promise<void> {
-    this.#waiting.clear()
-    this.#large.clear()
+    this.#isClosed = true
     await Promise.all(this.#flushing.values())
   }
 
+  /** A flush of one small batch costs as many calls as a large one, so many logs get more memory to collect several. */
+  get #limit(): number {
+    const { maxPendingBytes, pendingBytesPerLog } = this.#tuning
+    return Math.min(maxPendingBytes + this.#waiting.size * pendingBytesPerLog, 4 * maxPendingBytes)
+  }
+
   get #isOverloaded(): boolean {
-    return this.bytes > 3 * this.#tuning.maxPendingBytes && !this.isBlocked
+    return this.bytes > this.#limit + 2 * this.#tuning.maxPendingBytes && !this.isBlocked
   }
 
   #wait(log: StoredLog, bytes: number): void {
@@ -72,7 +86,8 @@ export class WriteBehind {
   }
 
   #pump(): void {
-    for (let log; this.#flushing.size < flushesAtOnce && (log = this.#next()) !== undefined;)
+    const atOnce = logsAtOnce(this.#waiting.size)
+    for (let log; this.#flushing.size < atOnce && (log = this.#next()) !== undefined;)
       this.#flushing.set(log, this.#flush(log))
     if (this.#drained === undefined || this.#isOverloaded) return
     this.#drained.resolve()
@@ -80,28 +95,36 @@ export class WriteBehind {
   }
 
   #next(): StoredLog | undefined {
+    if (this.#isClosed) return undefined
     if (!this.isBlocked) for (const log of this.#large) if (!this.#flushing.has(log)) return log
-    if (this.#allowance <= 0 && (this.isBlocked || this.bytes <= this.#tuning.maxPendingBytes))
-      return undefined
+    if (this.#allowance <= 0 && (this.isBlocked || this.bytes <= this.#limit)) return undefined
     for (const log of this.#waiting.keys()) if (!this.#flushing.has(log)) return (this.#allowance--, log)
     return undefined
   }
 
   async #flush(log: StoredLog): Promise<void> {
-    const bytes = this.#waiting.get(log)!
-    this.#waiting.delete(log)
-    this.#large.delete(log)
     try {
-      await log.flush()
-      this.bytes -= bytes
+      await this.#writing(log, () => log.flush())
       if (this.#waiting.size === 0) this.isBlocked = false
     } catch (error) {
-      this.#wait(log, bytes)
       this.isBlocked = true
       this.#onError(error)
     }
     this.#flushing.delete(log)
     this.#pump()
+  }
+
+  async #writing(log: StoredLog, task: () => Promise<void>): Promise<void> {
+    const bytes = this.#waiting.get(log) ?? 0
+    this.#waiting.delete(log)
+    this.#large.delete(log)
+    try {
+      await task()
+      this.bytes -= bytes
+    } catch (error) {
+      if (bytes > 0) this.#wait(log, bytes)
+      throw error
+    }
   }
 }
 
