@@ -244,6 +244,7 @@ class ClusterBroker implements Broker {
     return new ReplicaManager({
       onOldestTransaction: (ageMs) => this.#gauges.set('broker_oldest_transaction_ms', ageMs),
       onStalledReplicas: (count) => this.#gauges.set('broker_stalled_replicas', count),
+      onWriteWait: (ms) => this.#gauges.increment('broker_write_wait_ms', ms),
       ...replication,
       maxFrameBytes: replication.maxFrameBytes,
       listenerName: replication.listenerName ?? endPoints[0]!.name,

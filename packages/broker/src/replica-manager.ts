@@ -57,6 +57,8 @@ export interface ReplicaManagerOptions extends Required<ParsedReplicationOptions
   readonly onOldestTransaction: (ageMs: number) => void
   /** Receives `stalledReplicas` every second. */
   readonly onStalledReplicas: (count: number) => void
+  /** Receives each increase of the storage's `writeWaitMs`, within a second. */
+  readonly onWriteWait: (ms: number) => void
   /** The broker must stop. */
   readonly onFailure: (error: Error) => void
   readonly retryBackoff: BackoffLimits
@@ -330,8 +332,11 @@ export class ReplicaManager {
   }
 
   async #measureStalls(): Promise<never> {
-    const { clock, logger, onStalledReplicas } = this.#options
-    for (let wasStalled = false; ;) {
+    const { clock, logger, storage, onStalledReplicas, onWriteWait } = this.#options
+    for (let wasStalled = false, reportedMs = 0; ;) {
+      const waitMs = Math.floor(storage.writeWaitMs ?? 0)
+      if (waitMs > reportedMs) onWriteWait(waitMs - reportedMs)
+      reportedMs = waitMs
       const { count, reason } = this.#fetchers.stalls
       onStalledReplicas(count)
       if (count > 0 && !wasStalled) logger.warn({ count, reason }, 'followed replicas are stalled')

@@ -20,8 +20,8 @@ export class Gauges {
       )
   }
 
-  increment(name: BrokerCounter): void {
-    this.#metrics?.add?.(name, 1)
+  increment(name: BrokerCounter, by = 1): void {
+    this.#metrics?.add?.(name, by)
   }
 
   set(name: BrokerGauge, value: number): void {

@@ -44,6 +44,11 @@ export const brokerMetrics = [
     kind: 'counter',
     help: 'Times that the ISR of a led partition became larger',
   },
+  {
+    name: 'broker_write_wait_ms',
+    kind: 'counter',
+    help: 'Time in which writes have waited for the partition storage to write and sync its segment files',
+  },
 ] as const satisfies readonly BrokerMetricDescription[]
 
 /** The names of the gauges in {@link brokerMetrics}. */

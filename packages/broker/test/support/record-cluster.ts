@@ -151,7 +151,9 @@ export class RecordCluster extends TestCluster {
         close: () => client.close(),
       }
     }
-    const metrics = { set: (name: string, value: number) => void this.gauges.set(`${id} ${name}`, value) }
+    const set = (name: string, value: number): void => void this.gauges.set(`${id} ${name}`, value)
+    const add = (name: string, by: number): void => set(name, (this.gauges.get(`${id} ${name}`) ?? 0) + by)
+    const metrics = { set, add }
     const logger = {
       ...silentLogger,
       error: (_: object, message: string) => void this.logged.push(message),

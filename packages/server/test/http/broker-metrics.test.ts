@@ -55,6 +55,7 @@ t.test('metrics show that writes fail, and keep the names of release c3848d5', a
       ].map(valueOf),
     )
   t.equal(await valueOf('quorate_broker_stalled_replicas'), 0)
+  t.equal(await valueOf('quorate_broker_write_wait_ms_total'), 0)
   using client = await wireClient(node.kafkaAddresses[0]!)
   t.equal((await produce(client, 'orders', batchOf(['a']))).error, 'NONE')
   t.equal((await produce(client, 'missing', batchOf(['a']))).error, 'UNKNOWN_TOPIC_OR_PARTITION')
