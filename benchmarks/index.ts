@@ -29,7 +29,9 @@ const { positionals, values } = parseArgs({
     release: { type: 'string' },
     path: { type: 'string' },
     storage: { type: 'string' },
-    partitions: { type: 'string', default: '1000000' },
+    system: { type: 'string' },
+    only: { type: 'string' },
+    partitions: { type: 'string' },
     rows: { type: 'string', default: '1000000' },
   },
 })
@@ -53,8 +55,15 @@ if (values.log !== undefined && name !== 'orderings') fail('--log takes "all", o
 const [part, secondPart] = (['transactions', 'growth'] as const).filter((option) => values[option])
 if (part !== undefined && (name !== 'kafka' || values.plot || secondPart !== undefined))
   fail(`--${part} selects rows of the benchmark "kafka", and cannot be used with --plot or another selection`)
-if (values.release !== undefined && !['event-store', 'instructions', 'store-tables'].includes(name))
-  fail('--release is an option of "event-store", "instructions" and "store-tables"')
+const withRelease = ['event-store', 'instructions', 'kafka', 'partitions', 'store-tables']
+if (values.release !== undefined && !withRelease.includes(name))
+  fail(`--release is an option of: ${withRelease.join(', ')}`)
+if (values.release !== undefined && name === 'kafka' && (values.plot || part !== undefined))
+  fail('--release selects rows of the benchmark "kafka", and cannot be used with --plot or another selection')
+if (values.system !== undefined && (name !== 'partitions' || !['quorate', 'peer'].includes(values.system)))
+  fail('--system takes "quorate" or "peer", of the benchmark "partitions"')
+if (values.only !== undefined && (name !== 'partitions' || !['life-cycle', 'load'].includes(values.only)))
+  fail('--only takes "life-cycle" or "load", of the benchmark "partitions"')
 if (values.path !== undefined && name !== 'instructions') fail('--path is an option of "instructions"')
 if (values.storage !== undefined && (name !== 'store-tables' || !['memory', 'disk'].includes(values.storage)))
   fail('--storage takes "memory" or "disk", of the benchmark "store-tables"')
@@ -62,15 +71,19 @@ if (!Number.isInteger(runs) || runs < 1) fail('--runs must be a whole number fro
 if (!Number.isInteger(rounds) || rounds < 1) fail('--rounds must be a whole number from 1')
 if (!(seconds > 0)) fail('--seconds must be above 0')
 if (!(gigabytes > 0)) fail('--gigabytes must be above 0')
-const partitions = Number(values.partitions)
-if (!(partitions > 0) || partitions % 100_000 !== 0) fail('--partitions must be a multiple of 100000')
+const partitions = Number(values.partitions ?? 1_000_000)
+const partitionsStep = name === 'partitions' ? 100 : 100_000
+if (!(partitions > 0) || partitions % partitionsStep !== 0)
+  fail(`--partitions must be a multiple of ${partitionsStep}`)
 const tableRows = Number(values.rows)
 if (!(tableRows > 0) || tableRows % 10 !== 0) fail('--rows must be a multiple of 10')
 
 const { benchmark } = (await import(`./${name}.ts`)) as { benchmark: Benchmark }
 const rows: Verdict[] = []
 const options = { runs, seconds, gigabytes, rounds, partitions, rows: tableRows, release: values.release }
-for await (const row of benchmark({ ...options, part, storage: values.storage, path: values.path })) {
+const { storage, path, system, only } = values
+const selection = { part, storage, path, system, only, size: values.partitions ? partitions : undefined }
+for await (const row of benchmark({ ...options, ...selection })) {
   const line = verdict(row)
   rows.push(line)
   if (values.json) process.stdout.write(`${JSON.stringify(line)}\n`)

@@ -4,12 +4,13 @@
  * the start is the median of `--runs`, at most 3.
  *
  * `--gigabytes G` scales all sizes and warm-ups. Below the default of 1, Kafka's JVMs are still cold and the ratios favour Quorate.
- * `--transactions` measures transactions instead, and `--growth` one broker with G and with 10 G on its disk.
+ * `--transactions` measures transactions instead, and `--growth` one broker with G and with 10 G on its disk. `--release PATH`
+ * compares with an earlier release instead of Kafka, both from their sources.
  */
 import { apacheKafka, quorate, type Server } from '../torture/kafka/cluster.ts'
 import { prepareKafkaJars } from '../torture/kafka/java.ts'
 import { growth, latency, type Shape, type Speeds, startup, throughput } from './kafka/measure.ts'
-import { buildPackage, inMemory, type System, withCluster } from './kafka/systems.ts'
+import { buildPackage, inMemory, releaseServer, type System, withCluster } from './kafka/systems.ts'
 import { PerformanceTools } from './kafka/tools.ts'
 import { transactionRows } from './kafka/transactions.ts'
 import { type Benchmark, median, type Row } from './table.ts'
@@ -29,8 +30,9 @@ const measurements = 3
 /** Three JVMs on two cores need minutes to compile Kafka's hot code. Kafka runs first, so it also warms the client. */
 const warmUpSeconds = { kafka: 150, onDisk: 45, inMemory: 20 }
 
-export const benchmark: Benchmark = async function* ({ runs, gigabytes, part }) {
+export const benchmark: Benchmark = async function* ({ runs, gigabytes, part, release }) {
   const hasKafka = prepareKafkaJars()
+  if (release !== undefined) return yield* hasKafka ? releaseRows(release, gigabytes) : []
   const program = buildPackage()
   if (part !== undefined && !hasKafka) return
   if (part !== undefined) return yield* (part === 'growth' ? growthRows : transactionRows)(program, gigabytes)
@@ -52,6 +54,34 @@ async function* growthRows(program: string, gigabytes: number): AsyncGenerator<R
     [`start after SIGKILL with ${size}`, 'ms', 'restartMs'],
   ] as const)
     yield { row, unit, value: after![figure], peer: smaller, peerValue: before![figure] }
+}
+
+async function* releaseRows(release: string, scale: number): AsyncGenerator<Row> {
+  await using tools = new PerformanceTools()
+  const servers = [quorate(), releaseServer(release)] as const
+  const rows: Row[] = []
+  const add = (row: string, unit: string, [value, peerValue]: readonly number[]): void =>
+    void rows.push({ row, unit, value: value!, peer: 'the release', peerValue: peerValue! })
+  await withCluster(servers[0], 3, (ours) =>
+    withCluster(servers[1], 3, async (theirs) => {
+      const clusters = [ours, theirs]
+      for (const cluster of clusters) cluster.start()
+      for (const cluster of clusters) await cluster.settled()
+      for (const shape of shapesOf(scale / 4))
+        for (const cluster of clusters) await throughput(tools, cluster, shape)
+      for (const shape of shapesOf(scale)) {
+        const results = await alternate(clusters.map((cluster) => () => throughput(tools, cluster, shape)))
+        const of = (figure: keyof Speeds): number[] => results.map((all) => medianSpeeds(all)[figure])
+        add(`produce; ${nameOf(shape)}`, 'MB/s', of('produce'))
+        add(`fetch; ${nameOf(shape)}`, 'MB/s', of('fetch'))
+        add(`CPU to produce; ${nameOf(shape)}`, 'CPU s/GB', of('produceCpu'))
+      }
+    }),
+  )
+  const restarts: number[] = []
+  for (const server of servers) restarts.push((await growth(tools, server, scale / 10))[1]!.restartMs)
+  add(`start after SIGKILL with ${scale} GB on disk`, 'ms', restarts)
+  yield* rows
 }
 
 async function medianStartup(server: Server, runs: number): ReturnType<typeof startup> {

@@ -44,6 +44,10 @@ export interface BenchmarkOptions {
   readonly release?: string | undefined
   /** Selects one row of the benchmark "instructions". */
   readonly path?: string | undefined
+  /** Select one number of partitions, one system and one part of the benchmark "partitions". */
+  readonly size?: number | undefined
+  readonly system?: string | undefined
+  readonly only?: string | undefined
   /** Selects other rows of the Kafka benchmark. */
   readonly part?: 'growth' | 'transactions' | undefined
 }

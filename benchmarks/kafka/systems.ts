@@ -1,9 +1,9 @@
 import type { ChildProcess } from 'node:child_process'
 import { execFileSync } from 'node:child_process'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { launch, terminate } from '@quorate/testkit'
-import { ProcessCluster, type Server } from '../../torture/kafka/cluster.ts'
+import { ProcessCluster, quorate, type Server } from '../../torture/kafka/cluster.ts'
 import { scratchDirectory } from './scratch.ts'
 
 /** Running brokers. Disposing kills them and deletes their data. */
@@ -18,6 +18,11 @@ const root = join(import.meta.dirname, '..', '..')
 export function buildPackage(): string {
   execFileSync(process.execPath, [join('release', 'build-root.js')], { cwd: root, stdio: ['ignore', 2, 2] })
   return join(root, 'dist', 'server.bin.js')
+}
+
+/** The server of another installed checkout, from its sources, so that nothing is written there. */
+export function releaseServer(checkout: string): Server {
+  return quorate(resolve(checkout, 'packages', 'server', 'src', 'bin.ts'))
 }
 
 /** Runs `use` with formatted combined nodes that have not started, and removes them afterwards. */

@@ -2,11 +2,12 @@ import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import type { System } from './systems.ts'
 
-/** User and system time of all brokers so far, with the JVM's compiler threads counted apart. NaN without Linux's /proc. */
+/** User and system time of all running nodes so far, with the JVM's compiler threads counted apart. NaN without Linux's /proc. */
 export function cpuSeconds({ processes }: System): { readonly working: number; readonly compiling: number } {
   if (process.platform !== 'linux') return { working: NaN, compiling: NaN }
   let [all, compiling] = [0, 0]
-  for (const { pid } of processes) {
+  for (const { pid, exitCode, signalCode } of processes) {
+    if (exitCode !== null || signalCode !== null) continue
     all += secondsOf(readStat(`/proc/${pid}`))
     for (const thread of readdirSync(`/proc/${pid}/task`)) {
       const stat = readStat(`/proc/${pid}/task/${thread}`)

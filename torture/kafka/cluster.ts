@@ -16,6 +16,7 @@ export interface Server {
 }
 
 const clusterId = 'cXVvcmF0ZS1rYWZrYS0wMQ'
+const separateControllerId = 100
 
 /** Quorate, from its sources by default. */
 export function quorate(program = fileURLToPath(import.meta.resolve('@quorate/server/bin'))): Server {
@@ -85,6 +86,8 @@ export interface ClusterOptions {
   readonly directory: string
   /** Brokers, with ids from 1. The first three are also controllers. */
   readonly nodes: number
+  /** Runs one controller in a process of its own instead. */
+  readonly hasSeparateController?: boolean
   /** Lets the cluster fill disks and interrupt writes. Only for Quorate. */
   readonly hasDiskFaults?: boolean
   readonly properties?: Readonly<Record<string, number | string>>
@@ -110,18 +113,25 @@ export class ProcessCluster implements AsyncDisposable {
   /** Writes the config files and formats the directories. */
   static async format(options: ClusterOptions): Promise<ProcessCluster> {
     const addresses = (length: number) => Promise.all(Array.from({ length }, freeAddress))
-    const controllers = await addresses(Math.min(3, options.nodes))
+    const controllerIds = options.hasSeparateController
+      ? [separateControllerId]
+      : [1, 2, 3].slice(0, options.nodes)
+    const controllers = await addresses(controllerIds.length)
     const cluster = new ProcessCluster(options, await addresses(options.nodes), controllers)
-    for (const id of cluster.ids) {
-      const controller = controllers[id - 1]
+    for (const id of cluster.#allIds) {
+      const [broker, controller] = [cluster.brokers[id - 1], controllers[controllerIds.indexOf(id)]]
       const properties = {
-        'process.roles': controller ? 'broker,controller' : 'broker',
+        'process.roles': [broker && 'broker', controller && 'controller'].filter(Boolean).join(','),
         'node.id': id,
-        'controller.quorum.voters': controllers.map((address, index) => `${index + 1}@${address}`).join(','),
+        'controller.quorum.voters': controllers
+          .map((address, index) => `${controllerIds[index]}@${address}`)
+          .join(','),
         'controller.listener.names': 'CONTROLLER',
-        listeners: `PLAINTEXT://${cluster.brokers[id - 1]}${controller ? `,CONTROLLER://${controller}` : ''}`,
+        listeners: [broker && `PLAINTEXT://${broker}`, controller && `CONTROLLER://${controller}`]
+          .filter(Boolean)
+          .join(','),
         'log.dirs': cluster.#path(id, 'data'),
-        'offsets.topic.replication.factor': controllers.length,
+        'offsets.topic.replication.factor': Math.min(3, options.nodes),
         'offsets.topic.num.partitions': 4,
         'group.initial.rebalance.delay.ms': 0,
         ...options.properties,
@@ -143,7 +153,7 @@ export class ProcessCluster implements AsyncDisposable {
   }
 
   /** Starts nodes without waiting for them. */
-  start(ids = this.ids, server = this.#options.server): void {
+  start(ids = this.#allIds, server = this.#options.server): void {
     for (const id of ids) {
       const log = openSync(this.#path(id, 'log'), 'a')
       const command = server.start(this.#path(id, 'properties'))
@@ -222,6 +232,10 @@ export class ProcessCluster implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.processes.map((child) => terminate(child)))
+  }
+
+  get #allIds(): readonly number[] {
+    return this.#options.hasSeparateController ? [...this.ids, separateControllerId] : this.ids
   }
 
   #path(id: number, extension: string): string {
