@@ -262,7 +262,8 @@ export class FileStorage implements PartitionStorage {
     for (const log of this.#checkpoints.changed)
       if (log.state.pending.length > 0) this.#writeBehind.add(log, log.state.pending)
     const wasReplayed = end.nextSequence > firstSequence
-    this.#scheduleTick(clock.now() + (wasReplayed ? 0 : tuning.journalWipeMs))
+    // Not at once: the syncs of its checkpoint would delay the broker, which is about to open every log.
+    this.#scheduleTick(clock.now() + tuning.journalWipeMs / (wasReplayed ? 5 : 1))
   }
 
   /** Erases the discarded group, if there is one. The witness can keep its doubt only for the whole storage. */
