@@ -208,13 +208,12 @@ export class ReplicaManager {
     return this.#set
   }
 
-  /** Follows the publisher. A broker can be fenced without a change of its partitions. */
+  /** Follows the publisher. A broker can be fenced, or return, without a change of its partitions. */
   get reader(): ChangeReader<Controller> {
     return {
       name: 'followers of the broker',
-      read: async ({ image, rows, reset }, { signal }) => {
-        if (reset || Array.from(rows.brokers).some(({ key }) => !isActive(image, key)))
-          await this.#set.reviewLeaders(signal)
+      read: async ({ rows, reset }, { signal }) => {
+        if (reset || Array.from(rows.brokers).length > 0) await this.#set.reviewLeaders(signal)
       },
     }
   }

@@ -96,12 +96,14 @@ export class LeaderState {
     return this.#proposal
   }
 
-  /** Whether only an event, and not the passing of time, can lead to another decision. */
-  get isSettled(): boolean {
+  /** Whether only an event, such as the return of a broker that is away, and not the passing of time, can lead to another decision. */
+  isSettled(isAway: (brokerId: number) => boolean): boolean {
     const { isr, replicas, leaderRecoveryState } = this.#partition
-    if (isr.length < replicas.length || leaderRecoveryState !== 0 || this.#proposal !== undefined)
-      return false
-    for (const { endOffset } of this.#followers.values()) if (endOffset !== this.#endOffset) return false
+    if (leaderRecoveryState !== 0 || this.#proposal !== undefined) return false
+    for (const brokerId of replicas) {
+      const endOffset = this.#followers.get(brokerId)?.endOffset ?? this.#endOffset
+      if (isr.includes(brokerId) ? endOffset !== this.#endOffset : !isAway(brokerId)) return false
+    }
     return true
   }
 

@@ -2,7 +2,7 @@ import { type Clock, sleep } from '@quorate/base'
 import { inTurns } from '../delta-applier/in-turns.ts'
 import type { Replica } from './replica.ts'
 
-/** Reviews, at intervals, the leaders that have a follower which lags or is outside the ISR. Settled leaders cost nothing. */
+/** Reviews, at intervals, the leaders that have a follower which lags, or is active outside the ISR. Settled leaders cost nothing. */
 export class LeaderReviews {
   readonly #clock: Clock
   readonly #intervalMs: number

@@ -67,6 +67,7 @@ export class ReplicaSet implements DeltaPublisher {
     for (const assigned of [leaders, followers])
       await inTurns(assigned, (partition) => this.#replicaOf(partition).assign(partition), turns)
     await inTurns(isrChanges, (partition) => this.#replicaOf(partition).update(partition), turns)
+    if (configs.length > 0) await this.reviewLeaders(signal)
     const restoredAt = this.#context.restoredAt()
     // A partition that vanishes in a recovery was forgotten, not removed.
     const wasRestored = this.#offset < restoredAt && restoredAt <= changes.offset
@@ -74,11 +75,12 @@ export class ReplicaSet implements DeltaPublisher {
     this.#offset = changes.offset
   }
 
-  /** Lets the leaders remove from their ISRs the brokers that have been fenced. */
+  /** Lets the leaders remove from their ISRs the brokers that have been fenced, and act on those that have returned, and on a new minimum. */
   reviewLeaders(signal: AbortSignal): Promise<void> {
     const { clock, isAway } = this.#context
     const review = (replica: Replica): void => {
-      if (replica.leader !== undefined && replica.partition.isr.some(isAway)) replica.review()
+      const { isr, replicas } = replica.partition
+      if (replica.leader !== undefined && (isr.length < replicas.length || isr.some(isAway))) replica.review()
     }
     return inTurns(this.#replicas.values(), review, { clock, signal })
   }

@@ -172,7 +172,7 @@ export class Replica {
       log.replicatedOffset = compacts ? leader.replicatedOffset : 0
       log.compactedOffset = compacts ? leader.compactedOffset(log.cleaner.cleanOffset) : 0
       if (deletes && retentionBytes < Infinity) log.limitSize(retentionBytes)
-      if (!leader.isSettled) onUnsettled(this)
+      if (!leader.isSettled(isAway)) onUnsettled(this)
     }
     if (this.#watchers !== undefined) for (const watcher of this.#watchers) watcher()
   }

@@ -79,3 +79,11 @@ t.test('a follower that is idle, or always one response behind, stays in the ISR
   }
   t.same(decide(5_500), [1])
 })
+
+t.test('a replica outside the ISR needs reviews only while its broker is active', async (t) => {
+  const { leader, fetch } = lead()
+  const away = (id: number) => (brokerId: number) => brokerId === id
+  t.notOk(leader.isSettled(away(3)), 'a member of the ISR lags')
+  fetch(2, 10)
+  t.same([leader.isSettled(away(3)), leader.isSettled(away(-1))], [true, false])
+})

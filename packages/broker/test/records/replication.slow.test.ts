@@ -165,3 +165,17 @@ t.test("a broker refuses another broker's storage and leaves it unchanged", asyn
   await t.rejects(cluster.startBroker(12), { code: 'BROKER_STORAGE_MISMATCH' })
   t.same(await cluster.stored(11), ['0:a'])
 })
+
+t.test('while a broker is fenced, its leaders act on a new minimum ISR, and on its return', async (t) => {
+  const cluster = await RecordCluster.create(t, [11, 12], minIsr2)
+  cluster.network.partition([cluster.process(12).host], [cluster.process(1).host])
+  await cluster.until(() => cluster.image.brokers.get(12).fenced, 20_000)
+  await cluster.untilIsr(11)
+  ok(await cluster.append(['a'], { acks: 1 }))
+  await cluster.clock.advance(5_000)
+  t.same(await cluster.consume(), [])
+  await cluster.configure({ 'min.insync.replicas': 1 })
+  t.same(await cluster.consume(), ['0:a'])
+  cluster.network.heal()
+  await cluster.untilIsr(11, 12)
+})

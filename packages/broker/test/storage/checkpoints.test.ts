@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import type { Disk } from '../../src/storage/files/disk.ts'
@@ -149,3 +149,26 @@ for (const fails of [false, true])
     t.same(calls, fails ? ['sync'] : ['sync', 'commit', 'commit'])
     t.same(await contentsOf(path), { counts: [1], isInDoubt: false })
   })
+
+t.test('thousands of logs wait for their checkpoint, which leaves a thread to the journal', async (t) => {
+  const path = t.testdir()
+  const { options, timed, pass } = onSlowDisk(path, 1_000)
+  let [syncs, mostSyncs] = [0, 0]
+  const disk: Disk = {
+    ...options.disk,
+    async open(name, mode) {
+      const file = await options.disk.open(name, mode)
+      const sync = (): Promise<void> => {
+        mostSyncs = Math.max(mostSyncs, ++syncs)
+        return file.sync().finally(() => syncs--)
+      }
+      return /\.(log|side)$/.test(name) ? { ...file, sync } : file
+    },
+  }
+  const storage = await FileStorage.open({ ...options, disk })
+  await Promise.all(Array.from({ length: 2_001 }, async (_, at) => append(await storage.open(`t-${at}`), 1)))
+  await pass(3_000)
+  t.notOk(readdirSync(path).some((name) => name.startsWith('t-')))
+  await timed(storage.close())
+  t.equal(mostSyncs, 3)
+})

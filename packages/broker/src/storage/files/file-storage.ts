@@ -147,7 +147,7 @@ export class FileStorage implements PartitionStorage {
       const known = this.#logs.get(name) ?? (await this.#explained(() => this.#find(name)))
       if (known !== undefined) return known.check().then(() => known)
       const id = this.#takeId()
-      const created = new StoredLog(this.#context, stateOf(emptyRecord(id, name)))
+      const created = new StoredLog(this.#context, stateOf(emptyRecord(id, name)), { isNew: true })
       await this.#commit(created, { kind: Kind.create, id, name, batches: [] })
       this.#logs.set(name, created)
       return created
@@ -242,6 +242,7 @@ export class FileStorage implements PartitionStorage {
         marker,
         fileBytes: fitting(tuning.maxJournalFileBytes),
         maxFileBytes: fitting(2 * tuning.maxJournalFileBytes),
+        changedLogs: () => this.#checkpoints.changed.size,
         // A copy of the catalog that lacks the last commit still needs the other file.
         isOtherFree: firstSequence >= end.firstSequence && (catalog.isMirrored || !catalog.exists),
         checkpoint: (sequence, progress) => this.#checkpoints.run(sequence, { progress }),

@@ -25,10 +25,11 @@ import type { WaitTime } from './wait-time.ts'
 /** What a journal works with. */
 export interface JournalContext extends CatalogPlace {
   readonly marker: Uint8Array
-  /** The size at which a file ends if the other is free. */
+  /** The size of a file with the changes of few logs, and with those of many. */
   readonly fileBytes: number
-  /** The size that it can reach otherwise. */
   readonly maxFileBytes: number
+  /** The number of logs that the next checkpoint will have. */
+  readonly changedLogs: () => number
   /** Whether the catalog needs nothing of the file that is not current at the start. */
   readonly isOtherFree: boolean
   /** Makes the changes before a sequence number durable outside the journal, or returns false. It must not wait for the journal. */
@@ -200,10 +201,10 @@ export class Journal {
     return this.#wantsWipe && this.#isOtherFree
   }
 
-  /** The size at which the current file is full. A checkpoint takes longer with every log, so it leaves more room. */
+  /** The size at which the current file is full. A checkpoint costs more with every log, so many logs get more room between two. */
   get #limit(): number {
-    const { fileBytes, maxFileBytes, tuning } = this.#context
-    const logs = this.#freeing?.progress.total ?? 0
+    const { fileBytes, maxFileBytes, changedLogs, tuning } = this.#context
+    const logs = Math.max(this.#freeing?.progress.total ?? 0, changedLogs())
     return Math.min(fileBytes + logs * tuning.journalBytesPerLog, maxFileBytes)
   }
 

@@ -1,3 +1,4 @@
+import { OrderedPool } from '../../memory/memory-pool.ts'
 import type { Disk, DiskFile, OpenMode } from './disk.ts'
 import { notDurable } from './disk-errors.ts'
 import type { FileKind, SegmentId } from './layout.ts'
@@ -17,6 +18,9 @@ interface OpenFile {
   isEvicted: boolean
 }
 
+/** Node.js has four threads for files. On a slow disk, the journal must find one free. */
+const syncsAtOnce = 3
+
 /** The open files and the cached side files of all logs. The least recently used ones make room. */
 export class OpenFiles {
   /** How often a file has been opened. */
@@ -30,6 +34,7 @@ export class OpenFiles {
   readonly #closing = new Set<Promise<void>>()
   readonly #waiting: (() => void)[] = []
   #users = 0
+  readonly #syncs = new OrderedPool(syncsAtOnce)
   readonly #sides = new Map<SegmentId, { readonly side: SideFile; readonly bytes: number }>()
   #sideBytes = 0
   #isClosed = false
@@ -65,6 +70,12 @@ export class OpenFiles {
       if (next === undefined) this.#users--
       else next()
     }
+  }
+
+  /** Runs a sync of a log's file or directory in its turn. */
+  async syncing(sync: () => Promise<void>): Promise<void> {
+    const lease = this.#syncs.tryAcquire(1) ?? (await this.#syncs.acquire(1))!
+    await sync().finally(() => lease.resize(0))
   }
 
   /** What is known of a segment's side file, which has `bytes` by now. The caller extends it. */

@@ -224,8 +224,8 @@ export class SegmentFiles {
       const synced: DiskFile[] = []
       for (const kind of fileKinds) {
         const isNamed = await this.#use(segment, kind, 'existing', async (file, number) => {
-          await file
-            .sync()
+          await this.#context.openFiles
+            .syncing(() => file.sync())
             .catch((error: unknown) => Promise.reject(notDurable(this.#pathOf(segment, kind), error)))
           synced.push(file)
           return number > opens || file.hasName()
@@ -246,10 +246,10 @@ export class SegmentFiles {
   /** Makes the creations and removals of files durable. A removed file that came back would pass for a lost change. */
   async syncNames(): Promise<void> {
     if (!this.#hasNewNames) return
-    const { disk, directories } = this.#context
+    const { disk, directories, openFiles } = this.#context
     this.#hasNewNames = false
     try {
-      await syncNames(disk, this.path)
+      await openFiles.syncing(() => syncNames(disk, this.path))
       await directories.sync(this.#directoryNumber)
     } catch (error) {
       this.#hasNewNames = true

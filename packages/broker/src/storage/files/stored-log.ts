@@ -69,13 +69,15 @@ export class StoredLog {
   /** Rewritten segments, which the catalog may still refer to. */
   #obsolete: Segment[] = []
   #segmentBytes: number
-  #isReconciled = false
+  #isReconciled: boolean
   #isDeleted = false
   /** Batches that were not durable yet have gone with their files. */
   #needsRescue = false
   #syncFailure: Error | undefined
 
-  constructor(context: LogContext, state: LogState) {
+  /** With `isNew`, the caller has just found no segment in its directory. */
+  constructor(context: LogContext, state: LogState, { isNew } = { isNew: false }) {
+    this.#isReconciled = isNew
     this.#context = context
     this.state = state
     this.files = new SegmentFiles(context, state)

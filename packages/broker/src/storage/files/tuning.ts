@@ -14,13 +14,13 @@ export const defaultTuning = {
   flushBytes: mebibyte,
   /** Above it, the oldest pending batches are written at once. Appends wait at twice this much more. */
   maxPendingBytes: 16 * mebibyte,
-  /** That limit rises by this much for each log with pending batches, up to four times its size. */
-  pendingBytesPerLog: 4 * kibibyte,
+  /** That limit rises by this much for each log with pending batches, up to nine times its size, which holds a file of the journal. */
+  pendingBytesPerLog: 12 * kibibyte,
   maxReplacementBytes: 16 * mebibyte,
   journalStepBytes: mebibyte,
-  /** A file of the journal ends here, unless the checkpoint of the other is still running. */
+  /** A file of the journal ends here if few logs have changed. */
   maxJournalFileBytes: 64 * mebibyte,
-  /** It may then continue by this much for each log of that checkpoint, up to twice its size. */
+  /** It continues by this much for each log of the running checkpoint or the next, up to twice its size. */
   journalBytesPerLog: 8 * kibibyte,
   /** The catalog is rewritten when it exceeds this and twice its contents. */
   minCatalogBytes: 256 * kibibyte,

@@ -5,6 +5,8 @@ import { logsAtOnce, type Tuning } from './tuning.ts'
 
 /** Bounds the work for many partitions that each get a few records. */
 const flushesPerTick = 200
+/** More logs than this wait for their checkpoint. It opens their files anyway, and would read back what a flush had written. */
+const maxLogsInTurn = 2_000
 
 /** Decides when pending batches are written to their segments: in large pieces, soon, and within a limit on their memory. */
 export class WriteBehind {
@@ -60,7 +62,8 @@ export class WriteBehind {
 
   /** Flushes the logs that have waited longest, and retries after a failure. */
   tick(): void {
-    this.#allowance = Math.min(this.#waiting.size, flushesPerTick)
+    const { size } = this.#waiting
+    this.#allowance = size > maxLogsInTurn && !this.isBlocked ? 0 : Math.min(size, flushesPerTick)
     if (this.#waiting.size + this.#flushing.size === 0) this.isBlocked = false
     this.#pump()
   }
@@ -74,7 +77,7 @@ export class WriteBehind {
   /** A flush of one small batch costs as many calls as a large one, so many logs get more memory to collect several. */
   get #limit(): number {
     const { maxPendingBytes, pendingBytesPerLog } = this.#tuning
-    return Math.min(maxPendingBytes + this.#waiting.size * pendingBytesPerLog, 4 * maxPendingBytes)
+    return Math.min(maxPendingBytes + this.#waiting.size * pendingBytesPerLog, 9 * maxPendingBytes)
   }
 
   get #isOverloaded(): boolean {

@@ -39,7 +39,7 @@ export async function copyLogs(
   const names = await old.names()
   let totalBytes = 0
   await eachLog(old, names, async (log) => void (totalBytes += log.sizeBytes))
-  await requireRoom(options, totalBytes + names.length * bytesPerLog)
+  await requireRoom(options, totalBytes + names.length * bytesPerLog, names.length)
   logger.info({ logs: names.length, totalBytes }, 'migrating the partitions to files of their own')
   let [copiedBytes, reportedMs] = [0, clock.now()]
   const onCopied = (bytes: number): void => {
@@ -111,9 +111,12 @@ function eachLog(
 async function requireRoom(
   { path, disk, tuning, minFreeBytes }: FileStorageOptions,
   logBytes: number,
+  logCount: number,
 ): Promise<void> {
   const { freeBytes } = await disk.space(path)
-  const journalBytes = 2 * tuning.journalStepBytes + Math.min(logBytes, 2 * tuning.maxJournalFileBytes)
+  const { maxJournalFileBytes, journalBytesPerLog } = tuning
+  const fileBytes = maxJournalFileBytes + Math.min(maxJournalFileBytes, logCount * journalBytesPerLog)
+  const journalBytes = 2 * tuning.journalStepBytes + Math.min(logBytes, 2 * fileBytes)
   const bytes = Math.ceil(logBytes + journalBytes + minFreeBytes)
   if (bytes <= freeBytes) return
   const mebibytes = (count: number): string => `${Math.ceil(count / 2 ** 20)} MiB`
