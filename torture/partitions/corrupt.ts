@@ -5,7 +5,7 @@ import { nextOffset } from '@quorate/base'
 import { manualClock } from '@quorate/base/testing'
 import { readBatchHeader } from '@quorate/kafka-protocol'
 import { setTimeout } from 'node:timers/promises'
-import type { Tuning } from '../../packages/broker/src/storage/files/tuning.ts'
+import { defaultTuning, type Tuning } from '../../packages/broker/src/storage/files/tuning.ts'
 import { salvageDirectory, type SalvagedLog } from '../../packages/broker/src/storage/salvage-storage.ts'
 import { damage } from '../log/damage.ts'
 import type { Random } from '../random.ts'
@@ -41,7 +41,8 @@ export const corrupt: Campaign = async ({ rounds, random, directory }, outcomes)
     }
     cpSync(template, path, { recursive: true })
     const done = damage(filesWithData(path, random), random)
-    const options = optionsFor(path, tuning)
+    // A complete checkpoint records that a damaged segment has lost its pending compaction, which the check of the salvage relies on.
+    const options = optionsFor(path, { ...tuning, closeMs: defaultTuning.closeMs })
     const where = `after ${done.how} at byte ${done.position} of ${done.path}`
     const isJournal = basename(done.path).startsWith('journal')
     const expected = new Map(

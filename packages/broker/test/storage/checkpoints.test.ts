@@ -172,3 +172,18 @@ t.test('thousands of logs wait for their checkpoint, which leaves a thread to th
   await timed(storage.close())
   t.equal(mostSyncs, 3)
 })
+
+t.test('the first batches after a start resume an abandoned checkpoint', async (t) => {
+  const tuning = { ...smallJournal, journalBytesPerLog: 0, closeMs: 100 }
+  const { path, storage, logs, timed } = await opened(t, 100, tuning)
+  for (let round = 0; round < 2; round++) for (const log of logs) await timed(append(log, 1, 1_000))
+  await timed(storage.close())
+  const next = onSlowDisk(path, 100, tuning)
+  const restarted = await FileStorage.open(next.options)
+  const reopened = await Promise.all(names.map((name) => restarted.open(name)))
+  const waits: number[] = []
+  for (let round = 0; round < 3; round++)
+    for (const log of reopened) waits.push(await next.timed(append(log, 1, 1_000)))
+  t.equal(Math.max(...waits), 400, 'the longest wait, of a checkpoint of 3,000 ms')
+  await next.timed(restarted.close())
+})

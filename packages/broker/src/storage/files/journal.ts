@@ -86,6 +86,7 @@ export class Journal {
   #firstSequence: number
   #isOtherFree: boolean
   #freeing: Freeing | undefined
+  #hasTakenBatches = false
   #queue: Request[] = []
   /** The ids of the logs in the queue or in the current write. */
   readonly #inFlight = new Set<number>()
@@ -241,6 +242,11 @@ export class Journal {
 
   async #write(all: readonly Request[]): Promise<void> {
     const { fileBytes, tuning, waitTime } = this.#context
+    if (!this.#hasTakenBatches && all.some(({ change }) => change.batches.length > 0)) {
+      this.#hasTakenBatches = true
+      // It resumes the checkpoint of the last process. Any earlier, its syncs would delay the opening of the logs.
+      if (!this.#isOtherFree) this.#free()
+    }
     const paced = all.length > 0 ? this.#pace() : undefined
     if (paced !== undefined) await waitTime.during(paced)
     // Batches leave the end of a file free, so that deletions can be recorded on a full disk.
@@ -316,7 +322,7 @@ export class Journal {
 
   async #makeRoom(bytes: number): Promise<void> {
     const exceeds = (limit: number): boolean => this.#position > 0 && this.#position + bytes > limit
-    // After a start or a failure, no checkpoint may be running.
+    // After a failure, no checkpoint may be running.
     if (!this.#isOtherFree && exceeds(this.#context.fileBytes)) this.#free()
     if (this.#canWipe || exceeds(this.#limit)) await this.#switchFile()
     await this.#allocate(this.#files[this.#current]!, this.#position + bytes).catch(
