@@ -59,14 +59,25 @@ export class Topics implements AsyncDisposable {
     const producer = (this.#producer ??= await producerOf(this.#brokers))
     const number = this.#sizes.push(bytes) - 1
     for (const names of chunks(this.#names, topicsAtOnce)) {
-      const topicMessages = names.map((topic) => ({
-        topic,
-        messages: Array.from({ length: partitionsOfTopic }, (_, partition) => ({
-          partition,
-          value: this.#valueOf(topic, partition, number),
-        })),
-      }))
-      await producer.sendBatch({ topicMessages, acks: -1, timeout })
+      let unsent = names.flatMap((topic) =>
+        Array.from({ length: partitionsOfTopic }, (_, partition) => ({ topic, partition })),
+      )
+      // After a change of leaders, kafkajs resolves without sending to a broker that has responded for its other partitions.
+      while (unsent.length > 0) {
+        const topicMessages = Array.from(
+          Map.groupBy(unsent, ({ topic }) => topic),
+          ([topic, ofTopic]) => ({
+            topic,
+            messages: ofTopic.map(({ partition }) => ({
+              partition,
+              value: this.#valueOf(topic, partition, number),
+            })),
+          }),
+        )
+        const responses = await producer.sendBatch({ topicMessages, acks: -1, timeout })
+        const acknowledged = new Set(responses.map(({ topicName, partition }) => `${topicName} ${partition}`))
+        unsent = unsent.filter(({ topic, partition }) => !acknowledged.has(`${topic} ${partition}`))
+      }
     }
   }
 
