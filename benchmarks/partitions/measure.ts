@@ -64,13 +64,12 @@ export function lifeCycle(subject: Subject, minSeconds: number) {
       cluster.start([id])
       return topics.untilAll(survivor, ({ isr }) => isr.length === 3)
     }
+    // Kafka's busy followers can leave the ISR, and some partitions then have no leader until the broker returns.
     const untilGone = (id: number): Promise<void> =>
-      topics.untilAll(survivor, ({ leader, isr }) => leader >= 0 && leader !== id && !isr.includes(id))
+      topics.untilAll(survivor, ({ leader, isr }) => leader !== id && !isr.includes(id))
     const create = await phase('create', () => topics.create().then(() => topics.write(100)))
     const second = await phase('a second record', () => topics.write(100))
     const mebibytes = (residentMegabytes(cluster) * 1e6) / 2 ** 20
-    // Kafka's followers can leave the ISR while they create their logs, and the stop would then leave partitions without a leader.
-    await topics.untilAll(survivor, ({ isr }) => isr.length === 3)
     const stop = await phase('stop', () => terminate(cluster.process(2), 'SIGTERM'))
     if (cluster.process(2).exitCode === 1) throw new Error(await cluster.output(2))
     await untilGone(2)
