@@ -29,6 +29,19 @@ async function createTopics(brokers: readonly string[], names: readonly string[]
   await withAdmin(brokers, (admin) => admin.createTopics({ topics, timeout, waitForLeaders: false }), timeout)
 }
 
+type PartitionState = Pick<PartitionMetadata, 'isr' | 'leader'>
+
+/** kafkajs fails a request if any partition has no leader, and only that partition is then returned. */
+async function statesOf(broker: string, topics: string[]): Promise<PartitionState[]> {
+  try {
+    const found = await withAdmin([broker], (admin) => admin.fetchTopicMetadata({ topics }), timeout)
+    return found.topics.flatMap(({ partitions }) => partitions)
+  } catch (error) {
+    if (String(error).includes('no leader for this topic-partition')) return [{ leader: -1, isr: [] }]
+    throw error
+  }
+}
+
 function chunks<Item>(items: readonly Item[], size: number): Item[][] {
   return Array.from({ length: Math.ceil(items.length / size) }, (_, at) =>
     items.slice(at * size, (at + 1) * size),
@@ -82,14 +95,11 @@ export class Topics implements AsyncDisposable {
   }
 
   /** Waits until `broker` has reported each partition as wanted. It asks for few at a time, to leave the CPU to the cluster. */
-  async untilAll(broker: string, isWanted: (partition: PartitionMetadata) => boolean): Promise<void> {
+  async untilAll(broker: string, isWanted: (partition: PartitionState) => boolean): Promise<void> {
     for (const topics of chunks(this.#names, topicsAtOnce))
       await eventually(
         `${broker} reports ${topics[0]} as wanted`,
-        async () => {
-          const found = await withAdmin([broker], (admin) => admin.fetchTopicMetadata({ topics }), timeout)
-          return found.topics.every(({ partitions }) => partitions.every(isWanted))
-        },
+        async () => (await statesOf(broker, topics)).every(isWanted),
         { timeoutMs: timeout, maxPauseMs: 500 },
       )
   }
