@@ -169,7 +169,7 @@ t.test("a broker refuses another broker's storage and leaves it unchanged", asyn
 t.test('while a broker is fenced, its leaders act on a new minimum ISR, and on its return', async (t) => {
   const cluster = await RecordCluster.create(t, [11, 12])
   cluster.network.partition([cluster.process(12).host], [cluster.process(1).host])
-  await cluster.until(() => cluster.image.brokers.get(12).fenced, 20_000)
+  await cluster.until(() => cluster.image.brokers.get(12)!.fenced, 20_000)
   await cluster.untilIsr(11)
   await cluster.configure(minIsr2)
   ok(await cluster.append(['a'], { acks: 1 }))
