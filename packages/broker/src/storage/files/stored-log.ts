@@ -68,6 +68,8 @@ export class StoredLog {
   readonly #unsynced = new Set<Segment>()
   /** Rewritten segments, which the catalog may still refer to. */
   #obsolete: Segment[] = []
+  /** The catalog's next commit no longer refers to them. */
+  #isRemovalDue = false
   #segmentBytes: number
   #isReconciled: boolean
   #isDeleted = false
@@ -156,6 +158,8 @@ export class StoredLog {
     return this.#settling.run(async () => {
       if (this.#isDeleted) return
       if (this.#syncFailure !== undefined) throw this.#syncFailure
+      // After a failed commit. Beside a newer record of a truncated log, their files would pass for changes that the journal has lost.
+      if (this.#isRemovalDue) await this.#removeObsolete()
       const { catalog, openFiles } = this.#context
       const { opens } = openFiles
       const { record, checkpoint, unsynced } = await this.#changing.run(() => this.#prepare(plan))
@@ -169,9 +173,7 @@ export class StoredLog {
         throw error
       }
       catalog.put({ ...record, isDamaged: this.state.isDamaged }, checkpoint)
-      if (this.#obsolete.length === 0) return
-      await catalog.commit()
-      await this.#changing.run(() => this.files.remove(this.#obsolete.splice(0)))
+      if (this.#obsolete.length > 0) await this.#removeObsolete()
     })
   }
 
@@ -186,6 +188,14 @@ export class StoredLog {
     if (!isDamage(err) && errorCode(err) !== 'INVARIANT_BROKEN') throw err
     this.state.isDamaged = true
     this.#context.logger.error({ err, log: this.state.name }, 'the log of a partition is damaged')
+  }
+
+  async #removeObsolete(): Promise<void> {
+    this.#isRemovalDue = true
+    await this.#context.catalog.commit()
+    await this.#changing.run(() => this.files.remove(this.#obsolete))
+    this.#obsolete = []
+    this.#isRemovalDue = false
   }
 
   async #prepare(plan: (() => Rewrite | undefined) | undefined) {
