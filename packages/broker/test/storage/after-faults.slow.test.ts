@@ -270,8 +270,8 @@ t.test('inodes have a reserve, and a rewrite must fit beyond that of the bytes',
   await append(log, 10, 10_000)
   await options.clock.advance(1_000)
   await until(() => existsSync(join(options.path, 't-0')) && bytesIn(join(options.path, 't-0')) > 1e5, soon)
-  await setTimeout(50)
   room.freeBytes = 1e6 + 50_000
+  await until(async () => !(await storage.space()).isFull, soon)
   await t.rejects(log.replace([batchAt(0)]), { code: 'LOG_DISK_FULL' })
   await append(log, 1)
   room.inodes.free = 30

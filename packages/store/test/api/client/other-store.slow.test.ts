@@ -1,5 +1,5 @@
 import { silentLogger } from '@quorate/base'
-import { until } from '@quorate/testkit'
+import { eventually, until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { backupStore, connectStore, moveStore, openStore, restoreStore } from '../../../src/index.ts'
@@ -46,7 +46,7 @@ for (const kind of ['an unrelated store', 'a restored copy'])
     try {
       await using client = connect(['n1'])
       await client.execute.say({ from: 0, bytes: 1 })
-      await client.members.transferLeadership(1)
+      await eventually('node 1 leads', () => client.members.transferLeadership(1).then(() => true))
       await client.execute.say({ from: 1, bytes: 1 })
       t.same(await idsOf(client.events()), [0, 1])
       await backupStore(nodes[0]!, `${path}/backup`)
