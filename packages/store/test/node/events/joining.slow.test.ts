@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { randomBytes } from 'node:crypto'
-import { until } from '@quorate/testkit'
+import { eventually, until } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t, { type Test } from 'tap'
 import { z } from 'zod'
@@ -138,7 +138,10 @@ t.test('the scrub reports damage in the old log, and a damaged leader hands over
   await (await open(1, ledger, { metrics, scrubBytesPerSecond: 1_000_000 })).barrier()
   const isLeader = () =>
     nodes[0]!.members.view().members.some(({ id, isLeader }: Any) => id === 1 && isLeader)
-  if (!isLeader()) await nodes[0]!.members.transferLeadership(1)
+  await eventually(
+    'node 1 leads',
+    () => isLeader() || nodes[0]!.members.transferLeadership(1).then(() => true),
+  )
   damage(`${path}/1/log/leveldb`)
   await until(() => gauges.store_log_damaged === 1)
   t.match(warnings, [{ code: 'STORE_LOG_DAMAGED' }])
