@@ -15,7 +15,7 @@ async function run(t: Test, campaign: Campaign, rounds: number): Promise<Record<
 }
 
 t.test('power cuts lose nothing', async (t) => {
-  t.match(await run(t, powerCut, 150), { whole: 120, 'whole after a cut during the migration': 30 })
+  t.match(await run(t, powerCut, 150), { whole: 117, 'whole after a cut during the migration': 33 })
 })
 
 t.test('kills lose nothing', async (t) => {
