@@ -55,5 +55,5 @@ function addTsJest(directory: string, root: string): void {
 /** @throws Error with the framework's report, if a test fails or the process does not exit */
 export function runFramework({ directory }: InstalledProject, command: readonly string[]): Promise<string> {
   const env = { ...process.env, NODE_OPTIONS: '', TMPDIR: join(directory, 'tmp') }
-  return outputOf(command, '', { cwd: directory, env, timeout: 240_000 })
+  return outputOf(command, '', { cwd: directory, env })
 }

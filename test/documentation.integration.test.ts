@@ -30,7 +30,7 @@ async function run(
       const child = execFile(
         process.execPath,
         ['--input-type=module-typescript'],
-        { cwd, timeout: 60_000, env: { ...process.env, TMPDIR: temporary } },
+        { cwd, env: { ...process.env, TMPDIR: temporary } },
         (error, stdout, stderr) => resolve({ failed: error !== null, output: stdout + stderr }),
       )
       child.stdin?.end(program)

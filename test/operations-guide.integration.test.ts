@@ -69,7 +69,6 @@ t.test(
           PATH: `${cwd}:${process.env['PATH']}`,
           NODE_OPTIONS: '',
         },
-        timeout: 500_000,
       },
     )
     const printed = stdout.split(/^step \d+\n/m).slice(1)

@@ -19,7 +19,7 @@ t.test("the guide's subscriber counts each deposit once, across a restart", { sk
   await using server = await startPostgresql()
   const { host, user, database } = server.connection
   const env = { ...process.env, NODE_OPTIONS: '', PGHOST: host, PGUSER: user, PGDATABASE: database }
-  const run = () => promisify(execFile)(process.execPath, ['subscriber.mts'], { cwd, env, timeout: 60_000 })
+  const run = () => promisify(execFile)(process.execPath, ['subscriber.mts'], { cwd, env })
   await run()
   await run()
 

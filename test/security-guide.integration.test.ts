@@ -40,7 +40,6 @@ t.test('the guide to security works as it stands, step by step', async (t) => {
   const { stdout } = await promisify(execFile)('bash', ['-c', script.join('\n')], {
     cwd,
     env: { ...process.env, PATH: path, NODE_OPTIONS: '' },
-    timeout: 120_000,
   })
   // What the programs print stands behind them, as a comment.
   const promised = [...guide.matchAll(/^.*console\.log.*\/\/ (.+)$/gm)].map((match) => match[1] ?? '')

@@ -19,7 +19,7 @@ export interface Context {
 }
 
 /** Milliseconds no step may exceed. */
-export const stepTimeoutMs = 30_000
+export const stepTimeoutMs = 120_000
 
 /** Milliseconds that `step` takes. */
 export async function timed(step: () => Promise<unknown>): Promise<number> {

@@ -31,13 +31,13 @@ export async function terminate(child: ChildProcess, signal: NodeJS.Signals = 'S
   await once(child, 'close')
 }
 
-/** Runs a process for at most 90 s. @returns its standard output and error @throws Error with them, unless the exit code is 0 */
+/** Runs a process for at most 10 minutes. @returns its standard output and error @throws Error with them, unless the exit code is 0 */
 export async function outputOf(
   command: readonly string[],
   input = '',
   options: SpawnOptions = {},
 ): Promise<string> {
-  const child = launch(command, { timeout: 90_000, killSignal: 'SIGKILL', ...options })
+  const child = launch(command, { timeout: 600_000, killSignal: 'SIGKILL', ...options })
   let output = ''
   for (const stream of [child.stdout!, child.stderr!])
     stream.setEncoding('utf8').on('data', (text: string) => (output += text))

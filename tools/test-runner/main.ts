@@ -52,7 +52,8 @@ const failedFiles: string[] = []
 
 async function run(file: string): Promise<void> {
   if (stop.signal.aborted) return
-  const timeoutSeconds = isIntegration(file) ? 600 : 240
+  // The limit only ends a file that hangs. Beside other files, one can take five times as long as alone.
+  const timeoutSeconds = isIntegration(file) ? 1_200 : 600
   const result = await runFile(file, { cwd, timeoutSeconds, env, signal: stop.signal })
   const { passed, failed, skips, seconds, details } = result
   const skipped = skips.length === 0 ? '' : `, ${skips.length} skipped: ${[...new Set(skips)].join('; ')}`

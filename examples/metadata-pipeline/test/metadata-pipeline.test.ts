@@ -13,7 +13,6 @@ for (const transport of ['memory', 'tcp']) {
     const output = execFileSync(process.execPath, ['--input-type=module-typescript'], {
       cwd,
       input,
-      timeout: 60_000,
     })
     const lines = output.toString().trim().split('\n')
     t.same(

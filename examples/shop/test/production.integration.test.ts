@@ -9,16 +9,13 @@ import { shop } from '../src/shop.ts'
 import { fileOf, livez, readinessProbe, readyz, shopCluster } from './cluster.ts'
 import { alertNames, isInstalled, startPrometheus } from './prometheus.ts'
 
-const timeout = 600_000
-t.setTimeout(timeout)
-
 const page = readFileSync(fileOf('docs/production.md'), 'utf8')
 const documented = new Set(Array.from(page.matchAll(/^ {4,}(quorate .*)$/gm), ([, line]) => line!))
 const all = [1, 2, 3]
 
 t.test(
   'an engineer does each job of the production guide',
-  { skip: !isInstalled && 'prometheus is not installed', timeout },
+  { skip: !isInstalled && 'prometheus is not installed' },
   async (t) => {
     const cwd = t.testdir()
     await using cluster = await shopCluster(cwd)

@@ -10,7 +10,7 @@ import { shop } from '../src/shop.ts'
 
 const seconds = Number(process.env['KILL_SECONDS'] ?? 8)
 const program = join(import.meta.dirname, '..', 'src', 'main.ts')
-t.setTimeout(1_000 * seconds + 400_000)
+t.setTimeout(1_000 * seconds + 1_200_000)
 
 t.test(
   `under ${seconds} s of kills, nothing is oversold, each order settles once, and Kafka has each event once`,

@@ -54,7 +54,7 @@ else {
       AWS_SECRET_ACCESS_KEY: secretAccessKey,
     }
     const args = ['--input-type=module-typescript', '--eval', program.replaceAll("'./", `'${t.testdir()}/`)]
-    const { stdout } = await promisify(execFile)(process.execPath, args, { cwd, timeout: 60_000, env })
+    const { stdout } = await promisify(execFile)(process.execPath, args, { cwd, env })
     t.match(stdout, 'dark-mode')
   })
 }

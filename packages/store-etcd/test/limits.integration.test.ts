@@ -73,7 +73,7 @@ for (const limit of [1_572_864, 1_048_576, 262_144]) {
   )
 }
 
-t.test('a log and a snapshot of 19 MB are read at 5 MB/s', { skip, timeout: 90_000 }, async (t) => {
+t.test('a log and a snapshot of 19 MB are read at 5 MB/s', { skip }, async (t) => {
   await using servers = await startEtcd()
   await using store = await open(servers)
   for (let row = 0; row < 19; row++) await store.execute.write({ name: `${row}`, text: textOf(1_000_000) })

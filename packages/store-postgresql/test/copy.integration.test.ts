@@ -22,8 +22,7 @@ else {
   const project = guideProject(guide)
   t.teardown(() => project[Symbol.dispose]())
   const cwd = project.directory
-  const run = (file: string, ...args: string[]) =>
-    promisify(execFile)(file, args, { cwd, env, timeout: 60_000 })
+  const run = (file: string, ...args: string[]) => promisify(execFile)(file, args, { cwd, env })
   const blockOf = (language: string): string =>
     guide.split(`\`\`\`${language} postgresql\n`)[1]!.split('```')[0]!
   const dump = () => run('bash', '-eo', 'pipefail', '-c', blockOf('sh'))

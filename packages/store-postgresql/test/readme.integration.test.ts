@@ -21,7 +21,6 @@ t.test('every example of the README runs unchanged', { skip }, async (t) => {
       ['--input-type=module-typescript', '--eval', program],
       {
         cwd: directory,
-        timeout: 30_000,
         env,
       },
     )

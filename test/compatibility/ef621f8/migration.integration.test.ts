@@ -6,8 +6,6 @@ import { copyFixture, recorded, startCluster } from './cluster.ts'
 import { missingKeys } from './keys.ts'
 import { migratedMetadata } from './metadata.ts'
 
-t.setTimeout(600_000)
-
 interface Partition {
   readonly topic: string
   readonly replicas: readonly number[]
@@ -28,24 +26,20 @@ t.test('a quorum with different log ends starts whole, elects leaders and accept
   while (!(await describe()).some(({ topic }) => topic === 'after')) await sleep(100)
 })
 
-t.test(
-  'SIGKILL before any file operation of the migration loses nothing',
-  { timeout: 600_000 },
-  async (t) => {
-    const root = t.testdir()
-    const expected = await migratedMetadata(copyFixture('single-node/node-1', join(root, 'whole')), 1)
-    const program = join(import.meta.dirname, 'killed-migration.ts')
-    let step = 0
-    for (; ; step++) {
-      const directory = copyFixture('single-node/node-1', join(root, `${step}`, 'node-1'))
-      const { signal, status, stderr } = spawnSync(process.execPath, [program, directory, `${step}`])
-      t.same(await migratedMetadata(directory, 1), expected, `killed at step ${step}`)
-      if (signal === 'SIGKILL') continue
-      t.equal(status, 0, String(stderr))
-      break
-    }
-    t.ok(step > 10, `${step} crash points`)
-    await using cluster = await startCluster(join(root, `${step - 3}`), [1])
-    await t.resolves(cluster.json('topics grow orders --partitions 5'))
-  },
-)
+t.test('SIGKILL before any file operation of the migration loses nothing', async (t) => {
+  const root = t.testdir()
+  const expected = await migratedMetadata(copyFixture('single-node/node-1', join(root, 'whole')), 1)
+  const program = join(import.meta.dirname, 'killed-migration.ts')
+  let step = 0
+  for (; ; step++) {
+    const directory = copyFixture('single-node/node-1', join(root, `${step}`, 'node-1'))
+    const { signal, status, stderr } = spawnSync(process.execPath, [program, directory, `${step}`])
+    t.same(await migratedMetadata(directory, 1), expected, `killed at step ${step}`)
+    if (signal === 'SIGKILL') continue
+    t.equal(status, 0, String(stderr))
+    break
+  }
+  t.ok(step > 10, `${step} crash points`)
+  await using cluster = await startCluster(join(root, `${step - 3}`), [1])
+  await t.resolves(cluster.json('topics grow orders --partitions 5'))
+})

@@ -3,8 +3,6 @@ import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 
-t.setTimeout(600_000)
-
 // The programs are stored as text, because some annotate values with types that now mean something else.
 const stored = join(import.meta.dirname, '../releases/ef621f8/programs')
 // Below test/, where their imports resolve to today's packages.
@@ -18,7 +16,7 @@ for (const file of globSync('**/*.txt', { cwd: stored }))
 function run(program: string): Promise<{ readonly failed: boolean; readonly output: string }> {
   // Without the compile cache, six nodes that strip types on two busy cores miss the quickstart's 30 s.
   const { PATH, NODE_COMPILE_CACHE } = process.env
-  const options = { cwd: root, timeout: 180_000, env: { PATH, NODE_COMPILE_CACHE, TMPDIR: root } }
+  const options = { cwd: root, env: { PATH, NODE_COMPILE_CACHE, TMPDIR: root } }
   return new Promise((resolve) => {
     execFile(process.execPath, [program], options, (error, stdout, stderr) =>
       resolve({ failed: error !== null, output: stdout + stderr }),

@@ -1,8 +1,6 @@
 import t from 'tap'
 import { fillHeaps } from '../../memory/campaign.ts'
 
-t.setTimeout(300_000)
-
 t.test('voters with small heaps refuse growth, restart, and accept writes after deletions', async (t) => {
   // With a young generation that is larger than the old one, every collection is a full one.
   // The code takes about 29 MB. In a smaller heap, the check of the real heap refuses before the estimate of the image does.

@@ -1,8 +1,6 @@
 import t from 'tap'
 import { rollingMigration } from '../../migration/rolling.ts'
 
-t.setTimeout(300_000)
-
 t.test('a rolling upgrade with `down` loses no write when its leader is killed', async (t) => {
   const { wrong, stages } = await rollingMigration(t.testdir(), 30_000, 1)
   t.same(wrong, [0, 0, 0])

@@ -6,8 +6,7 @@ import t from 'tap'
 
 const program = fileURLToPath(new URL('ending.ts', import.meta.url))
 const env = { ...process.env, NODE_OPTIONS: '' }
-const node = (...args: readonly string[]) =>
-  spawnSync(process.execPath, args, { encoding: 'utf8', env, timeout: 60_000 })
+const node = (...args: readonly string[]) => spawnSync(process.execPath, args, { encoding: 'utf8', env })
 
 // Node.js exits with 13 when nothing is left that could settle a top-level await.
 for (const [end, code] of Object.entries({ pass: 0, violate: 1, 'throw-later': 1, stall: 13 }))

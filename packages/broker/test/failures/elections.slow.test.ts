@@ -4,7 +4,6 @@ import { emptyBatches } from '../../src/storage/gaps.ts'
 import { ok, RecordCluster, textsOf } from '../support/record-cluster.ts'
 
 // Some fifty clusters take longer than the default on a busy machine.
-t.setTimeout(120_000)
 
 const records = ['0:a', '1:b', '2:c']
 const ids = [11, 12, 13]

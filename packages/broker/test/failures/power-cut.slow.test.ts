@@ -2,8 +2,6 @@ import t, { type Test } from 'tap'
 import { decodeCheckpoint, encodeCheckpoint } from '../../src/partition/checkpoint.ts'
 import { batchOf, ok, RecordCluster, textsOf } from '../support/record-cluster.ts'
 
-t.setTimeout(120_000)
-
 const sessionMs = 1_500
 const records = ['0:a', '1:b']
 const checkpoint = encodeCheckpoint(decodeCheckpoint(undefined))

@@ -7,8 +7,6 @@ import { until } from '@quorate/testkit'
 import t from 'tap'
 import { createLogSet, type OpenLogSetOptions, openLogSet } from '../../src/index.ts'
 
-t.setTimeout(300_000)
-
 const mebibyte = 2 ** 20
 const [small, large] = [randomBytes(96 * 1024), randomBytes(512 * 1024)]
 

@@ -9,8 +9,6 @@ import { run } from '../cli/quorate.ts'
 import { everything, password, securedCluster } from '../http/secured-cluster.ts'
 import { FollowedTopics, topicCommands, topicsIn } from './followed-topics.ts'
 
-t.setTimeout(180_000)
-
 const root = t.testdir()
 const both = ['controller', 'broker'] as const
 const cluster = await securedCluster(root, { 1: 'process', 2: both, 3: both })

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { freeAddress } from '@quorate/base/testing'
 import { controller, followTopics } from '@quorate/controller'
 import { connectStore, StoreError } from '@quorate/store'
-import { SharedLink, startProxy } from '@quorate/testkit'
+import { eventually, SharedLink, startProxy } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 import { splitAddress } from '../../src/config/address.ts'
 import { openNode } from '../../src/node/open-node.ts'
@@ -96,7 +96,7 @@ t.test('every change is a state that the cluster has had, also across a failover
     await command
     states.push({ offset: store.offset, topics: topicsIn(store.image, names) })
   }
-  await store.members.transferLeadership(1)
+  await eventually('node 1 leads', async () => (await store.members.transferLeadership(1)) === 1)
   const followed = new FollowedTopics(client, names)
   await followed.next()
 

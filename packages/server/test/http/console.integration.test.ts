@@ -6,14 +6,12 @@ import t from 'tap'
 import { everything, password, securedCluster } from './secured-cluster.ts'
 import { skipWithout } from './support.ts'
 
-t.setTimeout(180_000)
-
 const skip = skipWithout('chromium')
 const markup = '<img src=x onerror=alert(1)><b id=injected>'
 /** Set CONSOLE_SCREENSHOTS to a directory to get an image of every page. */
 const screenshots = process.env['CONSOLE_SCREENSHOTS']
 
-t.test('Chromium shows every page of a live cluster', { skip, timeout: 180_000 }, async (t) => {
+t.test('Chromium shows every page of a live cluster', { skip }, async (t) => {
   const layout = { 1: 'process', 2: ['controller'], 3: ['controller', 'broker'], 4: ['broker'] } as const
   const executablePath = (process.env['PATH'] ?? '')
     .split(delimiter)

@@ -21,7 +21,6 @@ interface Container {
 }
 
 // Every step starts a process, which is slow on a busy machine.
-t.setTimeout(240_000)
 
 const manifest = parseAllDocuments(readFileSync(deployed('kubernetes/quorate.yaml'), 'utf8'))
 const ofKind = (kind: string): unknown => manifest.find((document) => document.get('kind') === kind)!.toJS()
@@ -56,61 +55,57 @@ function launch([command, ...args]: readonly string[], env: NodeJS.ProcessEnv) {
 const answers = (port: number, path: string): Promise<void> =>
   eventually(`${path} succeeds`, async () => (await get(`http://127.0.0.1:${port}${path}`)).status === 200)
 
-t.test(
-  "the StatefulSet's pods bootstrap once, and a replaced volume rejoins",
-  { timeout: 120_000 },
-  async (t) => {
-    const root = t.testdir()
-    const env = install(root)
-    const ports: Record<string, number>[] = []
-    for (const id of [0, 1, 2])
-      ports[id] = { 9092: await freePort(), 9093: await freePort(), 9404: await freePort() }
-    const volume = (id: number): string => join(root, `volume-${id}`)
-    const startPod = (id: number, bootstrapUntil: number) => {
-      // Pods have their own addresses and file systems. Processes get their own ports and directories instead.
-      const config = data['node.yaml']
-        .replaceAll(
-          /quorate-(\d)\.quorate\S+?:9093/g,
-          (_, peer: string) => `127.0.0.1:${ports[+peer]!['9093']}`,
-        )
-        .replaceAll(/quorate-\S+\.svc|0\.0\.0\.0/g, '127.0.0.1')
-        .replaceAll(/\b(?:9092|9093|9404)$/gm, (port) => String(ports[id]![port]))
-        .replace('/var/lib/quorate', volume(id))
-      mkdirSync(join(volume(id), 'lost+found'), { recursive: true })
-      writeFileSync(join(root, `${id}.yaml`), config)
-      return launch(
-        container.command.map((word) => word.replace('/etc/quorate/node.yaml', join(root, `${id}.yaml`))),
-        { ...env, NODE_ID: String(id), CLUSTER_ID: 'shop', QUORATE_BOOTSTRAP_UNTIL: String(bootstrapUntil) },
+t.test("the StatefulSet's pods bootstrap once, and a replaced volume rejoins", async (t) => {
+  const root = t.testdir()
+  const env = install(root)
+  const ports: Record<string, number>[] = []
+  for (const id of [0, 1, 2])
+    ports[id] = { 9092: await freePort(), 9093: await freePort(), 9404: await freePort() }
+  const volume = (id: number): string => join(root, `volume-${id}`)
+  const startPod = (id: number, bootstrapUntil: number) => {
+    // Pods have their own addresses and file systems. Processes get their own ports and directories instead.
+    const config = data['node.yaml']
+      .replaceAll(
+        /quorate-(\d)\.quorate\S+?:9093/g,
+        (_, peer: string) => `127.0.0.1:${ports[+peer]!['9093']}`,
       )
-    }
-    const ready = (id: number) => answers(ports[id]!['9404']!, container.readinessProbe.httpGet.path)
-    const quorate = (id: number, ...args: string[]) =>
-      run([...args, '--bootstrap', `127.0.0.1:${ports[id]!['9093']}`])
-    const identity = (id: number) => readIdentity(join(volume(id), 'data'))
-    const now = Math.floor(Date.now() / 1_000)
+      .replaceAll(/quorate-\S+\.svc|0\.0\.0\.0/g, '127.0.0.1')
+      .replaceAll(/\b(?:9092|9093|9404)$/gm, (port) => String(ports[id]![port]))
+      .replace('/var/lib/quorate', volume(id))
+    mkdirSync(join(volume(id), 'lost+found'), { recursive: true })
+    writeFileSync(join(root, `${id}.yaml`), config)
+    return launch(
+      container.command.map((word) => word.replace('/etc/quorate/node.yaml', join(root, `${id}.yaml`))),
+      { ...env, NODE_ID: String(id), CLUSTER_ID: 'shop', QUORATE_BOOTSTRAP_UNTIL: String(bootstrapUntil) },
+    )
+  }
+  const ready = (id: number) => answers(ports[id]!['9404']!, container.readinessProbe.httpGet.path)
+  const quorate = (id: number, ...args: string[]) =>
+    run([...args, '--bootstrap', `127.0.0.1:${ports[id]!['9093']}`])
+  const identity = (id: number) => readIdentity(join(volume(id), 'data'))
+  const now = Math.floor(Date.now() / 1_000)
 
-    await using _first = startPod(0, now + 900)
-    await using second = startPod(1, now + 900)
-    await using third = startPod(2, now + 900)
-    for (const id of [0, 1, 2]) await ready(id)
-    t.equal((await quorate(0, 'topics', 'create', 'orders')).code, 0)
+  await using _first = startPod(0, now + 900)
+  await using second = startPod(1, now + 900)
+  await using third = startPod(2, now + 900)
+  for (const id of [0, 1, 2]) await ready(id)
+  t.equal((await quorate(0, 'topics', 'create', 'orders')).code, 0)
 
-    t.equal(await second.stop('SIGTERM'), 0, 'SIGTERM reaches the node')
-    const before = await identity(1)
-    await using restarted = startPod(1, now + 900)
-    await ready(1)
+  t.equal(await second.stop('SIGTERM'), 0, 'SIGTERM reaches the node')
+  const before = await identity(1)
+  await using restarted = startPod(1, now + 900)
+  await ready(1)
 
-    await third.stop('SIGKILL')
-    rmSync(volume(2), { recursive: true })
-    await using replaced = startPod(2, now - 1)
-    await answers(ports[2]!['9404']!, container.livenessProbe.httpGet.path)
-    await ready(2)
-    t.match((await quorate(2, 'topics', 'list')).stdout, /orders/)
-    await Promise.all([restarted.stop('SIGKILL'), replaced.stop('SIGKILL')])
-    t.same(await identity(1), before, 'a repeated format changes nothing')
-    t.match(await identity(2), { joins: true }, 'after the deadline, an empty volume cannot bootstrap')
-  },
-)
+  await third.stop('SIGKILL')
+  rmSync(volume(2), { recursive: true })
+  await using replaced = startPod(2, now - 1)
+  await answers(ports[2]!['9404']!, container.livenessProbe.httpGet.path)
+  await ready(2)
+  t.match((await quorate(2, 'topics', 'list')).stdout, /orders/)
+  await Promise.all([restarted.stop('SIGKILL'), replaced.stop('SIGKILL')])
+  t.same(await identity(1), before, 'a repeated format changes nothing')
+  t.match(await identity(2), { joins: true }, 'after the deadline, an empty volume cannot bootstrap')
+})
 
 t.test('the entry point rejects a deadline that is not in seconds', async (t) => {
   for (const deadline of ['true', '1798227730000']) {
@@ -119,34 +114,30 @@ t.test('the entry point rejects a deadline that is not in seconds', async (t) =>
   }
 })
 
-t.test(
-  'the systemd unit starts a formatted node, and formats an empty disk to join',
-  { timeout: 60_000 },
-  async (t) => {
-    const port = await freePort()
-    const root = t.testdir({
-      'node.yaml': singleNode(await freePort(), 'clusterId: shop', `http: { port: ${port} }`),
-    })
-    const [env, config] = [install(root), join(root, 'node.yaml')]
-    const unit = readFileSync(deployed('systemd/quorate.service'), 'utf8')
-    const command = (key: string): string[] =>
-      new RegExp(`^${key}=(.*)$`, 'm')
-        .exec(unit)![1]!
-        .split(' ')
-        .map((word) => word.replace('/etc/quorate/node.yaml', config))
-    const [program, ...args] = command('ExecStartPre')
+t.test('the systemd unit starts a formatted node, and formats an empty disk to join', async (t) => {
+  const port = await freePort()
+  const root = t.testdir({
+    'node.yaml': singleNode(await freePort(), 'clusterId: shop', `http: { port: ${port} }`),
+  })
+  const [env, config] = [install(root), join(root, 'node.yaml')]
+  const unit = readFileSync(deployed('systemd/quorate.service'), 'utf8')
+  const command = (key: string): string[] =>
+    new RegExp(`^${key}=(.*)$`, 'm')
+      .exec(unit)![1]!
+      .split(' ')
+      .map((word) => word.replace('/etc/quorate/node.yaml', config))
+  const [program, ...args] = command('ExecStartPre')
 
-    await run(['format', '--config', config])
-    await promisify(execFile)(program!, args, { env })
-    await using node = launch(command('ExecStart'), env)
-    await answers(port, '/readyz')
-    t.equal(await node.stop('SIGTERM'), 0)
+  await run(['format', '--config', config])
+  await promisify(execFile)(program!, args, { env })
+  await using node = launch(command('ExecStart'), env)
+  await answers(port, '/readyz')
+  t.equal(await node.stop('SIGTERM'), 0)
 
-    rmSync(join(root, 'data'), { recursive: true })
-    await promisify(execFile)(program!, args, { env })
-    t.match(await readIdentity(join(root, 'data')), { joins: true })
-  },
-)
+  rmSync(join(root, 'data'), { recursive: true })
+  await promisify(execFile)(program!, args, { env })
+  t.match(await readIdentity(join(root, 'data')), { joins: true })
+})
 
 function isFree(port: number): Promise<boolean> {
   return new Promise((resolve) => {

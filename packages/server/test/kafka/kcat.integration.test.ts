@@ -11,9 +11,7 @@ if (isMissing && process.env['QUORATE_REQUIRE_PROGRAMS'] === '1') throw new Erro
 const skip = isMissing && 'kcat is not installed'
 
 async function kcat(brokers: readonly string[], args: string, input = ''): Promise<string[]> {
-  const run = promisify(execFile)('kcat', ['-b', brokers.join(), '-q', ...args.split(' ')], {
-    timeout: 25_000,
-  })
+  const run = promisify(execFile)('kcat', ['-b', brokers.join(), '-q', ...args.split(' ')])
   run.child.stdin!.end(input)
   return (await run).stdout.split('\n').filter((line) => line !== '')
 }

@@ -1,8 +1,6 @@
 import t from 'tap'
 import { drillNames, runDrillAlone } from '../../src/store/drill-scenario.ts'
 
-t.setTimeout(300_000)
-
 for (const [seed, name] of drillNames.entries())
   t.test(`the status names a voter that is ${name}`, async (t) => {
     const { reach, voters } = await runDrillAlone(seed)

@@ -9,7 +9,7 @@ import { flush, openHistory, projectionError, tune, writeNext, wrongAnswers } fr
 
 const [kills, corruptions] = [Number(process.env['KILLS'] ?? 5), Number(process.env['CORRUPTIONS'] ?? 40)]
 const random = seededRandom(Number(process.env['SEED'] ?? 1))
-t.setTimeout(120_000 + 20_000 * kills + 3_000 * corruptions)
+t.setTimeout(1_200_000 + 20_000 * kills + 3_000 * corruptions)
 
 t.test(`${kills} kills during flushes and merges lose nothing, and damage no index`, async (t) => {
   const directory = t.testdir()

@@ -9,8 +9,6 @@ import { threeNodes } from '../support/three-nodes.ts'
 import { inMemory, version } from '../support/versions.ts'
 import { captureWarnings } from '../support/warnings.ts'
 
-t.setTimeout(180_000)
-
 async function backupOf(store: Any): Promise<() => Readable> {
   const stream = new PassThrough()
   const [bytes] = await Promise.all([buffer(stream), backupStore(store, stream)])

@@ -3,7 +3,7 @@ import * as store from '../../src/index.ts'
 import { runGenerated } from './arbitrary-command.ts'
 
 const runs = Number(process.env['RUNS'] ?? 300)
-t.setTimeout(100 * runs + 30_000)
+t.setTimeout(100 * runs + 600_000)
 
 t.test(`with writes: 'output', ${runs} generated commands store the model's row in every form`, async (t) => {
   const results = Array.from({ length: runs }, (_, i) => runGenerated(store, i + 1, 'output'))

@@ -9,7 +9,7 @@ import { EditGenerator, inputFields, schemaOf } from './arbitrary-edit.ts'
 
 const firstSeed = Number(process.env['SEED'] ?? 1)
 const runs = Number(process.env['RUNS'] ?? 600)
-t.setTimeout(100 * runs + 30_000)
+t.setTimeout(100 * runs + 600_000)
 
 /** Each writes `next(stored value)`, and returns the table that has the result. */
 const writes: Readonly<Record<string, (tx: Any, next: (value: unknown) => unknown) => string>> = {

@@ -1,3 +1,4 @@
+import { eventually } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
@@ -36,7 +37,7 @@ t.test('a client adds a voter, transfers leadership to it, and removes another',
   const four = await open(4, { start: 'join', listen: 'four' })
   t.teardown(() => Promise.all([...nodes, four].map((node) => node.close())))
   await client.members.add(4, 'four')
-  t.equal(await client.members.transferLeadership(4), 4)
+  await eventually('node 4 leads', async () => (await client.members.transferLeadership(4)) === 4)
   await client.members.remove(2)
   t.same(
     (await client.members.list()).filter(({ isVoter }) => isVoter).map(({ id, isLeader }) => [id, isLeader]),

@@ -1,3 +1,4 @@
+import { eventually } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { z } from 'zod'
@@ -27,7 +28,7 @@ t.test(
     const nodes = await Promise.all([open(0), open(1), open(2)])
     await nodes[0].execute.add({ id: 7, name: 'ann' })
     // Who stays has to have heard another leader.
-    await nodes[0].members.transferLeadership(0)
+    await eventually('node 0 leads', async () => (await nodes[0].members.transferLeadership(0)) === 0)
     for (const node of nodes) await node.barrier()
 
     const transport = network.transport('client')

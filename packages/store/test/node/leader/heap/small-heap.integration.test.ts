@@ -5,7 +5,7 @@ import t from 'tap'
 // A schema of small rows takes minutes to fill the heap, so `SEED` and `RUNS` choose more than this quick one.
 const firstSeed = Number(process.env['SEED'] ?? 2)
 const runs = Number(process.env['RUNS'] ?? 1)
-t.setTimeout(60_000 * (runs + 2))
+t.setTimeout(60_000 * runs + 1_200_000)
 
 function run(mebibytes: number, ...args: string[]) {
   const command = [`--max-old-space-size=${mebibytes}`, join(import.meta.dirname, 'fill.ts'), ...args]
