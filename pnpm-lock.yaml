@@ -474,6 +474,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@quorate/testkit':
+        specifier: workspace:^
+        version: link:../../testkit
       '@types/cli-progress':
         specifier: 'catalog:'
         version: 3.11.6

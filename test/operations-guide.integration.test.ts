@@ -4,6 +4,7 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import t from 'tap'
+import { bundlePackage } from './support/bundled-package.ts'
 
 const root = join(import.meta.dirname, '..')
 const guide = readFileSync(join(root, 'docs/kafka/operations.md'), 'utf8')
@@ -50,7 +51,8 @@ t.test(
   async (t) => {
     const cwd = t.testdir()
     // The program as it is installed: a command.
-    const program = join(root, 'packages/server/src/bin.ts')
+    await bundlePackage(join(cwd, 'package'))
+    const program = join(cwd, 'package/dist/server.bin.js')
     writeFileSync(join(cwd, 'quorate'), `#!/bin/sh\nexec '${process.execPath}' '${program}' "$@"\n`)
     chmodSync(join(cwd, 'quorate'), 0o755)
     const ports = await freePorts()

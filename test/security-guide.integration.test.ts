@@ -5,6 +5,7 @@ import { promisify } from 'node:util'
 import { guideProject } from '@quorate/testkit'
 import t from 'tap'
 import { freePort } from '../packages/base/src/testing/index.ts'
+import { bundlePackage } from './support/bundled-package.ts'
 
 const root = join(import.meta.dirname, '..')
 const guide = readFileSync(join(root, 'docs/security.md'), 'utf8')
@@ -23,12 +24,14 @@ const steps: readonly Step[] = Array.from(
 )
 
 t.test('the guide to security works as it stands, step by step', async (t) => {
-  using project = guideProject(guide)
+  const built = t.testdir()
+  await bundlePackage(built)
+  using project = guideProject(guide, built)
   const cwd = project.directory
   const ports = await Promise.all(Array.from({ length: 6 }, freePort))
   const withPorts = (text: string): string =>
     text.replaceAll(/\b740(\d)\b/g, (_, place) => `${ports[place - 1]}`)
-  const program = join(root, 'packages/server/src/bin.ts')
+  const program = join(built, 'dist/server.bin.js')
   // A program, as readers have it: a function of the shell would be a process of its own in the background.
   writeFileSync(join(cwd, 'quorate'), `#!/bin/sh\nexec node ${program} "$@"\n`, { mode: 0o755 })
   const script: string[] = ['set -e']

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { freeAddress } from '@quorate/base/testing'
-import { guideProject, launch, terminate, until } from '@quorate/testkit'
+import { childNodeOptions, guideProject, launch, terminate, until } from '@quorate/testkit'
 import t from 'tap'
 
 const guide = readFileSync(join(import.meta.dirname, '..', 'docs', 'event-sourcing.md'), 'utf8')
@@ -17,7 +17,7 @@ t.test("the guide's service runs on three processes, and on two", async (t) => {
   const start = (id: number) => {
     const child = launch([process.execPath, 'service.mts', String(id)], {
       cwd,
-      env: { ...process.env, NODE_OPTIONS: '' },
+      env: { ...process.env, NODE_OPTIONS: childNodeOptions },
       stdio: ['pipe', 'pipe', 'inherit'],
     })
     const lines = createInterface(child.stdout!)[Symbol.asyncIterator]()

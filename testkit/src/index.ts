@@ -1,6 +1,6 @@
 export { type GuideProject, guideProject } from './guide-project.ts'
 export { Network, type Place } from './network.ts'
-export { ask, launch, nextMessage, outputOf, startChild, terminate } from './process.ts'
+export { ask, childNodeOptions, launch, nextMessage, outputOf, startChild, terminate } from './process.ts'
 export { Program, type ProgramOptions } from './program.ts'
 export { type FaultProxy, startProxy } from './proxy.ts'
 export { type AnyOperations, readTask, reportFailure, serve } from './serve.ts'

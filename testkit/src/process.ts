@@ -1,6 +1,14 @@
 import { type ChildProcess, type Serializable, spawn, type SpawnOptions } from 'node:child_process'
 import { once } from 'node:events'
 
+const preload = process.env['QUORATE_TEST_PRELOAD']
+
+/**
+ * `NODE_OPTIONS` for a process that runs the repository's sources. It replaces the loaders that tap's runner passes on. Under
+ * `pnpm test` it has that runner's preload, which saves a third of the process's start.
+ */
+export const childNodeOptions: string = preload === undefined ? '' : `--import=${preload}`
+
 const running = new Set<ChildProcess>()
 let isCleanupInstalled = false
 
@@ -48,7 +56,7 @@ export async function outputOf(
   throw new Error(`${command.join(' ')} ended with ${signal ?? code}:\n${output}`)
 }
 
-/** Launches a Node.js program with an IPC channel, and without the modules that a test runner preloads. */
+/** Launches a Node.js program with an IPC channel and the {@link childNodeOptions}. */
 export function startChild(
   file: string,
   args: readonly string[] = [],
@@ -62,7 +70,7 @@ export function startChild(
   return launch([process.execPath, ...execArgv, file, ...args], {
     stdio,
     serialization,
-    env: { ...process.env, NODE_OPTIONS: '', ...env },
+    env: { ...process.env, NODE_OPTIONS: childNodeOptions, ...env },
   })
 }
 

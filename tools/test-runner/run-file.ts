@@ -47,7 +47,13 @@ export async function runFile(
   const child = spawn(process.execPath, [`--import=${needsMocks ? mockLoader : preload}`, file], {
     cwd,
     // With this variable tap keeps a test's directory, which it would otherwise remove before teardowns have closed it.
-    env: { ...env, TAP_TIMEOUT: String(timeoutSeconds), TAP_SAVE_FIXTURE: '1', QUORATE_TEST_FILE: marker },
+    env: {
+      ...env,
+      TAP_TIMEOUT: String(timeoutSeconds),
+      TAP_SAVE_FIXTURE: '1',
+      QUORATE_TEST_FILE: marker,
+      QUORATE_TEST_PRELOAD: preload,
+    },
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: process.platform !== 'win32',
   })

@@ -3,17 +3,23 @@ import { readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { childNodeOptions } from '@quorate/testkit'
 import t, { type Test } from 'tap'
 
 const demonstration = fileURLToPath(new URL('../index.ts', import.meta.url))
 /** Kept from run to run, outside the temporary directory, which tests leave as it was. */
 const compileCache = fileURLToPath(new URL('../node_modules/.cache/node-compile-cache', import.meta.url))
 
-/** Runs the demonstration with temporary files of its own. tap's modules stay out of it and of the nodes it starts. */
+/** Runs the demonstration with temporary files of its own. */
 function demonstrate(t: Test, temporary: string, ...args: readonly string[]) {
-  const child = spawn('env', ['-u', 'NODE_OPTIONS', process.execPath, demonstration, ...args], {
+  const child = spawn(process.execPath, [demonstration, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { NODE_COMPILE_CACHE: compileCache, ...process.env, TMPDIR: temporary },
+    env: {
+      NODE_COMPILE_CACHE: compileCache,
+      ...process.env,
+      NODE_OPTIONS: childNodeOptions,
+      TMPDIR: temporary,
+    },
   })
   t.teardown(() => child.kill('SIGTERM'))
   const output = { text: '' }

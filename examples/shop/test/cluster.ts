@@ -9,7 +9,7 @@ import { json, text } from 'node:stream/consumers'
 import type { TLSSocket } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import { freePort } from '@quorate/base/testing'
-import { eventually, launch, terminate } from '@quorate/testkit'
+import { childNodeOptions, eventually, launch, terminate } from '@quorate/testkit'
 import { makeAuthority } from '@quorate/testkit/authority'
 import { parseAllDocuments } from 'yaml'
 
@@ -96,6 +96,7 @@ export async function shopCluster(cwd: string) {
   const addressOf = (id: number, kind: keyof (typeof ports)[number]) => `127.0.0.1:${ports[id]![kind]}`
   const shared = {
     NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? fileOf('examples/shop/node_modules/.cache'),
+    NODE_OPTIONS: childNodeOptions,
     ARCHIVE: join(cwd, 'site', 'archive'),
     ARCHIVE_KEY: randomBytes(32).toString('base64'),
   }

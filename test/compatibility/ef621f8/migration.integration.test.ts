@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { childNodeOptions } from '@quorate/testkit'
 import t from 'tap'
 import { copyFixture, recorded, startCluster } from './cluster.ts'
 import { missingKeys } from './keys.ts'
@@ -30,10 +31,11 @@ t.test('SIGKILL before any file operation of the migration loses nothing', async
   const root = t.testdir()
   const expected = await migratedMetadata(copyFixture('single-node/node-1', join(root, 'whole')), 1)
   const program = join(import.meta.dirname, 'killed-migration.ts')
+  const env = { ...process.env, NODE_OPTIONS: childNodeOptions }
   let step = 0
   for (; ; step++) {
     const directory = copyFixture('single-node/node-1', join(root, `${step}`, 'node-1'))
-    const { signal, status, stderr } = spawnSync(process.execPath, [program, directory, `${step}`])
+    const { signal, status, stderr } = spawnSync(process.execPath, [program, directory, `${step}`], { env })
     t.same(await migratedMetadata(directory, 1), expected, `killed at step ${step}`)
     if (signal === 'SIGKILL') continue
     t.equal(status, 0, String(stderr))

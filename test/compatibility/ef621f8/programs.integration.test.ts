@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process'
 import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { childNodeOptions } from '@quorate/testkit'
 import t from 'tap'
 
 // The programs are stored as text, because some annotate values with types that now mean something else.
@@ -16,7 +17,10 @@ for (const file of globSync('**/*.txt', { cwd: stored }))
 function run(program: string): Promise<{ readonly failed: boolean; readonly output: string }> {
   // Without the compile cache, six nodes that strip types on two busy cores miss the quickstart's 30 s.
   const { PATH, NODE_COMPILE_CACHE } = process.env
-  const options = { cwd: root, env: { PATH, NODE_COMPILE_CACHE, TMPDIR: root } }
+  const options = {
+    cwd: root,
+    env: { PATH, NODE_COMPILE_CACHE, NODE_OPTIONS: childNodeOptions, TMPDIR: root },
+  }
   return new Promise((resolve) => {
     execFile(process.execPath, [program], options, (error, stdout, stderr) =>
       resolve({ failed: error !== null, output: stdout + stderr }),

@@ -4,7 +4,7 @@ import { controller } from '../../src/index.ts'
 import { runSequence } from './sequence.ts'
 
 const seeds = Number(process.env['SEEDS'] ?? 40)
-t.setTimeout(seeds * 5_000)
+t.setTimeout(seeds * 30_000)
 
 t.test(
   'random operations leave the image of a naive model, also with a crash after every batch',

@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { childNodeOptions } from '@quorate/testkit'
 import { runProgram } from '../../src/cli/program.ts'
 
 const program = fileURLToPath(new URL('../../src/bin.ts', import.meta.url))
@@ -52,10 +53,9 @@ interface ProcessOptions {
 
 /** Starts the program as a process of its own. */
 export function start(args: readonly string[], options: ProcessOptions = {}): Run {
-  // tap puts its own modules into the node processes that a test starts; the program is to run as users run it.
-  const child = spawn('env', ['-u', 'NODE_OPTIONS', process.execPath, program, ...args], {
+  const child = spawn(process.execPath, [program, ...args], {
     stdio: ['ignore', options.stdout ?? 'pipe', 'pipe', 'ipc'],
-    env: { NODE_COMPILE_CACHE: compileCache, ...process.env, ...options.env },
+    env: { NODE_COMPILE_CACHE: compileCache, ...process.env, NODE_OPTIONS: childNodeOptions, ...options.env },
     ...(options.uid !== undefined && { uid: options.uid }),
   })
   const output = { stdout: '', stderr: '' }

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { freePort } from '@quorate/base/testing'
-import { eventually } from '@quorate/testkit'
+import { childNodeOptions, eventually } from '@quorate/testkit'
 import t from 'tap'
 import { parseAllDocuments } from 'yaml'
 import { readIdentity } from '../../src/directory/identity.ts'
@@ -36,6 +36,7 @@ function install(root: string): NodeJS.ProcessEnv {
   })
   return {
     PATH: `${root}:${deployed('')}:${process.env['PATH']}`,
+    NODE_OPTIONS: childNodeOptions,
     NODE_COMPILE_CACHE:
       process.env['NODE_COMPILE_CACHE'] ??
       fileURLToPath(new URL('../../node_modules/.cache/node-compile-cache', import.meta.url)),

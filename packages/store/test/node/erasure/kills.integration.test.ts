@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { childNodeOptions } from '@quorate/testkit'
 import { memoryNetwork } from '@quorate/transport-memory'
 import t from 'tap'
 import { nodeOf } from '../../../src/api/node-of.ts'
@@ -25,7 +26,10 @@ t.test('a purge that is killed at each step leaves the planted text in no file',
   const path = join(t.testdir(), 'nodes')
   const killAt = (step: string): void => {
     const program = join(import.meta.dirname, 'purging-process.ts')
-    const { signal, stderr } = spawnSync(process.execPath, [program, path, step], { encoding: 'utf8' })
+    const { signal, stderr } = spawnSync(process.execPath, [program, path, step], {
+      encoding: 'utf8',
+      env: { ...process.env, NODE_OPTIONS: childNodeOptions },
+    })
     t.equal(signal, 'SIGKILL', `${step} ${stderr}`)
   }
   killAt('erased')
