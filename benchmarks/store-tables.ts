@@ -11,6 +11,9 @@ import { type Benchmark, paired, repeated, type Row } from './table.ts'
 type Pair = readonly [Measured, Measured]
 type Costs = Record<'load' | 'reopen', Pair>
 
+/** A reopen cannot be divided into turns, so two checkouts repeat it, and the pair with the median ratio counts. */
+const pairedReopens = 5
+
 /** Tables on the heap, and then the catalogue on disk. */
 export const benchmark: Benchmark = async function* (options) {
   if (options.storage !== 'disk') yield* heapTableRows(options)
@@ -56,10 +59,16 @@ function measure(table: string, rows: number, checkout: string | undefined): Pro
       side('load', 'ours'),
       peer(checkout === undefined ? 'sqlite' : 'load'),
     ])
-    const [reopened, peerReopened = peerLoaded] = await takeTurns<Measured>([
-      side('reopen', 'ours'),
-      ...(checkout === undefined ? [] : [peer('reopen')]),
-    ])
-    return { load: [loaded!, peerLoaded!], reopen: [reopened!, peerReopened!] }
+    const load: Pair = [loaded!, peerLoaded!]
+    if (checkout === undefined) {
+      const [reopened] = await takeTurns<Measured>([side('reopen', 'ours')])
+      return { load, reopen: [reopened!, peerLoaded!] }
+    }
+    const reopens = await repeated(pairedReopens, () =>
+      takeTurns<Measured>([side('reopen', 'ours'), peer('reopen')]),
+    )
+    const ratioOf = ([ours, theirs]: Measured[]): number => ours!.processorMs / theirs!.processorMs
+    const [ours, theirs] = reopens.toSorted((a, b) => ratioOf(a) - ratioOf(b))[pairedReopens >> 1]!
+    return { load, reopen: [ours!, theirs!] }
   }, besideRepository)
 }
