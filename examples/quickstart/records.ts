@@ -8,7 +8,8 @@ const recordsTopic = 'quickstart.records'
 
 const partitions = 3
 const recordsPerSend = 10
-const pauseMs = 20
+/** More traffic would leave a node that starts meanwhile little of two cores. */
+const pauseMs = 100
 const retry = { retries: 1_000, initialRetryTime: 50, maxRetryTime: 250 }
 
 // kafkajs causes two harmless warnings: a negative timer on Node.js 24, and many listeners on a socket that failed to connect.

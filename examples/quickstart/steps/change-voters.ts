@@ -3,7 +3,7 @@ import { quorate } from '../node-process.ts'
 import { within } from '../within.ts'
 import { startWriteProbe } from '../write-probe.ts'
 
-const pauseMs = 50
+const pauseMs = 250
 
 /**
  * Adds a voter, removes it, and replaces the disk of another one, with the commands of `quorate`, while writes are committed.
