@@ -1,13 +1,14 @@
 import { cells, heads, type Verdict } from '../table.ts'
 
-/** Peers that are fixed numbers, not measurements. A ratio to one of them describes the host, so only the terminal shows it. */
-const fixedPeers: ReadonlySet<string> = new Set([
+/** Only the terminal shows a ratio to these. A fixed number describes the host, and the manual describes no earlier release. */
+const unpublishedPeers: ReadonlySet<string> = new Set([
   'goal',
   'limit',
   'budget',
   'none allowed',
   'the fetch timeout',
   'a floor of 150,000/s',
+  'the earlier release',
 ])
 
 const ownColumns = heads.indexOf('Peer')
@@ -22,7 +23,7 @@ export interface Results {
 
 /** The rows that compare a value with another measurement. */
 export function comparisons(rows: readonly Verdict[]): Verdict[] {
-  return rows.filter(({ peer }) => !fixedPeers.has(peer))
+  return rows.filter(({ peer }) => !unpublishedPeers.has(peer))
 }
 
 /**
@@ -41,12 +42,12 @@ export function resultsPage(page: string | undefined, { name, command, rows }: R
   return text.replace(between, () => `\n\n${section.join('\n\n')}\n\n`)
 }
 
-/** A row with a fixed peer shows only its value, and is left out if a comparison has that value too. */
+/** A row with an unpublished peer shows only its value, and is left out if a comparison has that value too. */
 function table(rows: readonly Verdict[]): string {
   const compared = new Set(comparisons(rows).map(({ row }) => row))
   const columns = heads.slice(0, compared.size > 0 ? publishedColumns : ownColumns)
   const body = rows.flatMap((row) => {
-    if (!fixedPeers.has(row.peer)) return [cells(row)]
+    if (!unpublishedPeers.has(row.peer)) return [cells(row)]
     return compared.has(row.row) ? [] : [cells(row).slice(0, ownColumns)]
   })
   return [columns, columns.map(() => '-'), ...body]
