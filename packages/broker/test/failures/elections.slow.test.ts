@@ -3,8 +3,6 @@ import { decodeCheckpoint, encodeCheckpoint } from '../../src/partition/checkpoi
 import { emptyBatches } from '../../src/storage/gaps.ts'
 import { ok, RecordCluster, textsOf } from '../support/record-cluster.ts'
 
-// Some fifty clusters take longer than the default on a busy machine.
-
 const records = ['0:a', '1:b', '2:c']
 const ids = [11, 12, 13]
 const orders = ids.flatMap((first) =>

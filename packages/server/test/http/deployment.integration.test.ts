@@ -20,8 +20,6 @@ interface Container {
   readonly readinessProbe: { readonly httpGet: { readonly path: string } }
 }
 
-// Every step starts a process, which is slow on a busy machine.
-
 const manifest = parseAllDocuments(readFileSync(deployed('kubernetes/quorate.yaml'), 'utf8'))
 const ofKind = (kind: string): unknown => manifest.find((document) => document.get('kind') === kind)!.toJS()
 const { data } = ofKind('ConfigMap') as { data: { 'node.yaml': string } }
