@@ -2,7 +2,7 @@ import { type Api, type BodyCodec, defineApi } from '@quorate/transport'
 
 /** A message of a store on its way to one of its nodes. */
 export interface Delivery {
-  /** The addressed cluster, in UTF-8. If it is empty, the node refuses and returns its cluster id. */
+  /** The addressed cluster, in UTF-8. If it is empty, the node refuses and returns its cluster id. See also {@link encodeRecipient}. */
   readonly clusterId: Uint8Array
   /** Its first byte is its type: see messages/message-type.ts. */
   readonly message: Uint8Array
@@ -10,6 +10,21 @@ export interface Delivery {
 
 /** For a sender that does not know the cluster id. */
 export const unknownCluster = new Uint8Array()
+
+/** No UTF-8 text has this byte. */
+const storeSeparator = 0xff
+
+/** A `clusterId` that also names a store. Every other store refuses it, and so does a node of release 0.7 or earlier. */
+export function encodeRecipient(clusterId: Uint8Array, storeId: string): Uint8Array {
+  return Buffer.concat([clusterId, Uint8Array.of(storeSeparator), Buffer.from(storeId)])
+}
+
+/** Splits the `clusterId` of a {@link Delivery}. */
+export function decodeRecipient(bytes: Uint8Array): { clusterId: Uint8Array; storeId?: string } {
+  const at = bytes.indexOf(storeSeparator)
+  if (at < 0) return { clusterId: bytes }
+  return { clusterId: bytes.subarray(0, at), storeId: Buffer.from(bytes.subarray(at + 1)).toString() }
+}
 
 /** Bytes of the length of the cluster's name. */
 const lengthBytes = 2

@@ -49,7 +49,7 @@ export interface StoreClient<D extends Definition>
   extends Commands<D>, EventStreams<D>, Consuming<D>, AsyncDisposable {
   /**
    * Runs read-only commands on one node's image. It needs no leader, and may be stale. It stays with the first of
-   * `peers` that responds, and uses a voter that it has learned only while none of them responds.
+   * `peers` that responds, or else with a voter that it has learned, until a peer has caught up with its reads.
    *
    * @throws the command's `Refusal`; STORE_READ_ONLY: the command writes; STORE_UNREACHABLE; STORE_INPUT_INVALID,
    *   STORE_COMMAND_FAILED
@@ -204,7 +204,7 @@ export function connectStore<D extends Definition>(
     resends,
   })
 
-  const steady = new SteadyNode(places, askPlace, nodes.preferredTo)
+  const steady = new SteadyNode(places, askPlace, nodes.lost.preferredTo)
   const readerOn = (askNode: Ask) => ({
     call: async <Answer>(
       command: string,
@@ -218,8 +218,9 @@ export function connectStore<D extends Definition>(
           `${command}: a read takes no options; call it with \`execute\``,
         )
       const reply = decodeRead(await askNode(encodeRead({ command, input })))
-      if (reply.kind === 'answered') return take(reply.answer)
-      throw errorOf(command, reply)
+      if (reply.kind === 'failed') throw errorOf(command, reply)
+      nodes.lost.onRead(reply.offset)
+      return take(reply.answer)
     },
   })
   const reader = readerOn((message) => steady.ask(message))
@@ -239,7 +240,7 @@ export function connectStore<D extends Definition>(
     send: askOwn,
   })
 
-  const source = clientPages(places, askPlace, pacing, closed.signal, nodes.preferredTo)
+  const source = clientPages(places, askPlace, pacing, closed.signal, nodes.lost.preferredTo)
   const isClosed = (): boolean => closed.signal.aborted
   const found = <Result>(call: Promise<Result>): Promise<Result> => {
     if (leader === undefined) finder.search()

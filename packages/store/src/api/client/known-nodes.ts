@@ -7,15 +7,15 @@ import {
   type KnownLeader,
   maxVoters,
 } from '../../protocol/messages/leader-message.ts'
+import { LostPeers } from './lost-peers.ts'
 import type { NodeConnections } from './node-connections.ts'
 import { OwnStore } from './own-store.ts'
 import { repeat } from './repeat.ts'
-import type { Preference } from './steady-node.ts'
 
 /** Dependencies of {@link KnownNodes}. */
 export interface KnownNodesOptions {
   readonly peers: readonly Address[]
-  readonly connections: Pick<NodeConnections, 'ask' | 'askTagged' | 'forget' | 'isClosed'>
+  readonly connections: Pick<NodeConnections, 'ask' | 'askStore' | 'askTagged' | 'forget' | 'isClosed'>
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -37,22 +37,22 @@ const surveyTimeoutMs = 2_000
 /**
  * The nodes that a client tries: its peers, and the voters that it has learned from them. Learning needs no permission.
  *
- * An address may be given to a node of another store with the same cluster id. So each new connection is checked before it is used.
+ * An address may be given to a node of another store with the same cluster id. So the first requests on each connection name the
+ * store. If the node refuses them, or is of an earlier release, the client asks for its store instead, which takes a round trip.
  */
 export class KnownNodes {
   /** The peers, and then the learned voters, the most recently listed first. It changes in place. */
   readonly places: Address[]
   readonly #options: KnownNodesOptions
   readonly store: OwnStore
+  readonly lost: LostPeers
   /** The addresses whose current connection leads to the client's store, and the checks in flight. */
   readonly #checked = new Set<Address>()
   readonly #checks = new Map<Address, Promise<void>>()
   /** The learned address that was checked last. */
   #trusted: { readonly address: Address; readonly untilMs: number } | undefined
-  /** The peers whose last request has failed, and when each may be asked again. */
-  readonly #lost = new Map<Address, number>()
-  /** The peer that has responded again last. */
-  #returned: { readonly place: Address } | undefined
+  /** Whether the node that was asked last accepts requests that name its store. */
+  #canNameStore = false
   /** The tag of the voters that the client has learned. */
   #votersTag = 0
   #refreshAtMs = -Infinity
@@ -61,11 +61,13 @@ export class KnownNodes {
   constructor(options: KnownNodesOptions) {
     this.#options = options
     this.places = [...options.peers]
+    this.lost = new LostPeers({ ...options, storeId: () => this.store.id })
     this.store = new OwnStore({
       survey: () => this.#survey(),
       onMoved: () => {
         this.#trusted = undefined
         this.#checked.clear()
+        this.lost.reset()
       },
       logger: limitRepeats(options.logger, options.clock),
     })
@@ -83,12 +85,21 @@ export class KnownNodes {
     return response.message
   }
 
-  /** Like `ask`. @throws also if the node belongs to another store; the message is then not sent */
+  /** Like `ask`. @throws also if the node belongs to another store; the message is then not executed */
   readonly askOwn = async (
     address: Address,
     message: Uint8Array,
     timeoutMs?: number,
   ): Promise<Uint8Array> => {
+    const { id } = this.store
+    if (id !== undefined && this.#canNameStore && !this.#checked.has(address) && !this.#checks.has(address)) {
+      const response = await this.#options.connections.askStore(id, address, message, timeoutMs)
+      if (response !== undefined) {
+        if (id === this.store.id) this.#checked.add(address)
+        this.#refresh(address, response.votersTag)
+        return response.message
+      }
+    }
     await this.#check(address, timeoutMs)
     return this.ask(address, message, timeoutMs)
   }
@@ -102,8 +113,7 @@ export class KnownNodes {
     const { peers, clock } = this.#options
     if (peers.includes(address))
       return this.askOwn(address, message, timeoutMs).catch((error: unknown) => {
-        if (!this.#lost.has(address)) this.#lost.set(address, -Infinity)
-        if (this.#returned?.place === address) this.#returned = undefined
+        this.lost.add(address)
         throw error
       })
     const isTrusted = this.#trusted?.address === address && clock.now() < this.#trusted.untilMs
@@ -112,23 +122,6 @@ export class KnownNodes {
     const response = await this.askOwn(address, message, timeoutMs)
     this.#trusted = { address, untilMs: clock.now() + trustMs }
     return response
-  }
-
-  /** A reader leaves a learned voter for a peer that has caught up. No read waits for that question, because the peer may be silent. */
-  readonly preferredTo: Preference<Address> = (current) => {
-    const { peers, clock } = this.#options
-    if (peers.includes(current)) return undefined
-    for (const [place, dueMs] of this.#lost) {
-      if (clock.now() < dueMs) continue
-      this.#lost.set(place, Infinity)
-      void this.#inquire(place).then((located) => {
-        if (!located?.leader || located.ready === false)
-          return void this.#lost.set(place, clock.now() + refreshMs)
-        this.#lost.delete(place)
-        this.#returned = { place }
-      })
-    }
-    return this.#returned
   }
 
   /** @returns the leader that the node knows, if any, and if it is of the client's store @throws if it does not respond */
@@ -148,6 +141,7 @@ export class KnownNodes {
     if (isOwn && storeId !== undefined && leader?.voters !== undefined) this.#learn(leader.voters)
     this.#refreshAtMs = clock.now() + (leader && !leader.voters ? unlistedRefreshMs : refreshMs)
     if (!isOwn) return void this.#checked.delete(address)
+    this.#canNameStore = restoredAt !== undefined
     // A node that has yet to join a quorum is asked again. One that cannot name its store is not.
     if (storeId !== undefined || restoredAt === undefined) this.#checked.add(address)
     // The first command of a client needs no further round trip.
@@ -193,18 +187,13 @@ export class KnownNodes {
     if (votersTag !== 0 && votersTag === this.#votersTag) return
     if (this.#isRefreshing || this.#options.clock.now() < this.#refreshAtMs) return
     this.#isRefreshing = true
-    void this.#inquire(address).then((located) => {
-      this.#isRefreshing = false
-      // The node had this tag before it listed the voters, so the list is at least as new.
-      if (located?.leader?.voters !== undefined) this.#votersTag = votersTag
-    })
-  }
-
-  /** Asks in the background. */
-  #inquire(address: Address): Promise<Located | void> {
-    return this.#locate(address).catch((err: unknown) =>
-      this.#options.logger.debug({ err, address }, 'cannot learn the voters'),
-    )
+    void this.#locate(address)
+      .catch((err: unknown) => this.#options.logger.debug({ err, address }, 'cannot learn the voters'))
+      .then((located) => {
+        this.#isRefreshing = false
+        // The node had this tag before it listed the voters, so the list is at least as new.
+        if (located?.leader?.voters !== undefined) this.#votersTag = votersTag
+      })
   }
 
   /** Earlier voters stay within the limit, because the node that responded may lag. */

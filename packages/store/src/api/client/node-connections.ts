@@ -1,5 +1,10 @@
 import { type Address, type RpcClient, RpcError, type Transport } from '@quorate/transport'
-import { taggedExecuteApi, type TaggedResponse, unknownCluster } from '../../protocol/command-api.ts'
+import {
+  encodeRecipient,
+  taggedExecuteApi,
+  type TaggedResponse,
+  unknownCluster,
+} from '../../protocol/command-api.ts'
 
 /** Dependencies of {@link NodeConnections}. */
 export interface NodeConnectionsOptions {
@@ -44,6 +49,23 @@ export class NodeConnections {
     }
   }
 
+  /** Like `askTagged`, for a node of one store. @returns undefined if the node has not confirmed that store; nothing was executed then */
+  async askStore(
+    storeId: string,
+    address: Address,
+    message: Uint8Array,
+    timeoutMs = this.#options.timeoutMs,
+  ): Promise<TaggedResponse | undefined> {
+    // A node without a cluster id may ignore the recipient.
+    if (this.#clusterId === unknownCluster) return undefined
+    try {
+      return await this.#send(address, message, timeoutMs, encodeRecipient(this.#clusterId, storeId))
+    } catch (error) {
+      if (error instanceof RpcError && error.code === 'INCONSISTENT_CLUSTER_ID') return undefined
+      throw error
+    }
+  }
+
   /** Closes the connection to a node that the client no longer tries. */
   forget(address: Address): void {
     void this.#clients.get(address)?.close()
@@ -55,11 +77,16 @@ export class NodeConnections {
     await Promise.all(Array.from(this.#clients.values(), (client) => client.close()))
   }
 
-  #send(address: Address, message: Uint8Array, timeoutMs: number): Promise<TaggedResponse> {
+  #send(
+    address: Address,
+    message: Uint8Array,
+    timeoutMs: number,
+    clusterId = this.#clusterId,
+  ): Promise<TaggedResponse> {
     const { connect } = this.#options
     const client = this.#clients.get(address) ?? connect(address)
     this.#clients.set(address, client)
-    return client.request(taggedExecuteApi, { clusterId: this.#clusterId, message }, { timeoutMs })
+    return client.request(taggedExecuteApi, { clusterId, message }, { timeoutMs })
   }
 }
 

@@ -34,22 +34,26 @@ export async function serveClients(
   const { ordering } = node.parts
   const identity = kind === 'alone' ? await readIdentity(layoutOf(options.path).identity) : undefined
   return () =>
-    link.serve(async (message, asker) => {
-      if (message[0] === messageType.members) return noMembers
-      const leadership = node.leadership ?? { term: 0, leaderId: undefined, isOwn: false }
-      const leader = {
-        ...leadership,
-        maxFrameBytes: ordering.maxFrameBytes,
-        ask: ordering.ask.bind(ordering),
-      }
-      const response = (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker)
-      return identity && asksForStore(message)
-        ? encodeLocated(await response, {
-            storeId: identity.directoryId,
-            restoredAt: node.restoredAt,
-            ready: node.isReady,
-            isObserver: false,
-          })
-        : response
-    })
+    link.serve(
+      async (message, asker) => {
+        if (message[0] === messageType.members) return noMembers
+        const leadership = node.leadership ?? { term: 0, leaderId: undefined, isOwn: false }
+        const leader = {
+          ...leadership,
+          maxFrameBytes: ordering.maxFrameBytes,
+          ask: ordering.ask.bind(ordering),
+        }
+        const response = (asker && answerClient(message, asker, leader)) ?? node.answer(message, asker)
+        return identity && asksForStore(message)
+          ? encodeLocated(message, await response, {
+              storeId: identity.directoryId,
+              restoredAt: node.restoredAt,
+              ready: node.isReady,
+              isObserver: false,
+              offset: node.offset,
+            })
+          : response
+      },
+      { id: () => identity?.directoryId },
+    )
 }

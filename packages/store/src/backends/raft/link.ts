@@ -21,7 +21,7 @@ import { requiredPermissions } from '../../protocol/messages/required-permission
 import type { StoreAuthorization } from '../../protocol/store-authorization.ts'
 import type { CommandLink } from './raft-options.ts'
 import type { ClientListener } from './client-listener.ts'
-import { type Delivery, executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
+import { decodeRecipient, type Delivery, executeApi, taggedExecuteApi } from '../../protocol/command-api.ts'
 import { fitResponse } from '../../protocol/messages/fit-response.ts'
 import { nodeNotReady } from '../../protocol/not-executed.ts'
 
@@ -87,12 +87,15 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
     }),
   )
   let answer: ((request: Uint8Array, asker: Asker) => Promise<Uint8Array>) | undefined
-  let tagOfVoters: (() => number) | undefined
+  let store: Parameters<Link['serve']>[1]
   /** `reachedAt`: see `Asker`. */
   const execute = (reachedAt: () => Address | undefined, own?: Transport): HandledApi =>
     handle(taggedExecuteApi, async (request, { principal, version, peer: { remoteAddress } }) => {
-      assertMeant(request, clusterId)
+      const recipient = decodeRecipient(request.clusterId)
+      assertMeant(recipient.clusterId, clusterId)
       if (answer === undefined) throw nodeNotReady('the node is starting')
+      if (recipient.storeId !== undefined && recipient.storeId !== store?.id())
+        throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another store')
       const address = reachedAt()
       const response = await answer(request.message, {
         principal,
@@ -101,7 +104,7 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
         ...(own && { maxFrameBytes: own.maxFrameBytes ?? Infinity }),
       })
       const message = fitResponse(request.message, response, (own ?? transport).maxFrameBytes)
-      return { message, votersTag: version > 0 ? (tagOfVoters?.() ?? 0) : 0 }
+      return { message, votersTag: version > 0 ? (store?.votersTag?.() ?? 0) : 0 }
     })
   const serve = async (
     at: Pick<RpcServerOptions, 'address' | 'handlers' | 'transport'>,
@@ -141,15 +144,15 @@ export async function openLink(options: LinkOptions, parts: Closers): Promise<Li
     address: server?.address,
     ask: (to, message, { timeoutMs } = { timeoutMs: commandTimeoutMs }) =>
       quorum.client(to).request(executeApi, { clusterId, message }, { timeoutMs }),
-    serve: (given, votersTag) => {
+    serve: (given, served) => {
       answer = given
-      tagOfVoters = votersTag
+      store = served
     },
   }
 }
 
 /** @throws INCONSISTENT_CLUSTER_ID: the sender took this node for one of another cluster; CLUSTER_ID_REQUIRED, which names this one */
-function assertMeant({ clusterId }: Delivery, own: Buffer): void {
+function assertMeant(clusterId: Uint8Array, own: Buffer): void {
   if (own.length === 0 || own.equals(clusterId)) return
   if (clusterId.length > 0)
     throw new RpcError('INCONSISTENT_CLUSTER_ID', 'this node belongs to another cluster')

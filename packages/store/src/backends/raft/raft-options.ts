@@ -11,8 +11,11 @@ export interface CommandLink {
   readonly maxFrameBytes?: number | undefined
   /** Sends `request` to another node, at most once. @throws if no response arrived */
   ask(to: NodeId, request: Uint8Array, options?: { readonly timeoutMs: number }): Promise<Uint8Array>
-  /** Sets the handler of other nodes' requests; see `Ordering`. @param votersTag - a checksum of the voters, for each response to a client */
-  serve(answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>, votersTag?: () => number): void
+  /** Sets the handler of other nodes' requests; see `Ordering`. @param store - what clients check: the store's id, and a checksum of its voters */
+  serve(
+    answer: (request: Uint8Array, asker?: Asker) => Promise<Uint8Array>,
+    store?: { id(): string | undefined; votersTag?(): number },
+  ): void
 }
 
 export type StoreStateMachine = StateMachine &

@@ -247,19 +247,21 @@ export class RaftOrdering implements Ordering {
         quorumId: storeId,
         restoredAt = 0,
         ready,
+        offset,
       } = decodeReadiness(await answer(encodeOriginQuestion()))
-      return encodeLocated(await respond(request, asker), {
+      return encodeLocated(request, await respond(request, asker), {
         storeId,
         directoryId: this.#options.raft.directoryId,
         restoredAt,
         ready,
         isObserver: isObserver(this.raft),
+        offset,
       })
     }
-    link?.serve(
-      (request, asker) => (asksForStore(request) ? locate : respond)(request, asker),
-      () => (this.#raft === undefined ? 0 : tagOf(this.#raft.status().voters)),
-    )
+    link?.serve((request, asker) => (asksForStore(request) ? locate : respond)(request, asker), {
+      id: () => this.#raft?.status().quorumId,
+      votersTag: () => (this.#raft === undefined ? 0 : tagOf(this.#raft.status().voters)),
+    })
   }
 
   /** @param end - the end of the log at the time of the call */

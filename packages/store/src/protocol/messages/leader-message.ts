@@ -8,6 +8,7 @@ export const maxVoters = 32
 const withVoters = 2
 /** Version 3 is the question for a mark, on a shared log. */
 const withStore = 4
+const withOffset = 5
 
 const leader = z.strictObject({
   term: z.int().nonnegative(),
@@ -30,6 +31,8 @@ const located = z.object({
   restoredAt: z.int().nonnegative(),
   ready: z.boolean(),
   isObserver: z.boolean(),
+  /** The offset of the node's image. Only a question of version 5 gets it. */
+  offset: z.int().nonnegative().optional(),
   leader: leader.optional(),
 })
 
@@ -46,7 +49,12 @@ export function encodeLocateQuestion(): Uint8Array {
   return Uint8Array.of(messageType.leader, withStore)
 }
 
-/** Whether `message` is such a question. */
+/** The same, and for its offset. */
+export function encodeProgressQuestion(): Uint8Array {
+  return Uint8Array.of(messageType.leader, withOffset)
+}
+
+/** Whether `message` is one of those two questions. */
 export function asksForStore(message: Uint8Array): boolean {
   return message[0] === messageType.leader && (message[1] ?? 1) >= withStore
 }
@@ -66,13 +74,15 @@ export function decodeLeader(bytes: Uint8Array): KnownLeader | undefined {
   return leader.nullable().parse(JSON.parse(Buffer.from(bytes).toString())) ?? undefined
 }
 
-/** Turns a response of an earlier version into one of version 4. */
+/** Turns a response of an earlier version into one of version 4 or 5. */
 export function encodeLocated(
+  [, version = 1]: Uint8Array,
   earlier: Uint8Array,
   node: Omit<z.output<typeof located>, 'leader'>,
 ): Uint8Array {
   const known = decodeLeader(earlier)
-  return Buffer.from(JSON.stringify({ ...node, leader: known && { ...known, quorumId: undefined } }))
+  const offset = version >= withOffset ? node.offset : undefined
+  return Buffer.from(JSON.stringify({ ...node, offset, leader: known && { ...known, quorumId: undefined } }))
 }
 
 /** Decodes a response of any version. @throws Error */

@@ -20,8 +20,10 @@ async function connected(t: Test, peers: string[], uplink?: { freeMs: number; by
   const quorum = await virtualQuorum(t, () => ({ limits }))
   const inner = quorum.network.transport('client')
   const sent: { address: string; bytes: number }[] = []
+  const connections: { close(): Promise<void> }[] = []
   const connect = async (address: string, options: Any) => {
     const connection = await inner.connect(address, options)
+    connections.push(connection)
     const request = connection.request.bind(connection)
     connection.request = (frame, more) => {
       const bytes = Buffer.concat([frame].flat())
@@ -38,7 +40,7 @@ async function connected(t: Test, peers: string[], uplink?: { freeMs: number; by
   t.teardown(() => quorum.time.settle(client.close()))
   await quorum.time.settle(client.execute.stamp({}))
   sent.length = 0
-  return { ...quorum, client, sent }
+  return { ...quorum, client, sent, connections }
 }
 
 for (const gapMs of [0, 2])
@@ -138,4 +140,28 @@ t.test('reads do not return to a peer that is behind, even after a status', asyn
   sent.length = 0
   for (const _ of range(10)) await read()
   t.ok(sent.filter(({ address }) => address !== 'node-2').length >= 10)
+})
+
+t.test('a command on a new connection waits only for ApiVersions', async (t) => {
+  const { client, sent, time, connections } = await connected(t, ['node-1'])
+  await time.advance(1_000)
+  await time.settle(client.execute.stamp({}))
+  await time.advance(1_000)
+  await time.settle(Promise.all(connections.map((connection) => connection.close())))
+  await time.advance(100)
+  sent.length = 0
+  await time.settle(client.execute.stamp({}))
+  t.equal(sent.length, 3, 'an attempt on the closed connection, ApiVersions and the command')
+})
+
+t.test('probes of a peer that stays unusable back off', async (t) => {
+  const { client, sent, time, network } = await connected(t, ['node-2'])
+  const read = () => time.settle(client.read.echo({ bytes: 1 }))
+  network.partition(['node-2'], ['node-1', 'node-3', 'client'])
+  await read()
+  network.heal()
+  network.partition(['node-2'], ['node-1', 'node-3'])
+  for (const _ of range(120)) await read().then(() => time.advance(500))
+  const probes = sent.filter(({ address }) => address === 'node-2').length
+  t.ok(probes < 25, `${probes} probes in a minute`)
 })

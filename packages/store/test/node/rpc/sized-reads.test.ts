@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { Transfer } from '../../../src/client/events/transfer.ts'
 import { SizedReads } from '../../../src/node/rpc/sized-reads.ts'
-import { taggedExecuteApi } from '../../../src/protocol/command-api.ts'
+import { decodeRecipient, encodeRecipient, taggedExecuteApi } from '../../../src/protocol/command-api.ts'
 import {
   asksForStore,
   asksForVoters,
@@ -13,6 +13,7 @@ import {
   decodeLocated,
   encodeLocated,
   encodeLocateQuestion,
+  encodeProgressQuestion,
 } from '../../../src/protocol/messages/leader-message.ts'
 import { answerRead, decodeRead, encodeRead } from '../../../src/protocol/messages/read-message.ts'
 import { decodeSlice, encodeRest, encodeSlice, withSize } from '../../../src/protocol/messages/sized-read.ts'
@@ -123,16 +124,13 @@ t.test('the messages have the bytes of their fixtures', async (t) => {
   t.same(decodeSlice(fixture('slice')), slice)
   t.ok(asksForVoters(fixture('voters-question')) && !asksForStore(fixture('voters-question')))
   t.same(Buffer.from(encodeLocateQuestion()), fixture('../leader-4/question'))
-  t.same(
-    encodeLocated(fixture('voters'), {
-      storeId: 'q',
-      directoryId: 'd',
-      restoredAt: 7,
-      ready: true,
-      isObserver: false,
-    }),
-    fixture('../leader-4/response'),
-  )
+  t.same(Buffer.from(encodeProgressQuestion()), fixture('../leader-5/question'))
+  const node = { storeId: 'q', directoryId: 'd', restoredAt: 7, ready: true, isObserver: false, offset: 9 }
+  for (const folder of ['../leader-4', '../leader-5'])
+    t.same(
+      encodeLocated(fixture(`${folder}/question`), fixture('voters'), node),
+      fixture(`${folder}/response`),
+    )
   t.match(decodeLocated(fixture('../leader-4/response')), {
     storeId: 'q',
     restoredAt: 7,
@@ -157,4 +155,7 @@ t.test('version 1 of Execute has the bytes of its fixture', async (t) => {
   t.same(written, fixture)
   t.same(codec.read(fixture), response)
   t.throws(() => codec.read(fixture.subarray(0, 3)), /truncated/)
+  const recipient = readFileSync(new URL('../../fixtures/execute-1/recipient', import.meta.url))
+  t.same(encodeRecipient(Buffer.from('store'), 'q'), recipient)
+  t.same(decodeRecipient(recipient), { clusterId: Buffer.from('store'), storeId: 'q' })
 })

@@ -1,0 +1,82 @@
+import type { Clock, Logger } from '@quorate/base'
+import type { Address } from '@quorate/transport'
+import { decodeLocated, encodeProgressQuestion } from '../../protocol/messages/leader-message.ts'
+import type { NodeConnections } from './node-connections.ts'
+import type { Preference } from './steady-node.ts'
+
+/** Dependencies of {@link LostPeers}. */
+export interface LostPeersOptions {
+  readonly peers: readonly Address[]
+  readonly connections: Pick<NodeConnections, 'ask'>
+  readonly storeId: () => string | undefined
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+interface LostPeer {
+  readonly place: Address
+  probeAtMs: number
+  backoffMs: number
+  /** Its offset at the last probe, if it was a ready node of the client's store. */
+  offset?: number | undefined
+}
+
+/** A retired peer never responds again, so probes back off. */
+const backoff = { minMs: 100, maxMs: 10_000, factor: 1.5 }
+
+/**
+ * Returns a client's reads from a learned voter to a peer that has failed. The peer must have every offset that the client has read,
+ * or results would go back although no node has failed.
+ *
+ * No read waits for a probe, because the peer may be silent. A probe never moves the client to another store.
+ */
+export class LostPeers {
+  readonly #options: LostPeersOptions
+  readonly #peers = new Map<Address, LostPeer>()
+  #readOffset = 0
+
+  constructor(options: LostPeersOptions) {
+    this.#options = options
+  }
+
+  /** A request to this peer has failed. */
+  add(place: Address): void {
+    const known = this.#peers.get(place)
+    if (known === undefined || known.offset !== undefined)
+      this.#peers.set(place, { place, probeAtMs: -Infinity, backoffMs: backoff.minMs })
+  }
+
+  /** A read has returned the image at `offset`. Reads of events are linearizable, so they need not report theirs. */
+  onRead(offset: number): void {
+    this.#readOffset = Math.max(this.#readOffset, offset)
+  }
+
+  /** The client has moved to another store, which has other offsets. */
+  reset(): void {
+    this.#readOffset = 0
+    for (const place of this.#peers.keys()) this.add(place)
+  }
+
+  readonly preferredTo: Preference<Address> = (current) => {
+    const { peers, clock } = this.#options
+    if (peers.includes(current)) return undefined
+    for (const peer of this.#peers.values()) {
+      if (peer.offset !== undefined && peer.offset >= this.#readOffset) return peer
+      if (clock.now() >= peer.probeAtMs) void this.#probe(peer)
+    }
+    return undefined
+  }
+
+  async #probe(peer: LostPeer): Promise<void> {
+    const { connections, storeId, clock, logger } = this.#options
+    peer.probeAtMs = Infinity
+    const located = await connections
+      .ask(peer.place, encodeProgressQuestion())
+      .then(decodeLocated)
+      .catch((err: unknown) => logger.debug({ err, address: peer.place }, 'cannot probe a peer'))
+    peer.offset = located?.ready && located.storeId === storeId() ? located.offset : undefined
+    if (peer.offset !== undefined) peer.backoffMs = backoff.minMs
+    peer.probeAtMs = clock.now() + peer.backoffMs
+    peer.backoffMs = Math.min(backoff.maxMs, backoff.factor * peer.backoffMs)
+  }
+}
