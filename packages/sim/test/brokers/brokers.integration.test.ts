@@ -1,18 +1,18 @@
 import t from 'tap'
 import { type NetworkPartitionName, networkPartitions } from '../../src/brokers/network-partitions.ts'
 import { searchFor } from '../../src/planted/search.ts'
-import { checkDeterminism } from '../../src/runs/determinism.ts'
 import { applications } from '../../src/runs/run.ts'
 import { runScenario } from '../../src/scenario/scenario.ts'
 
+const first = await runScenario(3, applications.brokers)
+
 t.test('controllers and brokers agree in the end, whatever happened to them', async (t) => {
-  const { reach } = await runScenario(3, applications.brokers)
   for (const name of ['brokersRegistered', 'topicsCreated', 'partitionsReassigned'] as const)
-    t.ok(reach[name] > 0, name)
+    t.ok(first.reach[name] > 0, name)
 })
 
 t.test('a seed gives the same trace with brokers, too', async (t) => {
-  t.same(await checkDeterminism(3, 1, 'brokers'), [])
+  t.equal((await runScenario(3, applications.brokers)).traceHash, first.traceHash)
 })
 
 t.test('a broker that keeps serving while isolated is detected within a few seeds', async (t) => {

@@ -1,11 +1,11 @@
 import t from 'tap'
 import { searchFor } from '../../src/planted/search.ts'
-import { checkDeterminism } from '../../src/runs/determinism.ts'
 import { applications } from '../../src/runs/run.ts'
 import { runScenario } from '../../src/scenario/scenario.ts'
 
+const first = await runScenario(1, applications.instances)
+
 t.test('locks stay exclusive under any fault of the instances', async (t) => {
-  const { reach } = await runScenario(1, applications.instances)
   for (const name of [
     'locksTaken',
     'leadershipsTaken',
@@ -13,11 +13,11 @@ t.test('locks stay exclusive under any fault of the instances', async (t) => {
     'settingsChanged',
     'watchSteps',
   ] as const)
-    t.ok(reach[name] > 0, name)
+    t.ok(first.reach[name] > 0, name)
 })
 
 t.test('a seed gives the same trace with instances, too', async (t) => {
-  t.same(await checkDeterminism(3, 1, 'instances'), [])
+  t.equal((await runScenario(1, applications.instances)).traceHash, first.traceHash)
 })
 
 t.test('a service that forgets who claimed a run is detected within a few seeds', async (t) => {
